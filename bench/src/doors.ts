@@ -1,147 +1,126 @@
-/**
- * How many records a second come in and out by REST, at a node and at a gateway, beside our client with as many calls
- * outstanding: `npm run build && node bench/dist/doors.js`. The doors take turns, so that all have the same minutes. Needs wrk
- * on the PATH (Debian: apt-get install wrk).
- */
-import { execFile, fork } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+/** How many records a second come in and out by each way that there is: `npm run bench`. */
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parseArgs, promisify } from 'node:util';
-import { createClient, type Partition } from '@mendlog/client';
-import { preferenceList } from '@mendlog/core';
-import { ClosedLoop } from './cluster/closed-loop.js';
-import { ClusterNodes } from './cluster/cluster-nodes.js';
+import { parseArgs } from 'node:util';
+import { messageOf } from '@mendlog/core';
+import { ClientProfile } from './cluster/client-profile.js';
+import { ratioOf } from './cluster/ratio.js';
+import { type Answered, hasWrk } from './cluster/wrk.js';
+import { DOORS, type Door } from './doors/doors.js';
+import { type Site, startSite } from './doors/site.js';
 
-const USAGE =
-  'node bench/dist/doors.js [--connections 64] [--seconds 5] [--rounds 5] [--only TEXT] [--profile FOLDER]';
-const GATEWAY_PROCESS = fileURLToPath(new URL('./cluster/gateway-process.js', import.meta.url));
-const PARTITION = 'doors';
-const VALUE = 'v'.repeat(256);
-const SCANNED = 100_000;
-const POST = `wrk.method = "POST"
-wrk.headers["content-type"] = "application/json"
-wrk.body = '${JSON.stringify({ partitionId: PARTITION, message: VALUE })}'
-`;
+const USAGE = `npm run bench -- [OPTIONS]
 
-const { values } = parseArgs({
-  options: {
-    connections: { type: 'string', default: '64' },
-    seconds: { type: 'string', default: '5' },
-    rounds: { type: 'string', default: '5' },
-    /** Only doors whose names hold it. */
-    only: { type: 'string', default: '' },
-    profile: { type: 'string' },
-    help: { type: 'boolean', default: false },
-  },
-});
-const [connections = 0, seconds = 0, rounds = 0] = [values.connections, values.seconds, values.rounds].map(
-  Number,
-);
+Starts three nodes and a gateway, and measures each way in and out with values of 256 bytes, at QUORUM.
 
-if (values.help) console.log(USAGE);
-else if (!(connections > 0 && seconds > 0 && rounds > 0)) {
-  console.error(`doors: positive numbers are needed; ${USAGE}`);
+  --only PATTERN     rows whose names match, such as 'REST|scan'
+  --connections N    calls in flight, in place of each row's own number
+  --seconds N        of a round (1)
+  --rounds N         of each row (3), after --warm-up N others (3)
+  --beside CHECKOUT  takes turns with another built checkout, and prints the ratios
+  --profile FOLDER   leaves CPU profiles of the nodes and of the client`;
+const CHECKOUT = fileURLToPath(new URL('../..', import.meta.url));
+
+type Options = ReturnType<typeof readOptions>;
+
+try {
+  const options = readOptions();
+  if (options.help) console.log(USAGE);
+  else await measureAll(chosenDoors(options), options);
+} catch (thrown) {
+  console.error(`bench: ${messageOf(thrown)}`);
   process.exitCode = 2;
-} else await measure();
+}
 
-async function measure(): Promise<void> {
+function readOptions() {
+  const { values } = parseArgs({
+    options: {
+      only: { type: 'string', default: '' },
+      connections: { type: 'string' },
+      seconds: { type: 'string' },
+      rounds: { type: 'string' },
+      'warm-up': { type: 'string' },
+      beside: { type: 'string' },
+      profile: { type: 'string' },
+      help: { type: 'boolean', default: false },
+    },
+  });
+  const [connections, seconds = 1, rounds = 3, warmUp = 3] = (['connections', 'seconds', 'rounds', 'warm-up'] as const).map((name) => {
+    const text = values[name];
+    if (text === undefined) return undefined;
+    if (!/^[1-9]\d*$/.test(text)) throw new Error(`--${name} takes a whole number from 1, not ${text}`);
+    return Number(text);
+  });
+  if (values.beside !== undefined && !existsSync(join(values.beside, 'bench/dist')))
+    throw new Error(`${values.beside} is no built checkout: run npm run build there`);
+  return { ...values, connections, seconds, rounds, warmUp };
+}
+
+function chosenDoors({ only, connections }: Options): Door[] {
+  let doors = DOORS.filter(({ name }) => new RegExp(only).test(name));
+  if (doors.length === 0) throw new Error(`no row matches ${only}`);
+  const isRest = ({ name }: Door) => name.startsWith('REST');
+  if (doors.some(isRest) && !hasWrk()) {
+    console.log('REST is left out: it needs wrk on the PATH.');
+    doors = doors.filter((door) => !isRest(door));
+  }
+  if (connections === undefined) return doors;
+  return [...new Map(doors.map((door) => [door.name, { ...door, outstanding: connections }])).values()];
+}
+
+async function measureAll(doors: readonly Door[], options: Options): Promise<void> {
+  const { beside, profile } = options;
   const folder = mkdtempSync(join(tmpdir(), 'mendlog-bench-'));
   const stopping = new AbortController();
-  process.once('SIGINT', () => stopping.abort(new Error('interrupted')));
+  const { signal } = stopping;
+  process.on('SIGINT', () => stopping.abort(new Error('interrupted')));
+  const start = (checkout: string, profiles?: string) =>
+    startSite(checkout, { folder: mkdtempSync(join(folder, 'nodes-')), profiles, signal, onLost: (why) => stopping.abort(why) });
   try {
-    await using nodes = await ClusterNodes.start({
-      folder,
-      profiles: values.profile,
-      onLost: (why) => stopping.abort(why),
-      signal: stopping.signal,
-    });
-    const gateway = fork(GATEWAY_PROCESS, [JSON.stringify({ listen: ['127.0.0.1:0'], nodes: nodes.urlOf })]);
-    const [gatewayUrl] = await once(gateway, 'message', { signal: stopping.signal });
-    await using client = createClient({ nodes: nodes.urls });
-    const partition = client.partition(PARTITION);
-    await partition.put('key', VALUE);
-    const { id } = await partition.append(VALUE);
-    const leader = leaderOf(nodes.urlOf);
-    const posts = join(folder, 'post.lua');
-    writeFileSync(posts, POST);
-    const write = (url: string) => wrk(`${url}/api/write`, posts, stopping.signal);
-    const read = (url: string, path: string) => wrk(`${url}/api/${path}`, undefined, stopping.signal);
-    const doors: Record<string, () => Promise<number>> = {
-      'client append': () => closedLoop(() => partition.append(VALUE)),
-      'REST write, node': () => write(leader),
-      'REST write, gateway': () => write(gatewayUrl),
-      'client get': () => closedLoop(() => partition.get('key')),
-      'REST get, node': () => read(leader, `keys/${PARTITION}/key`),
-      'REST get, gateway': () => read(gatewayUrl, `keys/${PARTITION}/key`),
-      'client scan, records': () => scanned(partition),
-      'client read(id)': () => closedLoop(() => partition.read(id)),
-      'REST read, node': () => read(leader, `read/${PARTITION}/${id}`),
-      'REST read, gateway': () => read(gatewayUrl, `read/${PARTITION}/${id}`),
-    };
-    const asked = Object.entries(doors).filter(([door]) => door.includes(values.only));
-    if ('client scan'.includes(values.only)) await fill(partition);
-    const rates = new Map(asked.map(([door]) => [door, [] as number[]]));
-    // The first round is the warm-up.
-    for (let round = 0; round <= rounds; round++)
-      for (const [door, run] of asked) {
-        const rate = await run();
-        if (round > 0) rates.get(door)?.push(rate);
-      }
-    const median = (door: string) => [...(rates.get(door) ?? [])].sort((a, b) => a - b)[rounds >> 1] ?? 0;
-    console.table(
-      [...rates].map(([door, of]) => ({
-        door,
-        'a second': Math.round(median(door)),
-        lowest: Math.round(Math.min(...of)),
-        highest: Math.round(Math.max(...of)),
-      })),
-    );
-    gateway.disconnect();
-    await once(gateway, 'exit');
+    if (profile !== undefined) mkdirSync(profile, { recursive: true });
+    console.log(row(['way', 'in flight', 'a second', 'lowest', 'highest', 'failed', ...(beside ? ['beside it', 'failed', 'ratio', 'std. error'] : [])]));
+    await using own = await start(CHECKOUT, profile);
+    await using other = beside === undefined ? undefined : await start(resolve(beside));
+    const clientProfile = new ClientProfile();
+    if (profile !== undefined) await clientProfile.start();
+    for (const door of doors) {
+      const [ours = [], theirs] = await inTurns(door, other ? [own, other] : [own], { ...options, signal });
+      console.log(row([door.name, door.outstanding, ...figuresOf(ours, theirs)]));
+    }
+    if (profile !== undefined) await clientProfile.writeTo(join(profile, 'client.cpuprofile'));
   } finally {
     rmSync(folder, { recursive: true });
   }
 }
 
-/** Calls a second with so many outstanding. */
-async function closedLoop(call: () => Promise<unknown>): Promise<number> {
-  const loop = new ClosedLoop(call, connections);
-  const startedMs = performance.now();
-  setTimeout(() => loop.stop(), seconds * 1000);
-  await loop.run();
-  if (loop.errors.size > 0) throw new Error(`calls failed: ${JSON.stringify([...loop.errors])}`);
-  return (loop.latencies.count * 1000) / (performance.now() - startedMs);
+/** The rounds of each site. Each goes first as often as the other. */
+async function inTurns(
+  { run, outstanding }: Door,
+  sites: readonly Site[],
+  { seconds, rounds, warmUp, signal }: Options & { signal: AbortSignal },
+): Promise<Answered[][]> {
+  const results = new Map(sites.map((site): [Site, Answered[]] => [site, []]));
+  for (let round = 0; round < warmUp + rounds; round++)
+    for (const site of round % 2 === 0 ? sites : sites.toReversed()) {
+      signal.throwIfAborted();
+      results.get(site)?.push(await run(site, { outstanding, seconds }));
+    }
+  return [...results.values()].map((all) => all.slice(warmUp));
 }
 
-async function fill(partition: Partition<unknown>): Promise<void> {
-  for (let written = 0; written < SCANNED; written += 10_000) {
-    const outcomes = await partition.appendMany(Array.from({ length: 10_000 }, () => VALUE));
-    if (!outcomes.every(({ ok }) => ok)) throw new Error('some records were not written');
-  }
+function figuresOf(ours: readonly Answered[], theirs: readonly Answered[] | undefined): (number | string)[] {
+  const rates = (rounds: readonly Answered[]) => rounds.map(({ perSecond }) => perSecond);
+  const median = (rounds: readonly Answered[]) => rates(rounds).sort((a, b) => a - b)[rounds.length >> 1] ?? 0;
+  const failed = (rounds: readonly Answered[]) => rounds.reduce((sum, one) => sum + one.failed, 0);
+  const own = [median(ours), Math.min(...rates(ours)), Math.max(...rates(ours)), failed(ours)];
+  if (theirs === undefined) return own;
+  const { more, standardError } = ratioOf(rates(theirs), rates(ours));
+  return [...own, median(theirs), failed(theirs), (1 + more).toFixed(2), ((1 + more) * standardError).toFixed(2)];
 }
 
-/** Records a second of a scan of them all. */
-async function scanned(partition: Partition<unknown>): Promise<number> {
-  const startedMs = performance.now();
-  let records = 0;
-  for await (const _ of partition.scan({ limit: SCANNED })) records++;
-  return (records * 1000) / (performance.now() - startedMs);
-}
-
-/** Requests a second over so many connections. */
-async function wrk(url: string, script: string | undefined, signal: AbortSignal): Promise<number> {
-  const how = script === undefined ? [] : ['-s', script];
-  const args = ['-t1', `-c${connections}`, `-d${seconds}s`, ...how, url];
-  const { stdout } = await promisify(execFile)('wrk', args, { signal });
-  if (/Non-2xx|Socket errors/.test(stdout)) throw new Error(stdout);
-  return Number(/Requests\/sec:\s*([\d.]+)/.exec(stdout)?.[1]);
-}
-
-/** The node that coordinates the partition. */
-function leaderOf(urlOf: Readonly<Record<string, string>>): string {
-  const [leader = ''] = preferenceList(PARTITION, Object.keys(urlOf).sort(), 3).primaries;
-  return urlOf[leader] ?? '';
+function row([name, ...cells]: readonly (number | string)[]): string {
+  const texts = cells.map((cell) => (typeof cell === 'string' ? cell : Math.round(cell).toLocaleString('en')));
+  return String(name).padEnd(27) + texts.map((text) => text.padStart(11)).join('');
 }

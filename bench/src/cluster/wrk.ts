@@ -1,0 +1,53 @@
+/** Load over HTTP, by wrk (Debian: apt-get install wrk): a client in Node.js would take more of the machine than the nodes. */
+import { execFile, spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+
+export interface WrkOptions {
+  /** Lua, which makes the requests. */
+  readonly script: string;
+  readonly connections: number;
+  readonly seconds: number;
+}
+
+export interface Answered {
+  /** Of calls that succeeded. */
+  readonly perSecond: number;
+  readonly failed: number;
+}
+
+export function hasWrk(): boolean {
+  return spawnSync('wrk', ['--version']).error === undefined;
+}
+
+export async function wrk(url: string, { script, connections, seconds }: WrkOptions): Promise<Answered> {
+  const folder = mkdtempSync(join(tmpdir(), 'mendlog-wrk-'));
+  try {
+    const file = join(folder, 'requests.lua');
+    writeFileSync(file, script);
+    const args = ['-t1', `-c${connections}`, `-d${seconds}s`, '-s', file, url];
+    const { stdout } = await promisify(execFile)('wrk', args);
+    const told = (pattern: RegExp) => (pattern.exec(stdout) ?? []).slice(1).reduce((sum, one) => sum + Number(one), 0);
+    const refused = told(/Non-2xx or 3xx responses: (\d+)/);
+    const broken = told(/Socket errors: connect (\d+), read (\d+), write (\d+)/);
+    const share = 1 - refused / Math.max(1, told(/(\d+) requests in/));
+    return { perSecond: share * told(/Requests\/sec:\s*([\d.]+)/), failed: refused + broken };
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+export function postScript(body: object, token?: string): string {
+  return `wrk.method = "POST"
+wrk.headers["content-type"] = "application/json"
+${token === undefined ? '' : `wrk.headers["authorization"] = "Bearer ${token}"`}
+wrk.body = [[${JSON.stringify(body)}]]
+`;
+}
+
+/** Asks for the path with a number from 1 to `most` behind it, each time another one. */
+export function numberedScript(most: number): string {
+  return `request = function() return wrk.format(nil, wrk.path .. math.random(${most})) end\n`;
+}

@@ -1,0 +1,102 @@
+/** The ways in and out of a cluster, and the load that each is measured with. Reads are of records drawn at random. */
+import type { Partition } from '@mendlog/client';
+import type { AppRouter } from '@mendlog/node';
+import { createTRPCClient, createWSClient, httpBatchLink, type TRPCClient, wsLink } from '@trpc/client';
+import { WebSocket } from 'ws';
+import { ClosedLoop } from '../cluster/closed-loop.js';
+import { type Answered, numberedScript, postScript, wrk } from '../cluster/wrk.js';
+import { RECORDS, type Site, VALUE } from './site.js';
+
+interface Load {
+  readonly outstanding: number;
+  readonly seconds: number;
+}
+
+type Run = (site: Site, load: Load) => Promise<Answered>;
+
+export interface Door {
+  readonly name: string;
+  readonly outstanding: number;
+  readonly run: Run;
+}
+
+// tRPC's client looks for the global one, which Node.js 20 lacks.
+Object.assign(globalThis, { WebSocket });
+
+const LARGE_VALUE = 'v'.repeat(100_000);
+const WRITE = { partitionId: 'written', message: VALUE };
+const drawn = () => String(1 + Math.floor(Math.random() * RECORDS));
+
+export const DOORS: readonly Door[] = [
+  ...doors('client append', [1, 64, 1024], byClient('written', (log) => log.append(VALUE))),
+  ...doors('client put', [64, 1024], byClient('replaced', (keys) => keys.put(drawn(), VALUE))),
+  ...doors('client get', [64, 1024], byClient('keys', (keys) => keys.get(drawn()))),
+  ...doors('client read by id', [64, 1024], byClient('log', (log) => log.read(drawn()))),
+  ...doors('client scan', [1], passes((log) => log.scan())),
+  ...doors('client tail, backlog', [1], passes((log) => log.tail({ from: 'start' }))),
+  ...(['node', 'gateway'] as const).flatMap((at) => [
+    ...doors(`REST write, ${at}`, [256], byRest(at, 'written', { path: 'write', script: postScript(WRITE) })),
+    ...doors(`REST get, ${at}`, [256], byRest(at, 'keys', { path: 'keys/keys/' })),
+    ...doors(`REST read by id, ${at}`, [256], byRest(at, 'log', { path: 'read/log/' })),
+  ]),
+  ...(['HTTP', 'WebSocket'] as const).flatMap((way) => [
+    ...doors(`tRPC write, ${way}`, [256], byTrpc(way, 'written', ({ records }) => records.append.mutate(WRITE))),
+    ...doors(`tRPC read by id, ${way}`, [256], byTrpc(way, 'log', ({ records }) => records.read.query({ partitionId: 'log', id: drawn() }))),
+  ]),
+  ...doors('100 KB append', [256], byClient('large', (log) => log.append(LARGE_VALUE))),
+];
+
+function doors(name: string, levels: readonly number[], run: Run): Door[] {
+  return levels.map((outstanding) => ({ name, outstanding, run }));
+}
+
+function byClient(name: string, call: (partition: Partition<unknown>) => Promise<unknown>): Run {
+  return ({ client }, load) => {
+    const partition = client.partition(name);
+    return closedLoop(() => call(partition), load);
+  };
+}
+
+/** Reads the whole log, again and again. */
+function passes(begin: (log: Partition<unknown>) => AsyncIterable<unknown>): Run {
+  const run = byClient('log', async (log) => {
+    let records = 0;
+    for await (const _ of begin(log)) if (++records === RECORDS) return;
+    throw new Error(`only ${records} records were read`);
+  });
+  return async (site, load) => {
+    const { perSecond, failed } = await run(site, load);
+    return { perSecond: perSecond * RECORDS, failed };
+  };
+}
+
+function byRest(
+  at: 'node' | 'gateway',
+  partition: string,
+  { path, script = numberedScript(RECORDS) }: { path: string; script?: string },
+): Run {
+  return (site, { outstanding: connections, seconds }) =>
+    wrk(`${at === 'node' ? site.nodeUrl(partition) : site.gatewayUrl}/api/${path}`, { script, connections, seconds });
+}
+
+function byTrpc(way: 'HTTP' | 'WebSocket', partition: string, call: (client: TRPCClient<AppRouter>) => Promise<unknown>): Run {
+  return async (site, load) => {
+    const url = `${site.nodeUrl(partition)}/trpc`;
+    const socket = way === 'HTTP' ? undefined : createWSClient({ url: url.replace('http', 'ws') });
+    const client = createTRPCClient<AppRouter>({
+      links: [socket === undefined ? httpBatchLink({ url, maxItems: 64 }) : wsLink({ client: socket })],
+    });
+    return await closedLoop(() => call(client), load).finally(() => socket?.close());
+  };
+}
+
+async function closedLoop(call: () => Promise<unknown>, { outstanding, seconds }: Load): Promise<Answered> {
+  const loop = new ClosedLoop(call, outstanding);
+  const startedMs = performance.now();
+  setTimeout(() => loop.stop(), seconds * 1000);
+  await loop.run();
+  return {
+    perSecond: (loop.latencies.count * 1000) / (performance.now() - startedMs),
+    failed: [...loop.errors.values()].reduce((sum, count) => sum + count, 0),
+  };
+}

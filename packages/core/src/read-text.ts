@@ -8,10 +8,13 @@ declare const TextDecoder: new (
 
 type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
+const UTF8 = new TextDecoder('utf-8', { fatal: true });
+
 /** Without its mark; undefined where the bytes are no such text. */
 export function textOf(bytes: Uint8Array): string | undefined {
   try {
-    return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
+    const encoding = encodingOf(bytes);
+    return (encoding === 'utf-8' ? UTF8 : new TextDecoder(encoding, { fatal: true })).decode(bytes);
   } catch {
     return undefined;
   }

@@ -1,4 +1,4 @@
-// What every procedure of a binary connection has in common, whether it is called through tRPC's middlewares or directly.
+// What every procedure of a binary connection has in common, whether it is called by a standard tRPC client or directly.
 import { MendlogError } from '@mendlog/core';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { ANYONE, PEER } from '../src/access/identity.js';

@@ -28,7 +28,7 @@ import { JsonSockets } from './json-sockets.js';
 import { retryAfterOf } from './problems.js';
 import type { CallContext } from './procedure.js';
 import { rawAnswer, refuseSocket } from './refused-request.js';
-import { RequestGuard, type RequestGuardOptions } from './request-guard.js';
+import { type CallerContext, RequestGuard, type RequestGuardOptions } from './request-guard.js';
 import { answerRest, refuse } from './rest.js';
 import { answerPreflight, letRead, protectReader } from './site-answers.js';
 import type { SiteGuard } from './site-guard.js';
@@ -49,25 +49,39 @@ export interface RequestAnswerer {
   readonly faults: ConnectionFaults;
 }
 
+type CallCircumstances = Pick<CallContext, 'abandonment' | 'traceparent' | 'deadlineMs' | 'bytes'>;
+
 /** How long a connection outlives the token that it began with. */
 const END_MS = 500;
 
 export function answerRequests({ gate, sites, log, ...rest }: AnswersOptions): RequestAnswerer {
   const guard = new RequestGuard(rest);
+  // Field by field: in Node.js 20 an object that begins with a spread and goes on gets a shape of its own each time.
+  const callContext = (who: CallerContext, how: CallCircumstances): CallContext => ({
+    identity: who.identity,
+    address: who.address,
+    answers: who.answers,
+    refusal: who.refusal,
+    spend: who.spend,
+    abandonment: how.abandonment,
+    traceparent: how.traceparent,
+    deadlineMs: how.deadlineMs,
+    bytes: how.bytes,
+    log,
+    gate,
+  });
   const contextOf = (
     request: IncomingMessage,
     abandonment: CallerAbandonment,
     shown = request.headers.authorization,
     way: 'request' | 'socket' = 'request',
-  ): CallContext => ({
-    ...guard.callerOf(request, shown, way),
-    log,
-    abandonment,
-    traceparent: isTraceparent(request.headers.traceparent) ? request.headers.traceparent : undefined,
-    deadlineMs: Number.POSITIVE_INFINITY,
-    bytes: Number(request.headers['content-length'] ?? 0),
-    gate,
-  });
+  ): CallContext =>
+    callContext(guard.callerOf(request, shown, way), {
+      abandonment,
+      traceparent: isTraceparent(request.headers.traceparent) ? request.headers.traceparent : undefined,
+      deadlineMs: Number.POSITIVE_INFINITY,
+      bytes: Number(request.headers['content-length'] ?? 0),
+    });
   const trpcHttp = createHTTPHandler({
     router,
     basePath: '/trpc/',
@@ -88,8 +102,7 @@ export function answerRequests({ gate, sites, log, ...rest }: AnswersOptions): R
     otherClients: () => json.connections,
     answerer: (request) => {
       const caller = guard.callerOf(request);
-      return ({ type, path, input, ...how }) =>
-        answerCall({ ...caller, log, gate, ...how }, { type, path, input });
+      return (asked) => answerCall(callContext(caller, asked), asked);
     },
     toErrorShape(thrown) {
       const shape = errorShapeOf(thrown);
@@ -170,7 +183,7 @@ export function answerRequests({ gate, sites, log, ...rest }: AnswersOptions): R
 /** The client has gone before it has its answer. */
 function disconnection(response: ServerResponse): CallerAbandonment {
   const abandonment = new Abandonment();
-  response.once('close', () => {
+  response.on('close', () => {
     if (!response.writableEnded) abandonment.abandon(callerGone());
   });
   return abandonment;

@@ -41,3 +41,15 @@ export function tellAudit(log: Log, { path, input, identity, address }: Asked, t
     outcome: thrown === undefined ? 'OK' : toMendlogError(thrown).code,
   });
 }
+
+/** Resolves to the answer, and tells what came of it. */
+export async function audited(log: Log, asked: Asked, answer: () => unknown): Promise<unknown> {
+  try {
+    const answered = await answer();
+    tellAudit(log, asked);
+    return answered;
+  } catch (thrown) {
+    tellAudit(log, asked, thrown);
+    throw thrown;
+  }
+}

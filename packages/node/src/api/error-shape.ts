@@ -1,7 +1,7 @@
 /** What a caller gets to see of anything that was thrown: a code, a sentence, facts; never a stack. */
 import { type ErrorCode, type ErrorShape, MendlogError } from '@mendlog/core';
 import { TRPCError } from '@trpc/server';
-import { ZodError } from 'zod';
+import type { ZodError } from 'zod';
 
 type TrpcCode = TRPCError['code'];
 
@@ -44,8 +44,6 @@ export function errorShapeOf(thrown: unknown): ErrorShape {
 
 function shapeOfTrpcError(error: TRPCError): ErrorShape {
   if (error.cause instanceof MendlogError) return error.cause.toShape();
-  // Of an input: an answer that does not fit its schema is our fault.
-  if (error.code === 'BAD_REQUEST' && error.cause instanceof ZodError) return badInput(error.cause).toShape();
   const code = CODE_OF_TRPC_CODE[error.code];
   if (code === undefined) return { code: 'INTERNAL', message: 'an internal error; the node has logged it' };
   return { code, message: error.message };

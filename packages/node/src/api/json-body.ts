@@ -25,9 +25,12 @@ export async function readJsonBody(request: IncomingMessage): Promise<Record<str
   const bytes = await readBody(request);
   if (bytes.length === 0) return undefined;
   const body = parse(bytes);
-  if (typeof body !== 'object' || body === null || Array.isArray(body))
-    throw new MendlogError('BAD_REQUEST', 'the body is not a JSON object');
-  return { ...body };
+  if (!isObject(body)) throw new MendlogError('BAD_REQUEST', 'the body is not a JSON object');
+  return body;
+}
+
+function isObject(json: unknown): json is Record<string, unknown> {
+  return typeof json === 'object' && json !== null && !Array.isArray(json);
 }
 
 /** Throws BAD_REQUEST and TOO_LARGE. */
@@ -51,19 +54,21 @@ export async function readBody(request: IncomingMessage): Promise<Buffer> {
     };
     request.on('data', take);
     let hasEnded = false;
-    request.once('end', () => {
+    request.on('end', () => {
       hasEnded = true;
       resolve(chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks));
     });
-    request.once('error', reject);
-    request.once('close', () => {
+    request.on('error', reject);
+    request.on('close', () => {
       if (!hasEnded) reject(new MendlogError('CONNECTION_LOST', 'the request broke off'));
     });
   });
 }
 
 function checkType(request: IncomingMessage): void {
-  const type = ((request.headers['content-type'] ?? '').toLowerCase().split(';')[0] ?? '').trim();
+  const { headers } = request;
+  if (headers['content-type'] === 'application/json' && headers['content-encoding'] === undefined) return;
+  const type = ((headers['content-type'] ?? '').toLowerCase().split(';')[0] ?? '').trim();
   if (!JSON_TYPE.test(type) && !TAKEN_FOR_JSON.includes(type))
     throw unsupported(`a body is application/json, not ${type.slice(0, 100)}`);
   checkEncoding(request);

@@ -2,14 +2,14 @@
 import { callerGone, MendlogError, toMendlogError } from '@mendlog/core';
 import { timers } from '@mendlog/transport/timers';
 import { startSpan } from '@mendlog/transport/tracing';
-import { initTRPC, TRPCError } from '@trpc/server';
-import type { z } from 'zod';
+import { initTRPC } from '@trpc/server';
+import { z } from 'zod';
 import { expectAllowed, type Identity, type Needs } from '../access/identity.js';
 import type { Log } from '../log.js';
 import { type CallerAbandonment, RequestCaller } from '../request-caller.js';
-import { isAudited, tellAudit } from './audit.js';
+import { audited, isAudited, tellAudit } from './audit.js';
 import type { CallGate } from './call-gate.js';
-import { errorShapeOf, trpcCodeOf } from './error-shape.js';
+import { badInput, errorShapeOf } from './error-shape.js';
 
 /** What answers each call, by its path, such as `hints.stats`. */
 export type AnswerTable = ReadonlyMap<string, (input: unknown, caller: RequestCaller) => unknown>;
@@ -33,6 +33,18 @@ export interface CallContext {
   readonly gate: CallGate;
   /** Until when the answer is waited for, in the time of `performance.now()`; Infinity where nobody has said. */
   readonly deadlineMs: number;
+}
+
+export interface Asked {
+  /** Such as `hints.stats`. */
+  readonly path: string;
+  readonly input: unknown;
+}
+
+export interface Shapes {
+  readonly input: z.ZodType;
+  /** Of calls in JSON: what they answer is checked. */
+  readonly output?: z.ZodType;
 }
 
 /**
@@ -69,15 +81,15 @@ export async function admitRequest(ctx: CallContext, path: string, needs: Needs)
 }
 
 /**
- * Begins a call, where there is room for it and somebody waits for it; else it throws REQUEST_TIMEOUT or OVERLOADED. A
- * MendlogError of the call, also one that came from another node, is thrown as it is. What nobody foresaw is logged: the
- * caller gets to see no more than that.
+ * Answers a call that its caller may make. Throws OVERLOADED where there is no room for it, REQUEST_TIMEOUT where nobody waits
+ * for it, and BAD_REQUEST. A MendlogError of the call, also one that came from another node, is thrown as it is. What
+ * nobody foresaw is logged: the caller gets to see no more than that.
  */
-export async function guarded<Result>(
+export async function answerAdmitted(
   ctx: CallContext,
-  path: string,
-  begin: (caller: RequestCaller) => Promise<Result>,
-): Promise<Result> {
+  { path, input }: Asked,
+  shapes: Shapes,
+): Promise<unknown> {
   const { gate, bytes } = ctx;
   const { identity, traceparent: parent } = ctx;
   const span = parent && startSpan(path, { kind: 'server', parent });
@@ -87,16 +99,15 @@ export async function guarded<Result>(
   gate.enter(path, bytes);
   let failure: MendlogError | undefined;
   try {
-    return await begin(caller);
+    const read = compiled(shapes.input).safeParse(input);
+    if (!read.success) throw badInput(read.error);
+    const answer = await answerOf(ctx, path, read.data, caller);
+    return shapes.output === undefined ? answer : fitting(shapes.output, answer);
   } catch (thrown) {
-    const cause = toMendlogError(thrown instanceof TRPCError ? thrown.cause : thrown);
+    const cause = toMendlogError(thrown);
     failure = cause;
     if (cause.code !== 'INTERNAL') throw cause;
-    if (errorShapeOf(thrown).code === 'INTERNAL')
-      ctx.log.warn('a procedure failed', {
-        path,
-        error: thrown instanceof TRPCError ? thrown.cause : thrown,
-      });
+    ctx.log.warn('a procedure failed', { path, error: thrown });
     throw thrown;
   } finally {
     gate.leave(bytes);
@@ -104,50 +115,39 @@ export async function guarded<Result>(
   }
 }
 
-/** Resolves to what the process answers. Throws NOT_FOUND where it has no answer to such calls. */
-export async function answerOf(
+/** What the process answers, or a promise of it. Throws NOT_FOUND where it has no answer to such calls. */
+function answerOf(
   { answers, identity, address, log }: CallContext,
   path: string,
   input: unknown,
   caller: RequestCaller,
-): Promise<unknown> {
+): unknown {
   const answer = answers.get(path);
   if (answer === undefined)
     throw new MendlogError('NOT_FOUND', 'this process is a gateway and holds no replica');
-  if (!isAudited({ path, identity })) return await answer(input, caller);
-  const asked = { path, input, identity, address };
-  try {
-    const answered = await answer(input, caller);
-    tellAudit(log, asked);
-    return answered;
-  } catch (thrown) {
-    tellAudit(log, asked, thrown);
-    throw thrown;
-  }
+  if (!isAudited({ path, identity })) return answer(input, caller);
+  return audited(log, { path, input, identity, address }, () => answer(input, caller));
 }
 
 /** An answer as its schema has it. One that does not fit is a fault of ours, not of the caller. */
-export function fitting<Schema extends z.ZodType>(schema: Schema, answer: unknown): z.output<Schema> {
-  const result = schema.safeParse(answer);
+function fitting(schema: z.ZodType, answer: unknown): unknown {
+  const result = compiled(schema).safeParse(answer);
   if (result.success) return result.data;
   throw new Error('an answer does not fit its schema', { cause: result.error });
+}
+
+const compiledSchemas = new WeakMap<z.ZodType, z.ZodType>();
+
+/** When it is first used: most never are. */
+function compiled(schema: z.ZodType): z.ZodType {
+  const known = compiledSchemas.get(schema);
+  if (known !== undefined) return known;
+  const made = z.compile(schema);
+  compiledSchemas.set(schema, made);
+  return made;
 }
 
 export const t = initTRPC.context<CallContext>().create({
   isDev: false,
   errorFormatter: ({ shape, error }) => ({ ...shape, data: { ...shape.data, mendlog: errorShapeOf(error) } }),
-});
-
-/** A MendlogError becomes the cause of the error of tRPC's whose code fits its HTTP status. */
-export const procedure = t.procedure.use(async ({ ctx, next, path }) => {
-  try {
-    return await guarded(ctx, path, async (caller) => {
-      const result = await next({ ctx: { caller } });
-      if (!result.ok) throw result.error;
-      return result;
-    });
-  } catch (thrown) {
-    if (!(thrown instanceof MendlogError)) throw thrown;
-    throw new TRPCError({ code: trpcCodeOf(thrown), message: thrown.message, cause: thrown });
-  }
 });

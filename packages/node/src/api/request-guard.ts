@@ -24,7 +24,7 @@ export interface RequestGuardOptions {
   readonly limits?: LimitOptions | undefined;
 }
 
-type CallerContext = Pick<CallContext, 'answers' | 'identity' | 'address' | 'refusal' | 'spend'>;
+export type CallerContext = Pick<CallContext, 'answers' | 'identity' | 'address' | 'refusal' | 'spend'>;
 
 const WRONG_SECRET: Refusal = {
   reason: 'wrong-secret',
@@ -65,7 +65,7 @@ export class RequestGuard {
     const address = request.socket.remoteAddress;
     try {
       const identity = this.#identify(shown);
-      this.#callers.set(request, identity);
+      if (way !== 'request') this.#callers.set(request, identity);
       const spend = this.#spending(identity, request, way);
       return { identity, address, answers: this.#answersFor(identity), spend };
     } catch (thrown) {

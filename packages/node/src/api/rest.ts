@@ -6,13 +6,12 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type ErrorShape, MendlogError } from '@mendlog/core';
 import { timers } from '@mendlog/transport/timers';
-import { answerAdmitted } from './answer-call.js';
 import { errorShapeOf } from './error-shape.js';
 import { hasBody, readJsonBody } from './json-body.js';
 import { readLines } from './lines-body.js';
 import { openApiDocument } from './openapi.js';
 import { PROBLEM_TYPE, problemOf, retryAfterOf } from './problems.js';
-import { admitRequest, type CallContext } from './procedure.js';
+import { admitRequest, answerAdmitted, type CallContext } from './procedure.js';
 import { ROUTES, type Route } from './routes.js';
 
 const REFUSED_BODY_MS = 1000;
@@ -26,10 +25,9 @@ export async function answerRest(
   context: CallContext,
 ): Promise<void> {
   try {
-    const query = queryIn(request.url ?? '/');
+    const { path, query } = targetOf(request.url ?? '/');
     // Node.js sends the head alone of an answer to HEAD.
     const method = request.method === 'HEAD' ? 'GET' : (request.method ?? 'GET');
-    const path = pathIn(request.url ?? '/');
     if (path === DOCUMENT_PATH) {
       if (method !== 'GET') throw methodNotAllowed(path, ['GET']);
       sendJson(response, 200, openApiDocument());
@@ -39,7 +37,8 @@ export async function answerRest(
     await admitRequest(context, route.call, route.needs);
     const given = await givenBy(request, query, route);
     checkNotContradicted(parameters, given);
-    const answer = await answerAdmitted(context, { path: route.call, input: { ...given, ...parameters } });
+    const input = Object.assign(given, parameters);
+    const answer = await answerAdmitted(context, { path: route.call, input }, route.shapes);
     const status = route.statusOf?.(answer) ?? route.status;
     if (route.output === undefined) sendText(response, status, String(answer));
     else sendJson(response, status, answer);
@@ -142,7 +141,7 @@ for (const route of ROUTES) {
 function findRoute(method: string, path: string): { route: Route; parameters: Record<string, string> } {
   const given = path.split('/');
   const matching = (ROUTES_BY_LENGTH.get(given.length) ?? []).filter(({ segments }) =>
-    segments.every((segment, i) => segment === given[i] || segment.startsWith(':')),
+    segments.every((segment, i) => segment === given[i] || segment[0] === ':'),
   );
   if (matching.length === 0)
     throw new MendlogError('NOT_FOUND', `there is no path ${path}: /openapi.json lists all`);
@@ -166,10 +165,14 @@ function methodNotAllowed(path: string, methods: readonly string[]): MendlogErro
   return new MendlogError('METHOD_NOT_ALLOWED', `${path} takes ${allow}`, { details: { allow } });
 }
 
+function targetOf(target: string): { path: string; query: Record<string, string> } {
+  // Nothing but a path, as most are.
+  if (/^\/[\w./~-]*$/.test(target)) return { path: target, query: {} };
+  return { query: queryIn(target), path: pathIn(target) };
+}
+
 /** The parameters behind the path. Throws BAD_REQUEST, also where one is given twice. */
 function queryIn(target: string): Record<string, string> {
-  // Nothing but a path, as most are.
-  if (/^\/[\w./~-]*$/.test(target)) return {};
   // A path that begins with two slashes is no host.
   const url = target.startsWith('/') ? `http://node${target}` : target;
   if (!URL.canParse(url)) throw new MendlogError('BAD_REQUEST', 'the request target is not a path');

@@ -5,6 +5,7 @@ import type { Needs } from '../access/identity.js';
 import { jsonCalls } from '../calls/all-calls.js';
 import { type JsonCall, type Place, Text } from '../calls/json-call.js';
 import { NoInput } from '../calls/shapes.js';
+import type { Shapes } from './procedure.js';
 
 export interface Route {
   readonly method: string;
@@ -13,6 +14,7 @@ export interface Route {
   /** What is asked there, such as `hints.stats`. */
   readonly call: string;
   readonly needs: Needs;
+  readonly shapes: Shapes;
   readonly summary: string;
   /** See JsonCall. */
   readonly linesAs?: string;
@@ -42,6 +44,7 @@ function routeAt(place: Place, call: string, declared: Declared): Route {
     path,
     call,
     needs,
+    shapes: { input, output },
     summary,
     ...(linesAs === undefined ? {} : { linesAs }),
     ...(input === NoInput ? {} : { input }),

@@ -2,11 +2,12 @@
  * A call in JSON, declared once: what it takes and answers, and where REST has it. It is a procedure of tRPC's too, for standard
  * clients. What answers it stands in a table of the same shape (Answers).
  */
-import type { ErrorCode } from '@mendlog/core';
+import { type ErrorCode, MendlogError } from '@mendlog/core';
+import { getTRPCErrorFromUnknown, TRPCError } from '@trpc/server';
 import { z } from 'zod';
 import type { Needs } from '../access/identity.js';
-import { admitRequest, answerOf, type CallContext, fitting, procedure } from '../api/procedure.js';
-import type { RequestCaller } from '../request-caller.js';
+import { trpcCodeOf } from '../api/error-shape.js';
+import { admitRequest, answerAdmitted, type CallContext, t } from '../api/procedure.js';
 
 type Method = 'GET' | 'POST' | 'PUT' | 'DELETE';
 /** `:name` stands for one path segment. */
@@ -34,30 +35,43 @@ export interface JsonCall<Input extends z.ZodType, Output extends z.ZodType> {
 /** What REST answers as it is, and not as JSON. */
 export const Text = z.string();
 
-interface Asked {
-  readonly ctx: CallContext & { readonly caller: RequestCaller };
+interface AskedByTrpc {
+  readonly ctx: CallContext;
   readonly path: string;
-  readonly input: unknown;
+  readonly getRawInput: () => Promise<unknown>;
 }
 
-function answeredAs<Output extends z.ZodType>(output: Output) {
-  return async ({ ctx, path, input }: Asked) => fitting(output, await answerOf(ctx, path, input, ctx.caller));
+/**
+ * Answers as REST does. tRPC's own function would pass the call through middlewares, each of which copies it and its context
+ * property by property: that costs more than storing the record.
+ */
+function answering(call: JsonCall<z.ZodType, z.ZodType>) {
+  return async ({ ctx, path, getRawInput }: AskedByTrpc) => {
+    try {
+      await admitRequest(ctx, path, call.needs);
+      return await answerAdmitted(ctx, { path, input: await getRawInput() }, call);
+    } catch (thrown) {
+      if (!(thrown instanceof MendlogError)) throw getTRPCErrorFromUnknown(thrown);
+      // Standard clients expect the issues of zod as the message.
+      const { message } = thrown.cause instanceof z.ZodError ? thrown.cause : thrown;
+      throw new TRPCError({ code: trpcCodeOf(thrown), message, cause: thrown });
+    }
+  };
 }
 
-/** Before its input is looked at. */
-function admitting(needs: Needs) {
-  return procedure.use(async ({ ctx, next, path }) => {
-    await admitRequest(ctx, path, needs);
-    return await next();
-  });
+/** A procedure of tRPC's lends its definition and its types, and is not called. */
+function neverCalled<Output>(): Output {
+  throw new TypeError('a call is answered by its declaration');
 }
 
 export function query<Input extends z.ZodType, Output extends z.ZodType>(call: JsonCall<Input, Output>) {
-  const built = admitting(call.needs).input(call.input).query(answeredAs(call.output));
-  return Object.assign(built, { declared: { type: 'query', ...call } as const });
+  const built = t.procedure.input(call.input).query(neverCalled<z.output<Output>>);
+  const procedure: typeof built = Object.assign(answering(call), built);
+  return Object.assign(procedure, { declared: { type: 'query', ...call } as const });
 }
 
 export function mutation<Input extends z.ZodType, Output extends z.ZodType>(call: JsonCall<Input, Output>) {
-  const built = admitting(call.needs).input(call.input).mutation(answeredAs(call.output));
-  return Object.assign(built, { declared: { type: 'mutation', ...call } as const });
+  const built = t.procedure.input(call.input).mutation(neverCalled<z.output<Output>>);
+  const procedure: typeof built = Object.assign(answering(call), built);
+  return Object.assign(procedure, { declared: { type: 'mutation', ...call } as const });
 }

@@ -1,9 +1,12 @@
 /** The ways in and out of a cluster, and the load that each is measured with. Reads are of records drawn at random. */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
 import type { Partition } from '@mendlog/client';
 import type { AppRouter } from '@mendlog/node';
 import { createTRPCClient, createWSClient, httpBatchLink, type TRPCClient, wsLink } from '@trpc/client';
 import { WebSocket } from 'ws';
 import { ClosedLoop } from '../cluster/closed-loop.js';
+import { freePorts } from '../cluster/free-ports.js';
 import { type Answered, numberedScript, postScript, wrk } from '../cluster/wrk.js';
 import { RECORDS, type Site, VALUE } from './site.js';
 
@@ -28,22 +31,59 @@ const WRITE = { partitionId: 'written', message: VALUE };
 const drawn = () => String(1 + Math.floor(Math.random() * RECORDS));
 
 export const DOORS: readonly Door[] = [
-  ...doors('client append', [1, 64, 1024], byClient('written', (log) => log.append(VALUE))),
-  ...doors('client put', [64, 1024], byClient('replaced', (keys) => keys.put(drawn(), VALUE))),
-  ...doors('client get', [64, 1024], byClient('keys', (keys) => keys.get(drawn()))),
-  ...doors('client read by id', [64, 1024], byClient('log', (log) => log.read(drawn()))),
-  ...doors('client scan', [1], passes((log) => log.scan())),
-  ...doors('client tail, backlog', [1], passes((log) => log.tail({ from: 'start' }))),
+  ...doors(
+    'client append',
+    [1, 64, 1024],
+    byClient('written', (log) => log.append(VALUE)),
+  ),
+  ...doors(
+    'client put',
+    [64, 1024],
+    byClient('replaced', (keys) => keys.put(drawn(), VALUE)),
+  ),
+  ...doors(
+    'client get',
+    [64, 1024],
+    byClient('keys', (keys) => keys.get(drawn())),
+  ),
+  ...doors(
+    'client read by id',
+    [64, 1024],
+    byClient('log', (log) => log.read(drawn())),
+  ),
+  ...doors(
+    'client scan',
+    [1],
+    passes((log) => log.scan()),
+  ),
+  ...doors(
+    'client tail, backlog',
+    [1],
+    passes((log) => log.tail({ from: 'start' })),
+  ),
+  ...doors('REST of an empty server', [256], emptyServer),
   ...(['node', 'gateway'] as const).flatMap((at) => [
     ...doors(`REST write, ${at}`, [256], byRest(at, 'written', { path: 'write', script: postScript(WRITE) })),
     ...doors(`REST get, ${at}`, [256], byRest(at, 'keys', { path: 'keys/keys/' })),
     ...doors(`REST read by id, ${at}`, [256], byRest(at, 'log', { path: 'read/log/' })),
   ]),
   ...(['HTTP', 'WebSocket'] as const).flatMap((way) => [
-    ...doors(`tRPC write, ${way}`, [256], byTrpc(way, 'written', ({ records }) => records.append.mutate(WRITE))),
-    ...doors(`tRPC read by id, ${way}`, [256], byTrpc(way, 'log', ({ records }) => records.read.query({ partitionId: 'log', id: drawn() }))),
+    ...doors(
+      `tRPC write, ${way}`,
+      [256],
+      byTrpc(way, 'written', ({ records }) => records.append.mutate(WRITE)),
+    ),
+    ...doors(
+      `tRPC read by id, ${way}`,
+      [256],
+      byTrpc(way, 'log', ({ records }) => records.read.query({ partitionId: 'log', id: drawn() })),
+    ),
   ]),
-  ...doors('100 KB append', [256], byClient('large', (log) => log.append(LARGE_VALUE))),
+  ...doors(
+    '100 KB append',
+    [256],
+    byClient('large', (log) => log.append(LARGE_VALUE)),
+  ),
 ];
 
 function doors(name: string, levels: readonly number[], run: Run): Door[] {
@@ -76,10 +116,28 @@ function byRest(
   { path, script = numberedScript(RECORDS) }: { path: string; script?: string },
 ): Run {
   return (site, { outstanding: connections, seconds }) =>
-    wrk(`${at === 'node' ? site.nodeUrl(partition) : site.gatewayUrl}/api/${path}`, { script, connections, seconds });
+    wrk(`${at === 'node' ? site.nodeUrl(partition) : site.gatewayUrl}/api/${path}`, {
+      script,
+      connections,
+      seconds,
+    });
 }
 
-function byTrpc(way: 'HTTP' | 'WebSocket', partition: string, call: (client: TRPCClient<AppRouter>) => Promise<unknown>): Run {
+/** What node:http does on this machine where nothing is stored: no row of REST can be higher. */
+async function emptyServer(_: Site, { outstanding: connections, seconds }: Load): Promise<Answered> {
+  await using server = createServer((request, response) =>
+    request.resume().on('end', () => response.end('{}')),
+  );
+  const [port] = await freePorts(1);
+  await once(server.listen(port, '127.0.0.1'), 'listening');
+  return await wrk(`http://127.0.0.1:${port}`, { script: postScript(WRITE), connections, seconds });
+}
+
+function byTrpc(
+  way: 'HTTP' | 'WebSocket',
+  partition: string,
+  call: (client: TRPCClient<AppRouter>) => Promise<unknown>,
+): Run {
   return async (site, load) => {
     const url = `${site.nodeUrl(partition)}/trpc`;
     const socket = way === 'HTTP' ? undefined : createWSClient({ url: url.replace('http', 'ws') });

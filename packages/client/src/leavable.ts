@@ -12,16 +12,21 @@ export function leavable<Value>(
   checkSignal(signal);
   const left = new AbortController();
   const either = signal === undefined ? left.signal : AbortSignal.any([signal, left.signal]);
-  const values = untilLeft(begin(either), left.signal);
+  const values = begin(either);
+  // Whoever waits when the consumer leaves is told that there is no more, and not that something was aborted.
+  const unlessLeft = (thrown: unknown) => {
+    if (!left.signal.aborted) throw thrown;
+    return { done: true, value: undefined } as const;
+  };
   return {
-    next: () => values.next(),
+    next: () => values.next().catch(unlessLeft),
     return() {
       left.abort();
-      return values.return();
+      return values.return().catch(unlessLeft);
     },
     throw(thrown) {
       left.abort();
-      return values.throw(thrown);
+      return values.throw(thrown).catch(unlessLeft);
     },
     [Symbol.asyncIterator]() {
       return this;
@@ -30,16 +35,4 @@ export function leavable<Value>(
       await this.return();
     },
   };
-}
-
-/** Whoever waits when the consumer leaves is told that there is no more, and not that something was aborted. */
-async function* untilLeft<Value>(
-  values: AsyncGenerator<Value, void, undefined>,
-  left: AbortSignal,
-): AsyncGenerator<Value, void, undefined> {
-  try {
-    yield* values;
-  } catch (thrown) {
-    if (!left.aborted) throw thrown;
-  }
 }

@@ -3,12 +3,11 @@ import {
   checkPartitionName,
   type Draft,
   decodeFrame,
-  decodePacked,
+  decodeItems,
   draftOf,
   formatVersion,
   frameIsTombstone,
   frameVersion,
-  itemsOf,
   type Level,
   MendlogError,
   messageOf,
@@ -224,7 +223,7 @@ export class Partition<T> {
       const { packed, next } = await untilAborted(signal, () =>
         this.#options.pool.read(this.name, ask, signal),
       );
-      return { frames: decodePacked(packed).flatMap((group) => [...itemsOf(group)]), next };
+      return { frames: decodeItems(packed), next };
     });
     for await (const frames of pages)
       for (const frame of frames) {
@@ -245,16 +244,13 @@ export class Partition<T> {
   }
 
   async *#tailed(options: TailOptions): AsyncGenerator<TailedRecord<T>, void, undefined> {
-    for await (const { frame, cursor } of new Tail(this.name, this.#options.pool, options).frames()) {
-      if (!frameIsTombstone(frame)) {
-        const record = this.#reader.readOr(frame, options.onUnreadable);
-        if (record !== undefined) yield { ...record, cursor };
-        continue;
+    for await (const page of new Tail(this.name, this.#options.pool, options).pages())
+      for (const { frame, cursor } of page) {
+        const record = frameIsTombstone(frame)
+          ? deletedKey(frame)
+          : this.#reader.readOr(frame, options.onUnreadable);
+        if (record !== undefined) yield Object.assign(record, { cursor });
       }
-      const { version, timeMs, key } = decodeFrame(frame);
-      const record = { version: formatVersion(version), id: version.counter, timeMs, cursor };
-      yield { ...record, ...(key === undefined ? {} : { key }), deleted: true };
-    }
   }
 
   /** How large the partition is, and its options; undefined where there is none of this name. */
@@ -341,6 +337,11 @@ async function settled(
 function aborted(signal: AbortSignal | undefined): MendlogError {
   const why = 'the caller has aborted the write: its outcome is unknown';
   return new MendlogError('CONNECTION_LOST', why, { cause: signal?.reason });
+}
+
+function deletedKey(frame: Uint8Array): DeletedKey {
+  const { version, timeMs, key = '' } = decodeFrame(frame);
+  return { version: formatVersion(version), id: version.counter, timeMs, key, deleted: true };
 }
 
 const NO_VALUE = new Uint8Array(0);

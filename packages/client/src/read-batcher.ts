@@ -38,7 +38,7 @@ export class ReadBatcher {
       (span) =>
         new Promise((resolve, reject) => {
           if (this.#lanes.size === 0) timers.setImmediate(() => this.#send());
-          const name = `${JSON.stringify(level)} ${partition}`;
+          const name = level === undefined ? partition : `${JSON.stringify(level)} ${partition}`;
           let lane = this.#lanes.get(name);
           if (lane === undefined) {
             lane = { partition, level, reads: [] };

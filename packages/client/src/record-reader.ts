@@ -1,9 +1,9 @@
 /** Frames as the records that an app gets to see. */
 import {
-  decodeFrame,
   formatVersion,
   MendlogError,
   messageOf,
+  readFrame,
   type Version,
   versionAfter,
   versionBefore,
@@ -37,7 +37,7 @@ export class RecordReader<T> {
   /** Throws MALFORMED where the codec cannot read the value. */
   read(frame: Uint8Array): ReadRecord<T> {
     const { partition, codec, seen } = this.#options;
-    const { version, timeMs, value, key } = decodeFrame(frame);
+    const { version, timeMs, value, key } = readFrame(frame);
     seen.note(partition, version.counter);
     let decoded: T;
     try {

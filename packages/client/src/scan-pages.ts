@@ -1,5 +1,6 @@
 /** The records of a range, page by page. Whoever has read two pages reads on, most likely: the next one is fetched ahead then. */
 import { frameIsTombstone, LIMITS, type Version, type VersionRange } from '@mendlog/core';
+import { timers } from '@mendlog/transport/timers';
 
 export interface ScanPage {
   readonly frames: readonly Uint8Array[];
@@ -44,6 +45,9 @@ export async function* scanPages(
       coming = pageAt(pages);
       // Nobody may come back for it.
       coming.catch(() => undefined);
+      // The request leaves at the end of a turn, and a reader who awaits nothing else would let none end.
+      await timers.nextTurn();
+      await timers.nextTurn();
       yield given;
     }
   }

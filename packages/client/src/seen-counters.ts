@@ -8,12 +8,14 @@ const PARTITIONS_MAX = 65_536;
 
 export class SeenCounters {
   readonly #counters = new Map<string, number>();
+  #last: string | undefined;
 
   note(partition: string, counter: number): void {
     const seen = this.#counters.get(partition);
     if (seen !== undefined && seen >= counter) return;
     // The last one noted is the last in the map.
-    this.#counters.delete(partition);
+    if (partition !== this.#last) this.#counters.delete(partition);
+    this.#last = partition;
     this.#counters.set(partition, counter);
     if (this.#counters.size <= PARTITIONS_MAX) return;
     for (const oldest of this.#counters.keys()) {

@@ -79,8 +79,8 @@ export class TailPlaces {
   }
 
   /** Of the serving replica, behind this record. */
-  cursorAt(place: TailPlace): TailCursor {
-    return { ...place, lowWater: this.#lowWater, others: this.#others };
+  cursorAt({ node, storeId, arrival, ordinal }: TailPlace): TailCursor {
+    return { node, storeId, arrival, ordinal, lowWater: this.#lowWater, others: this.#others };
   }
 
   /**

@@ -91,7 +91,8 @@ export class Tail {
     this.#replicas = new TailReplicas(pool, partition);
   }
 
-  async *frames(): AsyncGenerator<TailedFrame, void, undefined> {
+  /** Each page is to be read to its end before the next one is asked for. */
+  async *pages(): AsyncGenerator<Iterable<TailedFrame>, void, undefined> {
     const { from = 'now' } = this.#options;
     if (from !== 'now' && from !== 'start') this.#places = TailPlaces.fromCursor(from);
     await this.#pool.ready();
@@ -132,7 +133,7 @@ export class Tail {
   }
 
   /** Ends when the replica serves no more. Throws what is no passing trouble. */
-  async *#servedBy(node: PoolNode): AsyncGenerator<TailedFrame, void, undefined> {
+  async *#servedBy(node: PoolNode): AsyncGenerator<Iterable<TailedFrame>, void, undefined> {
     const after = this.#places.of(node.id);
     this.#places.serve(node.id);
     const lost = new AbortController();
@@ -154,7 +155,7 @@ export class Tail {
       )) {
         this.#troubleSinceMs = undefined;
         this.#failures = 0;
-        yield* this.#given(node, item);
+        yield this.#given(node, item);
       }
       throw new MendlogError('CONNECTION_LOST', `${node.connection.url} has ended the tail`);
     } catch (thrown) {

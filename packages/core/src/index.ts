@@ -221,6 +221,7 @@ export {
 } from './digest/merkle-layout.js';
 export { createOracleKernel } from './digest/oracle.js';
 export { prefixDigest } from './digest/prefix-digest.js';
+export { rowCount } from './digest/row-count.js';
 export { SketchDecoder, type SketchItem } from './digest/sketch-decoder.js';
 export {
   ERROR_CODES,
@@ -304,8 +305,10 @@ export {
   type VersionRange,
 } from './protocol/listing.js';
 export {
+  decodeItems,
   decodePacked,
   encodeDrafts,
+  encodeItems,
   encodePacked,
   itemAt,
   itemStart,
@@ -337,6 +340,7 @@ export {
   frameKeyAt,
   frameVersion,
   type LogRecord,
+  readFrame,
   writeDraftFloor,
   writeFrame,
 } from './record.js';

@@ -16,6 +16,7 @@
  */
 import { MendlogError } from './errors.js';
 import { LIMITS } from './limits.js';
+import { BufferViews } from './protocol/buffer-views.js';
 import {
   APPEND_KEY_BYTES,
   APPEND_NAMESPACE,
@@ -61,6 +62,8 @@ export const FRAME_BYTES_MAX =
 const DRAFT_ZEROS_AT = FRAME_VERSION_AT + 8;
 const UINT32 = 2 ** 32;
 const NO_KEY = new Uint8Array(0);
+/** Frames are mostly read one after another, out of one message. */
+const views = new BufferViews();
 
 /** Writes the frame of a record without a key at `offset` and returns where it ends. The caller provides the room. */
 export function writeFrame(out: Uint8Array, offset: number, record: LogRecord): number {
@@ -161,9 +164,10 @@ export function isStamped(view: DataView, start: number): boolean {
 
 /** Checks a frame and reads its version. Throws MALFORMED. */
 export function frameVersion(frame: Uint8Array): Version {
-  const view = new DataView(frame.buffer, frame.byteOffset, frame.byteLength);
-  checkFrame(view, 0, frame.length);
-  return readVersion(view, FRAME_VERSION_AT);
+  const view = views.of({ bytes: frame });
+  const at = frame.byteOffset;
+  checkFrame(view, at, at + frame.length);
+  return readVersion(view, at + FRAME_VERSION_AT);
 }
 
 /**
@@ -241,20 +245,30 @@ export function frameIsTombstone(bytes: Uint8Array, start = 0): boolean {
 
 /** The record of a frame; its value is a view on the frame's bytes. Throws MALFORMED. */
 export function decodeFrame(frame: Uint8Array): LogRecord {
-  const view = new DataView(frame.buffer, frame.byteOffset, frame.byteLength);
-  checkFrame(view, 0, frame.length);
-  const version = readVersion(view, FRAME_VERSION_AT);
-  const timeMs = readCounter(view, FRAME_TIME_AT);
-  if (!frameHasKey(frame)) return { version, timeMs, value: frame.subarray(FRAME_HEADER_BYTES) };
-  const { namespace, from, to, attempt, isTombstone } = frameKeyAt(frame, 0);
-  const key = frame.subarray(from, to);
-  const value = frame.subarray(to);
-  if (namespace === APPEND_NAMESPACE)
-    return { version, timeMs, value, append: { id: new Uint8Array(key), attempt } };
-  const text = keyText(key);
-  return isTombstone
-    ? { version, timeMs, value, key: text, tombstone: true }
-    : { version, timeMs, value, key: text };
+  const { version, timeMs, value, key } = readFrame(frame);
+  if (key !== undefined)
+    return frameIsTombstone(frame)
+      ? { version, timeMs, value, key, tombstone: true }
+      : { version, timeMs, value, key };
+  if (!frameHasKey(frame)) return { version, timeMs, value };
+  const { from, to, attempt } = frameKeyAt(frame, 0);
+  return { version, timeMs, value, append: { id: new Uint8Array(frame.subarray(from, to)), attempt } };
+}
+
+/** What readers get to see of a frame: without the append key, whose copy would cost more than all the rest. Throws MALFORMED. */
+export function readFrame(
+  frame: Uint8Array,
+): Pick<LogRecord, 'version' | 'timeMs' | 'value'> & { readonly key: string | undefined } {
+  const view = views.of({ bytes: frame });
+  const at = frame.byteOffset;
+  checkFrame(view, at, at + frame.length);
+  const keyAt = frameHasKey(frame) ? frameKeyAt(frame, 0) : undefined;
+  return {
+    version: readVersion(view, at + FRAME_VERSION_AT),
+    timeMs: readCounter(view, at + FRAME_TIME_AT),
+    key: keyAt?.namespace === PUT_NAMESPACE ? keyText(frame.subarray(keyAt.from, keyAt.to)) : undefined,
+    value: frame.subarray(keyAt?.to ?? FRAME_HEADER_BYTES),
+  };
 }
 
 function checkValueBytes(bytes: number): void {

@@ -149,9 +149,17 @@ export function readCounter(view: DataView, offset: number): number {
   return number;
 }
 
+/** As a rule a record has the origin of the one before it. */
+let lastRead = { high: 0, low: 0, origin: ORIGIN_LOWEST };
+
 function readOrigin(view: DataView, offset: number): string {
   const high = view.getUint32(offset);
   const low = view.getUint32(offset + 4);
+  if (high !== lastRead.high || low !== lastRead.low) lastRead = { high, low, origin: originOf(high, low) };
+  return lastRead.origin;
+}
+
+function originOf(high: number, low: number): string {
   const known = originOfBits.get(high)?.get(low);
   if (known !== undefined) return known;
   const origin = originFromBits((BigInt(high) << 32n) | BigInt(low));

@@ -1,8 +1,10 @@
 /**
  * Partitions as a whole: all records of each and what stands for them, taken at one moment. Many small ones fit one message.
  */
+
 import { PAGE_BYTES_MAX, type RangeStore } from '../coordination/answer-range-question.js';
 import { ROW_BYTES } from '../digest/kernel.js';
+import { rowCount } from '../digest/row-count.js';
 import { MendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import type { Store } from '../ports/store.js';
@@ -30,7 +32,7 @@ export function sideSummary(store: Pick<Store, 'summary'>, partition: string): S
 
 /** How many records a side holds. */
 export function recordsOf({ root }: Pick<SideSummary, 'root'>): number {
-  return Number(new DataView(root.buffer, root.byteOffset, root.length).getBigUint64(ROW_BYTES - 8, true));
+  return rowCount(root);
 }
 
 /** The first of these partitions, one at least: as many as fit a page. Of one that does not fit some records are missing. */

@@ -1,8 +1,14 @@
 /** What a replica says of ranges, out of its store. */
-import type { DigestKernel } from '../digest/kernel.js';
+import { type DigestKernel, ROW_BYTES } from '../digest/kernel.js';
 import { LIMITS } from '../limits.js';
 import type { Page, Store } from '../ports/store.js';
-import { type Listing, rowOfEntries, type VersionRange } from '../protocol/listing.js';
+import {
+  LISTING_ENTRY_BYTES,
+  type Listing,
+  rowsOfEntries,
+  type VersionRange,
+  versionsOfEntries,
+} from '../protocol/listing.js';
 import { frameVersion } from '../record.js';
 import { formatVersion, type Version } from '../version.js';
 import type {
@@ -53,18 +59,49 @@ interface Ranges {
   readonly ranges: readonly VersionRange[];
 }
 
-export function pagesOf(store: RangeStore, kernel: DigestKernel, { partition, ranges }: Ranges): RangePage[] {
-  const pages: RangePage[] = [];
+/** A page, and the listing of what it proves. */
+interface ListedPage extends Page {
+  readonly listing: Listing;
+}
+
+export function pagesOf(store: RangeStore, kernel: DigestKernel, asked: Ranges): RangePage[] {
+  const pages = pagesOfIds(store, asked) ?? pagesOneByOne(store, asked);
+  const digests = digestsOfListings(
+    kernel,
+    pages.map(({ listing }) => listing),
+  );
+  return pages.map(({ frames, truncated }, i) => ({ frames, truncated, digest: digests[i] as RangeDigest }));
+}
+
+/** Ranges of one counter each, in one read of the store. Undefined for others, and where a record is damaged or has no room. */
+function pagesOfIds(store: RangeStore, { partition, ranges }: Ranges): ListedPage[] | undefined {
+  if (ranges.some(({ from, to }) => from.counter !== to.counter)) return undefined;
+  const listings = ranges.map((range) => store.list(partition, range));
+  const versions = versionsOfEntries(listings.map(({ entries }) => entries));
+  if (versions.length > LIMITS.batchRecordsMax || listings.some(({ truncated }) => truncated))
+    return undefined;
+  const frames = store.readVersions(partition, versions, PAGE_BYTES_MAX);
+  if (frames.length < versions.length) return undefined;
+  let end = 0;
+  return listings.map((listing) => {
+    const start = end;
+    end += listing.entries.length / LISTING_ENTRY_BYTES;
+    return { frames: frames.slice(start, end), truncated: false, listing };
+  });
+}
+
+function pagesOneByOne(store: RangeStore, { partition, ranges }: Ranges): ListedPage[] {
+  const pages: ListedPage[] = [];
   let bytes = 0;
   let records = 0;
   for (const range of ranges) {
     if (bytes >= PAGE_BYTES_MAX || records >= LIMITS.batchRecordsMax) break;
     const limit = Math.min(range.limit, LIMITS.batchRecordsMax - records);
     const page = store.readRange(partition, { ...range, limit }, PAGE_BYTES_MAX - bytes);
-    records += page.frames.length;
-    const digest = digestOf(kernel, store.list(partition, provenRange(range, page)));
-    pages.push({ ...page, digest });
-    for (const { length } of page.frames) bytes += length;
+    const { frames, truncated } = page;
+    records += frames.length;
+    pages.push({ frames, truncated, listing: store.list(partition, provenRange(range, page)) });
+    for (const { length } of frames) bytes += length;
   }
   return pages;
 }
@@ -74,11 +111,23 @@ export function digestsOf(
   kernel: DigestKernel,
   { partition, ranges }: Ranges,
 ): RangeDigest[] {
-  return ranges.map((range) => digestOf(kernel, store.list(partition, range)));
+  return digestsOfListings(
+    kernel,
+    ranges.map((range) => store.list(partition, range)),
+  );
 }
 
-function digestOf(kernel: DigestKernel, { entries, ...rest }: Listing): RangeDigest {
-  return { row: rowOfEntries(kernel, entries), ...rest };
+function digestsOfListings(kernel: DigestKernel, listings: readonly Listing[]): RangeDigest[] {
+  const rows = rowsOfEntries(
+    kernel,
+    listings.map(({ entries }) => entries),
+  );
+  return listings.map(({ truncated, trimmedTo, head }, i) => ({
+    row: rows.subarray(i * ROW_BYTES, (i + 1) * ROW_BYTES),
+    truncated,
+    trimmedTo,
+    head,
+  }));
 }
 
 /** As many as fit PAGE_BYTES_MAX, the last of them perhaps beyond. */

@@ -197,7 +197,7 @@ export class KeyReads {
   /** The number of an ask that its round waits for. */
   #wait(what: Omit<RoundAsk, 'sinceMs'>): number {
     const id = this.#nextAsk++;
-    const ask = { ...what, sinceMs: this.#ports.elapsedMs() };
+    const ask = { sinceMs: this.#ports.elapsedMs(), ...what };
     what.round.waiting.set(id, ask);
     this.#asks.set(id, ask);
     return id;

@@ -68,7 +68,7 @@ export class RangeRead extends AskedReplicas<RangeAsk, RangeAnswer> {
   }
 
   get outcomes(): RangeOutcome[] {
-    return this.#tasks.flatMap(({ outcome }) => outcome ?? []);
+    return this.#tasks.map(({ outcome }) => outcome).filter((outcome) => outcome !== undefined);
   }
 
   /** Whether anything of it is from this node, or may come from there. */
@@ -94,9 +94,9 @@ export class RangeRead extends AskedReplicas<RangeAsk, RangeAnswer> {
     this.#page = { node, pages };
     const { open } = this;
     const ranges = pages.map((page, i) => {
-      const proven = provenRange((open[i] as RangeTask).range, page);
+      const { from, to, limit } = provenRange((open[i] as RangeTask).range, page);
       const trimmedTo = Math.min(page.digest.trimmedTo + 1, Number.MAX_SAFE_INTEGER);
-      return { ...proven, from: laterVersion(proven.from, { counter: trimmedTo, origin: ORIGIN_LOWEST }) };
+      return { from: laterVersion(from, { counter: trimmedTo, origin: ORIGIN_LOWEST }), to, limit };
     });
     return { ask: 'digests', partition: this.partition, ranges };
   }
@@ -107,7 +107,7 @@ export class RangeRead extends AskedReplicas<RangeAsk, RangeAnswer> {
     const { open } = this;
     const others = [...this.answers.values()].flatMap((one) => (one.ask === 'digests' ? [one.digests] : []));
     for (const [i, page] of pages.entries()) {
-      const digests = others.flatMap(({ [i]: digest }) => digest ?? []);
+      const digests = others.map((all) => all[i]).filter((digest) => digest !== undefined);
       open[i]?.settle(page, digests);
     }
     this.#chosen = [node, ...this.answers.keys()];

@@ -66,7 +66,7 @@ export class RangeReads {
   /** Calls back once, with an outcome for each range in order. Returns the read's number. */
   submit(request: RangeReadRequest, answer: (result: RangeReadResult) => void): number {
     const id = this.#nextRead++;
-    const { partition, level } = request;
+    const { partition, ranges, level, repair, caller = PATIENT } = request;
     const end = (result: RangeReadResult) => {
       answer(result);
       if (result.ok && this.#ports.comparesAll()) this.#compareAll(request);
@@ -74,7 +74,7 @@ export class RangeReads {
     try {
       const replicas = this.#ports.primaries(partition);
       const needed = answersNeeded(level, replicas.length);
-      this.#begin({ ...request, caller: request.caller ?? PATIENT, id, replicas, needed, end });
+      this.#begin({ id, partition, ranges, replicas, needed, repair, caller, end });
     } catch (thrown) {
       answer({ ok: false, error: toMendlogError(thrown).toShape() });
     }

@@ -1,4 +1,5 @@
 /** One range of a read: what is left to be asked of it, and what becomes of it. */
+import { rowCount } from '../digest/row-count.js';
 import { MendlogError } from '../errors.js';
 import type { VersionRange } from '../protocol/listing.js';
 import { rangeBeyond } from '../quorum/range-read.js';
@@ -42,16 +43,19 @@ export class RangeTask {
   /** The page of one replica is that of all, where they hold the same in the range that it proves. */
   settle(page: RangePage, others: readonly RangeDigest[]): void {
     const { frames, truncated, digest } = page;
-    if (digest.truncated || countOf(digest) !== frames.length) return;
+    if (digest.truncated || rowCount(digest.row) !== frames.length) return;
     if (others.some((other) => other.truncated || !isSameRow(digest.row, other.row))) return;
     const last = frames.at(-1);
-    const digests = [digest, ...others];
-    const trimmedTo = Math.max(...digests.map((one) => one.trimmedTo));
+    let { trimmedTo, head } = digest;
+    for (const other of others) {
+      trimmedTo = Math.max(trimmedTo, other.trimmedTo);
+      head = Math.max(head, other.head);
+    }
     this.outcome = {
       frames,
       next:
         truncated && last !== undefined ? rangeBeyond(this.range, frameVersion(last), trimmedTo) : undefined,
-      isKnown: Math.max(...digests.map(({ head }) => head)) > trimmedTo,
+      isKnown: head > trimmedTo,
       repaired: false,
     };
   }
@@ -71,10 +75,7 @@ export function cutPage(
   return { page: frames, next };
 }
 
-function countOf({ row }: RangeDigest): number {
-  return Number(new DataView(row.buffer, row.byteOffset, row.length).getBigUint64(16, true));
-}
-
 function isSameRow(a: Uint8Array, b: Uint8Array): boolean {
-  return a.length === b.length && a.every((byte, i) => byte === b[i]);
+  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
+  return a.length === b.length;
 }

@@ -22,6 +22,7 @@ import {
   versionAfter,
   writeVersion,
 } from '../version.js';
+import { packItems } from './packed.js';
 
 export const LISTING_ENTRY_BYTES = VERSION_BYTES + TAG_BYTES;
 
@@ -74,18 +75,36 @@ export function packListingEntries(entries: readonly ListingEntry[]): Uint8Array
 export function tagsOfEntries(entries: Uint8Array): Uint8Array {
   const records = entries.length / LISTING_ENTRY_BYTES;
   const tags = new Uint8Array(records * TAG_BYTES);
-  for (let i = 0; i < records; i++) {
-    const at = i * LISTING_ENTRY_BYTES + VERSION_BYTES;
-    tags.set(entries.subarray(at, at + TAG_BYTES), i * TAG_BYTES);
-  }
+  const [from, to] = [new DataView(entries.buffer, entries.byteOffset), new DataView(tags.buffer)];
+  // A view on each tag would cost more than its bytes.
+  for (let i = 0; i < records; i++)
+    for (let byte = 0; byte < TAG_BYTES; byte += 4)
+      to.setInt32(i * TAG_BYTES + byte, from.getInt32(i * LISTING_ENTRY_BYTES + VERSION_BYTES + byte));
   return tags;
 }
 
 /** The row of all records in entries. */
 export function rowOfEntries(kernel: DigestKernel, entries: Uint8Array): Uint8Array {
-  const row = new Uint8Array(ROW_BYTES);
-  kernel.addTags(row, new Uint32Array(entries.length / LISTING_ENTRY_BYTES), tagsOfEntries(entries), 1);
-  return row;
+  return rowsOfEntries(kernel, [entries]);
+}
+
+/** The same of the entries of many listings, back to back. */
+export function rowsOfEntries(kernel: DigestKernel, listed: readonly Uint8Array[]): Uint8Array {
+  const { bytes, ends } = packItems('', listed);
+  const rowOf = new Uint32Array(bytes.length / LISTING_ENTRY_BYTES);
+  for (let row = 0, i = 0; row < ends.length; row++)
+    while (i * LISTING_ENTRY_BYTES < (ends[row] as number)) rowOf[i++] = row;
+  const rows = new Uint8Array(listed.length * ROW_BYTES);
+  kernel.addTags(rows, rowOf, tagsOfEntries(bytes), 1);
+  return rows;
+}
+
+/** The versions in the entries of many listings, in their order. */
+export function versionsOfEntries(listed: readonly Uint8Array[]): Version[] {
+  const view = new DataView(packItems('', listed).bytes.buffer);
+  const versions: Version[] = [];
+  for (let at = 0; at < view.byteLength; at += LISTING_ENTRY_BYTES) versions.push(readVersion(view, at));
+  return versions;
 }
 
 /** What of an ascending range its own store's listing of it has left out; undefined where that is nothing. */

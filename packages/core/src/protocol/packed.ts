@@ -73,6 +73,32 @@ export function encodePacked(groups: readonly PackedGroup[]): Uint8Array {
   return out;
 }
 
+/** One group, whose items are copied once. */
+export function encodeItems(partition: string, items: readonly Uint8Array[]): Uint8Array {
+  const itemsAt = HEAD_BYTES + groupHeadBytes(partition, items.length);
+  const { out, view } = newPacked(
+    items.reduce((sum, { length }) => sum + length, itemsAt),
+    1,
+  );
+  let lengthAt = writeGroupHead(view, HEAD_BYTES, partition, items.length);
+  let at = itemsAt;
+  for (const item of items) {
+    view.setUint32(lengthAt, item.length);
+    lengthAt += LENGTH_BYTES;
+    out.set(item, at);
+    at += item.length;
+  }
+  return out;
+}
+
+/** The items of all groups. Throws as decodePacked(). */
+export function decodeItems(packed: Uint8Array): Uint8Array[] {
+  const items: Uint8Array[] = [];
+  for (const group of decodePacked(packed))
+    for (let i = 0; i < group.ends.length; i++) items.push(itemAt(group, i));
+  return items;
+}
+
 /** Drafts of one partition. */
 export interface DraftGroup {
   readonly partition: string;

@@ -67,7 +67,7 @@ export class RangeCoordinator {
     return new Promise((resolve) => {
       let signal: AbortSignal | undefined;
       const cancel = () => this.#core.cancel(read);
-      const read = this.#core.submit({ ...request, caller }, (result) => {
+      const read = this.#core.submit({ caller, ...request }, (result) => {
         signal?.removeEventListener('abort', cancel);
         resolve(result);
       });

@@ -3,8 +3,7 @@
 import {
   answerRangeQuestion,
   type DigestKernel,
-  decodePacked,
-  itemsOf,
+  decodeItems,
   type RangeAnswer,
   type RangeAsk,
   type RangeReadPorts,
@@ -74,7 +73,7 @@ export function rangeReadPorts(options: RangeReadAdapterOptions, reads: () => Ra
       case 'frames': {
         const input = { partition, versions: [...question.versions] };
         const { packed, ...rest } = await frames.query(input, how);
-        return { ask, frames: decodePacked(packed).flatMap((group) => [...itemsOf(group)]), ...rest };
+        return { ask, frames: decodeItems(packed), ...rest };
       }
     }
   };

@@ -1,5 +1,5 @@
 /** Records as a gateway serves them: from the replicas of their partitions. */
-import { decodePacked, encodePacked, formatVersion, itemsOf } from '@mendlog/core';
+import { decodeItems, encodePacked, formatVersion } from '@mendlog/core';
 import { unpackKeyOutcomes, unpackOutcomes } from '../coordinator/packed-outcomes.js';
 import { readKeysByNode } from '../coordinator/route-key-reads.js';
 import { routeWrites } from '../coordinator/route-writes.js';
@@ -38,14 +38,14 @@ export function gatewayRecords(nodes: Nodes, placement: Placement): RecordServic
       );
       const input = { partition, ids: texts, consistency };
       const { records } = await nodes.replicaOf(partition).batches.read.query(input, forwardedFor(caller));
-      return records.map((record) => ({ ...record, isKnown: true }));
+      return records.map(({ frames, repaired }) => ({ frames, repaired, isKnown: true }));
     },
 
     async scan(partition, { time, ...range }, consistency, caller = LOCAL_CALLER) {
       const input = { partition, range, time, consistency };
       const { scan } = nodes.replicaOf(partition).batches;
       const { packed, ...page } = await scan.query(input, forwardedFor(caller));
-      return { ...page, frames: decodePacked(packed).flatMap((group) => [...itemsOf(group)]) };
+      return { ...page, frames: decodeItems(packed) };
     },
 
     tail({ partition }) {

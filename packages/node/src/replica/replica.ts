@@ -6,9 +6,9 @@ import {
   type DigestKernel,
   decodePacked,
   digestsOf,
+  encodeItems,
   encodePacked,
   framesOf,
-  packItems,
   pagesOf,
   type Store,
   sideSummary,
@@ -67,8 +67,6 @@ export function createReplica(options: ReplicaOptions): Answers<typeof peer> {
   const { nodeId, process, layout, store, kernel, peers, clocks, admission, catalog, changes } = options;
   const { coordinator, trees, merkle, antiEntropy, votes, tokens, totals, history } = options;
   const roots = new RootPages(store);
-  const packed = (partition: string, frames: readonly Uint8Array[]) =>
-    encodePacked([packItems(partition, frames)]);
 
   return {
     async heartbeat({ from, store: greeting }) {
@@ -134,7 +132,7 @@ export function createReplica(options: ReplicaOptions): Answers<typeof peer> {
     },
     frames({ partition, versions }) {
       const { frames, ...rest } = framesOf(store, partition, versions);
-      return { packed: packed(partition, frames), ...rest };
+      return { packed: encodeItems(partition, frames), ...rest };
     },
     timeRanges({ partition, replicas, fromMs, toMs, from, limit }) {
       votes.expectVote(partition, replicas);
@@ -163,7 +161,7 @@ export function createReplica(options: ReplicaOptions): Answers<typeof peer> {
 
     items({ partition, items }) {
       const { frames, ...rest } = answerItems(store, partition, unpackRecordItems(items));
-      return { packed: packed(partition, frames), ...rest };
+      return { packed: encodeItems(partition, frames), ...rest };
     },
     symbols: async (question, caller) => ({
       answer: await inPieces(answerSymbols(store, kernel, question), caller),

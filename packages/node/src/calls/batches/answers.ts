@@ -1,13 +1,5 @@
 /** What answers packed calls over records, on a node as on a gateway. */
-import {
-  decodePacked,
-  encodePacked,
-  itemsOf,
-  LIMITS,
-  MendlogError,
-  packItems,
-  parseRecordId,
-} from '@mendlog/core';
+import { decodePacked, encodeItems, itemsOf, LIMITS, MendlogError, parseRecordId } from '@mendlog/core';
 import { packKeyOutcomes, packOutcomes } from '../../coordinator/packed-outcomes.js';
 import type { RecordService } from '../../record-service.js';
 import type { Answers } from '../answers.js';
@@ -37,14 +29,14 @@ export function answerBatches(service: RecordService): Answers<typeof batches> {
 
     async scan({ partition, range, time, consistency }, caller) {
       const { frames, ...page } = await service.scan(partition, { ...range, time }, consistency, caller);
-      return { packed: encodePacked([packItems(partition, frames)]), ...page };
+      return { packed: encodeItems(partition, frames), ...page };
     },
 
     async *tail(input, { signal }) {
       for await (const { records, cursor } of service.tail(input, signal)) {
         const frames = records.map(({ frame }) => frame);
         yield {
-          packed: encodePacked([packItems(input.partition, frames)]),
+          packed: encodeItems(input.partition, frames),
           arrivals: records.map(({ arrival }) => arrival),
           ordinals: records.map(({ ordinal }) => ordinal),
           cursor,

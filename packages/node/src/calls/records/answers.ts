@@ -1,13 +1,16 @@
 /** What answers the calls over records in JSON, on a node as on a gateway. */
 import {
-  encodeDraft,
+  type Draft,
+  decodePacked,
+  draftBytes,
+  draftOf,
+  encodeDrafts,
   formatVersion,
   type Level,
   levelText,
   MendlogError,
   ORIGIN_HIGHEST,
   ORIGIN_LOWEST,
-  packItems,
   parseRecordId,
   putKey,
   type RecordId,
@@ -27,27 +30,37 @@ export function answerRecords(service: RecordService): Answers<typeof records> {
   /** All of them, or none. */
   const writeAll = async (
     { partition, level }: AskedOf<WriteLevel>,
-    drafts: readonly Uint8Array[],
+    drafts: readonly Draft[],
     caller: RequestCaller,
   ) => {
-    const [outcome] = await service.write([packItems(partition, drafts)], { level }, caller);
+    const [outcome] = await service.write(
+      decodePacked(encodeDrafts([{ partition, drafts, floor: 0 }])),
+      { level },
+      caller,
+    );
     if (outcome === undefined) throw new MendlogError('INTERNAL', 'a write had no outcome');
     if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
     const { firstCounter, origin, acks } = outcome;
-    const kept = { partitionId: partition, acks, consistency: levelText(outcome.level) };
-    const writtenAt = (id: number) => ({ ...kept, id, version: formatVersion({ counter: id, origin }) });
+    const consistency = levelText(outcome.level);
+    const writtenAt = (id: number) => ({
+      partitionId: partition,
+      id,
+      version: formatVersion({ counter: id, origin }),
+      acks,
+      consistency,
+    });
     return { first: writtenAt(firstCounter), writtenAt };
   };
   const writes = new AskedTogether({
-    async ask(of: AskedOf<WriteLevel>, drafts: Uint8Array[], caller) {
+    async ask(of: AskedOf<WriteLevel>, drafts: Draft[], caller) {
       const { first, writtenAt } = await writeAll(of, drafts, caller);
       return drafts.map((_, i) => writtenAt(first.id + i));
     },
-    bytesOf: (draft) => draft.length,
+    bytesOf: draftBytes,
   });
   const write = (
     { partitionId, consistency }: { partitionId: string; consistency?: WriteLevel | undefined },
-    draft: Uint8Array,
+    draft: Draft,
     caller: RequestCaller,
   ) => writes.ask({ partition: partitionId, level: consistency }, draft, caller);
 
@@ -69,17 +82,17 @@ export function answerRecords(service: RecordService): Answers<typeof records> {
   });
 
   return {
-    append: (input, caller) => write(input, encodeDraft({ value: valueBytes(input) }), caller),
+    append: (input, caller) => write(input, draftOf({ value: valueBytes(input) }), caller),
 
     async appendMany({ partitionId, messages, consistency }, caller) {
-      const drafts = messages.map((message) => encodeDraft({ value: valueBytes({ message }) }));
+      const drafts = messages.map((message) => draftOf({ value: valueBytes({ message }) }));
       const { first } = await writeAll({ partition: partitionId, level: consistency }, drafts, caller);
       return { ...first, records: drafts.length };
     },
 
-    put: (input, caller) => write(input, encodeDraft({ key: input.key, value: valueBytes(input) }), caller),
+    put: (input, caller) => write(input, draftOf({ key: input.key, value: valueBytes(input) }), caller),
     delete: (input, caller) =>
-      write(input, encodeDraft({ key: input.key, tombstone: true, value: new Uint8Array(0) }), caller),
+      write(input, draftOf({ key: input.key, tombstone: true, value: new Uint8Array(0) }), caller),
 
     async get({ partitionId, key, consistency }, caller) {
       const outcome = await gets.ask({ partition: partitionId, level: consistency }, putKey(key), caller);

@@ -1,5 +1,5 @@
 /** Values as JSON carries them: text where the bytes are UTF-8, base64 where they are not. */
-import { decodeFrame, formatVersion, MendlogError } from '@mendlog/core';
+import { formatVersion, frameIsTombstone, MendlogError, readFrame } from '@mendlog/core';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
@@ -14,9 +14,9 @@ export interface RecordJson {
 }
 
 export function recordJson(frame: Uint8Array): RecordJson {
-  const { version, timeMs, value, key, tombstone } = decodeFrame(frame);
+  const { version, timeMs, value, key } = readFrame(frame);
   const keyed = key === undefined ? {} : { key };
-  const content = tombstone === undefined ? valueJson(value) : { deleted: tombstone };
+  const content = frameIsTombstone(frame) ? { deleted: true as const } : valueJson(value);
   return { id: version.counter, version: formatVersion(version), ...keyed, ...content, timeMs };
 }
 

@@ -89,7 +89,7 @@ export class IndexBlock {
   readonly bytes: Buffer;
   readonly #view: DataView;
 
-  /** A view: `bytes` must stay as they are while it, and what it hands out, is used. */
+  /** A view: `bytes` must stay as they are while it is used. The records that it hands out are copies. */
   constructor(bytes: Buffer) {
     this.bytes = bytes;
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -105,7 +105,13 @@ export class IndexBlock {
   }
 
   record(place: number): LocatedRecord {
-    return this.#record(place, { version: this.version(place), isCopy: false });
+    return this.#record(place, this.version(place));
+  }
+
+  /** Writes version and tag of a record, as a listing has them. */
+  writeListed(place: number, out: DataView, at: number): void {
+    for (let byte = 0; byte < LISTING_ENTRY_BYTES; byte += 4)
+      out.setInt32(at + byte, this.#view.getInt32(place * RECORD_BYTES + byte));
   }
 
   /** Finds what is sought there: what it says of it is copied. */
@@ -135,10 +141,10 @@ export class IndexBlock {
     return low;
   }
 
-  /** The record with this version, which outlives the bytes. */
+  /** The record with this version. */
   find(version: Version): LocatedRecord | undefined {
     const place = this.placeOf(version);
-    return this.#isAt(place, version) ? this.#record(place, { version, isCopy: true }) : undefined;
+    return this.#isAt(place, version) ? this.#record(place, version) : undefined;
   }
 
   /** The place of the first record that is not below; their number where all are. */
@@ -157,11 +163,11 @@ export class IndexBlock {
     return compareVersionAt(this.#view, place * RECORD_BYTES, version);
   }
 
-  #record(place: number, { version, isCopy }: { version: Version; isCopy: boolean }): LocatedRecord {
+  #record(place: number, version: Version): LocatedRecord {
     const at = place * RECORD_BYTES;
     const ordinal = this.#view.getUint16(at + ORDINAL_AT);
-    const tag = isCopy ? new Uint8Array(TAG_BYTES) : this.bytes.subarray(at + TAG_AT, at + ARRIVAL_AT);
-    if (isCopy) copyBytes(tag, 0, { from: this.bytes, start: at + TAG_AT, length: TAG_BYTES });
+    const tag = new Uint8Array(TAG_BYTES);
+    copyBytes(tag, 0, { from: this.bytes, start: at + TAG_AT, length: TAG_BYTES });
     return {
       version,
       tag,

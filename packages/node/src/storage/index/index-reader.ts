@@ -5,6 +5,7 @@ import {
   type IndexRange,
   type KeyClaim,
   LIMITS,
+  LISTING_ENTRY_BYTES,
   ROW_BYTES,
   type TimeWindow,
   tooManyRows,
@@ -41,6 +42,11 @@ import {
   segmentTimes,
   textOfKeyKey,
 } from './table-keys.js';
+
+/** A page, and one more record that shows whether more follow. */
+export const LISTED_MAX = LIMITS.batchRecordsMax + 1;
+const listedBytes = new Uint8Array(LISTED_MAX * LISTING_ENTRY_BYTES);
+const listedView = new DataView(listedBytes.buffer);
 
 export class IndexReader {
   protected readonly tables: IndexTables;
@@ -154,27 +160,55 @@ export class IndexReader {
   }
 
   /** In the order of the range, at most `range.limit`. */
-  range(partitionId: number, { from, to, limit, descending = false }: VersionRange): LocatedRecord[] {
+  range(partitionId: number, range: VersionRange): LocatedRecord[] {
     const found: LocatedRecord[] = [];
-    const [first, last] = [blockOf(from.counter), blockOf(to.counter)];
-    const blocks = descending
-      ? {
-          start: blockKey(partitionId, last),
-          end: blockKey(partitionId, first),
-          reverse: true,
-          inclusiveEnd: true,
-        }
-      : { start: blockKey(partitionId, first), end: blockKey(partitionId, last + 1) };
-    for (const { value } of this.tables.blocks.getRange(blocks)) {
+    this.#visit(partitionId, range, (block, place) => found.push(block.record(place)));
+    return found;
+  }
+
+  /** The same as the entries of a listing, LISTED_MAX at most, without an object for each. */
+  listed(partitionId: number, range: VersionRange): Uint8Array {
+    let end = 0;
+    this.#visit(partitionId, range, (block, place) => {
+      block.writeListed(place, listedView, end);
+      end += LISTING_ENTRY_BYTES;
+    });
+    return listedBytes.slice(0, end);
+  }
+
+  /** `visit` must read nothing else of LMDB. */
+  #visit(partitionId: number, range: VersionRange, visit: (block: IndexBlock, place: number) => void): void {
+    const { from, to, descending = false } = range;
+    let left = range.limit;
+    for (const { value } of this.#blocks(partitionId, range)) {
       const block = new IndexBlock(value);
       const start = block.placeOf(from);
       const end = block.compareVersion(block.records - 1, to) > 0 ? block.after(to) : block.records;
       for (let i = 0; i < end - start; i++) {
-        if (found.length === limit) return found;
-        found.push(block.record(descending ? end - 1 - i : start + i));
+        if (left-- === 0) return;
+        visit(block, descending ? end - 1 - i : start + i);
       }
     }
-    return found;
+  }
+
+  #blocks(partitionId: number, { from, to, descending }: VersionRange): Iterable<{ value: Buffer }> {
+    const { blocks } = this.tables;
+    const [first, last] = [blockOf(from.counter), blockOf(to.counter)];
+    // A cursor costs several look-ups.
+    if (first === last) {
+      const value = blocks.getBinaryFast(blockLookup(partitionId, first));
+      return value === undefined ? [] : [{ value }];
+    }
+    return blocks.getRange(
+      descending === true
+        ? {
+            start: blockKey(partitionId, last),
+            end: blockKey(partitionId, first),
+            reverse: true,
+            inclusiveEnd: true,
+          }
+        : { start: blockKey(partitionId, first), end: blockKey(partitionId, last + 1) },
+    );
   }
 
   /** Indexed rows of the ranges by index. Throws TOO_LARGE above LIMITS.rowsMax. */

@@ -20,9 +20,9 @@ const NO_KEYS: ReadonlyMap<string, IndexedClaim> = new Map();
 export function changeOf(runs: readonly Run[], view: PartitionView): PartitionChange {
   if (view.hasDamaged) return oneByOne(runs, view);
   const nothingElse = { added: runs, removed: [], dead: [], compactable: NO_ENTRY };
-  if (areNewAppends(runs, view)) return { ...nothingElse, keys: NO_KEYS, hasNewAppends: true };
+  if (areNewAppends(runs, view)) return { keys: NO_KEYS, hasNewAppends: true, ...nothingElse };
   const keys = newKeys(runs, view);
-  return keys === undefined ? oneByOne(runs, view) : { ...nothingElse, keys, hasNewAppends: false };
+  return keys === undefined ? oneByOne(runs, view) : { keys, hasNewAppends: false, ...nothingElse };
 }
 
 /** Whether all records are above what is there, and so are their append keys, which ascend: as a rule they do. */

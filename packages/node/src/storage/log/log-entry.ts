@@ -332,6 +332,14 @@ export class LogEntry {
     return this.#placesAt + place * PLACE_BYTES;
   }
 
+  /** Whether the tag at this place of others is that of the record. */
+  hasTag(place: number, tags: DataView, at: number): boolean {
+    const own = this.identityAt(place) + VERSION_BYTES;
+    for (let byte = 0; byte < TAG_BYTES; byte += 4)
+      if (this.view.getInt32(own + byte) !== tags.getInt32(at + byte)) return false;
+    return true;
+  }
+
   length(place: number): number {
     return this.#end(place) - this.#start(place);
   }

@@ -225,12 +225,13 @@ export class PointReads {
     const tags = new Uint8Array(listed.length * TAG_BYTES);
     this.#tags(groups, listed, { bytes, ends, tags });
     const tagView = new DataView(tags.buffer);
+    const { buffer, byteOffset } = bytes;
     const frames: (Uint8Array | undefined)[] = [];
     for (let j = 0; j < listed.length; j++) {
       const start = itemStart({ ends }, j);
       const isSound = found.hasTag(listed[j] as number, tagView, j * TAG_BYTES);
       const length = (ends[j] as number) - start;
-      frames.push(isSound ? new Uint8Array(bytes.buffer, bytes.byteOffset + start, length) : undefined);
+      frames.push(isSound ? new Uint8Array(buffer, byteOffset + start, length) : undefined);
     }
     return frames;
   }

@@ -10,6 +10,7 @@ import {
   type DigestKernel,
   type IndexRange,
   joinedRanges,
+  LISTING_ENTRY_BYTES,
   type Listing,
   laterVersion,
   ORIGIN_HIGHEST,
@@ -30,6 +31,7 @@ import {
   versionBefore,
 } from '@mendlog/core';
 import { isAboveAppends, isAppendKey } from '../bytes/key-text.js';
+import { LISTED_MAX } from '../index/index-reader.js';
 import { EMPTY_ROW, RowChanges } from '../index/row-changes.js';
 import type { VersionIndex } from '../index/version-index.js';
 import type { ArrivalLog } from '../log/arrival-log.js';
@@ -110,8 +112,24 @@ export class RecordReader {
 
   listing(state: PartitionState, range: VersionRange): Listing {
     const { head, trimmedTo } = state;
+    const indexed = this.#listedByIndex(state, range);
+    if (indexed !== undefined) {
+      const bytes = range.limit * LISTING_ENTRY_BYTES;
+      const truncated = indexed.length > bytes;
+      return { entries: truncated ? indexed.slice(0, bytes) : indexed, truncated, trimmedTo, head };
+    }
     const { records, truncated } = this.#range(state, range);
     return { entries: packListingEntries(records), truncated, trimmedTo, head };
+  }
+
+  /** The entries of a range and one more, where the index knows all about it. */
+  #listedByIndex(state: PartitionState, range: VersionRange): Uint8Array | undefined {
+    const { to, limit, descending = false } = range;
+    const from = untrimmed(state, range.from);
+    if (limit >= LISTED_MAX || !state.leaving.isEmpty || compareVersions(from, to) > 0) return undefined;
+    if (state.overlay.range({ from, to, limit: 1 }, { after: 0, flushed: this.flushed }).length > 0)
+      return undefined;
+    return this.#index.listed(state.id, { from, to, descending, limit: limit + 1 });
   }
 
   tombstones(state: PartitionState, range: VersionRange): TombstoneTotals {
@@ -174,13 +192,12 @@ export class RecordReader {
     range: VersionRange,
   ): { records: readonly LocatedRecord[]; truncated: boolean } {
     const { to, descending = false } = range;
-    const lowest = laterVersion(range.from, { counter: state.trimmedTo + 1, origin: ORIGIN_LOWEST });
     const records: LocatedRecord[] = [];
     const wanted = range.limit + 1;
-    let bounds: { from: Version; to: Version } | undefined = { from: lowest, to };
+    let bounds: { from: Version; to: Version } | undefined = { from: untrimmed(state, range.from), to };
     // More than once only where some of what was found is on its way out.
     while (bounds !== undefined && compareVersions(bounds.from, bounds.to) <= 0) {
-      const part = { ...bounds, descending, limit: wanted - records.length };
+      const part = { from: bounds.from, to: bounds.to, descending, limit: wanted - records.length };
       const found = merged(
         this.#index.range(state.id, part),
         state.overlay.range(part, { after: 0, flushed: this.flushed }),
@@ -218,6 +235,11 @@ export class RecordReader {
     }
     return changes;
   }
+}
+
+/** The first version from this one on that is not trimmed. */
+function untrimmed({ trimmedTo }: PartitionState, from: Version): Version {
+  return laterVersion(from, { counter: trimmedTo + 1, origin: ORIGIN_LOWEST });
 }
 
 function* tagged(

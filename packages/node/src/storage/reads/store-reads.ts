@@ -14,7 +14,7 @@ import {
   packItems,
   type RecordId,
   type RecordKey,
-  ROW_BYTES,
+  rowCount,
   type Store,
   type TimeRanges,
   type TimeWindow,
@@ -28,6 +28,7 @@ import type { PartitionState } from '../partition-state.js';
 import type { Partitions } from '../partitions.js';
 import type { RecordReader } from './record-reader.js';
 
+const NO_SUMS = { root: EMPTY_ROW, bytes: 0 };
 const NO_RANGES: TimeRanges = { ranges: [], next: undefined };
 const NO_TOMBSTONES: TombstoneTotals = { records: 0, bytes: 0, next: undefined };
 const EMPTY_PAGE: Page = { frames: [], truncated: false };
@@ -144,11 +145,9 @@ export class StoreReads implements Reads {
 
   #summaryOf(state: PartitionState): PartitionSummary {
     const { name: partition, cleanedTo, head, trimmedTo, fencedTo, purgedTo } = state;
-    const marks = { head, trimmedTo, cleanedTo, fencedTo, purgedTo, retried: state.retriedTag };
-    // All of it is trimmed, whether or not it is removed by now.
-    if (trimmedTo >= head) return { partition, records: 0, bytes: 0, ...marks, root: EMPTY_ROW };
-    const { root, bytes } = state.sums(this.#reader.flushed, this.#kernel);
-    const count = new DataView(root.buffer, root.byteOffset).getBigUint64(ROW_BYTES - 8, true);
-    return { partition, records: Number(count), bytes, ...marks, root };
+    // Where all of it is trimmed it is empty, whether or not it is removed by now.
+    const { root, bytes } = trimmedTo >= head ? NO_SUMS : state.sums(this.#reader.flushed, this.#kernel);
+    const [records, retried] = [rowCount(root), state.retriedTag];
+    return { partition, records, bytes, head, trimmedTo, cleanedTo, fencedTo, purgedTo, retried, root };
   }
 }

@@ -7,7 +7,6 @@
 import {
   type ArrivalCursor,
   checkCursor,
-  compareTags,
   type DigestKernel,
   KEY_BYTES,
   TAG_BYTES,
@@ -95,18 +94,22 @@ export class TailReader {
     const bytes = new Uint8Array(found.reduce((sum, { entry, place }) => sum + entry.length(place), 0));
     const ends = new Uint32Array(found.length);
     let end = 0;
-    for (const [i, { state, entry, place }] of found.entries()) {
+    const one = new Uint32Array(found.length);
+    for (let i = 0; i < found.length; i++) {
+      const { state, entry, place } = found[i] as Found;
+      one[i] = i + 1;
       keys.set(state.tagKey, i * KEY_BYTES);
       bytes.set(entry.frame(place), end);
       end += entry.length(place);
       ends[i] = end;
     }
     const tags = new Uint8Array(found.length * TAG_BYTES);
-    const one = Uint32Array.from({ length: found.length }, (_, i) => i + 1);
+    const tagView = new DataView(tags.buffer);
     this.#options.kernel.groupTags(keys, one, bytes, ends, tags);
     const records: TailRecord[] = [];
-    for (const [i, { state, arrival, entry, place }] of found.entries()) {
-      if (compareTags(tags.subarray(i * TAG_BYTES), entry.tag(place)) === 0) {
+    for (let i = 0; i < found.length; i++) {
+      const { state, arrival, entry, place } = found[i] as Found;
+      if (entry.hasTag(place, tagView, i * TAG_BYTES)) {
         const frame = bytes.subarray((ends[i] as number) - entry.length(place), ends[i]);
         records.push({ partition: state.name, frame, arrival, ordinal: entry.ordinal(place) });
       } else state.damaged.add(entry.version(place));

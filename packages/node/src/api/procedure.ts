@@ -10,6 +10,7 @@ import { type CallerAbandonment, RequestCaller } from '../request-caller.js';
 import { audited, isAudited, tellAudit } from './audit.js';
 import type { CallGate } from './call-gate.js';
 import { badInput, errorShapeOf } from './error-shape.js';
+import { RefusalPace } from './refusal-pace.js';
 
 /** What answers each call, by its path, such as `hints.stats`. */
 export type AnswerTable = ReadonlyMap<string, (input: unknown, caller: RequestCaller) => unknown>;
@@ -66,8 +67,7 @@ export function admit(ctx: CallContext, path: string, needs: Needs): void {
   spend(bytes);
 }
 
-/** How long somebody who is over a limit waits to hear so: a program that asks again at once would cost more than it may. */
-const REFUSAL_MS = 100;
+const refusals = new RefusalPace();
 
 /** The same over HTTP, where callers do not pace themselves. */
 export async function admitRequest(ctx: CallContext, path: string, needs: Needs): Promise<void> {
@@ -75,7 +75,7 @@ export async function admitRequest(ctx: CallContext, path: string, needs: Needs)
     admit(ctx, path, needs);
   } catch (thrown) {
     if (thrown instanceof MendlogError && thrown.code === 'RATE_LIMITED')
-      await new Promise<void>((resolve) => timers.setTimeout(resolve, REFUSAL_MS));
+      await new Promise<void>((resolve) => timers.setTimeout(resolve, refusals.waitMs(timers.now())));
     throw thrown;
   }
 }

@@ -1,0 +1,17 @@
+/**
+ * How long somebody who is over a limit waits to hear so. A program that asks again at once would cost more than it may, and
+ * one with many connections would come back on all of them in the same moment: so refusals leave one after another.
+ */
+const WAIT_MS_MIN = 100;
+const WAIT_MS_MAX = 1000;
+const APART_MS = 10;
+
+export class RefusalPace {
+  #lastMs = Number.NEGATIVE_INFINITY;
+
+  waitMs(nowMs: number): number {
+    const waitMs = Math.min(WAIT_MS_MAX, Math.max(WAIT_MS_MIN, this.#lastMs + APART_MS - nowMs));
+    this.#lastMs = nowMs + waitMs;
+    return waitMs;
+  }
+}

@@ -4,6 +4,9 @@ import { timers } from '@mendlog/transport/timers';
 
 /** A call may spend this share of its time here: what is left has to do for the node. */
 const WAIT_SHARE = 0.1;
+/** The same where few calls wait, as with callers who each await a large value. */
+const SHORT_WAIT_SHARE = 0.5;
+const SHORT_CALLS_MAX = 1024;
 
 /** Bounds of what waits for one node. */
 export function clientLine(of: string, timeoutMs: number): LineBounds {
@@ -11,7 +14,8 @@ export function clientLine(of: string, timeoutMs: number): LineBounds {
   const why = `too many ${of} are waiting; await some before you send more`;
   // Without a hint when to try again: whoever calls knows best how much it has called.
   const refusal = () => new MendlogError('OVERLOADED', why);
-  return { itemsMax, bytesMax, waitMsMax: timeoutMs * WAIT_SHARE, refusal };
+  const short = { itemsMax: SHORT_CALLS_MAX, waitMsMax: timeoutMs * SHORT_WAIT_SHARE };
+  return { itemsMax, bytesMax, waitMsMax: timeoutMs * WAIT_SHARE, short, refusal };
 }
 
 /** What the calls of one request have left: those that were called last wait longest. */

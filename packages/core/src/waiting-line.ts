@@ -14,6 +14,8 @@ export interface LineBounds {
   readonly bytesMax: number;
   /** How long the oldest may have waited after a turn. */
   readonly waitMsMax: number;
+  /** A line of so few items is long by their size, not because more come than go: it may stand for so long. */
+  readonly short?: { readonly itemsMax: number; readonly waitMsMax: number };
   /** What becomes of what is not let in, from how long the oldest has waited. */
   readonly refusal: (waitMs: number) => MendlogError;
 }
@@ -114,7 +116,9 @@ export class WaitingLine<Item> {
 
   /** All was taken that could be: whether the line stands is told by what is left. */
   turned(nowMs: number): void {
-    this.#isStalled = this.waitMs(nowMs) > this.#bounds.waitMsMax;
+    const { short } = this.#bounds;
+    const { waitMsMax } = short !== undefined && this.length <= short.itemsMax ? short : this.#bounds;
+    this.#isStalled = this.waitMs(nowMs) > waitMsMax;
     this.#refusal = undefined;
   }
 }

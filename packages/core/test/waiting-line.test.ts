@@ -36,6 +36,18 @@ describe('waiting line', () => {
     expect(line.hasRoom(1)).toBe(true);
   });
 
+  test('waiting line: a short one may stand for longer, and not for ever (SPEC I8)', () => {
+    const line = new WaitingLine<number>({ ...BOUNDS, short: { itemsMax: 1, waitMsMax: 2000 } });
+    const hasRoomAt = (nowMs: number) => {
+      line.turned(nowMs);
+      return line.hasRoom(1);
+    };
+    for (const item of [1, 2]) line.add(item, 1, 0);
+    expect(hasRoomAt(501)).toBe(false);
+    line.takeOldest();
+    expect([hasRoomAt(2000), hasRoomAt(2001)]).toEqual([true, false]);
+  });
+
   test('waiting line: one refusal is made a turn', () => {
     const line = new WaitingLine<number>(BOUNDS);
     line.add(1, 1, 0);

@@ -77,6 +77,8 @@ export const LIMITS = {
   retriedAppendsMax: 8192,
   /** Records that one step of a trim removes. */
   trimStepRecords: 1000,
+  /** Records of one page that fills a replica: whoever writes meanwhile waits while it is read, and while it is stored. */
+  fillPageRecords: 512,
   /** Ranges of one read. */
   rangesMax: 1024,
   /** Digest rows of one message. */

@@ -110,8 +110,8 @@ describe('exchange', () => {
     expect(names.every((name) => sameRoots([here, there], name))).toBe(true);
     expect(outcome.equal.get('p0')).toEqual({ missingHere: 0, missingThere: 0, recordsCompared: 0 });
     expect(outcome.equal.get('p1')).toEqual({ missingHere: 10, missingThere: 0, recordsCompared: 10 });
-    // As many in a page as one batch may have records.
-    expect(steps).toEqual(['sides', 'pull', 'pull', 'nothing']);
+    // As many in a page as one that fills a replica may have records.
+    expect(steps).toEqual(['sides', ...Array(10).fill('pull'), 'nothing']);
   });
 
   test('exchange: what either side lacks goes there', async () => {

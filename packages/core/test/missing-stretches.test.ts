@@ -51,13 +51,13 @@ test('stretches: pages lead through all records, those of one counter too (origi
     const { records, pages } = pagesOf(holding(from(1, 5000), origins), 5000);
     expect([records.size, pages]).toEqual([
       5000 * origins,
-      Math.ceil((5000 * origins) / (LIMITS.batchRecordsMax - 1)),
+      Math.ceil((5000 * origins) / (LIMITS.fillPageRecords - 1)),
     ]);
   }
   expect(pagesOf(holding(from(1, 100)), 50).records.size).toBe(50);
 });
 
 test('stretches: a counter with more records than a page holds stops nobody', () => {
-  const { records } = pagesOf(holding([1], LIMITS.batchRecordsMax + 10), 9);
-  expect(records.size).toBe(LIMITS.batchRecordsMax);
+  const { records } = pagesOf(holding([1], LIMITS.fillPageRecords + 10), 9);
+  expect(records.size).toBe(LIMITS.fillPageRecords);
 });

@@ -4,6 +4,7 @@
  */
 import { PAGE_BYTES_MAX } from '../coordination/answer-range-question.js';
 import { allRows, type IndexRange, joinedRanges, rowSpan } from '../digest/layout.js';
+import { LIMITS } from '../limits.js';
 import type { Store } from '../ports/store.js';
 import { rangeOfCounters } from '../protocol/listing.js';
 import { type PackedGroup, packItems } from '../protocol/packed.js';
@@ -41,7 +42,8 @@ export function stretchPage(
   partition: string,
   stretch: IndexRange,
 ): StretchPage {
-  const { frames, truncated } = store.readRange(partition, rangeOfCounters(stretch), PAGE_BYTES_MAX);
+  const range = { ...rangeOfCounters(stretch), limit: LIMITS.fillPageRecords };
+  const { frames, truncated } = store.readRange(partition, range, PAGE_BYTES_MAX);
   const purgedTo = store.purgedTo(partition);
   const last = frames.at(-1);
   if (!truncated || last === undefined)

@@ -46,7 +46,7 @@ export function wholePartitions(
   for (const partition of partitions) {
     const side = sideSummary(store, partition);
     records += recordsOf(side);
-    if (wholes.length > 0 && (bytes >= PAGE_BYTES_MAX || records > LIMITS.batchRecordsMax)) break;
+    if (wholes.length > 0 && (bytes >= PAGE_BYTES_MAX || records > LIMITS.fillPageRecords)) break;
     const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: LIMITS.batchRecordsMax };
     const { frames } = store.readRange(partition, range, PAGE_BYTES_MAX);
     const group = packItems(partition, frames);

@@ -2,7 +2,7 @@
 import { type Job, type JobList, nextJobs } from '@mendlog/core';
 
 /** Jobs whose partitions are compared together. */
-const TOGETHER_MAX = 1024;
+const TOGETHER_MAX = 256;
 
 export interface JobTurn {
   readonly jobs: readonly Job[];

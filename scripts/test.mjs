@@ -61,6 +61,7 @@ const longTests = [
   'packages/node/test/layout-keeper.test.ts',
   'packages/node/test/metrics.test.ts',
   'packages/node/test/partitions.test.ts',
+  'packages/node/test/root-watch.test.ts',
   'packages/node/test/session-sketch.test.ts',
   'packages/node/test/store-appends.test.ts',
   'packages/node/test/store-crash.test.ts',

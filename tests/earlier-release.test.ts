@@ -91,4 +91,7 @@ test.each([
     (roots) => new Set(roots).size === 1,
   );
   expect(await service.health()).toMatchObject({ status: 'UP' });
+  const ofToday = cluster.ids.find((id) => !old.includes(id)) ?? '';
+  const compared = await cluster.ask(ofToday, (call) => call.cluster.replicas.query());
+  expect(compared).toEqual({ total: 7, differing: 0, partitions: expect.any(Array) });
 });

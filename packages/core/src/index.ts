@@ -56,6 +56,7 @@ export {
   type StretchPage,
   stretchPage,
 } from './anti-entropy/missing-stretches.js';
+export { type ListedBucket, ROOT_BUCKETS, RootSums } from './anti-entropy/root-sums.js';
 export {
   AntiEntropySession,
   rememberTheSame,

@@ -39,6 +39,8 @@ interface StoreDisk {
 export interface NodeStore {
   readonly store: Store;
   readonly disk: StoreDisk;
+  /** As LmdbStore's; an engine of the caller's cannot tell. */
+  readonly takeChanged?: () => string[];
   readonly notes: NodeNotes;
   /** Where the records are, for people. */
   readonly place: string;
@@ -94,7 +96,8 @@ async function storeInFolder(
     tokens: () => tokensInFolder(dataDir),
     putTokens: (tokens) => keepTokens(dataDir, tokens),
   };
-  return { store, disk: store, notes, place: dataDir, secret, close: () => store.close() };
+  const takeChanged = () => store.takeChanged();
+  return { store, disk: store, takeChanged, notes, place: dataDir, secret, close: () => store.close() };
 }
 
 /** Which node has a store that was given. */

@@ -26,6 +26,7 @@ import { Access, accessMode } from './access/access.js';
 import { allowedAnswers } from './access/allowed-answers.js';
 import { TokenKeeper } from './access/token-keeper.js';
 import { AntiEntropy } from './anti-entropy/anti-entropy.js';
+import { RootWatch } from './anti-entropy/root-watch.js';
 import { TombstonePurger } from './anti-entropy/tombstone-purger.js';
 import { WatermarkSync } from './anti-entropy/watermark-sync.js';
 import type { NodeAnswers } from './api/answer-table.js';
@@ -75,10 +76,11 @@ import { machineLoad } from './metrics/machine-load.js';
 import { Metrics } from './metrics/metrics.js';
 import type { LoneNodeOptions, NodeOptions } from './node-options.js';
 import { openNodeStore } from './node-store.js';
+import { heldChanges } from './replica/held-changes.js';
+import { PartitionLedger } from './replica/partition-ledger.js';
 import { createReplica } from './replica/replica.js';
 import { Scrubber } from './scrub/scrubber.js';
 import { type Service, serviceOf } from './service.js';
-import { storeTotals } from './storage/held-partitions.js';
 import { VERSION } from './version.js';
 import { VoteKeeper } from './votes/vote-keeper.js';
 
@@ -132,7 +134,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
   const peerUrls = [...nodes].flatMap(([id, url]) => (id === options.id ? [] : url));
   const address = nodes.get(options.id) || (listen.port > 0 ? options.listen : undefined);
   const nodeStore = await openNodeStore(options, { kernel, secrets, peerUrls, address, log });
-  const { store, disk, notes, secret } = nodeStore;
+  const { store, disk, notes, secret, takeChanged } = nodeStore;
   const layout: ClusterLayout = { nodes: [...nodes.keys()].sort(), replicationFactor };
   let sureMs: number | undefined;
   try {
@@ -189,8 +191,9 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
   const layoutKeeper = new LayoutKeeper({ notes, layout, peers, isVoter, log });
   const watermarkSync = new WatermarkSync({ store, peers, log });
   const trees = new MerkleTrees({ store, kernel, secret, options: merkleOptions });
+  const ledger = new PartitionLedger(store, takeChanged);
   const totals = () => ({
-    ...storeTotals(store),
+    ...ledger.totals(),
     withoutVote: votes.withoutVote(),
     disk: disk.diskTrouble,
     ...(isOpen ? { isOpen } : {}),
@@ -201,6 +204,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
   const history = () => ({ node: options.id, version: VERSION, startedAt, ...load(), ...metrics.history });
   const isBusy = (): boolean => coordinator.isBusy;
   const gate = new CallGate({ isBusy });
+  const intervalMs = options.reconciliation?.intervalMs ?? NODE_DEFAULTS.reconciliationIntervalMs;
   const antiEntropy = new AntiEntropy({
     isBusy,
     store,
@@ -209,7 +213,8 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     placement,
     metrics,
     log,
-    intervalMs: options.reconciliation?.intervalMs ?? NODE_DEFAULTS.reconciliationIntervalMs,
+    intervalMs,
+    isEqualTo: (nodeId): boolean => rootWatch?.isEqualTo(nodeId) ?? false,
     isKnown: (partition) => changes.isKnown(partition),
     sessionBegins: () => votes.sessionBegins(),
     brings: (partition, nodeId) => votes.brings(partition, nodeId),
@@ -236,6 +241,20 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     onLost: (target, partitions) => repairSoon(partitions, 'hint-lost', { target }),
     onUnreadable: () => void antiEntropy.compareAll(),
   });
+  const rootWatch =
+    intervalMs === 0 || takeChanged === undefined
+      ? undefined
+      : new RootWatch({
+          store,
+          kernel,
+          peers,
+          ledger,
+          placement,
+          log,
+          isHealing: () => !isVoter() || hints.isReplaying,
+          isHeld: () => antiEntropy.isPaused || isBusy(),
+          repair: (partition) => antiEntropy.diverged(partition),
+        });
   const writeTimeoutMs = options.writeTimeoutMs ?? NODE_DEFAULTS.writeTimeoutMs;
   const readTimeoutMs = options.readTimeoutMs ?? NODE_DEFAULTS.readTimeoutMs;
   const readRepair = options.readRepair ?? NODE_DEFAULTS.readRepair;
@@ -278,6 +297,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     ranges.storeReplaced(nodeId);
   });
   catalog.onLearned(({ moved }) => {
+    ledger.touch(moved);
     for (const partition of moved) {
       coordinator.moved(partition);
       // What only this node holds, and others are to hold now, is brought to them.
@@ -352,6 +372,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
       metrics,
       ownTotals: totals,
       ownHistory: history,
+      ownChanges: (after) => heldChanges({ store, ledger, process: incarnation }, after),
     }),
     merkle: merkleOnNode({ store, peers, merkle }),
     hints: hintsOnNode({ peers, hints }),
@@ -373,6 +394,8 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
       trees,
       merkle,
       antiEntropy,
+      rootWatch,
+      ledger,
       votes,
       tokens,
       totals,
@@ -421,7 +444,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     await coordinator.close();
     await server.close();
     await votes.close();
-    await purger.close();
+    await Promise.all([purger.close(), rootWatch?.close()]);
     await Promise.all([hints.close(), antiEntropy.close(), retention.close(), scrubber.close()]);
     await Promise.all([settler.close(), cleaner.close()]);
     await Promise.all([

@@ -12,14 +12,14 @@ test('replicas: an answer that waited for a silent node is not shown for minutes
   vi.spyOn(timers, 'now').mockImplementation(() => nowMs);
   let isSilent = true;
   const query = async () => {
-    if (!isSilent) return [{ node: 'n1', root: '', partitions: [] }];
+    if (!isSilent) return { isAll: true, partitions: [] };
     nowMs += 2000;
     throw new Error('no answer in time');
   };
   const peers = {
     self: 'n2',
     nodeIds: ['n1'],
-    connectionTo: () => ({ call: { cluster: { summary: { query } } } }),
+    connectionTo: () => ({ call: { peer: { held: { query } } } }),
   };
   const sources = { peers, placement: { primaries: () => [] } };
   const compare = replicaComparison(sources as unknown as Parameters<typeof replicaComparison>[0]);

@@ -16,6 +16,7 @@ import {
 } from '@mendlog/core';
 import fc from 'fast-check';
 import { expect } from 'vitest';
+import type { LmdbStore } from '../src/storage/lmdb-store.js';
 import { groupOf, version } from './records.js';
 import type { Deed, Oracle } from './store-oracle.js';
 import type { TestStore } from './test-store.js';
@@ -123,13 +124,25 @@ function raiseOf(what: 'trim' | 'fence' | 'purge', partition: string, to: number
 
 type StoreCommand = fc.AsyncCommand<Oracle, Real>;
 
+const followed = new WeakMap<Store, Map<string, unknown>>();
+
+/** The summaries as somebody has them who looks only at what the store says has changed. */
+function toldChanges(store: LmdbStore): unknown[] {
+  const known = followed.get(store) ?? new Map<string, unknown>();
+  followed.set(store, known);
+  for (const name of store.takeChanged()) known.set(name, store.summary(name));
+  return PARTITIONS.map((name) => known.get(name));
+}
+
 /** After a command both tell the same. */
 function command(name: string, perform: (oracle: Oracle, real: Real) => Promise<void>): StoreCommand {
   return {
     check: () => true,
     async run(oracle, real) {
+      toldChanges(real.opened.store as LmdbStore);
       await perform(oracle, real);
       const { store } = real.opened;
+      expect(toldChanges(store as LmdbStore)).toEqual(PARTITIONS.map((name) => store.summary(name)));
       expect(toldBy(store, ASKED)).toEqual(toldBy(oracle.store, ASKED));
       expect(arrivedIn(store, ASKED)).toEqual(arrivedIn(oracle.store, ASKED));
       expectTimesFound(store, ASKED);

@@ -8,6 +8,7 @@ import {
   provenRange,
 } from '../../src/coordination/answer-range-question.js';
 import { LIMITS } from '../../src/limits.js';
+import { rangeOfCounters } from '../../src/protocol/listing.js';
 import { packItems } from '../../src/protocol/packed.js';
 import { encodeFrame, frameVersion } from '../../src/record.js';
 import { MemoryStore } from '../../src/storage/memory-store.js';
@@ -28,6 +29,28 @@ function storeOf(...frames: Uint8Array[]): MemoryStore {
 const countersOf = (frames: readonly Uint8Array[]) => frames.map((frame) => frameVersion(frame).counter);
 
 describe('range answers', () => {
+  test.each([1, 64])(
+    'range answers: ids that are read together get what ranges get one by one (limit=%i)',
+    (limit) => {
+      const twin = encodeFrame({ version: version(2, 9), timeMs: 1, value: utf8('twin') });
+      const store = storeOf(record(1), record(2), twin, record(4));
+      const ids = [4, 3, 2, 4, 1].map((counter) => ({
+        ...rangeOfCounters({ from: counter, to: counter }),
+        limit,
+      }));
+      const together = pagesOf(store, oracleKernel, { partition: 'p', ranges: ids });
+      const oneByOne = pagesOf(store, oracleKernel, { partition: 'p', ranges: [...ids, EVERYTHING] });
+      expect(together.map(({ frames }) => countersOf(frames))).toEqual([
+        [4],
+        [],
+        [2, 2].slice(0, limit),
+        [4],
+        [1],
+      ]);
+      expect(together).toEqual(oneByOne.slice(0, -1));
+    },
+  );
+
   test('range answers: the digest of a page is that of the range it proves, in either order', () => {
     const store = storeOf(...[1, 2, 3, 4, 5].map((counter) => record(counter)));
     for (const descending of [false, true]) {

@@ -40,6 +40,8 @@ export interface AntiEntropyOptions extends ComparisonsOptions {
   readonly isBusy: () => boolean;
   /** Between two scheduled comparisons of all partitions; 0 for never. */
   readonly intervalMs: number;
+  /** Whether heartbeats have shown that a peer holds the same of everything: the schedule leaves it out. */
+  readonly isEqualTo: (nodeId: string) => boolean;
   /** Whether there is such a partition anywhere. */
   readonly isKnown: (partition: string) => Promise<boolean>;
 }
@@ -86,7 +88,7 @@ export class AntiEntropy {
       this.#pump();
     }, TICK_MS);
     if (options.intervalMs > 0)
-      this.#schedule = timers.setInterval(() => void this.compareAll(), options.intervalMs);
+      this.#schedule = timers.setInterval(() => void this.compareAll(options.isEqualTo), options.intervalMs);
   }
 
   get isPaused(): boolean {
@@ -200,6 +202,15 @@ export class AntiEntropy {
     await this.#save(job);
     this.#pump();
     return job.id;
+  }
+
+  /** Replicas were seen to differ: a job, unless there is one that will compare all that are alive. */
+  async diverged(partition: string): Promise<void> {
+    const alive = this.#othersOf(partition).filter((nodeId) => this.#options.peers.isAlive(nodeId));
+    const isCovered = this.#jobs
+      .openOf(partition)
+      .some(({ left }) => alive.every((nodeId) => left.includes(nodeId)));
+    if (!isCovered) await this.queue(partition, 'divergence');
   }
 
   /** All jobs, newest first, and what keeps those that wait. */
@@ -412,11 +423,11 @@ export class AntiEntropy {
    * The scheduled comparison: all roots of a live peer in one message (or a few), and a job for each partition
    * that this node leads and whose roots differ. Equal partitions cost nothing more. Never rejects.
    */
-  async compareAll(): Promise<void> {
+  async compareAll(isLeftOut: (nodeId: string) => boolean = () => false): Promise<void> {
     const { log, peers } = this.#options;
     if (this.#paused) return;
     for (const peerId of peers.nodeIds) {
-      if (peerId === peers.self || !peers.isAlive(peerId)) continue;
+      if (peerId === peers.self || !peers.isAlive(peerId) || isLeftOut(peerId)) continue;
       try {
         const differing = await this.#comparisons.differingFrom(peerId, (partition) =>
           this.#leads(partition),

@@ -21,6 +21,11 @@ export class HintCounts {
     return this.#totals;
   }
 
+  /** Those for which records wait. */
+  get targets(): string[] {
+    return [...this.#pending.keys()].filter((target) => this.pendingFor(target) > 0);
+  }
+
   pendingFor(target: string): number {
     return this.#pending.get(target) ?? 0;
   }

@@ -82,6 +82,11 @@ export class HintKeeper {
     }
   }
 
+  /** Whether hints wait for a node that is alive. */
+  get isReplaying(): boolean {
+    return this.#counts.targets.some((target) => this.#options.peers.isAlive(target));
+  }
+
   stats(): HintSummary {
     const waiting = this.#options.store
       .hintTargets()

@@ -22,53 +22,87 @@ export interface ComparedReplicas {
   readonly partitions: readonly ComparedPartition[];
 }
 
-interface Held {
+export interface Held {
   readonly partitionId: string;
   readonly records: number;
   readonly root: string;
 }
 
-export function compareReplicas(
-  held: ReadonlyMap<string, readonly Held[]>,
-  {
-    primaries,
-    most,
-  }: { readonly primaries: (partition: string) => readonly string[]; readonly most: number },
-): ComparedReplicas {
-  const byPartition = new Map<string, Map<string, Held>>();
-  for (const [node, partitions] of held)
+interface Ranked {
+  readonly partition: ComparedPartition;
+  /** Records that its replicas lack, at least. */
+  readonly lacks: number;
+}
+
+export class ReplicaTable {
+  readonly #primaries: (partition: string) => readonly string[];
+  /** By node, then by partition. */
+  readonly #held = new Map<string, Map<string, Held>>();
+  readonly #changed = new Set<string>();
+  #ranked: Ranked[] = [];
+
+  constructor(primaries: (partition: string) => readonly string[]) {
+    this.#primaries = primaries;
+  }
+
+  /** What a node holds of these partitions now; of others it holds what it did. */
+  learn(node: string, partitions: readonly Held[]): void {
+    if (!this.#held.has(node)) this.#changeAll();
+    const held = this.#held.get(node) ?? new Map<string, Held>();
+    this.#held.set(node, held);
     for (const one of partitions) {
-      const known = byPartition.get(one.partitionId);
-      if (known === undefined) byPartition.set(one.partitionId, new Map([[node, one]]));
-      else known.set(node, one);
+      if (one.records > 0) held.set(one.partitionId, one);
+      else held.delete(one.partitionId);
+      this.#changed.add(one.partitionId);
     }
-  const compared = [...byPartition].map(([partitionId, replicas]) => {
-    const nodes = primaries(partitionId);
-    const largest = [...replicas.values()].reduce((a, b) => (b.records > a.records ? b : a));
-    const states = nodes.map((node): ReplicaState => {
-      if (!held.has(node)) return { node, records: 0, state: 'unknown' };
-      const { records = 0, root } = replicas.get(node) ?? {};
+  }
+
+  /** Nothing is known of the node any more. */
+  forget(node: string): void {
+    if (this.#held.delete(node)) this.#changeAll();
+  }
+
+  compared(most: number): ComparedReplicas {
+    if (this.#changed.size > 0) {
+      const same = this.#ranked.filter(({ partition }) => !this.#changed.has(partition.partitionId));
+      this.#ranked = same
+        .concat([...this.#changed].flatMap((name) => this.#compare(name) ?? []))
+        .sort(byRank);
+      this.#changed.clear();
+    }
+    const total = this.#ranked.length;
+    const firstEqual = this.#ranked.findIndex(({ lacks }) => lacks === 0);
+    const partitions = this.#ranked.slice(0, most).map(({ partition }) => partition);
+    return { total, differing: firstEqual < 0 ? total : firstEqual, partitions };
+  }
+
+  #changeAll(): void {
+    for (const { partition } of this.#ranked) this.#changed.add(partition.partitionId);
+  }
+
+  /** Undefined where nobody holds anything of it. */
+  #compare(partitionId: string): Ranked | undefined {
+    const [largest] = [...this.#held.values()]
+      .flatMap((held) => held.get(partitionId) ?? [])
+      .sort((a, b) => b.records - a.records);
+    if (largest === undefined) return undefined;
+    let lacks = 0;
+    const replicas = this.#primaries(partitionId).map((node): ReplicaState => {
+      const held = this.#held.get(node);
+      if (held === undefined) return { node, records: 0, state: 'unknown' };
+      const { records = 0, root } = held.get(partitionId) ?? {};
       if (root === largest.root) return { node, records, state: 'equal' };
+      lacks += Math.max(1, largest.records - records);
       return { node, records, state: records < largest.records ? 'behind' : 'differs' };
     });
-    return { partitionId, records: largest.records, replicas: states };
-  });
-  const lacking = ({ records, replicas }: ComparedPartition) =>
-    replicas.reduce(
-      (sum, { state, records: here }) =>
-        sum + (state === 'behind' ? records - here : state === 'differs' ? 1 : 0),
-      0,
-    );
-  const ranked = compared.map((partition) => ({ partition, lacks: lacking(partition) }));
-  ranked.sort(
-    (a, b) =>
-      b.lacks - a.lacks ||
-      b.partition.records - a.partition.records ||
-      (a.partition.partitionId < b.partition.partitionId ? -1 : 1),
+    return { partition: { partitionId, records: largest.records, replicas }, lacks };
+  }
+}
+
+function byRank(a: Ranked, b: Ranked): number {
+  return (
+    b.lacks - a.lacks ||
+    b.partition.records - a.partition.records ||
+    (a.partition.partitionId < b.partition.partitionId ? -1 : 1)
   );
-  return {
-    total: compared.length,
-    differing: ranked.filter(({ lacks }) => lacks > 0).length,
-    partitions: ranked.slice(0, most).map(({ partition }) => partition),
-  };
 }

@@ -25,4 +25,15 @@ export interface Heartbeat extends Welcome {
   readonly layout?: ClusterLayout;
   /** It answers `sides`, `wholes`, `fill` and `stretch`; a node of an earlier release does not. */
   readonly exchanges?: true;
+  /** Where it watches roots, and answers `buckets`. */
+  readonly roots?: ToldRoots | undefined;
+}
+
+export interface ToldRoots {
+  /** Of the quiet partitions that it shares with whoever asks. */
+  readonly sum: number;
+  /** No partition is left out of the sum. */
+  readonly isQuiet: boolean;
+  /** It is being filled, or has hints for a node that is alive. */
+  readonly isHealing: boolean;
 }

@@ -33,13 +33,16 @@ export interface CountedReads {
 /** Seconds; from a comparison of equal roots to the streaming of a whole partition. */
 const JOB_BUCKETS = [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300];
 
+/** Each sample of the event loop's delay wakes the process, which is most of what an idle node costs. */
+const LOOP_SAMPLE_MS = 50;
+
 let ofProcess: Registry | undefined;
 
 /** Memory, CPU and collections of garbage: once for all nodes of a process, since what observes them never ends. */
 function processRegistry(): Registry {
   if (ofProcess === undefined) {
     ofProcess = new Registry();
-    collectDefaultMetrics({ register: ofProcess });
+    collectDefaultMetrics({ register: ofProcess, eventLoopMonitoringPrecision: LOOP_SAMPLE_MS });
   }
   return ofProcess;
 }

@@ -21,6 +21,7 @@ import type { AntiEntropy } from '../anti-entropy/anti-entropy.js';
 import { inPieces } from '../anti-entropy/in-pieces.js';
 import { packWholes, storeWholes, unpackWholes } from '../anti-entropy/packed-wholes.js';
 import { purgeDigest } from '../anti-entropy/purge-digest.js';
+import type { RootWatch } from '../anti-entropy/root-watch.js';
 import type { Answers } from '../calls/answers.js';
 import type { NodeHistory } from '../calls/cluster/procedures.js';
 import type { peer } from '../calls/peer/procedures.js';
@@ -39,6 +40,8 @@ import { treeView } from '../merkle/compare.js';
 import type { MerkleService } from '../merkle/merkle-service.js';
 import type { MerkleTrees } from '../merkle/merkle-trees.js';
 import type { VoteKeeper } from '../votes/vote-keeper.js';
+import { heldChanges } from './held-changes.js';
+import type { PartitionLedger } from './partition-ledger.js';
 import { RootPages } from './root-pages.js';
 
 export interface ReplicaOptions {
@@ -57,6 +60,8 @@ export interface ReplicaOptions {
   readonly trees: MerkleTrees;
   readonly merkle: MerkleService;
   readonly antiEntropy: AntiEntropy;
+  readonly rootWatch: RootWatch | undefined;
+  readonly ledger: PartitionLedger;
   readonly votes: VoteKeeper;
   readonly tokens: TokenKeeper;
   readonly totals: () => NodeTotals;
@@ -65,7 +70,7 @@ export interface ReplicaOptions {
 
 export function createReplica(options: ReplicaOptions): Answers<typeof peer> {
   const { nodeId, process, layout, store, kernel, peers, clocks, admission, catalog, changes } = options;
-  const { coordinator, trees, merkle, antiEntropy, votes, tokens, totals, history } = options;
+  const { coordinator, trees, merkle, antiEntropy, rootWatch, votes, tokens, totals, history } = options;
   const roots = new RootPages(store);
 
   return {
@@ -84,6 +89,7 @@ export function createReplica(options: ReplicaOptions): Answers<typeof peer> {
         process,
         layout,
         exchanges: true,
+        roots: greeting && rootWatch?.tell(greeting.node),
         ...welcome,
       };
     },
@@ -169,6 +175,8 @@ export function createReplica(options: ReplicaOptions): Answers<typeof peer> {
     rows: ({ partition, level, ranges }) => ({ rows: store.rows(partition, level, ranges) }),
     root: ({ partition }) => sideSummary(store, partition),
     roots: ({ after, limit }) => ({ roots: roots.page(after, limit) }),
+    buckets: ({ from, sums, first }) => ({ buckets: rootWatch?.listDiffering(from, sums, first) ?? [] }),
+    held: ({ after }) => heldChanges(options, after),
     tree: ({ partition, reach }) => treeView(trees, { store }, partition, reach),
     compare: ({ partition, other }) => merkle.compare(partition, other),
     repair: async ({ partition, reason, nodes, priority }) => ({

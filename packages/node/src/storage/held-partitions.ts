@@ -5,11 +5,3 @@ import type { PartitionSummary, Store } from '@mendlog/core';
 export function heldPartitions(store: Store): PartitionSummary[] {
   return store.partitions().filter(({ records }) => records > 0);
 }
-
-export function storeTotals(store: Store): { readonly partitions: number; readonly records: number } {
-  const partitions = heldPartitions(store);
-  return {
-    partitions: partitions.length,
-    records: partitions.reduce((sum, { records }) => sum + records, 0),
-  };
-}

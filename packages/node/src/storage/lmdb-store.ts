@@ -145,6 +145,11 @@ export class LmdbStore extends StoreReads implements Store {
     return this.#parts.follower.lagBytes;
   }
 
+  /** The partitions whose summaries may have changed since the last call; at first all. */
+  takeChanged(): string[] {
+    return this.#parts.partitions.takeChanged();
+  }
+
   tail(range: TailRange): TailPage {
     checkOpen(this.#closing);
     return this.#parts.tail.page(range, this.#parts.reader.flushed);

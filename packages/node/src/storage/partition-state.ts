@@ -63,6 +63,8 @@ export class PartitionState {
   #fenceOf = '';
   /** Called when records of it are found to be damaged, and none was before. */
   onDamaged = () => {};
+  /** To be called when its summary may have changed. */
+  changed = () => {};
 
   constructor(name: string, id: number, tagKey: Uint8Array) {
     this.name = name;
@@ -110,6 +112,7 @@ export class PartitionState {
     this.logged = true;
     this.head = Math.max(this.head, counter);
     this.submittedHead = Math.max(this.submittedHead, counter);
+    this.changed();
   }
 
   get hasDamaged(): boolean {
@@ -132,12 +135,13 @@ export class PartitionState {
     this.#summedTo = applied;
     this.#root = root.slice();
     this.#bytes = bytes;
+    this.changed();
   }
 
   /** The sum of all rows, and the bytes of all frames, of what arrived up to there. */
   sums(flushed: number, kernel: DigestKernel): { root: Uint8Array; bytes: number } {
     const arrivals = { after: this.#summedTo, flushed };
-    if (flushed > this.#summedTo) {
+    if (flushed > this.#summedTo && !(this.overlay.isEmpty && this.leaving.isEmpty)) {
       const changes = new RowChanges();
       for (const run of this.overlay.runs(arrivals)) {
         changes.addRun(this.id, run);

@@ -8,6 +8,7 @@ export class Partitions {
   readonly #byId: PartitionState[] = [];
   /** All that have damaged records, and some that had. */
   readonly #damaged = new Set<PartitionState>();
+  readonly #changed = new Set<string>();
   #nextId = 1;
   #storeId = '';
 
@@ -40,6 +41,12 @@ export class Partitions {
     return [...this.#damaged];
   }
 
+  takeChanged(): string[] {
+    const names = [...this.#changed];
+    this.#changed.clear();
+    return names;
+  }
+
   byId(id: number): PartitionState | undefined {
     return this.#byId[id];
   }
@@ -66,6 +73,7 @@ export class Partitions {
   #add(name: string, id: number): PartitionState {
     const state = new PartitionState(name, id, this.#tagKeyOf(name));
     state.onDamaged = () => this.#damaged.add(state);
+    state.changed = () => this.#changed.add(name);
     this.#nextId = Math.max(this.#nextId, id + 1);
     this.#byName.set(name, state);
     this.#byId[id] = state;

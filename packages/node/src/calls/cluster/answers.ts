@@ -10,11 +10,11 @@ import type { Metrics } from '../../metrics/metrics.js';
 import { heldPartitions } from '../../storage/held-partitions.js';
 import type { Answers } from '../answers.js';
 import type { ClusterHistory, cluster, Layout, NodeHistory, Summary } from './procedures.js';
-import { replicaComparison } from './replicas.js';
+import { type ReplicaSources, replicaComparison } from './replicas.js';
 
 const HISTORY_TIMEOUT_MS = 1000;
 
-export interface ClusterParts extends HealthSources {
+export interface ClusterParts extends HealthSources, Pick<ReplicaSources, 'ownChanges'> {
   readonly store: Store;
   readonly kernel: DigestKernel;
   readonly secret: Uint8Array;
@@ -29,7 +29,7 @@ export function clusterOnNode(parts: ClusterParts): Answers<typeof cluster> {
     layout: () => layoutOf(parts),
     health: () => healthOf(parts),
     history: () => historyOf(parts.peers, parts.ownHistory),
-    replicas: replicaComparison({ ...parts, ownSummary: () => summaryOf(parts) }),
+    replicas: replicaComparison(parts),
     summary: () => [summaryOf(parts)],
     metrics: () => parts.metrics.text(),
   };

@@ -1,57 +1,74 @@
-/** Compares the replicas of all partitions, for whoever looks: once for all who ask within a moment. */
+/** Compares the replicas of all partitions, for whoever looks: by what has changed, and once for all who ask within a moment. */
+import { toMendlogError } from '@mendlog/core';
 import { timers } from '@mendlog/transport/timers';
-import { type ComparedReplicas, compareReplicas } from '../../membership/compare-replicas.js';
+import { type ComparedReplicas, ReplicaTable } from '../../membership/compare-replicas.js';
 import type { Peers } from '../../membership/peers.js';
 import type { Placement } from '../../membership/placement.js';
-import type { Summary } from './procedures.js';
+import type { HeldChanges, HeldCursor } from '../../replica/held-changes.js';
 
-interface ReplicaSources {
+export interface ReplicaSources {
   readonly peers: Peers;
   readonly placement: Placement;
-  readonly ownSummary?: () => Summary;
+  /** Of this process, where it is a node. */
+  readonly ownChanges?: (after: HeldCursor | undefined) => HeldChanges;
 }
 
 type Answer = ComparedReplicas & { readonly unreachable?: string[] };
 
 const KEPT_MS = 1000;
-/** An answer that took long, as that over ten thousand partitions does, is good for so many times as long. */
-const KEPT_TIMES = 50;
-/** But no longer than this: most of the time may have gone into waiting for a node that is silent. */
+/** An answer that has cost much is good for longer: so long for each replica that had changed. */
+const KEPT_MS_A_CHANGE = 2;
 const KEPT_MS_MAX = 10_000;
 const PARTITIONS_MAX = 200;
-const TIMEOUT_MS = 2000;
+const IN_TIME = { timeoutMs: 2000 };
 
 export function replicaComparison(sources: ReplicaSources): () => Promise<Answer> {
+  const { peers, placement } = sources;
+  const table = new ReplicaTable((partition) => placement.primaries(partition));
+  const cursors = new Map<string, HeldCursor | undefined>();
   let last: Promise<Answer> | undefined;
   let untilMs = 0;
-  return () => {
-    if (last !== undefined && timers.now() < untilMs) return last;
-    const startedMs = timers.now();
+
+  const compare = async (): Promise<Answer> => {
     untilMs = Number.POSITIVE_INFINITY;
-    last = compareNow(sources).finally(() => {
-      const nowMs = timers.now();
-      untilMs = nowMs + Math.min(KEPT_MS_MAX, Math.max(KEPT_MS, KEPT_TIMES * (nowMs - startedMs)));
-    });
+    const unreachable: string[] = [];
+    let changes = 0;
+    await Promise.all(
+      peers.nodeIds.map(async (id) => {
+        const told = await changesOf(sources, id, cursors.get(id)).catch(() => undefined);
+        cursors.set(id, told?.cursor);
+        if (told === undefined || told.isAll) table.forget(id);
+        if (told === undefined) unreachable.push(id);
+        else table.learn(id, told.partitions);
+        changes += told?.partitions.length ?? 0;
+      }),
+    );
+    untilMs = timers.now() + Math.min(KEPT_MS_MAX, Math.max(KEPT_MS, KEPT_MS_A_CHANGE * changes));
+    return {
+      ...table.compared(PARTITIONS_MAX),
+      ...(unreachable.length > 0 ? { unreachable: unreachable.sort() } : {}),
+    };
+  };
+
+  return () => {
+    if (last === undefined || timers.now() >= untilMs) last = compare();
     return last;
   };
 }
 
-async function compareNow({ peers, placement, ownSummary }: ReplicaSources): Promise<Answer> {
-  const unreachable: string[] = [];
-  const held = new Map<string, Summary['partitions']>();
-  await Promise.all(
-    peers.nodeIds.map(async (id) => {
-      try {
-        const isOwn = id === peers.self && ownSummary !== undefined;
-        const asked = () =>
-          peers.connectionTo(id).call.cluster.summary.query(undefined, { timeoutMs: TIMEOUT_MS });
-        for (const { partitions } of isOwn ? [ownSummary()] : await asked()) held.set(id, partitions);
-      } catch {
-        unreachable.push(id);
-      }
-    }),
-  );
-  const primaries = (partition: string) => placement.primaries(partition);
-  const compared = compareReplicas(held, { primaries, most: PARTITIONS_MAX });
-  return { ...compared, ...(unreachable.length > 0 ? { unreachable: unreachable.sort() } : {}) };
+async function changesOf(
+  { peers, ownChanges }: ReplicaSources,
+  id: string,
+  after: HeldCursor | undefined,
+): Promise<HeldChanges> {
+  if (id === peers.self && ownChanges !== undefined) return ownChanges(after);
+  const { peer, cluster } = peers.connectionTo(id).call;
+  try {
+    return await peer.held.query({ after }, IN_TIME);
+  } catch (thrown) {
+    if (toMendlogError(thrown).code !== 'NOT_FOUND') throw thrown;
+    // A node of an earlier release tells everything, each time.
+    const [summary] = await cluster.summary.query(undefined, IN_TIME);
+    return { cursor: undefined, isAll: true, partitions: summary?.partitions ?? [] };
+  }
 }

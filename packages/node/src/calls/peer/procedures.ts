@@ -9,9 +9,11 @@ import {
   type CatalogEntry,
   JOB_REASONS,
   LIMITS,
+  type ListedBucket,
   type Listing,
   type PurgeDigest,
   type RangeDigest,
+  ROOT_BUCKETS,
   type SideSummary,
   type SymbolsAnswer,
   type TimeRanges,
@@ -27,6 +29,7 @@ import type { PackedPages } from '../../coordinator/packed-pages.js';
 import type { Heartbeat } from '../../membership/greeting.js';
 import type { NodeTotals } from '../../membership/node-totals.js';
 import type { MerkleComparison, TreeView } from '../../merkle/comparison.js';
+import type { HeldChanges } from '../../replica/held-changes.js';
 import { BatchWriteInput } from '../batches/procedures.js';
 import { mutation, query } from '../binary-call.js';
 import type { NodeHistory } from '../cluster/procedures.js';
@@ -213,6 +216,17 @@ export const peer = {
   root: query(PartitionOnly).answers<SideSummary>(),
   /** Of the partitions that this replica holds, in order of name, after one. */
   roots: query(PageOfNames).answers<{ readonly roots: (SideSummary & { readonly partition: string })[] }>(),
+  /** As RootSums.listDiffering(). */
+  buckets: query(
+    z.object({
+      from: NodeId,
+      sums: z.array(Counter).length(ROOT_BUCKETS).readonly(),
+      first: Counter.lt(ROOT_BUCKETS),
+    }),
+  ).answers<{ readonly buckets: readonly ListedBucket[] }>(),
+  held: query(
+    z.object({ after: z.object({ process: z.string().max(100), revision: Counter }).optional() }),
+  ).answers<HeldChanges>(),
   tree: query(z.object({ partition: PartitionId, reach: Counter })).answers<TreeView>(),
   /** This replica against another node's. */
   compare: query(z.object({ partition: PartitionId, other: NodeId })).answers<MerkleComparison>(),

@@ -106,6 +106,7 @@ function setRetried(state: PartitionState, retried: Uint8Array, kernel: DigestKe
   state.retried = retried;
   state.retriedTag = new Uint8Array(TAG_BYTES);
   kernel.tags(state.tagKey, retried, Uint32Array.of(retried.length), state.retriedTag);
+  state.changed();
   // Whoever brings one of these keys is not taken for the first.
   const highest = unpackAppendClaims(retried).at(-1);
   const key = highest === undefined ? '' : textOf(highest);

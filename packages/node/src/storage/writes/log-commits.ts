@@ -181,6 +181,7 @@ export class LogCommits {
     this.#follower.follow(runs, { last, bytes, indexed: () => this.#giveBack(entries) });
     for (const { state, entry, to } of runs) {
       state.logged = true;
+      state.changed();
       state.head = Math.max(state.head, entry.counter(to - 1));
     }
     for (const { state, version } of sorted.replacing) state.damaged.delete(version);

@@ -19,15 +19,12 @@ export class MissedRecords implements Disposable {
     await this.#stores.open();
   }
 
-  async leaveBehind(
-    nodeId: string,
-    { partition, records }: { readonly partition: string; readonly records: number },
-  ): Promise<void> {
-    const frames = Array.from({ length: records }, () => {
-      const version = { counter: COUNTER_FIRST + this.#made++, origin: this.#origin };
-      return encodeFrame({ version, timeMs: Date.now(), value: Buffer.alloc(256, 'mendlog ') });
-    });
-    await this.#stores.storeWithout(nodeId, packItems(partition, frames));
+  /** One record; resolves to its counter. */
+  async leaveBehind(nodeId: string, partition: string): Promise<number> {
+    const version = { counter: COUNTER_FIRST + this.#made++, origin: this.#origin };
+    const frame = encodeFrame({ version, timeMs: Date.now(), value: Buffer.alloc(256, 'mendlog ') });
+    await this.#stores.storeWithout(nodeId, packItems(partition, [frame]));
+    return version.counter;
   }
 
   [Symbol.dispose](): void {

@@ -1,7 +1,9 @@
 /** What a node does unasked, or in answer to one small call, and what that costs where there is much. */
+import { setMaxListeners } from 'node:events';
 import { rmSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createClient } from '@mendlog/client';
+import { latencyText, writeBeside } from '../cluster/calm-writer.js';
 import { ClusterNodes } from '../cluster/cluster-nodes.js';
 import {
   type BackgroundOptions,
@@ -12,6 +14,7 @@ import {
   untilGauge,
 } from './many-partitions.js';
 import { MissedRecords } from './missed-records.js';
+import { viewer } from './viewer.js';
 
 const DELETES_OUTSTANDING = 256;
 /** Until what the fill has left to do is done. */
@@ -53,19 +56,26 @@ async function idle(options: BackgroundOptions): Promise<void> {
   console.log(`idle for ${options.seconds} s with ${options.partitions} partitions: ${shares.join(', ')}`);
 }
 
-/** One node loses its disk. */
+/** One node loses its disk. Times count from when it listens again. */
 async function refill(options: BackgroundOptions): Promise<void> {
   const { signal } = options.stopping;
   await using nodes = await filledNodes(options);
-  const cpu = cpuMeter(nodes);
+  await using client = createClient({ nodes: nodes.urls });
+  const foreground = client.partition('written');
+  await writeBeside(delay(SETTLE_MS), foreground);
+  const alone = await writeBeside(delay(SETTLE_MS), foreground);
   const records = options.partitions * options.records;
   const url = nodes.urlOf[WIPED] ?? '';
-  const startedMs = performance.now();
+  const cpu = cpuMeter(nodes);
   await nodes.restart(WIPED, (dataDir) => rmSync(dataDir, { recursive: true }));
-  await untilGauge(url, { name: 'mendlog_records', is: (held) => held >= records, signal });
-  const filledMs = performance.now() - startedMs;
-  await untilGauge(url, { name: 'mendlog_store_votes', is: (votes) => votes === 1, signal });
-  const votesMs = performance.now() - startedMs;
+  const filled = untilGauge(url, { name: 'mendlog_records', is: (held) => held >= records, signal });
+  const votes = filled.then(
+    async (ms) =>
+      ms + (await untilGauge(url, { name: 'mendlog_store_votes', is: (sum) => sum === 1, signal })),
+  );
+  const beside = await writeBeside(votes, foreground);
+  const [filledMs, votesMs] = await Promise.all([filled, votes]);
+  console.log(`appends: ${latencyText(alone)} before, ${latencyText(beside)} meanwhile`);
   console.log(
     `${records} records of ${options.partitions} partitions are back after ${seconds(filledMs)}, and vote after ` +
       `${seconds(votesMs)}; CPU ${cpuText(cpu(nodes))}`,
@@ -102,28 +112,32 @@ async function compare(options: BackgroundOptions): Promise<void> {
 
 const COMPARE_RUNS = 4;
 
-/** One replica lacks 99 of 100 records, and nobody has a hint. */
+/** One replica lacks a record, and nobody has a hint: a hundred times, in any partition and at any moment. */
 async function loss(options: BackgroundOptions): Promise<void> {
   const { signal } = options.stopping;
   await using nodes = await filledNodes(options);
   using missed = new MissedRecords(nodes.urlOf);
   await missed.open();
-  const records = options.partitions * options.records;
-  const url = nodes.urlOf[WIPED] ?? '';
-  for (let run = 1; run <= LOSS_RUNS; run++) {
-    await delay(SETTLE_MS * Math.random(), undefined, { signal });
-    const cpu = cpuMeter(nodes);
-    await missed.leaveBehind(WIPED, { partition: 'bench-0', records: LOST });
-    const is = (held: number) => held >= records + run * LOST;
-    const ms = await untilGauge(url, { name: 'mendlog_records', is, signal });
-    console.log(`${LOST} records are back after ${seconds(ms)}, CPU ${cpuText(cpu(nodes))}`);
-  }
+  const lose = async () => {
+    await delay(SETTLE_MS + options.seconds * 1000 * Math.random(), undefined, { signal });
+    const partition = `bench-${Math.floor(Math.random() * options.partitions)}`;
+    const id = await missed.leaveBehind(WIPED, partition);
+    const startedMs = performance.now();
+    // At ONE a replica answers from its own store, and repairs nothing.
+    const url = `${nodes.urlOf[WIPED]}/api/read/${partition}/${id}?consistency=ONE`;
+    while (!(await fetch(url, { method: 'HEAD' })).ok) await delay(LOSS_POLL_MS, undefined, { signal });
+    return performance.now() - startedMs;
+  };
+  setMaxListeners(0, signal);
+  const times = (await Promise.all(Array.from({ length: 100 }, lose))).sort((a, b) => a - b);
+  console.log(
+    [50, 99, 100].map((back) => `${back} are back after ${seconds(times[back - 1] ?? 0)}`).join(', '),
+  );
 }
 
-const LOST = 99;
-const LOSS_RUNS = 5;
+const LOSS_POLL_MS = 200;
 
-export const TASKS = { scan, idle, refill, compare, loss } as const;
+export const TASKS = { scan, idle, refill, compare, loss, viewer } as const;
 
 function seconds(ms: number): string {
   return `${(ms / 1000).toFixed(1)} s`;

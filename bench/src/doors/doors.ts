@@ -3,10 +3,10 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { Partition } from '@mendlog/client';
 import type { AppRouter } from '@mendlog/node';
-import { createTRPCClient, createWSClient, httpBatchLink, type TRPCClient, wsLink } from '@trpc/client';
-import { WebSocket } from 'ws';
+import { createTRPCClient, httpBatchLink, type TRPCClient, wsLink } from '@trpc/client';
 import { ClosedLoop } from '../cluster/closed-loop.js';
 import { freePorts } from '../cluster/free-ports.js';
+import { trpcSocket } from '../cluster/trpc-socket.js';
 import { type Answered, numberedScript, postScript, wrk } from '../cluster/wrk.js';
 import { RECORDS, type Site, VALUE } from './site.js';
 
@@ -22,9 +22,6 @@ export interface Door {
   readonly outstanding: number;
   readonly run: Run;
 }
-
-// tRPC's client looks for the global one, which Node.js 20 lacks.
-Object.assign(globalThis, { WebSocket });
 
 const LARGE_VALUE = 'v'.repeat(100_000);
 const WRITE = { partitionId: 'written', message: VALUE };
@@ -140,7 +137,7 @@ function byTrpc(
 ): Run {
   return async (site, load) => {
     const url = `${site.nodeUrl(partition)}/trpc`;
-    const socket = way === 'HTTP' ? undefined : createWSClient({ url: url.replace('http', 'ws') });
+    const socket = way === 'HTTP' ? undefined : trpcSocket(site.nodeUrl(partition));
     const client = createTRPCClient<AppRouter>({
       links: [socket === undefined ? httpBatchLink({ url, maxItems: 64 }) : wsLink({ client: socket })],
     });

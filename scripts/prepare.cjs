@@ -255,6 +255,7 @@ const commands = {
   mendlog: (args) => mendlog(args),
   'load-test': (args) => mendlog(['load-test', ...args]),
   'integration-test': (args) => mendlog(['integration-test', ...args]),
+  bench: (args) => foreground(['bench/dist/short.js', ...args]),
   chaos: (args) => inProcess('packages/chaos/dist/main.js', args),
   test: (args) => foreground([path.join(__dirname, 'test.mjs'), ...args]),
   check: (args) => foreground([path.join(__dirname, 'test.mjs'), '--static', ...args]),

@@ -6,6 +6,7 @@ import type { Refusal } from '@mendlog/transport/connection-faults';
 import { isLoopback } from '@mendlog/transport/psk';
 import type { Access } from '../access/access.js';
 import { Allowances, type LimitOptions } from '../access/allowances.js';
+import { countedAddress } from '../access/counted-address.js';
 import { ANYONE, type Identity, NOBODY, PEER } from '../access/identity.js';
 import type { PlaintextFrom } from '../cluster-secret.js';
 import { carriesToken } from '../cluster-secret.js';
@@ -110,7 +111,7 @@ export class RequestGuard {
   takesConnection(request: IncomingMessage): boolean {
     const most = this.#options.limits?.connectionsPerAddress || Number.POSITIVE_INFINITY;
     const { socket } = request;
-    const address = socket.remoteAddress ?? '';
+    const address = countedAddress(socket.remoteAddress);
     const open = this.#connections.get(address) ?? 0;
     if (this.isPeer(request)) return true;
     if (open >= most) return false;
@@ -149,7 +150,7 @@ export class RequestGuard {
   ): CallerContext['spend'] {
     if (identity.isPeer) return () => {};
     const { socket, headers } = request;
-    const who = identity.token?.id ?? socket.remoteAddress ?? '';
+    const who = identity.token?.id ?? countedAddress(socket.remoteAddress);
     const isChunked = way === 'request' && headers['transfer-encoding'] !== undefined;
     const arrived = () => {
       const bytes = socket.bytesRead - (this.#paidBytes.get(socket) ?? 0);

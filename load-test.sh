@@ -1,3 +1,8 @@
 #!/bin/sh
 # Measures the cluster that setup.sh has started in another terminal: `npm run load-test`.
+token_file=$(dirname "$0")/mendlog-data/token
+if [ -z "${MENDLOG_TOKEN:-}" ] && [ -f "$token_file" ]; then
+  MENDLOG_TOKEN=$(cat "$token_file")
+  export MENDLOG_TOKEN
+fi
 exec npm --prefix "$(dirname "$0")" run load-test -- "$@"

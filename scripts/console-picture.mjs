@@ -32,7 +32,7 @@ const until = async (holds) => {
 
 const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'mendlog-picture-'));
 const main = path.join(root, 'packages/cli/dist/main.js');
-const dev = spawn(process.execPath, [main, 'dev', '--base-port', `${basePort}`], {
+const dev = spawn(process.execPath, [main, 'dev', '--open', '--base-port', `${basePort}`], {
   cwd: folder,
   stdio: 'ignore',
 });

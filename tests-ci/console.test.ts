@@ -8,7 +8,7 @@ import axe from 'axe-core';
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Command, mendlog } from '../tests/support/command.js';
-import { eventually } from '../tests/support/eventually.js';
+import { shownBy } from '../tests/support/dev.js';
 import { freeBasePort } from '../tests/support/ports.js';
 import { temporaryFolder } from '../tests/support/temporary-folder.js';
 
@@ -17,6 +17,7 @@ const folder = temporaryFolder();
 let browser: Browser;
 let dev: Command;
 let url: string;
+let devToken: string;
 
 beforeAll(async () => {
   const basePort = await freeBasePort();
@@ -26,11 +27,7 @@ beforeAll(async () => {
     executablePath: '/usr/bin/chromium',
     args: ['--headless', '--disable-gpu', '--no-first-run', '--disable-background-networking'],
   });
-  await eventually(
-    'the cluster',
-    () => dev.stdout,
-    (text) => text.includes('Ctrl-C ends the nodes.'),
-  );
+  devToken = (await shownBy(dev)).token;
 }, TIMEOUT_MS);
 
 afterAll(async () => {
@@ -60,6 +57,12 @@ async function openPage(
   return Object.assign(page, { [Symbol.asyncDispose]: close });
 }
 
+async function signIn(page: Page): Promise<void> {
+  await page.getByLabel('This cluster asks for a token').fill(devToken);
+  await page.getByRole('button', { name: 'Enter' }).click();
+  await page.getByRole('link', { name: 'Access', exact: true }).waitFor();
+}
+
 async function expectAccessible(page: Page): Promise<void> {
   // Not by a script element, which the page's own policy forbids.
   await page.evaluate(axe.source);
@@ -77,7 +80,8 @@ test(
   'console: somebody kills a node, writes on, starts it again, and sees it heal',
   async () => {
     await using page = await openPage(url);
-    await using client = createClient({ nodes: [url] });
+    await signIn(page);
+    await using client = createClient({ nodes: [url], token: devToken });
     const events = client.partition('events');
     await events.append('before');
     await page.getByText('All nodes are up').waitFor();
@@ -105,7 +109,8 @@ test(
   'console: somebody finds a record by its text, and follows a partition while it is written to',
   async () => {
     await using page = await openPage(`${url}/#/partitions`);
-    await using client = createClient({ nodes: [url] });
+    await signIn(page);
+    await using client = createClient({ nodes: [url], token: devToken });
     const orders = client.partition('orders');
     const hostile = '<img src=x onerror="document.title=1"> & {"a": 1}';
     await orders.append({ item: 'tea' });
@@ -143,6 +148,7 @@ test(
     ];
     for (const size of sizes) {
       await using page = await openPage(url, size);
+      await signIn(page);
       for (const name of ['Cluster', 'Healing', 'Partitions', 'Access']) {
         await page.getByRole('link', { name, exact: true }).first().click();
         await page.getByRole('heading').first().waitFor();

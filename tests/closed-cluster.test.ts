@@ -1,5 +1,5 @@
 // What commands say to somebody whom a cluster does not let in.
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { createNode, type MendlogNode } from '@mendlog/node';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -68,4 +68,25 @@ test('closed cluster: of two tokens with one name the ids are told', async () =>
     status: 2,
     stderr: 'mendlog: no valid token is named shop\n',
   });
+});
+
+test('closed cluster: a token in a file stays until it has ended, and no other file is overwritten', async () => {
+  const owner = ['--secret-file', secretFile];
+  const keep = (file: string) =>
+    run(['token', 'create', '--name', 'kept', '--observe', '--json', '--keep', file, ...owner]);
+  const kept = async () => {
+    const file = join(folder.path, 'token');
+    expect(await keep(file)).toMatchObject({
+      status: 0,
+      stdout: expect.not.stringContaining('mendlog_'),
+      stderr: '',
+    });
+    return readFileSync(file, 'utf8');
+  };
+  expectOneSentence(await keep(secretFile), /holds something other than a token/);
+  expectOneSentence(await keep(join(folder.path, 'missing/token')), /^cannot write /);
+  expect(await kept()).toBe(await kept());
+  // By its name, which works only if there is one.
+  expect(await run(['token', 'revoke', 'kept', ...owner])).toMatchObject({ status: 0 });
+  expect(await run(['status'], { MENDLOG_TOKEN: await kept() })).toMatchObject({ status: 0 });
 });

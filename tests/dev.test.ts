@@ -1,44 +1,77 @@
 // `mendlog dev` as somebody uses it who writes an app: the program that it shows runs, and its data is there the next time.
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
-import { expectNothingRuns } from './support/account.js';
-import { type Command, mendlog, startCommand } from './support/command.js';
+import { expect, onTestFinished, test } from 'vitest';
+import { expectNothingRuns, expectOneSentence } from './support/account.js';
+import { mendlog, runMendlog, startCommand } from './support/command.js';
+import { shownBy } from './support/dev.js';
 import { eventually } from './support/eventually.js';
 import { freeBasePort } from './support/ports.js';
 import { temporaryFolder } from './support/temporary-folder.js';
 
 const CLIENT = new URL('../packages/client/dist/index.js', import.meta.url).href;
 
-/** The lines that it shows to be saved, with the package as this checkout has it. */
-function programIn(stdout: string): string {
-  const [, program = ''] = /notes\.mjs:\n\n(.*?)\n\n/s.exec(stdout) ?? [];
-  return program.replace("'mendlog'", `'${CLIENT}'`);
+async function startDev(cwd: string, ...options: string[]) {
+  const basePort = await freeBasePort();
+  const ports = ['--base-port', `${basePort}`];
+  const dev = mendlog(['dev', ...ports, ...options], { cwd });
+  onTestFinished(() => dev.killGroup('SIGKILL'));
+  const { token, program } = await shownBy(dev);
+  const urls = [0, 1, 2, 3].map((i) => `http://127.0.0.1:${basePort + i}`);
+  return {
+    token,
+    ports,
+    stdout: dev.stdout,
+    statuses: (headers = {}) =>
+      Promise.all(urls.map(async (url) => (await fetch(`${url}/api/tokens`, { headers })).status)),
+    async expectProgramToPrint(stdout: string) {
+      writeFileSync(join(cwd, 'notes.mjs'), program.replace("'mendlog'", `'${CLIENT}'`));
+      await using notes = startCommand(process.execPath, ['notes.mjs'], { cwd });
+      expect(await notes.ended).toMatchObject({ status: 0, stdout, stderr: '' });
+    },
+    async stop() {
+      dev.killGroup('SIGINT');
+      expect(await dev.ended).toMatchObject({ status: 130 });
+      await expectNothingRuns(basePort);
+    },
+  };
 }
 
-test('dev: the program that it shows runs, and goes on with the same data after a restart', async () => {
+test('dev: the program that it shows runs, and data and token stay (open, closed, closed)', async () => {
   using folder = temporaryFolder();
-  const basePort = await freeBasePort();
-  const start = (): Command => mendlog(['dev', '--base-port', `${basePort}`], { cwd: folder.path });
-  const runs = [
-    { data: 'is in', prints: '1 hello\n' },
-    { data: 'is as it was left in', prints: '1 hello\n2 hello\n' },
-  ];
-  for (const { data, prints } of runs) {
-    await using dev = start();
-    await eventually(
-      'the cluster',
-      () => dev.stdout,
-      (text) => text.includes('Ctrl-C ends the nodes.\n'),
-    );
-    expect(dev.stdout).toContain(`Their data ${data} mendlog-data, and stays there.`);
-    writeFileSync(join(folder.path, 'notes.mjs'), programIn(dev.stdout));
-    await using hello = startCommand(process.execPath, ['notes.mjs'], { cwd: folder.path });
-    expect(await hello.ended).toMatchObject({ status: 0, stdout: prints, stderr: '' });
-    dev.killGroup('SIGINT');
-    expect(await dev.ended).toMatchObject({ status: 130 });
-    await expectNothingRuns(basePort);
-  }
+  const inData = (name: string) => join(folder.path, 'mendlog-data', name);
+  const open = await startDev(folder.path, '--open');
+  expect(open.stdout).toContain('Their data is in mendlog-data, and stays there.');
+  expect(open.stdout).not.toContain('mendlog_');
+  await open.expectProgramToPrint('1 hello\n');
+  await open.stop();
+
+  const closed = await startDev(folder.path);
+  expect(closed.stdout).toContain('Their data is as it was left in mendlog-data, and stays there.');
+  expect(await closed.statuses({ authorization: `Bearer ${closed.token}` })).toEqual([200, 200, 200, 200]);
+  expect(await closed.statuses()).toEqual([401, 401, 401, 401]);
+  await closed.expectProgramToPrint('1 hello\n2 hello\n');
+  await closed.stop();
+  for (const name of ['secret', 'token']) expect(statSync(inData(name)).mode & 0o777).toBe(0o600);
+  expect(readFileSync(inData('.gitignore'), 'utf8')).toBe('*\n');
+
+  const again = await startDev(folder.path);
+  expect(again.token).toBe(closed.token);
+  const load = ['load-test', '--seconds', '0.1', ...again.ports];
+  expectOneSentence(await runMendlog(load), /needs a token: set MENDLOG_TOKEN/);
+  expect(await runMendlog(load, { env: { MENDLOG_TOKEN: again.token } })).toMatchObject({ status: 0 });
+  await again.stop();
+});
+
+test('dev: a secret that is given is used, and asked for when it is left out', async () => {
+  using folder = temporaryFolder();
+  writeFileSync(join(folder.path, 'mine'), 'a secret that the user has chosen');
+  const dev = await startDev(folder.path, '--secret-file', 'mine');
+  await dev.expectProgramToPrint('1 hello\n');
+  await dev.stop();
+  const ending = await runMendlog(['dev', ...dev.ports], { cwd: folder.path });
+  expectOneSentence(ending, /^tokens need the secret of the data in .* --secret-file, or start with --open/);
+  expect(readdirSync(join(folder.path, 'mendlog-data'))).not.toContain('secret');
 });
 
 test('dev: with --exit its story is told on data of its own, and nothing is left of that', async () => {

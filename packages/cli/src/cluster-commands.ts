@@ -156,6 +156,7 @@ function addTokens(program: Command): void {
     .option('--operate', 'start and stop repairs, and what --observe allows')
     .option('--prefix <text>', 'its partitions are those that begin so, without it in their names')
     .option('--expires <duration>', 'how long it lives, such as 30d (default: 1y)', durationMs)
+    .option('--keep <file>', 'write it to this file and do not print it; a valid token there stays as it is')
     .addHelpText(
       'after',
       examples(

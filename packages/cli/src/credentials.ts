@@ -2,7 +2,7 @@
  * What a command shows to a cluster that wants to know who asks: the token in MENDLOG_TOKEN, else a proof of the cluster
  * secret, which does not leave this machine where others could read it on the way.
  */
-import { secretReadings } from '@mendlog/core';
+import { MendlogError, secretReadings } from '@mendlog/core';
 import { isLoopback, ownerProof } from '@mendlog/node/config';
 
 export interface Credentials {
@@ -27,4 +27,12 @@ export function authorizationFor(url: string, { token, secret, isNamed }: Creden
   if (token !== undefined) return isInTheClear && !isNamed ? undefined : `Bearer ${token}`;
   if (secret === undefined || isInTheClear) return undefined;
   return `Bearer ${ownerProof(secretReadings(secret).meant)}`;
+}
+
+/** For somebody who has shown nothing to a closed cluster. */
+export function needsToken(url: string): MendlogError {
+  return new MendlogError(
+    'UNAUTHORIZED',
+    `the cluster at ${url} needs a token: set ${VARIABLE}, or give its secret with --secret-file`,
+  );
 }

@@ -1,31 +1,45 @@
 /** `mendlog dev`: three nodes on this machine for an app that is being written, with data that stays. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { makeDataDir } from '@mendlog/node/config';
 import { type ClusterProcesses, NODE_IDS } from './cluster-processes.js';
 import { runDemo } from './demo/demo.js';
+import { devSecretFile, devToken } from './dev-access.js';
 import { unlessAborted, untilStopped } from './interrupt.js';
 import { type LocalClusterOptions, localCluster } from './local-cluster.js';
 import { Narrator } from './narrator.js';
+import { readSecret } from './secret.js';
 
 export interface DevOptions extends LocalClusterOptions {
   readonly exit?: boolean;
+  readonly open?: boolean;
 }
 
 const DATA_DEFAULT = 'mendlog-data';
 
-export async function runDev({ exit, ...options }: DevOptions, signal: AbortSignal): Promise<number> {
+export async function runDev(
+  { exit, open = false, ...options }: DevOptions,
+  signal: AbortSignal,
+): Promise<number> {
   if (exit) return await runStory(options, signal);
-  const { dataDir: given, clusterIn } = await localCluster(options, signal);
-  const dataDir = resolve(given ?? DATA_DEFAULT);
+  const local = await localCluster(options, signal);
+  const dataDir = resolve(local.dataDir ?? DATA_DEFAULT);
   const isNew = !existsSync(join(dataDir, NODE_IDS[0]));
   makeDataDir(dataDir);
-  const cluster = clusterIn(dataDir);
+  // The folder usually lies in a project, whose repository must not get the secret.
+  if (readdirSync(dataDir).length === 0) writeFileSync(join(dataDir, '.gitignore'), '*\n');
+  const hasSecret = readSecret(local.secretFile) !== undefined;
+  const secretFile = hasSecret ? local.secretFile : devSecretFile(dataDir, { isNew, open });
+  const env = { ...process.env, MENDLOG_ACCESS: open ? 'open' : 'tokens' };
+  const cluster = local.clusterIn(dataDir, { secretFile, env });
   try {
     await unlessAborted(signal, cluster.start());
+    const token = open
+      ? undefined
+      : await unlessAborted(signal, devToken(cluster, { dataDir, secretFile }, signal));
     cluster.isControlled = true;
-    tell(cluster, { dataDir, isNew });
+    tell(cluster, { dataDir, isNew, token });
     await untilStopped(signal, { withStdin: false });
     throw signal.reason;
   } finally {
@@ -43,11 +57,29 @@ async function runStory(options: DevOptions, signal: AbortSignal): Promise<numbe
   }
 }
 
-function tell(cluster: ClusterProcesses, { dataDir, isNew }: { dataDir: string; isNew: boolean }): void {
+function tell(
+  cluster: ClusterProcesses,
+  { dataDir, isNew, token }: { dataDir: string; isNew: boolean; token: string | undefined },
+): void {
   const narrator = new Narrator();
   const folder = relative('', dataDir) || dataDir;
   const data = isNew ? 'is in' : 'is as it was left in';
+  const access =
+    token === undefined
+      ? {
+          line: 'No token is needed: everybody on this machine can read and change everything.',
+          option: '',
+          variable: '',
+          header: '',
+        }
+      : {
+          line: `Sign in with this token, which is kept in ${join(folder, 'token')}:\n\n  ${token}`,
+          option: `, token: '${token}'`,
+          variable: ` MENDLOG_TOKEN=${token}`,
+          header: ' -H "Authorization: Bearer $MENDLOG_TOKEN"',
+        };
   narrator.say(`Open ${cluster.gatewayUrl} to watch the cluster, and to kill a node.
+${access.line}
 
 Three nodes are up. Their data ${data} ${folder}, and stays there.
 
@@ -59,10 +91,16 @@ Three nodes are up. Their data ${data} ${folder}, and stays there.
 Save this as notes.mjs, and run it with node notes.mjs:
 
   import { createClient } from 'mendlog';
-  const client = createClient({ nodes: ['${cluster.nodeUrls.node1}'] });
+  const client = createClient({ nodes: ['${cluster.nodeUrls.node1}']${access.option} });
   await client.partition('notes').append('hello');
   for await (const { id, value } of client.partition('notes').scan()) console.log(id, value);
   await client.close();
+
+Read the notes in a shell:
+
+  export MENDLOG_CLUSTER=${cluster.gatewayUrl}${access.variable}
+  npx --no mendlog scan notes
+  curl $MENDLOG_CLUSTER/api/scan/notes${access.header}
 
 Ctrl-C ends the nodes.`);
 }

@@ -1,6 +1,6 @@
 /** What commands need that start a cluster on this machine: its settings, checked before anything starts. */
 import type { Config } from '@mendlog/node/config';
-import { ClusterProcesses, checkPortsAreFree } from './cluster-processes.js';
+import { type ClusterOptions, ClusterProcesses, checkPortsAreFree } from './cluster-processes.js';
 import { readConfig } from './config.js';
 import { unlessAborted } from './interrupt.js';
 import { readSecrets } from './secret.js';
@@ -15,8 +15,9 @@ export interface LocalClusterOptions {
 export interface LocalCluster {
   /** Where the settings have the data, if they say so. */
   readonly dataDir: string | undefined;
+  readonly secretFile: string | undefined;
   /** Not started yet. */
-  clusterIn(dataDir: string): ClusterProcesses;
+  clusterIn(dataDir: string, options?: Pick<ClusterOptions, 'secretFile' | 'env'>): ClusterProcesses;
 }
 
 /** A taken port, or a wrong secret, leaves no folder and no process behind. */
@@ -30,6 +31,7 @@ export async function localCluster(
   const shared = { basePort: config['ports.base'], secretFile: config.secretFile, configFile };
   return {
     dataDir: config.dataDir,
-    clusterIn: (dataDir) => new ClusterProcesses({ ...shared, dataDir }),
+    secretFile: config.secretFile,
+    clusterIn: (dataDir, options) => new ClusterProcesses({ ...shared, ...options, dataDir }),
   };
 }

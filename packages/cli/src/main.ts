@@ -127,6 +127,7 @@ withLocalCluster(
     .description('run three nodes for an app that you write, with data that stays')
     .option('--data <dir>', 'where the data is (default: mendlog-data)'),
 )
+  .option('--open', 'ask nobody for a token')
   .option('--exit', 'run the demo on temporary data in place of all that, and end')
   .action((options) => run(async (signal) => await (await import('./dev.js')).runDev(options, signal)));
 

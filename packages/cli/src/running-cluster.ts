@@ -7,7 +7,7 @@ import { type ErrorCode, MendlogError, toMendlogError } from '@mendlog/core';
 import type { Health } from '@mendlog/node';
 import { listed } from './arguments.js';
 import { readConfig } from './config.js';
-import { authorizationFor, credentialsWith } from './credentials.js';
+import { authorizationFor, credentialsWith, needsToken } from './credentials.js';
 import { restCall, showCredentials } from './rest-call.js';
 import { readSecret } from './secret.js';
 
@@ -57,12 +57,12 @@ export async function runningCluster(
   const { token, secret } = credentials;
   const isStranger = secret === undefined && authorizationFor(url, { token, isNamed }) === undefined;
   if (isStranger && health.nodes.length === 0)
-    throw new MendlogError(
-      'UNAUTHORIZED',
-      token === undefined
-        ? `the cluster at ${url} needs a token: set MENDLOG_TOKEN, or give its secret with --secret-file`
-        : `the token would go to ${url} in the clear: give the secret with --secret-file, or name the address with --cluster`,
-    );
+    throw token === undefined
+      ? needsToken(url)
+      : new MendlogError(
+          'UNAUTHORIZED',
+          `the token would go to ${url} in the clear: give the secret with --secret-file, or name the address with --cluster`,
+        );
   // Only what has answered: a client waits for the others.
   const client = createClient({ nodes: [url], ...(isStranger ? {} : credentials), timeoutMs });
   return { url, health, client, [Symbol.asyncDispose]: () => client.close() };

@@ -1,6 +1,7 @@
 /** `mendlog token`: who may do what. */
 import type { Token } from '@mendlog/client';
 import { CLUSTER_OPERATIONS, MendlogError, PARTITION_OPERATIONS } from '@mendlog/core';
+import { keptToken } from '../kept-token.js';
 import { type ClusterOptions, runningCluster } from '../running-cluster.js';
 import { printRows } from '../table.js';
 import { safeJson } from '../terminal-text.js';
@@ -17,13 +18,14 @@ export interface CreateCommandOptions extends ClusterOptions {
   readonly prefix?: string;
   /** From now on, in milliseconds. */
   readonly expires?: number;
+  readonly keep?: string;
 }
 
 /** The token is the last line, so that a script can take it with `tail -n 1`. */
 export async function runCreate(options: CreateCommandOptions, signal: AbortSignal): Promise<number> {
   await using cluster = await runningCluster(options, signal);
   const { name = 'unnamed', read, append, put, administer, observe, operate } = options;
-  const { token, ...facts } = await cluster.client.createToken(name, {
+  const asked = {
     read,
     append,
     put,
@@ -34,7 +36,13 @@ export async function runCreate(options: CreateCommandOptions, signal: AbortSign
     prefix: options.prefix,
     expiresAt: options.expires === undefined ? undefined : new Date(Date.now() + options.expires),
     signal,
-  });
+  };
+  if (options.keep !== undefined) {
+    const { token: _, ...facts } = await keptToken(cluster.client, options.keep, { name, ...asked });
+    printRows([facts], COLUMNS, options);
+    return 0;
+  }
+  const { token, ...facts } = await cluster.client.createToken(name, asked);
   if (options.json) {
     process.stdout.write(`${safeJson(JSON.stringify({ ...facts, token }))}\n`);
     return 0;

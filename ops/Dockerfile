@@ -11,7 +11,7 @@ FROM node:24-bookworm-slim
 COPY --from=build /mendlog /mendlog
 # A new volume takes the owner of the folder that it is mounted on.
 RUN install --directory --owner=node --group=node /data /secret
-ENV PATH=/mendlog/node_modules/.bin:$PATH MENDLOG_DATA_DIR=/data MENDLOG_LISTEN=0.0.0.0:8080
+ENV PATH=/mendlog/node_modules/.bin:$PATH MENDLOG_DATA_DIR=/data MENDLOG_LISTEN=0.0.0.0:8080 MENDLOG_ACCESS=tokens
 USER node
 WORKDIR /data
 VOLUME /data

@@ -13,6 +13,9 @@ x-mendlog: &mendlog
 x-environment: &environment
   MENDLOG_PEERS: node1=http://node1:8080,node2=http://node2:8080,node3=http://node3:8080
   MENDLOG_SECRET_FILE: /secret/cluster
+  MENDLOG_ACCESS: ${MENDLOG_ACCESS:-tokens}
+  # Prometheus and the published port bring tokens without TLS. Neither leaves this machine.
+  MENDLOG_TRANSPORT_PLAINTEXT: anywhere
 
 services:
   # The first start makes the cluster secret at random, and later ones keep it. So each cluster has one of its own, which is in
@@ -44,8 +47,8 @@ services:
   gateway:
     <<: *mendlog
     command: [gateway]
-    # Clients on this machine come through the published port and have no secret. REST there needs none either.
-    environment: { <<: *environment, MENDLOG_TRANSPORT_PLAINTEXT: anywhere }
+    # Commands in this container ask the gateway, and show it the secret.
+    environment: { <<: *environment, MENDLOG_CLUSTER: "http://127.0.0.1:8080" }
     volumes: ["secret:/secret:ro"]
     ports: ["127.0.0.1:8080:8080"]
     # Healthy when the cluster can serve, and not when the gateway alone answers.
@@ -58,12 +61,31 @@ services:
           "fetch('http://127.0.0.1:8080/api/health').then(({ ok }) => process.exit(ok ? 0 : 1))",
         ]
 
+  # One token for you, and one for Prometheus. That runs as another user, so its token is guarded by a volume of its own.
+  tokens:
+    <<: *mendlog
+    depends_on:
+      gateway: { condition: service_healthy }
+    environment: *environment
+    entrypoint: [sh, -euc]
+    command:
+      - |
+        mendlog token create --name admin --keep /secret/token \
+          --read '*' --append '*' --put '*' --delete '*' --administer '*' --operate
+        mendlog token create --name prometheus --keep /data/token --observe
+        chmod 644 /data/token
+    healthcheck: { disable: true }
+    volumes: ["secret:/secret", "scrape:/data"]
+
   prometheus:
     image: prom/prometheus:v3.13.0
+    depends_on:
+      tokens: { condition: service_completed_successfully }
     volumes:
-      - ./prometheus/prometheus.yml:/etc/prometheus/prometheus.yml:ro
+      - ./prometheus/prometheus.containers.yml:/etc/prometheus/prometheus.yml:ro
       - ./prometheus/alerts.yml:/etc/prometheus/alerts.yml:ro
       - ./prometheus/targets.containers.yml:/etc/prometheus/targets.yml:ro
+      - scrape:/scrape:ro
     ports: ["127.0.0.1:9090:9090", "127.0.0.1:3000:3000"]
 
   grafana:
@@ -81,4 +103,5 @@ volumes:
   node1:
   node2:
   node3:
+  scrape:
   secret:

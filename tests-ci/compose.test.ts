@@ -42,7 +42,6 @@ test('compose: the services find each other, serve, are healthy, and end in orde
   await using node2 = containers.start('node2');
   await using node3 = containers.start('node3');
   await using gateway = containers.start('gateway');
-  await using _prometheus = containers.start('prometheus', PROMETHEUS);
   const running = { node1, node2, node3, gateway };
   for (const name of [...NODES, 'gateway'])
     await eventually(
@@ -51,16 +50,48 @@ test('compose: the services find each other, serve, are healthy, and end in orde
       ({ status }) => status === 0,
     );
 
-  // From the host, by the name and without the secret that a user has there.
+  const makeTokens = async () => {
+    await using tokens = containers.start('tokens');
+    expect(await tokens.ended).toMatchObject({
+      status: 0,
+      stdout: expect.not.stringContaining('mendlog_'),
+      stderr: '',
+    });
+    return (await containers.ask('gateway', 'cat', '/secret/token')).trim();
+  };
+  const token = await makeTokens();
+  await using _prometheus = containers.start('prometheus', PROMETHEUS);
+  expect(await makeTokens()).toBe(token);
+  expect(statSync(join(folder.path, 'secret/token')).mode & 0o777).toBe(0o600);
+  const scrapeToken = (await containers.ask('prometheus', 'cat', '/scrape/token')).trim();
+  const bearer = (shown: string) => ['--header', `Authorization: Bearer ${shown}`];
+  expect(await containers.ask('gateway', 'mendlog', 'status')).toMatch(/node1.*node2.*node3/s);
+  for (const command of [['hints'], ['jobs'], ['load-test', '--seconds', '0.1']])
+    await containers.ask('gateway', 'mendlog', ...command);
+
+  // From the host, which has the token and not the secret.
   const gatewayHost = `${containers.addressOf('gateway')}:8080`;
   const body = JSON.stringify({ partitionId: 'orders', message: 'tea' });
   const asLocalhost = ['--connect-to', `localhost:8080:${gatewayHost}`, 'http://localhost:8080/api/write'];
-  await containers.ask('outside', ...CURL, '--data', body, ...asLocalhost);
-  await containers.ask('outside', 'mendlog', 'append', '--cluster', gatewayHost, 'orders', '"milk"');
+  await containers.ask('outside', ...CURL, ...bearer(token), '--data', body, ...asLocalhost);
+  await containers.ask(
+    'outside',
+    'env',
+    `MENDLOG_TOKEN=${token}`,
+    'mendlog',
+    'append',
+    '--cluster',
+    gatewayHost,
+    'orders',
+    '"milk"',
+  );
   // From another container.
   for (const name of ['gateway', ...NODES]) {
-    const page = await containers.ask('prometheus', ...CURL, `http://${name}:8080/api/scan/orders`);
-    expect(page).toMatch(/tea.*milk/s);
+    const scan = (...options: string[]) =>
+      containers.ask('prometheus', ...CURL, ...options, `http://${name}:8080/api/scan/orders`);
+    expect(await scan(...bearer(token))).toMatch(/tea.*milk/s);
+    await expect(scan()).rejects.toThrow('error: 401');
+    await expect(scan(...bearer(scrapeToken))).rejects.toThrow('error: 403');
   }
   await eventually(
     'Prometheus to see the nodes',

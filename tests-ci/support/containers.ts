@@ -22,7 +22,9 @@ export interface Service {
 
 export function readServices(): Readonly<Record<string, Service>> {
   const toJson = 'import json, sys, yaml; json.dump(yaml.safe_load(sys.stdin), sys.stdout)';
-  return JSON.parse(run('python3', ['-c', toJson], readFileSync(join(OPS, 'compose.yaml'), 'utf8'))).services;
+  // Variables have their defaults.
+  const text = readFileSync(join(OPS, 'compose.yaml'), 'utf8').replace(/\$\{\w+:-(\w+)\}/g, '$1');
+  return JSON.parse(run('python3', ['-c', toJson], text)).services;
 }
 
 /** What ops/Dockerfile gives to every container, and a service may replace. */

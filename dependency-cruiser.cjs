@@ -3,6 +3,7 @@
 //   core <- merkle, transport <- node <- cli
 //   core <- transport <- client <- cli         (client -> node: types only)
 //   core <- console, browser                   (both -> node: types only)
+//   node, client <- embedded
 //   core, merkle <- sim
 //   core, transport, node, client <- testing
 //   core, node, client, sim, testing <- chaos
@@ -36,6 +37,7 @@ module.exports = {
     mayImport('node', ['core', 'merkle', 'transport', 'npm', 'node:*']),
     mayImport('client', ['core', 'transport', 'node', 'npm', 'node:*']),
     mayImport('cli', ['core', 'merkle', 'node', 'client', 'npm', 'node:*']),
+    mayImport('embedded', ['node', 'client']),
     mayImport('browser', ['core', 'node']),
     mayImport('console', ['core', 'node', 'npm']),
     mayImport('testing', ['core', 'transport', 'node', 'client', 'node:*']),

@@ -268,6 +268,19 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
 
+  packages/embedded:
+    dependencies:
+      '@mendlog/client':
+        specifier: workspace:*
+        version: link:../client
+      '@mendlog/node':
+        specifier: workspace:*
+        version: link:../node
+    devDependencies:
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+
   packages/merkle:
     dependencies:
       '@mendlog/core':

@@ -11,9 +11,16 @@ const path = require('node:path').posix;
 
 const root = path.resolve(__dirname.replaceAll('\\', '/'), '..');
 
-/** `import ... from 'mendlog'` gives all that these export. */
-const mainPackages = ['client', 'node'];
-const mainText = mainPackages.map((name) => `export * from './${name}/index.js';\n`).join('');
+/** `import ... from 'mendlog'` gives all that client and node export, with a node that has `client()`. */
+const mainPackages = ['client', 'node', 'embedded'];
+const mainCode = `export * from './client/index.js';
+export * from './node/index.js';
+export { createNode } from './embedded/index.js';
+`;
+const mainTexts = {
+  js: mainCode,
+  'd.ts': `${mainCode}export type { MendlogNode } from './embedded/index.js';\n`,
+};
 
 /** Where a file names another: in an import or export, or as the address of a file beside it. */
 const mention = /(\bfrom |\bimport |\bimport\(|\bnew URL\()(['"])([^'"\n]+)\2/g;
@@ -87,8 +94,8 @@ function assemble() {
   const { exports, bin, dependencies } = readManifest('.');
   const copied = new Set();
   fs.rmSync(path.join(root, 'dist'), { recursive: true, force: true });
-  for (const type of ['js', 'd.ts']) {
-    write(`dist/index.${type}`, mainText);
+  for (const [type, text] of Object.entries(mainTexts)) {
+    write(`dist/index.${type}`, text);
     for (const name of mainPackages) copy(`packages/${name}/dist/index.${type}`, dependencies, copied);
   }
   for (const [, name, file] of JSON.stringify([exports, bin]).matchAll(/dist\/([^/"]+)\/([^"]+)/g)) {

@@ -220,7 +220,7 @@ function isInstalledByOthers() {
 }
 
 function buildForOthers() {
-  const folders = publicPackages();
+  const folders = [...publicPackages(), 'packages/embedded'];
   // npm knows nothing of the workspace: there the packages find each other from the root.
   const scope = path.join(root, 'node_modules/@mendlog');
   fs.mkdirSync(scope, { recursive: true });

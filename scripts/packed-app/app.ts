@@ -3,11 +3,11 @@ import { strict as assert } from 'node:assert';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createClient, createNode, MendlogError } from 'mendlog';
+import { createNode, MendlogError, type MendlogNode } from 'mendlog';
 
 const dataDir = await mkdtemp(join(tmpdir(), 'mendlog-app-'));
-await using node = await createNode({ id: 'node1', dataDir, listen: '127.0.0.1:0' });
-await using client = createClient({ nodes: [node.url] });
+await using node: MendlogNode = await createNode({ dataDir });
+await using client = node.client();
 
 const greetings = client.partition('greetings');
 const { version } = await greetings.append('hello');

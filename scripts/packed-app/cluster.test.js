@@ -1,5 +1,5 @@
 // What a test against a cluster looks like, where `await using` is not there yet; it is run with Jest.
-import { startCluster } from '@mendlog/testing';
+import { startCluster } from 'mendlog/testing';
 
 let cluster;
 beforeAll(async () => {

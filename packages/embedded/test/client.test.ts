@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../node/test/temporary-folder.js';
+import { createNode } from '../src/index.js';
+
+test('node.client: each ends by itself, and all end with the node', async () => {
+  using folder = temporaryFolder();
+  await using node = await createNode({ dataDir: folder.path });
+  const [first, second] = [node.client(), node.client()];
+  await first.partition('settings').put('colour', 'green');
+  await first.close();
+  await expect(first.partition('settings').get('colour')).rejects.toMatchObject({ code: 'CLOSED' });
+  expect(await second.partition('settings').get('colour')).toMatchObject({ value: 'green' });
+  await node.close();
+  await expect(second.partition('settings').get('colour')).rejects.toMatchObject({ code: 'CLOSED' });
+  expect(() => node.client()).toThrow(expect.objectContaining({ code: 'CLOSED' }));
+});
+
+test('node.client: it may do everything, or what its token allows (access=tokens)', async () => {
+  using folder = temporaryFolder();
+  await using node = await createNode({
+    dataDir: folder.path,
+    access: 'tokens',
+    secret: 'the secret of this node',
+  });
+  const { token } = await node.client().createToken('shop', { append: ['orders'] });
+  const shop = node.client({ token });
+  await shop.partition('orders').append('tea');
+  await expect(shop.partition('audit').append('tea')).rejects.toMatchObject({ code: 'FORBIDDEN' });
+  await expect(node.client({ token: undefined, timeoutMs: 1000 }).tokens()).rejects.toMatchObject({
+    code: 'UNAUTHORIZED',
+  });
+});

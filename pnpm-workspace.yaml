@@ -1,4 +1,6 @@
 packages:
+  # Changesets versions only what is listed here.
+  - .
   - packages/*
   - bench
   - examples

@@ -6,11 +6,10 @@
 // With --git it installs `mendlog` from a git URL of this working tree, which npm has to build.
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
-import { createRequire } from 'node:module';
 import os from 'node:os';
 import path from 'node:path';
+import { packPackage, publicParts } from './tarballs.mjs';
 
-const { pnpm } = createRequire(import.meta.url)('./pnpm.cjs');
 const root = path.resolve(import.meta.dirname, '..');
 const tool = (name) => path.join(root, 'node_modules', name);
 const apps = path.join(root, 'scripts/packed-app');
@@ -21,33 +20,13 @@ const npmOptions = ['--prefer-offline', '--no-audit', '--no-fund'];
 const tools = ['typescript@7.1.2', 'jest@30.5.2'];
 
 function run(what, command, args, options) {
-  return expectSuccess(what, spawnSync(command, args, { encoding: 'utf8', ...options }));
-}
-
-function expectSuccess(what, { status, error, stdout, stderr }) {
+  const { status, error, stdout, stderr } = spawnSync(command, args, { encoding: 'utf8', ...options });
   if (status === 0) return stdout;
   throw new Error(`${what} failed:\n${stdout ?? ''}${stderr ?? ''}${error?.message ?? ''}`.trimEnd());
 }
 
 function node(what, args, options) {
   return run(what, process.execPath, args, options);
-}
-
-function manifestOf(folder) {
-  return JSON.parse(fs.readFileSync(path.join(root, folder, 'package.json'), 'utf8'));
-}
-
-/** Packs every public package of the workspace; returns the tarballs. */
-function packParts(folder) {
-  const filters = fs
-    .readdirSync(path.join(root, 'packages'))
-    .filter((name) => fs.existsSync(path.join(root, 'packages', name, 'package.json')))
-    .map((name) => manifestOf(`packages/${name}`))
-    .filter((manifest) => manifest.private !== true)
-    .map(({ name }) => `--filter=${name}`);
-  const args = ['--recursive', ...filters, 'pack', '--pack-destination', folder];
-  expectSuccess('packing', pnpm(args, { cwd: root, encoding: 'utf8' }));
-  return fs.readdirSync(folder).map((name) => path.join(folder, name));
 }
 
 /** The mistakes of a tarball that neither a compiler nor a run would notice. */
@@ -97,7 +76,7 @@ try {
   const whole = node('packing', [path.join(root, 'scripts/pack.mjs'), path.join(folder, 'whole')]).trim();
   const { size } = fs.statSync(whole);
   if (size > bytesMax) throw new Error(`${path.basename(whole)} has ${size} bytes, and may have ${bytesMax}`);
-  const parts = packParts(path.join(folder, 'parts'));
+  const parts = publicParts().map((part) => packPackage(part, path.join(folder, 'parts')));
   for (const tarball of [whole, ...parts]) inspect(tarball);
   // A CommonJS program requires the ES modules: that needs no support of ours.
   node('attw', [tool('@arethetypeswrong/cli/dist/index.js'), whole, '--profile', 'esm-only']);
@@ -112,7 +91,7 @@ try {
   compile(project, { module: 'ESNext', moduleResolution: 'Bundler' }, ['app.ts']);
   for (const program of ['app.js', 'light.js', 'common.cjs', 'packages.js'])
     node(program, [program], options);
-  run('mendlog --version', 'npx', ['mendlog', '--version'], options);
+  run('mendlog --version', 'npx', ['--no', '--', 'mendlog', '--version'], options);
   node('Jest', ['--experimental-vm-modules', 'node_modules/jest/bin/jest.js'], options);
   console.log(`mendlog and its ${parts.length} parts packed, installed, compiled against and run`);
 } catch (error) {

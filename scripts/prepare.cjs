@@ -261,6 +261,7 @@ const commands = {
   check: (args) => foreground([path.join(__dirname, 'test.mjs'), '--static', ...args]),
   build: () => {},
   pack: (args) => inProcess('scripts/pack.mjs', args),
+  'release:pack': (args) => inProcess('scripts/pack-release.mjs', args),
   prepare: () => {},
   format: () => foreground([path.join(root, 'node_modules/@biomejs/biome/bin/biome'), 'check', '--write']),
 };

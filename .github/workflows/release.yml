@@ -1,0 +1,98 @@
+# A tag such as v1.2.3 publishes that version, with provenance. Started by hand, it does everything but publish.
+name: Release
+
+on:
+  push:
+    tags: ["v*"]
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  kernels:
+    strategy:
+      matrix:
+        # An addon needs the glibc that it was built with, or a newer one: hence an old Ubuntu.
+        include:
+          - { target: x86_64-unknown-linux-gnu, runner: ubuntu-22.04 }
+          - { target: x86_64-unknown-linux-musl, runner: ubuntu-22.04 }
+          - { target: aarch64-unknown-linux-gnu, runner: ubuntu-22.04-arm }
+          - { target: aarch64-unknown-linux-musl, runner: ubuntu-22.04-arm }
+          - { target: x86_64-apple-darwin, runner: macos-15-intel }
+          - { target: aarch64-apple-darwin, runner: macos-15 }
+          - { target: x86_64-pc-windows-msvc, runner: windows-2025 }
+    runs-on: ${{ matrix.runner }}
+    env:
+      BUILD: >-
+        bash scripts/build-native.sh --target ${{ matrix.target }} && npm run build &&
+        MENDLOG_KERNEL=native node node_modules/vitest/vitest.mjs run packages/merkle/test/kernel-
+    steps:
+      - run: git config --global core.autocrlf false
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with: { node-version: 24 }
+      - name: Build and test
+        if: ${{ !endsWith(matrix.target, 'musl') }}
+        run: bash -c "$BUILD"
+      - name: Build and test on Alpine
+        if: ${{ endsWith(matrix.target, 'musl') }}
+        run: >-
+          docker run --volume "$PWD:/checkout" --workdir /checkout
+          --env CARGO_TARGET_AARCH64_UNKNOWN_LINUX_MUSL_LINKER=cc
+          rust:alpine sh -c "apk add bash build-base nodejs npm && $BUILD"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: kernel-${{ matrix.target }}
+          path: packages/merkle/native/*.node
+          if-no-files-found: error
+
+  pack:
+    needs: kernels
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with: { node-version: 24 }
+      - name: The tag names the version
+        if: github.event_name == 'push'
+        run: test "$GITHUB_REF_NAME" = "v$(jq --raw-output .version package.json)"
+      - run: npm run test:all
+      - uses: actions/download-artifact@v5
+        with: { pattern: kernel-*, merge-multiple: true, path: packages/merkle/native }
+      - run: |
+          mkdir release
+          npm run --silent release:pack -- release "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git" >release/order
+      - uses: actions/upload-artifact@v4
+        with: { name: release, path: release }
+
+  # A job of its own, so that no dependency runs where the credentials are.
+  publish:
+    if: github.event_name == 'push'
+    needs: pack
+    runs-on: ubuntu-24.04
+    permissions:
+      id-token: write
+    steps:
+      - uses: actions/setup-node@v5
+        with: { node-version: 24 }
+      - uses: actions/download-artifact@v5
+        with: { name: release }
+      - name: Publish what an earlier attempt has not
+        env:
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+        run: |
+          registry=$(npm config get registry)
+          npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
+          while read -r packed; do
+            tarball=./$(basename "$packed")
+            package=$(tar -xzOf "$tarball" package/package.json | jq --raw-output '.name + "@" + .version')
+            # By its content: the same name and version from somebody else stop the release.
+            if [[ $(npm view "$package" dist.integrity 2>/dev/null) != "sha512-$(openssl sha512 -binary "$tarball" | base64 -w0)" ]]; then
+              npm publish "$tarball" --provenance --access public
+            fi
+          done <order

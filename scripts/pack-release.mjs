@@ -1,0 +1,58 @@
+// Packs all that a release publishes, and prints the tarballs in the order to publish them: native kernels, parts, `mendlog`.
+//
+//   npm run release:pack -- FOLDER [REPOSITORY_URL]
+//
+// Each addon in packages/merkle/native becomes a package. Only these tarballs name those as optional dependencies: any other
+// install would ask a registry for names that may not be ours yet. Provenance needs the URL of the repository.
+import fs from 'node:fs';
+import path from 'node:path';
+import { manifestOf, packFiles, packPackage, publicParts } from './tarballs.mjs';
+
+const native = path.resolve(import.meta.dirname, '../packages/merkle/native');
+const libcs = { gnu: ['glibc'], musl: ['musl'] };
+const loadersOfKernels = ['packages/merkle', '.'];
+const { version, license, engines } = manifestOf('.');
+
+/** An addon is named like mendlog-merkle.linux-x64-gnu.node. */
+function kernelManifest(addon) {
+  const [, platform] = addon.split('.');
+  const [os, cpu, abi] = platform.split('-');
+  return {
+    name: `@mendlog/merkle-${platform}`,
+    version,
+    description: `The native hashing kernel of Mendlog for ${platform}`,
+    license,
+    engines,
+    main: addon,
+    os: [os],
+    cpu: [cpu],
+    libc: libcs[abi],
+  };
+}
+
+function packRelease([folder, url]) {
+  if (folder === undefined) throw new Error('name a folder, as in npm run release:pack -- FOLDER');
+  const addons = fs.existsSync(native) ? fs.readdirSync(native).filter((name) => name.endsWith('.node')) : [];
+  if (addons.length === 0) throw new Error('there is no native kernel: run npm run build:native');
+  const target = path.resolve(folder);
+  const origin = url === undefined ? {} : { repository: { type: 'git', url: `git+${url}` } };
+  const kernels = addons.map(kernelManifest);
+  for (const kernel of kernels)
+    console.log(packFiles({ ...kernel, ...origin }, [path.join(native, kernel.main)], target));
+  const optionalDependencies = Object.fromEntries(kernels.map(({ name }) => [name, version]));
+  for (const part of [...publicParts(), '.'])
+    console.log(
+      packPackage(
+        part,
+        target,
+        loadersOfKernels.includes(part) ? { ...origin, optionalDependencies } : origin,
+      ),
+    );
+}
+
+try {
+  packRelease(process.argv.slice(2));
+} catch (error) {
+  console.error(`The release could not be packed: ${error.message}`);
+  process.exitCode = 1;
+}

@@ -1,0 +1,22 @@
+// Writes the version that changesets has given to the packages where changesets does not look.
+import fs from 'node:fs';
+import path from 'node:path';
+
+const root = path.resolve(import.meta.dirname, '..');
+const read = (file) => fs.readFileSync(path.join(root, file), 'utf8');
+const { version } = JSON.parse(read('package.json'));
+
+function replace(file, pattern, text) {
+  if (!pattern.test(read(file))) throw new Error(`${file} has nothing like ${pattern}`);
+  fs.writeFileSync(path.join(root, file), read(file).replace(pattern, text));
+}
+
+if (JSON.parse(read('package-lock.json')).version === version) {
+  console.error(`The version is still ${version}: add a changeset with npm run changeset.`);
+  process.exitCode = 1;
+} else {
+  const today = new Date().toISOString().slice(0, 10);
+  replace('CHANGELOG.md', /^## Unreleased$/m, `## Unreleased\n\n## ${version} - ${today}`);
+  replace('packages/node/src/version.ts', /(?<=VERSION = ')[^']+/, version);
+  replace('package-lock.json', /(?<="name": "mendlog",\s+"version": ")[^"]+/g, version);
+}

@@ -1,0 +1,53 @@
+// Makes tarballs of the built checkout. Each is packed from a folder of its own, with the manifest that its users need.
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+
+const root = path.resolve(import.meta.dirname, '..');
+
+export function manifestOf(folder) {
+  return JSON.parse(fs.readFileSync(path.join(root, folder, 'package.json'), 'utf8'));
+}
+
+/** Folders of the @mendlog/* packages that are published. */
+export function publicParts() {
+  return fs
+    .readdirSync(path.join(root, 'packages'))
+    .map((name) => `packages/${name}`)
+    .filter(
+      (folder) => fs.existsSync(path.join(root, folder, 'package.json')) && !manifestOf(folder).private,
+    );
+}
+
+/** Packs these files and folders with the license; returns the tarball's path. */
+export function packFiles(manifest, files, target) {
+  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'mendlog-pack-'));
+  try {
+    fs.writeFileSync(path.join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
+    for (const file of ['LICENSE', ...files])
+      fs.cpSync(path.resolve(root, file), path.join(folder, path.basename(file)), { recursive: true });
+    fs.mkdirSync(target, { recursive: true });
+    const stdout = execFileSync('npm', ['pack', '--json', '--pack-destination', target], {
+      cwd: folder,
+      encoding: 'utf8',
+      stdio: 'pipe',
+      shell: process.platform === 'win32',
+    });
+    return path.join(target, JSON.parse(stdout)[0].filename);
+  } finally {
+    fs.rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** Packs a package of the workspace, with `more` in its manifest. All packages have one version. */
+export function packPackage(folder, target, more = {}) {
+  const { scripts, devDependencies, ...manifest } = manifestOf(folder);
+  const pinned = JSON.parse(JSON.stringify(manifest).replaceAll('workspace:*', manifest.version));
+  const names = ['README.md', ...manifest.files.filter((name) => !name.startsWith('!'))];
+  return packFiles(
+    { ...pinned, ...more },
+    names.map((name) => path.join(folder, name)),
+    target,
+  );
+}

@@ -1,0 +1,14 @@
+<!-- The jars of the server, for dependency:copy-dependencies. -->
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>mendlog.bench</groupId>
+  <artifactId>cassandra</artifactId>
+  <version>0</version>
+  <dependencies>
+    <dependency>
+      <groupId>org.apache.cassandra</groupId>
+      <artifactId>cassandra-all</artifactId>
+      <version>5.0.8</version>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,47 @@
+/**
+ * A client is a process that lives for the whole run: it stays warm, and shares no heap with another. In either language it
+ * prints a line when it has connected, and answers each line of JSON with one.
+ */
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { inKit } from './kits.js';
+import type { Processes } from './processes.js';
+import type { Counted, Load } from './results.js';
+import type { Client, Target } from './system.js';
+
+const CLIENT_PROCESS = fileURLToPath(new URL('./client-process.js', import.meta.url));
+const LATE_MS_MAX = 120_000;
+
+export interface Order {
+  readonly load: Load;
+  /** Under load, before the window. */
+  readonly settlingMs: number;
+  readonly windowMs: number;
+}
+
+export type Measure = (order: Order) => Promise<Counted>;
+
+export async function startClient(
+  { name, language }: Client,
+  { systemId, target, processes }: { systemId: string; target: Target; processes: Processes },
+): Promise<Measure> {
+  const { stopping } = processes;
+  const args = [systemId, JSON.stringify(target)];
+  const child =
+    language === 'Go'
+      ? processes.start(inKit('go', 'bin/load'), args)
+      : processes.start(process.execPath, [CLIENT_PROCESS, ...args]);
+  child.stderr.on('data', (text) => process.stderr.write(text));
+  const lines = createInterface(child.stdout);
+  const nextLine = async (dueMs: number): Promise<string> => {
+    const timer = setTimeout(() => stopping.abort(new Error(`${name} does not answer`)), dueMs + LATE_MS_MAX);
+    const [line] = await once(lines, 'line', { signal: stopping.signal }).finally(() => clearTimeout(timer));
+    return line;
+  };
+  await nextLine(0);
+  return async (order) => {
+    child.stdin.write(`${JSON.stringify(order)}\n`);
+    return JSON.parse(await nextLine(order.settlingMs + order.windowMs));
+  };
+}

@@ -1,0 +1,40 @@
+/** What a run writes as JSON. */
+import type { Door } from './system.js';
+
+export const OURS = 'Mendlog';
+
+/** So many calls outstanding in a closed loop, or so many a second in an open one. */
+export interface Load {
+  readonly kind: 'outstanding' | 'rate';
+  readonly calls: number;
+}
+
+/** What a client counted in a window. */
+export interface Counted {
+  readonly perSecond: number;
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+  readonly errors: number;
+}
+
+export interface Round extends Counted {
+  /** Seconds of CPU a second: of the system's servers and clients, and of all else, idle systems among it. */
+  readonly cpu: number;
+  readonly othersCpu: number;
+}
+
+export interface Row {
+  readonly system: string;
+  readonly client: string;
+  readonly door: Door;
+  readonly load: Load;
+  readonly rounds: readonly Round[];
+}
+
+export interface Results {
+  readonly command: string;
+  readonly date: string;
+  readonly machine: string;
+  readonly systems: readonly { name: string; version: string; partitions: number }[];
+  readonly rows: readonly Row[];
+}

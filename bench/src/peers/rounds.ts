@@ -1,0 +1,109 @@
+/**
+ * Starts and warms all systems, and lets their clients take turns: within a round, all meet a load before any meets the next.
+ * So figures that are compared are of the same minute.
+ */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { machineSeconds } from '../cluster/cpu-times.js';
+import { type Measure, startClient } from './client.js';
+import type { Options } from './options.js';
+import { Processes } from './processes.js';
+import type { Load, Round, Row } from './results.js';
+import type { Door, System } from './system.js';
+import { progressLine } from './tables.js';
+
+const VALUE = 'v'.repeat(256);
+const SETTLING_MS = 600;
+/** A busy Node.js server is slow to accept connections, which is not what is measured. */
+const CONNECTING_MS = 3000;
+const QUIET = { cpuMax: 0.5, stepMs: 100, stepsMax: 5 };
+
+interface Entrant {
+  readonly names: { readonly system: string; readonly client: string; readonly door: Door };
+  readonly processes: Processes;
+  readonly measure: Measure;
+}
+
+/** Has left no process when it resolves or rejects. */
+export async function measureAll(
+  options: Options,
+  folder: string,
+  stopping: AbortController,
+): Promise<Row[]> {
+  const all = options.systems.map((system) => ({ system, processes: new Processes(system.name, stopping) }));
+  try {
+    const entrants: Entrant[] = [];
+    for (const { system, processes } of all) {
+      console.log(`starting ${system.name}`);
+      const started = await start(system, join(folder, system.id), processes);
+      console.log(`warming ${system.name} for ${system.warmUpSeconds * started.length} s`);
+      const windowMs = (system.warmUpSeconds * 1000) / options.loads.length;
+      for (const load of options.loads)
+        for (const { measure } of started) await measure({ load, settlingMs: 0, windowMs });
+      entrants.push(...started);
+    }
+    return await takeTurns(entrants, options);
+  } finally {
+    await Promise.all(all.map(({ processes }) => processes[Symbol.asyncDispose]()));
+  }
+}
+
+async function start(system: System, folder: string, processes: Processes): Promise<Entrant[]> {
+  const { partitions } = system;
+  mkdirSync(folder);
+  const target = {
+    addresses: await system.start({ folder, partitions, processes }),
+    partitions,
+    value: VALUE,
+  };
+  return Promise.all(
+    system.clients.map(async (client) => ({
+      names: { system: system.name, client: `${client.language}: ${client.name}`, door: client.door },
+      processes,
+      measure: await startClient(client, { systemId: system.id, target, processes }),
+    })),
+  );
+}
+
+async function takeTurns(entrants: readonly Entrant[], { loads, rounds, seconds }: Options): Promise<Row[]> {
+  const heats = loads.map((load) =>
+    entrants.map((entrant) => {
+      const measured: Round[] = [];
+      return { entrant, row: { ...entrant.names, load, rounds: measured } };
+    }),
+  );
+  for (let round = 0; round < rounds; round++)
+    // Every other round runs backwards, so that nobody always inherits the same system's compaction.
+    for (const heat of heats)
+      for (const { entrant, row } of round % 2 === 0 ? heat : heat.toReversed()) {
+        await untilQuiet();
+        const measured = await measureWindow(entrant, row.load, seconds);
+        row.rounds.push(measured);
+        console.log(progressLine(row, measured));
+      }
+  return heats.flat().map(({ row }) => row);
+}
+
+/** Gives the system before a moment for what it has put off. */
+async function untilQuiet(): Promise<void> {
+  for (let step = 0; step < QUIET.stepsMax; step++) {
+    const before = machineSeconds();
+    await delay(QUIET.stepMs);
+    if (((machineSeconds() - before) * 1000) / QUIET.stepMs <= QUIET.cpuMax) return;
+  }
+}
+
+async function measureWindow(
+  { names, measure, processes }: Entrant,
+  load: Load,
+  seconds: number,
+): Promise<Round> {
+  const connects = names.door === 'http' && load.kind === 'outstanding' && load.calls > 1;
+  const settlingMs = connects ? CONNECTING_MS : SETTLING_MS;
+  const [beganMs, own, machine] = [performance.now(), processes.cpuSeconds(), machineSeconds()];
+  const counted = await measure({ load, settlingMs, windowMs: seconds * 1000 });
+  const tookSeconds = (performance.now() - beganMs) / 1000;
+  const cpu = (processes.cpuSeconds() - own) / tookSeconds;
+  return { ...counted, cpu, othersCpu: Math.max(0, (machineSeconds() - machine) / tookSeconds - cpu) };
+}

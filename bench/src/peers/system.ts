@@ -1,0 +1,59 @@
+/** What the benchmark needs of a system that it measures. Another peer is another file in systems/. */
+import type { Kit } from './kits.js';
+import type { Processes } from './processes.js';
+
+export const HOST = '127.0.0.1';
+
+/** Where and what a client writes. */
+export interface Target {
+  readonly addresses: readonly string[];
+  readonly partitions: number;
+  readonly value: string;
+}
+
+/** Resolves when record number `n` is acknowledged. */
+export type Write = (n: number) => Promise<unknown>;
+
+/** A client is compared with those that come in the same way. */
+export type Door = 'client' | 'http';
+
+export interface Client {
+  readonly name: string;
+  readonly door: Door;
+  /** Node.js: the system's `connect`. Go: the driver in bench/peers/go/load that has the system's id. */
+  readonly language: 'Node.js' | 'Go';
+}
+
+interface Site {
+  /** Empty, and the system's own. */
+  readonly folder: string;
+  readonly partitions: number;
+  readonly processes: Processes;
+}
+
+export interface System {
+  readonly id: string;
+  readonly name: string;
+  readonly version: string;
+  readonly kits: readonly Kit[];
+  /** Partitions or streams that writes are spread over. */
+  readonly partitions: number;
+  /** With each of its clients. */
+  readonly warmUpSeconds: number;
+  readonly clients: readonly Client[];
+  /** Resolves to the addresses for its clients when all replicas take writes. */
+  start(site: Site): Promise<readonly string[]>;
+  /** Runs in a process of its own, whose end closes the connections. */
+  connect?(target: Target): Promise<Write>;
+}
+
+export function partitionNames(count: number): string[] {
+  return Array.from({ length: count }, (_, i) => `p${i}`);
+}
+
+/** One after the other, and then from the beginning. */
+export function inTurn<Item>(items: readonly Item[], n: number): Item {
+  const item = items[n % items.length];
+  if (item === undefined) throw new TypeError('there is nothing to choose from');
+  return item;
+}

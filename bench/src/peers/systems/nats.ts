@@ -1,0 +1,91 @@
+/** NATS JetStream: file streams of three replicas that flush every write. A stream's address is its leader's, which saves a hop. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { freePorts } from '../../cluster/free-ports.js';
+import { fromNpm, inKit, pinned } from '../kits.js';
+import { HOST, inTurn, partitionNames, type System } from '../system.js';
+
+interface Connection {
+  close(): Promise<void>;
+}
+
+interface Stream {
+  readonly cluster: { readonly leader?: string; readonly replicas?: readonly { current: boolean }[] };
+}
+
+interface JetStream {
+  jetstream(
+    connection: Connection,
+    options: object,
+  ): { publish(subject: string, value: Buffer): Promise<unknown> };
+  jetstreamManager(
+    connection: Connection,
+    options: object,
+  ): Promise<{
+    streams: { add(config: object): Promise<Stream>; info(name: string): Promise<Stream> };
+  }>;
+}
+
+export const nats: System = {
+  id: 'nats',
+  name: 'NATS JetStream',
+  version: pinned('go/go.mod', 'nats-server/v2 '),
+  kits: ['npm', 'go'],
+  partitions: 1,
+  warmUpSeconds: 6,
+  clients: [
+    { name: '@nats-io/jetstream', language: 'Node.js', door: 'client' },
+    { name: 'nats.go', language: 'Go', door: 'client' },
+  ],
+
+  async start({ folder, partitions, processes }) {
+    const addresses = (await freePorts(6)).map((port) => `${HOST}:${port}`);
+    const [listens, routes] = [addresses.slice(0, 3), addresses.slice(3)];
+    for (const [i, listen] of listens.entries()) {
+      const file = join(folder, `${i}.conf`);
+      const config = {
+        server_name: String(i),
+        listen,
+        jetstream: { store_dir: join(folder, String(i)), sync_interval: 'always' },
+        cluster: { name: 'bench', listen: routes[i], routes: routes.map((route) => `nats://${route}`) },
+      };
+      writeFileSync(file, JSON.stringify(config, undefined, 2));
+      processes.start(inKit('go', 'bin/nats-server'), ['-c', file]);
+    }
+    const connection = await processes.until(() => connectTo(inTurn(listens, 0)));
+    const leaders: string[] = [];
+    for (const name of partitionNames(partitions))
+      leaders.push(inTurn(listens, await processes.until(() => addStream(connection, name))));
+    await connection.close();
+    return leaders;
+  },
+
+  async connect({ addresses, partitions, value }) {
+    const { jetstream } = fromNpm<JetStream>('@nats-io/jetstream');
+    const leaders = [...new Set(addresses)];
+    const clients = (await Promise.all(leaders.map(connectTo))).map((one) =>
+      jetstream(one, { timeout: 30_000 }),
+    );
+    const byStream = addresses.map((address) => inTurn(clients, leaders.indexOf(address)));
+    const [subjects, bytes] = [partitionNames(partitions), Buffer.from(value)];
+    return (n) => inTurn(byStream, n).publish(inTurn(subjects, n), bytes);
+  },
+};
+
+function connectTo(address: string): Promise<Connection> {
+  const { connect } = fromNpm<{ connect(options: object): Promise<Connection> }>('@nats-io/transport-node');
+  // The default takes a stack trace for every request.
+  return connect({ servers: address, noAsyncTraces: true });
+}
+
+/** Resolves to the number of its leader. */
+async function addStream(connection: Connection, name: string): Promise<number> {
+  const { streams } = await fromNpm<JetStream>('@nats-io/jetstream').jetstreamManager(connection, {
+    timeout: 1000,
+  });
+  await streams.add({ name, subjects: [name], storage: 'file', num_replicas: 3 });
+  const { leader, replicas = [] } = (await streams.info(name)).cluster;
+  if (!leader || replicas.filter(({ current }) => current).length < 2)
+    throw new Error(`${name} lacks replicas`);
+  return Number(leader);
+}

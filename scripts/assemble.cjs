@@ -25,6 +25,7 @@ const mainTexts = {
 /** Where a file names another: in an import or export, or as the address of a file beside it. */
 const mention = /(\bfrom |\bimport |\bimport\(|\bnew URL\()(['"])([^'"\n]+)\2/g;
 const sourceMap = /^\/\/# sourceMappingURL=.*\n?/m;
+const docComment = /^ *\/\*\*\s[\s\S]*?\*\//gm;
 /** Brings the types of Node.js to an app whose tsconfig.json lists none. */
 const nodeTypes = '/// <reference types="node" />\n';
 
@@ -64,6 +65,12 @@ function checkDependency(specifier, file, dependencies) {
   throw new Error(`package.json and ${folder}/package.json have to list the same range of ${name}`);
 }
 
+/** Editors read doc comments from the declarations, so compiled code goes without. Its lines keep their numbers. */
+function withoutDocComments(file, text) {
+  if (!/\/dist\/.*\.js$/.test(file)) return text;
+  return text.replace(docComment, (comment) => comment.replace(/[^\n]+/g, ''));
+}
+
 /** Copies a file and all that it names. */
 function copy(file, dependencies, copied) {
   const place = placeOf(file);
@@ -74,7 +81,7 @@ function copy(file, dependencies, copied) {
     write(place, content);
     return;
   }
-  const text = content.toString().replace(sourceMap, '');
+  const text = withoutDocComments(file, content.toString().replace(sourceMap, ''));
   const rewritten = text.replace(mention, (whole, before, quote, specifier) => {
     if (specifier.startsWith('node:')) return whole;
     if (!/^(\.|@mendlog\/)/.test(specifier)) {

@@ -2,7 +2,7 @@
 import { timers } from '@mendlog/transport/timers';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fakeTimersOf } from '../../transport/test/fake-timers.js';
-import { frame, groupOf } from './records.js';
+import { counters, frame, groupOf } from './records.js';
 import { temporaryFolder } from './temporary-folder.js';
 import { openStore } from './test-store.js';
 
@@ -48,3 +48,31 @@ test('index: few small records wait for more, and a store that closes does not w
   // A pause that nobody ends would keep it open for good.
   await store.close();
 });
+
+test.each([
+  { partitions: ['p', 'p'], begins: true },
+  { partitions: ['p', 'q'], begins: false },
+])(
+  'index: many appends begin a step where they are of one partition ($partitions)',
+  async ({ partitions, begins }) => {
+    using folder = temporaryFolder();
+    const store = openStore(folder.path);
+    try {
+      for (const [i, partition] of partitions.entries())
+        await store.apply(
+          [
+            groupOf(
+              partition,
+              counters(1, 4096).map((n) => frame(4096 * i + n)),
+            ),
+          ],
+          [],
+        );
+      expect(await comesTrue(() => store.indexLagBytes === 0, begins ? 10 * TURNS_MAX : TURNS_ENOUGH)).toBe(
+        begins,
+      );
+    } finally {
+      await store.close();
+    }
+  },
+);

@@ -19,6 +19,8 @@ export class PartitionState {
   readonly overlay = new OverlayRecords();
   /** What the next step of the index brings of it, in the order of arrival, while that is put together. */
   arriving: Run[] = [];
+  /** Appends that have come since a step of the index last began with any of it. */
+  gathered = 0;
   readonly holders = new KeyHolders();
   readonly leaving = new LeavingRecords();
   readonly damaged = new DamagedRecords(() => this.onDamaged());

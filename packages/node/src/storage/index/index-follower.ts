@@ -27,6 +27,11 @@ const STEP_RECORDS = 131_072;
 const GATHER_MS = 1000;
 const GATHERED_RECORDS = 65_536;
 const GATHERED_SHARE = 1 / 3;
+/**
+ * Or so many appends of one partition: these are worked out in one piece, while everybody else waits. Puts change blocks all
+ * over the index, and would pay too much for smaller steps.
+ */
+const GATHERED_OF_ONE = 8192;
 /** While the overlay is fuller than that, a step does not rest. */
 const HURRY_SHARE = 3 / 4;
 
@@ -93,6 +98,8 @@ export class IndexFollower {
   /** Records and bytes in the queue, without those of the step that is under way. */
   #queued = 0;
   #queuedBytes = 0;
+  /** The most appends that one partition has gathered. */
+  #mostOfOne = 0;
   /** Of what is enough for a step, as much as the next one waits for. */
   #enough = 1;
   /** Callers that wait for all to be done. */
@@ -176,7 +183,12 @@ export class IndexFollower {
     runs: readonly ArrivedRun[],
     { last, bytes, indexed }: Pick<Followed, 'last' | 'bytes' | 'indexed'>,
   ): void {
-    const records = runs.reduce((sum, { from, to }) => sum + to - from, 0);
+    let records = 0;
+    for (const { state, from, to, hasNewAppends, isKeyless } of runs) {
+      records += to - from;
+      if (hasNewAppends || isKeyless === true) state.gathered += to - from;
+      this.#mostOfOne = Math.max(this.#mostOfOne, state.gathered);
+    }
     this.#queue.push({ runs, last, records, bytes, sinceMs: timers.now(), indexed });
     this.#queued += records;
     this.#queuedBytes += bytes;
@@ -312,6 +324,7 @@ export class IndexFollower {
   get #isGathered(): boolean {
     return (
       this.#queued >= this.#enough * GATHERED_RECORDS ||
+      this.#mostOfOne >= this.#enough * GATHERED_OF_ONE ||
       this.#queuedBytes >= this.#enough * GATHERED_SHARE * this.#overlayBytesMax
     );
   }
@@ -377,7 +390,11 @@ export class IndexFollower {
     }
     states.sort((a, b) => a.id - b.id);
     const runs = states.map(({ id, arriving }) => [id, arriving] as const);
-    for (const state of states) state.arriving = [];
+    for (const state of states) {
+      state.arriving = [];
+      state.gathered = 0;
+    }
+    this.#mostOfOne = 0;
     const pace = this.#pace(this.#queue[0]?.sinceMs ?? 0);
     this.#queued -= records;
     this.#queuedBytes -= bytes;

@@ -72,6 +72,9 @@ importers:
       '@mendlog/core':
         specifier: workspace:*
         version: link:../packages/core
+      '@mendlog/examples':
+        specifier: workspace:*
+        version: link:../examples
       '@mendlog/merkle':
         specifier: workspace:*
         version: link:../packages/merkle
@@ -84,12 +87,6 @@ importers:
       '@mendlog/transport':
         specifier: workspace:*
         version: link:../packages/transport
-      '@trpc/client':
-        specifier: 11.25.2
-        version: 11.25.2(@trpc/server@11.25.2(@types/express@5.0.6)(@types/ws@8.18.2)(fastify@5.12.10)(typescript@6.0.3))(typescript@6.0.3)
-      '@trpc/server':
-        specifier: 11.25.2
-        version: 11.25.2(@types/express@5.0.6)(@types/ws@8.18.2)(fastify@5.12.10)(typescript@6.0.3)
       lmdb:
         specifier: 3.5.9
         version: 3.5.9
@@ -99,9 +96,6 @@ importers:
       tinybench:
         specifier: 6.2.3
         version: 6.2.3
-      ws:
-        specifier: 8.23.0
-        version: 8.23.0
     devDependencies:
       '@canvas-js/okra':
         specifier: 0.4.7
@@ -112,9 +106,6 @@ importers:
       '@peerbit/riblt':
         specifier: 1.2.0
         version: 1.2.0
-      '@types/ws':
-        specifier: 8.18.2
-        version: 8.18.2
       blake3-wasm:
         specifier: 'catalog:'
         version: 2.1.5
@@ -151,6 +142,13 @@ importers:
       mendlog:
         specifier: workspace:*
         version: link:..
+      ws:
+        specifier: 8.23.0
+        version: 8.23.0
+    devDependencies:
+      '@types/ws':
+        specifier: 8.18.2
+        version: 8.18.2
 
   packages/browser:
     dependencies:

@@ -12,6 +12,8 @@ const PRINTED: Readonly<Record<string, string>> = {
   'embedded.ts': '1 node1 /checkout\n2 node2 /while-one-is-down\n',
   'stock-trpc.ts': '1 one coffee orders: 1\n',
   'tanstack-query.ts': 'no orders yet\ntea\nmilk, tea\n',
+  // A module, which stock-trpc calls.
+  'trpc-clients.ts': '',
   'typed-values.ts': '1 / 200\n2 /about 200\n3 /missing 404\n',
 };
 

@@ -47,7 +47,9 @@ function readOptions() {
       help: { type: 'boolean', default: false },
     },
   });
-  const [connections, seconds = 1, rounds = 3, warmUp = 3] = (['connections', 'seconds', 'rounds', 'warm-up'] as const).map((name) => {
+  const [connections, seconds = 1, rounds = 3, warmUp = 3] = (
+    ['connections', 'seconds', 'rounds', 'warm-up'] as const
+  ).map((name) => {
     const text = values[name];
     if (text === undefined) return undefined;
     if (!/^[1-9]\d*$/.test(text)) throw new Error(`--${name} takes a whole number from 1, not ${text}`);
@@ -77,10 +79,25 @@ async function measureAll(doors: readonly Door[], options: Options): Promise<voi
   const { signal } = stopping;
   process.on('SIGINT', () => stopping.abort(new Error('interrupted')));
   const start = (checkout: string, profiles?: string) =>
-    startSite(checkout, { folder: mkdtempSync(join(folder, 'nodes-')), profiles, signal, onLost: (why) => stopping.abort(why) });
+    startSite(checkout, {
+      folder: mkdtempSync(join(folder, 'nodes-')),
+      profiles,
+      signal,
+      onLost: (why) => stopping.abort(why),
+    });
   try {
     if (profile !== undefined) mkdirSync(profile, { recursive: true });
-    console.log(row(['way', 'in flight', 'a second', 'lowest', 'highest', 'failed', ...(beside ? ['beside it', 'failed', 'ratio', 'std. error'] : [])]));
+    console.log(
+      row([
+        'way',
+        'in flight',
+        'a second',
+        'lowest',
+        'highest',
+        'failed',
+        ...(beside ? ['beside it', 'failed', 'ratio', 'std. error'] : []),
+      ]),
+    );
     await using own = await start(CHECKOUT, profile);
     await using other = beside === undefined ? undefined : await start(resolve(beside));
     const clientProfile = new ClientProfile();
@@ -112,15 +129,24 @@ async function inTurns(
 
 function figuresOf(ours: readonly Answered[], theirs: readonly Answered[] | undefined): (number | string)[] {
   const rates = (rounds: readonly Answered[]) => rounds.map(({ perSecond }) => perSecond);
-  const median = (rounds: readonly Answered[]) => rates(rounds).sort((a, b) => a - b)[rounds.length >> 1] ?? 0;
+  const median = (rounds: readonly Answered[]) =>
+    rates(rounds).sort((a, b) => a - b)[rounds.length >> 1] ?? 0;
   const failed = (rounds: readonly Answered[]) => rounds.reduce((sum, one) => sum + one.failed, 0);
   const own = [median(ours), Math.min(...rates(ours)), Math.max(...rates(ours)), failed(ours)];
   if (theirs === undefined) return own;
   const { more, standardError } = ratioOf(rates(theirs), rates(ours));
-  return [...own, median(theirs), failed(theirs), (1 + more).toFixed(2), ((1 + more) * standardError).toFixed(2)];
+  return [
+    ...own,
+    median(theirs),
+    failed(theirs),
+    (1 + more).toFixed(2),
+    ((1 + more) * standardError).toFixed(2),
+  ];
 }
 
 function row([name, ...cells]: readonly (number | string)[]): string {
-  const texts = cells.map((cell) => (typeof cell === 'string' ? cell : Math.round(cell).toLocaleString('en')));
+  const texts = cells.map((cell) =>
+    typeof cell === 'string' ? cell : Math.round(cell).toLocaleString('en'),
+  );
   return String(name).padEnd(27) + texts.map((text) => text.padStart(11)).join('');
 }

@@ -1,18 +1,22 @@
-/** Calls a node with a stock tRPC client, typed end to end by a type-only import: `node examples/dist/stock-trpc.js`. */
+/** Calls a node with standard tRPC clients, over HTTP and over WebSocket: `node examples/dist/stock-trpc.js`. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type AppRouter, createNode } from '@mendlog/node';
-import { createTRPCClient, httpBatchLink } from '@trpc/client';
+import { createNode } from '@mendlog/node';
+import { overHttp, overWebSocket } from './trpc-clients.js';
 
 const dataDir = await mkdtemp(join(tmpdir(), 'mendlog-example-'));
 {
   await using node = await createNode({ id: 'node1', dataDir, listen: '127.0.0.1:0' });
-  const trpc = createTRPCClient<AppRouter>({ links: [httpBatchLink({ url: `${node.url}/trpc` })] });
+  await using http = overHttp(node.url);
+  await using socket = overWebSocket(node.url);
 
-  const { id, version } = await trpc.records.append.mutate({ partitionId: 'orders', message: 'one coffee' });
-  const { message } = await trpc.records.read.query({ partitionId: 'orders', id: version });
-  const { partitions } = await trpc.partitions.list.query({});
+  const { id, version } = await http.api.records.append.mutate({
+    partitionId: 'orders',
+    message: 'one coffee',
+  });
+  const { message } = await socket.api.records.read.query({ partitionId: 'orders', id: version });
+  const { partitions } = await http.api.partitions.list.query({});
   console.log(id, message, partitions.map(({ partitionId, records }) => `${partitionId}: ${records}`).join());
 }
 await rm(dataDir, { recursive: true });

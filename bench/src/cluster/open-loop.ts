@@ -37,7 +37,7 @@ export class OpenLoop {
     let begun = 0;
     while (!this.#isStopped) {
       const stepMs = performance.now();
-      const due = Math.floor((stepMs - beganMs) * this.#callsPerMs);
+      const due = Math.ceil((stepMs - beganMs) * this.#callsPerMs);
       begun = Math.max(begun, due - Math.floor(LATE_MS_MAX * this.#callsPerMs));
       for (; begun < due && performance.now() - stepMs < BURST_MS_MAX; begun++)
         this.#begin(beganMs + begun / this.#callsPerMs);

@@ -1,8 +1,8 @@
 /** Load over HTTP, by wrk (Debian: apt-get install wrk): a client in Node.js would take more of the machine than the nodes. */
-import { execFile, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 
 export interface WrkOptions {
@@ -19,7 +19,7 @@ export interface Answered {
 }
 
 export function hasWrk(): boolean {
-  return spawnSync('wrk', ['--version']).error === undefined;
+  return (process.env.PATH ?? '').split(delimiter).some((folder) => existsSync(join(folder, 'wrk')));
 }
 
 export async function wrk(url: string, { script, connections, seconds }: WrkOptions): Promise<Answered> {
@@ -29,7 +29,8 @@ export async function wrk(url: string, { script, connections, seconds }: WrkOpti
     writeFileSync(file, script);
     const args = ['-t1', `-c${connections}`, `-d${seconds}s`, '-s', file, url];
     const { stdout } = await promisify(execFile)('wrk', args);
-    const told = (pattern: RegExp) => (pattern.exec(stdout) ?? []).slice(1).reduce((sum, one) => sum + Number(one), 0);
+    const told = (pattern: RegExp) =>
+      (pattern.exec(stdout) ?? []).slice(1).reduce((sum, one) => sum + Number(one), 0);
     const refused = told(/Non-2xx or 3xx responses: (\d+)/);
     const broken = told(/Socket errors: connect (\d+), read (\d+), write (\d+)/);
     const share = 1 - refused / Math.max(1, told(/(\d+) requests in/));

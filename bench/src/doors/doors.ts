@@ -2,11 +2,9 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { Partition } from '@mendlog/client';
-import type { AppRouter } from '@mendlog/node';
-import { createTRPCClient, httpBatchLink, type TRPCClient, wsLink } from '@trpc/client';
+import { overHttp, overWebSocket, type TrpcConnection } from '@mendlog/examples/trpc-clients';
 import { ClosedLoop } from '../cluster/closed-loop.js';
 import { freePorts } from '../cluster/free-ports.js';
-import { trpcSocket } from '../cluster/trpc-socket.js';
 import { type Answered, numberedScript, postScript, wrk } from '../cluster/wrk.js';
 import { RECORDS, type Site, VALUE } from './site.js';
 
@@ -133,15 +131,11 @@ async function emptyServer(_: Site, { outstanding: connections, seconds }: Load)
 function byTrpc(
   way: 'HTTP' | 'WebSocket',
   partition: string,
-  call: (client: TRPCClient<AppRouter>) => Promise<unknown>,
+  call: (api: TrpcConnection['api']) => Promise<unknown>,
 ): Run {
   return async (site, load) => {
-    const url = `${site.nodeUrl(partition)}/trpc`;
-    const socket = way === 'HTTP' ? undefined : trpcSocket(site.nodeUrl(partition));
-    const client = createTRPCClient<AppRouter>({
-      links: [socket === undefined ? httpBatchLink({ url, maxItems: 64 }) : wsLink({ client: socket })],
-    });
-    return await closedLoop(() => call(client), load).finally(() => socket?.close());
+    await using connection = (way === 'HTTP' ? overHttp : overWebSocket)(site.nodeUrl(partition));
+    return await closedLoop(() => call(connection.api), load);
   };
 }
 

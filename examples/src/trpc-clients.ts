@@ -1,0 +1,24 @@
+/** Standard tRPC clients of a node or a gateway, typed end to end by a type-only import. stock-trpc.ts uses them. */
+import type { AppRouter } from '@mendlog/node';
+import { createTRPCClient, createWSClient, httpBatchLink, type TRPCClient, wsLink } from '@trpc/client';
+import { WebSocket } from 'ws';
+
+export interface TrpcConnection extends AsyncDisposable {
+  readonly api: TRPCClient<AppRouter>;
+}
+
+export function overHttp(url: string): TrpcConnection {
+  // The inputs of queries travel in the URL, which has to stay short.
+  const links = [httpBatchLink({ url: `${url}/trpc`, maxItems: 64 })];
+  return { api: createTRPCClient<AppRouter>({ links }), [Symbol.asyncDispose]: async () => {} };
+}
+
+export function overWebSocket(url: string): TrpcConnection {
+  // The client looks for the global one, which Node.js 20 lacks.
+  if (!('WebSocket' in globalThis)) Object.assign(globalThis, { WebSocket });
+  const client = createWSClient({ url: `${url.replace(/^http/, 'ws')}/trpc` });
+  return {
+    api: createTRPCClient<AppRouter>({ links: [wsLink({ client })] }),
+    [Symbol.asyncDispose]: () => client.close(),
+  };
+}

@@ -71,7 +71,7 @@ test.each([
   { nodes: 'two of three', old: ['n1', 'n2'] },
 ])('earlier release: nodes and clients of both work together ($nodes are earlier)', async ({ old }) => {
   const start: Create = (options) => (old.includes(options.id) ? earlier : today).createNode(options);
-  await using cluster = await TestCluster.start(3, {}, start);
+  await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, start);
   for (const id of cluster.ids) {
     await everyCall(today, cluster.urlOf(id), `of-today-by-${id}`);
     await everyCall(earlier, cluster.urlOf(id), `earlier-by-${id}`);

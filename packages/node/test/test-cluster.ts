@@ -88,6 +88,8 @@ export class TestCluster implements AsyncDisposable {
       peers: this.urls,
       writeTimeoutMs: 5000,
       readTimeoutMs: 5000,
+      // Else a test of hints or of read repair would pass without them, some seconds later.
+      reconciliation: { intervalMs: 0 },
       ...this.#options,
       ...options,
     });

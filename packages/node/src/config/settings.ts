@@ -193,7 +193,7 @@ export const Settings = z.strictObject({
   'reconciliation.intervalMs': integer(
     [0, TIMER_MS_MAX],
     NODE_DEFAULTS.reconciliationIntervalMs,
-    'time between scheduled comparisons of all partitions; 0: none are scheduled',
+    'time between comparisons of all partitions; 0: none, nor any by heartbeats',
   ),
   'retention.intervalMs': integer(
     [1, TIMER_MS_MAX],

@@ -112,7 +112,7 @@ async function measureAll(doors: readonly Door[], options: Options): Promise<voi
   }
 }
 
-/** The rounds of each site. Each goes first as often as the other. */
+/** The rounds of each site. Who goes first changes with each round. */
 async function inTurns(
   { run, outstanding }: Door,
   sites: readonly Site[],

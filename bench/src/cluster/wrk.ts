@@ -50,5 +50,6 @@ wrk.body = [[${JSON.stringify(body)}]]
 
 /** Asks for the path with a number from 1 to `most` behind it, each time another one. */
 export function numberedScript(most: number): string {
-  return `request = function() return wrk.format(nil, wrk.path .. math.random(${most})) end\n`;
+  return `math.randomseed(os.time())
+request = function() return wrk.format(nil, wrk.path .. math.random(${most})) end\n`;
 }

@@ -39,12 +39,12 @@ export const DOORS: readonly Door[] = [
   ...doors(
     'client get',
     [64, 1024],
-    byClient('keys', (keys) => keys.get(drawn())),
+    byClient('keys', (keys) => keys.get(drawn()).then(expectFound)),
   ),
   ...doors(
     'client read by id',
     [64, 1024],
-    byClient('log', (log) => log.read(drawn())),
+    byClient('log', (log) => log.read(drawn()).then(expectFound)),
   ),
   ...doors(
     'client scan',
@@ -83,6 +83,10 @@ export const DOORS: readonly Door[] = [
 
 function doors(name: string, levels: readonly number[], run: Run): Door[] {
   return levels.map((outstanding) => ({ name, outstanding, run }));
+}
+
+function expectFound(record: unknown): void {
+  if (record === undefined) throw new Error('a record is missing');
 }
 
 function byClient(name: string, call: (partition: Partition<unknown>) => Promise<unknown>): Run {

@@ -35,7 +35,8 @@ export async function startSite(checkout: string, options: ClusterNodesOptions):
     await Promise.all([exited, nodes[Symbol.asyncDispose]()]);
   };
   try {
-    const [gatewayUrl] = await once(gateway, 'message', { signal: options.signal });
+    const [gatewayUrl] = await Promise.race([once(gateway, 'message', { signal: options.signal }), exited]);
+    if (typeof gatewayUrl !== 'string') throw new Error('the gateway did not start');
     await fill((numbers) => client.partition('log').appendMany(numbers.map(() => VALUE)));
     await fill((numbers) => client.partition('keys').putMany(numbers.map((key) => [String(key), VALUE])));
     const nodeUrl = (partition: string) => {

@@ -1,11 +1,17 @@
 // When callers who are over a limit hear of it.
-import { expect, test } from 'vitest';
+import { timers } from '@mendlog/transport/timers';
+import { expect, test, vi } from 'vitest';
 import { RefusalPace } from '../src/api/refusal-pace.js';
 
-test('refusals: many at once leave one after another, within a second, and later ones do not pay for them', () => {
+test('refusals: many at once leave one after another, within a second, and later ones do not pay for them', async () => {
+  using now = vi.spyOn(timers, 'now').mockReturnValue(0);
+  using pause = vi.spyOn(timers, 'pause').mockResolvedValue();
   const pace = new RefusalPace();
-  const waits = Array.from({ length: 500 }, () => pace.waitMs(0));
+  await Promise.all(Array.from({ length: 2000 }, () => pace.wait()));
+  const waits = pause.mock.calls.map(([ms]) => ms);
   expect(waits.slice(0, 3)).toEqual([100, 110, 120]);
-  expect(Math.max(...waits)).toBe(1000);
-  expect(pace.waitMs(1000)).toBe(100);
+  expect({ longest: Math.max(...waits), waited: waits.length }).toEqual({ longest: 1000, waited: 1024 });
+  now.mockReturnValue(1000);
+  await pace.wait();
+  expect(pause).toHaveBeenLastCalledWith(100);
 });

@@ -2,9 +2,14 @@
 import { cpSync, renameSync, rmSync } from 'node:fs';
 import { createClient } from '@mendlog/client';
 import { expect, test } from 'vitest';
+import { RootWatch, type RootWatchOptions } from '../src/anti-entropy/root-watch.js';
+import type { ToldRoots } from '../src/membership/greeting.js';
+import { Placement } from '../src/membership/placement.js';
+import { PartitionLedger } from '../src/replica/partition-ledger.js';
 import { eventually } from './eventually.js';
 import { frame, groupOf } from './records.js';
 import { TestCluster } from './test-cluster.js';
+import { TestStore } from './test-store.js';
 
 const HOURLY = { reconciliation: { intervalMs: 3_600_000 } };
 const ALL = { consistency: 'ALL' } as const;
@@ -49,4 +54,37 @@ test.concurrent('root watch: a loss in a partition that never rests is found (SP
     ([found]) => found?.frames.length === 1,
   );
   expect(await jobsOf(cluster)).toEqual(['divergence holed']);
+});
+
+test('root watch: the schedule may leave out only a peer with the same sum, where nothing is being written', async () => {
+  await using opened = new TestStore();
+  const { store } = opened;
+  const watchOf = () => {
+    let hear = (_nodeId: string, _heartbeat: { roots: ToldRoots | undefined }) => {};
+    const onHeartbeat = (listener: typeof hear) => {
+      hear = listener;
+    };
+    const parts = {
+      store,
+      ledger: new PartitionLedger(store),
+      placement: new Placement(['n1', 'n2'], 2),
+      peers: { self: 'n1', onHeartbeat },
+      isHealing: () => false,
+    };
+    const watch = new RootWatch(parts as unknown as RootWatchOptions);
+    void watch.close();
+    return (roots: ToldRoots | undefined) => {
+      hear('n2', { roots });
+      return watch.isEqualTo('n2');
+    };
+  };
+  const same = { sum: 0, isQuiet: true, isHealing: false };
+  expect([same, undefined, { ...same, sum: 1 }, { ...same, isQuiet: false }].map(watchOf())).toEqual([
+    true,
+    false,
+    false,
+    false,
+  ]);
+  await store.apply([groupOf('p', [frame(1)])], []);
+  expect(watchOf()(same)).toBe(false);
 });

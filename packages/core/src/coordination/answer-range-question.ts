@@ -10,7 +10,7 @@ import {
   versionsOfEntries,
 } from '../protocol/listing.js';
 import { frameVersion } from '../record.js';
-import { formatVersion, type Version } from '../version.js';
+import { compareVersions, formatVersion, type Version } from '../version.js';
 import type {
   AnsweredFrames,
   RangeAnswer,
@@ -73,7 +73,10 @@ export function pagesOf(store: RangeStore, kernel: DigestKernel, asked: Ranges):
   return pages.map(({ frames, truncated }, i) => ({ frames, truncated, digest: digests[i] as RangeDigest }));
 }
 
-/** Ranges of one counter each, in one read of the store. Undefined for others, and where a record is damaged or has no room. */
+/**
+ * Ranges of one counter each, in one read of the store, up to the first whose record is damaged or has no room. Undefined for
+ * other ranges, and where that leaves none.
+ */
 function pagesOfIds(store: RangeStore, { partition, ranges }: Ranges): ListedPage[] | undefined {
   if (ranges.some(({ from, to }) => from.counter !== to.counter)) return undefined;
   const listings = ranges.map((range) => store.list(partition, range));
@@ -81,13 +84,18 @@ function pagesOfIds(store: RangeStore, { partition, ranges }: Ranges): ListedPag
   if (versions.length > LIMITS.batchRecordsMax || listings.some(({ truncated }) => truncated))
     return undefined;
   const frames = store.readVersions(partition, versions, PAGE_BYTES_MAX);
-  if (frames.length < versions.length) return undefined;
-  let end = 0;
-  return listings.map((listing) => {
-    const start = end;
-    end += listing.entries.length / LISTING_ENTRY_BYTES;
-    return { frames: frames.slice(start, end), truncated: false, listing };
-  });
+  const isOther = (frame: Uint8Array, i: number) =>
+    compareVersions(frameVersion(frame), versions[i] as Version) !== 0;
+  const gapAt = frames.length < versions.length ? frames.findIndex(isOther) : -1;
+  const pages: ListedPage[] = [];
+  let start = 0;
+  for (const listing of listings) {
+    const end = start + listing.entries.length / LISTING_ENTRY_BYTES;
+    if (end > (gapAt < 0 ? frames.length : gapAt)) break;
+    pages.push({ frames: frames.slice(start, end), truncated: false, listing });
+    start = end;
+  }
+  return pages.length > 0 ? pages : undefined;
 }
 
 function pagesOneByOne(store: RangeStore, { partition, ranges }: Ranges): ListedPage[] {

@@ -29,6 +29,14 @@ function storeOf(...frames: Uint8Array[]): MemoryStore {
 const countersOf = (frames: readonly Uint8Array[]) => frames.map((frame) => frameVersion(frame).counter);
 
 describe('range answers', () => {
+  test('range answers: an id whose record cannot be read is not given that of the next one', () => {
+    const store = storeOf(record(1), record(2), record(3));
+    store.readVersions = () => [record(1), record(3)];
+    const ranges = [1, 2, 3].map((counter) => rangeOfCounters({ from: counter, to: counter }));
+    const pages = pagesOf(store, oracleKernel, { partition: 'p', ranges });
+    expect(pages.map(({ frames }) => countersOf(frames))).toEqual([[1]]);
+  });
+
   test.each([1, 64])(
     'range answers: ids that are read together get what ranges get one by one (limit=%i)',
     (limit) => {

@@ -423,11 +423,15 @@ export class AntiEntropy {
    * The scheduled comparison: all roots of a live peer in one message (or a few), and a job for each partition
    * that this node leads and whose roots differ. Equal partitions cost nothing more. Never rejects.
    */
-  async compareAll(isLeftOut: (nodeId: string) => boolean = () => false): Promise<void> {
+  async compareAll(isEqualTo: (nodeId: string) => boolean = () => false): Promise<void> {
     const { log, peers } = this.#options;
     if (this.#paused) return;
     for (const peerId of peers.nodeIds) {
-      if (peerId === peers.self || !peers.isAlive(peerId) || isLeftOut(peerId)) continue;
+      if (peerId === peers.self || !peers.isAlive(peerId)) continue;
+      if (isEqualTo(peerId)) {
+        this.#options.metrics.compared(1);
+        continue;
+      }
       try {
         const differing = await this.#comparisons.differingFrom(peerId, (partition) =>
           this.#leads(partition),

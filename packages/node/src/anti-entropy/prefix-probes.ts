@@ -21,6 +21,7 @@ interface Probe {
 
 /** By then writes up to a head have ended, and are in the index, whose digests are at hand. */
 const SETTLE_TURNS = 3;
+const IN_TIME = { timeoutMs: 1000 };
 
 export class PrefixProbes {
   readonly #options: PrefixProbesOptions;
@@ -57,7 +58,9 @@ export class PrefixProbes {
     const told = await Promise.all(
       this.#peersOf(partition)
         .filter((nodeId) => peers.isAlive(nodeId))
-        .map((nodeId) => peers.connectionTo(nodeId).call.peer.purgeDigest.query({ partition, upTo })),
+        .map((nodeId) =>
+          peers.connectionTo(nodeId).call.peer.purgeDigest.query({ partition, upTo }, IN_TIME),
+        ),
     );
     const digests = [prefixDigest(store, kernel, { partition, upTo }), ...told.map(({ digest }) => digest)];
     const texts = digests.map((digest) => digest?.join());

@@ -51,7 +51,7 @@ export class RootWatch {
   #revision = 0;
 
   constructor(options: RootWatchOptions) {
-    const { store, peers, log } = options;
+    const { store, peers } = options;
     this.#options = options;
     this.#sums = new RootSums({
       peersOf: (partition) => this.#peersOf(partition),
@@ -65,12 +65,11 @@ export class RootWatch {
       else if (known === undefined) this.#peers.set(nodeId, { told, nextBucket: 0, reported: new Map() });
       else known.told = told;
     });
-    this.#turns = new Turns(TURN_MS, () =>
-      this.#turn().catch((thrown: unknown) => {
-        log.debug('roots could not be compared', { error: toMendlogError(thrown).message });
-      }),
-    );
+    this.#turns = new Turns(TURN_MS, () => this.#turn().catch(this.#failed));
   }
+
+  readonly #failed = (thrown: unknown): void =>
+    this.#options.log.debug('roots could not be compared', { error: toMendlogError(thrown).message });
 
   /** What a heartbeat tells this peer. */
   tell(nodeId: string): ToldRoots {
@@ -104,7 +103,9 @@ export class RootWatch {
     this.#sumUp();
     const alive = [...this.#peers].filter(([nodeId]) => peers.isAlive(nodeId));
     if (alive.length === 0 || isHeld() || isHealing() || alive.some(([, { told }]) => told.isHealing)) return;
-    for (const [nodeId, peer] of alive) await this.#compare(nodeId, peer);
+    // A peer that fails keeps no other from being compared.
+    await Promise.all(alive.map(([nodeId, peer]) => this.#compare(nodeId, peer).catch(this.#failed)));
+    if (this.#turns.isClosed) return;
     const written = [...this.#sums.busy].filter((partition) => this.#leads(partition));
     for (const partition of await this.#probes.turn(written)) await repair(partition);
   }
@@ -117,7 +118,9 @@ export class RootWatch {
       return;
     }
     const asked = { from: peers.self, sums, first: peer.nextBucket };
-    const { buckets } = await peers.connectionTo(nodeId).call.peer.buckets.query(asked);
+    const { buckets } = await peers
+      .connectionTo(nodeId)
+      .call.peer.buckets.query(asked, { timeoutMs: TURN_MS });
     peer.nextBucket = ((buckets.at(-1)?.bucket ?? 0) + 1) % ROOT_BUCKETS;
     const found = buckets
       .flatMap((bucket) => this.#sums.differences(nodeId, bucket))

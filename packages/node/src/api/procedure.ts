@@ -1,8 +1,7 @@
 /** What all calls have in common, whatever way they come: their context, the gate, and what becomes of errors. */
 import { callerGone, MendlogError, toMendlogError } from '@mendlog/core';
-import { timers } from '@mendlog/transport/timers';
 import { startSpan } from '@mendlog/transport/tracing';
-import { initTRPC } from '@trpc/server';
+import { initTRPC, TRPCError } from '@trpc/server';
 import { z } from 'zod';
 import { expectAllowed, type Identity, type Needs } from '../access/identity.js';
 import type { Log } from '../log.js';
@@ -40,6 +39,8 @@ export interface Asked {
   /** Such as `hints.stats`. */
   readonly path: string;
   readonly input: unknown;
+  /** In its place, where it has yet to be read: that happens only if there is room for it. */
+  readonly readInput?: () => Promise<unknown>;
 }
 
 export interface Shapes {
@@ -74,8 +75,7 @@ export async function admitRequest(ctx: CallContext, path: string, needs: Needs)
   try {
     admit(ctx, path, needs);
   } catch (thrown) {
-    if (thrown instanceof MendlogError && thrown.code === 'RATE_LIMITED')
-      await new Promise<void>((resolve) => timers.setTimeout(resolve, refusals.waitMs(timers.now())));
+    if (thrown instanceof MendlogError && thrown.code === 'RATE_LIMITED') await refusals.wait();
     throw thrown;
   }
 }
@@ -87,7 +87,7 @@ export async function admitRequest(ctx: CallContext, path: string, needs: Needs)
  */
 export async function answerAdmitted(
   ctx: CallContext,
-  { path, input }: Asked,
+  { path, input, readInput }: Asked,
   shapes: Shapes,
 ): Promise<unknown> {
   const { gate, bytes } = ctx;
@@ -99,11 +99,13 @@ export async function answerAdmitted(
   gate.enter(path, bytes);
   let failure: MendlogError | undefined;
   try {
-    const read = compiled(shapes.input).safeParse(input);
+    const read = compiled(shapes.input).safeParse(readInput === undefined ? input : await readInput());
     if (!read.success) throw badInput(read.error);
     const answer = await answerOf(ctx, path, read.data, caller);
     return shapes.output === undefined ? answer : fitting(shapes.output, answer);
   } catch (thrown) {
+    // What tRPC has found wrong with the request.
+    if (thrown instanceof TRPCError) throw thrown;
     const cause = toMendlogError(thrown);
     failure = cause;
     if (cause.code !== 'INTERNAL') throw cause;

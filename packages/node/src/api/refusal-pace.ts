@@ -2,16 +2,25 @@
  * How long somebody who is over a limit waits to hear so. A program that asks again at once would cost more than it may, and
  * one with many connections would come back on all of them in the same moment: so refusals leave one after another.
  */
+import { timers } from '@mendlog/transport/timers';
+
+/** Others are told at once: each keeps its request in memory. */
+const WAITING_MAX = 1024;
 const WAIT_MS_MIN = 100;
 const WAIT_MS_MAX = 1000;
 const APART_MS = 10;
 
 export class RefusalPace {
   #lastMs = Number.NEGATIVE_INFINITY;
+  #waiting = 0;
 
-  waitMs(nowMs: number): number {
+  async wait(): Promise<void> {
+    if (this.#waiting >= WAITING_MAX) return;
+    const nowMs = timers.now();
     const waitMs = Math.min(WAIT_MS_MAX, Math.max(WAIT_MS_MIN, this.#lastMs + APART_MS - nowMs));
     this.#lastMs = nowMs + waitMs;
-    return waitMs;
+    this.#waiting++;
+    await timers.pause(waitMs);
+    this.#waiting--;
   }
 }

@@ -49,7 +49,7 @@ function answering(call: JsonCall<z.ZodType, z.ZodType>) {
   return async ({ ctx, path, getRawInput }: AskedByTrpc) => {
     try {
       await admitRequest(ctx, path, call.needs);
-      return await answerAdmitted(ctx, { path, input: await getRawInput() }, call);
+      return await answerAdmitted(ctx, { path, input: undefined, readInput: getRawInput }, call);
     } catch (thrown) {
       if (!(thrown instanceof MendlogError)) throw getTRPCErrorFromUnknown(thrown);
       // Standard clients expect the issues of zod as the message.

@@ -9,7 +9,7 @@ const fs = require('node:fs');
 // Files are named relative to the root, as git does.
 const path = require('node:path').posix;
 
-const root = path.resolve(__dirname.replaceAll('\\', '/'), '..');
+const root = path.dirname(__dirname.replaceAll('\\', '/'));
 
 /** `import ... from 'mendlog'` gives all that client and node export, with a node that has `client()`. */
 const mainPackages = ['client', 'node', 'embedded'];

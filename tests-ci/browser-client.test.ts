@@ -127,3 +127,9 @@ test.each([true, false])(
     await page.close();
   },
 );
+
+test('browser client: the options of the client for Node.js are refused', async () => {
+  const { createClient } = await import('@mendlog/browser');
+  const options = { nodes: ['http://127.0.0.1:1'], token: 'mendlog_x' };
+  expect(() => createClient(options)).toThrow(/takes url and token/);
+});

@@ -1,5 +1,5 @@
 // `mendlog dev` as somebody uses it who writes an app: the program that it shows runs, and its data is there the next time.
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { expectNothingRuns, expectOneSentence } from './support/account.js';
@@ -66,12 +66,17 @@ test('dev: the program that it shows runs, and data and token stay (open, closed
 test('dev: a secret that is given is used, and asked for when it is left out', async () => {
   using folder = temporaryFolder();
   writeFileSync(join(folder.path, 'mine'), 'a secret that the user has chosen');
+  const data = join(folder.path, 'mendlog-data');
+  mkdirSync(data);
+  writeFileSync(join(data, '.gitignore'), 'theirs');
   const dev = await startDev(folder.path, '--secret-file', 'mine');
   await dev.expectProgramToPrint('1 hello\n');
   await dev.stop();
+  rmSync(join(data, 'node1'), { recursive: true });
   const ending = await runMendlog(['dev', ...dev.ports], { cwd: folder.path });
   expectOneSentence(ending, /^tokens need the secret of the data in .* --secret-file, or start with --open/);
-  expect(readdirSync(join(folder.path, 'mendlog-data'))).not.toContain('secret');
+  expect(readdirSync(data)).not.toContain('secret');
+  expect(readFileSync(join(data, '.gitignore'), 'utf8')).toBe('theirs\n/secret\n/token\n');
 });
 
 test('dev: with --exit its story is told on data of its own, and nothing is left of that', async () => {

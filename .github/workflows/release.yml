@@ -88,11 +88,12 @@ jobs:
         run: |
           registry=$(npm config get registry)
           npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
+          if [[ $GITHUB_REF_NAME == *-* ]]; then tag=next; else tag=latest; fi
           while read -r packed; do
             tarball=./$(basename "$packed")
             package=$(tar -xzOf "$tarball" package/package.json | jq --raw-output '.name + "@" + .version')
             # By its content: the same name and version from somebody else stop the release.
             if [[ $(npm view "$package" dist.integrity 2>/dev/null) != "sha512-$(openssl sha512 -binary "$tarball" | base64 -w0)" ]]; then
-              npm publish "$tarball" --provenance --access public
+              npm publish "$tarball" --provenance --access public --tag "$tag"
             fi
           done <order

@@ -162,7 +162,13 @@ export interface BrowserClient {
 }
 
 /** Connects with the first call. */
-export function createClient({ url, token, timeoutMs = TIMEOUT_MS }: ClientOptions = {}): BrowserClient {
+export function createClient(options: ClientOptions = {}): BrowserClient {
+  // Bundlers give pages this client as `mendlog/client` too: its token must not go to another address than was meant.
+  if ('nodes' in options || 'secret' in options)
+    throw new TypeError(
+      "the client for browsers takes url and token, not nodes or secret: in Node.js import from 'mendlog'",
+    );
+  const { url, token, timeoutMs = TIMEOUT_MS } = options;
   const caller = new Caller({ url: url ?? location.origin, token, timeoutMs });
   return { partition: (name) => new BrowserPartition(name, caller), close: () => caller.close() };
 }

@@ -1,6 +1,6 @@
 /** The secret and the token of `mendlog dev`: the first start makes them, and they stay beside the data. */
 import { randomBytes } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { appendFileSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
@@ -14,6 +14,13 @@ import { whileStarting } from './while-starting.js';
 const SECRET_BYTES = 32;
 const ALL = ['*'];
 const EVERYTHING = { read: ALL, append: ALL, put: ALL, delete: ALL, administer: ALL, operate: true };
+
+/** The folder usually lies in a project, whose repository must get neither secret nor token. */
+export function keepOutOfGit(dataDir: string): void {
+  const file = join(dataDir, '.gitignore');
+  if (existsSync(file) && /^(\*|\/token)$/m.test(readFileSync(file, 'utf8'))) return;
+  appendFileSync(file, readdirSync(dataDir).length === 0 ? '*\n' : '\n/secret\n/token\n');
+}
 
 /**
  * An open cluster gets a secret too, since data cannot change its secret and may be closed later. Undefined for data of the

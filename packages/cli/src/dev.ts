@@ -1,11 +1,11 @@
 /** `mendlog dev`: three nodes on this machine for an app that is being written, with data that stays. */
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { makeDataDir } from '@mendlog/node/config';
 import { type ClusterProcesses, NODE_IDS } from './cluster-processes.js';
 import { runDemo } from './demo/demo.js';
-import { devSecretFile, devToken } from './dev-access.js';
+import { devSecretFile, devToken, keepOutOfGit } from './dev-access.js';
 import { unlessAborted, untilStopped } from './interrupt.js';
 import { type LocalClusterOptions, localCluster } from './local-cluster.js';
 import { Narrator } from './narrator.js';
@@ -25,10 +25,9 @@ export async function runDev(
   if (exit) return await runStory(options, signal);
   const local = await localCluster(options, signal);
   const dataDir = resolve(local.dataDir ?? DATA_DEFAULT);
-  const isNew = !existsSync(join(dataDir, NODE_IDS[0]));
+  const isNew = !NODE_IDS.some((id) => existsSync(join(dataDir, id)));
   makeDataDir(dataDir);
-  // The folder usually lies in a project, whose repository must not get the secret.
-  if (readdirSync(dataDir).length === 0) writeFileSync(join(dataDir, '.gitignore'), '*\n');
+  keepOutOfGit(dataDir);
   const hasSecret = readSecret(local.secretFile) !== undefined;
   const secretFile = hasSecret ? local.secretFile : devSecretFile(dataDir, { isNew, open });
   const env = { ...process.env, MENDLOG_ACCESS: open ? 'open' : 'tokens' };

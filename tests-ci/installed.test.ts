@@ -104,3 +104,12 @@ test('installed: written by an app, read in a shell, followed in a browser (npm,
   dev.killGroup('SIGINT');
   await dev.ended;
 });
+
+test('installed: the commands, a node in a server, and the cluster of a test (npm, tarball)', async () => {
+  using project = new Project();
+  const printed = await project.run(`
+    npm install --prefer-offline '${tarball}'
+    export INSTALLED_PACKAGE=$PWD/node_modules/mendlog NO_COLOR=1
+    cd '${ROOT}' && node_modules/.bin/vitest run --config vitest.installed.config.ts`);
+  expect(printed).toMatch(/Test Files +3 passed/);
+}, 600_000);

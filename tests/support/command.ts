@@ -2,7 +2,10 @@
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 
-export const MAIN = resolve(import.meta.dirname, '../../packages/cli/dist/main.js');
+const { INSTALLED_PACKAGE } = process.env;
+export const MAIN = INSTALLED_PACKAGE
+  ? resolve(INSTALLED_PACKAGE, 'dist/cli/main.js')
+  : resolve(import.meta.dirname, '../../packages/cli/dist/main.js');
 
 export interface Ending {
   /** Null where a signal ended the process. */

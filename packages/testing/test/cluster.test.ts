@@ -1,7 +1,7 @@
 // A cluster as the test of an app has it: nodes that are killed, paused and cut off, and no sleeps.
 import { textCodec } from '@mendlog/client';
+import { startCluster, type TestCluster } from '@mendlog/testing';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { startCluster, type TestCluster } from '../src/index.js';
 
 afterEach(() => {
   vi.useRealTimers();

@@ -1,0 +1,23 @@
+// The tests of what apps and shells use, on the package that is installed in the folder INSTALLED_PACKAGE.
+// tests-ci/installed.test.ts runs them.
+import { defineConfig } from 'vitest/config';
+import usual from './vitest.config.js';
+
+const built = `${process.env.INSTALLED_PACKAGE}/dist`;
+
+export default defineConfig({
+  resolve: {
+    alias: [
+      { find: /^@mendlog\/(client|node)$/, replacement: `${built}/index.js` },
+      { find: /^@mendlog\/testing$/, replacement: `${built}/testing/index.js` },
+    ],
+  },
+  test: {
+    ...usual.test,
+    include: [
+      'tests/cluster-commands.test.ts',
+      'tests/in-a-server.test.ts',
+      'packages/testing/test/cluster.test.ts',
+    ],
+  },
+});

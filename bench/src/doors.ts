@@ -62,7 +62,10 @@ function readOptions() {
 
 function chosenDoors({ only, connections }: Options): Door[] {
   let doors = DOORS.filter(({ name }) => new RegExp(only).test(name));
-  if (doors.length === 0) throw new Error(`no row matches ${only}`);
+  if (doors.length === 0)
+    throw new Error(
+      `no row matches ${only}: there are ${[...new Set(DOORS.map(({ name }) => name))].join('; ')}`,
+    );
   const isRest = ({ name }: Door) => name.startsWith('REST');
   if (doors.some(isRest) && !hasWrk()) {
     console.log('REST is left out: it needs wrk on the PATH.');

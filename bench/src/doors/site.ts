@@ -37,8 +37,10 @@ export async function startSite(checkout: string, options: ClusterNodesOptions):
   try {
     const [gatewayUrl] = await Promise.race([once(gateway, 'message', { signal: options.signal }), exited]);
     if (typeof gatewayUrl !== 'string') throw new Error('the gateway did not start');
-    await fill((numbers) => client.partition('log').appendMany(numbers.map(() => VALUE)));
-    await fill((numbers) => client.partition('keys').putMany(numbers.map((key) => [String(key), VALUE])));
+    await fill(options.signal, (numbers) => client.partition('log').appendMany(numbers.map(() => VALUE)));
+    await fill(options.signal, (numbers) =>
+      client.partition('keys').putMany(numbers.map((key) => [String(key), VALUE])),
+    );
     const nodeUrl = (partition: string) => {
       const [leader = ''] = preferenceList(partition, Object.keys(nodes.urlOf).sort(), 3).primaries;
       return nodes.urlOf[leader] ?? '';
@@ -50,8 +52,13 @@ export async function startSite(checkout: string, options: ClusterNodesOptions):
   }
 }
 
-async function fill(write: (numbers: number[]) => Promise<WriteSettled[]>): Promise<void> {
-  for (let first = 1; first <= RECORDS; first += FILLED_AT_ONCE)
+async function fill(
+  signal: AbortSignal,
+  write: (numbers: number[]) => Promise<WriteSettled[]>,
+): Promise<void> {
+  for (let first = 1; first <= RECORDS; first += FILLED_AT_ONCE) {
+    signal.throwIfAborted();
     for (const outcome of await write(Array.from({ length: FILLED_AT_ONCE }, (_, i) => first + i)))
       if (!outcome.ok) throw outcome.error;
+  }
 }

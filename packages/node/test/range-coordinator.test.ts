@@ -1,4 +1,5 @@
 // A node's reads of ranges beside the machine that decides them: callers, metrics, and large pages over a connection.
+import { createClient } from '@mendlog/client';
 import { frameVersion, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
 import { describe, expect, test } from 'vitest';
 import { abandonmentOf, RequestCaller } from '../src/request-caller.js';
@@ -62,4 +63,15 @@ describe('range coordinator', () => {
       expect(await scanned(cluster, id, true)).toEqual(counters.toReversed());
     },
   );
+});
+
+test('range coordinator: ids whose records are too much for one answer are read, and none counts as failed', async () => {
+  await using cluster = await TestCluster.start(1);
+  await using client = createClient({ nodes: [cluster.urlOf('n1')] });
+  const partition = client.partition('large');
+  const ids: number[] = [];
+  while (ids.length < 20) ids.push((await partition.append('v'.repeat(1_000_000))).id);
+  const records = await Promise.all(ids.map((id) => partition.read(id)));
+  expect(records.map((record) => record?.id)).toEqual(ids);
+  expect(await cluster.node('n1').service.metrics()).not.toMatch(/^mendlog_reads_total.*"failed".* [1-9]/m);
 });

@@ -56,7 +56,8 @@ export class RangeCoordinator {
     const counted = { level: levelText(consistency), reads: ranges.length };
     const result = await this.#result({ partition, ranges, level: consistency, repair }, caller);
     if (!result.ok) {
-      metrics.read([{ result: 'failed', ...counted }], 0);
+      // Those that were too much for one answer are asked for again, and counted then.
+      if (result.error.code !== 'TOO_LARGE') metrics.read([{ result: 'failed', ...counted }], 0);
       throw MendlogError.fromShape(result.error);
     }
     metrics.read([{ result: 'answered', ...counted }], (timers.now() - startedMs) / 1000);

@@ -96,7 +96,7 @@ function SignIn({ why, enter }: { why: string; enter: (token: string) => void })
 
 function Signed({ leave, isObserver }: { leave: (() => void) | undefined; isObserver: boolean }) {
   const [page = '', name] = usePath();
-  const health = useLive(() => api().cluster.health.query(), 1000);
+  const health = useLive(() => api().cluster.health.query(), 2000);
   const { value, failure } = health;
   const pages = [...(isObserver ? ['cluster', 'healing'] : []), 'partitions', 'access'];
   const current = pages.includes(page) ? page : (pages[0] ?? '');

@@ -16,7 +16,7 @@ const STATE_WORDS = { equal: 'equal', behind: 'lacks', differs: 'differs', unkno
 
 export function HealingPage() {
   const may = usePermissions();
-  const replicas = useLive(() => api().cluster.replicas.query(), 1500);
+  const replicas = useLive(() => api().cluster.replicas.query(), 2000);
   const [compared, setCompared] = useState<string>();
   const { value } = replicas;
   return (
@@ -158,7 +158,7 @@ function Replica({ records, state, most }: Compared['replicas'][number] & { most
 }
 
 function Hints() {
-  const hints = useLive(() => api().hints.stats.query(), 1500);
+  const hints = useLive(() => api().hints.stats.query(), 2000);
   const waiting = Object.entries(hints.value?.byTarget ?? {}).filter(([, count]) => count > 0);
   const { oldestAgeMs, unreachable = [] } = hints.value ?? {};
   return (
@@ -194,7 +194,7 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 function Jobs() {
-  const jobs = useLive(() => api().antiEntropy.jobs.query({ limit: 10 }), 1500);
+  const jobs = useLive(() => api().antiEntropy.jobs.query({ limit: 10 }), 2000);
   return (
     <Card title="Repairs">
       <FailureNote failure={jobs.value === undefined ? jobs.failure : undefined} />

@@ -82,17 +82,18 @@ export function isHeldBy({ states, trimmedTo }: KeyAnswers, i: number, holding: 
 
 /**
  * Whether a replica has purged as far and does not hold it: then no replica did when it purged, and whoever said so told
- * of an earlier time. What has deleted it may be gone by now, and would not be found. Who has purged as far itself and
- * holds it knows better: then the other has lost it.
+ * of an earlier time. What has deleted it may be gone by now, and would not be found. Who has purged as far as that
+ * replica and holds it knows better: then the other has lost it. An earlier purge, which the record outlived, proves nothing.
  */
 function isPurged(answers: ReadonlyMap<string, KeyAnswers>, i: number, version: Version): boolean {
-  let isLacked = false;
+  /** The highest purge watermarks of those that hold it, and of those that do not. */
+  let [heldAt, lackedAt] = [0, 0];
   for (const { states, purgedTo } of answers.values()) {
     const state = states[i];
     if (state === undefined || state === 'unknown' || state === 'no vote') continue;
-    if (version.counter > (purgedTo[i] ?? 0)) continue;
-    if (state !== 'absent' && compareVersions(state.version, version) === 0) return false;
-    isLacked = true;
+    const isHeld = state !== 'absent' && compareVersions(state.version, version) === 0;
+    if (isHeld) heldAt = Math.max(heldAt, purgedTo[i] ?? 0);
+    else lackedAt = Math.max(lackedAt, purgedTo[i] ?? 0);
   }
-  return isLacked;
+  return lackedAt >= version.counter && lackedAt > heldAt;
 }

@@ -1,0 +1,29 @@
+// One replica has told of a record, and another one, later, that the key is absent.
+import { expect, test } from 'vitest';
+import { winnerOf } from '../../src/coordination/key-winner.js';
+import type { KeyState } from '../../src/protocol/key-claims.js';
+import { version } from '../bytes.js';
+
+const answer = (state: KeyState, purgedTo: number) => ({
+  states: [state],
+  frames: [],
+  trimmedTo: [0],
+  purgedTo: [purgedTo],
+});
+
+test.each([
+  { heldAt: 0, lackedAt: 13, holder: 'a' },
+  { heldAt: 0, lackedAt: 14, holder: undefined },
+  { heldAt: 14, lackedAt: 29, holder: undefined },
+  { heldAt: 29, lackedAt: 29, holder: 'a' },
+])(
+  'key winner: who has purged further is right (SPEC I3; record=14, held at $heldAt, lacked at $lackedAt)',
+  ({ heldAt, lackedAt, holder }) => {
+    const held = { version: version(14), attempt: 0, tag: new Uint8Array(16) };
+    const answers = new Map([
+      ['a', answer(held, heldAt)],
+      ['b', answer('absent', lackedAt)],
+    ]);
+    expect(winnerOf(answers, 0)?.holder).toBe(holder);
+  },
+);

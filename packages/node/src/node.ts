@@ -253,6 +253,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
           log,
           isHealing: () => !isVoter() || hints.isReplaying,
           isHeld: () => antiEntropy.isPaused || isBusy(),
+          leads: (partition) => antiEntropy.leads(partition),
           repair: (partition) => antiEntropy.diverged(partition),
         });
   const writeTimeoutMs = options.writeTimeoutMs ?? NODE_DEFAULTS.writeTimeoutMs;

@@ -261,7 +261,7 @@ export class AntiEntropy {
   }
 
   /** The first live primary runs a partition's jobs. */
-  #leads(partition: string): boolean {
+  leads(partition: string): boolean {
     const { peers, placement } = this.#options;
     return peers.firstAlive(placement.primaries(partition)) === peers.self;
   }
@@ -276,7 +276,7 @@ export class AntiEntropy {
     return this.#options.store
       .partitions()
       .map((summary) => summary.partition)
-      .filter((partition) => this.#leads(partition));
+      .filter((partition) => this.leads(partition));
   }
 
   #pump(): void {
@@ -433,9 +433,7 @@ export class AntiEntropy {
         continue;
       }
       try {
-        const differing = await this.#comparisons.differingFrom(peerId, (partition) =>
-          this.#leads(partition),
-        );
+        const differing = await this.#comparisons.differingFrom(peerId, (partition) => this.leads(partition));
         // Together, so that one flush keeps many.
         await Promise.all(differing.map((partition) => this.queue(partition, 'scheduled')));
       } catch (thrown) {

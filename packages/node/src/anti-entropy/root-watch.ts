@@ -30,6 +30,8 @@ export interface RootWatchOptions extends PrefixProbesOptions {
   readonly isHealing: () => boolean;
   /** Jobs would have to wait. */
   readonly isHeld: () => boolean;
+  /** Whether this node runs the partition's jobs. */
+  readonly leads: (partition: string) => boolean;
   readonly repair: (partition: string) => Promise<unknown>;
 }
 
@@ -99,19 +101,19 @@ export class RootWatch {
   }
 
   async #turn(): Promise<void> {
-    const { peers, isHealing, isHeld, repair } = this.#options;
+    const { peers, isHealing, isHeld, leads, repair } = this.#options;
     this.#sumUp();
     const alive = [...this.#peers].filter(([nodeId]) => peers.isAlive(nodeId));
     if (alive.length === 0 || isHeld() || isHealing() || alive.some(([, { told }]) => told.isHealing)) return;
     // A peer that fails keeps no other from being compared.
     await Promise.all(alive.map(([nodeId, peer]) => this.#compare(nodeId, peer).catch(this.#failed)));
     if (this.#turns.isClosed) return;
-    const written = [...this.#sums.busy].filter((partition) => this.#leads(partition));
+    const written = [...this.#sums.busy].filter(leads);
     for (const partition of await this.#probes.turn(written)) await repair(partition);
   }
 
   async #compare(nodeId: string, peer: WatchedPeer): Promise<void> {
-    const { peers, repair } = this.#options;
+    const { peers, leads, repair } = this.#options;
     const { total, buckets: sums } = this.#sums.sumsFor(nodeId);
     if (total === peer.told.sum) {
       peer.reported.clear();
@@ -124,15 +126,10 @@ export class RootWatch {
     peer.nextBucket = ((buckets.at(-1)?.bucket ?? 0) + 1) % ROOT_BUCKETS;
     const found = buckets
       .flatMap((bucket) => this.#sums.differences(nodeId, bucket))
-      .filter(({ partition, state }) => this.#leads(partition) && peer.reported.get(partition) !== state);
+      .filter(({ partition, state }) => leads(partition) && peer.reported.get(partition) !== state);
     // Together, so that one flush keeps many.
     await Promise.all(found.map(({ partition }) => repair(partition)));
     for (const { partition, state } of found) peer.reported.set(partition, state);
-  }
-
-  #leads(partition: string): boolean {
-    const { peers, placement } = this.#options;
-    return peers.firstAlive(placement.primaries(partition)) === peers.self;
   }
 
   #peersOf(partition: string): readonly string[] {

@@ -65,7 +65,7 @@ function batchOf(number: number): PackedGroup[] {
       encodeFrame({
         version: { counter: number * 10 + i, origin: ORIGIN },
         timeMs: number,
-        value: Buffer.from(`${number}/${p}/${i} `.repeat(number % 10 === 0 ? 700 : 5)),
+        value: Buffer.from(`${number}/${p}/${i} `.repeat(number % 10 === 0 ? 1400 : 5)),
         ...((number + i) % 4 === 0 ? { key: `key ${(number + i) % 12}` } : {}),
       }),
     );
@@ -140,6 +140,10 @@ test(`power cut: what was acknowledged is there, and no batch in part (SPEC I1, 
   const operations = readJournal(join(folder.path, 'journal'));
   const acknowledgements = operations.filter(({ kind, path }) => kind === 'write' && path === 'acks');
   expect(acknowledgements).toHaveLength(BATCHES);
+  // Both ways to the disk are taken.
+  const counted = (kind: string, path: string) =>
+    operations.filter((one) => one.kind === kind && one.path === `${DATA}/log/${path}`).length;
+  expect(Math.min(counted('write', 'journal'), counted('flush', 'data.mdb'))).toBeGreaterThan(10);
   const first = operations.findIndex(({ path }) => path === 'acks');
   const numbers = seededNumbers(SEED);
   const draw = (below: number) => Math.floor((numbers() / 2 ** 32) * below);

@@ -6,6 +6,7 @@ import { gunzipSync } from 'node:zlib';
 import { createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
 import { afterAll, expect, test } from 'vitest';
+import { copyAsCrashed } from '../packages/node/test/crash-image.js';
 import { eventually } from '../packages/node/test/eventually.js';
 import { temporaryFolder } from '../packages/node/test/temporary-folder.js';
 import { type Create, TestCluster } from '../packages/node/test/test-cluster.js';
@@ -94,4 +95,27 @@ test.each([
   const ofToday = cluster.ids.find((id) => !old.includes(id)) ?? '';
   const compared = await cluster.ask(ofToday, (call) => call.cluster.replicas.query());
   expect(compared).toEqual({ total: 7, differing: 0, partitions: expect.any(Array) });
+});
+
+test('earlier release: a closed folder goes back and forth, and one with a journal is refused', async () => {
+  using closed = temporaryFolder();
+  using crashed = temporaryFolder();
+  /** Appends two records. Resolves to the values of all. */
+  const visit = async (release: Release, dataDir: string, beforeClosing = () => {}) => {
+    await using node = await release.createNode({ id: 'n1', dataDir, listen: '127.0.0.1:0' });
+    await using client = createClient({ nodes: [node.url] });
+    const log = client.partition('log');
+    const values: unknown[] = [];
+    for await (const { value } of log.scan()) values.push(value);
+    for (let i = 0; i < 2; i++) await log.append(values.push(values.length + 1));
+    beforeClosing();
+    return values;
+  };
+  await visit(earlier, closed.path);
+  await visit(today, closed.path, () => copyAsCrashed(closed.path, crashed.path));
+  expect(await visit(earlier, closed.path)).toEqual([1, 2, 3, 4, 5, 6]);
+  expect(await visit(today, closed.path)).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
+  await expect(visit(earlier, crashed.path)).rejects.toMatchObject({ code: 'FORMAT_UNKNOWN' });
+  await visit(today, crashed.path);
+  expect(await visit(earlier, crashed.path)).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
 });

@@ -207,7 +207,7 @@ describe('data folder', () => {
     ],
     [
       'of a later format',
-      (meta: Meta) => ({ ...meta, format: meta.format + 1 }),
+      (meta: Meta) => ({ ...meta, format: meta.format + 10 }),
       / has store format [0-9]+, and /,
     ],
     ['of something else', () => 'no meta', /meta\.json is not the description of a Mendlog data folder$/],

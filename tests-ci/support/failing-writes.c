@@ -1,5 +1,5 @@
 /*
- * Lets LMDB's meta pages fail as a disk may: preloaded into a process.
+ * Lets LMDB's meta pages and the journal fail as a disk may: preloaded into a process.
  *
  * While the file FAILING_WRITES is there, writing one of them in a folder whose path has the first word of that file fails with
  * the errno that is its second. With a third word the first write, which is to be flushed, gets into the memory of the system
@@ -21,7 +21,7 @@ typedef ssize_t (*writes)(int, const void *, size_t, off_t);
 /** 0 where this write is to work, else its errno. */
 static int failure(int file, off_t at, int *is_kept) {
   const char *told = getenv("FAILING_WRITES");
-  if (at >= META_BYTES || told == NULL) return 0;
+  if (told == NULL) return 0;
   FILE *order = fopen(told, "r");
   if (order == NULL) return 0;
   char part[256] = "", how[16] = "";
@@ -33,7 +33,8 @@ static int failure(int file, off_t at, int *is_kept) {
   ssize_t length = readlink(link, path, sizeof path - 1);
   if (words < 2 || length <= 0) return 0;
   path[length] = 0;
-  if (strstr(path, part) == NULL || strstr(path, "data.mdb") == NULL) return 0;
+  int is_meta = at < META_BYTES && strstr(path, "data.mdb") != NULL;
+  if (strstr(path, part) == NULL || !(is_meta || strstr(path, "/journal") != NULL)) return 0;
   *is_kept = words > 2 && (fcntl(file, F_GETFL) & O_DSYNC) != 0;
   return number;
 }

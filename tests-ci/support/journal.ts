@@ -58,9 +58,11 @@ export function afterPowerCut(
   const isLost = (path: string) =>
     lost.some((gone) => path === gone.path || path.startsWith(`${gone.path}/`));
   const files = new Map<string, Buffer>();
+  const last = before.at(-1);
   for (const { kind, isDurable, path, number, data, at } of before) {
     if (kind === 'flush' || kind === 'make') continue;
-    const isKept = isDurable || at < (flushedTo.get(path) ?? 0);
+    // The last write may not have returned.
+    const isKept = (isDurable && at !== last?.at) || at < (flushedTo.get(path) ?? 0);
     const file = files.get(path) ?? Buffer.alloc(0);
     if (kind === 'truncate') {
       files.set(path, resized(file, number));

@@ -5,6 +5,7 @@ import { decodePacked } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { LmdbStore } from '@mendlog/node/storage';
 
+/** Where several wait together, many commits are too large for the store's journal. */
 const OUTSTANDING = 6;
 const [dataDir, batchesFile, acksFile, secret] = process.argv.slice(2);
 const batches = readFileSync(batchesFile, 'utf8').trimEnd().split('\n');

@@ -2,6 +2,7 @@
  * Preloaded into a node: lets its databases meet a disk that refuses to write, while the file MENDLOG_CHAOS_DISK is
  * there. The file says what: "log 5 head once" is the database, the number of the error, what of a commit fails (its
  * pages, their flush, or the page at the file's head that makes them count), and whether it does so one time alone.
+ * Writes to the journal count as pages of the log.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -28,8 +29,8 @@ static int is_refused(int fd, const char *part) {
   errno = before;
   if (fields != 4 || length <= 0 || strcmp(wanted, part) != 0) return 0;
   name[length] = 0;
-  snprintf(file, sizeof file, "/%s/data.mdb", database);
-  if (!strstr(name, file)) return 0;
+  snprintf(file, sizeof file, "/%s/", database);
+  if (!strstr(name, file) || !(strstr(name, "/data.mdb") || strstr(name, "/journal"))) return 0;
   if (strcmp(times, "once") == 0) unlink(path);
   errno = number;
   return 1;

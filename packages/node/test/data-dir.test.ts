@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from 'node:path';
 import { loadKernel } from '@mendlog/merkle';
 import { expect, test } from 'vitest';
+import { JOURNAL_FORMAT } from '../src/storage/data-folder/meta.js';
 import { LmdbStore } from '../src/storage/lmdb-store.js';
 import { frame, groupOf } from './records.js';
 import { temporaryFolder } from './temporary-folder.js';
@@ -35,7 +36,7 @@ test('data folder: another node, an older or newer format and no meta at all are
   };
   const expectedCode = (nodeId: string) => (nodeId === 'n1' ? 'FORMAT_UNKNOWN' : 'BAD_CONFIG');
   refusalOf(JSON.stringify(meta), 'n2');
-  refusalOf(JSON.stringify({ ...meta, format: meta.format + 1 }));
+  refusalOf(JSON.stringify({ ...meta, format: JOURNAL_FORMAT + 1 }));
   refusalOf(JSON.stringify({ format: meta.format }));
   refusalOf('');
   refusalOf('[]');

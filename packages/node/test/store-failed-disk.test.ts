@@ -4,12 +4,18 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { MendlogError } from '@mendlog/core';
-import { afterEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { DiskRoom } from '../src/storage/disk-room.js';
+import { Journal } from '../src/storage/journal/journal.js';
 import { canFail, failNextCommit } from './failing-disk.js';
 import { counters, frame, groupOf } from './records.js';
 import { expectDigestsOf } from './store-digests.js';
 import { TestStore } from './test-store.js';
+
+// These are failures of LMDB; journal.test.ts has those of the journal.
+beforeEach(() => {
+  vi.spyOn(Journal.prototype, 'hasRoom').mockReturnValue(false);
+});
 
 afterEach(() => {
   vi.restoreAllMocks();

@@ -438,9 +438,11 @@ describe('log: one that cannot be trusted', () => {
     using folder = temporaryFolder();
     const store = openStore(options(folder.path));
     const values = counters(1, 2000).map((counter) => frame(counter, `${counter} `.repeat(50)));
-    for (let from = 0; from < values.length; from += 50)
+    for (let from = 0; from < values.length; from += 50) {
       await store.apply([groupOf('plain', values.slice(from, from + 50))], []);
-    await store.cleaned();
+      // A transaction each: their tables then take pages that were freed, and only records lie at the end.
+      await store.cleaned();
+    }
     await store.close();
     cutTo(0.9)(join(folder.path, 'log/data.mdb'));
     const reopened = openStore(options(folder.path));

@@ -50,6 +50,8 @@ export class DiskRoom {
   readonly #use: FileUse;
   /** Until then there is plenty, without a look: hundreds of commits a second would pay for one each. */
   #plentyUntilMs = Number.NEGATIVE_INFINITY;
+  /** At the last look. */
+  #lastFree = 0;
   /** Up to there the file was given room. */
   #allocatedTo = 0;
 
@@ -70,6 +72,7 @@ export class DiskRoom {
     const nowMs = timers.now();
     if (nowMs < this.#plentyUntilMs && neededBytes <= UNLOOKED_BYTES_MAX) return;
     const free = freeBytes(this.folder);
+    this.#lastFree = free;
     this.#plentyUntilMs = free >= PLENTY_BYTES ? nowMs + LOOK_MS : Number.NEGATIVE_INFINITY;
     const end = this.#use.end();
     const reserve = Math.min(Math.max(RESERVE_SHARE * end, RESERVE_BYTES_MIN), RESERVE_BYTES_MAX);
@@ -88,6 +91,11 @@ export class DiskRoom {
     } catch {
       return false;
     }
+  }
+
+  /** Whether so many bytes of records would be let through by a disk that is not short. */
+  fitsWell(bytes: number): boolean {
+    return this.fits(bytes, 'records') && this.#lastFree >= SHORT_BYTES;
   }
 
   /**

@@ -3,7 +3,15 @@ import { join } from 'node:path';
 import { ArrivalListeners, type DigestKernel, LIMITS } from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
 import { flushNames } from './data-folder/durable-file.js';
-import { checkLogIsSame, checkLogIsThere, ensureMeta, metaOfLog, metaOfSecret } from './data-folder/meta.js';
+import {
+  checkLogIsSame,
+  checkLogIsThere,
+  ensureMeta,
+  JOURNAL_FORMAT,
+  metaOfLog,
+  metaOfSecret,
+  noteJournal,
+} from './data-folder/meta.js';
 import type { GoneRecords } from './index/change-writer.js';
 import { IndexFollower } from './index/index-follower.js';
 import { openFollowedIndex } from './index/open-index.js';
@@ -67,9 +75,19 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
   const meta = metaOfSecret(dataDir, ensureMeta(dataDir, nodeId), { kernel, secret });
   checkLogIsThere(dataDir, meta);
   const watch = new DiskWatch(options.onDiskTrouble);
-  const log = new ArrivalLog(join(dataDir, 'log'), kernel, watch);
+  const log = new ArrivalLog(join(dataDir, 'log'), kernel, {
+    watch,
+    noteJournal: (isThere) => noteJournal(dataDir, isThere),
+  });
   opened.add(log);
   checkLogIsSame(dataDir, meta, log.id);
+  log.recover({
+    isExpected: meta.format === JOURNAL_FORMAT,
+    onLoss: () => {
+      metaOfLog(dataDir, { logId: log.id, isPartLost: true });
+      onDamage?.('the journal is damaged or missing: some of the last records may be lost');
+    },
+  });
   const partitions = new Partitions(log.partitions(), (partition) => partitionKey(kernel, secret, partition));
   const indexes = join(dataDir, 'index');
   const damage = new DiskDamage({ log, partitions, kernel, indexPath: join(indexes, log.id) });
@@ -103,7 +121,7 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
   // The meta names the log once that cannot be lost with its folders: before anything is acknowledged.
   if (meta.logId !== log.id) flushNames(join(dataDir, 'log'));
   // The store id first: were the entries gone already, a store that dies here would not know what it lost.
-  const { storeId } = metaOfLog(dataDir, meta, { logId: log.id, isPartLost: lost.length > 0 });
+  const { storeId } = metaOfLog(dataDir, { logId: log.id, isPartLost: lost.length > 0 });
   for (const arrival of lost) log.setAside(arrival, join(dataDir, 'set-aside'));
   if (lost.length > 0) onDamage?.(`${lost.length} entries of the log are lost, of unknown records`);
 

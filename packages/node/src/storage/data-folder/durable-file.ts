@@ -38,7 +38,8 @@ function mayWrite(folder: string): boolean {
   }
 }
 
-function flushFolder(path: string): void {
+/** Returns when the names in it are on the disk. */
+export function flushFolder(path: string): void {
   const folder = openSync(path, 'r');
   try {
     fsyncSync(folder);

@@ -8,8 +8,12 @@ import { join } from 'node:path';
 import { type DigestKernel, MendlogError } from '@mendlog/core';
 import { z } from 'zod';
 import { writeDurably } from './durable-file.js';
+import { handOver } from './folder-owner.js';
 
+/** Of a folder that was closed, and of a backup. */
 export const STORE_FORMAT = 8;
+/** The same with a journal: of a folder that is in use, or was at a crash. */
+export const JOURNAL_FORMAT = 9;
 
 const Meta = z.object({
   format: z.int(),
@@ -52,10 +56,10 @@ export function readMeta(dataDir: string): StoreMeta {
   if (!existsSync(path))
     throw new MendlogError('BAD_CONFIG', `${dataDir} is no data folder of a node: it has no meta.json`);
   const meta = parse(path);
-  if (meta.format !== STORE_FORMAT) {
+  if (meta.format !== STORE_FORMAT && meta.format !== JOURNAL_FORMAT) {
     throw new MendlogError(
       'FORMAT_UNKNOWN',
-      `${dataDir} has store format ${meta.format}, and this version of Mendlog knows format ${STORE_FORMAT}`,
+      `${dataDir} has store format ${meta.format}, and this version of Mendlog knows formats ${STORE_FORMAT} and ${JOURNAL_FORMAT}`,
     );
   }
   if (meta.refusal !== undefined) throw new MendlogError('BAD_CONFIG', `${dataDir} ${meta.refusal}`);
@@ -118,13 +122,19 @@ export function checkLogIsSame(dataDir: string, meta: StoreMeta, logId: string):
  */
 export function metaOfLog(
   dataDir: string,
-  meta: StoreMeta,
   { logId, isPartLost }: { logId: string; isPartLost: boolean },
 ): StoreMeta {
+  const meta = readMeta(dataDir);
   if (meta.logId === logId && !isPartLost) return meta;
   const bound = { ...meta, logId, storeId: isPartLost ? randomUUID() : meta.storeId };
   writeMeta(dataDir, bound);
   return bound;
+}
+
+export function noteJournal(dataDir: string, isThere: boolean): void {
+  const meta = readMeta(dataDir);
+  writeMeta(dataDir, { ...meta, format: isThere ? JOURNAL_FORMAT : STORE_FORMAT });
+  handOver(dataDir);
 }
 
 /** What tells the secret of a folder from others; also of one that no store may open. */

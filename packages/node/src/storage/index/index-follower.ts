@@ -401,6 +401,8 @@ export class IndexFollower {
     // Replicas are given the same records: not all of them are to make the next step in the same moment.
     this.#enough = 0.5 + Math.random();
     try {
+      // The index points to nothing that only the journal has.
+      await this.#log.checkpoint();
       const changed = await this.#index.apply({ runs, entries, applied: last }, pace);
       const isIndexed = (arrival: number) => arrival <= last;
       for (const state of states) {

@@ -21,7 +21,7 @@ import { DiskWatch } from './disk-watch.js';
 import { undoTransaction } from './lmdb-file.js';
 import { CommitFailure, OpenedEnvironment } from './opened-environment.js';
 import { bytesInUse } from './pages-in-use.js';
-import { diskError } from './store-error.js';
+import { diskError, unknownOutcome } from './store-error.js';
 import { Table, type TableOptions } from './table.js';
 
 interface EnvironmentOptions {
@@ -177,7 +177,12 @@ export class Environment {
     }
   }
 
-  /** The same for what comes in by and by: where it fits, nothing is left of an earlier refusal. */
+  /** Whether so many bytes of records can be promised a later commit: the disk works, and is not short. */
+  takesLater(bytes: number): boolean {
+    return this.#trouble === undefined && !this.#isClosed && this.#room.fitsWell(bytes);
+  }
+
+  /** As checkRoom(), for what comes in by and by: where it fits, nothing is left of an earlier refusal. */
   checkRoomForAll(bytes: number): void {
     this.checkRoom(bytes);
     this.#refusedBytes = 0;
@@ -206,8 +211,7 @@ export class Environment {
     if (isThere && this.#options.afterFailure === 'kept') return;
     const isKnown = this.#options.afterFailure === 'kept' || (await isInTime(attempts.over, ANSWER_MS));
     if (isKnown && !this.#isClosed) throw refusal;
-    const why = 'the disk failed while this was written, and may have it or not';
-    throw new MendlogError('WRITE_TIMEOUT', why, { cause: refusal });
+    throw unknownOutcome(refusal);
   }
 
   #mend(cause: unknown): Trouble {

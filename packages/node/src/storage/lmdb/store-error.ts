@@ -69,3 +69,9 @@ export function freeBytes(folder: string): number {
   const { bavail, bsize } = statfsSync(folder);
   return bavail * bsize;
 }
+
+/** Of a write that failed, and that a crash may bring back. */
+export function unknownOutcome(cause: unknown): MendlogError {
+  const why = 'the disk failed while this was written, and may have it or not';
+  return new MendlogError('WRITE_TIMEOUT', why, { cause });
+}

@@ -1,9 +1,9 @@
 /**
- * The arrival log: the LMDB environment whose flush is the acknowledgement.
+ * The arrival log: the LMDB environment that holds the records. Its flush, or that of its journal, is the acknowledgement.
  *
  *   entries     arrival number u64 -> entry (log-entry.ts), in the order of arrival
  *   partitions  name -> id, watermarks and fence
- *   meta        the id of this log, after which its index is named
+ *   meta        the id of this log, after which its index is named; where its journal starts
  *   hints, jobs, catalog, votes, layout (side-tables.ts)
  *
  * What belongs together is written in one commit. Two traps of lmdb-js decide the options. With
@@ -15,7 +15,13 @@ import { randomUUID } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { codeOf, type DigestKernel, MendlogError } from '@mendlog/core';
+import { z } from 'zod';
+import { lowerBound } from '../bytes/lower-bound.js';
 import { arrivalKey, arrivalLookup, arrivalOfKey } from '../index/table-keys.js';
+import { CommitQueue, type CommittedRecords } from '../journal/commit-queue.js';
+import { Journal, type Recovery } from '../journal/journal.js';
+import { BLOCK_BYTES } from '../journal/journal-batch.js';
+import { JournalFile, type NoteJournal } from '../journal/journal-file.js';
 import { DiskWatch } from '../lmdb/disk-watch.js';
 import { Environment } from '../lmdb/environment.js';
 import { makeLmdbFileSafe } from '../lmdb/lmdb-file.js';
@@ -25,7 +31,10 @@ import { EntryWriter, LogEntry } from './log-entry.js';
 import { SideTables } from './side-tables.js';
 
 const ID_KEY = 'id';
+const JOURNAL_START_KEY = 'journal start';
 const LAST_ARRIVAL_KEY = 'last arrival';
+
+const Position = z.coerce.number().int().nonnegative().multipleOf(BLOCK_BYTES);
 
 export interface LoggedPartition {
   readonly id: number;
@@ -39,18 +48,30 @@ export interface LoggedPartition {
   readonly head: number;
 }
 
+interface ArrivalLogOptions {
+  readonly watch?: DiskWatch;
+  readonly noteJournal?: NoteJournal;
+}
+
+/** Only after() sees what the journal holds. Other reads are of what the index points to, and that follows checkpoints. */
 export class ArrivalLog {
   readonly side: SideTables;
   /** Random, made with the log; its index is named after it. */
   readonly id: string;
   readonly #env: Environment;
+  readonly #journal: Journal;
+  readonly #queue: CommitQueue;
   readonly #entries: Table<Buffer, Buffer>;
   readonly #partitions: Table<LoggedPartition, string>;
   readonly #meta: Table<string, string>;
   /** Its checksums belong to this log, wherever its file is copied to. */
   readonly writer: EntryWriter;
 
-  constructor(path: string, kernel: DigestKernel, watch = new DiskWatch()) {
+  constructor(
+    path: string,
+    kernel: DigestKernel,
+    { watch = new DiskWatch(), noteJournal = () => {} }: ArrivalLogOptions = {},
+  ) {
     let env: Environment | undefined;
     try {
       makeLmdbFileSafe(path);
@@ -69,12 +90,28 @@ export class ArrivalLog {
       this.id = id ?? randomUUID();
       if (id === undefined) meta.putSync(ID_KEY, this.id);
       this.writer = new EntryWriter(kernel, this.id);
+      this.#journal = new Journal({
+        env,
+        file: new JournalFile(path, noteJournal),
+        checksum: (bytes) => this.writer.checksum(bytes),
+        start: readable(() => Position.parse(meta.get(JOURNAL_START_KEY) ?? 0)),
+        put: (entries, start) => {
+          for (const { arrival, bytes } of entries) this.putEntry(arrival, bytes);
+          meta.put(JOURNAL_START_KEY, String(start));
+        },
+      });
+      this.#queue = new CommitQueue(env, this.#journal);
       this.side = new SideTables(env, { commit: (write) => this.commit(write), writer: this.writer });
       env.checkCounts();
     } catch (cause) {
       void env?.close();
       throw openingError(path, cause);
     }
+  }
+
+  /** Takes up what a crash has left in the journal; before anything else is done. */
+  recover(recovery: Recovery): void {
+    this.#journal.recover(recovery);
   }
 
   /** The highest number that an entry had; 0 before the first. */
@@ -105,8 +142,13 @@ export class ArrivalLog {
   }
 
   /** As Environment says; resolves when it is flushed. */
-  async commit(write: () => void, bytes?: number): Promise<void> {
-    await this.#env.commit(write, bytes);
+  commit(write: () => void, records?: CommittedRecords): Promise<void> {
+    return this.#queue.commit(write, records);
+  }
+
+  /** Resolves when LMDB has all entries that are flushed by now. */
+  checkpoint(): Promise<void> {
+    return this.#journal.checkpoint();
   }
 
   /** Lets the next commit have the room of what the last one has removed, where the disk is short. */
@@ -146,13 +188,21 @@ export class ArrivalLog {
     return entry?.isWhole(this.writer) === true ? entry : undefined;
   }
 
-  /** The entries above an arrival number, in order; undefined of one that is not as it was written. */
+  /** The entries above an arrival number, in order, to be read within this turn; undefined of one that is not as it was written. */
   *after(arrival: number): Generator<{ arrival: number; entry: LogEntry | undefined }> {
-    for (const { key, value } of this.#entries.getRange({ start: arrivalKey(arrival + 1) })) {
-      const entry = entryOf(value);
-      const isWhole = entry?.isWhole(this.writer) === true;
-      yield { arrival: arrivalOfKey(key), entry: isWhole ? entry : undefined };
+    const { held } = this.#journal;
+    let next = lowerBound(held.length, (i) => (held[i]?.arrival ?? 0) <= arrival);
+    function* heldUpTo(stored: number) {
+      for (let one = held[next]; one !== undefined && one.arrival <= stored; one = held[++next])
+        if (one.arrival < stored) yield { arrival: one.arrival, entry: new LogEntry(one.bytes) };
     }
+    for (const { key, value } of this.#entries.getRange({ start: arrivalKey(arrival + 1) })) {
+      const stored = arrivalOfKey(key);
+      yield* heldUpTo(stored);
+      const entry = entryOf(value);
+      yield { arrival: stored, entry: entry?.isWhole(this.writer) === true ? entry : undefined };
+    }
+    yield* heldUpTo(Number.POSITIVE_INFINITY);
   }
 
   /** Moves an entry that nothing can be read of into a file of the folder, for whoever wants to look. */
@@ -166,10 +216,22 @@ export class ArrivalLog {
 
   /** Copies the environment as it is at one moment into a folder that is there; whoever closes it waits for that. */
   async copyTo(folder: string): Promise<void> {
-    await this.#env.copyTo(folder);
+    const resume = await this.#queue.bypassJournal();
+    try {
+      await this.#journal.checkpoint();
+      await this.#env.copyTo(folder);
+    } finally {
+      resume();
+    }
   }
 
   async close(): Promise<void> {
+    const bypassed = this.#queue.bypassJournal();
+    // A store that could not be opened must leave the journal as it found it.
+    if (this.#journal.isUsed) {
+      await bypassed;
+      await this.#journal.close();
+    }
     await this.#env.close();
   }
 }

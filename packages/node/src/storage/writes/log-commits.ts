@@ -113,11 +113,15 @@ export class LogCommits {
     const bytes = entries.reduce((sum, entry) => sum + entry.length, 0);
     this.#follower.enters(bytes, runs.length);
     let isHalfWritten = false;
-    const written = this.#log.commit(() => {
+    const write = () => {
       isHalfWritten = true;
       this.#write(batch);
       isHalfWritten = false;
-    }, bytes);
+    };
+    const onlyEntries = hasOnlyEntries(batch)
+      ? entries.map((bytes, i) => ({ arrival: first + i, bytes }))
+      : undefined;
+    const written = this.#log.commit(write, { bytes, onlyEntries });
     // One after another, so that all that is flushed is what came first: nothing that failed lies between.
     const turn = this.#turn;
     const ended = written.then(
@@ -204,4 +208,13 @@ export class LogCommits {
   #giveBack(entries: readonly Uint8Array[]): void {
     for (const entry of entries) this.#log.writer.giveBack(entry);
   }
+}
+
+/** Whether it writes neither hints nor a partition. */
+function hasOnlyEntries({ runs, sorted, hints }: LogBatch): boolean {
+  return (
+    hints.length === 0 &&
+    runs.every(({ state }) => state.logged) &&
+    !sorted.keys.some(({ isBelow }) => isBelow)
+  );
 }

@@ -1,12 +1,17 @@
 //! Keyed BLAKE3 of many short inputs, each with its own key.
 //!
 //! BLAKE3 hashes the chunks of one long input side by side, but an input of a
-//! chunk or less block after block, and records are that short. So where the
-//! processor has AVX2, eight inputs are hashed side by side, one in each lane.
+//! chunk or less block after block, and records are that short. So several
+//! inputs are hashed side by side, one in each lane: eight with AVX2, four in
+//! WebAssembly with SIMD.
 
 #[cfg(target_arch = "x86_64")]
 #[expect(unsafe_code, reason = "code for AVX2 may be called only where the processor has it")]
 mod avx2;
+#[cfg(any(target_arch = "x86_64", target_feature = "simd128"))]
+mod lanes;
+#[cfg(target_feature = "simd128")]
+mod simd128;
 
 use std::ops::Range;
 
@@ -27,8 +32,12 @@ pub(crate) fn write_tags<'a>(
     tags_out: &mut [[u8; TAG_BYTES]],
 ) {
     #[cfg(target_arch = "x86_64")]
-    if is_x86_feature_detected!("avx2") && avx2::pays(inputs.clone().map(|(_, range)| range.len())) {
+    if is_x86_feature_detected!("avx2") && lanes::pays(inputs.clone().map(|(_, range)| range.len())) {
         return avx2::write_tags(bytes, inputs, tags_out);
+    }
+    #[cfg(target_feature = "simd128")]
+    if lanes::pays(inputs.clone().map(|(_, range)| range.len())) {
+        return lanes::write_tags(bytes, inputs, tags_out);
     }
     write_one_by_one(bytes, inputs, tags_out);
 }
@@ -123,10 +132,10 @@ mod tests {
     #[test]
     fn lanes_are_taken_where_enough_of_them_are_busy() {
         for lengths in [&[300; 3][..], &[10; 48], &[1024, 600, 400, 1024], &[0, 0, 0], &[5000, 64, 64, 64]] {
-            assert!(avx2::pays(lengths.iter().copied()), "{lengths:?}");
+            assert!(lanes::pays(lengths.iter().copied()), "{lengths:?}");
         }
         for lengths in [&[300; 2][..], &[1024, 10, 10], &[200, 5000, 5000]] {
-            assert!(!avx2::pays(lengths.iter().copied()), "{lengths:?}");
+            assert!(!lanes::pays(lengths.iter().copied()), "{lengths:?}");
         }
     }
 

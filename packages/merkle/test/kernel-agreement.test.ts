@@ -19,6 +19,16 @@ test('kernels: tags agree (random frames)', () => {
   );
 });
 
+test('kernels: frames that are hashed side by side have the tags that they have alone (every length to 1,100)', () => {
+  const key = Uint8Array.from({ length: 32 }, (_, i) => i);
+  // Long and short ones lie beside each other.
+  const frames = Array.from({ length: 1101 }, (_, i) =>
+    Uint8Array.from({ length: (i * 401) % 1101 }, (_, at) => i + at * 7),
+  );
+  for (const kernel of KERNELS)
+    expect(tagsOf(kernel, key, frames)).toBe(frames.map((frame) => tagsOf(kernel, key, [frame])).join(''));
+});
+
 test('kernels: tags of groups agree, and are those of a call a group (random keys and frames)', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(key, frameList), { maxLength: 8 }), (groups) => {

@@ -29,11 +29,11 @@ export class AppendKeys {
     else if (this.#counter === COUNTER_MAX) this.#begin(this.#lastMs + 1, at);
     else this.#counter++;
     const key = new Uint8Array(6 + RANDOM_BYTES);
-    let ms = this.#lastMs;
-    for (let i = 5; i >= 0; i--) {
-      key[i] = ms % 256;
-      ms = Math.floor(ms / 256);
-    }
+    // Shifts take the low 32 bits.
+    const high = this.#lastMs / 2 ** 32;
+    key[0] = high >>> 8;
+    key[1] = high;
+    for (let i = 0; i < 4; i++) key[5 - i] = this.#lastMs >>> (8 * i);
     key[6] = 0x70 | (this.#counter >> 8);
     key[7] = this.#counter & 0xff;
     for (let i = 2; i < RANDOM_BYTES; i++) key[6 + i] = this.#pool[at + i] as number;

@@ -53,6 +53,11 @@ export class CircuitBreaker {
     this.#tell = tell;
   }
 
+  /** Then it lets everything, whatever the time. */
+  get isClosed(): boolean {
+    return this.#state === 'closed';
+  }
+
   /** What lets() would say, for whoever asks nothing yet. */
   wouldLet(nowMs: number): boolean {
     return this.#state === 'closed' || nowMs >= this.#untilMs;

@@ -177,10 +177,16 @@ export class NodePool {
   }
 
   readonly #lets = (connection: NodeConnection): boolean =>
-    this.#breakers.get(connection)?.lets(timers.now()) ?? true;
+    this.#tripped(connection)?.lets(timers.now()) ?? true;
 
   readonly #wouldLet = (connection: NodeConnection): boolean =>
-    this.#breakers.get(connection)?.wouldLet(timers.now()) ?? true;
+    this.#tripped(connection)?.wouldLet(timers.now()) ?? true;
+
+  /** Only of these the clock is asked: each write comes by twice. */
+  #tripped(connection: NodeConnection): CircuitBreaker | undefined {
+    const breaker = this.#breakers.get(connection);
+    return breaker?.isClosed === false ? breaker : undefined;
+  }
 
   /** All nodes, the partition's primaries first. Throws CLOSED. */
   nodesFor(partition: string): readonly PoolNode[] {

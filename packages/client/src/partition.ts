@@ -28,7 +28,8 @@ import {
   type ScanOptions,
   type WriteOptions,
 } from './call-options.js';
-import type { Codec } from './codec.js';
+import { type Codec, encodePooled } from './codec.js';
+import { flattened } from './flattened.js';
 import type { GetBatcher } from './get-batcher.js';
 import { leavable } from './leavable.js';
 import type { NodeConnection, NodePool } from './node-pool.js';
@@ -47,7 +48,7 @@ import { appendOnce } from './retried-append.js';
 import type { RetryBudget } from './retry-budget.js';
 import { scanPages } from './scan-pages.js';
 import type { SeenCounters } from './seen-counters.js';
-import { TAIL_OPTION_NAMES, Tail, type TailOptions } from './tail.js';
+import { TAIL_OPTION_NAMES, Tail, type TailedFrame, type TailOptions } from './tail.js';
 import type { TailCursor } from './tail-places.js';
 import { untilAborted } from './until-aborted.js';
 import type { WriteBatcher, WriteHow, WriteResult } from './write-batcher.js';
@@ -206,10 +207,14 @@ export class Partition<T> {
   }
 
   /** The records of a range in order of version, or from the last to the first, fetched page by page. */
-  async *scan(options: ScanOptions = {}): AsyncGenerator<ReadRecord<T>, void, undefined> {
+  scan(options: ScanOptions = {}): AsyncGenerator<ReadRecord<T>, void, undefined> {
+    return flattened(this.#scanned(options));
+  }
+
+  async *#scanned(options: ScanOptions): AsyncGenerator<Generator<ReadRecord<T>, void, undefined>> {
     checkNames('scan', options, OPTION_NAMES.scan);
     checkScan(options);
-    const { consistency = this.#options.consistency, onUnreadable, signal } = options;
+    const { consistency = this.#options.consistency, signal } = options;
     const range = {
       from: options.from === undefined ? VERSION_LOWEST : { origin: ORIGIN_LOWEST, ...idOf(options.from) },
       to: options.to === undefined ? VERSION_HIGHEST : { origin: ORIGIN_HIGHEST, ...idOf(options.to) },
@@ -225,11 +230,17 @@ export class Partition<T> {
       );
       return { frames: decodeItems(packed), next };
     });
-    for await (const frames of pages)
-      for (const frame of frames) {
-        const record = this.#reader.readOr(frame, onUnreadable);
-        if (record !== undefined) yield record;
-      }
+    for await (const frames of pages) yield this.#recordsOf(frames, options);
+  }
+
+  *#recordsOf(
+    frames: readonly Uint8Array[],
+    { onUnreadable }: ScanOptions,
+  ): Generator<ReadRecord<T>, void, undefined> {
+    for (const frame of frames) {
+      const record = this.#reader.readOr(frame, onUnreadable);
+      if (record !== undefined) yield record;
+    }
   }
 
   /**
@@ -240,17 +251,21 @@ export class Partition<T> {
    */
   tail(options: TailOptions = {}): AsyncGenerator<TailedRecord<T>, void, undefined> {
     checkNames('tail', options, TAIL_OPTION_NAMES);
-    return leavable(options.signal, (signal) => this.#tailed({ ...options, signal }));
+    return leavable(options.signal, (signal) => flattened(this.#tailed({ ...options, signal })));
   }
 
-  async *#tailed(options: TailOptions): AsyncGenerator<TailedRecord<T>, void, undefined> {
+  async *#tailed(options: TailOptions): AsyncGenerator<Generator<TailedRecord<T>, void, undefined>> {
     for await (const page of new Tail(this.name, this.#options.pool, options).pages())
-      for (const { frame, cursor } of page) {
-        const record = frameIsTombstone(frame)
-          ? deletedKey(frame)
-          : this.#reader.readOr(frame, options.onUnreadable);
-        if (record !== undefined) yield Object.assign(record, { cursor });
-      }
+      yield this.#tailedOf(page, options);
+  }
+
+  *#tailedOf(page: Iterable<TailedFrame>, options: TailOptions): Generator<TailedRecord<T>, void, undefined> {
+    for (const { frame, cursor } of page) {
+      const record = frameIsTombstone(frame)
+        ? deletedKey(frame)
+        : this.#reader.readOr(frame, options.onUnreadable);
+      if (record !== undefined) yield Object.assign(record, { cursor });
+    }
   }
 
   /** How large the partition is, and its options; undefined where there is none of this name. */
@@ -348,7 +363,7 @@ const NO_VALUE = new Uint8Array(0);
 
 function encoded<T>(codec: Codec<T>, value: T): Uint8Array {
   try {
-    return codec.encode(value);
+    return encodePooled(codec, value);
   } catch (cause) {
     const why = messageOf(cause);
     throw new MendlogError('BAD_REQUEST', `the value is not what the codec takes: ${why}`, { cause });

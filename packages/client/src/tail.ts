@@ -45,7 +45,7 @@ export const TAIL_OPTION_NAMES = namesOf<TailOptions>({
   onUnreadable: true,
 });
 
-interface TailedFrame {
+export interface TailedFrame {
   readonly frame: Uint8Array;
   readonly cursor: TailCursor;
 }

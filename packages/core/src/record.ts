@@ -297,7 +297,10 @@ function keyPart({ key, tombstone, append, value }: Keyed): Uint8Array {
     const bytes = putKey(key);
     const part = new Uint8Array(KEY_LENGTH_BYTES - 1 + bytes.length);
     part.set(bytes, 1);
-    new DataView(part.buffer).setUint16(0, part.length - KEY_LENGTH_BYTES);
+    // Not through a view: asking a small array for its buffer makes V8 allocate one.
+    const length = part.length - KEY_LENGTH_BYTES;
+    part[0] = length >> 8;
+    part[1] = length & 0xff;
     return part;
   }
   if (append === undefined) return NO_KEY;

@@ -1,0 +1,46 @@
+import { expect, test, vi } from 'vitest';
+import { flattened } from '../src/flattened.js';
+
+/** An error among the values is thrown. */
+function reading(...lists: (number | Error)[][]) {
+  const ended = vi.fn();
+  function* page(list: (number | Error)[]) {
+    for (const value of list) {
+      if (value instanceof Error) throw value;
+      yield value;
+    }
+  }
+  async function* pages() {
+    try {
+      yield* lists.map(page);
+    } finally {
+      ended();
+    }
+  }
+  return { values: flattened(pages()), ended };
+}
+
+test('flattened: calls that do not wait for each other are answered in order', async () => {
+  const { values } = reading([1, 2], [], [3, 4, 5], [6]);
+  const answers = [values.next(), values.next(), values.next()];
+  for (let i = 0; i < 4; i++) {
+    await answers[i];
+    answers.push(values.next());
+  }
+  expect((await Promise.all(answers)).map(({ value }) => value)).toEqual([1, 2, 3, 4, 5, 6, undefined]);
+});
+
+test('flattened: leaving in the middle of a page ends the pages', async () => {
+  const { values, ended } = reading([1, 2, 3], [4]);
+  for await (const value of values) if (value === 2) break;
+  expect(ended).toHaveBeenCalledOnce();
+  expect(await values.next()).toEqual({ done: true, value: undefined });
+});
+
+test('flattened: so does an error there, which comes behind the values before it', async () => {
+  const { values, ended } = reading([1, new Error('unreadable'), 3], [4]);
+  expect((await values.next()).value).toBe(1);
+  await expect(values.next()).rejects.toThrow('unreadable');
+  expect(ended).toHaveBeenCalledOnce();
+  expect((await values.next()).done).toBe(true);
+});

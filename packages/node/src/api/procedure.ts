@@ -105,7 +105,10 @@ export async function answerAdmitted(
     return shapes.output === undefined ? answer : fitting(shapes.output, answer);
   } catch (thrown) {
     // What tRPC has found wrong with the request.
-    if (thrown instanceof TRPCError) throw thrown;
+    if (thrown instanceof TRPCError) {
+      failure = MendlogError.fromShape(errorShapeOf(thrown));
+      throw thrown;
+    }
     const cause = toMendlogError(thrown);
     failure = cause;
     if (cause.code !== 'INTERNAL') throw cause;

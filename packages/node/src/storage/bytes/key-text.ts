@@ -14,7 +14,7 @@ export function textOfKey(bytes: Uint8Array, start: number, end: number): string
 export function keyOfFrame(bytes: Uint8Array, start = 0): { key: string; attempt: number } {
   const { namespace, from, to, attempt } = frameKeyAt(bytes, start);
   const end = Math.min(to, from + LIMITS.keyBytesMax);
-  return { key: String.fromCharCode(namespace) + asBuffer(bytes).toString('latin1', from, end), attempt };
+  return { key: String.fromCharCode(namespace) + textOfKey(bytes, from, end), attempt };
 }
 
 export function isAppendKey(key: string): boolean {

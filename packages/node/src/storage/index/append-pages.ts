@@ -7,7 +7,7 @@
  * A page holds the keys from its own on up to that of the next page; the lowest that is in it may be higher.
  */
 import { APPEND_KEY_BYTES, APPEND_NAMESPACE } from '@mendlog/core';
-import { copyBytes } from '../bytes/copy-bytes.js';
+import { copy16 } from '../bytes/copy-bytes.js';
 import { lowerBound } from '../bytes/lower-bound.js';
 import type { Table } from '../lmdb/table.js';
 import type { Run } from '../log/located-record.js';
@@ -137,8 +137,8 @@ export class AppendPages {
           at = undefined;
         }
         at ??= pageKey(partitionId, entry.bytes.subarray(start, start + APPEND_KEY_BYTES));
-        copyBytes(writes.bytes, writes.at, { from: entry.bytes, start, length: APPEND_KEY_BYTES });
-        writeClaimOf(writes.bytes, writes.at + APPEND_KEY_BYTES, entry, place);
+        copy16(writes.view, writes.at, entry.view, start);
+        writeClaimOf(writes.view, writes.at + APPEND_KEY_BYTES, entry, place);
         writes.at += PLACE_BYTES;
         room--;
         left--;

@@ -117,15 +117,16 @@ function mergeInto(
   old: IndexBlock,
   { news, gone }: { news: readonly Run[]; gone: readonly LocatedRecord[] },
 ): void {
-  const isCancelled = new Set(gone.map(({ version }) => old.placeOf(version)));
+  const gonePlaces = gone.map(({ version }) => old.placeOf(version)).sort((a, b) => b - a);
   let place = 0;
   /** Brings in the old places below this one. */
   const upTo = (end: number) => {
-    if (isCancelled.size === 0 && end > place) writePlaces(out, old, { from: place, to: end });
-    else
-      for (let i = place; i < end; i++)
-        if (!isCancelled.has(i)) writePlaces(out, old, { from: i, to: i + 1 });
-    place = Math.max(place, end);
+    while (place < end) {
+      const to = Math.min(end, gonePlaces.at(-1) ?? end);
+      if (to > place) writePlaces(out, old, { from: place, to });
+      if (to < end) gonePlaces.pop();
+      place = Math.min(end, to + 1);
+    }
   };
   for (const run of news) {
     const { entry, from, to } = run;

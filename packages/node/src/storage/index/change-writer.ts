@@ -18,7 +18,14 @@ import type { PartitionChange, PartitionView } from './partition-view.js';
 import type { RecordKeys } from './record-keys.js';
 import { RowChanges } from './row-changes.js';
 import { type ArrivedRuns, recordsIn } from './step-slices.js';
-import { blockLookup, claimValue, type IndexedPartition, keyLookup } from './table-keys.js';
+import {
+  blockLookup,
+  CLAIM_BYTES,
+  type IndexedClaim,
+  type IndexedPartition,
+  keyLookup,
+  writeClaim,
+} from './table-keys.js';
 
 /** What the slices of one step have in common. */
 interface Step {
@@ -171,7 +178,7 @@ export class ChangeWriter {
         appends.push([key, claim]);
         if (claim !== undefined && key > appendHead) appendHead = key;
       } else if (claim === undefined) writes.remove(this.#tables.keys, keyLookup(partitionId, key));
-      else writes.put(this.#tables.keys, keyLookup(partitionId, key), claimValue(claim));
+      else writes.put(this.#tables.keys, keyLookup(partitionId, key), claimIn(writes, claim));
     }
     this.#tables.appends.change(writes, partitionId, appends);
     if (hasNewAppends) {
@@ -198,6 +205,13 @@ export class ChangeWriter {
     const value = this.#tables.blocks.getBinaryFast(blockLookup(partitionId, block));
     return value === undefined ? undefined : new IndexBlock(value as Buffer);
   }
+}
+
+function claimIn(writes: IndexWrites, claim: IndexedClaim): Uint8Array {
+  writes.begin(CLAIM_BYTES);
+  writeClaim(writes.view, writes.at, claim);
+  writes.at += CLAIM_BYTES;
+  return writes.end();
 }
 
 /** Notes the tags that come in and go out, by ascending counter. */

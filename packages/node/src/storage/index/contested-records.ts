@@ -22,10 +22,9 @@ interface Place {
   readonly next: Place | undefined;
 }
 
-interface Holder {
-  readonly claim: IndexedClaim;
+interface Holder extends IndexedClaim {
   /** Where its record came with this step. */
-  readonly place: Place | undefined;
+  readonly place?: Place;
 }
 
 export class ContestedRecords {
@@ -51,14 +50,14 @@ export class ContestedRecords {
     const holder = named && this.#holder(named.key);
     const twin = version.counter > this.#highest ? undefined : this.#find(version);
     const isRefused =
-      (named !== undefined && isSuperseded({ attempt: named.attempt, version }, holder?.claim)) ||
+      (named !== undefined && isSuperseded({ attempt: named.attempt, version }, holder)) ||
       (twin?.isIn === true && compareTags(twin.record.tag, tag) > 0);
     if (isRefused) {
       this.#dead.push(record);
       return;
     }
     if (twin?.isIn === true) this.#giveWay(twin);
-    if (holder !== undefined && compareVersions(holder.claim.version, version) !== 0) {
+    if (holder !== undefined && compareVersions(holder.version, version) !== 0) {
       const held = this.#heldBy(holder);
       if (held !== undefined) {
         this.#takeOut(held);
@@ -68,7 +67,7 @@ export class ContestedRecords {
     const place = this.#meet(record, named?.key);
     this.#arrived.push(place);
     if (named === undefined) return;
-    this.#keys.set(named.key, { claim: { attempt: named.attempt, version, mark: markAt(tag, 0) }, place });
+    this.#keys.set(named.key, { attempt: named.attempt, version, mark: markAt(tag, 0), place });
   }
 
   /** It lies in the log, and nowhere else. */
@@ -80,12 +79,11 @@ export class ContestedRecords {
     const added = this.#arrived.filter(({ isIn }) => isIn).map(({ record }) => record);
     if (!isAscending(added)) added.sort((a, b) => compareVersions(a.version, b.version));
     this.#removed.sort((a, b) => compareVersions(a.version, b.version));
-    const keys = new Map([...this.#keys].map(([key, holder]) => [key, holder?.claim]));
     return {
       added: runsOf(added),
       removed: this.#removed,
       dead: this.#dead,
-      keys,
+      keys: this.#keys,
       hasNewAppends: false,
       compactable: this.#compactable,
     };
@@ -108,18 +106,14 @@ export class ContestedRecords {
   }
 
   #holder(key: string): Holder | undefined {
-    let holder = this.#keys.get(key);
-    if (holder === undefined && !this.#keys.has(key)) {
-      const claim = this.#view.holder(key);
-      holder = claim && { claim, place: undefined };
-    }
-    return holder !== undefined && holder.claim.version.counter > this.#view.trimmedTo ? holder : undefined;
+    const holder = this.#keys.has(key) ? this.#keys.get(key) : this.#view.holder(key);
+    return holder !== undefined && holder.version.counter > this.#view.trimmedTo ? holder : undefined;
   }
 
   /** The record that a holder of a key stands for; undefined where the key has outlived it. */
-  #heldBy({ claim, place }: Holder): Place | undefined {
-    const held = place ?? this.#find(claim.version);
-    const isSame = held?.isIn === true && held.record.hasKey && markAt(held.record.tag, 0) === claim.mark;
+  #heldBy({ version, mark, place }: Holder): Place | undefined {
+    const held = place ?? this.#find(version);
+    const isSame = held?.isIn === true && held.record.hasKey && markAt(held.record.tag, 0) === mark;
     return isSame ? held : undefined;
   }
 
@@ -135,7 +129,7 @@ export class ContestedRecords {
     const key = twin.key ?? (record.hasKey ? this.#view.keyOf(record)?.key : undefined);
     if (key === undefined) return;
     const holder = this.#holder(key);
-    if (holder !== undefined && compareVersions(holder.claim.version, record.version) === 0)
+    if (holder !== undefined && compareVersions(holder.version, record.version) === 0)
       this.#keys.set(key, undefined);
   }
 }

@@ -18,8 +18,9 @@ import {
   VERSION_BYTES,
   type Version,
 } from '@mendlog/core';
-import { copyBytes } from '../bytes/copy-bytes.js';
+import { copyBytes, isSame16 } from '../bytes/copy-bytes.js';
 import { lowerBound } from '../bytes/lower-bound.js';
+import { viewOf } from '../bytes/view-of.js';
 import type { LocatedRecord, Run } from '../log/located-record.js';
 import type { FoundRecords } from '../reads/found-records.js';
 
@@ -91,8 +92,10 @@ export class IndexBlock {
 
   /** A view: `bytes` must stay as they are while it is used. The records that it hands out are copies. */
   constructor(bytes: Buffer) {
+    if (bytes.length === 0 || bytes.length % RECORD_BYTES !== 0)
+      throw new RangeError('a block of the index is cut');
     this.bytes = bytes;
-    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    this.#view = viewOf(bytes);
     this.records = bytes.length / RECORD_BYTES;
   }
 
@@ -119,10 +122,13 @@ export class IndexBlock {
     const sought = i * KEY_CLAIM_BYTES + CLAIM_VERSION_AT;
     const place = this.#placeOfBytes(found.claimView, sought);
     if (place === this.records) return;
+    if (isSame16(this.#view, place * RECORD_BYTES, found.claimView, sought)) this.copyTo(found, i, place);
+  }
+
+  /** What it says of the record in a place. */
+  copyTo(found: FoundRecords, i: number, place: number): void {
     const at = place * RECORD_BYTES;
-    for (let byte = 0; byte < VERSION_BYTES; byte += 4)
-      if (this.#view.getUint32(at + byte) !== found.claimView.getUint32(sought + byte)) return;
-    found.setTag(i, this.bytes, at + TAG_AT);
+    found.setHeld(i, this.#view, at);
     found.arrivals[i] =
       this.#view.getUint16(at + ARRIVAL_AT) * 2 ** 32 + this.#view.getUint32(at + ARRIVAL_AT + 2);
     found.ordinals[i] = this.#view.getUint16(at + ORDINAL_AT) & ~(KEY_BIT | TOMBSTONE_BIT);

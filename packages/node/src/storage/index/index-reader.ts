@@ -176,13 +176,20 @@ export class IndexReader {
     return listedBytes.slice(0, end);
   }
 
+  /** The same in columns. Returns how many there are. */
+  locateRange(partitionId: number, range: VersionRange, found: FoundRecords): number {
+    let count = 0;
+    this.#visit(partitionId, range, (block, place) => block.copyTo(found, count++, place));
+    return count;
+  }
+
   /** `visit` must read nothing else of LMDB. */
   #visit(partitionId: number, range: VersionRange, visit: (block: IndexBlock, place: number) => void): void {
     const { from, to, descending = false } = range;
     let left = range.limit;
     for (const { value } of this.#blocks(partitionId, range)) {
       const block = new IndexBlock(value);
-      const start = block.placeOf(from);
+      const start = block.compareVersion(0, from) < 0 ? block.placeOf(from) : 0;
       const end = block.compareVersion(block.records - 1, to) > 0 ? block.after(to) : block.records;
       for (let i = 0; i < end - start; i++) {
         if (left-- === 0) return;

@@ -1,5 +1,6 @@
 /** Tags on their way into and out of digest rows: one call of the kernel a level, whatever the partitions. */
 import { DIGEST_LAYOUT, type DigestKernel, ROW_BYTES, rowSpan, TAG_BYTES } from '@mendlog/core';
+import { copy16, copyBytes } from '../bytes/copy-bytes.js';
 import type { Run } from '../log/located-record.js';
 
 interface SignedTag {
@@ -26,8 +27,7 @@ class TagList {
 
   add(from: DataView, at: number, place: number): void {
     if (this.#count === this.#places.length) this.#grow();
-    const to = this.#count * TAG_BYTES;
-    for (let i = 0; i < TAG_BYTES; i += 4) this.#view.setUint32(to + i, from.getUint32(at + i));
+    copy16(this.#view, this.#count * TAG_BYTES, from, at);
     this.#places[this.#count++] = place;
   }
 
@@ -66,6 +66,9 @@ type ReadRow = (partitionId: number, index: number, out: Uint8Array) => void;
 /** Wider than every counter: one row holds them all. */
 const ALL_COUNTERS = 2 ** 53;
 
+const scratch = new Uint8Array(TAG_BYTES);
+const scratchView = new DataView(scratch.buffer);
+
 export class RowChanges {
   #partitionIds: Float64Array;
   #counters: Float64Array;
@@ -88,8 +91,9 @@ export class RowChanges {
 
   /** Calls come in ascending order of partition, then counter. The tag lies in `bytes` from `at` on. */
   add(partitionId: number, counter: number, { bytes, at, sign, timeMs = Number.NaN }: SignedTag): void {
-    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-    (sign === 1 ? this.#in : this.#out).add(view, at, this.#count);
+    // Asking a small array for its buffer would make V8 allocate one.
+    copyBytes(scratch, 0, { from: bytes, start: at, length: TAG_BYTES });
+    (sign === 1 ? this.#in : this.#out).add(scratchView, 0, this.#count);
     this.#note(partitionId, counter, timeMs);
   }
 

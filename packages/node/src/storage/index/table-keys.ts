@@ -20,7 +20,8 @@ import {
   VERSION_BYTES,
   writeVersion,
 } from '@mendlog/core';
-import { copyBytes } from '../bytes/copy-bytes.js';
+import { copy16, copyBytes } from '../bytes/copy-bytes.js';
+import { viewOf } from '../bytes/view-of.js';
 import type { LogEntry } from '../log/log-entry.js';
 
 const PARTITION_KEY_BYTES = 4;
@@ -110,9 +111,9 @@ const keyScratch = Buffer.alloc(PARTITION_KEY_BYTES + KEY_BYTES_MAX);
 
 /** The key of one look-up, which LMDB copies; the next call overwrites it. */
 export function keyLookup(partitionId: number, key: string): Buffer {
-  keyScratch.writeUInt32BE(partitionId, 0);
-  const end = PARTITION_KEY_BYTES + keyScratch.write(key, PARTITION_KEY_BYTES, 'latin1');
-  return keyScratch.subarray(0, end);
+  const length = Math.min(key.length, KEY_BYTES_MAX);
+  for (let i = 0; i < length; i++) keyScratch[PARTITION_KEY_BYTES + i] = key.charCodeAt(i);
+  return scratchLookup(partitionId, length);
 }
 
 /** A key in bytes, from `start` up to `end`. */
@@ -129,8 +130,13 @@ const keyLookups: (Buffer | undefined)[] = [];
 export function keyBytesLookup(partitionId: number, { bytes, start, end }: KeyBytes): Buffer | undefined {
   const length = end - start;
   if (length > KEY_BYTES_MAX) return undefined;
-  keyScratch.writeUInt32BE(partitionId, 0);
   copyBytes(keyScratch, PARTITION_KEY_BYTES, { from: bytes, start, length });
+  return scratchLookup(partitionId, length);
+}
+
+/** Of the key of so many bytes that lies in the scratch. */
+function scratchLookup(partitionId: number, length: number): Buffer {
+  keyScratch.writeUInt32BE(partitionId, 0);
   let lookup = keyLookups[length];
   if (lookup === undefined) {
     lookup = keyScratch.subarray(0, PARTITION_KEY_BYTES + length);
@@ -168,23 +174,30 @@ export function markAt(bytes: Uint8Array, at: number): number {
 export const CLAIM_BYTES = MARK_AT + MARK_BYTES;
 
 /** The claim of a record of an entry, which has an append key: the same bytes as those of claimValue(). */
-export function writeClaimOf(out: Uint8Array, at: number, entry: LogEntry, place: number): void {
-  const { bytes } = entry;
-  copyBytes(out, at, { from: bytes, start: entry.identityAt(place), length: VERSION_BYTES });
-  out[at + VERSION_BYTES] = bytes[entry.appendKeyAt(place) - 1] as number;
-  copyBytes(out, at + MARK_AT, { from: bytes, start: entry.tagAt(place), length: MARK_BYTES });
+export function writeClaimOf(out: DataView, at: number, entry: LogEntry, place: number): void {
+  const { view } = entry;
+  copy16(out, at, view, entry.identityAt(place));
+  out.setUint8(at + VERSION_BYTES, entry.bytes[entry.appendKeyAt(place) - 1] as number);
+  out.setUint16(at + MARK_AT, view.getUint16(entry.tagAt(place)));
+  out.setUint32(at + MARK_AT + 2, view.getUint32(entry.tagAt(place) + 2));
 }
 
-export function claimValue({ version, attempt, mark }: IndexedClaim): Buffer {
+export function writeClaim(out: DataView, at: number, { version, attempt, mark }: IndexedClaim): void {
+  writeVersion(out, at, version);
+  out.setUint8(at + VERSION_BYTES, attempt);
+  out.setUint16(at + MARK_AT, Math.floor(mark / UINT32));
+  out.setUint32(at + MARK_AT + 2, mark >>> 0);
+}
+
+export function claimValue(claim: IndexedClaim): Buffer {
   const value = Buffer.allocUnsafe(CLAIM_BYTES);
-  writeVersion(new DataView(value.buffer, value.byteOffset, value.length), 0, version);
-  value[VERSION_BYTES] = attempt;
-  value.writeUIntBE(mark, MARK_AT, MARK_BYTES);
+  writeClaim(viewOf(value), 0, claim);
   return value;
 }
 
 export function claimOf(value: Buffer): IndexedClaim {
-  const view = new DataView(value.buffer, value.byteOffset, value.length);
+  if (value.length < CLAIM_BYTES) throw new RangeError('a claim in the index is cut');
+  const view = viewOf(value);
   const mark = markAt(value, MARK_AT);
   return { version: readVersion(view, 0), attempt: value[VERSION_BYTES] as number, mark };
 }

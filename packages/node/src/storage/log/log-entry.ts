@@ -33,7 +33,7 @@ import {
   type Version,
 } from '@mendlog/core';
 import { asBuffer } from '../bytes/as-buffer.js';
-import { copyBytes } from '../bytes/copy-bytes.js';
+import { copy16, copyBytes, isSame16 } from '../bytes/copy-bytes.js';
 import { keyOfFrame } from '../bytes/key-text.js';
 import { lowerBound } from '../bytes/lower-bound.js';
 import { EntrySlabs } from './entry-slabs.js';
@@ -117,6 +117,7 @@ export class EntryWriter {
   readonly #groupEnds = new Uint32Array(ENTRY_RECORDS_MAX);
   readonly #ends = new Uint32Array(ENTRY_RECORDS_MAX);
   readonly #tags = new Uint8Array(ENTRY_RECORDS_MAX * TAG_BYTES);
+  readonly #tagView = new DataView(this.#tags.buffer);
   readonly #end = new Uint32Array(1);
 
   constructor(kernel: DigestKernel, logId: string) {
@@ -153,7 +154,7 @@ export class EntryWriter {
       frameAt += partEnd - start;
       for (let i = from; i < to; i++, place++) {
         const at = placesAt + place * PLACE_BYTES;
-        copyBytes(out, at, { from: bytes, start: start + FRAME_VERSION_AT, length: VERSION_BYTES });
+        copy16(view, at, view, framesAt + shift + start + FRAME_VERSION_AT);
         const keyBit = frameHasKey(bytes, start) ? KEY_BIT : 0;
         const tombstoneBit = frameIsTombstone(bytes, start) ? TOMBSTONE_BIT : 0;
         start = endsOf[i] as number;
@@ -166,7 +167,7 @@ export class EntryWriter {
     this.#kernel.groupTags(keys, groupEnds, out.subarray(framesAt), ends, tags);
     for (let i = 0; i < records; i++) {
       const at = placesAt + i * PLACE_BYTES + TAG_AT;
-      copyBytes(out, at, { from: tags, start: i * TAG_BYTES, length: TAG_BYTES });
+      copy16(view, at, this.#tagView, i * TAG_BYTES);
     }
     this.#seal(out, framesAt);
     return new LogEntry(out);
@@ -334,10 +335,7 @@ export class LogEntry {
 
   /** Whether the tag at this place of others is that of the record. */
   hasTag(place: number, tags: DataView, at: number): boolean {
-    const own = this.identityAt(place) + VERSION_BYTES;
-    for (let byte = 0; byte < TAG_BYTES; byte += 4)
-      if (this.view.getInt32(own + byte) !== tags.getInt32(at + byte)) return false;
-    return true;
+    return isSame16(this.view, this.tagAt(place), tags, at);
   }
 
   length(place: number): number {

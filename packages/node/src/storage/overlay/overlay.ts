@@ -51,6 +51,8 @@ export class OverlayRecords {
 
   /** The latest record of this version that arrived up to there; whichever the last is unless told. */
   find(version: Version, arrivedBy = Number.POSITIVE_INFINITY): LocatedRecord | undefined {
+    const [first] = this.#runs;
+    if (first === undefined || version.counter < first.entry.counter(first.from)) return undefined;
     const last = this.#runs[this.#runOf(version)];
     if (last === undefined) return undefined;
     const place = placeIn(last, version);

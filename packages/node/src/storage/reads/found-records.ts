@@ -14,12 +14,11 @@ import {
   KEY_UNKNOWN,
   readCounter,
   readVersion,
-  TAG_BYTES,
   VERSION_BYTES,
   type Version,
   writeVersion,
 } from '@mendlog/core';
-import { copyBytes } from '../bytes/copy-bytes.js';
+import { copy16, copyBytes, isSame16 } from '../bytes/copy-bytes.js';
 import { sortPlaces } from '../bytes/sorted-places.js';
 import type { LocatedRecord } from '../log/located-record.js';
 import type { LogEntry } from '../log/log-entry.js';
@@ -103,15 +102,18 @@ export class FoundRecords {
     copyBytes(this.claims, at + CLAIM_VERSION_AT, { from: version, start: 0, length: VERSION_BYTES });
   }
 
-  /** It is there, and this is its tag. */
-  setTag(i: number, from: Uint8Array, start: number): void {
+  /** It is there, with the version and the tag that lie here one after the other. */
+  setHeld(i: number, from: DataView, start: number): void {
     const at = i * KEY_CLAIM_BYTES;
     this.claims[at] = KEY_HELD;
-    copyBytes(this.claims, at + CLAIM_TAG_AT, { from, start, length: TAG_BYTES });
+    copy16(this.claimView, at + CLAIM_VERSION_AT, from, start);
+    copy16(this.claimView, at + CLAIM_TAG_AT, from, start + VERSION_BYTES);
   }
 
   set(i: number, { tag, arrival, ordinal, length, entry, place }: LocatedRecord): void {
-    this.setTag(i, tag, 0);
+    const at = i * KEY_CLAIM_BYTES;
+    this.claims[at] = KEY_HELD;
+    this.claims.set(tag, at + CLAIM_TAG_AT);
     this.arrivals[i] = arrival;
     this.ordinals[i] = ordinal;
     this.lengths[i] = length;
@@ -129,10 +131,7 @@ export class FoundRecords {
 
   /** Whether the tag at this place of others is its own. */
   hasTag(i: number, tags: DataView, at: number): boolean {
-    const own = i * KEY_CLAIM_BYTES + CLAIM_TAG_AT;
-    for (let byte = 0; byte < TAG_BYTES; byte += 4)
-      if (this.claimView.getUint32(own + byte) !== tags.getUint32(at + byte)) return false;
-    return true;
+    return isSame16(this.claimView, i * KEY_CLAIM_BYTES + CLAIM_TAG_AT, tags, at);
   }
 
   /** A copy of the first so many claims; of those that were not found nothing is told, nor what lay there before. */

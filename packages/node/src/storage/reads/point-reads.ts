@@ -18,8 +18,10 @@ import {
   type KeyHoldings,
   LIMITS,
   type PackedGroup,
+  type Page,
   TAG_BYTES,
   type Version,
+  type VersionRange,
 } from '@mendlog/core';
 import { isAboveAppends, textOfKey } from '../bytes/key-text.js';
 import type { VersionIndex } from '../index/version-index.js';
@@ -49,8 +51,8 @@ export interface AskedKeys {
   readonly keys: PackedGroup;
 }
 
-/** Columns for so many are kept. */
-const KEPT_MAX = LIMITS.batchRecordsMax;
+/** Columns for so many are kept: enough for a page and one record more. */
+const KEPT_MAX = 2 * LIMITS.batchRecordsMax;
 
 export class PointReads {
   readonly #options: PointReadsOptions;
@@ -138,6 +140,17 @@ export class PointReads {
       else state.damaged.add((records[i] as LocatedRecord).version);
     }
     return frames;
+  }
+
+  /** Of a range that the index knows all about; undefined where the disk has changed a record of it. */
+  page(state: PartitionState, range: VersionRange, bytesMax: number): Page | undefined {
+    const found = this.#columns(range.limit + 1);
+    const count = this.#options.index.locateRange(state.id, { ...range, limit: range.limit + 1 }, found);
+    const listed = heldOf(found, Math.min(count, range.limit), Math.max(1, bytesMax));
+    const frames = this.#frames(found, [{ state, to: count }], listed);
+    return frames.every((frame) => frame !== undefined)
+      ? { frames, truncated: frames.length < count }
+      : undefined;
   }
 
   #columns(count: number): FoundRecords {

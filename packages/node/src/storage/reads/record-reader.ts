@@ -82,6 +82,9 @@ export class RecordReader {
   }
 
   page(state: PartitionState, range: VersionRange, bytesMax: number): Page {
+    const indexed = this.#indexed(state, range);
+    const page = indexed && this.points.page(state, indexed, bytesMax);
+    if (page !== undefined) return page;
     let bounds: { from: Version; to: Version } | undefined = range;
     while (bounds !== undefined) {
       const { records, truncated } = this.#filled(state, { ...range, ...bounds }, bytesMax);
@@ -112,24 +115,25 @@ export class RecordReader {
 
   listing(state: PartitionState, range: VersionRange): Listing {
     const { head, trimmedTo } = state;
-    const indexed = this.#listedByIndex(state, range);
+    const indexed = this.#indexed(state, range, 1);
     if (indexed !== undefined) {
+      const entries = this.#index.listed(state.id, indexed);
       const bytes = range.limit * LISTING_ENTRY_BYTES;
-      const truncated = indexed.length > bytes;
-      return { entries: truncated ? indexed.slice(0, bytes) : indexed, truncated, trimmedTo, head };
+      const truncated = entries.length > bytes;
+      return { entries: truncated ? entries.slice(0, bytes) : entries, truncated, trimmedTo, head };
     }
     const { records, truncated } = this.#range(state, range);
     return { entries: packListingEntries(records), truncated, trimmedTo, head };
   }
 
-  /** The entries of a range and one more, where the index knows all about it. */
-  #listedByIndex(state: PartitionState, range: VersionRange): Uint8Array | undefined {
+  /** What is not trimmed of a range, for so many records more, where the index knows all about it. */
+  #indexed(state: PartitionState, range: VersionRange, more = 0): VersionRange | undefined {
     const { to, limit, descending = false } = range;
     const from = untrimmed(state, range.from);
     if (limit >= LISTED_MAX || !state.leaving.isEmpty || compareVersions(from, to) > 0) return undefined;
     if (state.overlay.range({ from, to, limit: 1 }, { after: 0, flushed: this.flushed }).length > 0)
       return undefined;
-    return this.#index.listed(state.id, { from, to, descending, limit: limit + 1 });
+    return { from, to, descending, limit: limit + more };
   }
 
   tombstones(state: PartitionState, range: VersionRange): TombstoneTotals {

@@ -2,11 +2,14 @@
 // records are listed as are counted, no check accuses a sound store, and restarts and an index made anew change nothing.
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { DIGEST_LAYOUT, encodeFrame, listingEntries, ROW_BYTES } from '@mendlog/core';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { ContestedRecords } from '../src/storage/index/contested-records.js';
+import { PIECE_RECORDS } from '../src/storage/index/pieces.js';
 import type { LmdbStore } from '../src/storage/lmdb-store.js';
 import { fillDiskWhere } from './full-disk.js';
-import { groupOf, version } from './records.js';
+import { counters, frameOf, groupOf, version } from './records.js';
 import { seededNumbers } from './seeded-bytes.js';
 import { EVERYTHING, expectDigestsOf, framesOf, hex } from './store-digests.js';
 import { TestStore } from './test-store.js';
@@ -181,3 +184,23 @@ test.each(MANNERS)(
   },
   300_000,
 );
+
+test('store: reads, puts and a trim go on while the index works out many puts of one partition', async () => {
+  await using opened = new TestStore();
+  const { store } = opened;
+  const keys = 3 * PIECE_RECORDS;
+  const put = (counter: number) => frameOf(counter, '', { key: `key ${counter % keys}` });
+  const write = (from: number, to: number) => store.apply([groupOf('a', counters(from, to).map(put))], []);
+  await write(1, keys);
+  await store.cleaned();
+  await write(keys + 1, 2 * keys);
+  using taken = vi.spyOn(ContestedRecords.prototype, 'take');
+  const step = store.cleaned();
+  while (taken.mock.calls.length === 0) await nextTurn();
+  expect(taken.mock.calls.length).toBeLessThan(keys);
+  expectDigestsOf(store, 'a', counters(keys + 1, 2 * keys).map(put));
+  await Promise.all([write(2 * keys + 1, 2 * keys + 10), store.trim('a', keys + 20), step]);
+  await store.cleaned();
+  expectDigestsOf(store, 'a', counters(keys + 21, 2 * keys + 10).map(put));
+  expect((await (store as LmdbStore).verify()).findings).toEqual([]);
+});

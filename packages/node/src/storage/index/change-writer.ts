@@ -15,6 +15,7 @@ import type { IndexTables } from './index-tables.js';
 import type { IndexWrites } from './index-writes.js';
 import { changeOf } from './partition-change.js';
 import type { PartitionChange, PartitionView } from './partition-view.js';
+import { atOnce, type InPieces, PIECE_RECORDS } from './pieces.js';
 import type { RecordKeys } from './record-keys.js';
 import { RowChanges } from './row-changes.js';
 import { type ArrivedRuns, recordsIn } from './step-slices.js';
@@ -72,11 +73,11 @@ export class ChangeWriter {
   }
 
   /** What arrived of some partitions. */
-  slice(
+  *slice(
     writes: IndexWrites,
     arrived: readonly ArrivedRuns[],
     { usages, applied, after, isOfDisk }: Step,
-  ): void {
+  ): InPieces {
     const changes = new RowChanges(arrived.reduce((sum, [, runs]) => sum + recordsIn(runs), 0));
     const known = new Map<number, IndexedPartition>();
     const changed = new Map<number, IndexedPartition>();
@@ -84,7 +85,7 @@ export class ChangeWriter {
       const gone = this.#goneOf(partitionId);
       const before = this.#index.partition(partitionId);
       known.set(partitionId, before);
-      const change = changeOf(this.#freshOf(partitionId, runs, { applied: before.applied, usages }), {
+      const change = yield* changeOf(this.#freshOf(partitionId, runs, { applied: before.applied, usages }), {
         head: before.head,
         appendHead: before.appendHead,
         trimmedTo: gone.trimmedTo,
@@ -99,7 +100,7 @@ export class ChangeWriter {
             : record.entry.key(record.place ?? 0),
       });
       changed.set(partitionId, { ...before, applied: Math.max(before.applied, applied) });
-      this.#change(writes, partitionId, change, { usages, changes, after: changed });
+      yield* this.#change(writes, partitionId, change, { usages, changes, after: changed });
     }
     this.#rows.write(writes, changes, { before: known, after: changed });
     writeUsages(this.#tables, writes, usages.takeChanged());
@@ -116,7 +117,7 @@ export class ChangeWriter {
     const isDropped = progress.cleanedTo === undefined && progress.purgedTo === undefined;
     const compactable = new Set(isDropped ? removed.map(({ arrival }) => arrival) : []);
     const change = { added: [], removed, dead: [], keys, hasNewAppends: false, compactable };
-    this.#change(writes, partitionId, change, { usages, changes, after });
+    atOnce(this.#change(writes, partitionId, change, { usages, changes, after }));
     after.set(partitionId, { ...(after.get(partitionId) ?? before), ...progress });
     this.#rows.write(writes, changes, { before: new Map([[partitionId, before]]), after });
     writeUsages(this.#tables, writes, usages.takeChanged());
@@ -144,7 +145,7 @@ export class ChangeWriter {
   }
 
   /** Blocks and keys of a partition; what it changes of rows and usages is noted. */
-  #change(
+  *#change(
     writes: IndexWrites,
     partitionId: number,
     change: PartitionChange,
@@ -153,11 +154,14 @@ export class ChangeWriter {
       changes,
       after,
     }: { usages: EntryUsages; changes: RowChanges; after: Map<number, IndexedPartition> },
-  ): void {
+  ): InPieces {
     const { added, removed, dead, keys, hasNewAppends, compactable } = change;
     const before = after.get(partitionId) ?? EMPTY_PARTITION;
     let { bytes, head, appendHead } = before;
+    const isLarge = keys.size >= PIECE_RECORDS;
+    if (isLarge) yield;
     changeBlocks(change, before.head, this.#blockTable(writes, partitionId, before));
+    if (isLarge) yield;
     noteTags(partitionId, change, changes);
     for (const { entry, from, to } of added) {
       bytes += entry.frameBytes(from, to);
@@ -172,6 +176,7 @@ export class ChangeWriter {
       head = Math.max(head, record.version.counter);
     }
     for (const arrival of compactable) usages.setCompactable(arrival);
+    if (isLarge) yield;
     const appends: ClaimChange[] = [];
     for (const [key, claim] of keys) {
       if (isAppendKey(key)) {
@@ -187,6 +192,7 @@ export class ChangeWriter {
       if (last !== undefined) appendHead = last.entry.key(last.to - 1).key;
     }
     after.set(partitionId, { ...before, bytes, head, appendHead });
+    if (isLarge) yield;
   }
 
   #blockTable(writes: IndexWrites, partitionId: number, { head }: IndexedPartition): BlockTable {

@@ -29,7 +29,7 @@ const GATHERED_RECORDS = 65_536;
 const GATHERED_SHARE = 1 / 3;
 /**
  * Or so many appends of one partition: these are worked out in one piece, while everybody else waits. Puts change blocks all
- * over the index, and would pay too much for smaller steps.
+ * over the index, and would pay too much for smaller steps: they are worked out in pieces.
  */
 const GATHERED_OF_ONE = 8192;
 /** While the overlay is fuller than that, a step does not rest. */

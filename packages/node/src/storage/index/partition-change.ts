@@ -11,18 +11,19 @@ import { isAboveAppends } from '../bytes/key-text.js';
 import { type Run, recordsOf } from '../log/located-record.js';
 import { ContestedRecords } from './contested-records.js';
 import type { PartitionChange, PartitionView } from './partition-view.js';
+import { type InPieces, PIECE_RECORDS } from './pieces.js';
 import { type IndexedClaim, markAt } from './table-keys.js';
 
 const NO_ENTRY: ReadonlySet<number> = new Set();
 const NO_KEYS: ReadonlyMap<string, IndexedClaim> = new Map();
 
 /** `runs` are in the order of arrival. */
-export function changeOf(runs: readonly Run[], view: PartitionView): PartitionChange {
-  if (view.hasDamaged) return oneByOne(runs, view);
+export function* changeOf(runs: readonly Run[], view: PartitionView): InPieces<PartitionChange> {
+  if (view.hasDamaged) return yield* oneByOne(runs, view);
   const nothingElse = { added: runs, removed: [], dead: [], compactable: NO_ENTRY };
   if (areNewAppends(runs, view)) return { keys: NO_KEYS, hasNewAppends: true, ...nothingElse };
-  const keys = newKeys(runs, view);
-  return keys === undefined ? oneByOne(runs, view) : { keys, hasNewAppends: false, ...nothingElse };
+  const keys = yield* newKeys(runs, view);
+  return keys === undefined ? yield* oneByOne(runs, view) : { keys, hasNewAppends: false, ...nothingElse };
 }
 
 /** Whether all records are above what is there, and so are their append keys, which ascend: as a rule they do. */
@@ -53,7 +54,10 @@ function areNewAppends(
 }
 
 /** The keys of runs of which nothing can be there, nor of their keys; undefined where something may. */
-function newKeys(runs: readonly Run[], view: PartitionView): Map<string, IndexedClaim> | undefined {
+function* newKeys(
+  runs: readonly Run[],
+  view: PartitionView,
+): InPieces<Map<string, IndexedClaim> | undefined> {
   const keys = new Map<string, IndexedClaim>();
   let below = Math.max(view.head, view.purgedTo);
   for (const { entry, from, to, isKeyless } of runs) {
@@ -69,6 +73,7 @@ function newKeys(runs: readonly Run[], view: PartitionView): Map<string, Indexed
         version: entry.version(place),
         mark: markAt(entry.bytes, entry.tagAt(place)),
       });
+      if (keys.size % PIECE_RECORDS === 0) yield;
     }
   }
   return keys;
@@ -79,13 +84,15 @@ function mayBeHeld(key: string, { appendHead, holder }: PartitionView): boolean 
   return !isAboveAppends(key, appendHead) && holder(key) !== undefined;
 }
 
-function oneByOne(runs: readonly Run[], view: PartitionView): PartitionChange {
+function* oneByOne(runs: readonly Run[], view: PartitionView): InPieces<PartitionChange> {
+  let taken = 0;
   const records = new ContestedRecords(view);
   for (const run of runs) {
     const mayBePurged = run.entry.counter(run.from) <= view.purgedTo;
     for (const record of recordsOf(run)) {
       if (mayBePurged && view.isPurged(record)) records.leaveOut(record);
       else records.take(record);
+      if (++taken % PIECE_RECORDS === 0) yield;
     }
   }
   return records.result();

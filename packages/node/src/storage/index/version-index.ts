@@ -19,6 +19,7 @@ import { type ArrivedEntry, EntryUsages, writeUsages } from './entry-usages.js';
 import { IndexReader } from './index-reader.js';
 import { IndexTables, type IndexTablesOptions } from './index-tables.js';
 import { IndexWrites } from './index-writes.js';
+import { atOnce } from './pieces.js';
 import { type FrameOf, RecordKeys } from './record-keys.js';
 import type { StepPace } from './step-pace.js';
 import { type ArrivedRuns, slicesOf } from './step-slices.js';
@@ -114,7 +115,8 @@ export class VersionIndex extends IndexReader {
       let together = 0;
       const slices = slicesOf(runs);
       for (const [i, slice] of slices.entries()) {
-        this.#changes.slice(writes, slice, { usages, applied, after, isOfDisk: false });
+        for (const _ of this.#changes.slice(writes, slice, { usages, applied, after, isOfDisk: false }))
+          await timers.nextTurn();
         together++;
         const isLast = i === slices.length - 1;
         if (!isLast) await pace.rest((i + 1) / slices.length);
@@ -141,7 +143,7 @@ export class VersionIndex extends IndexReader {
   applySync({ runs, entries, applied }: Arrived): void {
     const usages = new EntryUsages((arrival) => this.live(arrival), entries);
     const writes = new IndexWrites();
-    this.#changes.slice(writes, runs, { usages, applied, after: new Map(), isOfDisk: true });
+    atOnce(this.#changes.slice(writes, runs, { usages, applied, after: new Map(), isOfDisk: true }));
     writeUsages(this.tables, writes, usages.arrived());
     this.tables.commitSync(writes, applied);
   }

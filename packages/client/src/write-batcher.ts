@@ -152,10 +152,13 @@ export class WriteBatcher {
   #takeBatch(queue: WaitingLine<PendingWrite>): PendingWrite[] {
     const batch: PendingWrite[] = [];
     const nowMs = timers.now();
+    // Two halves keep client and nodes busy side by side, where a full batch and a small rest take turns.
+    const target = LIMITS.batchBytesTarget;
+    const bytesMax = queue.bytes > target ? Math.min(target, queue.bytes / 2) : target;
     let bytes = 0;
     for (let write = queue.oldest; write !== undefined; write = queue.oldest) {
       const isLate = write.deadlineMs <= nowMs || write.how.signal?.aborted === true;
-      const fits = bytes + write.bytes <= LIMITS.batchBytesTarget && batch.length < LIMITS.batchRecordsMax;
+      const fits = bytes + write.bytes <= bytesMax && batch.length < LIMITS.batchRecordsMax;
       if (!isLate && batch.length > 0 && !(fits && isAlike(write.how, batch[0]?.how))) break;
       queue.takeOldest();
       this.#waitingBytes -= write.bytes;
@@ -219,9 +222,9 @@ export class WriteBatcher {
   }
 }
 
-/** What waits makes a batch that more would not make larger. */
+/** What waits makes a batch that gains little by more. */
 function isFull({ bytes, length }: WaitingLine<PendingWrite>): boolean {
-  return bytes >= LIMITS.batchBytesTarget || length >= LIMITS.batchRecordsMax;
+  return bytes >= LIMITS.batchBytesTarget / 2 || length >= LIMITS.batchRecordsMax;
 }
 
 /** By partition, in the order of the first write of each; retries one by one. */

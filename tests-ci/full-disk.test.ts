@@ -53,6 +53,9 @@ describe('full disk', () => {
     await using node = await servedFrom(disk);
     await using orders = ordersOf(node.url);
     await orders.append();
+    await orders.append();
+    // So small a disk has no room to spare for one.
+    expect(readdirSync(join(disk.path, 'data/log'))).not.toContain('journal');
     disk.fill();
     expect(await orders.appendUntilRefused()).toMatchObject({ code: 'DISK_FULL' });
     await expect(orders.append()).rejects.toMatchObject({ code: 'DISK_FULL' });

@@ -383,6 +383,23 @@ describe('export', () => {
     remove('checked', 'few.json');
   });
 
+  test('check and backup: a journal that a crash has left, and that is gone, is told of', async () => {
+    await makeEmpty('crashed', 'node8');
+    const loseJournal = () => {
+      const path = at('crashed/meta.json');
+      writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), format: 9 }));
+    };
+    const told = expect.stringContaining('the journal is damaged or missing');
+    loseJournal();
+    expect(await run('check', '--data', 'crashed')).toMatchObject({ status: 1, stdout: told });
+    loseJournal();
+    expect(await run('backup', '--data', 'crashed', '--to', 'of-crashed')).toMatchObject({
+      status: 0,
+      stderr: told,
+    });
+    remove('crashed', 'of-crashed');
+  });
+
   test('export: output that nobody reads any more ends it without a word', async () => {
     const exporting = `'${process.execPath}' '${MAIN}' export --data data --partition events`;
     await using command = startCommand('sh', ['-c', `${exporting} | head -n 1`], { cwd: folder.path });

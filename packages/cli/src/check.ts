@@ -10,7 +10,8 @@ const SHOWN_MAX = 20;
 
 /** 1 where anything was found. An index that is wrong is marked, and made anew when the folder is opened next. */
 export async function runCheck(options: FolderOptions, signal: AbortSignal): Promise<number> {
-  await using node = openStoppedNode(options);
+  const atOpening: string[] = [];
+  await using node = openStoppedNode(options, (what) => atOpening.push(what));
   const narrator = new Narrator(process.stderr);
   const { isSound, records, bytes, findings, counts } = await node.store.verify({
     signal,
@@ -18,12 +19,12 @@ export async function runCheck(options: FolderOptions, signal: AbortSignal): Pro
   });
   narrator.clear();
   const checked = `${counted(records, 'record')} of ${node.nodeId}, ${bytesInWords(bytes)}`;
-  if (isSound) {
+  if (isSound && atOpening.length === 0) {
     process.stdout.write(`${checked}: all as written\n`);
     return 0;
   }
-  const found = counts.record + counts.entry + counts.index;
-  const lines = findings.slice(0, SHOWN_MAX).map((finding) => `  ${inWords(finding)}\n`);
+  const found = atOpening.length + counts.record + counts.entry + counts.index;
+  const lines = [...atOpening, ...findings.map(inWords)].slice(0, SHOWN_MAX).map((text) => `  ${text}\n`);
   const more = found > lines.length ? `  and ${found - lines.length} more\n` : '';
   process.stdout.write(`${checked}: ${counted(found, 'thing')} found\n${lines.join('')}${more}`);
   return 1;

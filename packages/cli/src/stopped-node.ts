@@ -17,13 +17,18 @@ export interface StoppedNode extends AsyncDisposable {
 }
 
 /** Throws BAD_CONFIG where there is no data folder or it is of another secret, and DATA_DIR_LOCKED while the node runs. */
-export function openStoppedNode(options: FolderOptions): StoppedNode {
+export function openStoppedNode(options: FolderOptions, onDamage = warn): StoppedNode {
   const config = readConfig({ dataDir: options.data, secretFile: options.secretFile }, options.config);
   const dataDir = dataDirOf(config);
   const secrets = readSecrets(config.secretFile);
   const { nodeId } = readMeta(dataDir);
   const kernel = loadKernel();
   const secret = secretOfFolder(dataDir, { kernel, secrets }) ?? secrets.meant;
-  const store = LmdbStore.open({ dataDir, nodeId, kernel, secret });
+  const store = LmdbStore.open({ dataDir, nodeId, kernel, secret, onDamage });
   return { nodeId, store, [Symbol.asyncDispose]: () => store.close() };
+}
+
+/** What opening finds is dealt with, so that no later start tells of it. */
+function warn(what: string): void {
+  process.stderr.write(`mendlog: ${what}\n`);
 }

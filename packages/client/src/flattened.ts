@@ -16,7 +16,8 @@ export function flattened<Value>(
     waiting++;
     return answer.finally(() => waiting--);
   };
-  return {
+  const flat = {
+    [Symbol.toStringTag]: 'AsyncGenerator',
     next() {
       try {
         const atHand = waiting === 0 ? current?.next() : undefined;
@@ -25,8 +26,8 @@ export function flattened<Value>(
         return queued(values.throw(thrown));
       }
     },
-    return: (value) => queued(values.return(value)),
-    throw: (thrown) => queued(values.throw(thrown)),
+    return: () => queued(values.return()),
+    throw: (thrown: unknown) => queued(values.throw(thrown)),
     [Symbol.asyncIterator]() {
       return this;
     },
@@ -34,4 +35,5 @@ export function flattened<Value>(
       await this.return();
     },
   };
+  return flat;
 }

@@ -83,6 +83,8 @@ async function storeInFolder(
     secret,
     address,
     onDamage: (what) => log.warn('the disk has damaged the store', { what }),
+    onJournalFailure: (error) =>
+      log.warn('the journal could not be written or removed', { error, folder: dataDir }),
     onDiskTrouble: (reason) => {
       if (reason === undefined) log.info('the disk takes writes again');
       else log.warn('the disk refuses writes', { reason, folder: dataDir });

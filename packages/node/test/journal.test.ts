@@ -1,12 +1,14 @@
 // Small commits are acknowledged when the journal has them: they outlive a crash, and a loss is told.
-import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Store } from '@mendlog/core';
+import { timers } from '@mendlog/transport/timers';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { readMeta } from '../src/storage/data-folder/meta.js';
-import { Journal, RING_BYTES } from '../src/storage/journal/journal.js';
-import { BATCH_BYTES_MAX } from '../src/storage/journal/journal-batch.js';
-import { JournalFile } from '../src/storage/journal/journal-file.js';
+import { Journal, REST_MS } from '../src/storage/journal/journal.js';
+import { BATCH_BYTES_MAX, BLOCK_BYTES } from '../src/storage/journal/journal-batch.js';
+import { JournalFile, RING_BYTES } from '../src/storage/journal/journal-file.js';
+import { Environment } from '../src/storage/lmdb/environment.js';
 import { LmdbStore } from '../src/storage/lmdb-store.js';
 import { copyAsCrashed } from './crash-image.js';
 import { fillDiskWhere } from './full-disk.js';
@@ -34,22 +36,26 @@ function withoutCheckpoints(): Disposable {
   return { [Symbol.dispose]: () => spy.mockRestore() };
 }
 
-/** The folder of a store that died with record 1 in LMDB, and 2 to 5 in the journal. */
+/** The folder of a store that died with record 1 in LMDB, and 2 to 5 in the journal. A commit of LMDB has followed record 4. */
 async function crashedFolder() {
   await using opened = new TestStore();
   using _ = withoutCheckpoints();
-  for (const counter of counters(1, 5)) await write(opened.store, record(counter));
+  for (const counter of counters(1, 4)) await write(opened.store, record(counter));
+  await opened.store.deleteJobs(['none']);
+  await write(opened.store, record(5));
   const image = temporaryFolder();
   copyAsCrashed(opened.dataDir, image.path);
   expect(readFileSync(join(image.path, 'log/data.mdb')).includes('record 2')).toBe(false);
   return image;
 }
 
-const spoil = (text: string) => (path: string) => {
-  const file = readFileSync(path);
-  file.write('?', file.indexOf(text));
-  writeFileSync(path, file);
-};
+const spoil =
+  (...texts: string[]) =>
+  (path: string) => {
+    const file = readFileSync(path);
+    for (const text of texts) file.write('?', file.indexOf(text));
+    writeFileSync(path, file);
+  };
 
 /** The next write gets into the file, and is said to have failed. */
 function failNextWrite(then = () => {}): void {
@@ -64,12 +70,30 @@ function failNextWrite(then = () => {}): void {
   });
 }
 
+function passRest(): void {
+  const { now } = timers;
+  vi.spyOn(timers, 'now').mockImplementation(() => now() + REST_MS);
+}
+
 describe('journal', () => {
   test.each([
     { journal: 'whole', change: () => {}, kept: [1, 2, 3, 4, 5], isLoss: false },
     { journal: 'torn at its end', change: spoil('record 5'), kept: [1, 2, 3, 4], isLoss: false },
     { journal: 'damaged at its start', change: spoil('record 2'), kept: [1, 3, 4, 5], isLoss: true },
     { journal: 'damaged in the middle', change: spoil('record 4'), kept: [1, 2, 3, 5], isLoss: true },
+    {
+      journal: 'damaged from before a commit of LMDB on',
+      change: spoil('record 4', 'record 5'),
+      kept: [1, 2, 3],
+      isLoss: true,
+    },
+    {
+      journal: 'cut',
+      change: (path: string) => truncateSync(path, 4 * BLOCK_BYTES),
+      kept: [1, 2, 3, 4],
+      isLoss: true,
+    },
+    { journal: 'overwritten', change: spoil('mendlog', 'record 5'), kept: [1, 2, 3, 4], isLoss: true },
     { journal: 'missing', change: (path: string) => rmSync(path), kept: [1], isLoss: true },
   ])(
     'after a crash, $journal: only a loss is told and ends the store id',
@@ -77,6 +101,7 @@ describe('journal', () => {
       using folder = await crashedFolder();
       const dataDir = folder.path;
       change(journalOf(dataDir));
+      const isThere = existsSync(journalOf(dataDir));
       const ids = new Set([readMeta(dataDir).storeId]);
       const onDamage = vi.fn();
       for (let start = 0; start < 2; start++) {
@@ -87,6 +112,7 @@ describe('journal', () => {
         await store.close();
       }
       expect(onDamage.mock.calls).toEqual(isLoss ? [[expect.stringContaining('journal')]] : []);
+      expect(existsSync(join(dataDir, 'set-aside/journal'))).toBe(isLoss && isThere);
       expect(ids.size).toBe(isLoss ? 2 : 1);
     },
   );
@@ -118,8 +144,9 @@ describe('journal', () => {
     await using opened = new TestStore();
     const frames = counters(1, 45).map((counter) => frame(counter, 'x'.repeat(RING_BYTES / 40)));
     using _ = withoutCheckpoints();
+    const written = vi.spyOn(JournalFile.prototype, 'write');
     for (const one of frames) await write(opened.store, one);
-    expect(statSync(journalOf(opened.dataDir)).size).toBeGreaterThan(RING_BYTES - BATCH_BYTES_MAX);
+    expect(written).toHaveBeenCalledTimes(39);
     await opened.crash();
     expectDigestsOf(opened.store, 'orders', frames);
   });
@@ -134,10 +161,11 @@ describe('journal', () => {
     expect((await (opened.store as LmdbStore).verify()).findings).toEqual([]);
   });
 
-  test('LMDB takes a write that it fails, and it is used again afterwards', async () => {
+  test('LMDB takes a write that it fails, and it is used again after a rest', async () => {
     await using opened = new TestStore();
     const { storeId } = opened.store;
     for (const counter of counters(1, 4)) {
+      if (counter === 4) passRest();
       if (counter === 3) failNextWrite(() => spoil('record 3')(journalOf(opened.dataDir)));
       await write(opened.store, record(counter));
     }
@@ -145,6 +173,56 @@ describe('journal', () => {
     await opened.crash();
     expectDigestsOf(opened.store, 'orders', counters(1, 4).map(record));
     expect(opened.store.storeId).toBe(storeId);
+  });
+
+  test('one that cannot be made is told of, and not tried for each write', async () => {
+    using folder = temporaryFolder();
+    const onJournalFailure = vi.fn();
+    const store = LmdbStore.open({ dataDir: folder.path, nodeId: 'n1', kernel, secret, onJournalFailure });
+    mkdirSync(journalOf(folder.path));
+    for (const counter of counters(1, 5)) await write(store, record(counter));
+    expect(onJournalFailure.mock.calls).toMatchObject([[{ code: 'EISDIR' }]]);
+    expectDigestsOf(store, 'orders', counters(1, 5).map(record));
+    await store.close();
+  });
+
+  test('a small commit does not pass one that LMDB is flushing', async () => {
+    await using opened = new TestStore();
+    const { store } = opened;
+    await write(store, record(1));
+    const hintsSeen: string[][] = [];
+    const { write: toFile } = JournalFile.prototype;
+    vi.spyOn(JournalFile.prototype, 'write').mockImplementation(function (this: JournalFile, ...given) {
+      hintsSeen.push(store.hintTargets());
+      return toFile.apply(this, given);
+    });
+    await Promise.all([
+      store.apply([], [hintFor('n2', groupOf('orders', [record(1)]))]),
+      write(store, record(2)),
+    ]);
+    expect(hintsSeen).toEqual([['n2']]);
+  });
+
+  test('records that pass it by leave room on the disk for what it holds', async () => {
+    await using opened = new TestStore();
+    using _ = withoutCheckpoints();
+    for (const counter of [1, 2]) await write(opened.store, frame(counter, 'x'.repeat(100_000)));
+    const commit = vi.spyOn(Environment.prototype, 'commit');
+    await opened.store.apply([groupOf('new', [record(1)])], []);
+    expect(commit.mock.lastCall?.[1]).toBeGreaterThan(100_000);
+  });
+
+  test('it is given nothing while a backup copies the log', async () => {
+    await using opened = new TestStore();
+    using backup = temporaryFolder();
+    const store = opened.store as LmdbStore;
+    for (const counter of [1, 2]) await write(store, record(counter));
+    const { copyTo } = Environment.prototype;
+    vi.spyOn(Environment.prototype, 'copyTo').mockImplementation(async function (this: Environment, to) {
+      if (to.endsWith('log')) await write(store, record(3));
+      await copyTo.call(this, to);
+    });
+    expect((await store.backup(backup.path)).partitions).toMatchObject([{ records: 3 }]);
   });
 
   test('a write that both fail has an unknown outcome, and does not come back behind a fence', async () => {

@@ -7,14 +7,16 @@ import { MendlogError } from '@mendlog/core';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { DiskRoom } from '../src/storage/disk-room.js';
 import { Journal } from '../src/storage/journal/journal.js';
+import type { LmdbStore } from '../src/storage/lmdb-store.js';
 import { canFail, failNextCommit } from './failing-disk.js';
 import { counters, frame, groupOf } from './records.js';
 import { expectDigestsOf } from './store-digests.js';
+import { temporaryFolder } from './temporary-folder.js';
 import { TestStore } from './test-store.js';
 
 // These are failures of LMDB; journal.test.ts has those of the journal.
 beforeEach(() => {
-  vi.spyOn(Journal.prototype, 'hasRoom').mockReturnValue(false);
+  vi.spyOn(Journal.prototype, 'takes').mockReturnValue(false);
 });
 
 afterEach(() => {
@@ -97,6 +99,29 @@ describe.skipIf(!canFail)('store: a disk that fails', () => {
     await opened.reopen(() => failure.end());
     expect(await written).toBe('WRITE_TIMEOUT');
     expectDigestsOf(opened.store, 'orders', [frame(1)]);
+  });
+
+  test('failed disk: what the journal holds is read, backed up and kept while LMDB fails, and no more is taken', async () => {
+    vi.restoreAllMocks();
+    await using opened = new TestStore();
+    using backup = temporaryFolder();
+    const store = opened.store as LmdbStore;
+    await store.apply([groupOf('orders', [frame(1)])], []);
+    await store.cleaned();
+    const failure = keepFailing();
+    failNextCommit(join(opened.dataDir, 'log'));
+    await store.apply([groupOf('orders', [frame(2)])], []);
+    await store.cleaned();
+    await expect(store.apply([groupOf('orders', [frame(3)])], [])).rejects.toMatchObject({
+      code: 'DISK_FAILED',
+    });
+    expectDigestsOf(store, 'orders', [frame(1), frame(2)]);
+    const { partitions, files } = await store.backup(backup.path);
+    expect(partitions).toMatchObject([{ records: 2 }]);
+    expect(files.map(({ path }) => path)).not.toContain('log/journal');
+    await opened.reopen(() => failure.end());
+    expectDigestsOf(opened.store, 'orders', [frame(1), frame(2)]);
+    expect(opened.store.storeId).toBe(store.storeId);
   });
 
   test('failed disk: the index follows again, as if nothing had been (steps, trims)', async () => {

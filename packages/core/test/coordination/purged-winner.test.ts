@@ -15,6 +15,7 @@ test.each([
   { heldAt: 0, lackedAt: 13, holder: 'a' },
   { heldAt: 0, lackedAt: 14, holder: undefined },
   { heldAt: 14, lackedAt: 29, holder: undefined },
+  { heldAt: 29, lackedAt: 14, holder: 'a' },
   { heldAt: 29, lackedAt: 29, holder: 'a' },
 ])(
   'key winner: who has purged further is right (SPEC I3; record=14, held at $heldAt, lacked at $lackedAt)',

@@ -42,6 +42,8 @@ export interface LmdbStoreOptions {
   readonly onDamage?: (what: string) => void;
   /** Told when the disk begins to refuse writes, and, with undefined, when it takes them again. */
   readonly onDiskTrouble?: (trouble: DiskTrouble | undefined) => void;
+  /** Told why the journal could not be written or removed. Commits go to LMDB for a while. */
+  readonly onJournalFailure?: (cause: unknown) => void;
 }
 
 export interface StoreParts {
@@ -77,11 +79,14 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
   const watch = new DiskWatch(options.onDiskTrouble);
   const log = new ArrivalLog(join(dataDir, 'log'), kernel, {
     watch,
+    onJournalFailure: options.onJournalFailure,
     noteJournal: (isThere) => noteJournal(dataDir, isThere),
   });
   opened.add(log);
   checkLogIsSame(dataDir, meta, log.id);
+  const setAside = join(dataDir, 'set-aside');
   log.recover({
+    setAside,
     isExpected: meta.format === JOURNAL_FORMAT,
     onLoss: () => {
       metaOfLog(dataDir, { logId: log.id, isPartLost: true });
@@ -122,7 +127,7 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
   if (meta.logId !== log.id) flushNames(join(dataDir, 'log'));
   // The store id first: were the entries gone already, a store that dies here would not know what it lost.
   const { storeId } = metaOfLog(dataDir, { logId: log.id, isPartLost: lost.length > 0 });
-  for (const arrival of lost) log.setAside(arrival, join(dataDir, 'set-aside'));
+  for (const arrival of lost) log.setAside(arrival, setAside);
   if (lost.length > 0) onDamage?.(`${lost.length} entries of the log are lost, of unknown records`);
 
   partitions.own(storeId);

@@ -84,12 +84,13 @@ export class CommitQueue {
       for (const entry of records.onlyEntries) entries.push(entry);
       bytes += records.bytes;
     }
-    return this.#journal.hasRoom(entries) && this.#env.takesLater(bytes) ? entries : undefined;
+    return this.#journal.takes(entries) && this.#env.takesLater(bytes) ? entries : undefined;
   }
 
   async #toJournal(commits: readonly Waiting[], entries: readonly NumberedEntry[]): Promise<void> {
     if (await this.#journal.write(entries)) for (const { resolve } of commits) resolve();
-    else await this.#afterCheckpoint(commits, unknownOutcome);
+    else if (this.#journal.isInDoubt) await this.#afterCheckpoint(commits, unknownOutcome);
+    else this.#toLmdb(commits);
   }
 
   /** A write of the journal that failed must not come back behind a later commit, such as a fence. */
@@ -107,8 +108,12 @@ export class CommitQueue {
       this.#inLmdb++;
       // Records leave room for what the journal holds.
       const bytes = records && records.bytes + this.#journal.heldBytes;
+      const writeWithEnd = () => {
+        this.#journal.putEnd();
+        write();
+      };
       void this.#env
-        .commit(write, bytes)
+        .commit(writeWithEnd, bytes)
         .then(resolve, reject)
         .then(() => {
           this.#inLmdb--;

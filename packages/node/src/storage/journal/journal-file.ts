@@ -1,12 +1,33 @@
 /**
  * The file of the journal. It is made with the first write, and goes when the store closes. For so long meta.json says that
  * there is one: a release that would overlook it refuses the folder, and this one knows when it is missing.
+ *
+ *   a block that begins with MAGIC | the ring | room for a batch that begins at its end
  */
-import { closeSync, constants, fdatasync, openSync, readFileSync, rmSync, write } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  copyFileSync,
+  fdatasync,
+  fsyncSync,
+  ftruncateSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  write,
+  writeSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { codeOf } from '@mendlog/core';
 import { flushFolder } from '../data-folder/durable-file.js';
+import { BATCH_BYTES_MAX, BLOCK_BYTES } from './journal-batch.js';
+
+const NAME = 'journal';
+const MAGIC = Buffer.from('mendlog journal 1\n');
+export const RING_BYTES = 4 * 1024 * 1024;
+const FILE_BYTES = BLOCK_BYTES + RING_BYTES + BATCH_BYTES_MAX;
 
 const writeAt = promisify(write);
 const flush = promisify(fdatasync);
@@ -24,53 +45,63 @@ export class JournalFile {
   #descriptor: number | undefined;
 
   constructor(folder: string, note: NoteJournal) {
-    this.#path = join(folder, 'journal');
+    this.#path = join(folder, NAME);
     this.#note = note;
   }
 
-  /** Undefined where there is none. */
-  read(): Uint8Array | undefined {
+  /** Undefined where there is none. One that was cut or overwritten is not whole. */
+  read(): { ring: Uint8Array; isWhole: boolean } | undefined {
     try {
-      return readFileSync(this.#path);
+      const bytes = readFileSync(this.#path);
+      const isWhole = bytes.length === FILE_BYTES && MAGIC.equals(bytes.subarray(0, MAGIC.length));
+      return { ring: bytes.subarray(BLOCK_BYTES), isWhole };
     } catch (cause) {
       if (codeOf(cause) === 'ENOENT') return undefined;
       throw cause;
     }
   }
 
-  /** One at a time. Resolves when they are flushed; where it rejects, the disk may have any of them. */
-  async write(bytes: Uint8Array, offset: number): Promise<void> {
+  /** Unless it is open. Returns its descriptor. */
+  open(): number {
+    if (this.#descriptor !== undefined) return this.#descriptor;
+    const descriptor = openSync(this.#path, FLAGS, 0o664);
     try {
-      const descriptor = this.#descriptor ?? this.#open();
-      const { bytesWritten } = await writeAt(descriptor, bytes, 0, bytes.length, offset);
-      if (bytesWritten < bytes.length) throw new Error(`the disk took a part of a write to ${this.#path}`);
-      if (!WRITES_FLUSH) await flush(descriptor);
+      ftruncateSync(descriptor, FILE_BYTES);
+      writeSync(descriptor, MAGIC, 0, MAGIC.length, 0);
+      fsyncSync(descriptor);
+      flushFolder(dirname(this.#path));
+      this.#note(true);
     } catch (cause) {
-      this.close();
+      closeSync(descriptor);
       throw cause;
     }
+    this.#descriptor = descriptor;
+    return descriptor;
+  }
+
+  /** One at a time. Resolves when the batch is flushed; where it rejects, the disk may have any of it. */
+  async write(batch: Uint8Array, position: number): Promise<void> {
+    const descriptor = this.open();
+    const offset = BLOCK_BYTES + (position % RING_BYTES);
+    const { bytesWritten } = await writeAt(descriptor, batch, 0, batch.length, offset);
+    if (bytesWritten < batch.length) throw new Error(`the disk took a part of a write to ${this.#path}`);
+    if (!WRITES_FLUSH) await flush(descriptor);
+  }
+
+  /** While nothing is written. */
+  copyTo(folder: string): void {
+    mkdirSync(folder, { recursive: true });
+    copyFileSync(this.#path, join(folder, NAME));
   }
 
   close(): void {
-    const descriptor = this.#descriptor;
+    if (this.#descriptor !== undefined) closeSync(this.#descriptor);
     this.#descriptor = undefined;
-    if (descriptor !== undefined) closeSync(descriptor);
   }
 
   /** Nothing in it is needed any more. */
   remove(): void {
-    try {
-      this.#note(false);
-      rmSync(this.#path, { force: true });
-    } catch {
-      // As on a full disk. It does no harm: all that it holds lies before the checkpoint.
-    }
-  }
-
-  #open(): number {
-    this.#descriptor = openSync(this.#path, FLAGS, 0o664);
-    flushFolder(dirname(this.#path));
-    this.#note(true);
-    return this.#descriptor;
+    this.#note(false);
+    rmSync(this.#path, { force: true });
   }
 }

@@ -5,9 +5,11 @@
  *   positions    ... in LMDB | held: flushed here alone | being written
  *                          start                       end
  *
- * `start` is stored by the transaction that takes the entries before it. The file is a ring: a batch begins at its position
- * modulo RING_BYTES, and may reach beyond that.
+ * `start` is stored by the transaction that takes the entries before it. Other transactions store `end`: a batch before that
+ * which cannot be read was not torn by a crash.
  */
+
+import { timers } from '@mendlog/transport/timers';
 import {
   BATCH_BYTES_MAX,
   batchBytes,
@@ -16,25 +18,32 @@ import {
   type NumberedEntry,
   recoverBatches,
 } from './journal-batch.js';
-import type { JournalFile } from './journal-file.js';
+import { type JournalFile, RING_BYTES } from './journal-file.js';
 
-export const RING_BYTES = 4 * 1024 * 1024;
 /** A checkpoint begins when so much is held. Writes go on meanwhile. */
 const CHECKPOINT_BYTES = RING_BYTES / 4;
+
+/** For so long after a failure it takes nothing. */
+export const REST_MS = 10_000;
 
 interface JournalOptions {
   readonly file: JournalFile;
   readonly checksum: Checksum;
-  /** As the last checkpoint has stored it. */
-  readonly start: number;
-  /** Inside a commit. */
+  /** As LMDB has them. */
+  readonly stored: { readonly start: number; readonly end: number };
+  /** Both inside a commit. */
   readonly put: (entries: readonly NumberedEntry[], start: number) => void;
+  readonly putEnd: (end: number) => void;
+  /** Told why it could not be written, or not be removed. Nothing is lost by that. */
+  readonly onFailure: (cause: unknown) => void;
   readonly env: { commit(write: () => void): Promise<void>; commitSync(write: () => void): void };
 }
 
 export interface Recovery {
   /** Whether the folder says that it has a journal. */
   readonly isExpected: boolean;
+  /** Where a damaged one is kept, for whoever wants to look. */
+  readonly setAside: string;
   /** Told that acknowledged entries may be gone, while the next start would still find that out. */
   readonly onLoss: () => void;
 }
@@ -48,25 +57,28 @@ export class Journal {
   /** The position behind the last write that failed. */
   #doubtedTo = 0;
   #checkpoint: Promise<void> | undefined;
+  #restsUntilMs = 0;
   #isUsed = false;
 
   constructor(options: JournalOptions) {
     this.#options = options;
-    this.#start = options.start;
-    this.#end = options.start;
+    this.#start = options.stored.start;
+    this.#end = options.stored.start;
   }
 
   /** Brings into LMDB what a crash has left; before anything is written. */
-  recover({ isExpected, onLoss }: Recovery): void {
-    const { file, checksum, env, put } = this.#options;
-    const bytes = file.read();
-    if (bytes === undefined && !isExpected) return;
-    const { entries, end, hasGap } = recoverBatches(bytes ?? new Uint8Array(), this.#start, checksum);
-    if (bytes === undefined || hasGap) onLoss();
-    if (entries.length > 0) env.commitSync(() => put(entries, end));
-    this.#start = end;
-    this.#end = end;
-    file.remove();
+  recover({ isExpected, setAside, onLoss }: Recovery): void {
+    const { file, checksum, env, put, stored } = this.#options;
+    const left = file.read();
+    const { entries, end, hasGap } = recoverBatches(left?.ring ?? new Uint8Array(), stored.start, checksum);
+    if (hasGap || end < stored.end || (isExpected && left?.isWhole !== true)) {
+      onLoss();
+      if (left !== undefined) this.#attempt(() => file.copyTo(setAside));
+    }
+    this.#end = Math.max(end, stored.end);
+    if (this.#end > this.#start) env.commitSync(() => put(entries, this.#end));
+    this.#start = this.#end;
+    if (left !== undefined || isExpected) this.#attempt(() => file.remove());
   }
 
   /** In the order of arrival. LMDB may have the first of them by now. */
@@ -84,20 +96,22 @@ export class Journal {
     return this.#start < this.#doubtedTo;
   }
 
-  hasRoom(entries: readonly NumberedEntry[]): boolean {
+  takes(entries: readonly NumberedEntry[]): boolean {
+    if (timers.now() < this.#restsUntilMs) return false;
     return batchBytes(entries) <= Math.min(BATCH_BYTES_MAX, RING_BYTES - this.heldBytes);
   }
 
-  /** One at a time, where it has room. Whether they are flushed: then their bytes have to stay until a checkpoint. */
+  /** One at a time, of what it takes. Whether they are flushed: then their bytes have to stay until a checkpoint. */
   async write(entries: readonly NumberedEntry[]): Promise<boolean> {
     const { file, checksum } = this.#options;
     const out = this.#out.subarray(0, batchBytes(entries));
     this.#isUsed = true;
-    encodeBatch({ position: this.#end, entries }, checksum, out);
+    if (!this.#attempt(() => file.open())) return false;
     try {
-      await file.write(out, this.#end % RING_BYTES);
-    } catch {
-      // LMDB is tried next, and tells what is wrong with the disk.
+      encodeBatch({ position: this.#end, entries }, checksum, out);
+      await file.write(out, this.#end);
+    } catch (cause) {
+      this.#failed(cause);
       this.#end += out.length;
       this.#doubtedTo = this.#end;
       return false;
@@ -108,6 +122,16 @@ export class Journal {
     if (this.heldBytes >= CHECKPOINT_BYTES && this.#checkpoint === undefined)
       this.checkpoint().catch(() => undefined);
     return true;
+  }
+
+  /** Inside a commit that passes the journal by. */
+  putEnd(): void {
+    if (this.heldBytes > 0) this.#options.putEnd(this.#end);
+  }
+
+  /** Beside a copy of LMDB that is made afterwards, with no write in between. Whoever opens that takes it up. */
+  copyTo(folder: string): void {
+    if (this.heldBytes > 0) this.#options.file.copyTo(folder);
   }
 
   /** Resolves when LMDB has all that is held now. Rejects as a commit does. */
@@ -124,14 +148,34 @@ export class Journal {
   /** When no write is under way. What the disk does not take now stays for the next start. */
   async close(): Promise<void> {
     const { file } = this.#options;
-    await this.checkpoint().catch(() => undefined);
-    file.close();
-    if (this.heldBytes === 0) file.remove();
+    try {
+      file.close();
+      await this.checkpoint();
+      file.remove();
+    } catch (cause) {
+      this.#failed(cause);
+    }
   }
 
   /** Whether anything was written since it was opened. */
   get isUsed(): boolean {
     return this.#isUsed;
+  }
+
+  /** Whether it succeeded. */
+  #attempt(work: () => unknown): boolean {
+    try {
+      work();
+      return true;
+    } catch (cause) {
+      this.#failed(cause);
+      return false;
+    }
+  }
+
+  #failed(cause: unknown): void {
+    this.#restsUntilMs = timers.now() + REST_MS;
+    this.#options.onFailure(cause);
   }
 
   async #commitHeld(): Promise<void> {

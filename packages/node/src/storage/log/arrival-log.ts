@@ -3,7 +3,7 @@
  *
  *   entries     arrival number u64 -> entry (log-entry.ts), in the order of arrival
  *   partitions  name -> id, watermarks and fence
- *   meta        the id of this log, after which its index is named; where its journal starts
+ *   meta        the id of this log, after which its index is named; where its journal starts and ends
  *   hints, jobs, catalog, votes, layout (side-tables.ts)
  *
  * What belongs together is written in one commit. Two traps of lmdb-js decide the options. With
@@ -32,6 +32,7 @@ import { SideTables } from './side-tables.js';
 
 const ID_KEY = 'id';
 const JOURNAL_START_KEY = 'journal start';
+const JOURNAL_END_KEY = 'journal end';
 const LAST_ARRIVAL_KEY = 'last arrival';
 
 const Position = z.coerce.number().int().nonnegative().multipleOf(BLOCK_BYTES);
@@ -51,6 +52,7 @@ export interface LoggedPartition {
 interface ArrivalLogOptions {
   readonly watch?: DiskWatch;
   readonly noteJournal?: NoteJournal;
+  readonly onJournalFailure?: ((cause: unknown) => void) | undefined;
 }
 
 /** Only after() sees what the journal holds. Other reads are of what the index points to, and that follows checkpoints. */
@@ -70,7 +72,7 @@ export class ArrivalLog {
   constructor(
     path: string,
     kernel: DigestKernel,
-    { watch = new DiskWatch(), noteJournal = () => {} }: ArrivalLogOptions = {},
+    { watch = new DiskWatch(), noteJournal = () => {}, onJournalFailure = () => {} }: ArrivalLogOptions = {},
   ) {
     let env: Environment | undefined;
     try {
@@ -90,11 +92,14 @@ export class ArrivalLog {
       this.id = id ?? randomUUID();
       if (id === undefined) meta.putSync(ID_KEY, this.id);
       this.writer = new EntryWriter(kernel, this.id);
+      const position = (key: string) => readable(() => Position.parse(meta.get(key) ?? 0));
       this.#journal = new Journal({
         env,
         file: new JournalFile(path, noteJournal),
         checksum: (bytes) => this.writer.checksum(bytes),
-        start: readable(() => Position.parse(meta.get(JOURNAL_START_KEY) ?? 0)),
+        stored: { start: position(JOURNAL_START_KEY), end: position(JOURNAL_END_KEY) },
+        onFailure: onJournalFailure,
+        putEnd: (end) => meta.put(JOURNAL_END_KEY, String(end)),
         put: (entries, start) => {
           for (const { arrival, bytes } of entries) this.putEntry(arrival, bytes);
           meta.put(JOURNAL_START_KEY, String(start));
@@ -218,7 +223,8 @@ export class ArrivalLog {
   async copyTo(folder: string): Promise<void> {
     const resume = await this.#queue.bypassJournal();
     try {
-      await this.#journal.checkpoint();
+      // No checkpoint: a disk that refuses writes can be backed up.
+      this.#journal.copyTo(folder);
       await this.#env.copyTo(folder);
     } finally {
       resume();
@@ -227,7 +233,7 @@ export class ArrivalLog {
 
   async close(): Promise<void> {
     const bypassed = this.#queue.bypassJournal();
-    // A store that could not be opened must leave the journal as it found it.
+    // One that was never taken up has to stay.
     if (this.#journal.isUsed) {
       await bypassed;
       await this.#journal.close();

@@ -142,11 +142,11 @@ export class PointReads {
     return frames;
   }
 
-  /** Of a range that the index knows all about; undefined where the disk has changed a record of it. */
+  /** Of a range that the index knows all about, and whose limit is one above the page's. Undefined where a record is damaged. */
   page(state: PartitionState, range: VersionRange, bytesMax: number): Page | undefined {
-    const found = this.#columns(range.limit + 1);
-    const count = this.#options.index.locateRange(state.id, { ...range, limit: range.limit + 1 }, found);
-    const listed = heldOf(found, Math.min(count, range.limit), Math.max(1, bytesMax));
+    const found = this.#columns(range.limit);
+    const count = this.#options.index.locateRange(state.id, range, found);
+    const listed = heldOf(found, Math.min(count, range.limit - 1), Math.max(1, bytesMax));
     const frames = this.#frames(found, [{ state, to: count }], listed);
     return frames.every((frame) => frame !== undefined)
       ? { frames, truncated: frames.length < count }

@@ -115,7 +115,7 @@ export class RecordReader {
 
   listing(state: PartitionState, range: VersionRange): Listing {
     const { head, trimmedTo } = state;
-    const indexed = this.#indexed(state, range, 1);
+    const indexed = this.#indexed(state, range);
     if (indexed !== undefined) {
       const entries = this.#index.listed(state.id, indexed);
       const bytes = range.limit * LISTING_ENTRY_BYTES;
@@ -126,14 +126,14 @@ export class RecordReader {
     return { entries: packListingEntries(records), truncated, trimmedTo, head };
   }
 
-  /** What is not trimmed of a range, for so many records more, where the index knows all about it. */
-  #indexed(state: PartitionState, range: VersionRange, more = 0): VersionRange | undefined {
+  /** What is not trimmed of a range, with one record more that shows whether others follow, where the index knows all about it. */
+  #indexed(state: PartitionState, range: VersionRange): VersionRange | undefined {
     const { to, limit, descending = false } = range;
     const from = untrimmed(state, range.from);
     if (limit >= LISTED_MAX || !state.leaving.isEmpty || compareVersions(from, to) > 0) return undefined;
     if (state.overlay.range({ from, to, limit: 1 }, { after: 0, flushed: this.flushed }).length > 0)
       return undefined;
-    return { from, to, descending, limit: limit + more };
+    return { from, to, descending, limit: limit + 1 };
   }
 
   tombstones(state: PartitionState, range: VersionRange): TombstoneTotals {

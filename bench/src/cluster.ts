@@ -39,7 +39,8 @@ for (const [name, number] of Object.entries(SIGNALS)) {
 }
 
 try {
-  await run(parseOptions(process.argv.slice(2)));
+  if (process.argv.includes('--help')) console.log(USAGE);
+  else await run(parseOptions(process.argv.slice(2)));
 } catch (thrown) {
   // What fails after an abort fails because of it.
   const { message, code } = toMendlogError(stopping.signal.aborted ? stopping.signal.reason : thrown);

@@ -1,23 +1,66 @@
-/** Benchmarks of the pieces: `npm run build && node bench/dist/index.js`. */
-import { encodePacked, packItems, TAG_BYTES } from '@mendlog/core';
+/** Benchmarks of the pieces that a record passes: `npm run build && node bench/dist/index.js`. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import {
+  decodeItems,
+  draftOf,
+  encodeDrafts,
+  encodePacked,
+  LIMITS,
+  type PackedGroup,
+  readFrame,
+  TAG_BYTES,
+  VERSION_HIGHEST,
+  VERSION_LOWEST,
+} from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
+import { LmdbStore } from '@mendlog/node/storage';
 import { Bench } from 'tinybench';
+import { type CommitShape, commits, VALUE_BYTES } from './storage/commits.js';
 
-const FRAMES = 1024;
-const FRAME_BYTES = 256;
+const RECORDS = 1024;
+const KEYS = 100_000;
+
+/** Gives the next records of a partition with each call. */
+function groupsOf(partition: string, records: number, keys: CommitShape['keys']): () => PackedGroup {
+  const made = commits({ partitions: 1, groupsMax: 1, records, keys });
+  return () => ({ ...made.next().value[0], partition });
+}
 
 const kernel = loadKernel();
-const key = kernel.deriveKey('mendlog bench', new Uint8Array(32));
-const group = packItems(
-  'bench',
-  Array.from({ length: FRAMES }, (_, i) => new Uint8Array(FRAME_BYTES).fill(i)),
-);
-const tags = new Uint8Array(FRAMES * TAG_BYTES);
+const secret = new Uint8Array(32);
+const dataDir = mkdtempSync(join(tmpdir(), 'mendlog-bench-'));
+const store = LmdbStore.open({ dataDir, nodeId: 'bench', kernel, secret });
+try {
+  const group = groupsOf('read', RECORDS, 'append')();
+  await store.apply([group], []);
+  await store.cleaned();
+  const drafts = Array.from({ length: RECORDS }, () => draftOf({ value: new Uint8Array(VALUE_BYTES) }));
+  const tags = new Uint8Array(RECORDS * TAG_BYTES);
+  const packed = encodePacked([group]);
+  const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: RECORDS };
 
-const bench = new Bench({ time: 1000 });
-bench.add(`tags of ${FRAMES} x ${FRAME_BYTES} B (${kernel.kind})`, () =>
-  kernel.tags(key, group.bytes, group.ends, tags),
-);
-bench.add(`encode a packed group of ${FRAMES} x ${FRAME_BYTES} B`, () => encodePacked([group]));
-await bench.run();
-console.table(bench.table());
+  const bench = new Bench({ time: 2000, throws: true })
+    .add(`pack ${RECORDS} drafts`, () => encodeDrafts([{ partition: 'bench', drafts, floor: 0 }]))
+    .add(`pack ${RECORDS} records`, () => encodePacked([group]))
+    .add(`hash ${RECORDS} records (${kernel.kind})`, () => kernel.tags(secret, group.bytes, group.ends, tags))
+    .add(`read a page of ${RECORDS}`, () => store.readRange('read', range, LIMITS.messageBytesMax))
+    .add(`unpack ${RECORDS} records`, () => decodeItems(packed).map(readFrame));
+  for (const [records, what] of [
+    [1, 'append'],
+    [64, 'append'],
+    [RECORDS, 'append'],
+    [RECORDS, 'put'],
+  ] as const) {
+    const next = groupsOf(`${what}-${records}`, records, what === 'put' ? KEYS : what);
+    bench.add(`${what} and flush ${records}`, async () => await store.apply([next()], []), {
+      afterAll: () => store.cleaned(),
+    });
+  }
+  await bench.run();
+  console.table(bench.table());
+} finally {
+  await store.close();
+  rmSync(dataDir, { recursive: true });
+}

@@ -19,14 +19,16 @@ export interface BackgroundOptions {
   /** For the nodes' data. */
   readonly folder: string;
   readonly profiles: string | undefined;
+  /** Whose nodes run, where it is not this one. */
+  readonly checkout: string | undefined;
   readonly stopping: AbortController;
 }
 
 export async function filledNodes(options: BackgroundOptions): Promise<ClusterNodes> {
-  const { partitions, records, folder, profiles, stopping } = options;
+  const { partitions, records, folder, profiles, checkout, stopping } = options;
   const { signal } = stopping;
   const onLost = (why: Error) => stopping.abort(why);
-  const nodes = await ClusterNodes.start({ folder, profiles, signal, onLost });
+  const nodes = await ClusterNodes.start({ folder, profiles, checkout, signal, onLost });
   await using client = createClient({ nodes: nodes.urls, consistency: 'QUORUM' });
   let next = 0;
   const fill = async () => {

@@ -22,10 +22,10 @@ const SETTLE_MS = 10_000;
 const WIPED = 'node3';
 
 /** One record in reverse from behind deleted keys, against as many as a page holds. */
-async function scan({ records, folder, profiles, stopping }: BackgroundOptions): Promise<void> {
+async function scan({ records, folder, profiles, checkout, stopping }: BackgroundOptions): Promise<void> {
   const { signal } = stopping;
   const onLost = (why: Error) => stopping.abort(why);
-  await using nodes = await ClusterNodes.start({ folder, profiles, signal, onLost });
+  await using nodes = await ClusterNodes.start({ folder, profiles, checkout, signal, onLost });
   await using client = createClient({ nodes: nodes.urls });
   const partition = client.partition('deleted');
   await partition.append('the first');

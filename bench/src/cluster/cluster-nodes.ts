@@ -12,7 +12,8 @@ import type { NodeOptions } from '@mendlog/node';
 import { freePorts } from './free-ports.js';
 import { seesItsPeers } from './gauges.js';
 
-const NODE_PROCESS = fileURLToPath(new URL('./node-process.js', import.meta.url));
+const CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));
+export const NODE_PROCESS = 'bench/dist/cluster/node-process.js';
 const NODE_IDS = ['node1', 'node2', 'node3'] as const;
 const REPLICATION = 3;
 const HOST = '127.0.0.1';
@@ -29,6 +30,8 @@ export interface ClusterNodesOptions {
   /** A node has ended that nobody has stopped. */
   readonly onLost: (why: MendlogError) => void;
   readonly signal: AbortSignal;
+  /** The built checkout whose nodes run; this one unless told. */
+  readonly checkout?: string | undefined;
   /** What the nodes are told beside the usual. */
   readonly node?: Pick<NodeOptions, 'access' | 'limits' | 'secret'>;
 }
@@ -77,9 +80,9 @@ export class ClusterNodes implements AsyncDisposable {
   }
 
   #fork([id, url]: NodeUrl): RunningNode {
-    const { profiles, onLost } = this.#options;
+    const { profiles, onLost, checkout = CHECKOUT } = this.#options;
     const options = nodeOptions(id, Object.fromEntries(this.#urls), this.#options);
-    const child = fork(NODE_PROCESS, [JSON.stringify(options)], {
+    const child = fork(join(checkout, NODE_PROCESS), [JSON.stringify(options)], {
       detached: true,
       execArgv: profiles === undefined ? [] : profileArguments(profiles, id),
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],

@@ -1,4 +1,5 @@
 /** The store of a node that does not run, for commands that work on its folder. */
+import { messageOf } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { dataDirOf } from '@mendlog/node/config';
 import { LmdbStore, readMeta, secretOfFolder } from '@mendlog/node/storage';
@@ -24,11 +25,12 @@ export function openStoppedNode(options: FolderOptions, onDamage = warn): Stoppe
   const { nodeId } = readMeta(dataDir);
   const kernel = loadKernel();
   const secret = secretOfFolder(dataDir, { kernel, secrets }) ?? secrets.meant;
-  const store = LmdbStore.open({ dataDir, nodeId, kernel, secret, onDamage });
+  const onJournalFailure = (cause: unknown) =>
+    warn(`the journal could not be written or removed: ${messageOf(cause)}`);
+  const store = LmdbStore.open({ dataDir, nodeId, kernel, secret, onDamage, onJournalFailure });
   return { nodeId, store, [Symbol.asyncDispose]: () => store.close() };
 }
 
-/** What opening finds is dealt with, so that no later start tells of it. */
 function warn(what: string): void {
   process.stderr.write(`mendlog: ${what}\n`);
 }

@@ -164,14 +164,15 @@ describe('journal', () => {
   test('LMDB takes a write that it fails, and it is used again after a rest', async () => {
     await using opened = new TestStore();
     const { storeId } = opened.store;
-    for (const counter of counters(1, 4)) {
-      if (counter === 4) passRest();
+    for (const counter of counters(1, 5)) {
+      if (counter === 5) passRest();
       if (counter === 3) failNextWrite(() => spoil('record 3')(journalOf(opened.dataDir)));
       await write(opened.store, record(counter));
     }
-    expect(readFileSync(journalOf(opened.dataDir)).includes('record 4')).toBe(true);
+    const file = readFileSync(journalOf(opened.dataDir));
+    expect([file.includes('record 4'), file.includes('record 5')]).toEqual([false, true]);
     await opened.crash();
-    expectDigestsOf(opened.store, 'orders', counters(1, 4).map(record));
+    expectDigestsOf(opened.store, 'orders', counters(1, 5).map(record));
     expect(opened.store.storeId).toBe(storeId);
   });
 
@@ -223,6 +224,19 @@ describe('journal', () => {
       await copyTo.call(this, to);
     });
     expect((await store.backup(backup.path)).partitions).toMatchObject([{ records: 3 }]);
+  });
+
+  test('no backup is made that would lack what neither LMDB nor its file can give', async () => {
+    await using opened = new TestStore();
+    using backup = temporaryFolder();
+    const store = opened.store as LmdbStore;
+    {
+      using _ = withoutCheckpoints();
+      for (const counter of [1, 2]) await write(store, record(counter));
+      spoil('record 2')(journalOf(opened.dataDir));
+      await expect(store.backup(backup.path)).rejects.toThrow('no backup was made');
+    }
+    expect((await store.backup(backup.path)).partitions).toMatchObject([{ records: 2 }]);
   });
 
   test('a write that both fail has an unknown outcome, and does not come back behind a fence', async () => {

@@ -46,14 +46,20 @@ export class CommitQueue {
     });
   }
 
-  /** The journal is given nothing until the function is called to which this resolves. By then no commit waits here. */
+  /** The journal is given nothing until the function is called to which this resolves. By then its last write has ended. */
   async bypassJournal(): Promise<() => void> {
     this.#bypasses++;
     this.#next();
-    while (this.#inJournal !== undefined) await this.#inJournal;
+    await this.#inJournal;
     return () => {
       this.#bypasses--;
     };
+  }
+
+  /** When no more commits come: resolves once LMDB has been given all that wait. */
+  async close(): Promise<void> {
+    await this.bypassJournal();
+    while (this.#inJournal !== undefined) await this.#inJournal;
   }
 
   #next(): void {

@@ -1,5 +1,5 @@
 /**
- * A write-ahead log in front of the arrival log, for small commits: one write over blocks that the file has already, where
+ * A write-ahead log in front of the arrival log, for small commits: one flushed write into a ring, where
  * LMDB writes half a dozen pages and flushes twice. Entries are held in memory until a checkpoint brings them into LMDB.
  *
  *   positions    ... in LMDB | held: flushed here alone | being written
@@ -78,7 +78,7 @@ export class Journal {
     this.#end = Math.max(end, stored.end);
     if (this.#end > this.#start) env.commitSync(() => put(entries, this.#end));
     this.#start = this.#end;
-    if (left !== undefined || isExpected) this.#attempt(() => file.remove());
+    if (left !== undefined || isExpected) this.#isUsed = !this.#attempt(() => file.remove());
   }
 
   /** In the order of arrival. LMDB may have the first of them by now. */
@@ -111,9 +111,9 @@ export class Journal {
       encodeBatch({ position: this.#end, entries }, checksum, out);
       await file.write(out, this.#end);
     } catch (cause) {
-      this.#failed(cause);
       this.#end += out.length;
       this.#doubtedTo = this.#end;
+      this.#failed(cause);
       return false;
     }
     this.#end += out.length;
@@ -129,9 +129,23 @@ export class Journal {
     if (this.heldBytes > 0) this.#options.putEnd(this.#end);
   }
 
-  /** Beside a copy of LMDB that is made afterwards, with no write in between. Whoever opens that takes it up. */
-  copyTo(folder: string): void {
-    if (this.heldBytes > 0) this.#options.file.copyTo(folder);
+  /**
+   * Before LMDB is copied to this folder, with no write in between. Where the disk refuses a checkpoint the file goes along,
+   * provided that it has all that is held: whoever opens the copy takes it up.
+   */
+  async prepareCopy(folder: string): Promise<void> {
+    const { file, checksum } = this.#options;
+    try {
+      await this.checkpoint();
+    } catch (cause) {
+      const { entries, hasGap } = recoverBatches(
+        file.read()?.ring ?? new Uint8Array(),
+        this.#start,
+        checksum,
+      );
+      if (hasGap || entries.length < this.#held.length) throw cause;
+      file.copyTo(folder);
+    }
   }
 
   /** Resolves when LMDB has all that is held now. Rejects as a commit does. */
@@ -148,8 +162,8 @@ export class Journal {
   /** When no write is under way. What the disk does not take now stays for the next start. */
   async close(): Promise<void> {
     const { file } = this.#options;
+    this.#attempt(() => file.close());
     try {
-      file.close();
       await this.checkpoint();
       file.remove();
     } catch (cause) {
@@ -157,7 +171,7 @@ export class Journal {
     }
   }
 
-  /** Whether anything was written since it was opened. */
+  /** Whether it has a file that closing is to remove. */
   get isUsed(): boolean {
     return this.#isUsed;
   }
@@ -175,7 +189,8 @@ export class Journal {
 
   #failed(cause: unknown): void {
     this.#restsUntilMs = timers.now() + REST_MS;
-    this.#options.onFailure(cause);
+    // What a listener throws must not leave commits waiting.
+    timers.queueMicrotask(() => this.#options.onFailure(cause));
   }
 
   async #commitHeld(): Promise<void> {

@@ -223,8 +223,7 @@ export class ArrivalLog {
   async copyTo(folder: string): Promise<void> {
     const resume = await this.#queue.bypassJournal();
     try {
-      // No checkpoint: a disk that refuses writes can be backed up.
-      this.#journal.copyTo(folder);
+      await this.#journal.prepareCopy(folder);
       await this.#env.copyTo(folder);
     } finally {
       resume();
@@ -232,10 +231,10 @@ export class ArrivalLog {
   }
 
   async close(): Promise<void> {
-    const bypassed = this.#queue.bypassJournal();
+    const drained = this.#queue.close();
     // One that was never taken up has to stay.
     if (this.#journal.isUsed) {
-      await bypassed;
+      await drained;
       await this.#journal.close();
     }
     await this.#env.close();

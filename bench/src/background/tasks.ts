@@ -56,7 +56,7 @@ async function idle(options: BackgroundOptions): Promise<void> {
   console.log(`idle for ${options.seconds} s with ${options.partitions} partitions: ${shares.join(', ')}`);
 }
 
-/** One node loses its disk. Times count from when it listens again. */
+/** One node loses its disk. Times count from then: the fill may be far along by the time the node says that it has started. */
 async function refill(options: BackgroundOptions): Promise<void> {
   const { signal } = options.stopping;
   await using nodes = await filledNodes(options);
@@ -67,8 +67,15 @@ async function refill(options: BackgroundOptions): Promise<void> {
   const records = options.partitions * options.records;
   const url = nodes.urlOf[WIPED] ?? '';
   const cpu = cpuMeter(nodes);
-  await nodes.restart(WIPED, (dataDir) => rmSync(dataDir, { recursive: true }));
-  const filled = untilGauge(url, { name: 'mendlog_records', is: (held) => held >= records, signal });
+  let wipedMs = 0;
+  await nodes.restart(WIPED, (dataDir) => {
+    rmSync(dataDir, { recursive: true });
+    wipedMs = performance.now();
+  });
+  const startMs = performance.now() - wipedMs;
+  const filled = untilGauge(url, { name: 'mendlog_records', is: (held) => held >= records, signal }).then(
+    (ms) => startMs + ms,
+  );
   const votes = filled.then(
     async (ms) =>
       ms + (await untilGauge(url, { name: 'mendlog_store_votes', is: (sum) => sum === 1, signal })),

@@ -1,6 +1,6 @@
 // Long work in pieces: others have their turn between two, and it ends with whoever waits for it.
 import { expect, test } from 'vitest';
-import { inPieces } from '../src/anti-entropy/in-pieces.js';
+import { inPieces } from '../src/in-pieces.js';
 
 function* counting(to: number, seen: number[]): Generator<void, string> {
   for (let i = 1; i <= to; i++) {

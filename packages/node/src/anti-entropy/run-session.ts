@@ -23,8 +23,8 @@ import {
   sideSummary,
   unreadItems,
 } from '@mendlog/core';
+import { inPieces } from '../in-pieces.js';
 import type { PeerConnection } from '../membership/peers.js';
-import { inPieces } from './in-pieces.js';
 
 export interface SessionReport extends SessionOutcome {
   /** Bytes of digests, symbols, listings, items and records; message envelopes not counted. */

@@ -9,7 +9,7 @@ import {
   type Store,
   toMendlogError,
 } from '@mendlog/core';
-import { inPieces } from '../anti-entropy/in-pieces.js';
+import { inPieces } from '../in-pieces.js';
 import type { Log } from '../log.js';
 import type { Clocks } from '../membership/clocks.js';
 import type { Peers } from '../membership/peers.js';

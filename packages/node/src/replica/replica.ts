@@ -18,7 +18,6 @@ import {
 } from '@mendlog/core';
 import type { TokenKeeper } from '../access/token-keeper.js';
 import type { AntiEntropy } from '../anti-entropy/anti-entropy.js';
-import { inPieces } from '../anti-entropy/in-pieces.js';
 import { packWholes, storeWholes, unpackWholes } from '../anti-entropy/packed-wholes.js';
 import { purgeDigest } from '../anti-entropy/purge-digest.js';
 import type { RootWatch } from '../anti-entropy/root-watch.js';
@@ -32,6 +31,7 @@ import type { NodeCoordinator } from '../coordinator/node-coordinator.js';
 import { packOutcomes } from '../coordinator/packed-outcomes.js';
 import { packPages } from '../coordinator/packed-pages.js';
 import { timeRangesOf } from '../coordinator/time-ranges.js';
+import { inPieces } from '../in-pieces.js';
 import type { Admission } from '../membership/admission.js';
 import type { Clocks } from '../membership/clocks.js';
 import type { NodeTotals } from '../membership/node-totals.js';

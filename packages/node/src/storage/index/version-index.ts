@@ -10,6 +10,7 @@
 
 import { type DigestKernel, ORIGIN_HIGHEST, VERSION_LOWEST, type Version, versionAfter } from '@mendlog/core';
 import { timers } from '@mendlog/transport/timers';
+import { inPieces } from '../../in-pieces.js';
 import { isAppendKey } from '../bytes/key-text.js';
 import type { LocatedRecord } from '../log/located-record.js';
 import type { ClaimChange } from './append-pages.js';
@@ -115,8 +116,7 @@ export class VersionIndex extends IndexReader {
       let together = 0;
       const slices = slicesOf(runs);
       for (const [i, slice] of slices.entries()) {
-        for (const _ of this.#changes.slice(writes, slice, { usages, applied, after, isOfDisk: false }))
-          await timers.nextTurn();
+        await inPieces(this.#changes.slice(writes, slice, { usages, applied, after, isOfDisk: false }));
         together++;
         const isLast = i === slices.length - 1;
         if (!isLast) await pace.rest((i + 1) / slices.length);

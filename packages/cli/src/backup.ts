@@ -22,9 +22,15 @@ export async function runBackup(options: BackupCommandOptions, signal: AbortSign
 }
 
 /** What a backup holds, for the middle of a sentence. */
-export function summaryOf({ nodeId, partitions, files }: BackupManifest): string {
+export function summaryOf({ nodeId, partitions, files, complete }: BackupManifest): string {
   const records = partitions.reduce((sum, partition) => sum + partition.records, 0);
   const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
   const held = `${counted(records, 'record')} in ${counted(partitions.length, 'partition')}`;
-  return `${nodeId} (${held}, ${bytesInWords(bytes)})`;
+  const caveat =
+    complete === undefined
+      ? ', completeness unknown'
+      : complete
+        ? ''
+        : ', incomplete: the node was recovering';
+  return `${nodeId} (${held}, ${bytesInWords(bytes)}${caveat})`;
 }

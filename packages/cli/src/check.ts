@@ -9,9 +9,18 @@ import { bytesInWords, counted } from './words.js';
 const SHOWN_MAX = 20;
 
 /** 1 where anything was found. An index that is wrong is marked, and made anew when the folder is opened next. */
-export async function runCheck(options: FolderOptions, signal: AbortSignal): Promise<number> {
+export async function runCheck(
+  options: FolderOptions & { readonly partitions?: boolean },
+  signal: AbortSignal,
+): Promise<number> {
   const atOpening: string[] = [];
   await using node = openStoppedNode(options, (what) => atOpening.push(what));
+  if (options.partitions === true) {
+    for (const what of atOpening) process.stderr.write(`mendlog: ${what}\n`);
+    for (const { partition, records } of node.store.partitions())
+      if (records > 0) process.stdout.write(`${partition}\n`);
+    return 0;
+  }
   const narrator = new Narrator(process.stderr);
   const { isSound, records, bytes, findings, counts } = await node.store.verify({
     signal,

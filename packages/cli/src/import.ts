@@ -11,6 +11,7 @@ import { counted } from './words.js';
 
 export interface ImportCommandOptions extends FolderOptions {
   readonly partition?: string;
+  readonly into?: string;
   readonly overwrite?: boolean;
 }
 
@@ -24,6 +25,7 @@ export async function runImport(
   const narrator = new Narrator(process.stderr);
   const result = await importPartition(node.store, addAbortSignal(signal, input), {
     partition: options.partition,
+    into: options.into,
     overwrite: options.overwrite,
     onProgress: (count) => narrator.progress(`${counted(count, 'record')} read`),
   });

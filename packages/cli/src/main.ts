@@ -31,6 +31,10 @@ program
   .option('--id <node>', 'id of this node')
   .option('--data <dir>', 'data folder, made where it is not there')
   .option('--listen <host:port>', 'address to listen on')
+  .option(
+    '--recover',
+    'recover from the other replicas first, as after a rolled-back snapshot or a lost meta.json',
+  )
   .option('--peer <id=url>', 'a node of the cluster, once for each', collectPeer)
   .option('--secret-file <file>', 'file with the cluster secret (else MENDLOG_CLUSTER_SECRET)')
   .option('--config <file>', 'file with settings (default: mendlog.json, where it is there)')
@@ -62,9 +66,18 @@ program
   .command('check')
   .description('check everything that a node that does not run has on disk')
   .option('--data <dir>', 'data folder of the node')
+  .option('--partitions', 'list the partitions that have records, instead of checking')
   .option('--secret-file <file>', 'file with the cluster secret (else MENDLOG_CLUSTER_SECRET)')
   .option('--config <file>', 'file with settings (default: mendlog.json, where it is there)')
   .action((options) => run(async (signal) => await (await import('./check.js')).runCheck(options, signal)));
+
+program
+  .command('downgrade')
+  .description('convert the data of a stopped node for the previous release')
+  .option('--data <dir>', 'data folder of the node')
+  .option('--secret-file <file>', 'file with the cluster secret (else MENDLOG_CLUSTER_SECRET)')
+  .option('--config <file>', 'file with settings (default: mendlog.json, where it is there)')
+  .action((options) => run(async () => await (await import('./downgrade.js')).runDowngrade(options)));
 
 program
   .command('verify-backup <dir>')
@@ -101,6 +114,7 @@ program
   )
   .option('--data <dir>', 'data folder of the node')
   .option('--partition <name>', 'partition that the export has to be of')
+  .option('--into <name>', 'import under another partition name')
   .option('--overwrite', 'take the values of the export for keys that have others')
   .option('--secret-file <file>', 'file with the cluster secret (else MENDLOG_CLUSTER_SECRET)')
   .option('--config <file>', 'file with settings (default: mendlog.json, where it is there)')

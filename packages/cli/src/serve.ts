@@ -15,6 +15,7 @@ export interface ServeOptions {
   readonly peer?: readonly string[];
   readonly secretFile?: string;
   readonly config?: string;
+  readonly recover?: boolean;
   readonly stopWithStdin?: boolean;
 }
 
@@ -28,6 +29,7 @@ export async function runServe(options: ServeOptions, signal: AbortSignal): Prom
   letHeapGrow();
   await using node = await createNode({
     ...nodeOptions,
+    recover: options.recover,
     secret: readSecret(config.secretFile),
     log: processLog(nodeOptions.id),
   });

@@ -2,7 +2,7 @@
 import { messageOf } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { dataDirOf } from '@mendlog/node/config';
-import { LmdbStore, readMeta, secretOfFolder } from '@mendlog/node/storage';
+import { LmdbStore, type LmdbStoreOptions, readMeta, secretOfFolder } from '@mendlog/node/storage';
 import { readConfig } from './config.js';
 import { readSecrets } from './secret.js';
 
@@ -19,6 +19,12 @@ export interface StoppedNode extends AsyncDisposable {
 
 /** Throws BAD_CONFIG where there is no data folder or it is of another secret, and DATA_DIR_LOCKED while the node runs. */
 export function openStoppedNode(options: FolderOptions, onDamage = warn): StoppedNode {
+  const storeOptions = storeOptionsOf(options, onDamage);
+  const store = LmdbStore.open(storeOptions);
+  return { nodeId: storeOptions.nodeId, store, [Symbol.asyncDispose]: () => store.close() };
+}
+
+export function storeOptionsOf(options: FolderOptions, onDamage = warn): LmdbStoreOptions {
   const config = readConfig({ dataDir: options.data, secretFile: options.secretFile }, options.config);
   const dataDir = dataDirOf(config);
   const secrets = readSecrets(config.secretFile);
@@ -27,8 +33,7 @@ export function openStoppedNode(options: FolderOptions, onDamage = warn): Stoppe
   const secret = secretOfFolder(dataDir, { kernel, secrets }) ?? secrets.meant;
   const onJournalFailure = (cause: unknown) =>
     warn(`the journal could not be written or removed: ${messageOf(cause)}`);
-  const store = LmdbStore.open({ dataDir, nodeId, kernel, secret, onDamage, onJournalFailure });
-  return { nodeId, store, [Symbol.asyncDispose]: () => store.close() };
+  return { dataDir, nodeId, kernel, secret, onDamage, onJournalFailure };
 }
 
 function warn(what: string): void {

@@ -44,7 +44,19 @@ export function problemsOf({ status, nodes }: Health, replicas: Replicas | undef
       todo: `It lacks ${counted(lacked, 'record')}, and gets them by itself.`,
     });
   for (const node of nodes) {
-    const { id, disk, clockAheadMs, withoutVote, isSilent, isOpen } = node;
+    const { id, disk, clockAheadMs, withoutVote, isSilent, isOpen, lostRecords, isIndexCorrupt } = node;
+    if (lostRecords !== undefined)
+      problems.push({
+        what: `${id} has ${counted(lostRecords.count, 'corrupt record')} with no intact copy: ${lostRecords.first.map(({ partitionId, version }) => `${partitionId} ${version}`).join(', ')}.`,
+        todo: 'Restore one replica from a backup, write the key again, or trim the partition.',
+        isSevere: true,
+      });
+    if (isIndexCorrupt)
+      problems.push({
+        what: `The index of ${id} is corrupt.`,
+        todo: 'Restart the node to rebuild it.',
+        isSevere: true,
+      });
     if (disk !== undefined)
       problems.push({
         what: (DISK_WORDS[disk] ?? 'The disk of {} refuses writes.').replace('{}', id),

@@ -26,6 +26,8 @@ export interface ClusterLayout {
 export interface KnownLayout extends ClusterLayout {
   /** Nodes that were exchanged for others. Their folders miss what was written since, and would vote all the same. */
   readonly former?: readonly string[];
+  /** The layout that the node was last started with, if it is another one. Newer partitions were placed by it. */
+  readonly running?: ClusterLayout | undefined;
 }
 
 /** `none`: every partition keeps its replicas. */

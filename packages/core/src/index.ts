@@ -56,7 +56,6 @@ export {
   type StretchPage,
   stretchPage,
 } from './anti-entropy/missing-stretches.js';
-export { type ListedBucket, ROOT_BUCKETS, RootSums } from './anti-entropy/root-sums.js';
 export {
   AntiEntropySession,
   rememberTheSame,
@@ -73,6 +72,11 @@ export {
   type PurgeStep,
   TombstonePurge,
 } from './anti-entropy/tombstone-purge.js';
+export {
+  type ReplicaVerdict,
+  UnverifiedPartitions,
+  VERIFIED_MAX,
+} from './anti-entropy/unverified-partitions.js';
 export {
   checkWholes,
   EMPTY_SIDE,
@@ -97,6 +101,7 @@ export {
   type PartitionOptions,
   type ProposedEntry,
 } from './catalog/catalog-entry.js';
+export type { CatalogBallots } from './catalog/catalog-state.js';
 export {
   type CatalogAcceptance,
   type CatalogPromise,
@@ -262,6 +267,7 @@ export type {
   ApplyResult,
   ArrivalCursor,
   Arrived,
+  DiscardRecords,
   HintBatch,
   KeyHoldings,
   Page,
@@ -303,6 +309,7 @@ export {
   type ListingEntry,
   listingEntries,
   packListingEntries,
+  rangeBehind,
   type VersionRange,
 } from './protocol/listing.js';
 export {
@@ -380,6 +387,23 @@ export {
   writeVersion,
 } from './version.js';
 export { COMPARED_PAGE_MAX, type ComparedPage } from './votes/catch-up.js';
+export {
+  type ClusterClaim,
+  type ClusterIdentity,
+  type ClusterRelation,
+  clusterRelation,
+  FOUNDERS_MAX,
+  mergeIdentities,
+  UNDONE_MAX,
+} from './votes/cluster-identity.js';
+export {
+  hasPassed,
+  RUNS_MAX,
+  type SeenPositions,
+  type StorePosition,
+  type StoreRun,
+} from './votes/store-history.js';
+export type { NoteOccasion } from './votes/store-votes.js';
 export {
   type CompareWork,
   type OpenSession,

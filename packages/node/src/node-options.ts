@@ -14,6 +14,11 @@ export interface NodeOptions {
   readonly id: string;
   /** Where the records lie, unless there is a `store`. Made where it is not there; one process at a time. */
   readonly dataDir?: string | undefined;
+  /**
+   * Distrusts `dataDir` for this start: the node recovers from the other replicas, as after a lost disk, and keeps its records.
+   * Use it after a snapshot was rolled back, or if meta.json is lost.
+   */
+  readonly recover?: boolean | undefined;
   /** An engine of your own in place of the one in `dataDir`. It is yours to close, after the node. */
   readonly store?: Store | undefined;
   /** What the node notes beside the records of that store; without them it forgets it when it ends. */

@@ -4,35 +4,34 @@
  * Replication asks a store for the port of core, and for nothing else. What a node asks of the disk below it, an engine of
  * the caller's need not have.
  */
-import {
-  type DigestKernel,
-  MendlogError,
-  type SecretReadings,
-  type Store,
-  type Version,
-} from '@mendlog/core';
+
+import { type DigestKernel, MendlogError, type SecretReadings, type Store } from '@mendlog/core';
 import { keepTokens, tokensInFolder } from './access/kept-tokens.js';
+import type { CorruptionStore } from './anti-entropy/corrupt-records.js';
+import type { FingerprintSource } from './anti-entropy/fingerprint-check.js';
 import type { BackupOptions } from './backup/back-up-store.js';
 import type { BackupManifest } from './backup/manifest.js';
-import { longEnough } from './cluster-secret.js';
+import { connectionKey, longEnough } from './cluster-secret.js';
 import type { Log } from './log.js';
 import { chooseSecret } from './membership/choose-secret.js';
+import { expectSameCluster } from './membership/cluster-mismatch.js';
 import { keepTime, timeInFolder } from './membership/kept-time.js';
 import { NO_NOTES, type NodeNotes } from './node-notes.js';
 import type { NodeOptions } from './node-options.js';
 import type { IntegrityStep } from './storage/integrity/integrity-finding.js';
 import type { DiskTrouble } from './storage/lmdb/disk-watch.js';
 import { openStore } from './storage/open-store.js';
+import type { StoreLineage } from './storage/store-lineage.js';
 import { checkStoreTags } from './store-tags.js';
 
-interface StoreDisk {
+interface StoreDisk extends CorruptionStore {
+  readonly isIndexCorrupt: boolean;
   /** Why it refuses writes; undefined while it takes them. */
   readonly diskTrouble: DiskTrouble | undefined;
   /** Bytes that are flushed and not indexed yet. */
   readonly indexLagBytes: number;
   checkSteps(): Iterator<IntegrityStep>;
-  /** Records of which it has changed the bytes. */
-  damaged(): { readonly partition: string; readonly versions: readonly Version[] }[];
+
   backup(folder: string, options?: BackupOptions): Promise<BackupManifest>;
 }
 
@@ -41,6 +40,8 @@ export interface NodeStore {
   readonly disk: StoreDisk;
   /** As LmdbStore's; an engine of the caller's cannot tell. */
   readonly takeChanged?: () => string[];
+  readonly fingerprints?: FingerprintSource;
+  readonly lineage?: StoreLineage;
   readonly notes: NodeNotes;
   /** Where the records are, for people. */
   readonly place: string;
@@ -72,17 +73,20 @@ export async function openNodeStore(options: NodeOptions, found: Circumstances):
 
 async function storeInFolder(
   dataDir: string,
-  { id }: NodeOptions,
+  { id, recover }: NodeOptions,
   { kernel, secrets, peerUrls, address, log }: Circumstances,
 ): Promise<NodeStore> {
   const secret = await chooseSecret({ dataDir, peerUrls }, { kernel, secrets });
+  await expectSameCluster(dataDir, peerUrls, connectionKey(kernel, secret));
+  const onDamage = (what: string): void => log.warn('the disk has damaged the store', { what });
   const store = openStore({
     dataDir,
     nodeId: id,
     kernel,
     secret,
     address,
-    onDamage: (what) => log.warn('the disk has damaged the store', { what }),
+    recover,
+    onDamage,
     onJournalFailure: (error) =>
       log.warn('the journal could not be written or removed', { error, folder: dataDir }),
     onDiskTrouble: (reason) => {
@@ -90,16 +94,33 @@ async function storeInFolder(
       else log.warn('the disk refuses writes', { reason, folder: dataDir });
     },
   });
+  await store.ready();
   const notes: NodeNotes = {
     layout: () => store.layout(),
     putLayout: (layout) => store.putLayout(layout),
-    sureMs: () => timeInFolder(dataDir),
+    sureMs: () => timeInFolder(dataDir, onDamage),
     putSureMs: (sureMs) => keepTime(dataDir, sureMs),
-    tokens: () => tokensInFolder(dataDir),
+    tokens: () => tokensInFolder(dataDir, onDamage),
     putTokens: (tokens) => keepTokens(dataDir, tokens),
   };
+  const close = async (): Promise<void> => {
+    // The index knows a record's key even if its frame becomes corrupt. If this fails, the next start indexes the rest.
+    await store.indexed().catch(() => undefined);
+    await store.close();
+  };
   const takeChanged = () => store.takeChanged();
-  return { store, disk: store, takeChanged, notes, place: dataDir, secret, close: () => store.close() };
+  const { fingerprints, lineage } = store;
+  return {
+    store,
+    disk: store,
+    takeChanged,
+    fingerprints,
+    lineage,
+    notes,
+    place: dataDir,
+    secret,
+    close,
+  };
 }
 
 /** Which node has a store that was given. */
@@ -110,6 +131,9 @@ const NO_DISK: StoreDisk = {
   indexLagBytes: 0,
   checkSteps: () => [].values(),
   damaged: () => [],
+  isIndexCorrupt: false,
+  placeholders: () => [],
+  applyPlaceholders: async () => {},
   backup: async () => {
     throw new MendlogError(
       'BAD_CONFIG',

@@ -4,6 +4,7 @@
  *   HTTP, tRPC --> answers --> coordinators of writes, reads --> store, peers
  *                          \-> hints, anti-entropy ------/
  */
+
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import type { Duplex } from 'node:stream';
@@ -18,6 +19,7 @@ import {
   majorityOf,
   NO_VOTE,
   originFromBits,
+  type TokenEntry,
   type WriteLevel,
 } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
@@ -26,7 +28,9 @@ import { Access, accessMode } from './access/access.js';
 import { allowedAnswers } from './access/allowed-answers.js';
 import { TokenKeeper } from './access/token-keeper.js';
 import { AntiEntropy } from './anti-entropy/anti-entropy.js';
-import { RootWatch } from './anti-entropy/root-watch.js';
+import { CorruptRecords } from './anti-entropy/corrupt-records.js';
+import { DivergenceDetector } from './anti-entropy/divergence-detector.js';
+import { PurgeAdoption } from './anti-entropy/purge-adoption.js';
 import { TombstonePurger } from './anti-entropy/tombstone-purger.js';
 import { WatermarkSync } from './anti-entropy/watermark-sync.js';
 import type { NodeAnswers } from './api/answer-table.js';
@@ -66,8 +70,11 @@ import { logOf } from './log.js';
 import { Admission } from './membership/admission.js';
 import { Clocks } from './membership/clocks.js';
 import { expectWelcome } from './membership/expect-welcome.js';
+import type { Heartbeat, PeerGreeting } from './membership/greeting.js';
+import { HistoryChecks } from './membership/history-checks.js';
 import { newestRecordMs } from './membership/kept-time.js';
 import { checkLayout, LayoutKeeper } from './membership/layout-keeper.js';
+import type { NodeTotals } from './membership/node-totals.js';
 import { Peers } from './membership/peers.js';
 import { Placement } from './membership/placement.js';
 import { createMerkleService } from './merkle/merkle-service.js';
@@ -134,12 +141,14 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
   const peerUrls = [...nodes].flatMap(([id, url]) => (id === options.id ? [] : url));
   const address = nodes.get(options.id) || (listen.port > 0 ? options.listen : undefined);
   const nodeStore = await openNodeStore(options, { kernel, secrets, peerUrls, address, log });
-  const { store, disk, notes, secret, takeChanged } = nodeStore;
+  const { store, disk, notes, secret, takeChanged, lineage } = nodeStore;
   const layout: ClusterLayout = { nodes: [...nodes.keys()].sort(), replicationFactor };
   let sureMs: number | undefined;
+  let keptTokens: readonly TokenEntry[];
   try {
     await checkLayout(nodeStore, layout);
     sureMs = notes.sureMs() ?? newestRecordMs(store);
+    keptTokens = notes.tokens?.() ?? [];
   } catch (cause) {
     await nodeStore.close();
     throw cause;
@@ -155,14 +164,27 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
   const levelOf = <Asked extends WriteLevel>(partition: string, level: Asked | undefined): Asked | Level =>
     level ?? catalog.optionsOf(partition).consistency ?? defaultConsistency;
   const incarnation = originFromBits(randomBytes(8).readBigUInt64BE());
-  const greeting = () => ({
+  const greeting = (nodeId: string): PeerGreeting => ({
     node: options.id,
     process: incarnation,
     at: `${options.listen} on ${hostname()}`,
     layout,
     ...votes.greeting,
+    ...historyChecks?.fieldsFor(nodeId),
   });
-  const peers = new Peers({ self: options.id, nodes, token, psk, log, greeting });
+  const admit = (heartbeat: Heartbeat): void => historyChecks?.onResponse(heartbeat);
+  const peers = new Peers({ self: options.id, nodes, token, psk, log, greeting, admit });
+  const historyChecks: HistoryChecks | undefined =
+    lineage &&
+    new HistoryChecks({
+      store,
+      lineage,
+      peers,
+      log,
+      isInSync: hasVote,
+      isUnused: () => catalog.size === 0 && coordinator.isIdle,
+      onRenewed: () => votes.restart(),
+    });
   const admission = new Admission({ peers, process: incarnation, layout, log });
   const clocks = new Clocks({
     peers,
@@ -176,7 +198,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     peers,
     log,
     nowMs,
-    kept: { tokens: notes.tokens?.() ?? [], keep: (all) => notes.putTokens?.(all) },
+    kept: { tokens: keptTokens, keep: (all) => notes.putTokens?.(all) },
   });
   const votes: VoteKeeper = new VoteKeeper({
     store,
@@ -184,18 +206,24 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     placement,
     log,
     fetchCatalog: (nodeId) => catalogSync.fetch(nodeId),
+    inheritCatalog: (nodeId) => catalogSync.inherit(nodeId),
+    cluster: historyChecks?.cluster,
     isPlacedHere: (partition, counted) => catalog.isPlacedHere(partition, counted),
     queueSession: (partition, how) => antiEntropy.queue(partition, 'new-store', how),
   });
-  const isVoter = () => votes.greeting.votes;
-  const layoutKeeper = new LayoutKeeper({ notes, layout, peers, isVoter, log });
+
+  const layoutKeeper = new LayoutKeeper({ notes, layout, peers, isVoter: hasVote, log });
   const watermarkSync = new WatermarkSync({ store, peers, log });
   const trees = new MerkleTrees({ store, kernel, secret, options: merkleOptions });
   const ledger = new PartitionLedger(store, takeChanged);
-  const totals = () => ({
+  const corruptRecords = new CorruptRecords({ store, disk, peers, placement, log });
+  const purges = new PurgeAdoption({ store, peers, placement, corruptRecords });
+  const totals = (): NodeTotals => ({
     ...ledger.totals(),
     withoutVote: votes.withoutVote(),
     disk: disk.diskTrouble,
+    lostRecords: corruptRecords.lost,
+    isIndexCorrupt: disk.isIndexCorrupt || undefined,
     ...(isOpen ? { isOpen } : {}),
   });
   const metrics = new Metrics(options.id);
@@ -214,7 +242,9 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     metrics,
     log,
     intervalMs,
-    isEqualTo: (nodeId): boolean => rootWatch?.isEqualTo(nodeId) ?? false,
+    purges,
+    corruptRecords,
+    isVerified: (nodeId): boolean => detector?.isVerified(nodeId) ?? false,
     isKnown: (partition) => changes.isKnown(partition),
     sessionBegins: () => votes.sessionBegins(),
     brings: (partition, nodeId) => votes.brings(partition, nodeId),
@@ -241,21 +271,20 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     onLost: (target, partitions) => repairSoon(partitions, 'hint-lost', { target }),
     onUnreadable: () => void antiEntropy.compareAll(),
   });
-  const rootWatch =
-    intervalMs === 0 || takeChanged === undefined
-      ? undefined
-      : new RootWatch({
-          store,
-          kernel,
-          peers,
-          ledger,
-          placement,
-          log,
-          isHealing: () => !isVoter() || hints.isReplaying,
-          isHeld: () => antiEntropy.isPaused || isBusy(),
-          leads: (partition) => antiEntropy.leads(partition),
-          repair: (partition) => antiEntropy.diverged(partition),
-        });
+  const fingerprints = intervalMs === 0 ? undefined : nodeStore.fingerprints;
+  const detector =
+    fingerprints &&
+    new DivergenceDetector({
+      store,
+      fingerprints,
+      peers,
+      ledger,
+      placement,
+      log,
+      status: () => ({ votes: hasVote(), hintsFor: hints.targets, hasFingerprints: true }),
+      isPaused: () => antiEntropy.isPaused,
+      repair: (partition) => antiEntropy.diverged(partition),
+    });
   const writeTimeoutMs = options.writeTimeoutMs ?? NODE_DEFAULTS.writeTimeoutMs;
   const readTimeoutMs = options.readTimeoutMs ?? NODE_DEFAULTS.readTimeoutMs;
   const readRepair = options.readRepair ?? NODE_DEFAULTS.readRepair;
@@ -276,6 +305,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     readTimeoutMs,
     readRepair,
     readRepairChance,
+    onAcknowledged: (nodeId, position) => historyChecks?.rollback.advance(nodeId, position),
     mayDiffer: (partitions) => repairSoon(partitions, 'divergence'),
   });
   const ranges = new RangeCoordinator({
@@ -293,7 +323,9 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     readRepair,
     readRepairChance,
   });
+  const entries = new EntryChanger({ catalog, peers, placement, incarnation, log });
   votes.onStoreReplaced((nodeId) => {
+    entries.storeReplaced(nodeId);
     coordinator.storeReplaced(nodeId);
     ranges.storeReplaced(nodeId);
   });
@@ -311,7 +343,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
   const survey = new PartitionSurvey({ store, peers, placement, votes, levelOf, readTimeoutMs });
   const scrubber = new Scrubber({
     store: disk,
-    read: (partition, asked, level) => ranges.read(partition, asked, level),
+
     log,
     bytesPerSecondMax: options.scrub?.bytesPerSecondMax ?? NODE_DEFAULTS.scrubBytesPerSecondMax,
     pauseMs: options.scrub?.pauseMs ?? NODE_DEFAULTS.scrubPauseMs,
@@ -323,7 +355,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     placement,
     survey,
     tellHead: (partition) => coordinator.tellHeads([partition])[0] ?? NO_VOTE,
-    entries: new EntryChanger({ catalog, peers, placement, incarnation, log }),
+    entries,
   });
   const settler = new CatalogSettler({ catalog, changes, peers, log });
   const cleaner = new CatalogCleaner({ catalog, peers, incarnation, log });
@@ -341,6 +373,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
   });
   const purger = new TombstonePurger({
     store,
+    purges,
     kernel,
     peers,
     placement,
@@ -395,7 +428,11 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
       trees,
       merkle,
       antiEntropy,
-      rootWatch,
+      purges,
+      disk,
+      hints,
+      fingerprints,
+      historyChecks,
       ledger,
       votes,
       tokens,
@@ -432,6 +469,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     calls: () => ({ underWay: gate.calls, refused: gate.refused }),
     jobs: () => antiEntropy.countByStatus(),
     oldestPendingJobMs: () => antiEntropy.oldestPendingMs(),
+    unverifiedMs: () => detector?.unverifiedMs ?? 0,
     cachedTrees: () => trees.cachedTrees,
     scrub: () => scrubber.counts,
     connectionFaults: () => server.faults.counts,
@@ -443,10 +481,13 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
   // New work is refused first; what runs ends; the store closes when nothing uses it any more.
   const closeAll = async () => {
     await coordinator.close();
+    // Peers learn the position of the last writes.
+    peers.beatAll();
+    scrubber.close();
     await server.close();
     await votes.close();
-    await Promise.all([purger.close(), rootWatch?.close()]);
-    await Promise.all([hints.close(), antiEntropy.close(), retention.close(), scrubber.close()]);
+    await Promise.all([purger.close(), purges.close(), detector?.close()]);
+    await Promise.all([hints.close(), antiEntropy.close(), retention.close(), corruptRecords.close()]);
     await Promise.all([settler.close(), cleaner.close()]);
     await Promise.all([
       catalogSync.settled(),
@@ -456,6 +497,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
       clocks.close(),
     ]);
     peers.close();
+    await historyChecks?.rollback.close();
     await nodeStore.close();
   };
   let closing: Promise<void> | undefined;
@@ -469,7 +511,12 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     await catalog.applyFloors();
     await peers.firstContact();
     await expectWelcome(peers);
-    await Promise.all([catalogSync.settled(), watermarkSync.settled(), tokens.settled()]);
+    await Promise.all([
+      catalogSync.settled(),
+      watermarkSync.settled(),
+      tokens.settled(),
+      corruptRecords.repair(),
+    ]);
     const url = await server.listen(listen);
     if (nodes.get(options.id) === '') nodes.set(options.id, url);
     peers.announce();

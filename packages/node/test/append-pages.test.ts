@@ -120,9 +120,10 @@ function entryOf(writer: EntryWriter, numbers: readonly number[], after: number)
     frameOf(after + 1 + i, '', { append: { id: idOf(number), attempt: number % 256 } }),
   );
   const group = groupOf('p', frames);
-  return writer.write([
-    { of: { state: { id: 7, tagKey: tagKeyOf('p') }, group }, from: 0, to: numbers.length },
-  ]);
+  return writer.write(
+    [{ of: { state: { id: 7, tagKey: tagKeyOf('p') }, group }, from: 0, to: numbers.length }],
+    1,
+  );
 }
 
 function claimIn(entry: LogEntry, place: number): IndexedClaim {

@@ -1,4 +1,5 @@
 // What the steps of a backup rest on: their order, entries of the log that stay, and what LMDB calls flushed.
+
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MemoryStore } from '@mendlog/core';
@@ -7,6 +8,7 @@ import { open } from 'lmdb';
 import { expect, test } from 'vitest';
 import { backUpStore } from '../src/backup/back-up-store.js';
 import { IndexFollower } from '../src/storage/index/index-follower.js';
+import { arrivalOfKey } from '../src/storage/index/table-keys.js';
 import { VersionIndex } from '../src/storage/index/version-index.js';
 import { ArrivalLog } from '../src/storage/log/arrival-log.js';
 import { PartitionState } from '../src/storage/partition-state.js';
@@ -95,7 +97,7 @@ test('store: entries without a live record stay while they are held, and go afte
     'p',
     counters(1, 5).map((counter) => frame(counter)),
   );
-  const entry = log.writer.write([{ of: { state, group }, from: 0, to: 5 }]);
+  const entry = log.writer.write([{ of: { state, group }, from: 0, to: 5 }], 1);
   await log.commit(() => log.putEntry(1, entry.bytes));
   const run = { state, isAboveAll: true, hasNewAppends: false, arrival: 1, entry, from: 0, to: 5 };
   follower.follow([run], { last: 1, bytes: entry.bytes.length, indexed: () => {} });
@@ -139,7 +141,8 @@ test('store: of an index that is copied while it changes, LMDB takes the copied 
     // As LMDB opens it after a restart of the machine.
     const options = { path: copy, maxDbs: 8, safeRestore: true };
     const environment = open(options);
-    expect(environment.openDB({ name: 'meta' }).get('applied')).toBeGreaterThanOrEqual(before - 1);
+    const stored = environment.openDB({ name: 'meta', encoding: 'binary' }).get('applied');
+    expect(arrivalOfKey(stored)).toBeGreaterThanOrEqual(before - 1);
     await environment.close();
   }
   stopped = true;

@@ -1,20 +1,13 @@
 // Backups of a store that goes on working, and stores that are restored from them.
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+
+import { chmodSync, existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { frameVersion, putKey, type Store } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { restoreBackup, verifyBackup } from '../src/backup/index.js';
 import { createNode } from '../src/node.js';
+import { readMeta, writeMeta } from '../src/storage/data-folder/meta.js';
 import { BackedUp, held, keyed, summariesOf } from './backed-up.js';
 import { counters, frame, groupOf } from './records.js';
 import { expectDigestsOf, framesOf, hex, UNBOUNDED } from './store-digests.js';
@@ -271,9 +264,9 @@ test('restore: one that was cut short is opened by no node, and not restored ove
   });
   await expect(cut).rejects.toThrow('enough');
   expect(existsSync(made.at('cut'))).toBe(false);
-  const meta = JSON.parse(readFileSync(made.at('restored/meta.json'), 'utf8'));
+  const meta = readMeta(made.at('restored'));
   const refusal = 'holds a restore that was cut short: remove it and restore again';
-  writeFileSync(made.at('restored/meta.json'), JSON.stringify({ ...meta, refusal }));
+  writeMeta(made.at('restored'), { ...meta, refusal });
   expect(() => openStore(made.at('restored'))).toThrow(refusal);
   await expect(restoreBackup({ from: made.at('backup'), to: made.at('restored') })).rejects.toEqual(
     BAD_CONFIG,

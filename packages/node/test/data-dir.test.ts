@@ -1,23 +1,17 @@
 // What a data folder is: of one node, one format and one secret.
-import { createHash, randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+
+import { randomUUID } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadKernel } from '@mendlog/merkle';
 import { expect, test } from 'vitest';
-import { JOURNAL_FORMAT } from '../src/storage/data-folder/meta.js';
+import { checkedJson } from '../src/storage/data-folder/checked-json.js';
+import { LEGACY_FORMAT, STORE_FORMAT } from '../src/storage/data-folder/meta.js';
 import { LmdbStore } from '../src/storage/lmdb-store.js';
+import { filesOf } from './files-of.js';
 import { frame, groupOf } from './records.js';
 import { temporaryFolder } from './temporary-folder.js';
 import { openStore } from './test-store.js';
-
-/** What lies in a folder, in all its files. */
-function filesOf(path: string): readonly (readonly [name: string, hash: string])[] {
-  return readdirSync(path, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map(({ parentPath, name }) => join(parentPath, name))
-    .sort()
-    .map((file) => [file, createHash('sha256').update(readFileSync(file)).digest('hex')]);
-}
 
 test('data folder: another node, an older or newer format and no meta at all are refused before anything is touched, and the lock is freed', async () => {
   using folder = temporaryFolder();
@@ -36,7 +30,9 @@ test('data folder: another node, an older or newer format and no meta at all are
   };
   const expectedCode = (nodeId: string) => (nodeId === 'n1' ? 'FORMAT_UNKNOWN' : 'BAD_CONFIG');
   refusalOf(JSON.stringify(meta), 'n2');
-  refusalOf(JSON.stringify({ ...meta, format: JOURNAL_FORMAT + 1 }));
+  refusalOf(checkedJson('meta.json', { ...meta, checksum: undefined, format: STORE_FORMAT + 1 }));
+  refusalOf(JSON.stringify({ ...meta, checksum: undefined, format: LEGACY_FORMAT - 1 }));
+  refusalOf(JSON.stringify({ ...meta, checksum: undefined }));
   refusalOf(JSON.stringify({ format: meta.format }));
   refusalOf('');
   refusalOf('[]');

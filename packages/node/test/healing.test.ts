@@ -68,7 +68,7 @@ describe('hints', () => {
     await cluster.converged();
   });
 
-  test('hints: a batch that a live target refuses is tried three times, then its partition is repaired by a job, which says why it fails', async () => {
+  test('hints: a batch that a live target refuses is tried three times, then its partition is repaired by a job', async () => {
     await using cluster = await TestCluster.start(3, { hints: { backoffMs: 20, attemptsMax: 3 } });
     const partition = partitionOf('n1');
     // So far ahead of what n2 and n3 have seen that they refuse whatever n1 adds.
@@ -80,9 +80,9 @@ describe('hints', () => {
       ({ failed }) => failed === 2,
     );
     expect(stats).toMatchObject({ pending: 0, stored: 2, replayed: 0, expired: 0 });
-    const [job] = await jobsOf(cluster.node('n1').service, (jobs) => jobs[0]?.status === 'FAILED');
-    expect(job).toMatchObject({ reason: 'hint-lost', attempts: 3, waitingFor: null });
-    expect(job?.error).toMatch(/too far ahead/);
+    const [job] = await jobsOf(cluster.node('n1').service, (jobs) => jobs[0]?.status === 'COMPLETED');
+    expect(job).toMatchObject({ reason: 'hint-lost', waitingFor: null });
+    await cluster.converged();
     expect(job?.finishedAt).not.toBeNull();
   }, 40_000);
 });

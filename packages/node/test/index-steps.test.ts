@@ -35,7 +35,7 @@ test('index: a step that fails while it writes ends when that is written (partit
         to: 1,
       };
     });
-    const entry = new EntryWriter(kernel, 'test').write(parts);
+    const entry = new EntryWriter(kernel, 'test').write(parts, 1);
     const runs = PARTITIONS.map(
       (id, place) => [id, [{ arrival: 1, entry, from: place, to: place + 1 }]] as const,
     );

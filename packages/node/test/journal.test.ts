@@ -117,12 +117,12 @@ describe('journal', () => {
     },
   );
 
-  test('a folder has it, and format 9, until the store closes', async () => {
+  test('a folder has it, and says so, until the store closes', async () => {
     await using opened = new TestStore();
-    const state = () => [readMeta(opened.dataDir).format, existsSync(journalOf(opened.dataDir))];
+    const state = () => [readMeta(opened.dataDir).hasJournal, existsSync(journalOf(opened.dataDir))];
     for (const counter of [1, 2]) await write(opened.store, record(counter));
-    expect(state()).toEqual([9, true]);
-    await opened.reopen(() => expect(state()).toEqual([8, false]));
+    expect(state()).toEqual([true, true]);
+    await opened.reopen(() => expect(state()).toEqual([false, false]));
     expectDigestsOf(opened.store, 'orders', [1, 2].map(record));
   });
 

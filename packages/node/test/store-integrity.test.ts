@@ -1,4 +1,5 @@
 // What the disk changes is found, never given out, and mended or set aside.
+
 import {
   cpSync,
   existsSync,
@@ -20,7 +21,8 @@ import {
   type Store,
 } from '@mendlog/core';
 import { open } from 'lmdb';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import { RowChecksum } from '../src/storage/lmdb/row-checksum.js';
 import { LmdbStore } from '../src/storage/lmdb-store.js';
 import { openStore } from '../src/storage/open-store.js';
 import { copyAsCrashed } from './crash-image.js';
@@ -234,9 +236,10 @@ describe('integrity: an index that says something else than the log', () => {
     const entry = [...table.getRange({ limit: 4 })].at(-1);
     expect(entry).toBeDefined();
     if (entry === undefined) return;
-    const value = spoil(entry.key, Buffer.from(entry.value));
+    // With a valid checksum, as a bug would write it: a corrupt row is found when the index opens.
+    const value = spoil(entry.key, Buffer.from(entry.value.subarray(0, -4)));
     if (value === undefined) table.removeSync(entry.key);
-    else table.putSync(entry.key, value);
+    else table.putSync(entry.key, new RowChecksum(name).append(entry.key, value));
     await env.close();
   };
   const flipped = (at: number) => (_: Buffer, value: Buffer) => {
@@ -277,6 +280,28 @@ describe('integrity: an index that says something else than the log', () => {
       await opened.store.cleaned();
       expect(await lmdbStore(opened).verify()).toMatchObject({ isSound: true, records: 550 });
       expect(summariesOf(opened.store)).toEqual(before);
+    },
+  );
+
+  test.each(['blocks', 'rows', 'keys', 'partitions', 'live', 'meta'])(
+    'integrity: a corrupt row is never read, and the index is rebuilt when it opens (%s)',
+    async (name) => {
+      await using opened = new TestStore();
+      await fill(opened.store);
+      const before = summariesOf(opened.store);
+      await opened.store.close();
+      const env = open({ path: indexFolder(opened.dataDir), maxDbs: 8 });
+      const table = env.openDB<Buffer, Buffer>({ name, encoding: 'binary', keyEncoding: 'binary' });
+      for (const { key, value } of [...table.getRange({ limit: 1 })])
+        table.putSync(key, flipped(3)(key, value));
+      await env.close();
+      const onDamage = vi.fn();
+      const store = LmdbStore.open({ dataDir: opened.dataDir, nodeId: 'n1', kernel, secret, onDamage });
+      const report = await store.verify();
+      expect(summariesOf(store)).toEqual(before);
+      await store.close();
+      expect(report).toMatchObject({ isSound: true, records: 550 });
+      expect(onDamage.mock.calls).toEqual([[expect.stringMatching(/rebuilt.*corrupt row/)]]);
     },
   );
 

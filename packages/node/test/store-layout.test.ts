@@ -30,8 +30,8 @@ describe('log entry', () => {
     const groups = groupsOf([0, 1, 300], [5000], [1, 2]);
     const [parts = [], ...more] = planEntries(groups);
     expect(more).toEqual([]);
-    const entry = new LogEntry(writer.write(parts).bytes);
-    expect(entry.isWhole(writer)).toBe(true);
+    const entry = new LogEntry(writer.write(parts, 7).bytes);
+    expect(entry.isWhole(writer, 7)).toBe(true);
     expect([...entry.groups()]).toEqual([
       { partitionId: 0, from: 0, to: 3 },
       { partitionId: 1, from: 3, to: 4 },
@@ -49,7 +49,7 @@ describe('log entry', () => {
     ['one above the target among small ones', [[10, 100_000, 10]]],
   ])('log entry: batches are cut into entries of four pages, each record once (%s)', (_, lengths) => {
     const groups = groupsOf(...lengths);
-    const entries = planEntries(groups).map((parts) => writer.write(parts));
+    const entries = planEntries(groups).map((parts) => writer.write(parts, 7));
     const frames = entries.flatMap((entry) => {
       const { bytes } = entry;
       expect(bytes.length <= 4 * 4096 - 16 || entry.records === 1).toBe(true);
@@ -64,14 +64,18 @@ describe('log entry', () => {
 
   test('log entry: one that is written anew keeps the ordinals of those left', () => {
     const [parts = []] = planEntries(groupsOf([3, 4, 5, 6], [7]));
-    const first = writer.write(parts);
+    const first = writer.write(parts, 7);
     // The frame of the second is changed by the disk: it goes on with the tag of what it was.
     first.frame(1).set([0], 27);
-    const entry = writer.rewrite(first, [
-      { partitionId: 0, places: [1, 3] },
-      { partitionId: 1, places: [4] },
-    ]);
-    expect(entry.isWhole(writer)).toBe(true);
+    const entry = writer.rewrite(
+      first,
+      [
+        { partitionId: 0, places: [1, 3] },
+        { partitionId: 1, places: [4] },
+      ],
+      7,
+    );
+    expect(entry.isWhole(writer, 7)).toBe(true);
     expect([0, 1, 2].map((place) => entry.ordinal(place))).toEqual([1, 3, 4]);
     expect([0, 1, 2, 3, 4].map((ordinal) => entry.placeOf(ordinal))).toEqual([undefined, 0, undefined, 1, 2]);
     for (const [place, ordinal] of [1, 3, 4].entries()) {
@@ -83,12 +87,12 @@ describe('log entry', () => {
 
   test('log entry: every change of a byte before the frames, every cut and every tail shows', () => {
     const [parts = []] = planEntries(groupsOf([3, 4], [5]));
-    const { bytes } = writer.write(parts);
+    const { bytes } = writer.write(parts, 7);
     const frameBytes = parts.reduce((sum, { of }) => sum + of.group.bytes.length, 0);
     const isSound = (changed: Uint8Array) => {
       try {
         const entry = new LogEntry(changed);
-        return [...entry.groups()].length > 0 && entry.isWhole(writer);
+        return [...entry.groups()].length > 0 && entry.isWhole(writer, 7);
       } catch (thrown) {
         expect(thrown).toMatchObject({ code: 'MALFORMED' });
         return false;
@@ -103,7 +107,8 @@ describe('log entry', () => {
     for (let length = 0; length < bytes.length; length++)
       expect(isSound(bytes.subarray(0, length))).toBe(false);
     expect(isSound(Buffer.concat([bytes, Buffer.from([0])]))).toBe(false);
-    expect(new LogEntry(bytes).isWhole(new EntryWriter(kernel, 'another store'))).toBe(false);
+    expect(new LogEntry(bytes).isWhole(new EntryWriter(kernel, 'another store'), 7)).toBe(false);
+    for (const arrival of [6, 7 + 2 ** 40]) expect(new LogEntry(bytes).isWhole(writer, arrival)).toBe(false);
   });
 });
 

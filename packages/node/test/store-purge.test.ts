@@ -1,9 +1,11 @@
 // A purge in the store on LMDB: nothing that a tombstone had deleted comes back, though it lies in the log, whatever
 // becomes of the index, of the process and of the folder.
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+
+import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError, putKey } from '@mendlog/core';
 import { describe, expect, test, vi } from 'vitest';
+import { readMeta, writeMeta } from '../src/storage/data-folder/meta.js';
 import { VersionIndex } from '../src/storage/index/version-index.js';
 import type { LmdbStore } from '../src/storage/lmdb-store.js';
 import { ArrivalLog } from '../src/storage/log/arrival-log.js';
@@ -110,8 +112,7 @@ describe('purge', () => {
     await opened.reopen();
     expect(opened.store.summary('orders')).toMatchObject({ fencedTo: deletedAt, purgedTo: 50 });
     await opened.reopen(() => {
-      const path = join(opened.dataDir, 'meta.json');
-      writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), storeId: 'another' }));
+      writeMeta(opened.dataDir, { ...readMeta(opened.dataDir), storeId: 'another' });
     });
     expect(opened.store.summary('orders')).toMatchObject({
       fencedTo: 50,

@@ -1,4 +1,5 @@
 // Hints as they lie on disk: whatever the disk changes of one is known, and those of earlier releases are read.
+
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -9,6 +10,7 @@ import { Environment } from '../src/storage/lmdb/environment.js';
 import { ArrivalLog } from '../src/storage/log/arrival-log.js';
 import { HintTable } from '../src/storage/log/hint-table.js';
 import { EntryWriter } from '../src/storage/log/log-entry.js';
+import { MirroredTable } from '../src/storage/log/mirrored-table.js';
 import { frame, groupOf, hintFor } from './records.js';
 import { temporaryFolder } from './temporary-folder.js';
 import { kernel } from './test-store.js';
@@ -28,7 +30,10 @@ async function changedHints(
     touch: () => undefined,
   });
   try {
-    const table = new HintTable(env, { writer, commit: (write) => env.commit(write) });
+    const table = new HintTable(env, new MirroredTable(env, 'counters'), {
+      writer,
+      commit: (write) => env.commit(write),
+    });
     const stored = env.table<object, [string, number]>({ name: 'hints' });
     const { target, sequence: _, ...value } = hint;
     const bytesAt = (sequence: number) => {

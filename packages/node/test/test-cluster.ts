@@ -1,6 +1,9 @@
 // A cluster of nodes in this process, each with a data folder and a fixed port, that can be stopped and started.
+
+import { cpSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
+import { type Client, createClient } from '@mendlog/client';
 import { encodePacked, type PackedGroup, toMendlogError } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import {
@@ -13,6 +16,7 @@ import {
   type Service,
 } from '@mendlog/node';
 import { Connection } from '@mendlog/transport/connection';
+import { restoreBackup } from '../src/backup/restore-backup.js';
 import { eventually } from './eventually.js';
 import { temporaryFolder } from './temporary-folder.js';
 
@@ -39,6 +43,17 @@ async function freePorts(count: number): Promise<number[]> {
     if (await isFree(port)) ports.add(port);
   }
   return [...ports];
+}
+
+export async function contentsOf(
+  client: Client,
+  partition: string,
+  consistency: 'QUORUM' | 'ALL',
+): Promise<string[]> {
+  const found: string[] = [];
+  for await (const { key, value } of client.partition(partition).scan({ consistency }))
+    if (value !== undefined) found.push(key === undefined ? `${value}` : `${key}=${value}`);
+  return found.sort();
 }
 
 export type Create = (options: NodeOptions) => Promise<MendlogNode>;
@@ -114,6 +129,63 @@ export class TestCluster implements AsyncDisposable {
     }
   }
 
+  async startAll(options: Partial<NodeOptions> = {}, ids = this.ids): Promise<void> {
+    const starts = await Promise.allSettled(ids.map((id) => this.start(id, options)));
+    for (const start of starts) if (start.status === 'rejected') throw start.reason;
+  }
+
+  async stopAll(): Promise<void> {
+    await Promise.all(this.running.map((node) => node.close()));
+    this.#nodes.clear();
+  }
+
+  wipe(id: string): void {
+    rmSync(this.dataDirOf(id), { recursive: true, force: true });
+  }
+
+  /** Replaces a directory of the cluster's folder with a copy of another one. */
+  copy(from: string, to: string): void {
+    this.wipe(to);
+    cpSync(this.dataDirOf(from), this.dataDirOf(to), { recursive: true });
+  }
+
+  backUp(id: string, name: string) {
+    return this.node(id).backup(this.dataDirOf(name));
+  }
+
+  async restore(name: string, id: string): Promise<void> {
+    this.wipe(id);
+    await restoreBackup({ from: this.dataDirOf(name), to: this.dataDirOf(id), nodeId: id });
+  }
+
+  /** A client of the running nodes, for the length of `use`. */
+  async withClient<Result>(use: (client: Client) => Promise<Result>): Promise<Result> {
+    await using client = createClient({ nodes: this.running.map(({ url }) => url) });
+    return await use(client);
+  }
+
+  /** The live records of a partition, sorted: `key=value`, or an appended value. */
+  contents(partition: string, consistency: 'QUORUM' | 'ALL' = 'QUORUM'): Promise<string[]> {
+    return this.withClient((client) => contentsOf(client, partition, consistency));
+  }
+
+  /** Fences and purges on the running nodes, as the purger does once they are equal. */
+  async purge(partition: string): Promise<void> {
+    await this.converged();
+    const ids = this.running.map(({ id }) => id);
+    const [
+      {
+        heads: [counter = 0],
+      },
+      { purgedTo },
+    ] = await this.ask(ids[0] ?? '', ({ peer }) =>
+      Promise.all([peer.heads.query({ partitions: [partition] }), peer.root.query({ partition })]),
+    );
+    for (const id of ids)
+      await this.ask(id, ({ peer }) => peer.fence.mutate({ partition, counter, purgedTo }));
+    for (const id of ids) await this.ask(id, ({ peer }) => peer.purge.mutate({ partition, counter }));
+  }
+
   /** Every running node sees every other running one, and that all of them vote. */
   async allSeen(): Promise<void> {
     for (const node of this.running) {
@@ -180,8 +252,7 @@ export class TestCluster implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(this.running.map((node) => node.close()));
-    this.#nodes.clear();
+    await this.stopAll();
     this.#folder[Symbol.dispose]();
   }
 }

@@ -32,12 +32,26 @@ const COLUMNS = {
   trouble: (node: NodeHealth) => troubles(node).join('; '),
 };
 
-function troubles({ withoutVote, clockAheadMs = 0, disk, isSilent, isOpen }: NodeHealth): string[] {
+function troubles({
+  withoutVote,
+  clockAheadMs = 0,
+  disk,
+  isSilent,
+  isOpen,
+  lostRecords,
+  isIndexCorrupt,
+}: NodeHealth): string[] {
   const clock = clockAheadMs < 0 ? `${-clockAheadMs} ms behind` : `${clockAheadMs} ms ahead`;
   return [
     ...(isSilent ? ['does not answer in time'] : []),
     ...(disk === undefined ? [] : [`its disk refuses writes: ${disk}`]),
     ...(clockAheadMs === 0 ? [] : [`its clock is ${clock}`]),
+    ...(isIndexCorrupt ? ['its index is corrupt: restart it'] : []),
+    ...(lostRecords === undefined
+      ? []
+      : [
+          `no intact copy of ${counted(lostRecords.count, 'record')}: ${lostRecords.first.map(({ partitionId, version }) => `${partitionId} ${version}`).join(', ')}`,
+        ]),
     ...(isOpen ? ['asks nobody for a token'] : []),
     ...(withoutVote === undefined ? [] : [`catches up with ${counted(withoutVote.partitions, 'partition')}`]),
   ];

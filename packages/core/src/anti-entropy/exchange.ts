@@ -105,6 +105,11 @@ export class Exchange {
     return this.#next();
   }
 
+  /** Raising a purge watermark has fetched so many records. */
+  fetched(partition: string, records: number): void {
+    this.#take(partition).missingHere += records;
+  }
+
   raised(): ExchangeStep {
     this.#raise = [];
     return this.#next();
@@ -150,7 +155,9 @@ export class Exchange {
     else if (
       here.trimmedTo > there.trimmedTo ||
       here.purgedTo > there.purgedTo ||
-      !rememberTheSame(here, there)
+      !rememberTheSame(here, there) ||
+      // Adopting a purge watermark copies the partition, which must not keep the others waiting.
+      (here.purgedTo < there.purgedTo && recordsOf(there) > LIMITS.batchRecordsMax)
     )
       this.#leave(partition);
     else if (here.trimmedTo < there.trimmedTo || here.purgedTo < there.purgedTo)

@@ -12,8 +12,7 @@
  * nothing in at or below that it does not hold, so what is still under way from one to another cannot bring it back.
  * docs/consistency.md says what that costs.
  *
- * All primaries take part or nothing is purged. A primary that has purged less than another drops what it held there
- * unless it had the fence, then has no other digest than the rest after sessions.
+ * All primaries take part or nothing is purged. A primary that has purged less than another catches up first.
  */
 import { MendlogError } from '../errors.js';
 

@@ -83,6 +83,8 @@ export class CatalogChange {
   /** Of each of these a majority must accept it. */
   #lists: readonly (readonly string[])[] = [];
   #accepted = new Set<string>();
+  /** Nodes whose stores were replaced during this round. */
+  readonly #replaced = new Set<string>();
   /** Who was asked last to accept it. */
   #asked: readonly string[] = [];
 
@@ -97,6 +99,11 @@ export class CatalogChange {
   /** Some nodes have accepted it, and it is not known to be in force: whatever ends it now leaves its outcome unknown. */
   get isInDoubt(): boolean {
     return this.#left !== undefined;
+  }
+
+  /** A node has a new store: what its predecessor said in this round no longer counts toward a majority. */
+  storeReplaced(node: string): void {
+    this.#replaced.add(node);
   }
 
   /** Of those that answered; 'older' is a node that knows nothing of promises. */
@@ -165,6 +172,7 @@ export class CatalogChange {
   #round(): ChangeStep {
     if (this.#rounds >= ROUNDS_MAX) return this.#end('contested');
     this.#rounds += 1;
+    this.#replaced.clear();
     this.#version = this.#options.nextVersion();
     return { need: 'promises', version: this.#version };
   }
@@ -238,7 +246,10 @@ export class CatalogChange {
   }
 
   #isMajority(nodes: readonly string[]): boolean {
-    return haveMajorities(this.#lists, nodes);
+    return haveMajorities(
+      this.#lists,
+      nodes.filter((node) => !this.#replaced.has(node)),
+    );
   }
 }
 

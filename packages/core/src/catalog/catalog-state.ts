@@ -59,6 +59,13 @@ export interface CatalogSeal {
   readonly isSettled: boolean;
 }
 
+/** A node's part in the choices that are undecided. */
+export interface CatalogBallots {
+  /** No version that it has promised or proposed has a higher counter. */
+  readonly clock: number;
+  readonly accepted: readonly ProposedEntry[];
+}
+
 /** What is in force here when it is kept. */
 export interface Learned {
   readonly slots: readonly CatalogSlot[];
@@ -201,6 +208,33 @@ export class CatalogState {
           ? 'in-use'
           : 'accepted';
     return { answer, slots: answer === 'accepted' ? [{ ...slot, accepted: entry }] : [] };
+  }
+
+  /** Accepted entries in order of name, after one. */
+  ballots(after: string, limit: number): CatalogBallots {
+    const names = [...this.#undecided]
+      .filter((partition) => partition > after)
+      .sort()
+      .slice(0, limit);
+    return {
+      clock: this.#clock,
+      accepted: names.flatMap((partition) => this.#slots.get(partition)?.accepted ?? []),
+    };
+  }
+
+  /**
+   * For a new store, once it holds the records: its predecessor may have promised and accepted whatever a peer has, except
+   * for an entry that would have moved those records. Returns what is to be kept.
+   */
+  inherit({ clock, accepted }: CatalogBallots): CatalogSlot[] {
+    const slots = accepted.flatMap((entry): CatalogSlot[] => {
+      const slot = this.#slots.get(entry.partition) ?? emptySlot(entry.partition);
+      const isLater =
+        compareVersions(entry.version, (slot.accepted ?? slot).version) > 0 &&
+        entry.version.counter > this.forgottenTo;
+      return isLater && !(this.#moves(entry) && this.#isInUse(entry)) ? [{ ...slot, accepted: entry }] : [];
+    });
+    return clock === 0 ? slots : [...slots, ...this.seal(clock).slots];
   }
 
   /** Entries that are in force elsewhere. Throws OVERLOADED where there are more than there can be. */

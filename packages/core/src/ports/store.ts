@@ -153,8 +153,11 @@ export interface TailPage {
   readonly atEnd: boolean;
 }
 
+/** Removes records that a peer has proved to be deleted. */
+export type DiscardRecords = (versions: readonly Version[]) => Promise<void>;
+
 export interface Store {
-  /** Random, made with the data folder, kept for its life. */
+  /** Random. It changes only if the store may have lost something that it acknowledged. */
   readonly storeId: string;
 
   /**
@@ -166,7 +169,8 @@ export interface Store {
    * watermark is at least as high, and no tombstone.
    * Rejects with MALFORMED, CLOCK_JUMP, DISK_FULL, DISK_FAILED or CLOSED, and has then stored nothing; with WRITE_TIMEOUT
    * where a disk that fails has all of it or nothing; or with INTERNAL where an earlier call fails that brings some of the
-   * same records, and may then have stored its others. A group without records makes no partition.
+   * same records, and may then have stored its others. A group without records makes no partition. CLOCK_JUMP is for
+   * writes only: a replica may be any distance behind its peers.
    */
   apply(
     groups: readonly PackedGroup[],
@@ -211,6 +215,16 @@ export interface Store {
    * with DISK_FULL, DISK_FAILED or CLOSED; then some of them may be there still, and go when it is called again.
    */
   purge(partition: string, counter: number): Promise<void>;
+  /**
+   * Raises the fence and the purge watermark of a replica that had no part in the proof, without dropping live records.
+   * While `reconcile` runs, records are refused as if both were raised; it fetches what a peer with that watermark holds,
+   * and discards what that peer has deleted. If it rejects, neither is raised. Engines without this method get `purge`.
+   */
+  adoptPurge?(
+    partition: string,
+    counter: number,
+    reconcile: (discard: DiscardRecords) => Promise<void>,
+  ): Promise<void>;
 
   head(partition: string): number;
   trimmedTo(partition: string): number;

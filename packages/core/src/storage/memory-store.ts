@@ -5,6 +5,7 @@
  * Digests are computed from the records whenever somebody asks, so that they cannot be wrong. What a
  * promise acknowledges is there at once; a trim removes at once.
  */
+
 import type { Job } from '../anti-entropy/job.js';
 import type { CatalogSlot } from '../catalog/catalog-entry.js';
 import { checkCounterJump } from '../counter-jump.js';
@@ -18,6 +19,7 @@ import type {
   ApplyResult,
   ArrivalCursor,
   Arrived,
+  DiscardRecords,
   HintBatch,
   KeyHoldings,
   Page,
@@ -88,6 +90,8 @@ export class MemoryStore implements Store {
   readonly #options: MemoryStoreOptions;
   readonly #disk: MemoryDisk;
   readonly #listeners = new ArrivalListeners();
+  /** Purge watermarks that are being adopted, by partition. */
+  readonly #adopting = new Map<string, number>();
   #closed = false;
 
   constructor(options: MemoryStoreOptions, disk = new MemoryDisk()) {
@@ -115,7 +119,7 @@ export class MemoryStore implements Store {
     hints: readonly HintBatch[],
     source: RecordSource = 'write',
   ): ApplyResult {
-    const checked = groups.filter(({ ends }) => ends.length > 0).map((group) => this.#checked(group));
+    const checked = groups.filter(({ ends }) => ends.length > 0).map((group) => this.#checked(group, source));
     this.#checkOpen();
     const trimmed = new Map<string, number>();
     const fenced = new Map<string, number>();
@@ -124,6 +128,8 @@ export class MemoryStore implements Store {
     let added = 0;
     for (const { partition, records } of checked) {
       const known = this.#made(partition);
+      const purgedTo = Math.max(known.purgedTo, this.#adopting.get(partition) ?? 0);
+      const fencedTo = Math.max(known.fencedTo, purgedTo);
       for (const record of records) {
         const { counter } = record.version;
         if (counter <= known.trimmedTo) {
@@ -136,12 +142,12 @@ export class MemoryStore implements Store {
         if (last !== undefined && compareClaims(last, record) > 0) continue;
         const present = known.records.get(formatVersion(record.version));
         if (present !== undefined && compareTags(present.tag, record.tag) >= 0) continue;
-        if (present === undefined && counter <= known.fencedTo && source === 'write') {
-          fenced.set(partition, known.fencedTo);
+        if (present === undefined && counter <= fencedTo && source === 'write') {
+          fenced.set(partition, fencedTo);
           continue;
         }
-        if (present === undefined && counter <= known.purgedTo && !isBrought(record, known, source)) {
-          purged.set(partition, known.purgedTo);
+        if (present === undefined && counter <= purgedTo && !isBrought(record, purgedTo, source)) {
+          purged.set(partition, purgedTo);
           continue;
         }
         if (present === undefined) added++;
@@ -210,6 +216,25 @@ export class MemoryStore implements Store {
     for (const [version, record] of known.records) {
       const isGone = record.version.counter <= counter && (record.isTombstone || !knowsAll);
       if (isGone) known.records.delete(version);
+    }
+  }
+
+  async adoptPurge(
+    partition: string,
+    counter: number,
+    reconcile: (discard: DiscardRecords) => Promise<void>,
+  ): Promise<void> {
+    this.#checkOpen();
+    if (counter <= this.purgedTo(partition)) return;
+    this.#adopting.set(partition, counter);
+    try {
+      await reconcile(async (versions) => {
+        for (const version of versions) this.#made(partition).records.delete(formatVersion(version));
+      });
+      raiseFence(this.#made(partition), counter);
+      await this.purge(partition, counter);
+    } finally {
+      this.#adopting.delete(partition);
     }
   }
 
@@ -457,12 +482,12 @@ export class MemoryStore implements Store {
   }
 
   /** Copies of the records of a group, all of them sound. */
-  #checked(group: PackedGroup): { partition: string; records: MemoryRecord[] } {
+  #checked(group: PackedGroup, source: RecordSource): { partition: string; records: MemoryRecord[] } {
     const { partition } = group;
     const head = this.head(partition);
     const records = [...itemsOf(group)].map((item) => {
       const version = frameVersion(item);
-      checkCounterJump(head, version.counter);
+      if (source === 'write') checkCounterJump(head, version.counter);
       const frame = item.slice();
       const tag = this.#tagOf(partition, frame);
       const { key, attempt = 0, isTombstone = false } = frameKey(frame) ?? {};
@@ -536,11 +561,7 @@ function raiseFence(known: MemoryPartition, counter: number): void {
 }
 
 /** Whether a record at or below the purge watermark comes from a replica that has purged as much, and is alive. */
-function isBrought(
-  { isTombstone }: MemoryRecord,
-  { purgedTo }: MemoryPartition,
-  source: RecordSource,
-): boolean {
+function isBrought({ isTombstone }: MemoryRecord, purgedTo: number, source: RecordSource): boolean {
   return !isTombstone && typeof source !== 'string' && source.purgedTo >= purgedTo;
 }
 

@@ -29,7 +29,7 @@ export interface StoreVotesPorts {
   primaries(partition: string): readonly string[];
   isAlive(node: string): boolean;
   /** Keeps a note: `kept` follows when it is flushed, `notKept` where it could not be; neither before this returns. */
-  keep(note: VoteNote): void;
+  keep(note: VoteNote, occasion: NoteOccasion): void;
   /** Brings here what a peer knows of who holds what: `learned` or `notLearned` follows. */
   learn(node: string): void;
   /** Compares the partitions of a peer behind a name: `compared` or `notCompared` follows, with the same tick. */
@@ -37,6 +37,9 @@ export interface StoreVotesPorts {
   /** A node has another store than before: what the one before has acknowledged is gone. Called before anything is answered. */
   storeReplaced(node: string): void;
 }
+
+/** Before a `recovered` note is kept, the store must inherit the catalog ballots of all its peers. */
+export type NoteOccasion = 'founded' | 'recovered' | 'peer changed';
 
 export interface CompareWork {
   readonly tick: number;
@@ -243,7 +246,8 @@ export class StoreVotes {
     const isEnough =
       here.length === others.length ||
       (this.#beats >= BEATS_FOR_ALL && here.length + 1 >= majorityOf(others.length + 1));
-    if (isEnough) this.#keep(Object.fromEntries(here.map((node) => [node, this.#stores.get(node) ?? ''])));
+    if (isEnough)
+      this.#keep(Object.fromEntries(here.map((node) => [node, this.#stores.get(node) ?? ''])), 'founded');
   }
 
   /** Every majority has a node among those that have told, beside this one, which has forgotten. */
@@ -277,7 +281,8 @@ export class StoreVotes {
       const after = this.#ports.isAlive(node) ? catchUp?.next() : undefined;
       if (after !== undefined) this.#ports.compare(node, { tick: this.#tick, after });
     }
-    if (this.#ports.others.every((node) => this.#isDone(node))) this.#keep(Object.fromEntries(this.#voting));
+    if (this.#ports.others.every((node) => this.#isDone(node)))
+      this.#keep(Object.fromEntries(this.#voting), 'recovered');
   }
 
   #isDone(node: string): boolean {
@@ -288,12 +293,12 @@ export class StoreVotes {
   #remember(): void {
     const known = { ...this.#note?.known, ...Object.fromEntries(this.#voting) };
     const isNews = [...this.#voting].some(([node, storeId]) => this.#note?.known[node] !== storeId);
-    if (isNews) this.#keep(known);
+    if (isNews) this.#keep(known, 'peer changed');
   }
 
-  #keep(known: VoteNote['known']): void {
+  #keep(known: VoteNote['known'], occasion: NoteOccasion): void {
     if (this.#isKeeping) return;
     this.#isKeeping = true;
-    this.#ports.keep({ storeId: this.#ports.storeId, known });
+    this.#ports.keep({ storeId: this.#ports.storeId, known }, occasion);
   }
 }

@@ -35,13 +35,13 @@ import { Comparisons, type ComparisonsOptions } from './comparisons.js';
 import type { JobOptions } from './job-options.js';
 import { JobTurns } from './job-turns.js';
 
-export interface AntiEntropyOptions extends ComparisonsOptions {
+export interface AntiEntropyOptions extends Omit<ComparisonsOptions, 'leads'> {
   /** This node has more to do than it can: jobs wait. */
   readonly isBusy: () => boolean;
   /** Between two scheduled comparisons of all partitions; 0 for never. */
   readonly intervalMs: number;
-  /** Whether heartbeats have shown that a peer holds the same of everything: the schedule leaves it out. */
-  readonly isEqualTo: (nodeId: string) => boolean;
+  /** Whether the divergence detector keeps up with a peer: the schedule leaves it out. */
+  readonly isVerified: (nodeId: string) => boolean;
   /** Whether there is such a partition anywhere. */
   readonly isKnown: (partition: string) => Promise<boolean>;
 }
@@ -81,14 +81,17 @@ export class AntiEntropy {
     this.#options = options;
     this.#turns = new JobTurns(this.#jobs, (nodeId) => options.peers.isAlive(nodeId));
     for (const job of options.store.jobs()) this.#jobs.put(jobAfterRestart(job));
-    this.#comparisons = new Comparisons(options, () => this.#closed);
+    this.#comparisons = new Comparisons(
+      { ...options, leads: (partition) => this.leads(partition) },
+      () => this.#closed,
+    );
     this.#timer = timers.setInterval(() => {
       // A pause of a job may be over, or a node back.
       this.#turns.changed();
       this.#pump();
     }, TICK_MS);
     if (options.intervalMs > 0)
-      this.#schedule = timers.setInterval(() => void this.compareAll(options.isEqualTo), options.intervalMs);
+      this.#schedule = timers.setInterval(() => void this.compareAll(options.isVerified), options.intervalMs);
   }
 
   get isPaused(): boolean {
@@ -210,7 +213,7 @@ export class AntiEntropy {
     const isCovered = this.#jobs
       .openOf(partition)
       .some(({ left }) => alive.every((nodeId) => left.includes(nodeId)));
-    if (!isCovered) await this.queue(partition, 'divergence');
+    if (!isCovered) await this.queueAtLeader(partition, 'divergence');
   }
 
   /** All jobs, newest first, and what keeps those that wait. */
@@ -423,17 +426,17 @@ export class AntiEntropy {
    * The scheduled comparison: all roots of a live peer in one message (or a few), and a job for each partition
    * that this node leads and whose roots differ. Equal partitions cost nothing more. Never rejects.
    */
-  async compareAll(isEqualTo: (nodeId: string) => boolean = () => false): Promise<void> {
+  async compareAll(isVerified: (nodeId: string) => boolean = () => false): Promise<void> {
     const { log, peers } = this.#options;
     if (this.#paused) return;
     for (const peerId of peers.nodeIds) {
       if (peerId === peers.self || !peers.isAlive(peerId)) continue;
-      if (isEqualTo(peerId)) {
+      if (isVerified(peerId)) {
         this.#options.metrics.compared(1);
         continue;
       }
       try {
-        const differing = await this.#comparisons.differingFrom(peerId, (partition) => this.leads(partition));
+        const differing = await this.#comparisons.differingFrom(peerId);
         // Together, so that one flush keeps many.
         await Promise.all(differing.map((partition) => this.queue(partition, 'scheduled')));
       } catch (thrown) {

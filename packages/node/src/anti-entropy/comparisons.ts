@@ -2,12 +2,14 @@
  * Comparisons of this replica with a peer: many partitions in an exchange, one in a session, or all by their roots. Peers of an
  * earlier release know no exchanges.
  */
+
 import {
   type DigestKernel,
   EMPTY_SIDE,
   type JobProgress,
   LIMITS,
   MendlogError,
+  rowCount,
   type SideSummary,
   type Store,
   sideSummary,
@@ -18,7 +20,10 @@ import type { Log } from '../log.js';
 import type { Peers } from '../membership/peers.js';
 import type { Placement } from '../membership/placement.js';
 import type { Metrics } from '../metrics/metrics.js';
+import type { CorruptRecords } from './corrupt-records.js';
 import { fetchStretches } from './fetch-stretches.js';
+import { copyByListing } from './listing-copy.js';
+import type { PurgeAdoption } from './purge-adoption.js';
 import { type ExchangeReport, runExchange } from './run-exchange.js';
 import { runSession, type SessionReport } from './run-session.js';
 import { sidesOf } from './watermark-sync.js';
@@ -28,6 +33,8 @@ export interface ComparisonsOptions {
   readonly kernel: DigestKernel;
   readonly peers: Peers;
   readonly placement: Placement;
+  readonly purges: PurgeAdoption;
+  readonly corruptRecords: CorruptRecords;
   readonly metrics: Metrics;
   readonly log: Log;
   /** Called when a session begins; what it returns is called when that ends well. */
@@ -36,6 +43,8 @@ export interface ComparisonsOptions {
     nodeId: string,
     report: Pick<SessionReport, 'isWhole'>,
   ) => void;
+  /** Whether this node runs the jobs of a partition. */
+  readonly leads: (partition: string) => boolean;
   /** Whether this node is new and about to bring here what a peer holds of a partition. */
   readonly brings: (partition: string, nodeId: string) => boolean;
 }
@@ -57,11 +66,14 @@ export class Comparisons {
 
   /** Rejects as runSession(). */
   async session(partition: string, peerId: string, { preview = false } = {}): Promise<SessionReport> {
-    const { kernel, metrics, peers, sessionBegins, store } = this.#options;
+    const { kernel, metrics, peers, purges, sessionBegins, store } = this.#options;
     metrics.compared(1);
     const ended = sessionBegins();
-    const report = await runSession({ kernel, store, peer: peers.connectionTo(peerId) }, partition, {
+    const report = await runSession({ kernel, store, purges, peer: peers.connectionTo(peerId) }, partition, {
       preview,
+    }).catch((thrown: unknown) => {
+      if (preview || !needsListing(thrown)) throw thrown;
+      return this.#copy(partition, peerId);
     });
     ended(partition, peerId, report);
     return report;
@@ -69,11 +81,11 @@ export class Comparisons {
 
   /** Undefined where the peer takes part in none, or something went wrong: sessions find out what. */
   async exchange(peerId: string, partitions: readonly string[]): Promise<ExchangeReport | undefined> {
-    const { log, metrics, peers, sessionBegins, store } = this.#options;
+    const { log, metrics, peers, purges, sessionBegins, store } = this.#options;
     if (!this.#exchangers.has(peerId)) return undefined;
     const ended = sessionBegins();
     try {
-      const sides = { store, peer: peers.connectionTo(peerId) };
+      const sides = { store, purges, peer: peers.connectionTo(peerId) };
       const report = await runExchange(sides, partitions, () => this.#checkGoesOn());
       metrics.compared(report.equal.size);
       for (const partition of report.equal.keys()) ended(partition, peerId, { isWhole: true });
@@ -95,6 +107,8 @@ export class Comparisons {
       await fetchStretches({ store, peer: peers.connectionTo(peerId) }, partition, (records, bytes) => {
         moved({ recordsCompared: records, recordsRepaired: records, bytesReceived: bytes });
         this.#checkGoesOn();
+      }).catch((thrown: unknown) => {
+        if (!needsListing(thrown)) throw thrown;
       });
     const { missingHere, missingThere, ...report } = await this.session(partition, peerId);
     moved({ ...report, recordsRepaired: missingHere + missingThere });
@@ -104,8 +118,8 @@ export class Comparisons {
    * Partitions of which the roots differ, of those that this node leads: all roots of the peer come in one message, or a few. What
    * a new store is about to bring itself would only be sent twice.
    */
-  async differingFrom(peerId: string, leads: (partition: string) => boolean): Promise<string[]> {
-    const { brings, metrics, peers, placement, store } = this.#options;
+  async differingFrom(peerId: string): Promise<string[]> {
+    const { brings, leads, metrics, peers, placement, store } = this.#options;
     const theirs = new Map<string, SideSummary>();
     for await (const [partition, side] of sidesOf(peers, peerId)) theirs.set(partition, side);
     const names = new Set([...theirs.keys(), ...store.partitions().map(({ partition }) => partition)]);
@@ -129,8 +143,46 @@ export class Comparisons {
     return left;
   }
 
+  /** Fetches what a session cannot. If the replicas still differ, the peer is asked to do the same. */
+  async #copy(partition: string, peerId: string): Promise<SessionReport> {
+    const { store, peers, corruptRecords } = this.#options;
+    const peer = peers.connectionTo(peerId);
+    const there = await peer.call.peer.root.query({ partition });
+    const checkOpen = () => this.#checkGoesOn();
+    const missingHere = await copyByListing({
+      store,
+      partition,
+      peer,
+      purgedTo: there.purgedTo,
+      corruptRecords,
+      checkOpen,
+    });
+    const here = sideSummary(store, partition);
+    const equal = sidesAreEqual(here, there);
+    // Only the leader asks, or two replicas could pass the job back and forth.
+    if (!equal && this.#options.leads(partition))
+      await peer.call.peer.repair.mutate({ partition, reason: 'divergence' });
+    return {
+      equal,
+      isWhole: here.purgedTo === there.purgedTo,
+      rounds: 1,
+      missingHere,
+      missingThere: 0,
+      recordsCompared: rowCount(there.root),
+      differences: [],
+      bytesSent: 0,
+      bytesReceived: 0,
+    };
+  }
+
   /** Throws CLOSED: a node that ends waits for what runs. */
   #checkGoesOn(): void {
     if (this.#isClosed()) throw new MendlogError('CLOSED', 'the node is closing');
   }
+}
+
+/** A session fails on a corrupt record, and on counters so sparse that their digest rows do not fit a message. */
+function needsListing(thrown: unknown): boolean {
+  const { code } = toMendlogError(thrown);
+  return code === 'NOT_FOUND' || code === 'TOO_LARGE';
 }

@@ -2,7 +2,9 @@
  * Brings what this replica lacks in long stretches, before a session finds the rest: the next page is on its way while one
  * is stored.
  */
+
 import { decodePacked, type IndexRange, MendlogError, missingStretches, STRETCH_ROWS } from '@mendlog/core';
+import { adoptTrim } from './adopt-trim.js';
 import type { PackedStretch } from './packed-wholes.js';
 import type { SessionPeers } from './run-session.js';
 
@@ -19,9 +21,7 @@ export async function fetchStretches(
   const { trimmedTo = 0, purgedTo = 0 } = there[0] ?? {};
   // What the peer is to throw away first, a session tells it.
   if (trimmedTo < store.trimmedTo(partition) || purgedTo < store.purgedTo(partition)) return;
-  // A purge takes what this replica holds below, so that it comes first.
-  if (trimmedTo > store.trimmedTo(partition)) await store.trim(partition, trimmedTo);
-  if (purgedTo > store.purgedTo(partition)) await store.purge(partition, purgedTo);
+  if (trimmedTo > store.trimmedTo(partition)) await adoptTrim(store, { partition, counter: trimmedTo });
   const { level, ranges } = STRETCH_ROWS;
   const { rows } = await sides.peer.call.peer.rows.query({ partition, level, ranges: [...ranges] });
   for (const stretch of missingStretches(store.rows(partition, level, ranges), rows))

@@ -2,6 +2,7 @@
  * Performs an exchange between this replica and one peer: core's state machine compares many partitions at once, and names
  * those that are to be moved whole.
  */
+
 import {
   checkWholes,
   Exchange,
@@ -13,6 +14,7 @@ import {
   type WholePartition,
   wholePartitions,
 } from '@mendlog/core';
+import { adoptTrim } from './adopt-trim.js';
 import { packWholes, storeWholes, unpackWholes } from './packed-wholes.js';
 import type { SessionPeers } from './run-session.js';
 
@@ -27,7 +29,7 @@ export interface ExchangeReport {
 }
 
 export async function runExchange(
-  { store, peer: connection }: Pick<SessionPeers, 'store' | 'peer'>,
+  { store, purges, peer: connection }: Required<Omit<SessionPeers, 'kernel'>>,
   partitions: readonly string[],
   /** Throws where the node ends meanwhile. */
   checkGoesOn: () => void = () => {},
@@ -49,8 +51,9 @@ export async function runExchange(
       case 'raise':
         await Promise.all(
           step.marks.map(async ({ partition, trimTo, purgeTo }) => {
-            if (trimTo > store.trimmedTo(partition)) await store.trim(partition, trimTo);
-            if (purgeTo > store.purgedTo(partition)) await store.purge(partition, purgeTo);
+            if (trimTo > store.trimmedTo(partition)) await adoptTrim(store, { partition, counter: trimTo });
+            if (purgeTo > store.purgedTo(partition))
+              exchange.fetched(partition, await purges.raise(partition, purgeTo));
           }),
         );
         step = exchange.raised();

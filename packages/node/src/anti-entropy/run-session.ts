@@ -2,6 +2,7 @@
  * Performs an anti-entropy session between this replica and one peer: fetches what core's state
  * machine asks for from both sides, hands it in, and moves the records it names.
  */
+
 import {
   AntiEntropySession,
   answerItems,
@@ -25,6 +26,8 @@ import {
 } from '@mendlog/core';
 import { inPieces } from '../in-pieces.js';
 import type { PeerConnection } from '../membership/peers.js';
+import { adoptTrim } from './adopt-trim.js';
+import type { PurgeAdoption } from './purge-adoption.js';
 
 export interface SessionReport extends SessionOutcome {
   /** Bytes of digests, symbols, listings, items and records; message envelopes not counted. */
@@ -36,6 +39,8 @@ export interface SessionPeers {
   readonly kernel: DigestKernel;
   readonly store: Store;
   readonly peer: PeerConnection;
+  /** A preview raises no watermark, and needs none. */
+  readonly purges?: Pick<PurgeAdoption, 'raise'>;
 }
 
 export async function runSession(
@@ -48,6 +53,7 @@ export async function runSession(
   const session = new AntiEntropySession(kernel, options);
   const bytes = { sent: 0, received: 0 };
   let unread = 0;
+  let adopted = 0;
   let step: SessionStep = session.start();
   for (;;) {
     switch (step.need) {
@@ -60,14 +66,14 @@ export async function runSession(
       case 'trim': {
         const { trimTo: counter, withRetried } = step;
         const theirs = withRetried ? await peer.retriedAppends.query({ partition }) : undefined;
-        await store.trim(partition, counter, theirs?.packed);
+        await adoptTrim(store, { partition, counter, retried: theirs?.packed });
         const ours = withRetried ? store.retriedAppends(partition) : undefined;
         await peer.trim.mutate({ partition, counter, retried: ours });
         step = session.raised();
         break;
       }
       case 'purge': {
-        await store.purge(partition, step.purgeTo);
+        adopted += (await sides.purges?.raise(partition, step.purgeTo)) ?? 0;
         await peer.purge.mutate({ partition, counter: step.purgeTo });
         step = session.raised();
         break;
@@ -116,7 +122,12 @@ export async function runSession(
             'NOT_FOUND',
             `${unread} times a record could not be read where it is listed`,
           );
-        return { ...step.outcome, bytesSent: bytes.sent, bytesReceived: bytes.received };
+        return {
+          ...step.outcome,
+          missingHere: step.outcome.missingHere + adopted,
+          bytesSent: bytes.sent,
+          bytesReceived: bytes.received,
+        };
     }
   }
 }

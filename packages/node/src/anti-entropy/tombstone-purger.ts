@@ -19,12 +19,14 @@ import type { Log } from '../log.js';
 import type { Peers } from '../membership/peers.js';
 import type { Placement } from '../membership/placement.js';
 import { Turns } from '../turns.js';
+import type { PurgeAdoption } from './purge-adoption.js';
 import { purgeDigest } from './purge-digest.js';
 
 export interface TombstonePurgerOptions {
   readonly store: Store;
   readonly kernel: DigestKernel;
   readonly peers: Peers;
+  readonly purges: Pick<PurgeAdoption, 'raise'>;
   readonly placement: Pick<Placement, 'primaries'>;
   readonly log: Log;
   /** Between two turns; 0 for never. */
@@ -136,8 +138,8 @@ export class TombstonePurger {
   }
 
   async #purge(nodeId: string, to: { partition: string; counter: number }): Promise<void> {
-    const { store, peers } = this.#options;
-    if (nodeId === peers.self) await store.purge(to.partition, to.counter);
+    const { purges, peers } = this.#options;
+    if (nodeId === peers.self) await purges.raise(to.partition, to.counter);
     else await peers.connectionTo(nodeId).call.peer.purge.mutate(to);
   }
 

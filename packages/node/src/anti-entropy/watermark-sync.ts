@@ -4,9 +4,11 @@
  * below the watermark to writes that ask for no quorum. So it would with early attempts of appends whose last one was
  * trimmed: the peer tells of these too.
  */
+
 import { rememberTheSame, type SideSummary, type Store, sideSummary, toMendlogError } from '@mendlog/core';
 import type { Log } from '../log.js';
 import type { Peers } from '../membership/peers.js';
+import { adoptTrim } from './adopt-trim.js';
 
 const PAGE = 10_000;
 
@@ -43,7 +45,7 @@ export class WatermarkSync {
       if (there.trimmedTo <= here.trimmedTo && !isTold) continue;
       const { peer } = this.#peers.connectionTo(peerId).call;
       const retried = isTold ? (await peer.retriedAppends.query({ partition })).packed : undefined;
-      await this.#store.trim(partition, there.trimmedTo, retried);
+      await adoptTrim(this.#store, { partition, counter: there.trimmedTo, retried });
     }
   }
 }

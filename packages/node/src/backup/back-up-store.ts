@@ -12,7 +12,7 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
-import { MendlogError, type PartitionSummary, type Store } from '@mendlog/core';
+import { type ClusterIdentity, MendlogError, type PartitionSummary, type Store } from '@mendlog/core';
 import { timers } from '@mendlog/transport/timers';
 import { flushToDisk } from '../storage/data-folder/durable-file.js';
 import { dataDirError } from '../storage/data-folder/make-data-dir.js';
@@ -44,6 +44,9 @@ export interface BackupSource {
   readonly logId: string;
   /** Tells the secret of its tags from others. */
   readonly secretCheck?: string | undefined;
+  readonly cluster?: ClusterIdentity | undefined;
+  /** The store was in sync when the backup began. */
+  readonly complete?: boolean;
   holdEntries(): Promise<() => void>;
   copyIndex(to: string): Promise<void>;
   copyLog(to: string): Promise<void>;
@@ -58,11 +61,11 @@ export async function backUpStore(
 ): Promise<BackupManifest> {
   signal?.throwIfAborted();
   checkIsOutside(source.dataDir, folder);
-  const { nodeId, storeId, logId, secretCheck } = source;
+  const { nodeId, storeId, logId, secretCheck, cluster, complete } = source;
   const made = new MadeFolder(folder);
   /** Until there is a manifest nothing else opens the folder either. */
   const refuse = (refusal: string) =>
-    writeMeta(folder, { format: STORE_FORMAT, nodeId, storeId, secretCheck, refusal });
+    writeMeta(folder, { format: STORE_FORMAT, nodeId, storeId, secretCheck, cluster, refusal });
   const progressOf = (step: BackupProgress['step']): FileWork => ({
     signal,
     onProgress: onProgress && ((done) => onProgress({ step, ...done })),
@@ -82,7 +85,15 @@ export async function backUpStore(
     const folders = ['log', `index/${logId}`, 'index', '.'];
     for (const path of [...paths, ...folders]) await flushToDisk(join(folder, path));
     const files = await describeFiles(folder, paths, progressOf('hashing'));
-    const manifest = { nodeId, storeId, logId, madeAt: new Date().toISOString(), files, partitions };
+    const manifest = {
+      nodeId,
+      storeId,
+      logId,
+      madeAt: new Date().toISOString(),
+      complete,
+      files,
+      partitions,
+    };
     const written = writeManifest(folder, manifest);
     await flushToDisk(dirname(resolve(folder)));
     return written;

@@ -1,9 +1,10 @@
 /** Makes a data folder of the files of a backup, which stays as it is. */
+
 import { chmodSync, constants, mkdirSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { flushToDisk } from '../storage/data-folder/durable-file.js';
-import { STORE_FORMAT, type StoreMeta, secretCheckOf, writeMeta } from '../storage/data-folder/meta.js';
+import { peekMeta, type StoreMeta, writeMeta } from '../storage/data-folder/meta.js';
 import type { BackupManifest } from './manifest.js';
 
 export interface CopyOptions {
@@ -23,7 +24,17 @@ export interface CopyOptions {
  */
 export async function copyBackup(options: CopyOptions): Promise<void> {
   const { from, to, manifest, nodeId, storeId, signal, onProgress } = options;
-  const meta: StoreMeta = { format: STORE_FORMAT, nodeId, storeId, secretCheck: secretCheckOf(from) };
+  const { secretCheck, cluster } = peekMeta(from);
+  const restoredFrom = { storeId: manifest.storeId, madeAtMs: Date.parse(manifest.madeAt) };
+  const meta: StoreMeta = {
+    format: manifest.storeFormat,
+    nodeId,
+    storeId,
+    secretCheck,
+    cluster,
+    restoredFrom,
+    hasData: manifest.partitions.length > 0,
+  };
   writeMeta(to, { ...meta, refusal: 'holds a restore that was cut short: remove it and restore again' });
   for (const { path } of manifest.files) {
     if (path === 'meta.json') continue;

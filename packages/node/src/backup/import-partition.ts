@@ -1,5 +1,5 @@
 /** Brings the lines of an exported partition into a store. */
-import { type KnownLayout, MendlogError, type Store } from '@mendlog/core';
+import { checkPartitionName, type KnownLayout, MendlogError, type Store } from '@mendlog/core';
 import { type Chunks, exportedText } from './exported-text.js';
 import { ImportBatch } from './import-batch.js';
 import { malformed, type NumberedLine, numberedLines } from './line-splitter.js';
@@ -14,6 +14,8 @@ export interface ImportingStore extends Store {
 export interface ImportOptions {
   /** The partition that the lines have to be of. */
   readonly partition?: string | undefined;
+  /** The partition to store them in. Defaults to the one that was exported. */
+  readonly into?: string | undefined;
   /** Keys get the values that they have in the export; else a value stays that the export does not know of. */
   readonly overwrite?: boolean | undefined;
   readonly onProgress?: ((records: number) => void) | undefined;
@@ -43,8 +45,9 @@ export interface ImportResult {
 export async function importPartition(
   store: ImportingStore,
   chunks: Chunks,
-  { partition: expected, overwrite = false, onProgress }: ImportOptions = {},
+  { partition: expected, into, overwrite = false, onProgress }: ImportOptions = {},
 ): Promise<ImportResult> {
+  if (into !== undefined) checkPartitionName(into);
   let batch: ImportBatch | undefined;
   let end: { readonly records: number; readonly number: number } | undefined;
   let last = 0;
@@ -55,8 +58,9 @@ export async function importPartition(
       if (end !== undefined)
         throw malformed(line.number, `nothing follows the last line, which is ${end.number}`);
       if (batch === undefined) {
-        const { partition, head } = read(line, readHeader);
-        checkPartition(partition, expected);
+        const { partition: exported, head } = read(line, readHeader);
+        checkPartition(exported, expected);
+        const partition = into ?? exported;
         const nodes = store.layout?.()?.nodes ?? [];
         batch = new ImportBatch(
           store,

@@ -4,13 +4,14 @@
  *
  * It ends with the SHA-256 of everything before, which tells a disk's mistakes and not an attacker's.
  */
+
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import { z } from 'zod';
 import { writeDurably } from '../storage/data-folder/durable-file.js';
-import { STORE_FORMAT } from '../storage/data-folder/meta.js';
+import { LEGACY_FORMAT, STORE_FORMAT } from '../storage/data-folder/meta.js';
 
 export const MANIFEST_FILE = 'manifest.json';
 const FORMAT = 1;
@@ -43,6 +44,8 @@ const Manifest = z.strictObject({
   logId: z.string(),
   /** ISO 8601. */
   madeAt: z.string(),
+  /** False if the store was still recovering. Backups of earlier releases do not say. */
+  complete: z.boolean().optional(),
   files: z.array(File),
   partitions: z.array(Partition),
 });
@@ -79,7 +82,7 @@ export function readManifest(folder: string): BackupManifest {
   const { sha256, ...manifest } = checked(Sealed, content, path);
   if (sha256 !== sha256Of(manifest)) throw damaged(path);
   const { storeFormat } = checked(Manifest, manifest, path);
-  if (storeFormat !== STORE_FORMAT)
+  if (storeFormat !== STORE_FORMAT && storeFormat !== LEGACY_FORMAT)
     throw unknownFormat(folder, { what: 'store', format: storeFormat, known: STORE_FORMAT });
   return checked(Manifest, manifest, path);
 }

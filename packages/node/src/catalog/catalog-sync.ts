@@ -15,13 +15,17 @@ export class CatalogSync {
   readonly #catalog: Catalog;
   readonly #peers: Peers;
   readonly #log: Log;
+  /** Peers of an earlier release, which do not share their ballots. */
+  readonly #older = new Set<string>();
   readonly #fetching = new Map<string, Promise<void>>();
 
   constructor(parts: { catalog: Catalog; peers: Peers; log: Log }) {
     this.#catalog = parts.catalog;
     this.#peers = parts.peers;
     this.#log = parts.log;
-    parts.peers.onHeartbeat((peerId, { catalog }) => {
+    parts.peers.onHeartbeat((peerId, { catalog, hasSafeRecovery }) => {
+      if (hasSafeRecovery) this.#older.delete(peerId);
+      else this.#older.add(peerId);
       if (this.#fetching.has(peerId) || Buffer.compare(catalog, this.#catalog.digest) === 0) return;
       this.fetch(peerId).catch((thrown: unknown) => {
         this.#log.warn('a catalog could not be fetched', {
@@ -44,6 +48,20 @@ export class CatalogSync {
     const run = this.#fetchAll(peerId).finally(() => this.#fetching.delete(peerId));
     this.#fetching.set(peerId, run);
     return run;
+  }
+
+  /** For a recovering store: copies a peer's promises and accepted entries, then those that were committed meanwhile. */
+  async inherit(peerId: string): Promise<void> {
+    for (let page = 0, after = ''; page < PAGES_MAX && !this.#older.has(peerId); page++) {
+      const ballots = await this.#peers
+        .connectionTo(peerId)
+        .call.peer.ballots.query({ after, limit: PAGE_ENTRIES });
+      await this.#catalog.inherit(ballots);
+      const last = ballots.accepted[PAGE_ENTRIES - 1];
+      if (last === undefined) break;
+      after = last.partition;
+    }
+    await this.#fetchAll(peerId);
   }
 
   async #fetchAll(peerId: string): Promise<void> {

@@ -2,8 +2,10 @@
  * This node's catalog: core's state of it, kept in the store. One call after another, since each is decided by what those
  * before it have left, and answered when that is flushed.
  */
+
 import {
   type CatalogAcceptance,
+  type CatalogBallots,
   type CatalogEntry,
   type CatalogPromise,
   type CatalogSeal,
@@ -20,6 +22,7 @@ import {
   type Version,
 } from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
+import { adoptTrim } from '../anti-entropy/adopt-trim.js';
 import type { Placement } from '../membership/placement.js';
 import type { CatalogAnswer, CatalogQuestion } from './catalog-question.js';
 import { PlacedWrites } from './placed-writes.js';
@@ -148,6 +151,15 @@ export class Catalog {
     };
   }
 
+  /** After the requests that arrived before. */
+  ballots(after: string, limit: number): Promise<CatalogBallots> {
+    return this.#inTurn(async () => this.#state.ballots(after, limit));
+  }
+
+  inherit(ballots: CatalogBallots): Promise<void> {
+    return this.#inTurn(() => this.#keep(this.#state.inherit(ballots)));
+  }
+
   #seal(counter: number): Promise<CatalogSeal> {
     return this.#inTurn(async () => {
       this.#expectVote();
@@ -246,6 +258,7 @@ export class Catalog {
   }
 
   async #trimTo(entries: Iterable<CatalogEntry>): Promise<void> {
-    for (const { partition, floor } of entries) if (floor > 0) await this.#store.trim(partition, floor);
+    for (const { partition, floor } of entries)
+      if (floor > 0) await adoptTrim(this.#store, { partition, counter: floor });
   }
 }

@@ -39,6 +39,7 @@ const DECIDED_WITHIN_MS = 3000;
 
 export class EntryChanger {
   readonly #options: EntryChangerOptions;
+  readonly #inFlight = new Set<CatalogChange>();
 
   constructor(options: EntryChangerOptions) {
     this.#options = options;
@@ -60,6 +61,7 @@ export class EntryChanger {
       listsFor: (entry) => this.#listsFor(entry),
     });
     const untilMs = timers.now() + DECIDED_WITHIN_MS;
+    this.#inFlight.add(change);
     let step: ChangeStep | undefined = change.start();
     try {
       while (step !== undefined && step.need !== 'nothing') {
@@ -68,8 +70,14 @@ export class EntryChanger {
       }
     } catch (thrown) {
       throw change.isInDoubt ? this.#failureOf(partition, 'unknown', thrown) : thrown;
+    } finally {
+      this.#inFlight.delete(change);
     }
     if (step !== undefined && step.outcome !== 'changed') throw this.#failureOf(partition, step.outcome);
+  }
+
+  storeReplaced(nodeId: string): void {
+    for (const change of this.#inFlight) change.storeReplaced(nodeId);
   }
 
   /** Ends what is undecided about an entry: what a majority may have accepted comes into force, and nothing else. */

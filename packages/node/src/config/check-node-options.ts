@@ -28,6 +28,7 @@ type OptionTable = {
 const OPTIONS: OptionTable = {
   id: 'other',
   dataDir: 'other',
+  recover: 'other',
   store: 'other',
   notes: 'other',
   listen: 'other',
@@ -87,10 +88,12 @@ export function checkNodeOptions(options: NodeOptions | LoneNodeOptions): NodeOp
 }
 
 /** A node has one place for its records, and what concerns the disk below a data folder goes with that alone. */
-function checkStoreOptions({ store, notes, dataDir, scrub }: LoneNodeOptions | NodeOptions): void {
+function checkStoreOptions({ store, notes, dataDir, scrub, recover }: LoneNodeOptions | NodeOptions): void {
   const refuse = (what: string) => {
     throw new MendlogError('BAD_CONFIG', what);
   };
+  if (recover !== undefined && typeof recover !== 'boolean')
+    refuse(`recover is ${JSON.stringify(recover)}: expected true or false`);
   if (store === undefined) {
     if (notes !== undefined) refuse('notes belong to a store that you give: the folder dataDir has its own');
     return;
@@ -99,6 +102,7 @@ function checkStoreOptions({ store, notes, dataDir, scrub }: LoneNodeOptions | N
     refuse('store is no store: expected an engine that passes storeConformance');
   if (dataDir !== undefined)
     refuse('store and dataDir are two places for the same records: leave one of them out');
+  if (recover === true) refuse('recover needs a dataDir: to recover a custom store, give it a new storeId');
   if (scrub !== undefined) refuse('scrub checks the files of a dataDir, and not a store that you give');
 }
 

@@ -68,6 +68,11 @@ export class NodeCoordinator {
     return this.#core.reads.queued;
   }
 
+  /** No write is queued or in flight. */
+  get isIdle(): boolean {
+    return this.#core.writes.isIdle;
+  }
+
   /** More comes than goes: what can wait is to wait. */
   get isBusy(): boolean {
     return this.#core.writes.isOverloaded || this.#core.reads.isOverloaded;

@@ -11,8 +11,10 @@ import {
   type WritePorts,
 } from '@mendlog/core';
 import { timers } from '@mendlog/transport/timers';
+import { adoptTrim } from '../anti-entropy/adopt-trim.js';
 import type { HintKeeper } from '../hints/hint-keeper.js';
 import type { Log } from '../log.js';
+import type { Acknowledgement, RunPosition } from '../membership/greeting.js';
 import type { Peers } from '../membership/peers.js';
 import type { Placement } from '../membership/placement.js';
 import { timeLeftMs } from '../request-caller.js';
@@ -37,6 +39,8 @@ export interface WriteAdapterOptions {
   /** Has the replicas of these partitions compared. */
   readonly mayDiffer: (partitions: readonly string[]) => void;
   readonly traced: TracedWork;
+  /** Receives the position that a peer reports with an acknowledgement. */
+  readonly onAcknowledged?: (nodeId: string, position: RunPosition | undefined) => void;
 }
 
 /** After this long everybody is asked for their counters, and the next group commit may begin. */
@@ -93,12 +97,13 @@ export function writePorts(
     send: (
       peer: PeerCalls,
       how: { readonly timeoutMs: number; readonly traceparent: string | undefined },
-    ) => Promise<Pick<ApplyResult, 'trimmed' | 'fenced'> | undefined>,
+    ) => Promise<Acknowledgement | undefined>,
   ) => {
     try {
       const stored = await traced.run('store', { node, parts: () => buffersOf(groups) }, (traceparent) =>
         send(peers.connectionTo(node).call.peer, { timeoutMs: writeTimeoutMs, traceparent }),
       );
+      options.onAcknowledged?.(node, stored?.position);
       if (stored === undefined) writes().proposalRefused(commit, node);
       else writes().stored(commit, node, stored);
     } catch (thrown) {
@@ -181,7 +186,7 @@ export function writePorts(
     mayDiffer,
     keepHint: (hint) => void hints.keep(hint),
     takeOverTrim({ partition, trimmedTo }) {
-      store.trim(partition, trimmedTo).catch((error: unknown) => {
+      adoptTrim(store, { partition, counter: trimmedTo }).catch((error: unknown) => {
         log.warn('a trim watermark could not be taken over', { partition, error });
       });
     },

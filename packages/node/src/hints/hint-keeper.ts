@@ -82,9 +82,9 @@ export class HintKeeper {
     }
   }
 
-  /** Whether hints wait for a node that is alive. */
-  get isReplaying(): boolean {
-    return this.#counts.targets.some((target) => this.#options.peers.isAlive(target));
+  /** The nodes that hints are waiting for. */
+  get targets(): readonly string[] {
+    return this.#counts.targets;
   }
 
   stats(): HintSummary {

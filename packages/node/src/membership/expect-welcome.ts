@@ -1,4 +1,5 @@
 /** Whether a node that starts may go on: not where its peers refuse it, since it would serve something else than they do. */
+import { majorityOf } from '@mendlog/core';
 import { timers } from '@mendlog/transport/timers';
 import type { Peers } from './peers.js';
 
@@ -15,6 +16,9 @@ export async function expectWelcome(peers: Peers): Promise<void> {
     const welcoming = peers.nodeIds.filter((nodeId) => peers.isAlive(nodeId)).length;
     // Of nodes that start together with different settings the fewer ones give way.
     if (ofLayout[0] !== undefined && ofLayout.length >= welcoming) throw ofLayout[0];
+    // Fewer must not keep a cluster from restarting. Without a majority the node runs, and has no quorum with them.
+    const ofCluster = refusals.filter(({ details }) => details.refused === 'cluster');
+    if (ofCluster.length >= majorityOf(peers.nodeIds.length)) throw ofCluster[0];
     const ofTwin = refusals.find(({ details }) => details.refused === 'twin');
     if (ofTwin === undefined) return;
     if (timers.now() >= untilMs) throw ofTwin;

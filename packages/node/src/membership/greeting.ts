@@ -1,8 +1,32 @@
 /** What nodes tell each other with each heartbeat. */
-import type { ClockNote, ClusterLayout, Greeting, Welcome } from '@mendlog/core';
+
+import type {
+  ApplyResult,
+  ClockNote,
+  ClusterClaim,
+  ClusterLayout,
+  Greeting,
+  StorePosition,
+  Welcome,
+} from '@mendlog/core';
+
+/** Missing from earlier releases, and from nodes with a custom engine. */
+export interface HistoryFields {
+  readonly cluster?: ClusterClaim | undefined;
+  readonly position?: StorePosition | undefined;
+  /** The last position that the sender saw of the receiver's store. */
+  readonly seen?: StorePosition | undefined;
+}
+
+export type RunPosition = Omit<StorePosition, 'storeId'>;
+
+/** A replica's response to a write. */
+export interface Acknowledgement extends ApplyResult {
+  readonly position?: RunPosition | undefined;
+}
 
 /** Of itself. Those of earlier releases leave out what is optional. */
-export interface PeerGreeting extends Greeting {
+export interface PeerGreeting extends Greeting, HistoryFields {
   readonly node: string;
   /** Random, and another one after each start. */
   readonly process?: string | undefined;
@@ -12,7 +36,7 @@ export interface PeerGreeting extends Greeting {
 }
 
 /** What a node answers to a heartbeat. */
-export interface Heartbeat extends Welcome {
+export interface Heartbeat extends Welcome, HistoryFields {
   readonly node: string;
   /** The digest of its catalog, one row of 24 bytes. */
   readonly catalog: Uint8Array;
@@ -25,15 +49,10 @@ export interface Heartbeat extends Welcome {
   readonly layout?: ClusterLayout;
   /** It answers `sides`, `wholes`, `fill` and `stretch`; a node of an earlier release does not. */
   readonly exchanges?: true;
-  /** Where it watches roots, and answers `buckets`. */
-  readonly roots?: ToldRoots | undefined;
-}
-
-export interface ToldRoots {
-  /** Of the quiet partitions that it shares with whoever asks. */
-  readonly sum: number;
-  /** No partition is left out of the sum. */
-  readonly isQuiet: boolean;
-  /** It is being filled, or has hints for a node that is alive. */
-  readonly isHealing: boolean;
+  /** It responds to `ballots` and `placeholders`, and raises a purge watermark only when it holds all below it. */
+  readonly hasSafeRecovery?: true;
+  /** It runs the divergence detector, and responds to `verify`. */
+  readonly hasFingerprints?: boolean;
+  /** The nodes that its hints are waiting for. */
+  readonly hintsFor?: readonly string[];
 }

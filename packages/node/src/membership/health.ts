@@ -33,7 +33,7 @@ export interface HealthSources {
 
 /**
  * While every partition has a quorum that is alive and votes, the cluster is DEGRADED at worst, not DOWN. It is UP only where
- * every node has said that it votes and that its disk takes writes, and no clock is wrong.
+ * every node has said that it votes and that its disk takes writes, no clock is wrong, and nothing is corrupt.
  */
 export async function healthOf({
   peers,
@@ -55,9 +55,8 @@ export async function healthOf({
   ).length;
   const isSound =
     out === 0 &&
-    nodes.every(
-      ({ disk, isSilent, clockAheadMs }) =>
-        disk === undefined && isSilent !== true && clockAheadMs === undefined,
+    nodes.every(({ disk, isSilent, clockAheadMs, lostRecords, isIndexCorrupt }) =>
+      [disk, isSilent, clockAheadMs, lostRecords, isIndexCorrupt].every((problem) => problem === undefined),
     );
   const quorumEverywhere = out <= placement.replicationFactor - majorityOf(placement.replicationFactor);
   return { status: isSound ? 'UP' : quorumEverywhere ? 'DEGRADED' : 'DOWN', nodes };

@@ -4,27 +4,32 @@
  *
  * Not flushed: an older time, and none, keep records longer.
  */
+
 import { readFileSync } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { decodeFrame, type Store, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
+import { z } from 'zod';
+import { checkedJson, parseCheckedJson } from '../storage/data-folder/checked-json.js';
 
 const FILE = 'clock.json';
+const ClockFile = z.strictObject({ sureMs: z.number() });
 const LAST_RECORD = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1, descending: true };
 
 export async function keepTime(dataDir: string, sureMs: number): Promise<void> {
   const path = join(dataDir, FILE);
-  await writeFile(`${path}.new`, `${JSON.stringify({ sureMs })}\n`);
+  await writeFile(`${path}.new`, checkedJson(FILE, { sureMs }));
   await rename(`${path}.new`, path);
 }
 
-export function timeInFolder(dataDir: string): number | undefined {
+export function timeInFolder(dataDir: string, onDamage: (what: string) => void): number | undefined {
+  let text = '';
   try {
-    const kept: unknown = JSON.parse(readFileSync(join(dataDir, FILE), 'utf8'));
-    const isTime = typeof kept === 'object' && kept !== null && 'sureMs' in kept;
-    return isTime && typeof kept.sureMs === 'number' ? kept.sureMs : undefined;
+    text = readFileSync(join(dataDir, FILE), 'utf8');
+    return ClockFile.parse(parseCheckedJson(FILE, text, ClockFile)).sureMs;
   } catch {
-    // Missing, or cut short by a power cut.
+    // A power cut may leave it missing or empty.
+    if (text !== '') onDamage(`${FILE} is corrupt and is ignored`);
     return undefined;
   }
 }

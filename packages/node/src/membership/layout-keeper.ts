@@ -28,23 +28,29 @@ export async function checkLayout(
 ): Promise<void> {
   const before = notes.layout();
   const isNew = store.voteNote()?.storeId !== store.storeId;
+  // Whatever was done under a layout that was accepted, the node starts with it again.
+  if (before !== undefined && layoutText(before.running ?? before) === layoutText(layout)) return;
   let known: KnownLayout = layout;
   if (before !== undefined) {
     const own = store.catalog().filter(({ exists }) => exists);
     const ownFactors = own.flatMap(({ options }) => options.replicationFactor ?? []);
     const facts = { ownFactors, isNew };
-    const change = layoutChange(before, layout, facts);
+    const { running } = before;
+    const ofOlder = layoutChange(before, layout, facts);
+    const isUnsafeForNewer =
+      ofOlder !== 'unsafe' && running !== undefined && layoutChange(running, layout, facts) === 'unsafe';
+    const change = isUnsafeForNewer ? 'unsafe' : ofOlder;
     // A new store compares itself with others before it votes, and needs no other caution.
-    if (change === 'safe' && !isNew) return;
-    if (change === 'none') known = { ...before, ...layout };
+    if (change === 'safe' && !isNew) known = { ...before, running: layout };
+    if (change === 'none') known = { ...before, ...layout, running: undefined };
     if (change === 'unsafe') {
       if (store.partitions().some(({ records }) => records > 0))
-        throw refusal(place, [before, layout], facts);
+        throw refusal(place, [isUnsafeForNewer ? running : before, layout], facts);
       // Others may have records of partitions that this store is a new replica of.
       if (!isNew) await store.putVoteNote({ storeId: '', known: {} });
     }
   }
-  if (before !== undefined && layoutText(before) === layoutText(layout)) return;
+
   await notes.putLayout(known).catch((cause: unknown) => {
     // On a full disk a node serves what it has, and remembers this another time.
     if (toMendlogError(cause).code !== 'DISK_FULL') throw cause;

@@ -11,6 +11,12 @@ export interface WithoutVote {
   readonly waitsFor: string[];
 }
 
+/** Corrupt records of which no replica has an intact copy. */
+export interface LostRecords {
+  readonly count: number;
+  readonly first: { readonly partitionId: string; readonly version: string }[];
+}
+
 export interface NodeTotals {
   readonly partitions: number;
   readonly records: number;
@@ -18,6 +24,9 @@ export interface NodeTotals {
   readonly withoutVote?: WithoutVote | undefined;
   /** Why its disk refuses writes. */
   readonly disk?: DiskTrouble | undefined;
+  readonly lostRecords?: LostRecords | undefined;
+  /** A restart rebuilds the index. */
+  readonly isIndexCorrupt?: true | undefined;
   /** Other machines reach it, and nobody there needs a token. */
   readonly isOpen?: true | undefined;
 }

@@ -24,7 +24,9 @@ export interface PeersOptions {
   readonly otherKeys?: readonly ConnectionKey[];
   readonly log: Log;
   /** What peers are told of this node; a gateway is none. */
-  readonly greeting?: () => PeerGreeting;
+  readonly greeting?: (nodeId: string) => PeerGreeting;
+  /** Checks a response before its peer counts as alive. Throws to refuse the peer. */
+  readonly admit?: (heartbeat: Heartbeat) => void;
   readonly heartbeatMs?: number;
   readonly deadAfterMs?: number;
 }
@@ -212,7 +214,7 @@ export class Peers {
     if (peer.beating) return;
     peer.beating = true;
     try {
-      const greeting = this.#options.greeting?.();
+      const greeting = this.#options.greeting?.(peer.id);
       const input = {
         ...(this.#announced ? { from: this.self } : {}),
         ...(greeting === undefined ? {} : { store: greeting }),
@@ -223,6 +225,7 @@ export class Peers {
       });
       peer.refusal = undefined;
       if (heartbeat.node === peer.id) {
+        this.#options.admit?.(heartbeat);
         peer.silentTicks = 0;
         this.#setAlive(peer, peer.connection.isOpen && !this.#isTwin);
         for (const listener of this.#heartbeatListeners) listener(peer.id, heartbeat, askedMs);

@@ -30,6 +30,7 @@ export interface MetricSources {
   jobs(): Readonly<Record<string, number>>;
   /** How long the longest waiting job has waited; 0 where none waits. */
   oldestPendingJobMs(): number;
+  unverifiedMs(): number;
   cachedTrees(): number;
   scrub(): ScrubCounts;
   /** Connections that were ended since the start, by reason. */
@@ -113,6 +114,11 @@ export function registerStateGauges(registry: Registry, sources: MetricSources):
     'mendlog_reconciliation_oldest_pending_seconds',
     'How long the longest waiting anti-entropy job has waited',
     () => sources.oldestPendingJobMs() / 1000,
+  );
+  gauge(
+    'mendlog_unverified_age_seconds',
+    'Age of the oldest data that has not been verified against all other replicas',
+    () => sources.unverifiedMs() / 1000,
   );
   gauge(
     'mendlog_damaged_records',

@@ -1,5 +1,7 @@
 /** What this node does for its peers: it answers from the local store, and coordinates what they forward. */
+
 import {
+  type ApplyResult,
   answerItems,
   answerSymbols,
   type ClusterLayout,
@@ -9,6 +11,7 @@ import {
   encodeItems,
   encodePacked,
   framesOf,
+  MendlogError,
   pagesOf,
   type Store,
   sideSummary,
@@ -17,10 +20,13 @@ import {
   wholePartitions,
 } from '@mendlog/core';
 import type { TokenKeeper } from '../access/token-keeper.js';
+import { adoptTrim } from '../anti-entropy/adopt-trim.js';
 import type { AntiEntropy } from '../anti-entropy/anti-entropy.js';
+import type { CorruptionStore } from '../anti-entropy/corrupt-records.js';
+import { type FingerprintSource, fingerprintResponse } from '../anti-entropy/fingerprint-check.js';
 import { packWholes, storeWholes, unpackWholes } from '../anti-entropy/packed-wholes.js';
+import type { PurgeAdoption } from '../anti-entropy/purge-adoption.js';
 import { purgeDigest } from '../anti-entropy/purge-digest.js';
-import type { RootWatch } from '../anti-entropy/root-watch.js';
 import type { Answers } from '../calls/answers.js';
 import type { NodeHistory } from '../calls/cluster/procedures.js';
 import type { peer } from '../calls/peer/procedures.js';
@@ -31,9 +37,12 @@ import type { NodeCoordinator } from '../coordinator/node-coordinator.js';
 import { packOutcomes } from '../coordinator/packed-outcomes.js';
 import { packPages } from '../coordinator/packed-pages.js';
 import { timeRangesOf } from '../coordinator/time-ranges.js';
+import type { HintKeeper } from '../hints/hint-keeper.js';
 import { inPieces } from '../in-pieces.js';
 import type { Admission } from '../membership/admission.js';
 import type { Clocks } from '../membership/clocks.js';
+import type { Acknowledgement } from '../membership/greeting.js';
+import type { HistoryChecks } from '../membership/history-checks.js';
 import type { NodeTotals } from '../membership/node-totals.js';
 import type { Peers } from '../membership/peers.js';
 import { treeView } from '../merkle/compare.js';
@@ -60,7 +69,12 @@ export interface ReplicaOptions {
   readonly trees: MerkleTrees;
   readonly merkle: MerkleService;
   readonly antiEntropy: AntiEntropy;
-  readonly rootWatch: RootWatch | undefined;
+  readonly purges: PurgeAdoption;
+  readonly disk: CorruptionStore;
+  readonly hints: HintKeeper;
+  /** Set if this node runs the divergence detector. */
+  readonly fingerprints: FingerprintSource | undefined;
+  readonly historyChecks: HistoryChecks | undefined;
   readonly ledger: PartitionLedger;
   readonly votes: VoteKeeper;
   readonly tokens: TokenKeeper;
@@ -70,13 +84,19 @@ export interface ReplicaOptions {
 
 export function createReplica(options: ReplicaOptions): Answers<typeof peer> {
   const { nodeId, process, layout, store, kernel, peers, clocks, admission, catalog, changes } = options;
-  const { coordinator, trees, merkle, antiEntropy, rootWatch, votes, tokens, totals, history } = options;
+  const { coordinator, trees, merkle, antiEntropy, votes, tokens, totals, history } = options;
+  const { purges, disk, hints, fingerprints, historyChecks } = options;
+  const acknowledged = (result: ApplyResult): Acknowledgement => ({
+    ...result,
+    position: historyChecks?.position,
+  });
   const roots = new RootPages(store);
 
   return {
     async heartbeat({ from, store: greeting }) {
       if (greeting !== undefined) await admission.expectPeer(greeting);
       if (from !== undefined) peers.heardFrom(from);
+      if (greeting !== undefined) historyChecks?.onRequest(greeting);
       const welcome =
         greeting === undefined
           ? { ...votes.greeting, knows: 'another' as const }
@@ -89,7 +109,10 @@ export function createReplica(options: ReplicaOptions): Answers<typeof peer> {
         process,
         layout,
         exchanges: true,
-        roots: greeting && rootWatch?.tell(greeting.node),
+        hasSafeRecovery: true,
+        hasFingerprints: fingerprints !== undefined,
+        hintsFor: hints.targets,
+        ...historyChecks?.fieldsFor(greeting?.node),
         ...welcome,
       };
     },
@@ -105,21 +128,21 @@ export function createReplica(options: ReplicaOptions): Answers<typeof peer> {
     },
     store: ({ packed, source, replicas }) =>
       source === undefined
-        ? catalog.writes.apply(decodePacked(packed), [], replicas)
+        ? catalog.writes.apply(decodePacked(packed), [], replicas).then(acknowledged)
         : store.apply(decodePacked(packed), [], source),
     async propose({ packed, replicas }) {
       const groups = decodePacked(packed);
       if (!coordinator.accepts(groups)) return { stored: undefined };
-      return { stored: await catalog.writes.apply(groups, [], replicas) };
+      return { stored: acknowledged(await catalog.writes.apply(groups, [], replicas)) };
     },
     replay: ({ packed, source }) => store.apply(decodePacked(packed), [], source),
 
-    trim: ({ partition, counter, retried }) => store.trim(partition, counter, retried),
+    trim: (trim) => adoptTrim(store, trim),
     retriedAppends: ({ partition }) => ({ packed: store.retriedAppends(partition) }),
     fence: async ({ partition, counter, purgedTo }) => ({
       raised: await store.fence(partition, counter, purgedTo),
     }),
-    purge: ({ partition, counter }) => store.purge(partition, counter),
+    purge: async ({ partition, counter }) => void (await purges.raise(partition, counter)),
     purgeDigest: (asked) => purgeDigest(store, kernel, asked),
 
     list: ({ ranges, asVote, replicas }) => ({
@@ -175,7 +198,13 @@ export function createReplica(options: ReplicaOptions): Answers<typeof peer> {
     rows: ({ partition, level, ranges }) => ({ rows: store.rows(partition, level, ranges) }),
     root: ({ partition }) => sideSummary(store, partition),
     roots: ({ after, limit }) => ({ roots: roots.page(after, limit) }),
-    buckets: ({ from, sums, first }) => ({ buckets: rootWatch?.listDiffering(from, sums, first) ?? [] }),
+    async verify(request) {
+      if (fingerprints === undefined)
+        throw new MendlogError('NOT_FOUND', `${nodeId} does not compare fingerprints`);
+      await catalog.writes.settled();
+      return fingerprintResponse(store, fingerprints, request);
+    },
+    placeholders: ({ partition, versions }) => ({ placeholders: disk.placeholders(partition, versions) }),
     held: ({ after }) => heldChanges(options, after),
     tree: ({ partition, reach }) => treeView(trees, { store }, partition, reach),
     compare: ({ partition, other }) => merkle.compare(partition, other),
@@ -187,6 +216,7 @@ export function createReplica(options: ReplicaOptions): Answers<typeof peer> {
       entries: catalog.page(after, limit),
       forgottenTo: catalog.forgottenTo,
     }),
+    ballots: ({ after, limit }) => catalog.ballots(after, limit),
     mergeCatalog: (question) => catalog.answer(question),
     tokens: () => ({ tokens: tokens.tokens }),
     learnTokens: ({ tokens: told }) => tokens.learn(told),

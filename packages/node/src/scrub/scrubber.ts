@@ -1,14 +1,13 @@
 /**
- * Walks the store at low priority, again and again, and checks what lies on disk. A record that the disk has
- * changed is read at QUORUM: another replica answers, and gives the record back.
+ * Walks the store at low priority, again and again, and checks what lies on disk. The store marks what is
+ * corrupt, and anti-entropy/corrupt-records.ts repairs it.
  *
- *   every TICK_MS: steps, until the tick's share of bytes or time is used up --> damaged records --> read
+ *   every TICK_MS: steps, until the tick's share of bytes or time is used up
  */
 
-import { formatVersion, LIMITS, toMendlogError, type Version, type VersionRange } from '@mendlog/core';
+import { formatVersion, toMendlogError, type Version } from '@mendlog/core';
 import { timers } from '@mendlog/transport/timers';
 import type { Log } from '../log.js';
-import type { AskedLevel } from '../record-service.js';
 import type { IntegrityFinding, IntegrityStep } from '../storage/integrity/integrity-finding.js';
 
 /** What a scrub needs of a store. */
@@ -26,7 +25,7 @@ export interface ScrubOptions {
 
 interface ScrubberOptions extends ScrubOptions {
   readonly store: ScrubbedStore;
-  readonly read: (partition: string, ranges: readonly VersionRange[], level: AskedLevel) => Promise<unknown>;
+
   readonly log: Log;
 }
 
@@ -43,9 +42,8 @@ export interface ScrubCounts {
 const TICK_MS = 100;
 /** A tick ends then, whatever is left of its bytes: others have the thread. One step takes well below a millisecond. */
 const TICK_WORK_MS = 5;
-/** Damaged records that are asked for at once, and how long those that did not come wait. */
-const REPAIRS_MAX = 64;
-const REPAIR_PAUSE_MS = 10_000;
+
+const ERROR_PAUSE_MS = 10_000;
 
 export class Scrubber {
   readonly #options: ScrubberOptions;
@@ -55,10 +53,6 @@ export class Scrubber {
   #walks = 0;
   #records = 0;
   readonly #found = { record: 0, entry: 0, index: 0 };
-  /** Records that the latest repair was about. */
-  readonly #asked = new Set<string>();
-  #repairing: Promise<void> | undefined;
-  #repairsAtMs = 0;
 
   constructor(options: ScrubberOptions) {
     this.#options = options;
@@ -71,9 +65,8 @@ export class Scrubber {
     return { walks: this.#walks, records: this.#records, found: { ...this.#found }, damaged };
   }
 
-  async close(): Promise<void> {
+  close(): void {
     timers.clearInterval(this.#timer);
-    await this.#repairing;
   }
 
   #tick(): void {
@@ -81,14 +74,9 @@ export class Scrubber {
       if (timers.now() >= this.#beginsAtMs) this.#work();
     } catch (thrown) {
       this.#steps = undefined;
-      this.#beginsAtMs = timers.now() + Math.max(this.#options.pauseMs, REPAIR_PAUSE_MS);
+      this.#beginsAtMs = timers.now() + Math.max(this.#options.pauseMs, ERROR_PAUSE_MS);
       this.#options.log.warn('the scrub met an error', { error: toMendlogError(thrown).message });
     }
-    if (timers.now() < this.#repairsAtMs) return;
-    // Those too that a read has found.
-    this.#repairing ??= this.#repair().finally(() => {
-      this.#repairing = undefined;
-    });
   }
 
   #work(): void {
@@ -115,41 +103,11 @@ export class Scrubber {
     this.#found[finding.kind]++;
     if (finding.kind === 'record') {
       const { partition, version } = finding;
-      // What is found for the first time does not wait for those that could not be repaired.
-      if (!this.#asked.has(`${partition} ${formatVersion(version)}`)) this.#repairsAtMs = 0;
+
       log.warn('the disk has changed a record', { partition, version: formatVersion(version) });
     } else if (finding.kind === 'entry') {
       log.warn('the disk has changed an entry of the log', { arrival: finding.arrival });
     } else log.warn('the index is wrong and is made anew at the next start', { what: finding.what });
-  }
-
-  async #repair(): Promise<void> {
-    const { store, read, log } = this.#options;
-    const damaged = store.damaged();
-    if (damaged.length === 0) return;
-    let left = REPAIRS_MAX;
-    this.#asked.clear();
-    // Not the same ones each time: some may be nobody's to give back.
-    for (const { partition, versions } of damaged.toSorted(() => Math.random() - 0.5)) {
-      const from = Math.floor(Math.random() * Math.max(1, versions.length - left + 1));
-      const asked = versions.slice(from, from + left);
-      left -= asked.length;
-      if (asked.length === 0) break;
-      for (const version of asked) this.#asked.add(`${partition} ${formatVersion(version)}`);
-      // Whatever comes of it: what nobody can give back is not asked for without end.
-      this.#repairsAtMs = timers.now() + REPAIR_PAUSE_MS;
-      const ranges = asked.map((version) => ({ from: version, to: version, limit: LIMITS.rangesMax }));
-      try {
-        await read(partition, ranges, 'QUORUM');
-      } catch (thrown) {
-        log.debug('a damaged record cannot be repaired yet', {
-          partition,
-          error: toMendlogError(thrown).message,
-        });
-      }
-    }
-    // A full batch of which something came is followed by the next one at once.
-    if (left === 0 && recordsOf(store.damaged()) < recordsOf(damaged)) this.#repairsAtMs = 0;
   }
 }
 

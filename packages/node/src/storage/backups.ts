@@ -1,9 +1,10 @@
 /** The backups that are made of a store, which end when it is closed. */
+
 import { join } from 'node:path';
 import type { Store } from '@mendlog/core';
 import { type BackupOptions, backUpStore } from '../backup/back-up-store.js';
 import type { BackupManifest } from '../backup/manifest.js';
-import { secretCheckOf } from './data-folder/meta.js';
+import type { OpenMeta } from './data-folder/open-meta.js';
 import type { IndexFollower } from './index/index-follower.js';
 import { isMarkedForRebuild, markForRebuild } from './index/open-index.js';
 import type { VersionIndex } from './index/version-index.js';
@@ -12,7 +13,7 @@ import type { ArrivalLog } from './log/arrival-log.js';
 interface BackupsOptions {
   readonly dataDir: string;
   readonly nodeId: string;
-  readonly storeId: string;
+  readonly meta: OpenMeta;
   readonly log: ArrivalLog;
   readonly index: VersionIndex;
   readonly follower: IndexFollower;
@@ -31,13 +32,16 @@ export class Backups {
   }
 
   async make(folder: string, options: BackupOptions): Promise<BackupManifest> {
-    const { dataDir, nodeId, storeId, log, index, follower, open, closing } = this.#options;
+    const { dataDir, nodeId, meta, log, index, follower, open, closing } = this.#options;
+    const { storeId, secretCheck, cluster } = meta.current;
     const source = {
       dataDir,
       nodeId,
       storeId,
       logId: log.id,
-      secretCheck: secretCheckOf(dataDir),
+      secretCheck,
+      cluster,
+      complete: log.side.voteNote()?.storeId === storeId,
       holdEntries: () => follower.holdEntries(),
       copyIndex: (to: string) => index.copyTo(to),
       copyLog: (to: string) => log.copyTo(to),

@@ -9,12 +9,14 @@
  * partitions; what scatters is the index, small and made in larger steps. The index follows the log and
  * can be made anew from it; docs/storage.md has the layout and what each part guarantees.
  */
+
 import {
   type ApplyResult,
   type ArrivalCursor,
   type Arrived,
   type CatalogSlot,
   type DigestKernel,
+  type DiscardRecords,
   type HintBatch,
   type Job,
   type KnownLayout,
@@ -34,17 +36,20 @@ import { Backups } from './backups.js';
 import { type DataDirLock, lockDataDir } from './data-folder/data-dir-lock.js';
 import { handOver } from './data-folder/folder-owner.js';
 import { dataDirError, makeDataDir } from './data-folder/make-data-dir.js';
+import type { Fingerprints } from './fingerprints.js';
 import type { VersionIndex } from './index/version-index.js';
 import { IntegrityCheck } from './integrity/integrity-check.js';
 import type { IntegrityStep } from './integrity/integrity-finding.js';
 import { type IntegrityReport, reportOf } from './integrity/integrity-report.js';
+import { type Placeholder, placeholdersOf } from './integrity/placeholders.js';
 import type { DiskTrouble } from './lmdb/disk-watch.js';
 import type { ArrivalLog } from './log/arrival-log.js';
-import { type LmdbStoreOptions, openParts, type StoreParts } from './open-parts.js';
+import { openParts, type StoreParts } from './open-parts.js';
 import { StoreReads } from './reads/store-reads.js';
+import type { StoreLineage } from './store-lineage.js';
+import type { LmdbStoreOptions } from './store-options.js';
 
 export class LmdbStore extends StoreReads implements Store {
-  readonly storeId: string;
   readonly #kernel: DigestKernel;
   readonly #lock: DataDirLock;
   readonly #parts: StoreParts;
@@ -93,8 +98,8 @@ export class LmdbStore extends StoreReads implements Store {
     const closing = new AbortController();
     const parts = openParts(options, { opened, checkOpen: () => checkOpen(closing) });
     super(parts.partitions, parts.reader, kernel);
-    const { storeId, log, index, follower } = parts;
-    this.storeId = storeId;
+    const { meta, log, index, follower } = parts;
+
     this.#kernel = kernel;
     this.#lock = lock;
     this.#parts = parts;
@@ -102,13 +107,30 @@ export class LmdbStore extends StoreReads implements Store {
     this.#backups = new Backups({
       dataDir,
       nodeId,
-      storeId,
+      meta,
       log,
       index,
       follower,
-      open: (folder, onDamage) => LmdbStore.open({ ...options, dataDir: folder, onDamage }),
+      open: (folder, onDamage) => LmdbStore.open({ ...options, dataDir: folder, onDamage, recover: false }),
       closing: closing.signal,
     });
+  }
+
+  get storeId(): string {
+    return this.lineage.storeId;
+  }
+
+  get lineage(): StoreLineage {
+    return this.#parts.lineage;
+  }
+
+  get fingerprints(): Pick<Fingerprints, 'current' | 'unknown'> {
+    return this.#parts.fingerprints;
+  }
+
+  /** Resolves when the purges that a crash interrupted are finished: a node serves nothing before. */
+  async ready(): Promise<void> {
+    await this.#parts.ready;
   }
 
   apply(
@@ -129,6 +151,36 @@ export class LmdbStore extends StoreReads implements Store {
 
   purge(partition: string, counter: number): Promise<void> {
     return this.#parts.watermarks.purge(partition, counter);
+  }
+
+  adoptPurge(
+    partition: string,
+    counter: number,
+    reconcile: (discard: DiscardRecords) => Promise<void>,
+  ): Promise<void> {
+    return this.#parts.watermarks.adoptPurge(partition, counter, reconcile);
+  }
+
+  placeholders(partition: string, versions: readonly Version[]): Placeholder[] {
+    const state = this.#parts.partitions.getLogged(partition);
+    return state === undefined ? [] : placeholdersOf(this.#parts, state, versions);
+  }
+
+  applyPlaceholders(
+    partition: string,
+    placeholders: readonly Placeholder[],
+    source: RecordSource,
+  ): Promise<void> {
+    return this.#parts.writes.applyPlaceholders(partition, placeholders, source);
+  }
+
+  get isIndexCorrupt(): boolean {
+    return this.#parts.damage.isIndexCorrupt;
+  }
+
+  /** Resolves when the index has all that is written by now. */
+  indexed(): Promise<void> {
+    return this.#parts.writes.indexed();
   }
 
   cleaned(): Promise<void> {
@@ -269,6 +321,7 @@ export class LmdbStore extends StoreReads implements Store {
     await follower.stop();
     await log.close();
     await index.close();
+    this.lineage.close();
     watch.close();
     this.#lock.release();
   }

@@ -1,53 +1,36 @@
 /** Opens the parts of a store that lie in its folder, and puts them together. */
+
 import { join } from 'node:path';
-import { ArrivalListeners, type DigestKernel, LIMITS } from '@mendlog/core';
+import { ArrivalListeners, LIMITS } from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
-import { flushNames } from './data-folder/durable-file.js';
-import {
-  checkLogIsSame,
-  checkLogIsThere,
-  ensureMeta,
-  JOURNAL_FORMAT,
-  metaOfLog,
-  metaOfSecret,
-  noteJournal,
-} from './data-folder/meta.js';
+import type { OpenMeta } from './data-folder/open-meta.js';
+import { Fingerprints } from './fingerprints.js';
 import type { GoneRecords } from './index/change-writer.js';
 import { IndexFollower } from './index/index-follower.js';
-import { openFollowedIndex } from './index/open-index.js';
+import { markForRebuild, openFollowedIndex } from './index/open-index.js';
 import type { VersionIndex } from './index/version-index.js';
 import { DiskDamage } from './integrity/disk-damage.js';
-import { type DiskTrouble, DiskWatch } from './lmdb/disk-watch.js';
-import { ArrivalLog } from './log/arrival-log.js';
+import type { DiskWatch } from './lmdb/disk-watch.js';
+import type { ArrivalLog } from './log/arrival-log.js';
 import { recordAt } from './log/located-record.js';
+import { openLog } from './open-log.js';
 import { Partitions } from './partitions.js';
 import { RecordReader } from './reads/record-reader.js';
 import { TailReader } from './reads/tail-reader.js';
 import { Purges } from './removal/purges.js';
 import { RetriedAppends, retriedOf } from './removal/retried-appends.js';
 import { Watermarks } from './removal/watermarks.js';
+import { StoreLineage } from './store-lineage.js';
+import type { LmdbStoreOptions } from './store-options.js';
 import { LogCommits } from './writes/log-commits.js';
 import { RecordWrites } from './writes/record-writes.js';
 
-export interface LmdbStoreOptions {
-  readonly dataDir: string;
-  readonly nodeId: string;
-  readonly kernel: DigestKernel;
-  readonly secret: Uint8Array;
-  /** Where the node listens, for whoever finds its folder in use. */
-  readonly address?: string | undefined;
-  /** Bytes of records that are flushed and not indexed yet, at which writes wait; LIMITS.overlayBytesMax unless told. */
-  readonly overlayBytesMax?: number;
-  /** Told what is found of damage when the store opens, in a sentence. */
-  readonly onDamage?: (what: string) => void;
-  /** Told when the disk begins to refuse writes, and, with undefined, when it takes them again. */
-  readonly onDiskTrouble?: (trouble: DiskTrouble | undefined) => void;
-  /** Told why the journal could not be written or removed. Commits go to LMDB for a while. */
-  readonly onJournalFailure?: (cause: unknown) => void;
-}
-
 export interface StoreParts {
-  readonly storeId: string;
+  readonly meta: OpenMeta;
+  readonly lineage: StoreLineage;
+  readonly fingerprints: Fingerprints;
+  /** Resolves when the purges that a crash interrupted are finished. */
+  readonly ready: Promise<unknown>;
   readonly watch: DiskWatch;
   readonly log: ArrivalLog;
   readonly index: VersionIndex;
@@ -73,26 +56,8 @@ const NOTHING_GONE: GoneRecords = { trimmedTo: 0, purgedTo: 0, isPurged: () => f
 
 /** Throws LOG_DAMAGED for damage that was recognised, and for nothing else. */
 export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: OpeningOptions): StoreParts {
-  const { dataDir, nodeId, kernel, secret, onDamage, overlayBytesMax = LIMITS.overlayBytesMax } = options;
-  const meta = metaOfSecret(dataDir, ensureMeta(dataDir, nodeId), { kernel, secret });
-  checkLogIsThere(dataDir, meta);
-  const watch = new DiskWatch(options.onDiskTrouble);
-  const log = new ArrivalLog(join(dataDir, 'log'), kernel, {
-    watch,
-    onJournalFailure: options.onJournalFailure,
-    noteJournal: (isThere) => noteJournal(dataDir, isThere),
-  });
-  opened.add(log);
-  checkLogIsSame(dataDir, meta, log.id);
-  const setAside = join(dataDir, 'set-aside');
-  log.recover({
-    setAside,
-    isExpected: meta.format === JOURNAL_FORMAT,
-    onLoss: () => {
-      metaOfLog(dataDir, { logId: log.id, isPartLost: true });
-      onDamage?.('the journal is damaged or missing: some of the last records may be lost');
-    },
-  });
+  const { dataDir, kernel, secret, onDamage, overlayBytesMax = LIMITS.overlayBytesMax } = options;
+  const { meta, log, watch, onLoss } = openLog(options, (log) => opened.add(log));
   const partitions = new Partitions(log.partitions(), (partition) => partitionKey(kernel, secret, partition));
   const indexes = join(dataDir, 'index');
   const damage = new DiskDamage({ log, partitions, kernel, indexPath: join(indexes, log.id) });
@@ -104,6 +69,7 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
       watch,
       frameOf: (id, record) => damage.soundFrame(id, record),
       goneOf: (id) => partitions.byId(id) ?? NOTHING_GONE,
+      onCorrupt: (what) => damage.mark({ kind: 'index', what }),
       onDoubt: () => damage.mark({ kind: 'index', what: 'the disk has not flushed it' }),
     },
     followerOf: (index) =>
@@ -120,23 +86,36 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
         },
         keepTrimmed: (state, appends) => retried.keep(state, retriedOf(appends)),
       }),
+    isOutdated({ index, lost }) {
+      const isAhead = index.applied > log.lastArrival;
+      if (isAhead) onLoss('the log has lost its last commits');
+      if (lost.length === 0 || !partitions.logged().some(({ purgedTo }) => purgedTo > 0)) return isAhead;
+      // The lost records may be below a purge watermark, where peers would take their absence for a deletion.
+      markForRebuild(index.path);
+      log.commitSync(() => log.tables.resetPurges(() => true));
+      for (const { name, partition } of log.partitions()) partitions.get(name)?.load(partition);
+      return true;
+    },
     onOpened: (index) => opened.add(index),
     onDamage,
   });
-  // The meta names the log once that cannot be lost with its folders: before anything is acknowledged.
-  if (meta.logId !== log.id) flushNames(join(dataDir, 'log'));
   // The store id first: were the entries gone already, a store that dies here would not know what it lost.
-  const { storeId } = metaOfLog(dataDir, { logId: log.id, isPartLost: lost.length > 0 });
-  for (const arrival of lost) log.setAside(arrival, setAside);
-  if (lost.length > 0) onDamage?.(`${lost.length} entries of the log are lost, of unknown records`);
-
-  partitions.own(storeId);
+  if (lost.length > 0) onLoss(`${lost.length} entries of the log are lost, of unknown records`);
+  for (const arrival of lost) log.setAside(arrival, join(dataDir, 'set-aside'));
+  partitions.own(meta.current.storeId);
   const flushed = takeUpIndexed(partitions, { log, index });
   const reader = new RecordReader({ log, index, kernel, flushed });
-  const tail = new TailReader({ storeId, log, kernel, stateOf: (id) => partitions.byId(id) });
+  const lineage = new StoreLineage({ meta, log, partitions, flushed: () => reader.flushed });
+  const fingerprints = new Fingerprints(partitions, (state) => state.sums(reader.flushed, kernel).root);
+  const tail = new TailReader({
+    storeId: () => lineage.storeId,
+    log,
+    kernel,
+    stateOf: (id) => partitions.byId(id),
+  });
   const listeners = new ArrivalListeners();
   const arrivalEnd = () => tail.end(reader.flushed);
-  const commits = new LogCommits({ log, follower, reader, damage, listeners, arrivalEnd });
+  const commits = new LogCommits({ log, follower, reader, damage, listeners, fingerprints, arrivalEnd });
   const settled = () => commits.settled();
   const retried: RetriedAppends = new RetriedAppends({ log, index, follower, settled, kernel });
   const purges = new Purges({
@@ -152,13 +131,16 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
   for (const state of partitions.all()) {
     retried.open(state);
     void follower.clean(state);
-    // Where that fails, as on a full disk, the next purge does it.
-    void purges.remove(state).catch(() => undefined);
   }
+  // Where that fails, as on a full disk, the next purge does it.
+  const ready = Promise.allSettled(partitions.logged().map((state) => purges.remove(state)));
   const writes = new RecordWrites({ partitions, commits, follower, index, reader, kernel, checkOpen });
   const watermarks = new Watermarks({ log, partitions, commits, follower, retried, purges, checkOpen });
   return {
-    storeId,
+    meta,
+    lineage,
+    fingerprints,
+    ready,
     watch,
     log,
     index,

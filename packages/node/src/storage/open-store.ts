@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import { LmdbStore } from './lmdb-store.js';
-import type { LmdbStoreOptions } from './open-parts.js';
+import type { LmdbStoreOptions } from './store-options.js';
 
 /** Stores set aside that a folder holds: one that loses its log again and again has another fault. */
 const SET_ASIDE_MAX = 3;

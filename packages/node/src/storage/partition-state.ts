@@ -3,8 +3,8 @@ import { type DigestKernel, ROW_BYTES } from '@mendlog/core';
 import { RowChanges } from './index/row-changes.js';
 import type { IndexedPartition } from './index/table-keys.js';
 import { DamagedRecords } from './integrity/damaged-records.js';
-import type { LoggedPartition } from './log/arrival-log.js';
 import type { LocatedRecord, Run } from './log/located-record.js';
+import type { LoggedPartition } from './log/metadata-tables.js';
 import { KeyHolders } from './overlay/key-holders.js';
 import { LeavingRecords } from './overlay/leaving-records.js';
 import { OverlayRecords } from './overlay/overlay.js';
@@ -51,6 +51,12 @@ export class PartitionState {
   /** What the log has of them. */
   retriedInLog: Uint8Array = NOTHING;
   cleanedTo = 0;
+  /** The purge watermark that readers and peers see: it rises with the transaction that removes the tombstones. */
+  visiblePurgedTo = 0;
+  /** See LoggedPartition. */
+  hasDiscarded = false;
+  /** Maintained by fingerprints.ts; undefined if it has to be recomputed. */
+  fingerprint: number | undefined;
   /** Records that the last trim concerns are in the index when the log is applied up to here. */
   cleanAfter = 0;
   /** The highest append key in the index: those above it need no look-up there. */
@@ -75,7 +81,9 @@ export class PartitionState {
   }
 
   /** As the log has it. */
-  load({ trimmedTo, head, fence, purgedTo, dropped }: LoggedPartition): void {
+  load({ trimmedTo, head, fence, purgedTo, dropped, hasDiscarded = false }: LoggedPartition): void {
+    this.visiblePurgedTo = purgedTo;
+    this.hasDiscarded = hasDiscarded;
     this.logged = true;
     this.head = Math.max(head, fence.counter);
     this.keptHead = this.head;
@@ -111,10 +119,26 @@ export class PartitionState {
 
   /** A watermark up to there is in force: nothing new comes in below. */
   raised(counter: number): void {
+    this.fingerprint = undefined;
     this.logged = true;
     this.head = Math.max(this.head, counter);
     this.submittedHead = Math.max(this.submittedHead, counter);
     this.changed();
+  }
+
+  /** A trim or a purge is in progress. */
+  get isRemoving(): boolean {
+    return this.cleanedTo < this.trimmedTo || this.visiblePurgedTo < this.purge.refusedTo;
+  }
+
+  /** These records have left the index, which now holds `after`. */
+  removed(records: readonly LocatedRecord[], after: IndexedPartition): void {
+    for (const record of records) {
+      this.leaving.delete(record);
+      this.damaged.delete(record.version);
+    }
+    this.fingerprint = undefined;
+    this.indexed(after);
   }
 
   get hasDamaged(): boolean {
@@ -128,7 +152,8 @@ export class PartitionState {
   }
 
   /** The index holds this of it now: what is later is summed up from the overlay when somebody asks. */
-  indexed({ applied, head, cleanedTo, root, bytes, appendHead }: IndexedPartition): void {
+  indexed({ applied, head, cleanedTo, purgedTo, root, bytes, appendHead }: IndexedPartition): void {
+    this.visiblePurgedTo = Math.max(this.visiblePurgedTo, Math.min(purgedTo, this.purgedTo));
     this.head = Math.max(this.head, head, this.trimmedTo);
     this.submittedHead = Math.max(this.submittedHead, this.head);
     this.cleanedTo = Math.max(this.cleanedTo, cleanedTo);
@@ -169,6 +194,7 @@ export class PartitionState {
       head: this.keptHead,
       fence: { counter: this.fence.loggedTo, storeId: this.#fenceOf },
       purgedTo: this.purge.loggedTo,
+      hasDiscarded: this.hasDiscarded,
       dropped: this.dropped,
     };
   }

@@ -1,5 +1,5 @@
 /** The partitions of a store, by name and by the number that the log gives them. */
-import type { LoggedPartition } from './log/arrival-log.js';
+import type { LoggedPartition } from './log/metadata-tables.js';
 import { PartitionState } from './partition-state.js';
 
 export class Partitions {
@@ -24,6 +24,10 @@ export class Partitions {
   own(storeId: string): void {
     this.#storeId = storeId;
     for (const state of this.#byName.values()) state.ownFence(storeId);
+  }
+
+  get isEmpty(): boolean {
+    return this.#byName.size === 0;
   }
 
   all(): Iterable<PartitionState> {

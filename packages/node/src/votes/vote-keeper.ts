@@ -9,6 +9,7 @@ import {
   type CompareWork,
   type Greeting,
   MendlogError,
+  type NoteOccasion,
   type Store,
   StoreVotes,
   sideSummary,
@@ -21,6 +22,7 @@ import { timers } from '@mendlog/transport/timers';
 import type { JobOptions } from '../anti-entropy/job-options.js';
 import type { SessionReport } from '../anti-entropy/run-session.js';
 import type { Log } from '../log.js';
+import type { ClusterGuard } from '../membership/cluster-guard.js';
 import type { WithoutVote } from '../membership/node-totals.js';
 import type { Peers } from '../membership/peers.js';
 import type { Placement } from '../membership/placement.js';
@@ -32,6 +34,9 @@ export interface VoteKeeperOptions {
   readonly log: Log;
   /** Brings here what a peer knows of who holds what. */
   readonly fetchCatalog: (nodeId: string) => Promise<void>;
+  /** Copies a peer's promises and accepted entries. */
+  readonly inheritCatalog: (nodeId: string) => Promise<void>;
+  readonly cluster: Pick<ClusterGuard, 'hasJoined' | 'inSync'> | undefined;
   /** Whether this node holds the partition, also for who counts on so many replicas of it. */
   readonly isPlacedHere: (partition: string, counted?: number) => boolean;
   /** Queues a job here that compares a partition with these peers. */
@@ -45,31 +50,55 @@ const NAMES_SHOWN_MAX = 10;
 
 export class VoteKeeper {
   readonly #options: VoteKeeperOptions;
-  readonly #votes: StoreVotes;
+  #votes: StoreVotes;
   readonly #timer: NodeJS.Timeout;
   readonly #listeners = new Set<() => void>();
   readonly #onStoreReplaced: ((nodeId: string) => void)[] = [];
   readonly #underWay = new Set<Promise<void>>();
+  #restartedMs = 0;
   #isQueueing = false;
   #isClosed = false;
   /** What was last said, so that it is said once. */
   #lastSaid = '';
 
   constructor(options: VoteKeeperOptions) {
-    const { store, peers, placement, log } = options;
     this.#options = options;
-    this.#votes = new StoreVotes(
+    this.#votes = this.#newVotes();
+    options.peers.onHeartbeat((nodeId, welcome, askedMs) => {
+      // An earlier heartbeat announced the previous store id.
+      if (askedMs >= this.#restartedMs) this.#votes.welcomed(nodeId, welcome);
+      this.#tell();
+    });
+    this.#timer = timers.setInterval(() => this.#beat(), BEAT_MS);
+    this.#votes.beat();
+  }
+
+  /** The store has taken a new id, and recovers from the beginning. Work in flight still reports to the old state. */
+  restart(): void {
+    this.#restartedMs = timers.now();
+    const { peers } = this.#options;
+    this.#votes = this.#newVotes();
+    for (const listener of this.#onStoreReplaced) listener(peers.self);
+    timers.queueMicrotask(() => peers.beatAll());
+  }
+
+  #newVotes(): StoreVotes {
+    const { store, peers, placement, cluster, log } = this.#options;
+    const votes: StoreVotes = new StoreVotes(
       {
         self: peers.self,
         storeId: store.storeId,
         others: peers.nodeIds.filter((nodeId) => nodeId !== peers.self),
         // A note of any store says that there was a cluster, which may have records that are not here.
-        wasEmpty: store.voteNote() === undefined && store.partitions().every(({ records }) => records === 0),
+        wasEmpty:
+          store.voteNote() === undefined &&
+          cluster?.hasJoined !== true &&
+          store.partitions().every(({ records }) => records === 0),
         primaries: (partition) => placement.primaries(partition),
         isAlive: (nodeId) => peers.isAlive(nodeId),
-        keep: (note) => this.#track(this.#keep(note)),
-        learn: (nodeId) => this.#track(this.#learn(nodeId)),
-        compare: (nodeId, work) => this.#track(this.#compare(nodeId, work)),
+        keep: (note, occasion) => this.#track(this.#keep(votes, note, occasion)),
+        learn: (nodeId) => this.#track(this.#learn(votes, nodeId)),
+        compare: (nodeId, work) => this.#track(this.#compare(votes, nodeId, work)),
         storeReplaced: (nodeId) => {
           log.warn('a peer has another store than before: it votes when it has caught up', { peer: nodeId });
           for (const listener of this.#onStoreReplaced) listener(nodeId);
@@ -77,12 +106,7 @@ export class VoteKeeper {
       },
       store.voteNote(),
     );
-    peers.onHeartbeat((nodeId, welcome) => {
-      this.#votes.welcomed(nodeId, welcome);
-      this.#tell();
-    });
-    this.#timer = timers.setInterval(() => this.#beat(), BEAT_MS);
-    this.#votes.beat();
+    return votes;
   }
 
   /** Calls back when a peer has another store than before. */
@@ -151,10 +175,11 @@ export class VoteKeeper {
 
   /** What is to be called with the end of a session that begins now. */
   sessionBegins(): (partition: string, nodeId: string, report: Pick<SessionReport, 'isWhole'>) => void {
-    const { tick } = this.#votes;
+    const votes = this.#votes;
+    const { tick } = votes;
     return (partition, nodeId, { isWhole }) => {
       if (!isWhole) return;
-      this.#votes.brought(partition, nodeId, tick);
+      votes.brought(partition, nodeId, tick);
       this.#tell();
     };
   }
@@ -211,36 +236,41 @@ export class VoteKeeper {
     );
   }
 
-  async #keep(note: VoteNote): Promise<void> {
+  async #keep(votes: StoreVotes, note: VoteNote, occasion: NoteOccasion): Promise<void> {
+    const { store, peers, cluster, inheritCatalog } = this.#options;
     try {
-      await this.#options.store.putVoteNote(note);
+      if (occasion === 'recovered')
+        await Promise.all(peers.nodeIds.filter((nodeId) => nodeId !== peers.self).map(inheritCatalog));
+      if (note.storeId !== store.storeId) return;
+      if (occasion !== 'peer changed') cluster?.inSync(note);
+      await store.putVoteNote(note);
     } catch (thrown) {
-      this.#votes.notKept();
+      votes.notKept();
       throw thrown;
     }
-    const isNews = !this.#votes.hasVote;
-    this.#votes.kept(note);
-    if (isNews) this.#options.peers.beatAll();
+    const isNews = !votes.hasVote;
+    votes.kept(note);
+    if (isNews) peers.beatAll();
     this.#say();
     this.#tell();
   }
 
-  async #learn(nodeId: string): Promise<void> {
+  async #learn(votes: StoreVotes, nodeId: string): Promise<void> {
     try {
       await this.#options.fetchCatalog(nodeId);
-      this.#votes.learned(nodeId);
+      votes.learned(nodeId);
     } catch (thrown) {
-      this.#votes.notLearned(nodeId);
+      votes.notLearned(nodeId);
       throw thrown;
     }
   }
 
-  async #compare(nodeId: string, { tick, after }: CompareWork): Promise<void> {
+  async #compare(votes: StoreVotes, nodeId: string, { tick, after }: CompareWork): Promise<void> {
     try {
-      this.#votes.compared(nodeId, tick, await this.#pageOf(nodeId, after));
+      votes.compared(nodeId, tick, await this.#pageOf(nodeId, after));
       this.#tell();
     } catch (thrown) {
-      this.#votes.notCompared(nodeId, tick);
+      votes.notCompared(nodeId, tick);
       throw thrown;
     }
     if (!this.#isClosed) this.#beat();

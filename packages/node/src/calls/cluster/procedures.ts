@@ -28,6 +28,15 @@ const HealthReport = z.object({
       clockAheadMs: z.int().optional(),
       /** Why its disk refuses writes, some or all. Absent while it takes them. */
       disk: z.enum(DISK_TROUBLES).optional(),
+      /** Corrupt records of which no replica has an intact copy, and the first of them. Absent if there are none. */
+      lostRecords: z
+        .object({
+          count: z.int(),
+          first: z.array(z.object({ partitionId: PartitionId, version: z.string() })),
+        })
+        .optional(),
+      /** Its index is corrupt, and a restart rebuilds it. */
+      isIndexCorrupt: z.literal(true).optional(),
       /** Whoever reaches it from another machine may do everything: it asks for no token. Absent else. */
       isOpen: z.literal(true).optional(),
       /** It is alive and did not answer in time: how it is, is not known. Absent else. */

@@ -6,30 +6,33 @@ import {
   type AnsweredItems,
   type ApplyResult,
   allRows,
+  type CatalogBallots,
   type CatalogEntry,
   JOB_REASONS,
   LIMITS,
-  type ListedBucket,
   type Listing,
   type PurgeDigest,
   type RangeDigest,
-  ROOT_BUCKETS,
   type SideSummary,
   type SymbolsAnswer,
   type TimeRanges,
+  VERIFIED_MAX,
 } from '@mendlog/core';
 import { z } from 'zod';
 import { TokenEntryShape } from '../../access/token-shapes.js';
+import { FINGERPRINT_BYTES, type FingerprintResponse } from '../../anti-entropy/fingerprint-check.js';
 import type { PackedStretch, PackedWholes } from '../../anti-entropy/packed-wholes.js';
 import type { CatalogAnswer } from '../../catalog/catalog-question.js';
 import type { PartitionDetails } from '../../catalog/partition-details.js';
 import type { PackedKeyAnswers } from '../../coordinator/key-lookup.js';
 import type { PackedOutcomes } from '../../coordinator/packed-outcomes.js';
 import type { PackedPages } from '../../coordinator/packed-pages.js';
-import type { Heartbeat } from '../../membership/greeting.js';
+import type { Acknowledgement, Heartbeat } from '../../membership/greeting.js';
 import type { NodeTotals } from '../../membership/node-totals.js';
 import type { MerkleComparison, TreeView } from '../../merkle/comparison.js';
 import type { HeldChanges } from '../../replica/held-changes.js';
+import { ClusterIdentityShape } from '../../storage/data-folder/cluster-shape.js';
+import type { Placeholder } from '../../storage/integrity/placeholders.js';
 import { BatchWriteInput } from '../batches/procedures.js';
 import { mutation, query } from '../binary-call.js';
 import type { NodeHistory } from '../cluster/procedures.js';
@@ -53,12 +56,28 @@ const PageOfNames = z.object({
   limit: z.int().min(1).max(10_000),
 });
 
+const Position = z.object({ storeId: z.string().max(100), run: z.string().max(100), number: Counter });
+const Versions = z.object({
+  partition: PartitionId,
+  versions: z.array(VersionShape).max(LIMITS.batchRecordsMax),
+});
+
 const Greeting = z.object({
   node: NodeId,
   storeId: z.string().max(100),
   votes: z.boolean(),
   process: z.string().max(100).optional(),
   at: z.string().max(1000).optional(),
+  position: Position.optional(),
+  seen: Position.optional(),
+  cluster: z
+    .object({
+      identity: ClusterIdentityShape.optional(),
+      store: z.string().max(100),
+      isBlank: z.literal(true).optional(),
+      backupMs: z.number().optional(),
+    })
+    .optional(),
   layout: z
     .object({
       nodes: z.array(NodeId).min(1).max(10_000).readonly(),
@@ -128,10 +147,10 @@ export const peer = {
     z.object({ packed: Bytes, withRecords: z.boolean(), replicas: ReplicaCounts }),
   ).answers<PackedKeyAnswers>(),
   /** Writes of a partition whose place is being decided, or is elsewhere, are FENCED. */
-  store: mutation(RecordsToStore).answers<ApplyResult>(),
+  store: mutation(RecordsToStore).answers<Acknowledgement>(),
   /** As `store`, where this replica knows no counter as high; else nothing is stored. */
   propose: mutation(z.object({ packed: Bytes, replicas: ReplicaCounts })).answers<{
-    readonly stored: ApplyResult | undefined;
+    readonly stored: Acknowledgement | undefined;
   }>(),
   /**
    * What hints have kept for this replica: a busy one has it wait. What was acknowledged, or may have been, is taken in any
@@ -158,9 +177,9 @@ export const peer = {
   /** As many pages as fit one answer, one at least. Throws NO_VOTE, as `digests` and `timeRanges` do. */
   pages: query(Ranges).answers<PackedPages>(),
   digests: query(Ranges).answers<{ readonly digests: readonly RangeDigest[] }>(),
-  frames: query(
-    z.object({ partition: PartitionId, versions: z.array(VersionShape).max(LIMITS.batchRecordsMax) }),
-  ).answers<Packed<AnsweredFrames>>(),
+  frames: query(Versions).answers<Packed<AnsweredFrames>>(),
+  /** For records of which no replica has an intact copy. */
+  placeholders: query(Versions).answers<{ readonly placeholders: readonly Placeholder[] }>(),
   /** Where this replica holds records of a time, and whether it holds any of the partition. */
   timeRanges: query(
     z.object({
@@ -216,14 +235,13 @@ export const peer = {
   root: query(PartitionOnly).answers<SideSummary>(),
   /** Of the partitions that this replica holds, in order of name, after one. */
   roots: query(PageOfNames).answers<{ readonly roots: (SideSummary & { readonly partition: string })[] }>(),
-  /** As RootSums.listDiffering(). */
-  buckets: query(
+  /** Responds when the writes that arrived before it are flushed. */
+  verify: query(
     z.object({
-      from: NodeId,
-      sums: z.array(Counter).length(ROOT_BUCKETS).readonly(),
-      first: Counter.lt(ROOT_BUCKETS),
+      fingerprints: Bytes.refine(({ length }) => length <= VERIFIED_MAX * FINGERPRINT_BYTES),
+      suspects: z.array(PartitionId).max(VERIFIED_MAX),
     }),
-  ).answers<{ readonly buckets: readonly ListedBucket[] }>(),
+  ).answers<FingerprintResponse>(),
   held: query(
     z.object({ after: z.object({ process: z.string().max(100), revision: Counter }).optional() }),
   ).answers<HeldChanges>(),
@@ -242,6 +260,8 @@ export const peer = {
 
   /** Entries in order of name, after one; names that are missing were dropped, up to a counter. */
   catalog: query(PageOfNames).answers<{ readonly entries: CatalogEntry[]; readonly forgottenTo: number }>(),
+  /** For a recovering node: accepted entries in order of name, after one. */
+  ballots: query(PageOfNames).answers<CatalogBallots>(),
   /** A node of an older build answers with its entries alone. */
   mergeCatalog: mutation(
     z.object({

@@ -2,18 +2,23 @@
  * meta.json: what a data folder is. It is written before anything else and refuses a folder of
  * another format or another node before anything is touched.
  */
+
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type DigestKernel, MendlogError } from '@mendlog/core';
 import { z } from 'zod';
+import { checkedJson, parseCheckedJson } from './checked-json.js';
+import { ClusterIdentityShape } from './cluster-shape.js';
 import { writeDurably } from './durable-file.js';
-import { handOver } from './folder-owner.js';
 
-/** Of a folder that was closed, and of a backup. */
-export const STORE_FORMAT = 8;
-/** The same with a journal: of a folder that is in use, or was at a crash. */
-export const JOURNAL_FORMAT = 9;
+export const STORE_FORMAT = 10;
+/** Earlier releases left this format after a clean stop and in backups. It is converted when the store opens. */
+export const LEGACY_FORMAT = 8;
+/** The same with a journal. */
+const LEGACY_JOURNAL_FORMAT = 9;
+const FILE = 'meta.json';
+const REMEDY = 'start the node once with --recover (createNode: recover) to rewrite that file';
 
 const Meta = z.object({
   format: z.int(),
@@ -25,18 +30,25 @@ const Meta = z.object({
   secretCheck: z.string().optional(),
   /** Why no store opens the folder as it is: it is a backup, or not whole. */
   refusal: z.string().optional(),
+  hasJournal: z.boolean().optional(),
+  /** Set some time after the first write: the directory has a history that it must not lose. */
+  hasData: z.boolean().optional(),
+  cluster: ClusterIdentityShape.optional(),
+  /** The backup that this store began with. */
+  restoredFrom: z.object({ storeId: z.string(), madeAtMs: z.number() }).optional(),
 });
+const UncheckedMeta = Meta.refine(({ format }) => format !== STORE_FORMAT);
 
 export type StoreMeta = z.infer<typeof Meta>;
 
 /** Reads the folder's meta, or makes it with a fresh store id. Throws FORMAT_UNKNOWN or BAD_CONFIG. */
 export function ensureMeta(dataDir: string, nodeId: string): StoreMeta {
-  if (!existsSync(join(dataDir, 'meta.json'))) {
+  if (!existsSync(join(dataDir, FILE))) {
     // Meta is written before a log is made: this one is of a format that nobody knows any more.
     if (existsSync(join(dataDir, 'log', 'data.mdb'))) {
       throw new MendlogError(
         'FORMAT_UNKNOWN',
-        `${dataDir} has a log and no meta.json, which says of which format it is: bring that back, or move the log away`,
+        `${dataDir} has a log and no meta.json, which identifies it: if this is the right directory, ${REMEDY}`,
       );
     }
     const meta: StoreMeta = { format: STORE_FORMAT, nodeId, storeId: randomUUID() };
@@ -50,16 +62,33 @@ export function ensureMeta(dataDir: string, nodeId: string): StoreMeta {
   return meta;
 }
 
+/** Replaces a meta.json that is missing or corrupt. The log holds what is needed to complete it. */
+export function rewriteLostMeta(dataDir: string, nodeId: string): void {
+  try {
+    parse(join(dataDir, FILE));
+  } catch {
+    writeMeta(dataDir, { format: STORE_FORMAT, nodeId, storeId: randomUUID() });
+  }
+}
+
+/** Keeps earlier releases out, before the log is converted. */
+export function upgradeMeta(dataDir: string, meta: StoreMeta): StoreMeta {
+  if (meta.format === STORE_FORMAT) return meta;
+  const upgraded = { ...meta, format: STORE_FORMAT, hasJournal: meta.format === LEGACY_JOURNAL_FORMAT };
+  writeMeta(dataDir, upgraded);
+  return upgraded;
+}
+
 /** The meta of a folder that a store may open. Throws FORMAT_UNKNOWN, or BAD_CONFIG where there is none. */
 export function readMeta(dataDir: string): StoreMeta {
-  const path = join(dataDir, 'meta.json');
+  const path = join(dataDir, FILE);
   if (!existsSync(path))
     throw new MendlogError('BAD_CONFIG', `${dataDir} is no data folder of a node: it has no meta.json`);
   const meta = parse(path);
-  if (meta.format !== STORE_FORMAT && meta.format !== JOURNAL_FORMAT) {
+  if (meta.format < LEGACY_FORMAT || meta.format > STORE_FORMAT) {
     throw new MendlogError(
       'FORMAT_UNKNOWN',
-      `${dataDir} has store format ${meta.format}, and this version of Mendlog knows formats ${STORE_FORMAT} and ${JOURNAL_FORMAT}`,
+      `${dataDir} has store format ${meta.format}, and this version of Mendlog knows formats ${LEGACY_FORMAT} to ${STORE_FORMAT}`,
     );
   }
   if (meta.refusal !== undefined) throw new MendlogError('BAD_CONFIG', `${dataDir} ${meta.refusal}`);
@@ -87,19 +116,6 @@ export function secretCheckText(kernel: DigestKernel, secret: Uint8Array): strin
   return Buffer.from(key.subarray(0, 16)).toString('hex');
 }
 
-/** The meta of a folder with this secret. Throws BAD_CONFIG where it has another one. */
-export function metaOfSecret(
-  dataDir: string,
-  meta: StoreMeta,
-  key: { kernel: DigestKernel; secret: Uint8Array },
-): StoreMeta {
-  const secretCheck = checkSecret(dataDir, meta.secretCheck, key);
-  if (meta.secretCheck === secretCheck) return meta;
-  const bound = { ...meta, secretCheck };
-  writeMeta(dataDir, bound);
-  return bound;
-}
-
 /** Throws LOG_DAMAGED where the folder had a log, and has none any more. */
 export function checkLogIsThere(dataDir: string, { logId }: StoreMeta): void {
   const folder = join(dataDir, 'log');
@@ -116,42 +132,30 @@ export function checkLogIsSame(dataDir: string, meta: StoreMeta, logId: string):
   throw new MendlogError('LOG_DAMAGED', `the log in ${dataDir} is another one than the store was made with`);
 }
 
-/**
- * The meta of a folder with this log. The store id stands for what a store has acknowledged: one that has lost
- * a part of its log goes on under a new one.
- */
-export function metaOfLog(
-  dataDir: string,
-  { logId, isPartLost }: { logId: string; isPartLost: boolean },
-): StoreMeta {
-  const meta = readMeta(dataDir);
-  if (meta.logId === logId && !isPartLost) return meta;
-  const bound = { ...meta, logId, storeId: isPartLost ? randomUUID() : meta.storeId };
-  writeMeta(dataDir, bound);
-  return bound;
-}
-
-export function noteJournal(dataDir: string, isThere: boolean): void {
-  const meta = readMeta(dataDir);
-  writeMeta(dataDir, { ...meta, format: isThere ? JOURNAL_FORMAT : STORE_FORMAT });
-  handOver(dataDir);
+/** The meta of any folder, a backup included. Throws FORMAT_UNKNOWN. */
+export function peekMeta(folder: string): StoreMeta {
+  return parse(join(folder, FILE));
 }
 
 /** What tells the secret of a folder from others; also of one that no store may open. */
 export function secretCheckOf(dataDir: string): string | undefined {
-  return parse(join(dataDir, 'meta.json')).secretCheck;
+  return peekMeta(dataDir).secretCheck;
 }
 
 export function writeMeta(dataDir: string, meta: StoreMeta): void {
-  writeDurably(join(dataDir, 'meta.json'), `${JSON.stringify(meta, null, 2)}\n`);
+  writeDurably(join(dataDir, FILE), checkedJson(FILE, meta));
 }
 
 function parse(path: string): StoreMeta {
   try {
-    return Meta.parse(JSON.parse(readFileSync(path, 'utf8')));
+    return Meta.parse(parseCheckedJson(FILE, readFileSync(path, 'utf8'), UncheckedMeta));
   } catch (cause) {
-    throw new MendlogError('FORMAT_UNKNOWN', `${path} is not the description of a Mendlog data folder`, {
-      cause,
-    });
+    throw new MendlogError(
+      'FORMAT_UNKNOWN',
+      `${path} is not the description of a Mendlog data folder, or is corrupt: if this is the right directory, ${REMEDY}`,
+      {
+        cause,
+      },
+    );
   }
 }

@@ -6,11 +6,12 @@
  *
  * A page holds the keys from its own on up to that of the next page; the lowest that is in it may be higher.
  */
+
 import { APPEND_KEY_BYTES, APPEND_NAMESPACE } from '@mendlog/core';
 import { copy16 } from '../bytes/copy-bytes.js';
 import { lowerBound } from '../bytes/lower-bound.js';
-import type { Table } from '../lmdb/table.js';
 import type { Run } from '../log/located-record.js';
+import type { CheckedTable } from './checked-table.js';
 import type { IndexWrites } from './index-writes.js';
 import {
   appendLookup,
@@ -67,7 +68,7 @@ function isSamePage(a: AppendPage | undefined, b: AppendPage | undefined): boole
   return a === undefined || b === undefined ? a === b : a.at.equals(b.at);
 }
 
-type PagesTable = Pick<Table<Buffer, Buffer>, 'getRange' | 'put' | 'remove'>;
+type PagesTable = Pick<CheckedTable, 'getRange' | 'put' | 'remove'>;
 
 export class AppendPages {
   readonly #table: PagesTable;

@@ -472,11 +472,7 @@ export class IndexFollower {
     const taking = (appends: readonly ClaimChange[]) => this.#keepTrimmed(state, appends);
     const limit = this.#stepOf(LIMITS.trimStepRecords);
     const { removed, after } = await this.#index.clean(state.id, { trimmedTo, limit, taking });
-    for (const record of removed) {
-      state.leaving.delete(record);
-      state.damaged.delete(record.version);
-    }
-    state.indexed(after);
+    state.removed(removed, after);
     if (state.cleanedTo >= state.trimmedTo) this.#uncleaned.delete(state);
     for (const trimmer of this.#trimmers) if (trimmer.state === state) trimmer.resolve();
     this.#trimmers = this.#trimmers.filter((trimmer) => trimmer.state !== state);

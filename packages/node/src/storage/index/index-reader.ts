@@ -251,11 +251,11 @@ export class IndexReader {
   }
 
   isCompactable(arrival: number): boolean {
-    return this.tables.compactable.doesExist(arrivalKey(arrival));
+    return this.tables.compactable.getBinaryFast(arrivalKey(arrival)) !== undefined;
   }
 
   live(arrival: number): EntryUsage | undefined {
-    const value = this.tables.live.get(arrivalKey(arrival));
+    const value = this.tables.live.getBinaryFast(arrivalKey(arrival));
     return value === undefined ? undefined : entryUsage(value);
   }
 }

@@ -2,56 +2,82 @@
  * The tables of the index, in an LMDB environment of their own. What a crash undoes is made again from the log, so
  * commits need not wait for the disk; LMDB keeps them in order.
  */
+
 import { open, type RootDatabaseOptions } from 'lmdb';
+import { z } from 'zod';
 import type { DiskWatch } from '../lmdb/disk-watch.js';
 import { Environment } from '../lmdb/environment.js';
-import type { Table } from '../lmdb/table.js';
+import { makeLmdbFileSafe } from '../lmdb/lmdb-file.js';
+import type { LmdbSchema, TableChecks } from '../lmdb/lmdb-pages.js';
+import { RowChecksum } from '../lmdb/row-checksum.js';
 import { AppendPages } from './append-pages.js';
+import { CheckedTable } from './checked-table.js';
 import type { IndexWrites } from './index-writes.js';
+import { arrivalKey, arrivalOfKey } from './table-keys.js';
 import { TrimmedAppends } from './trimmed-appends.js';
 
-const APPLIED_KEY = 'applied';
+const APPLIED_KEY = Buffer.from('applied');
+const TABLES = [
+  'blocks',
+  'rows',
+  'keys',
+  'partitions',
+  'live',
+  'outworn',
+  'meta',
+  'appends',
+  'trimmed appends',
+] as const;
+
+/** Every row is verified before the index opens, while it can still be rebuilt. */
+export const INDEX_SCHEMA: LmdbSchema = new Map(
+  TABLES.map((name): [string, TableChecks] => {
+    const checksum = new RowChecksum(name);
+    return [name, { isOrdered: true, isIntact: (key, value) => checksum.verify(key, value) !== undefined }];
+  }),
+);
+
 const OPTIONS: RootDatabaseOptions = { maxDbs: 16, eventTurnBatching: false };
 
 export interface IndexTablesOptions {
   /** The disk may have lost some of it. */
   readonly onDoubt?: () => void;
   readonly watch?: DiskWatch;
+  readonly onCorrupt?: (what: string) => void;
 }
 
 export class IndexTables {
   readonly env: Environment;
-  readonly blocks: Table<Buffer, Buffer>;
-  readonly rows: Table<Buffer, Buffer>;
-  readonly keys: Table<Buffer, Buffer>;
+  readonly blocks: CheckedTable;
+  readonly rows: CheckedTable;
+  readonly keys: CheckedTable;
   readonly appends: AppendPages;
   readonly trimmedAppends: TrimmedAppends;
-  readonly partitions: Table<Buffer, Buffer>;
-  readonly live: Table<Buffer, Buffer>;
-  readonly compactable: Table<Buffer, Buffer>;
-  readonly #meta: Table<number, string>;
+  readonly partitions: CheckedTable;
+  readonly live: CheckedTable;
+  readonly compactable: CheckedTable;
+  readonly #meta: CheckedTable;
 
-  constructor(path: string, { onDoubt, watch }: IndexTablesOptions) {
+  constructor(path: string, { onDoubt, watch, onCorrupt = () => {} }: IndexTablesOptions) {
     const env = new Environment(path, {
       lmdb: OPTIONS,
       afterFailure: 'kept',
-      touch: () => this.#meta.put(APPLIED_KEY, this.applied),
+      touch: () => this.#meta.put(APPLIED_KEY, arrivalKey(this.applied)),
       ...(onDoubt === undefined ? {} : { onDoubt }),
       ...(watch === undefined ? {} : { watch }),
     });
     this.env = env;
     try {
-      const binary = { keyEncoding: 'binary', encoding: 'binary' } as const;
-      this.blocks = env.table({ name: 'blocks', ...binary });
-      this.rows = env.table({ name: 'rows', ...binary });
-      this.keys = env.table({ name: 'keys', ...binary });
-      this.partitions = env.table({ name: 'partitions', ...binary });
-      this.live = env.table({ name: 'live', ...binary });
-      this.compactable = env.table({ name: 'outworn', ...binary });
-      this.#meta = env.table({ name: 'meta' });
-      this.appends = new AppendPages(env.table({ name: 'appends', ...binary }));
-      this.trimmedAppends = new TrimmedAppends(env.table({ name: 'trimmed appends', ...binary }));
-      env.checkCounts();
+      const table = (name: (typeof TABLES)[number]) => new CheckedTable(env, name, onCorrupt);
+      this.blocks = table('blocks');
+      this.rows = table('rows');
+      this.keys = table('keys');
+      this.partitions = table('partitions');
+      this.live = table('live');
+      this.compactable = table('outworn');
+      this.#meta = table('meta');
+      this.appends = new AppendPages(table('appends'));
+      this.trimmedAppends = new TrimmedAppends(table('trimmed appends'));
     } catch (cause) {
       void env.close();
       throw cause;
@@ -60,7 +86,8 @@ export class IndexTables {
 
   /** The arrival number up to which the log is applied. */
   get applied(): number {
-    return this.#meta.get(APPLIED_KEY) ?? 0;
+    const value = this.#meta.getBinaryFast(APPLIED_KEY);
+    return value === undefined ? 0 : arrivalOfKey(value);
   }
 
   /** All of it in one transaction; with `applied`, the arrival number up to which the log is applied then. */
@@ -83,14 +110,32 @@ export class IndexTables {
   async copyTo(folder: string): Promise<void> {
     await this.env.copyTo(folder);
     const copy = open(folder, OPTIONS);
-    const meta = copy.openDB<number, string>({ name: 'meta' });
-    meta.putSync(APPLIED_KEY, meta.get(APPLIED_KEY) ?? 0);
+    const meta = copy.openDB<Buffer, Buffer>({ name: 'meta', keyEncoding: 'binary', encoding: 'binary' });
+    meta.putSync(
+      APPLIED_KEY,
+      meta.get(APPLIED_KEY) ?? new RowChecksum('meta').append(APPLIED_KEY, arrivalKey(0)),
+    );
     await copy.close();
   }
 
   /** Inside the transaction. */
   #write(writes: IndexWrites, applied: number | undefined): void {
     writes.run();
-    if (applied !== undefined) this.#meta.put(APPLIED_KEY, applied);
+    if (applied !== undefined) this.#meta.put(APPLIED_KEY, arrivalKey(applied));
+  }
+}
+
+/** The last arrival number in an index of store format 8 or 9; 0 if it is missing or unreadable. */
+export function legacyApplied(folder: string): number {
+  try {
+    makeLmdbFileSafe(folder, new Map(TABLES.map((name) => [name, {}])));
+    const root = open({ path: folder, ...OPTIONS });
+    try {
+      return z.int().parse(root.openDB({ name: 'meta' }).get('applied'));
+    } finally {
+      void root.close();
+    }
+  } catch {
+    return 0;
   }
 }

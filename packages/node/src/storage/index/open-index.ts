@@ -2,12 +2,14 @@
  * Opens the index of a log, and makes it anew where it cannot be used: one that is no database, has lost pages, is known to
  * be wrong, or cannot be followed.
  */
+
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { toMendlogError } from '@mendlog/core';
 import { makeLmdbFileSafe } from '../lmdb/lmdb-file.js';
 import { isOfDamage, isOfFolder } from '../lmdb/store-error.js';
 import type { IndexFollower } from './index-follower.js';
+import { INDEX_SCHEMA } from './index-tables.js';
 import { VersionIndex, type VersionIndexOptions } from './version-index.js';
 
 /** A file in an index's folder, which says that the index is to be made anew. */
@@ -39,49 +41,51 @@ interface FollowedIndexOptions {
   readonly followerOf: (index: VersionIndex) => IndexFollower;
   /** Told of the index before it may fail: whoever opens it closes it. */
   readonly onOpened: (index: VersionIndex) => void;
+  /** Whether an index that could be followed has to be rebuilt all the same. */
+  readonly isOutdated: (followed: FollowedIndex) => boolean;
   /** Told why an index is made anew, in a sentence. */
   readonly onDamage: ((what: string) => void) | undefined;
 }
 
 /** Opens the index, and applies the end of the log to it. */
-export function openFollowedIndex({
-  path,
-  logId,
-  index: options,
-  followerOf,
-  onOpened,
-  onDamage,
-}: FollowedIndexOptions): FollowedIndex {
-  const index = openIndex(path, logId, options);
-  try {
+export function openFollowedIndex(options: FollowedIndexOptions): FollowedIndex {
+  const { followerOf, onOpened, onDamage, isOutdated } = options;
+  const follow = (index: VersionIndex): FollowedIndex => {
     const follower = followerOf(index);
-    const lost = follower.catchUp();
-    onOpened(index);
-    return { index, follower, lost };
+    return { index, follower, lost: follower.catchUp() };
+  };
+  const index = openIndex(options);
+  try {
+    const followed = follow(index);
+    if (!isOutdated(followed)) {
+      onOpened(index);
+      return followed;
+    }
+    void index.close();
   } catch (cause) {
     void index.close();
     if (!isOfDamage(cause)) throw cause;
     onDamage?.(`the index cannot be followed, and is made anew: ${toMendlogError(cause).message}`);
-    markForRebuild(index.path);
   }
-  const anew = openIndex(path, logId, options);
-  onOpened(anew);
-  const follower = followerOf(anew);
-  return { index: anew, follower, lost: follower.catchUp() };
+  markForRebuild(index.path);
+  const rebuilt = openIndex(options);
+  onOpened(rebuilt);
+  return follow(rebuilt);
 }
 
 /** It lies in a folder of the log's name. An index beside it is of another log, and goes. */
-function openIndex(path: string, logId: string, options: VersionIndexOptions): VersionIndex {
+function openIndex({ path, logId, index: options, onDamage }: FollowedIndexOptions): VersionIndex {
   const folder = join(path, logId);
   const names = existsSync(path) ? readdirSync(path) : [];
   for (const name of names.filter((name) => LOG_ID.test(name))) {
     if (name !== logId || isMarkedForRebuild(folder)) rmSync(join(path, name), { recursive: true });
   }
   try {
-    makeLmdbFileSafe(folder);
+    makeLmdbFileSafe(folder, INDEX_SCHEMA);
     return new VersionIndex(folder, options);
   } catch (cause) {
     if (!existsSync(folder) || isOfFolder(cause)) throw cause;
+    onDamage?.(`the index is rebuilt from the log: ${toMendlogError(cause).message}`);
     rmSync(folder, { recursive: true });
     return new VersionIndex(folder, options);
   }

@@ -1,5 +1,5 @@
 /** Which keys records hold: a record's frame says its key, and where the disk has changed that, the index does. */
-import { compareVersions, type Version } from '@mendlog/core';
+import { compareVersions, formatVersion, type Version } from '@mendlog/core';
 import { keyOfFrame } from '../bytes/key-text.js';
 import type { LocatedRecord } from '../log/located-record.js';
 import type { IndexReader } from './index-reader.js';
@@ -29,20 +29,29 @@ export class RecordKeys {
   /** The key that a record holds, if it does. */
   heldBy(partitionId: number, record: LocatedRecord): [key: string, holder: IndexedClaim][] {
     if (!record.hasKey) return [];
-    const key = this.keyOf(partitionId, record)?.key ?? this.#keyOfHolder(partitionId, record.version);
+    const key =
+      this.keyOf(partitionId, record)?.key ??
+      this.search(partitionId, [record.version]).get(formatVersion(record.version))?.key;
     const holder = key === undefined ? undefined : this.#index.holder(partitionId, key);
     if (key === undefined || holder === undefined) return [];
     return compareVersions(holder.version, record.version) === 0 ? [[key, holder]] : [];
   }
 
-  /** The key that a version holds, found among all of them: its frame is damaged. */
-  #keyOfHolder(partitionId: number, version: Version): string | undefined {
-    for (let after: string | undefined = ''; after !== undefined; ) {
+  /** Searches all keys of a partition for those that these versions hold. The result is keyed by formatted version. */
+  search(
+    partitionId: number,
+    versions: readonly Version[],
+  ): Map<string, { key: string; claim: IndexedClaim }> {
+    const wanted = new Set(versions.map(formatVersion));
+    const found = new Map<string, { key: string; claim: IndexedClaim }>();
+    for (let after: string | undefined = ''; after !== undefined && found.size < wanted.size; ) {
       const page = this.#index.holders(partitionId, after, KEYS_PAGE);
-      const found = page.find(({ claim }) => compareVersions(claim.version, version) === 0);
-      if (found !== undefined) return found.key;
+      for (const holder of page) {
+        const name = formatVersion(holder.claim.version);
+        if (wanted.has(name)) found.set(name, holder);
+      }
       after = page.length < KEYS_PAGE ? undefined : page.at(-1)?.key;
     }
-    return undefined;
+    return found;
   }
 }

@@ -8,9 +8,10 @@
  * never there. An index that is made anew has forgotten all, and does not know it: what it tells is wrong for as long as
  * clients make appends again that were trimmed before.
  */
+
 import { APPEND_KEY_BYTES, type KeyClaim, LIMITS, VERSION_LOWEST } from '@mendlog/core';
-import type { Table } from '../lmdb/table.js';
 import { AppendPages } from './append-pages.js';
+import type { CheckedTable } from './checked-table.js';
 import type { IndexWrites } from './index-writes.js';
 import { type IndexedClaim, partitionIdKey, partitionLookup } from './table-keys.js';
 
@@ -25,10 +26,10 @@ interface Count {
 }
 
 export class TrimmedAppends {
-  readonly #table: Table<Buffer, Buffer>;
+  readonly #table: CheckedTable;
   readonly #pages: AppendPages;
 
-  constructor(table: Table<Buffer, Buffer>) {
+  constructor(table: CheckedTable) {
     this.#table = table;
     this.#pages = new AppendPages(table);
   }
@@ -69,7 +70,7 @@ export class TrimmedAppends {
   }
 
   #count(partitionId: number): Count {
-    const value = this.#table.get(partitionLookup(partitionId));
+    const value = this.#table.getBinaryFast(partitionLookup(partitionId));
     if (value === undefined) return { added: 0, forgottenTo: '' };
     return { added: value.readUInt32BE(0), forgottenTo: value.toString('latin1', 4) };
   }

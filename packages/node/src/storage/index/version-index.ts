@@ -24,7 +24,7 @@ import { atOnce } from './pieces.js';
 import { type FrameOf, RecordKeys } from './record-keys.js';
 import type { StepPace } from './step-pace.js';
 import { type ArrivedRuns, slicesOf } from './step-slices.js';
-import { arrivalLookup, type IndexedPartition, liveValue } from './table-keys.js';
+import { arrivalLookup, type IndexedClaim, type IndexedPartition, liveValue } from './table-keys.js';
 
 /** Slices that are written in one transaction at most. */
 const SLICES_TOGETHER_MAX = 12;
@@ -69,6 +69,14 @@ export class VersionIndex extends IndexReader {
     this.path = path;
     this.#recordKeys = new RecordKeys(this, frameOf);
     this.#changes = new ChangeWriter({ tables, index: this, recordKeys: this.#recordKeys, kernel, goneOf });
+  }
+
+  /** The keys of records, by version, even if their frames are corrupt. */
+  keysOf(
+    partitionId: number,
+    versions: readonly Version[],
+  ): Map<string, { key: string; claim: IndexedClaim }> {
+    return this.#recordKeys.search(partitionId, versions);
   }
 
   /** Whether steps are to be small: the disk is short. */
@@ -173,7 +181,7 @@ export class VersionIndex extends IndexReader {
 
   /**
    * Removes those records for which this is true, of so many from a version on up to the counter `to`. `next` is where
-   * to go on; undefined where that was the end, and then `purgedTo` says so.
+   * to go on; undefined where that was the end. `purgedTo` rises to the last counter that is done.
    */
   async purge(
     partitionId: number,
@@ -181,16 +189,18 @@ export class VersionIndex extends IndexReader {
     { from, to, limit }: { from: Version; to: number; limit: number },
   ): Promise<{ removed: readonly LocatedRecord[]; after: IndexedPartition; next: Version | undefined }> {
     const looked = this.range(partitionId, { from, to: { counter: to, origin: ORIGIN_HIGHEST }, limit });
-    const removed = looked.filter(isCancelled);
     const last = looked.length < limit ? undefined : looked.at(-1)?.version;
-    const next = last && versionAfter(last);
+    // A step ends between two counters, unless one counter fills it.
+    const cut = looked.findIndex(({ version }) => version.counter === last?.counter);
+    const removed = (cut > 0 ? looked.slice(0, cut) : looked).filter(isCancelled);
+    const next = cut > 0 ? looked[cut]?.version : last && versionAfter(last);
     const before = this.partition(partitionId);
     if (removed.length === 0 && next !== undefined) return { removed, after: before, next };
-    const purgedTo = next === undefined ? to : before.purgedTo;
+    const purgedTo = next === undefined ? to : Math.max(before.purgedTo, next.counter - 1);
     return { removed, after: await this.#remove(partitionId, removed, { purgedTo }), next };
   }
 
-  /** Removes records that another replica's trim has superseded; their entries are to be compacted. */
+  /** Removes records on another replica's evidence; their entries are to be compacted. */
   async drop(partitionId: number, removed: readonly LocatedRecord[]): Promise<IndexedPartition> {
     return await this.#remove(partitionId, removed, {});
   }

@@ -18,6 +18,9 @@ interface DiskDamageOptions {
 export class DiskDamage {
   readonly #options: DiskDamageOptions;
 
+  /** The index was found to be wrong, and is rebuilt at the next start. */
+  isIndexCorrupt = false;
+
   constructor(options: DiskDamageOptions) {
     this.#options = options;
   }
@@ -37,6 +40,7 @@ export class DiskDamage {
     const { partitions, indexPath } = this.#options;
     if (finding.kind === 'record') partitions.get(finding.partition)?.damaged.add(finding.version);
     if (finding.kind !== 'index') return;
+    this.isIndexCorrupt = true;
     try {
       markForRebuild(indexPath);
     } catch {

@@ -282,6 +282,7 @@ export class IntegrityCheck {
     const { tagKey } = state;
     if (!isSoundFrame(this.#kernel, entry.frame(place), { tagKey, tag: entry.tag(place) })) return true;
     if (!entry.hasKey(place)) return false;
+    if (state.hasDiscarded) return true;
     const { key, attempt } = entry.key(place);
     const claim = { attempt, version };
     if (isSuperseded(claim, this.#index.holder(state.id, key))) return true;

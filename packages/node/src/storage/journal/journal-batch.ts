@@ -78,6 +78,16 @@ export function recoverBatches(file: Uint8Array, from: number, checksum: Checksu
   return { entries: batches.flatMap(({ entries }) => entries), end, hasGap };
 }
 
+/** Whether these bytes, which are no valid batch for a position, were written as one: it is torn or corrupt. */
+export function isBrokenBatch(bytes: Uint8Array, position: number, checksum: Checksum): boolean {
+  if (bytes.length < HEADER_BYTES) return false;
+  const copy = Buffer.from(bytes.subarray(0, BATCH_BYTES_MAX));
+  if (copy.readBigUInt64BE(POSITION_AT) === BigInt(position))
+    return copy.subarray(0, POSITION_AT).some((byte) => byte !== 0);
+  copy.writeBigUInt64BE(BigInt(position), POSITION_AT);
+  return decodeBatch(copy, checksum) !== undefined;
+}
+
 /** Undefined where no whole batch begins. */
 function decodeBatch(bytes: Uint8Array, checksum: Checksum): Batch | undefined {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);

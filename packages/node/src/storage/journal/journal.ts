@@ -15,6 +15,7 @@ import {
   batchBytes,
   type Checksum,
   encodeBatch,
+  isBrokenBatch,
   type NumberedEntry,
   recoverBatches,
 } from './journal-batch.js';
@@ -42,6 +43,8 @@ interface JournalOptions {
 export interface Recovery {
   /** Whether the folder says that it has a journal. */
   readonly isExpected: boolean;
+  /** A broken last batch may be torn, or acknowledged and corrupt. A store with peers to recover from assumes the worse. */
+  readonly hasPeers: boolean;
   /** Where a damaged one is kept, for whoever wants to look. */
   readonly setAside: string;
   /** Told that acknowledged entries may be gone, while the next start would still find that out. */
@@ -67,11 +70,13 @@ export class Journal {
   }
 
   /** Brings into LMDB what a crash has left; before anything is written. */
-  recover({ isExpected, setAside, onLoss }: Recovery): void {
+  recover({ isExpected, hasPeers, setAside, onLoss }: Recovery): void {
     const { file, checksum, env, put, stored } = this.#options;
     const left = file.read();
     const { entries, end, hasGap } = recoverBatches(left?.ring ?? new Uint8Array(), stored.start, checksum);
-    if (hasGap || end < stored.end || (isExpected && left?.isWhole !== true)) {
+    const isLastBroken =
+      hasPeers && left !== undefined && isBrokenBatch(left.ring.subarray(end % RING_BYTES), end, checksum);
+    if (hasGap || isLastBroken || end < stored.end || (isExpected && left?.isWhole !== true)) {
       onLoss();
       if (left !== undefined) this.#attempt(() => file.copyTo(setAside));
     }

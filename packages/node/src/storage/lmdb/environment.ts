@@ -55,7 +55,7 @@ export class Environment {
   readonly #options: EnvironmentOptions;
   readonly #room: DiskRoom;
   readonly #watch: DiskWatch;
-  readonly #tables: Pick<Table<unknown, string>, 'name' | 'openIn' | 'checkCount' | 'getStats'>[] = [];
+  readonly #tables: Pick<Table<unknown, string>, 'name' | 'openIn' | 'getStats'>[] = [];
   readonly #copies = new Set<Promise<void>>();
   readonly #commits = new Set<Promise<void>>();
   /** It may have failed, and not be open again yet. */
@@ -84,11 +84,6 @@ export class Environment {
     table.openIn(this.#opened.root);
     this.#tables.push(table);
     return table;
-  }
-
-  /** Throws where the disk has lost keys of a table. */
-  checkCounts(): void {
-    for (const table of this.#tables) table.checkCount();
   }
 
   /**

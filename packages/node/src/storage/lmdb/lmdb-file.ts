@@ -6,6 +6,7 @@
  *   page header 24 | magic u32 0xBEEFC0DE | data version u32 | ... | table of free pages at 48, which begins with the bytes of
  *   a page u32 and flags u16 | table of tables at 96 | last page u64 at 144 | transaction u64 at 152 | boot u64 at 160
  */
+
 import {
   closeSync,
   fstatSync,
@@ -18,7 +19,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { codeOf, MendlogError } from '@mendlog/core';
-import { checkPages, u64 } from './lmdb-pages.js';
+import { checkPages, type LmdbSchema, u64 } from './lmdb-pages.js';
 
 const MAGIC = 0xbeefc0de;
 const DATA_VERSION = 2;
@@ -40,7 +41,7 @@ const IS_UNFLUSHED = 0x1000;
  * SIGBUS; in a longer file they are zeros, which are found out. Pages that are in no use need not be there,
  * so a short file may be a sound one.
  */
-export function makeLmdbFileSafe(folder: string): void {
+export function makeLmdbFileSafe(folder: string, schema: LmdbSchema): void {
   removeForeignLock(join(folder, 'lock.mdb'));
   const path = join(folder, 'data.mdb');
   let file: number;
@@ -56,7 +57,10 @@ export function makeLmdbFileSafe(folder: string): void {
     if (size === 0) return;
     const { snapshot, pageBytes, pages } = readMetaPages(file, path);
     if (size < pages * pageBytes) ftruncateSync(file, pages * pageBytes);
-    checkPages({ file, path, pageBytes, pages }, snapshot, { free: FREE_PAGES_AT, tables: TABLES_AT });
+    checkPages({ file, path, pageBytes, pages, schema }, snapshot, {
+      free: FREE_PAGES_AT,
+      tables: TABLES_AT,
+    });
   } finally {
     closeSync(file);
   }

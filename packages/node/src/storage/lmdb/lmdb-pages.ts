@@ -3,8 +3,8 @@
  * one, it reads beyond the file or goes round in circles, which ends the process, at every start again.
  *
  * From the root that the meta page names down to the leaves, each page is to have its own number and kind, and to be in use once;
- * each node to lie within its page, and each table to have as many nodes as it says. Of the values only lists of free pages
- * are read. The layout is that of liblmdb's mdb.c, in little-endian:
+ * each node to lie within its page, and each table to have as many nodes as it says. The schema says which keys and
+ * values are checked too. The layout is that of liblmdb's mdb.c, in little-endian:
  *
  *   page   number u64 | transaction u64 | u16 | kind u16 | 2 * nodes u16 | lowest node u16 | place of each node u16
  *   node   low u16, high u16 | top u16 | key bytes u16 | key | value
@@ -27,10 +27,29 @@ const BRANCH_PAGE = 1;
 const LEAF_PAGE = 2;
 const IN_OWN_PAGES = 1;
 const IS_TABLE = 2;
+const NO_PAGE = -1;
 /** Deeper than a tree in any file. */
 const DEPTH_MAX = 32;
 
+/** What is checked of one table, beyond its pages. */
+export interface TableChecks {
+  /** Keys ascend bytewise. A key that is out of order, in a leaf or a branch, hides rows from lookups. */
+  readonly isOrdered?: boolean;
+  readonly isIntact?: (key: Buffer, value: Buffer) => boolean;
+}
+
+/** The tables that a file may have. LMDB would replace one whose name is corrupt with an empty table. */
+export type LmdbSchema = ReadonlyMap<string, TableChecks>;
+
+interface TableWalk extends TableChecks {
+  /** The last key that was visited. */
+  previous?: Buffer;
+  /** It was a branch's key, which the next one may equal. */
+  isAfterBranch?: boolean;
+}
+
 export interface LmdbFile {
+  readonly schema: LmdbSchema;
   readonly file: number;
   readonly path: string;
   readonly pageBytes: number;
@@ -41,8 +60,8 @@ export interface LmdbFile {
 /** Throws MALFORMED where LMDB cannot be trusted with these tables, which are described in a meta page. */
 export function checkPages(lmdb: LmdbFile, meta: Buffer, places: { free: number; tables: number }): void {
   const walk = new PageWalk(lmdb);
-  walk.table(meta, places.free, (list) => walk.freePages(list));
-  walk.table(meta, places.tables);
+  walk.table(meta, places.free, { isIntact: (_, list) => walk.freePages(list) });
+  walk.table(meta, places.tables, {});
 }
 
 class PageWalk {
@@ -56,47 +75,62 @@ class PageWalk {
     this.#meet(0, 2);
   }
 
-  table(bytes: Buffer, at: number, read?: (value: Buffer) => void): void {
+  table(bytes: Buffer, at: number, checks: TableChecks): void {
     const depth = bytes.readUInt16LE(at + 6);
     const nodes = u64(bytes, at + 32);
     if (depth > DEPTH_MAX) this.#fail(`a table of ${depth} levels`);
-    const found = depth === 0 ? 0 : this.#nodesBelow(u64(bytes, at + 40), depth - 1, read);
+    const found = depth === 0 ? 0 : this.#nodesBelow(u64(bytes, at + 40), depth - 1, { ...checks });
+    if (depth === 0 && i64(bytes, at + 40) !== NO_PAGE) this.#fail('an empty table with a root page');
     if (found !== nodes) this.#fail(`a table with ${found} keys in place of ${nodes}`);
   }
 
-  freePages(list: Buffer): void {
+  /** Returns false if the list is truncated. */
+  freePages(list: Buffer): boolean {
     const length = list.length < 8 ? -1 : u64(list, 0);
-    if (length < 0 || 8 * (length + 1) > list.length) this.#fail('a list of free pages that is cut');
+    if (length < 0 || 8 * (length + 1) > list.length) return false;
     for (let i = 1; i <= length; i++) {
       const number = i64(list, 8 * i);
       if (number > 0) this.#meet(number, 1);
       if (number >= 0) continue;
       i++;
-      if (i > length) this.#fail('a list of free pages that is cut');
+      if (i > length) return false;
       this.#meet(i64(list, 8 * i), -number);
     }
+    return true;
   }
 
   /** The nodes in the leaves below a page, which is so many levels above them. */
-  #nodesBelow(number: number, level: number, read?: (value: Buffer) => void): number {
+  #nodesBelow(number: number, level: number, table: TableWalk): number {
     const page = this.#page(number, level === 0 ? LEAF_PAGE : BRANCH_PAGE);
     const count = page.readUInt16LE(20) / 2;
     let nodes = 0;
     for (let i = 0; i < count; i++) {
       const at = page.readUInt16LE(PAGE_HEADER_BYTES + 2 * i) + PAGE_HEADER_BYTES;
       if (at + NODE_HEADER_BYTES > page.length) this.#fail('a node beyond its page');
+      const keyEnd = at + NODE_HEADER_BYTES + page.readUInt16LE(at + 6);
+      if (keyEnd > page.length) this.#fail('a key beyond its page');
+      const key = page.subarray(at + NODE_HEADER_BYTES, keyEnd);
+      // LMDB ignores the first key of a branch.
+      if (table.isOrdered === true && (level === 0 || i > 0)) this.#checkOrder(table, key, level > 0);
       if (level === 0) {
-        this.#checkValue(page, at, read);
+        this.#checkValue({ page, at, key }, table);
         nodes++;
       } else {
         const below = page.readUInt32LE(at) + page.readUInt16LE(at + 4) * 2 ** 32;
-        nodes += this.#nodesBelow(below, level - 1, read);
+        nodes += this.#nodesBelow(below, level - 1, table);
       }
     }
     return nodes;
   }
 
-  #checkValue(page: Buffer, at: number, read?: (value: Buffer) => void): void {
+  #checkOrder(table: TableWalk, key: Buffer, isOfBranch: boolean): void {
+    const order = table.previous === undefined ? -1 : Buffer.compare(table.previous, key);
+    if (order > 0 || (order === 0 && table.isAfterBranch !== true)) this.#fail('keys out of order');
+    table.previous = key;
+    table.isAfterBranch = isOfBranch;
+  }
+
+  #checkValue({ page, at, key }: { page: Buffer; at: number; key: Buffer }, { isIntact }: TableChecks): void {
     const bytes = page.readUInt32LE(at);
     const kind = page.readUInt16LE(at + 4);
     const valueAt = at + NODE_HEADER_BYTES + page.readUInt16LE(at + 6);
@@ -106,14 +140,16 @@ class PageWalk {
       const [first, count] = [u64(page, valueAt), u64(page, valueAt + 16)];
       this.#meet(first, count);
       if (PAGE_HEADER_BYTES + bytes > count * page.length) this.#fail('a value beyond its pages');
-      read?.(this.#bytes(first * page.length + PAGE_HEADER_BYTES, bytes));
+      if (isIntact?.(key, this.#bytes(first * page.length + PAGE_HEADER_BYTES, bytes)) === false)
+        this.#fail('a corrupt row');
     } else if (kind === IS_TABLE) {
       // None of ours has flags.
       const isTable = bytes === TABLE_BYTES && page.readUInt16LE(valueAt + 4) === 0;
       if (!isTable) this.#fail('a table of another kind');
-      this.table(page, valueAt);
+      const name = key.toString('latin1').replace(/\0$/, '');
+      this.table(page, valueAt, this.#lmdb.schema.get(name) ?? this.#fail('a table with an unknown name'));
     } else if (kind === 0) {
-      read?.(page.subarray(valueAt, end));
+      if (isIntact?.(key, page.subarray(valueAt, end)) === false) this.#fail('a corrupt row');
     } else {
       this.#fail(`a value of kind ${kind}`);
     }

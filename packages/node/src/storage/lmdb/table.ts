@@ -1,4 +1,5 @@
 /** A table of an LMDB environment. It outlives LMDB's own handle, which ends when the environment is opened again. */
+import { codeOf } from '@mendlog/core';
 import type { Database, DatabaseOptions, Key, RangeIterable, RangeOptions, RootDatabase } from 'lmdb';
 
 export type TableOptions = DatabaseOptions & { readonly name: string };
@@ -53,15 +54,19 @@ export class Table<V, K extends Key> {
     return this.#open().getRange(options);
   }
 
-  /**
-   * Walks the keys and compares their number with what LMDB says. Where pages of a file are gone, keys are missing without an
-   * error, or LMDB throws one; values are not looked at.
-   */
-  checkCount(): void {
-    const written: unknown = Reflect.get(this.getStats(), 'entryCount');
-    let found = 0;
-    for (const _ of this.getKeys()) found++;
-    if (found !== written) throw new Error(`a table holds ${found} keys, and ${written} were written`);
+  /** All rows up to the first key that is too corrupt to decode. */
+  *getReadableRange(): Generator<{ key: K; value: V }> {
+    const rows = this.getRange();
+    try {
+      yield* rows;
+    } catch (cause) {
+      // LMDB's own errors have a code, and say nothing about the key.
+      if (typeof codeOf(cause) === 'number') throw cause;
+    }
+  }
+
+  get count(): number {
+    return Number(Reflect.get(this.getStats(), 'entryCount'));
   }
 
   /** Inside a commit. */

@@ -11,6 +11,7 @@
  * batching, its default too, a commit that fails also rejects a promise that nobody can reach, which ends
  * the process.
  */
+
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -28,28 +29,37 @@ import { makeLmdbFileSafe } from '../lmdb/lmdb-file.js';
 import type { Table } from '../lmdb/table.js';
 import type { LocatedRecord } from './located-record.js';
 import { EntryWriter, LogEntry } from './log-entry.js';
-import { SideTables } from './side-tables.js';
+import {
+  type CorruptionListener,
+  LOG_SCHEMA,
+  type LoggedPartition,
+  MetadataTables,
+} from './metadata-tables.js';
+import type { MirroredTable } from './mirrored-table.js';
+import { SideTables, VOTE_NOTE_KEY } from './side-tables.js';
 
 const ID_KEY = 'id';
 const JOURNAL_START_KEY = 'journal start';
 const JOURNAL_END_KEY = 'journal end';
 const LAST_ARRIVAL_KEY = 'last arrival';
+const CHANGES_KEY = 'changes';
+const SECRET_KEY = 'secret check';
+/** Entries that one commit of a downgrade converts. */
+const DOWNGRADE_ENTRIES = 256;
 
 const Position = z.coerce.number().int().nonnegative().multipleOf(BLOCK_BYTES);
 
-export interface LoggedPartition {
-  readonly id: number;
-  readonly trimmedTo: number;
-  /** The fence, and the store that has it: one that is restored from a backup has another id. */
-  readonly fence: { readonly counter: number; readonly storeId: string };
-  readonly purgedTo: number;
-  /** Records at or below the counter that arrived up to there are gone, wherever they lie in the log. */
-  readonly dropped: { readonly counter: number; readonly arrival: number };
-  /** A counter that the head does not fall below, though its record may be gone from the log. */
-  readonly head: number;
+/** What the conversion of a log from store format 8 or 9 needs to know. */
+interface LogUpgrade {
+  /** Whether this id names the store's contents: it is the store's own, or that of its backup. */
+  readonly isOwnStore: (storeId: string) => boolean;
+  /** Has the old index rebuilt, and returns the last arrival number in it. */
+  readonly retireIndex: (logId: string) => number;
 }
 
 interface ArrivalLogOptions {
+  readonly corruption?: CorruptionListener;
+  readonly upgrade?: LogUpgrade;
   readonly watch?: DiskWatch;
   readonly noteJournal?: NoteJournal;
   readonly onJournalFailure?: ((cause: unknown) => void) | undefined;
@@ -64,33 +74,47 @@ export class ArrivalLog {
   readonly #journal: Journal;
   readonly #queue: CommitQueue;
   readonly #entries: Table<Buffer, Buffer>;
-  readonly #partitions: Table<LoggedPartition, string>;
-  readonly #meta: Table<string, string>;
+  readonly tables: MetadataTables;
+  readonly #meta: MirroredTable<string>;
+  #changesBegun: number;
+  #changes: number;
   /** Its checksums belong to this log, wherever its file is copied to. */
   readonly writer: EntryWriter;
 
   constructor(
     path: string,
     kernel: DigestKernel,
-    { watch = new DiskWatch(), noteJournal = () => {}, onJournalFailure = () => {} }: ArrivalLogOptions = {},
+    {
+      watch = new DiskWatch(),
+      noteJournal = () => {},
+      onJournalFailure = () => {},
+      corruption,
+      upgrade,
+    }: ArrivalLogOptions = {},
   ) {
     let env: Environment | undefined;
     try {
-      makeLmdbFileSafe(path);
+      makeLmdbFileSafe(path, LOG_SCHEMA);
       env = new Environment(path, {
-        lmdb: { maxDbs: 16, overlappingSync: false, eventTurnBatching: false },
+        lmdb: { maxDbs: 32, overlappingSync: false, eventTurnBatching: false },
         afterFailure: 'undone',
         watch,
         touch: () => this.#meta.put(ID_KEY, this.id),
       });
       this.#env = env;
       this.#entries = env.table({ name: 'entries', keyEncoding: 'binary', encoding: 'binary' });
-      this.#partitions = env.table({ name: 'partitions' });
-      const meta = env.table<string, string>({ name: 'meta' });
+      this.tables = new MetadataTables(env);
+      const { meta } = this.tables;
       this.#meta = meta;
-      const id = readable(() => meta.get(ID_KEY));
+      if (meta.isLegacy) env.commitSync(() => this.#upgrade(upgrade));
+      if (corruption !== undefined) this.tables.repair(corruption);
+      if (!Number.isSafeInteger(this.lastArrival))
+        throw new MendlogError('MALFORMED', 'the key of its last entry is corrupt');
+      this.#changes = Number(meta.get(CHANGES_KEY) ?? 0);
+      this.#changesBegun = this.#changes;
+      const id = meta.get(ID_KEY);
       this.id = id ?? randomUUID();
-      if (id === undefined) meta.putSync(ID_KEY, this.id);
+      if (id === undefined) env.commitSync(() => meta.put(ID_KEY, this.id));
       this.writer = new EntryWriter(kernel, this.id);
       const position = (key: string) => readable(() => Position.parse(meta.get(key) ?? 0));
       this.#journal = new Journal({
@@ -106,12 +130,59 @@ export class ArrivalLog {
         },
       });
       this.#queue = new CommitQueue(env, this.#journal);
-      this.side = new SideTables(env, { commit: (write) => this.commit(write), writer: this.writer });
-      env.checkCounts();
+      this.side = new SideTables(env, this.tables, {
+        commit: (write) => this.commit(write),
+        writer: this.writer,
+      });
     } catch (cause) {
       void env?.close();
       throw openingError(path, cause);
     }
+  }
+
+  /** Inside a synchronous commit. */
+  #upgrade(upgrade: LogUpgrade | undefined): void {
+    const { tables } = this;
+    tables.addChecksums();
+    if (upgrade === undefined) return;
+    // Earlier releases took a peer's purge watermark first, and fetched the records below it afterwards.
+    const wasInSync = upgrade.isOwnStore(tables.votes.get(VOTE_NOTE_KEY)?.storeId ?? '');
+    tables.resetPurges(({ dropped, purgedTo }) => !wasInSync && dropped.counter === purgedTo);
+    this.keepLastArrival(upgrade.retireIndex(this.#meta.get(ID_KEY) ?? ''));
+  }
+
+  /** Converts the log to store format 8. It can only be closed afterwards. */
+  async downgrade(): Promise<void> {
+    for (let arrival = this.nextArrival(0); arrival !== undefined; ) {
+      const converted = new Map<number, Uint8Array>();
+      for (
+        ;
+        arrival !== undefined && converted.size < DOWNGRADE_ENTRIES;
+        arrival = this.nextArrival(arrival)
+      ) {
+        const entry = this.readWhole(arrival);
+        if (entry?.isLegacy === false) converted.set(arrival, entry.toLegacy(this.writer));
+      }
+      await this.commitUncounted(() => {
+        for (const [number, bytes] of converted) this.putEntry(number, bytes);
+      });
+    }
+    this.commitSync(() => this.tables.removeChecksums());
+  }
+
+  /** A second copy of the one in meta.json, for when that file is lost. */
+  get secretCheck(): string | undefined {
+    return this.#meta.get(SECRET_KEY);
+  }
+
+  /** Inside a commit. */
+  putSecretCheck(secretCheck: string): void {
+    this.#meta.put(SECRET_KEY, secretCheck);
+  }
+
+  /** Counts the flushed commits that wrote more than entries. Arrival numbers count the others. */
+  get changes(): number {
+    return this.#changes;
   }
 
   /** Takes up what a crash has left in the journal; before anything else is done. */
@@ -126,8 +197,8 @@ export class ArrivalLog {
   }
 
   /** Inside a commit that removes entries: no number is given out twice, though none may be left. */
-  keepLastArrival(): void {
-    this.#meta.put(LAST_ARRIVAL_KEY, String(this.lastArrival));
+  keepLastArrival(atLeast = 0): void {
+    this.#meta.put(LAST_ARRIVAL_KEY, String(Math.max(atLeast, this.lastArrival)));
   }
 
   /** The number of the first entry above this one; undefined where there is none. */
@@ -138,17 +209,30 @@ export class ArrivalLog {
 
   /** Throws LOG_DAMAGED. */
   partitions(): { name: string; partition: LoggedPartition }[] {
-    try {
-      const partitions = readable(() => [...this.#partitions.getRange()]);
-      return partitions.map(({ key, value }) => ({ name: key, partition: value }));
-    } catch (cause) {
-      throw openingError(this.#env.path, cause);
-    }
+    return this.tables.partitions.entries().map(({ key, value }) => ({ name: key, partition: value }));
   }
 
   /** As Environment says; resolves when it is flushed. */
   commit(write: () => void, records?: CommittedRecords): Promise<void> {
-    return this.#queue.commit(write, records);
+    if (records?.onlyEntries !== undefined) return this.#queue.commit(write, records);
+    const changes = ++this.#changesBegun;
+    const counted = () => {
+      this.#meta.put(CHANGES_KEY, String(changes));
+      write();
+    };
+    return this.#queue.commit(counted, records).then(() => {
+      this.#changes = Math.max(this.#changes, changes);
+    });
+  }
+
+  /** A commit that does not advance the store's position. */
+  commitUncounted(write: () => void): Promise<void> {
+    return this.#queue.commit(write, undefined);
+  }
+
+  /** The same, flushed on return. Only while no other commit is in flight. */
+  commitSync(write: () => void): void {
+    this.#env.commitSync(write);
   }
 
   /** Resolves when LMDB has all entries that are flushed by now. */
@@ -174,7 +258,7 @@ export class ArrivalLog {
 
   /** Inside a commit. */
   putPartition(name: string, partition: LoggedPartition): void {
-    this.#partitions.put(name, partition);
+    this.tables.partitions.put(name, partition);
   }
 
   /** An entry to read at once: the next read overwrites its bytes. Undefined where it is none. */
@@ -190,7 +274,7 @@ export class ArrivalLog {
   /** An entry to keep; undefined where it is not there, or not as it was written. */
   readWhole(arrival: number): LogEntry | undefined {
     const entry = entryOf(this.#entries.getBinary(arrivalKey(arrival)));
-    return entry?.isWhole(this.writer) === true ? entry : undefined;
+    return entry?.isWhole(this.writer, arrival) === true ? entry : undefined;
   }
 
   /** The entries above an arrival number, in order, to be read within this turn; undefined of one that is not as it was written. */
@@ -205,7 +289,7 @@ export class ArrivalLog {
       const stored = arrivalOfKey(key);
       yield* heldUpTo(stored);
       const entry = entryOf(value);
-      yield { arrival: stored, entry: entry?.isWhole(this.writer) === true ? entry : undefined };
+      yield { arrival: stored, entry: entry?.isWhole(this.writer, stored) === true ? entry : undefined };
     }
     yield* heldUpTo(Number.POSITIVE_INFINITY);
   }

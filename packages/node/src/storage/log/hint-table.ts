@@ -1,8 +1,10 @@
 /** The table of hints in the arrival log's environment: each target's apart, in the order of writing. */
+
 import type { HintBatch, StoredHintBatch } from '@mendlog/core';
 import type { Environment } from '../lmdb/environment.js';
 import type { Table } from '../lmdb/table.js';
 import type { EntryWriter } from './log-entry.js';
+import type { MirroredTable } from './mirrored-table.js';
 import { type HintKey, hintOf, type StoredHint, storedHint } from './stored-hint.js';
 
 const TABLE = 'hints';
@@ -20,15 +22,15 @@ export class HintTable {
   readonly #hints: Table<StoredHint, HintKey>;
   /** The same table, undecoded. */
   readonly #bytes: Table<Buffer, HintKey>;
-  readonly #counters: Table<number, string>;
+  readonly #counters: MirroredTable<number>;
   #next = 1;
 
-  constructor(env: Environment, options: HintTableOptions) {
+  constructor(env: Environment, counters: MirroredTable<number>, options: HintTableOptions) {
     this.#options = options;
     this.#hints = env.table({ name: TABLE });
     this.#bytes = env.table({ name: TABLE, encoding: 'binary' });
-    this.#counters = env.table({ name: 'counters' });
-    this.#next = this.#counters.get(NEXT_HINT_KEY) ?? 1;
+    this.#counters = counters;
+    this.#next = this.#counters.get(NEXT_HINT_KEY) ?? this.#highestSequence() + 1;
     if (!this.#areKeysSound()) this.#putAnew(env);
   }
 
@@ -67,22 +69,33 @@ export class HintTable {
     });
   }
 
-  /** A key that the disk has changed is not found where it lies, and may hide others. */
+  #highestSequence(): number {
+    let highest = 0;
+    for (const { key } of this.#bytes.getReadableRange())
+      if (isHintKey(key)) highest = Math.max(highest, key[1]);
+    return highest;
+  }
+
+  /** A corrupt key is not found where it is stored, and may hide others. */
   #areKeysSound(): boolean {
-    for (const key of this.#hints.getKeys()) if (!isHintKey(key) || !this.#hints.doesExist(key)) return false;
-    return true;
+    let intact = 0;
+    for (const { key } of this.#bytes.getReadableRange())
+      if (isHintKey(key) && this.#hints.doesExist(key)) intact++;
+    return intact === this.#bytes.count;
   }
 
   /** All under their keys, as far as these are any: a hint that is for nobody is a damaged one. */
   #putAnew(env: Environment): void {
     env.commitSync(() => {
-      const all = [...this.#bytes.getRange()];
+      const all = [...this.#bytes.getReadableRange()];
+      // One corrupt hint stands for those that cannot be reached, so that their loss is reported and repaired.
+      if (all.length < this.#bytes.count) all.push({ key: [NOBODY, 0], value: Buffer.of(0) });
       this.#bytes.clearSync();
       for (const { key, value } of all) {
         const isFree = isHintKey(key) && !this.#bytes.doesExist(key);
         this.#bytes.putSync(isFree ? key : [NOBODY, this.#next++], value);
       }
-      this.#counters.putSync(NEXT_HINT_KEY, this.#next);
+      this.#counters.put(NEXT_HINT_KEY, this.#next);
     });
   }
 

@@ -10,8 +10,8 @@
  * Numbers are big-endian, ends count from the first frame. A record's ordinal is its place in the entry
  * as it was first written. It is what the index points to, so that an entry which is written anew
  * without its dead records leaves the index as it is. The checksum is keyed BLAKE3 of everything between
- * it and the frames; the frames are covered by their tags. So whatever the disk changes of a frame, its
- * record is known.
+ * it and the frames, XORed with the arrival number that is the entry's key (not in entry format 3). The frames are
+ * covered by their tags, so the record of a corrupt frame is still known.
  */
 import {
   APPEND_KEY_BYTES,
@@ -38,7 +38,9 @@ import { keyOfFrame } from '../bytes/key-text.js';
 import { lowerBound } from '../bytes/lower-bound.js';
 import { EntrySlabs } from './entry-slabs.js';
 
-const FORMAT = 3;
+const FORMAT = 4;
+/** Written by store formats 8 and 9. */
+const LEGACY_FORMAT = 3;
 const FLAG_ORDINALS = 1;
 const CHECKSUM_BYTES = 16;
 const HEADER_BYTES = CHECKSUM_BYTES + 8;
@@ -66,6 +68,8 @@ export interface EntryGroup {
     readonly tagKey: Uint8Array;
   };
   readonly group: PackedGroup;
+  /** Set if the group is one placeholder: the tag of the record that it stands for. */
+  readonly placeholderTag?: Uint8Array;
 }
 
 /** Of a group the records `from` up to `to`. */
@@ -126,7 +130,7 @@ export class EntryWriter {
   }
 
   /** Of parts as they are planned. The bytes of the entry are to be given back. */
-  write(parts: readonly EntryPart[]): LogEntry {
+  write(parts: readonly EntryPart[], arrival: number): LogEntry {
     let records = 0;
     let frameBytes = 0;
     for (const { of, from, to } of parts) {
@@ -165,16 +169,25 @@ export class EntryWriter {
     }
     const tags = this.#tags.subarray(0, records * TAG_BYTES);
     this.#kernel.groupTags(keys, groupEnds, out.subarray(framesAt), ends, tags);
+    for (let p = 0; p < parts.length; p++) {
+      const tag = parts[p]?.of.placeholderTag;
+      if (tag !== undefined) tags.set(tag, ((groupEnds[p] as number) - 1) * TAG_BYTES);
+    }
     for (let i = 0; i < records; i++) {
       const at = placesAt + i * PLACE_BYTES + TAG_AT;
       copy16(view, at, this.#tagView, i * TAG_BYTES);
     }
     this.#seal(out, framesAt);
+    xorArrival(out, arrival);
     return new LogEntry(out);
   }
 
   /** An entry written anew, of some places of another: with their tags, also where the disk has changed a frame. */
-  rewrite(entry: LogEntry, groups: readonly { partitionId: number; places: readonly number[] }[]): LogEntry {
+  rewrite(
+    entry: LogEntry,
+    groups: readonly { partitionId: number; places: readonly number[] }[],
+    arrival: number,
+  ): LogEntry {
     const all = groups.flatMap(({ places }) => places);
     const frameBytes = all.reduce((sum, place) => sum + entry.length(place), 0);
     const size = { groups: groups.length, records: all.length, frameBytes, flags: FLAG_ORDINALS };
@@ -194,6 +207,7 @@ export class EntryWriter {
       view.setUint16(ordinalsAt + i * ORDINAL_BYTES, entry.ordinal(place));
     }
     this.#seal(out, framesAt);
+    xorArrival(out, arrival);
     return new LogEntry(out);
   }
 
@@ -216,6 +230,11 @@ export class EntryWriter {
     this.#end[0] = bytes.length;
     this.#kernel.tags(this.#sealKey, bytes, this.#end, out);
   }
+}
+
+function xorArrival(checksum: Uint8Array, arrival: number): void {
+  for (let at = 0, rest = arrival; rest > 0; at++, rest = Math.floor(rest / 256))
+    checksum[at] = (checksum[at] as number) ^ (rest % 256);
 }
 
 interface EntrySize {
@@ -260,7 +279,7 @@ export class LogEntry {
     this.bytes = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     this.view = view;
-    if (bytes.length < HEADER_BYTES || bytes[CHECKSUM_BYTES] !== FORMAT) throw damaged();
+    if (bytes.length < HEADER_BYTES || (bytes[CHECKSUM_BYTES] !== FORMAT && !this.isLegacy)) throw damaged();
     const hasOrdinals = bytes[CHECKSUM_BYTES + 1] === FLAG_ORDINALS;
     this.#groups = view.getUint16(CHECKSUM_BYTES + 2);
     this.records = view.getUint32(CHECKSUM_BYTES + 4);
@@ -271,8 +290,21 @@ export class LogEntry {
     if (this.#framesAt + this.#end(this.records - 1) !== bytes.length) throw damaged();
   }
 
-  isWhole(writer: EntryWriter): boolean {
+  get isLegacy(): boolean {
+    return this.bytes[CHECKSUM_BYTES] === LEGACY_FORMAT;
+  }
+
+  /** A copy that releases with store format 8 can read. */
+  toLegacy(writer: EntryWriter): Uint8Array {
+    const bytes = Buffer.from(this.bytes);
+    bytes[CHECKSUM_BYTES] = LEGACY_FORMAT;
+    bytes.set(writer.checksum(bytes.subarray(CHECKSUM_BYTES, this.#framesAt)));
+    return bytes;
+  }
+
+  isWhole(writer: EntryWriter, arrival: number): boolean {
     const checksum = writer.checksum(this.bytes.subarray(CHECKSUM_BYTES, this.#framesAt));
+    if (!this.isLegacy) xorArrival(checksum, arrival);
     return Buffer.compare(checksum, this.bytes.subarray(0, CHECKSUM_BYTES)) === 0;
   }
 

@@ -2,34 +2,36 @@
  * What a node keeps beside records, in the arrival log's environment: hints, jobs, the catalog, who votes, the layout, and
  * which appends had been made again before they were trimmed.
  */
+
 import type { CatalogSlot, Job, KnownLayout, VoteNote } from '@mendlog/core';
 import type { Environment } from '../lmdb/environment.js';
-import type { Table } from '../lmdb/table.js';
 import { HintTable, type HintTableOptions } from './hint-table.js';
+import type { MetadataTables } from './metadata-tables.js';
+import type { MirroredTable } from './mirrored-table.js';
 
-const VOTE_NOTE_KEY = 'note';
+export const VOTE_NOTE_KEY = 'note';
 const LAYOUT_KEY = 'layout';
 
 export class SideTables {
   readonly hints: HintTable;
   readonly #commit: HintTableOptions['commit'];
-  readonly #jobs: Table<Job, string>;
+  readonly #jobs: MirroredTable<Job>;
   /** Those that go with the next commit of jobs. */
   #jobsToPut: Job[] = [];
   #jobsPut: Promise<void> | undefined;
-  readonly #catalog: Table<CatalogSlot, string>;
-  readonly #votes: Table<VoteNote, string>;
-  readonly #layout: Table<KnownLayout, string>;
-  readonly #retried: Table<Uint8Array, string>;
+  readonly #catalog: MirroredTable<CatalogSlot>;
+  readonly #votes: MirroredTable<VoteNote>;
+  readonly #layout: MirroredTable<KnownLayout>;
+  readonly #retried: MirroredTable<Uint8Array>;
 
-  constructor(env: Environment, options: HintTableOptions) {
+  constructor(env: Environment, tables: MetadataTables, options: HintTableOptions) {
     this.#commit = options.commit;
-    this.hints = new HintTable(env, options);
-    this.#jobs = env.table({ name: 'jobs' });
-    this.#catalog = env.table({ name: 'catalog' });
-    this.#votes = env.table({ name: 'votes' });
-    this.#layout = env.table({ name: 'layout' });
-    this.#retried = env.table({ name: 'retried' });
+    this.hints = new HintTable(env, tables.counters, options);
+    this.#jobs = tables.jobs;
+    this.#catalog = tables.catalog;
+    this.#votes = tables.votes;
+    this.#layout = tables.layout;
+    this.#retried = tables.retried;
   }
 
   /** Of a partition, as packAppendClaims() makes them: see retried-appends.ts. */
@@ -43,7 +45,7 @@ export class SideTables {
   }
 
   jobs(): Job[] {
-    return [...this.#jobs.getRange()].map(({ value }) => value);
+    return this.#jobs.entries().map(({ value }) => value);
   }
 
   /** What comes in one turn goes together: a commit for each costs many times what a job does. */
@@ -83,7 +85,7 @@ export class SideTables {
   }
 
   catalog(): CatalogSlot[] {
-    return [...this.#catalog.getRange()].map(({ value }) => value);
+    return this.#catalog.entries().map(({ value }) => value);
   }
 
   async putCatalogEntries(entries: readonly CatalogSlot[]): Promise<void> {

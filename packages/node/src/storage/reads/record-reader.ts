@@ -81,6 +81,12 @@ export class RecordReader {
     return holder ?? trimmedHolder(this.#index, state, key);
   }
 
+  /** The purge watermark that matches what is read now: a transaction is visible before its writer learns of it. */
+  purgedTo(state: PartitionState): number {
+    if (state.visiblePurgedTo < state.purgedTo) state.indexed(this.#index.partition(state.id));
+    return state.visiblePurgedTo;
+  }
+
   page(state: PartitionState, range: VersionRange, bytesMax: number): Page {
     const indexed = this.#indexed(state, range);
     const page = indexed && this.points.page(state, indexed, bytesMax);

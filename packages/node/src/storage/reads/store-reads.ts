@@ -78,7 +78,8 @@ export class StoreReads implements Reads {
   }
 
   purgedTo(partition: string): number {
-    return this.#states.getLogged(partition)?.purgedTo ?? 0;
+    const state = this.#states.getLogged(partition);
+    return state === undefined ? 0 : this.#reader.purgedTo(state);
   }
 
   partitions(): PartitionSummary[] {
@@ -144,7 +145,8 @@ export class StoreReads implements Reads {
   }
 
   #summaryOf(state: PartitionState): PartitionSummary {
-    const { name: partition, cleanedTo, head, trimmedTo, fencedTo, purgedTo } = state;
+    const purgedTo = this.#reader.purgedTo(state);
+    const { name: partition, cleanedTo, head, trimmedTo, fencedTo } = state;
     // Where all of it is trimmed it is empty, whether or not it is removed by now.
     const { root, bytes } = trimmedTo >= head ? NO_SUMS : state.sums(this.#reader.flushed, this.#kernel);
     const [records, retried] = [rowCount(root), state.retriedTag];

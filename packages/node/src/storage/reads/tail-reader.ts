@@ -9,6 +9,7 @@ import {
   checkCursor,
   type DigestKernel,
   KEY_BYTES,
+  MendlogError,
   TAG_BYTES,
   type TailPage,
   type TailRange,
@@ -24,7 +25,7 @@ const ENTRIES_MAX = 1024;
 const ORDINAL_HIGHEST = 2 ** 16 - 1;
 
 interface TailReaderOptions {
-  readonly storeId: string;
+  readonly storeId: () => string;
   readonly log: ArrivalLog;
   readonly kernel: DigestKernel;
   readonly stateOf: (partitionId: number) => PartitionState | undefined;
@@ -47,13 +48,19 @@ export class TailReader {
 
   /** Behind all records up to the arrival number `flushed`. */
   end(flushed: number): ArrivalCursor {
-    return { storeId: this.#options.storeId, arrival: flushed, ordinal: ORDINAL_HIGHEST };
+    return { storeId: this.#options.storeId(), arrival: flushed, ordinal: ORDINAL_HIGHEST };
   }
 
   /** Up to the arrival number `flushed`. */
   page({ after, partitions, recordsMax, bytesMax }: TailRange, flushed: number): TailPage {
-    const { storeId, log } = this.#options;
+    const { log } = this.#options;
+    const storeId = this.#options.storeId();
     checkCursor(storeId, after);
+    if (after !== undefined && after.arrival > flushed)
+      throw new MendlogError(
+        'BAD_REQUEST',
+        `the cursor is beyond the end of store ${storeId}, which may have been rolled back`,
+      );
     const start = after ?? { storeId, arrival: 0, ordinal: 0 };
     let cursor: ArrivalCursor = start;
     const found: Found[] = [];

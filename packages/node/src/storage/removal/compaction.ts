@@ -72,7 +72,7 @@ export class Compaction {
         writes.push(() => this.#log.removeEntry(arrival));
         settled.push({ arrival, bytesInLog: 0 });
       } else {
-        const anew = this.#log.writer.rewrite(entry, live.groups).bytes;
+        const anew = this.#log.writer.rewrite(entry, live.groups, arrival).bytes;
         writes.push(() => this.#log.putEntry(arrival, anew));
         settled.push({ arrival, bytesInLog: bytes });
       }

@@ -5,10 +5,19 @@
  *   keep dead --flush--> the watermark is in the log --flush--> the tombstones leave the index, their entries later
  *
  * An index that is made anew leaves out what the watermark has taken: nothing lies in the log by then that would show
- * without it. A replica that had no part in the proof drops all that it holds, which the log notes with the last
- * arrival that it goes for: what a session brings later arrives above that.
+ * without it. Readers and peers see the watermark rise step by step, as the tombstones leave the index.
+ *
+ * A replica that had no part in the proof adopts the watermark: it fetches and discards on a peer's evidence first. A plain
+ * purge above the fence drops all that it holds there, which the log notes with the last arrival that it applies to.
  */
-import { LIMITS, ORIGIN_HIGHEST, ORIGIN_LOWEST, type Version, versionAfter } from '@mendlog/core';
+import {
+  type DiscardRecords,
+  LIMITS,
+  ORIGIN_HIGHEST,
+  ORIGIN_LOWEST,
+  type Version,
+  versionAfter,
+} from '@mendlog/core';
 import type { IndexFollower } from '../index/index-follower.js';
 import type { VersionIndex } from '../index/version-index.js';
 import type { ArrivalLog } from '../log/arrival-log.js';
@@ -39,6 +48,42 @@ export class Purges {
     await this.remove(state);
   }
 
+  /** As Store.adoptPurge() says. */
+  async adopt(
+    state: PartitionState,
+    counter: number,
+    reconcile: (discard: DiscardRecords) => Promise<void>,
+  ): Promise<void> {
+    const { settled } = this.#options;
+    const prepare = async () => {
+      await settled();
+      await reconcile((versions) => this.#discard(state, versions));
+      await this.#uncover(state, { counter, arrival: await settled() });
+    };
+    if (counter > state.purgedTo) {
+      const write = () => state.fence.raise(counter, { write: () => this.#commit(state) });
+      await state.purge.raise(counter, { prepare, write });
+      state.raised(state.purgedTo);
+    }
+    await this.remove(state);
+  }
+
+  async #discard(state: PartitionState, versions: readonly Version[]): Promise<void> {
+    const { index, follower, settled } = this.#options;
+    state.hasDiscarded = true;
+    await this.#commit(state);
+    await follower.alone(await settled(), async () => {
+      const records = versions.flatMap((version) => index.find(state.id, version) ?? []);
+      state.removed(records, await index.drop(state.id, records));
+      return false;
+    });
+  }
+
+  #commit(state: PartitionState): Promise<void> {
+    const { log } = this.#options;
+    return log.commit(() => log.putPartition(state.name, state.toLog([state.fence, state.purge])));
+  }
+
   /** Removes from the index what is purged, some records a step. */
   async remove(state: PartitionState): Promise<void> {
     const { index, follower } = this.#options;
@@ -50,18 +95,14 @@ export class Purges {
       if (from === undefined) return false;
       const range = { from, to, limit: LIMITS.trimStepRecords };
       const { removed, after, next } = await index.purge(state.id, (record) => state.isPurged(record), range);
-      for (const record of removed) {
-        state.leaving.delete(record);
-        state.damaged.delete(record.version);
-      }
-      state.indexed(after);
+      state.removed(removed, after);
       from = next;
       return next !== undefined;
     });
   }
 
   async #raise(state: PartitionState, counter: number): Promise<void> {
-    const { log, follower, settled } = this.#options;
+    const { follower, settled } = this.#options;
     const { fence, purge, dropped } = state;
     const hadPart = fence.to >= counter;
     let arrival = 0;
@@ -72,7 +113,7 @@ export class Purges {
       // the log first, else the append would be back without what is dropped.
       else await follower.alone(arrival, () => follower.compact(arrival));
     };
-    const commit = () => log.commit(() => log.putPartition(state.name, state.toLog([fence, purge])));
+    const commit = () => this.#commit(state);
     // With one commit: a fence without the rest would tell of a part in the proof.
     const drop = async () => {
       state.dropped = { counter, arrival };
@@ -104,7 +145,7 @@ export class Purges {
       from = hasTombstone ? undefined : last && versionAfter(last);
       return from !== undefined;
     });
-    if (!hasTombstone) return;
+    if (!hasTombstone && !state.hasDiscarded) return;
     let after: number | undefined = 0;
     await follower.alone(arrival, async () => {
       if (after === undefined) return false;
@@ -113,6 +154,7 @@ export class Purges {
       after = next;
       return next !== undefined;
     });
+    state.hasDiscarded = false;
   }
 }
 

@@ -92,11 +92,7 @@ export class RetriedAppends {
       const part = claims.slice(at, at + LIMITS.trimStepRecords);
       at += part.length;
       const gone = part.flatMap((claim) => supersededBy(claim, state, index));
-      if (gone.length > 0) state.indexed(await index.drop(state.id, gone));
-      for (const record of gone) {
-        state.leaving.delete(record);
-        state.damaged.delete(record.version);
-      }
+      if (gone.length > 0) state.removed(gone, await index.drop(state.id, gone));
       return at < claims.length;
     });
   }
@@ -106,6 +102,7 @@ function setRetried(state: PartitionState, retried: Uint8Array, kernel: DigestKe
   state.retried = retried;
   state.retriedTag = new Uint8Array(TAG_BYTES);
   kernel.tags(state.tagKey, retried, Uint32Array.of(retried.length), state.retriedTag);
+  state.fingerprint = undefined;
   state.changed();
   // Whoever brings one of these keys is not taken for the first.
   const highest = unpackAppendClaims(retried).at(-1);

@@ -1,5 +1,5 @@
 /** Raises the watermarks of partitions, as the store is asked to. */
-import { checkCounterJump } from '@mendlog/core';
+import { checkCounterJump, type DiscardRecords } from '@mendlog/core';
 import type { IndexFollower } from '../index/index-follower.js';
 import type { ArrivalLog } from '../log/arrival-log.js';
 import type { PartitionState } from '../partition-state.js';
@@ -61,6 +61,8 @@ export class Watermarks {
     let isRaised = false;
     // None while a purge is under way: what is answered of one is so when the next begins.
     await fence.change([fence, purge], async () => {
+      // An earlier removal may have met a full disk.
+      await this.#purges.remove(state);
       isRaised = purge.to === purgedTo;
       if (!isRaised || counter <= fence.to) return;
       await fence.raise(counter, { write: () => this.#write(state, fence) });
@@ -74,6 +76,17 @@ export class Watermarks {
     const state = this.#raisable(partition, counter);
     const { fence, purge } = state;
     await purge.change([fence, purge], () => this.#purges.purge(state, counter));
+  }
+
+  /** As Store.adoptPurge() says. */
+  async adoptPurge(
+    partition: string,
+    counter: number,
+    reconcile: (discard: DiscardRecords) => Promise<void>,
+  ): Promise<void> {
+    this.#checkOpen();
+    const state = this.#partitions.getOrAdd(partition);
+    await state.purge.change([state.fence, state.purge], () => this.#purges.adopt(state, counter, reconcile));
   }
 
   /** What was given to the log before is there then: whoever reads sees all that ever comes in below. */

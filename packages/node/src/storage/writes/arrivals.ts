@@ -5,10 +5,10 @@
  * one whose key is held with a higher claim. What waits for its flush counts as there: then this batch
  * waits for that flush too.
  */
+
 import {
   type ApplyResult,
   BufferViews,
-  checkCounterJump,
   checkFrame,
   compareTags,
   type DigestKernel,
@@ -33,13 +33,13 @@ import { compareAppendKeys, compareAppendKeyTo } from '../bytes/append-keys.js';
 import { asBuffer } from '../bytes/as-buffer.js';
 import { keyOfFrame } from '../bytes/key-text.js';
 import { ascendingRuns, type LocatedRecord, type Run } from '../log/located-record.js';
-import { type EntryWriter, planEntries } from '../log/log-entry.js';
+import { type EntryGroup, type EntryWriter, planEntries } from '../log/log-entry.js';
 import { isSuperseded } from '../overlay/key-holders.js';
 import type { PartitionState } from '../partition-state.js';
 import type { PartitionBatch } from './partition-batch.js';
 
 /** A group whose frames are checked, on its way into the log. */
-export interface CheckedGroup {
+export interface CheckedGroup extends EntryGroup {
   readonly state: PartitionState;
   readonly group: PackedGroup;
   /** Its counters ascend from this one on; undefined where they do not ascend. */
@@ -100,7 +100,7 @@ export interface Known {
   holder(state: PartitionState, key: string): FoundHolder | undefined;
 }
 
-/** Everything that can fail for a reason of the input happens here. Throws MALFORMED and CLOCK_JUMP. */
+/** Throws MALFORMED. */
 export function checkGroups(
   groups: readonly PackedGroup[],
   stateOf: (partition: string) => PartitionState,
@@ -142,7 +142,7 @@ function checkGroup(state: PartitionState, group: PackedGroup, view: DataView): 
     }
     start = end;
   }
-  checkCounterJump(state.head, highest);
+
   return {
     state,
     group,
@@ -252,7 +252,8 @@ class Sorter {
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     const buffer = asBuffer(bytes);
     const tags = isAboveAll ? undefined : new Uint8Array(ends.length * TAG_BYTES);
-    if (tags !== undefined) this.#kernel.tags(state.tagKey, bytes, ends, tags);
+    if (from.placeholderTag !== undefined) tags?.set(from.placeholderTag);
+    else if (tags !== undefined) this.#kernel.tags(state.tagKey, bytes, ends, tags);
     this.#groups.push(from);
     this.#kept.set(from, new Set());
     for (let item = 0; item < ends.length; item++) {
@@ -327,8 +328,9 @@ class Sorter {
   /** Whether a record that is not there may not come in: all replicas agree already on what lies so low. */
   #isRefused({ from, item }: Noted, { counter }: Version): boolean {
     const { state, group } = from;
-    if (counter <= state.fence.refusedTo && this.#source === 'write') {
-      this.#fenced.set(state, state.fence.refusedTo);
+    const fencedTo = Math.max(state.fence.refusedTo, state.purge.refusedTo);
+    if (counter <= fencedTo && this.#source === 'write') {
+      this.#fenced.set(state, fencedTo);
       return true;
     }
     if (counter > state.purge.refusedTo) return false;
@@ -382,7 +384,7 @@ export function entriesOf(
   const plan = planEntries(groups);
   for (const parts of plan) {
     const arrival = first + entries.length;
-    const entry = writer.write(parts);
+    const entry = writer.write(parts, arrival);
     entries.push(entry.bytes);
     let place = 0;
     for (const { of, from, to } of parts) {

@@ -2,6 +2,7 @@
  * Brings batches into the log: into the overlay first, since what is on its way counts for the batches after it, then to the
  * disk. What a commit holds can be read when that is flushed, and is gone where it fails.
  */
+
 import {
   type ArrivalCursor,
   type ArrivalListeners,
@@ -10,6 +11,7 @@ import {
   toMendlogError,
 } from '@mendlog/core';
 import { isAboveAppends } from '../bytes/key-text.js';
+import type { Fingerprints } from '../fingerprints.js';
 import type { IndexFollower } from '../index/index-follower.js';
 import type { DiskDamage } from '../integrity/disk-damage.js';
 import type { ArrivalLog } from '../log/arrival-log.js';
@@ -33,6 +35,7 @@ interface LogCommitsOptions {
   readonly reader: RecordReader;
   readonly damage: DiskDamage;
   readonly listeners: ArrivalListeners;
+  readonly fingerprints: Fingerprints;
   /** Behind everything that is flushed. */
   readonly arrivalEnd: () => ArrivalCursor;
 }
@@ -43,6 +46,7 @@ export class LogCommits {
   readonly #reader: RecordReader;
   readonly #damage: DiskDamage;
   readonly #listeners: ArrivalListeners;
+  readonly #fingerprints: Fingerprints;
   readonly #arrivalEnd: () => ArrivalCursor;
   /** The highest arrival number that was given out. */
   #arrival: number;
@@ -51,7 +55,8 @@ export class LogCommits {
   /** Resolves when all commits before are at their end. */
   #turn: Promise<unknown> = Promise.resolve();
 
-  constructor({ log, follower, reader, damage, listeners, arrivalEnd }: LogCommitsOptions) {
+  constructor({ log, follower, reader, damage, listeners, fingerprints, arrivalEnd }: LogCommitsOptions) {
+    this.#fingerprints = fingerprints;
     this.#log = log;
     this.#follower = follower;
     this.#reader = reader;
@@ -158,6 +163,7 @@ export class LogCommits {
       const gone = find();
       if (gone === undefined) return;
       state.leaving.add(gone, by);
+      this.#fingerprints.replaced(state, gone.tag);
       state.damaged.delete(gone.version);
     } catch (cause) {
       // The records of this batch are in the log: they must not be lost over it.
@@ -189,6 +195,7 @@ export class LogCommits {
       state.head = Math.max(state.head, entry.counter(to - 1));
     }
     for (const { state, version } of sorted.replacing) state.damaged.delete(version);
+    this.#fingerprints.committed(runs);
     if (this.#listeners.isEmpty) return;
     const partitions = new Set(runs.map(({ state }) => state.name));
     this.#listeners.tell({ partitions, end: this.#arrivalEnd() });

@@ -1,17 +1,22 @@
 /** Takes batches of records and hints: what is there already is left out, and the rest is one commit. */
+
 import {
   type ApplyResult,
+  checkCounterJump,
   type DigestKernel,
+  frameVersion,
   type HintBatch,
   MendlogError,
   type PackedGroup,
+  packItems,
   type RecordSource,
 } from '@mendlog/core';
 import type { IndexFollower } from '../index/index-follower.js';
 import type { VersionIndex } from '../index/version-index.js';
+import type { Placeholder } from '../integrity/placeholders.js';
 import type { Partitions } from '../partitions.js';
 import type { RecordReader } from '../reads/record-reader.js';
-import { applyResult, checkGroups, type Known, sortArrivals } from './arrivals.js';
+import { applyResult, type CheckedGroup, checkGroups, type Known, sortArrivals } from './arrivals.js';
 import type { LogCommits } from './log-commits.js';
 
 interface RecordWritesOptions {
@@ -45,8 +50,47 @@ export class RecordWrites {
     hints: readonly HintBatch[],
     source: RecordSource,
   ): Promise<ApplyResult> {
-    const { partitions, commits, follower, index, kernel, checkOpen } = this.#options;
-    const checked = checkGroups(groups, (partition) => partitions.getOrAdd(partition));
+    const checked = this.#check(groups);
+    // What another replica holds was checked when it was written, however far behind this one is.
+    if (source === 'write') for (const { state, highest } of checked) checkCounterJump(state.head, highest);
+    return await this.#store(checked, hints, source);
+  }
+
+  /** Resolves when their keys are in the index: a replay of the log would not trust their frames. */
+  async applyPlaceholders(
+    partition: string,
+    placeholders: readonly Placeholder[],
+    source: RecordSource,
+  ): Promise<void> {
+    const { partitions, reader } = this.#options;
+    const checked = placeholders.flatMap(({ frame, tag }) =>
+      this.#check([packItems(partition, [frame])]).map((group) => ({ ...group, placeholderTag: tag })),
+    );
+    await this.#store(checked, [], source);
+    await this.indexed();
+    // Reading them marks them as corrupt.
+    reader.points.versions(
+      partitions.getOrAdd(partition),
+      placeholders.map(({ frame }) => frameVersion(frame)),
+      Number.POSITIVE_INFINITY,
+    );
+  }
+
+  async indexed(): Promise<void> {
+    const { commits, follower } = this.#options;
+    await follower.alone(await commits.settled(), async () => false);
+  }
+
+  #check(groups: readonly PackedGroup[]): CheckedGroup[] {
+    return checkGroups(groups, (partition) => this.#options.partitions.getOrAdd(partition));
+  }
+
+  async #store(
+    checked: readonly CheckedGroup[],
+    hints: readonly HintBatch[],
+    source: RecordSource,
+  ): Promise<ApplyResult> {
+    const { commits, follower, index, kernel, checkOpen } = this.#options;
     await follower.room();
     checkOpen();
     const sorted = sortArrivals(checked, { known: this.#known, kernel, source });

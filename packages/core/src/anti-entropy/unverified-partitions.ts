@@ -1,0 +1,116 @@
+/**
+ * The partitions that have changed since their replicas were last seen to agree, and when to compare or repair each.
+ * Writes and trims in flight cause mismatches too, so only one that persists is a divergence. Time is counted in rounds.
+ */
+
+export type ReplicaVerdict =
+  | { readonly is: 'equal' }
+  /** The replicas agree on the state of the previous round. */
+  | { readonly is: 'lagging' }
+  /** No response, or records are being removed. */
+  | { readonly is: 'unknown' }
+  | { readonly is: 'different' }
+  /** `lower` stands for the lower watermarks: it changes while the replica that is behind makes progress. */
+  | { readonly is: 'other watermarks'; readonly lower: string };
+
+/** Partitions that one round compares. */
+export const VERIFIED_MAX = 16_384;
+/** Of them, those that have mismatched before. They are sent with their names. */
+const SUSPECTS_MAX = 1024;
+const MISMATCHES_FOR_RECORDS = 3;
+const MISMATCHES_FOR_WATERMARKS = 6;
+/** A follower leaves a busy partition to its leader for this long. */
+const FOLLOWER_ROUNDS = 8;
+/** Between repairs that do not end a divergence. */
+const BACKOFF_ROUNDS = { first: 4, max: 120 };
+
+interface Unverified {
+  sinceMs: number;
+  readonly firstRound: number;
+  changedRound: number;
+  suspicion?: Suspicion;
+}
+
+interface Suspicion {
+  mismatches: number;
+  lower: string;
+  stalledRounds: number;
+  backoffRounds: number;
+  repairRound: number;
+}
+
+export class UnverifiedPartitions {
+  readonly #partitions = new Map<string, Unverified>();
+  #round = 0;
+
+  /** When the oldest unverified change was noticed; undefined if there is none. */
+  get oldestMs(): number | undefined {
+    let oldestMs: number | undefined;
+    for (const { sinceMs } of this.#partitions.values()) oldestMs = Math.min(oldestMs ?? sinceMs, sinceMs);
+    return oldestMs;
+  }
+
+  /** Begins a round with the partitions that have changed. */
+  advance(changed: Iterable<string>, nowMs: number): void {
+    const round = ++this.#round;
+    for (const partition of changed) {
+      const known = this.#partitions.get(partition);
+      if (known === undefined)
+        this.#partitions.set(partition, { sinceMs: nowMs, firstRound: round, changedRound: round });
+      else known.changedRound = round;
+    }
+  }
+
+  /** What to compare now: suspects in every round, the others in every second one. */
+  due(leads: (partition: string) => boolean): { fresh: string[]; suspects: string[] } {
+    const round = this.#round;
+    const fresh: string[] = [];
+    const suspects: string[] = [];
+    for (const [partition, { firstRound, changedRound, suspicion }] of this.#partitions) {
+      if (suspicion !== undefined) {
+        if (suspects.length < SUSPECTS_MAX) suspects.push(partition);
+      } else if (round % 2 === 0 && fresh.length < VERIFIED_MAX - 2 * SUSPECTS_MAX) {
+        const isQuiet = round - changedRound >= 2;
+        if (isQuiet || round - firstRound >= FOLLOWER_ROUNDS || leads(partition)) fresh.push(partition);
+      }
+    }
+    return { fresh, suspects };
+  }
+
+  /** Takes the verdict of each compared replica. Returns whether the partition is to be repaired now. */
+  judge(partition: string, verdicts: readonly ReplicaVerdict[], nowMs: number): boolean {
+    const known = this.#partitions.get(partition);
+    this.#partitions.delete(partition);
+    if (known === undefined || verdicts.every(({ is }) => is === 'equal')) return false;
+    // Last in line, so that the bounds of a round starve no partition.
+    this.#partitions.set(partition, known);
+    const isFollowing = verdicts.every(({ is }) => is === 'equal' || is === 'lagging');
+    if (isFollowing) known.sinceMs = nowMs;
+    if (isFollowing || known.suspicion === undefined)
+      known.suspicion = {
+        mismatches: 0,
+        lower: '',
+        stalledRounds: 0,
+        backoffRounds: BACKOFF_ROUNDS.first,
+        repairRound: 0,
+      };
+    return this.#isConfirmed(known.suspicion, verdicts);
+  }
+
+  #isConfirmed(suspicion: Suspicion, verdicts: readonly ReplicaVerdict[]): boolean {
+    if (verdicts.some(({ is }) => is === 'different')) suspicion.mismatches++;
+    const lower = verdicts
+      .flatMap((verdict) => (verdict.is === 'other watermarks' ? verdict.lower : []))
+      .join();
+    suspicion.stalledRounds =
+      lower === '' ? 0 : 1 + (lower === suspicion.lower ? suspicion.stalledRounds : 0);
+    suspicion.lower = lower;
+    const isDiverged =
+      suspicion.mismatches >= MISMATCHES_FOR_RECORDS || suspicion.stalledRounds >= MISMATCHES_FOR_WATERMARKS;
+    if (!isDiverged || this.#round < suspicion.repairRound) return false;
+    suspicion.mismatches = 0;
+    suspicion.repairRound = this.#round + suspicion.backoffRounds;
+    suspicion.backoffRounds = Math.min(2 * suspicion.backoffRounds, BACKOFF_ROUNDS.max);
+    return true;
+  }
+}

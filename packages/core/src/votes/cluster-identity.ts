@@ -1,0 +1,82 @@
+/**
+ * The identity of a cluster is the set of stores that founded it. Any two majorities of the same stores intersect, so
+ * founders need no agreement: identities that share a store belong to one cluster, and are merged on contact.
+ */
+import type { TimeWindow } from '../ports/store.js';
+
+export interface ClusterIdentity {
+  /** Short hashes of store ids, sorted. */
+  readonly founders: readonly string[];
+  /**
+   * `upgraded`: the cluster is older than identities, and its founders are the stores that it had at the upgrade.
+   * `unknown`: from a backup that is older than identities. All its stores may have been replaced before the upgrade.
+   */
+  readonly origin: 'founded' | 'upgraded' | 'unknown';
+  /** Periods that a restore of all nodes has undone. Their counters have been reused since. */
+  readonly undone: readonly TimeWindow[];
+}
+
+/** What a node tells its peers about the history of its store. */
+export interface ClusterClaim {
+  /** Missing until the store has founded or joined a cluster. */
+  readonly identity?: ClusterIdentity | undefined;
+  /** The short hash of the store's id. */
+  readonly store: string;
+  /** The cluster has never stored anything, so it has no history to lose. */
+  readonly isBlank?: true | undefined;
+  /** While a store recovers: the time of the backup that it began with, or 0 if it began empty. */
+  readonly backupMs?: number | undefined;
+}
+
+export type ClusterRelation =
+  | 'same'
+  /** This node's blank cluster gives way to the peer's. */
+  | 'join'
+  /** The peer's blank cluster gives way to this node's. */
+  | 'absorb'
+  | 'foreign'
+  /** One of the two was restored from a period that the other has undone. */
+  | 'undone';
+
+export const FOUNDERS_MAX = 1024;
+export const UNDONE_MAX = 16;
+
+export function clusterRelation(own: ClusterClaim, peer: ClusterClaim): ClusterRelation {
+  if (isUndoneBy(own, peer) || isUndoneBy(peer, own)) return isRelated(own, peer) ? 'undone' : 'foreign';
+  if (isRelated(own, peer) || (own.isBlank && peer.isBlank)) return 'same';
+  if (own.isBlank) return 'join';
+  return peer.isBlank ? 'absorb' : 'foreign';
+}
+
+export function mergeIdentities(own: ClusterIdentity, peer: ClusterIdentity): ClusterIdentity {
+  const undone = new Map<number, number>();
+  for (const { fromMs, toMs } of [...own.undone, ...peer.undone])
+    undone.set(fromMs, Math.max(toMs, undone.get(fromMs) ?? 0));
+  return {
+    founders: [...new Set([...own.founders, ...peer.founders])].sort().slice(0, FOUNDERS_MAX),
+    origin: own.origin === peer.origin ? own.origin : 'upgraded',
+    undone: [...undone]
+      .sort(([a], [b]) => a - b)
+      .slice(-UNDONE_MAX)
+      .map(([fromMs, toMs]) => ({ fromMs, toMs })),
+  };
+}
+
+function isRelated(
+  { identity: a, store: storeOfA }: ClusterClaim,
+  { identity: b, store: storeOfB }: ClusterClaim,
+): boolean {
+  if (a === undefined || b === undefined) return true;
+  const origins = [a.origin, b.origin];
+  if (origins.includes('unknown') && !origins.includes('founded')) return true;
+  const stores = new Set([...a.founders, storeOfA]);
+  return [...b.founders, storeOfB].some((store) => stores.has(store));
+}
+
+/** A backup that knows of the period was made after it, by a node whose clock is behind. */
+function isUndoneBy(restored: ClusterClaim, other: ClusterClaim): boolean {
+  const { backupMs = 0 } = restored;
+  const hasUndone = ({ identity }: ClusterClaim) =>
+    identity?.undone.some(({ fromMs, toMs }) => fromMs < backupMs && backupMs < toMs) ?? false;
+  return hasUndone(other) && !hasUndone(restored);
+}

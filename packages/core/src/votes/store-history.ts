@@ -1,0 +1,41 @@
+/**
+ * Rollback detection. Each opening of a store begins a run with a random id, and each durable change advances a number.
+ * Peers remember the last position that they saw. One that is not in the store's own history proves that the directory
+ * was rolled back, or is a copy that has diverged.
+ */
+
+export interface StoreRun {
+  readonly id: string;
+  /** The store's number when the run began, which is where the previous run ended. */
+  readonly start: number;
+}
+
+/** Only flushed changes count, or a crash would look like a rollback. */
+export interface StorePosition {
+  readonly storeId: string;
+  readonly run: string;
+  readonly number: number;
+}
+
+/** What a store remembers of the positions in its cluster. */
+export interface SeenPositions {
+  /** The store that saw them. A restored backup must not accuse peers of having changed their stores since. */
+  readonly storeId: string;
+  readonly peers: Readonly<Record<string, StorePosition>>;
+  /** Earlier stores of this node, which peers may still remember. */
+  readonly predecessors: readonly string[];
+}
+
+export const RUNS_MAX = 64;
+
+/** Whether a store with these runs, now at number `current`, has passed through a position. */
+export function hasPassed(
+  runs: readonly StoreRun[],
+  current: number,
+  { run, number }: Omit<StorePosition, 'storeId'>,
+): boolean {
+  const at = runs.findIndex(({ id }) => id === run);
+  if (at >= 0) return number <= (runs[at + 1]?.start ?? current);
+  // The run may be one of those that are no longer kept.
+  return runs.length >= RUNS_MAX && number <= (runs[0]?.start ?? 0);
+}

@@ -1,0 +1,16 @@
+/** Takes over a trim watermark from another replica. */
+import { LIMITS, type Store } from '@mendlog/core';
+
+/** A store limits how far one trim may be ahead of its head, and a replica can be any distance behind: it gets there in steps. */
+export async function adoptTrim(
+  store: Pick<Store, 'head' | 'trim'>,
+  { partition, counter, retried }: { partition: string; counter: number; retried?: Uint8Array | undefined },
+): Promise<void> {
+  for (
+    let step = store.head(partition) + LIMITS.counterJumpMax;
+    step < counter;
+    step += LIMITS.counterJumpMax
+  )
+    await store.trim(partition, step);
+  await store.trim(partition, counter, retried);
+}

@@ -1,0 +1,160 @@
+/** Replaces corrupt records with intact copies from other replicas, and keeps track of those that have none. */
+import {
+  formatVersion,
+  frameVersion,
+  MendlogError,
+  packItems,
+  type RecordSource,
+  type Store,
+  type Version,
+} from '@mendlog/core';
+import { timers } from '@mendlog/transport/timers';
+import type { Log } from '../log.js';
+import type { LostRecords } from '../membership/node-totals.js';
+import type { PeerConnection, Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
+import type { Placeholder } from '../storage/integrity/placeholders.js';
+import { Turns } from '../turns.js';
+import { framePages } from './frame-pages.js';
+
+/** The part of a store that knows of corruption. */
+export interface CorruptionStore {
+  damaged(): { readonly partition: string; readonly versions: readonly Version[] }[];
+  placeholders(partition: string, versions: readonly Version[]): Placeholder[];
+  applyPlaceholders(
+    partition: string,
+    placeholders: readonly Placeholder[],
+    source: RecordSource,
+  ): Promise<void>;
+}
+
+interface CorruptRecordsOptions {
+  readonly store: Store;
+  readonly disk: CorruptionStore;
+  readonly peers: Peers;
+  readonly placement: Pick<Placement, 'primaries'>;
+  readonly log: Log;
+}
+
+const PASS_MS = 500;
+/** An intact copy may turn up later, with a restored backup. */
+const RETRY_MS = 10_000;
+const NAMED_MAX = 10;
+
+export class CorruptRecords {
+  readonly #options: CorruptRecordsOptions;
+  readonly #passes: Turns;
+  /** The last failed repair of each record that the store lists as corrupt. */
+  #failed = new Map<string, { readonly atMs: number; readonly isLost: boolean }>();
+  #peerReturnedMs = 0;
+  #repairing: Promise<void> | undefined;
+
+  constructor(options: CorruptRecordsOptions) {
+    this.#options = options;
+    this.#passes = new Turns(PASS_MS, () => this.repair());
+    options.peers.onAlive(() => {
+      this.#peerReturnedMs = timers.now();
+    });
+  }
+
+  /** The records of which no replica has an intact copy; undefined if there are none. */
+  get lost(): LostRecords | undefined {
+    const lost = this.#options.disk
+      .damaged()
+      .flatMap(({ partition, versions }) =>
+        versions
+          .filter((version) => this.#failed.get(nameOf(partition, version))?.isLost)
+          .map((version) => ({ partitionId: partition, version: formatVersion(version) })),
+      );
+    return lost.length === 0 ? undefined : { count: lost.length, first: lost.slice(0, NAMED_MAX) };
+  }
+
+  /** Tries to repair the records that are known to be corrupt. Never rejects. */
+  repair(): Promise<void> {
+    this.#repairing ??= this.#repairAll().finally(() => {
+      this.#repairing = undefined;
+    });
+    return this.#repairing;
+  }
+
+  /** Stores records that a peer holds and cannot read: from another replica, or else as placeholders. */
+  async salvage(
+    { partition, peer, purgedTo }: { partition: string; peer: PeerConnection; purgedTo: number },
+    versions: readonly Version[],
+  ): Promise<void> {
+    const { left, unreached } = await this.#fetchIntact(partition, versions, { purgedTo });
+    if (left.length === 0) return;
+    if (unreached.length > 0)
+      throw new MendlogError(
+        'UNAVAILABLE',
+        `${left.length} corrupt records of ${partition} may have an intact copy on ${unreached.join(', ')}`,
+      );
+    const { placeholders } = await peer.call.peer.placeholders.query({ partition, versions: left });
+    await this.#options.disk.applyPlaceholders(partition, placeholders, { purgedTo });
+    await this.repair();
+  }
+
+  async close(): Promise<void> {
+    await this.#passes.close();
+    await this.#repairing;
+  }
+
+  async #repairAll(): Promise<void> {
+    const { disk, log } = this.#options;
+    const damaged = disk.damaged();
+    const names = new Set(
+      damaged.flatMap(({ partition, versions }) => versions.map((version) => nameOf(partition, version))),
+    );
+    this.#failed = new Map([...this.#failed].filter(([name]) => names.has(name)));
+    for (const { partition, versions } of damaged) {
+      const atMs = timers.now();
+      const dueMs = Math.max(atMs - RETRY_MS, this.#peerReturnedMs);
+      const due = versions.filter(
+        (version) => (this.#failed.get(nameOf(partition, version))?.atMs ?? dueMs) <= dueMs,
+      );
+      if (due.length === 0 || this.#passes.isClosed) continue;
+      const { left, unreached } = await this.#fetchIntact(partition, due, 'repair');
+      if (left.length < due.length)
+        log.warn('corrupt records were replaced from another replica', {
+          partition,
+          records: due.length - left.length,
+        });
+      let newlyLost = 0;
+      for (const version of left) {
+        const wasLost = this.#failed.get(nameOf(partition, version))?.isLost === true;
+        if (!wasLost && unreached.length === 0) newlyLost++;
+        this.#failed.set(nameOf(partition, version), { atMs, isLost: wasLost || unreached.length === 0 });
+      }
+      if (newlyLost > 0)
+        log.warn('corrupt records have no intact copy on any replica', { partition, records: newlyLost });
+    }
+  }
+
+  async #fetchIntact(
+    partition: string,
+    versions: readonly Version[],
+    source: RecordSource,
+  ): Promise<{ left: Version[]; unreached: string[] }> {
+    const { store, peers, placement } = this.#options;
+    const left = new Map(versions.map((version) => [formatVersion(version), version]));
+    const unreached: string[] = [];
+    for (const nodeId of placement.primaries(partition)) {
+      if (nodeId === peers.self) continue;
+      try {
+        for await (const { frames } of framePages(peers.connectionTo(nodeId), partition, [
+          ...left.values(),
+        ])) {
+          await store.apply([packItems(partition, frames)], [], source);
+          for (const frame of frames) left.delete(formatVersion(frameVersion(frame)));
+        }
+      } catch {
+        unreached.push(nodeId);
+      }
+    }
+    return { left: [...left.values()], unreached };
+  }
+}
+
+function nameOf(partition: string, version: Version): string {
+  return `${partition} ${formatVersion(version)}`;
+}

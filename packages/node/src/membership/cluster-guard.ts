@@ -1,0 +1,138 @@
+/** Keeps the identity of this node's cluster (core/votes/cluster-identity.ts), and refuses peers with another history. */
+
+import { isDeepStrictEqual } from 'node:util';
+import {
+  type ClusterClaim,
+  type ClusterIdentity,
+  clusterRelation,
+  FOUNDERS_MAX,
+  mergeIdentities,
+  type Store,
+  type VoteNote,
+} from '@mendlog/core';
+import type { Log } from '../log.js';
+import type { StoreLineage } from '../storage/store-lineage.js';
+import { clusterMismatch, storeHash } from './cluster-mismatch.js';
+import type { PeerGreeting } from './greeting.js';
+import type { Peers } from './peers.js';
+
+export interface ClusterGuardOptions {
+  readonly store: Store;
+  readonly lineage: StoreLineage;
+  readonly peers: Pick<Peers, 'self' | 'nodeIds'>;
+  readonly log: Log;
+  readonly isInSync: () => boolean;
+  /** The catalog is empty and no write is in flight. */
+  readonly isUnused: () => boolean;
+  /** Makes the store recover like a lost disk. */
+  readonly recover: () => void;
+}
+
+type PeerClaim = Pick<PeerGreeting, 'node' | 'votes' | 'cluster'>;
+
+export class ClusterGuard {
+  readonly #options: ClusterGuardOptions;
+  /** The last claim of each admitted peer. */
+  readonly #claims = new Map<string, PeerClaim>();
+  /** See ClusterClaim. */
+  #backupMs: number | undefined;
+  #hasUndone = false;
+
+  constructor(options: ClusterGuardOptions) {
+    const { store, lineage } = options;
+    this.#options = options;
+    const note = store.voteNote();
+    const isInSync = note?.storeId === store.storeId;
+    if (!isInSync) this.#backupMs = lineage.backupMs ?? (lineage.isBlank ? 0 : undefined);
+    if (lineage.cluster === undefined && note !== undefined && note.storeId !== '')
+      this.#keep(identityOf(note, isInSync ? 'upgraded' : 'unknown'));
+  }
+
+  /** The store has joined a cluster that others founded, so it must not found another one. */
+  get hasJoined(): boolean {
+    const { cluster, storeId } = this.#options.lineage;
+    return cluster !== undefined && !cluster.founders.includes(storeHash(storeId));
+  }
+
+  get claim(): ClusterClaim {
+    const { lineage, isInSync, isUnused } = this.#options;
+    const isBlank = lineage.isBlank && isUnused() && (isInSync() || !this.hasJoined);
+    return {
+      identity: lineage.cluster,
+      store: storeHash(lineage.storeId),
+      ...(isBlank && { isBlank }),
+      ...(this.#backupMs !== undefined && { backupMs: this.#backupMs }),
+    };
+  }
+
+  /** Throws BAD_CONFIG. A peer that is to give way is let through only so that it can read this node's claim. */
+  admit(peer: PeerClaim, as: 'request' | 'response'): void {
+    const { lineage, peers, log, recover } = this.#options;
+    const relation = peer.cluster === undefined ? 'same' : clusterRelation(this.claim, peer.cluster);
+    if (relation === 'absorb' && as === 'request') return;
+    const identity = peer.cluster?.identity;
+    if (relation === 'join' && identity !== undefined && this.#arePeersBlank()) {
+      log.warn('this node had formed an empty cluster, and joins the existing cluster of a peer', {
+        peer: peer.node,
+      });
+      recover();
+      this.#keep(identity);
+    } else if (relation !== 'same') {
+      this.#claims.delete(peer.node);
+      throw as === 'request'
+        ? clusterMismatch(peer.node, peers.self, relation)
+        : clusterMismatch(peers.self, peer.node, relation);
+    } else if (identity !== undefined) this.#keep(mergeIdentities(lineage.cluster ?? identity, identity));
+    if (peers.nodeIds.includes(peer.node)) this.#claims.set(peer.node, peer);
+    this.#noteFullRestore();
+  }
+
+  /** The store is about to be in sync for the first time: it has founded a cluster, or recovered. */
+  inSync(note: VoteNote): void {
+    const { lineage } = this.#options;
+    const { cluster = identityOf(note, this.#hasOlderPeer ? 'upgraded' : 'founded') } = lineage;
+    this.#keep(cluster.origin === 'unknown' ? { ...cluster, origin: 'upgraded' } : cluster);
+    if (lineage.backupMs !== undefined) lineage.forgetBackup();
+    this.#backupMs = undefined;
+  }
+
+  get #hasOlderPeer(): boolean {
+    return [...this.#claims.values()].some(({ cluster }) => cluster === undefined);
+  }
+
+  #arePeersBlank(): boolean {
+    return [...this.#claims.values()].every(({ votes, cluster }) => !votes || cluster?.isBlank === true);
+  }
+
+  /** If every node began with a backup or with nothing, all that happened since the newest backup is undone. */
+  #noteFullRestore(): void {
+    const {
+      lineage: { cluster },
+      peers,
+    } = this.#options;
+    if (this.#hasUndone || this.#backupMs === undefined || cluster === undefined) return;
+    const times = peers.nodeIds.flatMap(
+      (nodeId) =>
+        (nodeId === peers.self ? this.#backupMs : this.#claims.get(nodeId)?.cluster?.backupMs) ?? [],
+    );
+    const fromMs = Math.max(...times);
+    if (times.length < peers.nodeIds.length || fromMs === 0) return;
+    this.#keep(mergeIdentities(cluster, { ...cluster, undone: [{ fromMs, toMs: Date.now() }] }));
+    this.#hasUndone = true;
+  }
+
+  #keep(identity: ClusterIdentity): void {
+    const { lineage, log } = this.#options;
+    if (isDeepStrictEqual(identity, lineage.cluster)) return;
+    try {
+      lineage.putCluster(identity);
+    } catch (error) {
+      log.warn('the identity of the cluster could not be stored', { error });
+    }
+  }
+}
+
+function identityOf({ storeId, known }: VoteNote, origin: ClusterIdentity['origin']): ClusterIdentity {
+  const founders = [storeId, ...Object.values(known)].map(storeHash).sort().slice(0, FOUNDERS_MAX);
+  return { founders, origin, undone: [] };
+}

@@ -1,0 +1,111 @@
+/**
+ * Remembers how far each peer's store has got, and checks what peers remember of this one (core/votes/store-history.ts).
+ *
+ * A heartbeat carries what its sender remembers of the receiver, who checks it before responding. Only that response replaces
+ * the memory, so a rolled-back store cannot erase the evidence. A peer is not counted as alive before either check.
+ */
+
+import type { StorePosition } from '@mendlog/core';
+import type { Log } from '../log.js';
+import type { StoreLineage } from '../storage/store-lineage.js';
+import { Turns } from '../turns.js';
+import type { HistoryFields, RunPosition } from './greeting.js';
+
+export interface RollbackDetectorOptions {
+  readonly lineage: StoreLineage;
+  readonly log: Log;
+  readonly isInSync: () => boolean;
+  /** Makes the store recover like a lost disk. */
+  readonly recover: () => void;
+}
+
+const SAVE_MS = 1000;
+const PREDECESSORS_MAX = 32;
+
+export class RollbackDetector {
+  readonly #options: RollbackDetectorOptions;
+  readonly #seen: Map<string, StorePosition>;
+  readonly #saves: Turns;
+  #predecessors: readonly string[];
+  #isDirty = false;
+
+  constructor(options: RollbackDetectorOptions) {
+    const { lineage } = options;
+    const stored = lineage.seenPositions();
+    this.#options = options;
+    this.#seen = new Map(stored?.storeId === lineage.storeId ? Object.entries(stored.peers) : []);
+    this.#predecessors = stored?.predecessors ?? [];
+    this.#saves = new Turns(SAVE_MS, () => this.#save());
+  }
+
+  /** What a heartbeat to this peer carries, in either direction. */
+  fieldsFor(nodeId: string): HistoryFields {
+    return { position: this.#options.lineage.position, seen: this.#seen.get(nodeId) };
+  }
+
+  onRequest(nodeId: string, { position, seen }: HistoryFields): void {
+    this.#check(nodeId, seen);
+    this.advance(nodeId, position);
+  }
+
+  onResponse(nodeId: string, { position, seen }: HistoryFields): void {
+    this.#check(nodeId, seen);
+    const known = this.#seen.get(nodeId);
+    if (known?.run === position?.run && known?.storeId === position?.storeId) {
+      this.advance(nodeId, position);
+      return;
+    }
+    if (position === undefined) this.#seen.delete(nodeId);
+    else this.#seen.set(nodeId, position);
+    this.#saveNow();
+  }
+
+  /** A peer has got further within the run that is known. */
+  advance(nodeId: string, position: RunPosition | undefined): void {
+    const known = this.#seen.get(nodeId);
+    if (known === undefined || known.run !== position?.run || position.number <= known.number) return;
+    this.#seen.set(nodeId, { ...known, number: position.number });
+    this.#isDirty = true;
+  }
+
+  async close(): Promise<void> {
+    await this.#saves.close();
+    await this.#save();
+  }
+
+  #check(peer: string, seen: StorePosition | undefined): void {
+    const { lineage, log, isInSync, recover } = this.#options;
+    if (seen === undefined) return;
+    const isOwn = seen.storeId === lineage.storeId;
+    if (isOwn ? lineage.hasPassed(seen) : this.#predecessors.includes(seen.storeId)) return;
+    // A store learns of its predecessors before it is in sync. Any other store of this node is a successor.
+    if (isOwn || isInSync()) {
+      log.warn('the data directory was rolled back or copied; recovering from the other replicas', { peer });
+      recover();
+    }
+    this.#predecessors = [...this.#predecessors, seen.storeId].slice(-PREDECESSORS_MAX);
+    this.#saveNow();
+  }
+
+  #saveNow(): void {
+    this.#isDirty = true;
+    void this.#save();
+  }
+
+  /** Never rejects. */
+  async #save(): Promise<void> {
+    if (!this.#isDirty) return;
+    const { lineage, log } = this.#options;
+    this.#isDirty = false;
+    try {
+      await lineage.putSeenPositions({
+        storeId: lineage.storeId,
+        peers: Object.fromEntries(this.#seen),
+        predecessors: this.#predecessors,
+      });
+    } catch (error) {
+      this.#isDirty = true;
+      log.debug('the positions of the peers could not be stored', { error });
+    }
+  }
+}

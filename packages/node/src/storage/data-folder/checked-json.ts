@@ -1,0 +1,24 @@
+/** JSON files that end with a checksum of their name and content. */
+import { crc32 } from 'node:zlib';
+import { z } from 'zod';
+
+const Fields = z.record(z.string(), z.unknown());
+
+export function checkedJson(name: string, content: object): string {
+  return `${JSON.stringify({ ...content, checksum: checksumOf(name, content) }, null, 2)}\n`;
+}
+
+/** Throws unless the checksum matches, or the text is a file of an earlier release as `legacy` describes it. */
+export function parseCheckedJson(name: string, text: string, legacy: z.ZodType): unknown {
+  const parsed: unknown = JSON.parse(text);
+  const { checksum, ...content } = Fields.safeParse(parsed).data ?? {};
+  if (checksum === undefined) return legacy.parse(parsed);
+  if (checksum !== checksumOf(name, content)) throw new Error(`the checksum of ${name} does not match`);
+  return content;
+}
+
+function checksumOf(name: string, content: object): string {
+  return crc32(name + JSON.stringify(content))
+    .toString(16)
+    .padStart(8, '0');
+}

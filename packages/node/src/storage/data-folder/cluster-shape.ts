@@ -1,0 +1,12 @@
+/** A cluster's identity, as it is stored and sent. */
+import { FOUNDERS_MAX, UNDONE_MAX } from '@mendlog/core';
+import { z } from 'zod';
+
+export const ClusterIdentityShape = z.object({
+  founders: z.array(z.string().max(100)).max(FOUNDERS_MAX).readonly(),
+  origin: z.enum(['founded', 'upgraded', 'unknown']),
+  undone: z
+    .array(z.object({ fromMs: z.number(), toMs: z.number() }))
+    .max(UNDONE_MAX)
+    .readonly(),
+});

@@ -1,0 +1,31 @@
+/** The meta.json of an open store. */
+
+import { randomUUID } from 'node:crypto';
+import { handOver } from './folder-owner.js';
+import { type StoreMeta, writeMeta } from './meta.js';
+
+export class OpenMeta {
+  readonly #dataDir: string;
+  #current: StoreMeta;
+
+  constructor(dataDir: string, meta: StoreMeta) {
+    this.#dataDir = dataDir;
+    this.#current = meta;
+  }
+
+  get current(): StoreMeta {
+    return this.#current;
+  }
+
+  /** Flushed on return. If the disk refuses, this throws; the change holds in memory, and is written with the next one. */
+  update(fields: Partial<StoreMeta>): void {
+    this.#current = { ...this.#current, ...fields };
+    writeMeta(this.#dataDir, this.#current);
+    handOver(this.#dataDir);
+  }
+
+  /** The store id stands for all that a store has acknowledged, so one that may have lost anything takes a new id. */
+  renewStoreId(): void {
+    this.update({ storeId: randomUUID() });
+  }
+}

@@ -1,0 +1,73 @@
+/** Identifies a data directory and opens its log: converts an earlier format, repairs metadata, and replays the journal. */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { flushNames } from './data-folder/durable-file.js';
+import {
+  checkLogIsSame,
+  checkLogIsThere,
+  checkSecret,
+  ensureMeta,
+  rewriteLostMeta,
+  upgradeMeta,
+} from './data-folder/meta.js';
+import { OpenMeta } from './data-folder/open-meta.js';
+import { legacyApplied } from './index/index-tables.js';
+import { markForRebuild } from './index/open-index.js';
+import { DiskWatch } from './lmdb/disk-watch.js';
+import { ArrivalLog } from './log/arrival-log.js';
+import type { LmdbStoreOptions } from './store-options.js';
+
+export interface OpenedLog {
+  readonly meta: OpenMeta;
+  readonly log: ArrivalLog;
+  readonly watch: DiskWatch;
+  /** Gives the store a new id, since it may have lost something that it acknowledged, and reports why. */
+  readonly onLoss: (what: string) => void;
+}
+
+/** `onOpened` receives the log before anything else can fail: the caller closes it. */
+export function openLog(options: LmdbStoreOptions, onOpened: (log: ArrivalLog) => void): OpenedLog {
+  const { dataDir, nodeId, kernel, onDamage = () => {} } = options;
+  if (options.recover === true) rewriteLostMeta(dataDir, nodeId);
+  const found = ensureMeta(dataDir, nodeId);
+  const secretCheck = checkSecret(dataDir, found.secretCheck, options);
+  checkLogIsThere(dataDir, found);
+  const meta = new OpenMeta(dataDir, upgradeMeta(dataDir, found));
+  const onLoss = (what: string): void => {
+    meta.renewStoreId();
+    onDamage(what);
+  };
+  const watch = new DiskWatch(options.onDiskTrouble);
+  const log = new ArrivalLog(join(dataDir, 'log'), kernel, {
+    watch,
+    onJournalFailure: options.onJournalFailure,
+    noteJournal: (hasJournal) => meta.update({ hasJournal, hasData: true }),
+    corruption: { onRepair: onDamage, onLoss },
+    upgrade: {
+      isOwnStore: (storeId) => storeId === found.storeId || storeId === found.restoredFrom?.storeId,
+      retireIndex(logId) {
+        const folder = join(dataDir, 'index', logId);
+        if (!existsSync(folder)) return 0;
+        markForRebuild(folder);
+        return legacyApplied(folder);
+      },
+    },
+  });
+  onOpened(log);
+  checkLogIsSame(dataDir, found, log.id);
+  checkSecret(dataDir, log.secretCheck, options);
+  if (found.logId === undefined || found.secretCheck === undefined) {
+    // The meta names the log once that cannot be lost with its folders: before anything is acknowledged.
+    flushNames(join(dataDir, 'log'));
+    meta.update({ logId: log.id, secretCheck });
+  }
+  if (options.recover === true) meta.renewStoreId();
+  log.recover({
+    setAside: join(dataDir, 'set-aside'),
+    isExpected: meta.current.hasJournal === true,
+    hasPeers: (log.side.layout()?.nodes.length ?? 1) > 1,
+    onLoss: () => onLoss('the journal is damaged or missing: some of the last records may be lost'),
+  });
+  return { meta, log, watch, onLoss };
+}

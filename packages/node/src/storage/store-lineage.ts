@@ -1,0 +1,118 @@
+/** Where a store comes from and how far it has got: its id, its cluster, its runs, and the positions of its peers. */
+
+import { randomBytes } from 'node:crypto';
+import {
+  type ClusterIdentity,
+  hasPassed,
+  RUNS_MAX,
+  type SeenPositions,
+  type StorePosition,
+  type StoreRun,
+  toMendlogError,
+} from '@mendlog/core';
+import type { OpenMeta } from './data-folder/open-meta.js';
+import type { ArrivalLog } from './log/arrival-log.js';
+import type { Partitions } from './partitions.js';
+
+const KEY = 'all';
+
+interface LineageParts {
+  readonly meta: OpenMeta;
+  readonly log: ArrivalLog;
+  readonly partitions: Partitions;
+  /** The last arrival number that is flushed. */
+  readonly flushed: () => number;
+}
+
+export class StoreLineage {
+  readonly #parts: LineageParts;
+  #runs: readonly StoreRun[];
+
+  /** Begins a run. */
+  constructor(parts: LineageParts) {
+    const { log, meta, flushed } = parts;
+    this.#parts = parts;
+    this.#runs = log.tables.runs.get(KEY) ?? [];
+    const runs = [...this.#runs, { id: randomBytes(6).toString('hex'), start: this.number }].slice(-RUNS_MAX);
+    const { secretCheck } = meta.current;
+    try {
+      log.commitSync(() => {
+        log.tables.runs.put(KEY, runs);
+        log.keepLastArrival(flushed());
+        if (secretCheck !== undefined) log.putSecretCheck(secretCheck);
+      });
+      this.#runs = runs;
+    } catch (cause) {
+      // A store on a full disk must open, so that it can be trimmed. It continues its previous run.
+      if (toMendlogError(cause).code !== 'DISK_FULL') throw cause;
+    }
+  }
+
+  get storeId(): string {
+    return this.#parts.meta.current.storeId;
+  }
+
+  /** Advances with every flushed change. */
+  get number(): number {
+    return this.#parts.flushed() + this.#parts.log.changes;
+  }
+
+  get position(): StorePosition | undefined {
+    const run = this.#runs.at(-1);
+    return run && { storeId: this.storeId, run: run.id, number: this.number };
+  }
+
+  hasPassed(position: StorePosition): boolean {
+    return hasPassed(this.#runs, this.number, position);
+  }
+
+  /** Takes a new store id and lowers the fences, as a restore does. Takes effect even if it throws. */
+  renew(): void {
+    try {
+      this.#parts.meta.renewStoreId();
+    } finally {
+      this.#parts.partitions.own(this.storeId);
+    }
+  }
+
+  /** No partition has been written, nor is being written. */
+  get isBlank(): boolean {
+    return this.#parts.partitions.isEmpty;
+  }
+
+  get cluster(): ClusterIdentity | undefined {
+    return this.#parts.meta.current.cluster;
+  }
+
+  putCluster(cluster: ClusterIdentity): void {
+    this.#parts.meta.update({ cluster });
+  }
+
+  /** The time of the backup that the store was restored from, until it has recovered. */
+  get backupMs(): number | undefined {
+    return this.#parts.meta.current.restoredFrom?.madeAtMs;
+  }
+
+  forgetBackup(): void {
+    this.#parts.meta.update({ restoredFrom: undefined });
+  }
+
+  close(): void {
+    const { meta } = this.#parts;
+    try {
+      if (!this.isBlank && meta.current.hasData !== true) meta.update({ hasData: true });
+    } catch {
+      // Without the mark a foreign directory is refused after it is opened, instead of before.
+    }
+  }
+
+  seenPositions(): SeenPositions | undefined {
+    return this.#parts.log.tables.peers.get(KEY);
+  }
+
+  /** Uncounted, or two idle nodes would advance each other's positions for ever. */
+  putSeenPositions(seen: SeenPositions): Promise<void> {
+    const { log } = this.#parts;
+    return log.commitUncounted(() => log.tables.peers.put(KEY, seen));
+  }
+}

@@ -15,6 +15,8 @@ const KINDS = [
   'kill',
   'kill-all',
   'wipe',
+  'restore',
+  'rollback',
   'stop',
   'isolate',
   'refuse',

@@ -2,12 +2,14 @@
  * One node, whose process is killed, started again, stopped and continued, and whose data folder, disk, clock and name are
  * not its own for a while.
  */
-import { rmSync } from 'node:fs';
+import { cpSync, existsSync, rmSync } from 'node:fs';
 import { MendlogError } from '@mendlog/core';
 import type { Health, NodeOptions } from '@mendlog/node';
+import { restoreBackup } from '@mendlog/node/backup';
 import { FailingDisk } from './failing-disk.js';
 import type { DiskRefusal, Fault, NodeId } from './fault.js';
 import type { Network } from './network.js';
+import { backupOf, hasBackup } from './node-backup.js';
 import { NodeChild } from './node-child.js';
 
 const VOTES_TIMEOUT_MS = 500;
@@ -30,6 +32,7 @@ export class ChaosNode {
   #twin: NodeChild | undefined;
   #clockShiftMs = 0;
   #url = '';
+  #recover = false;
 
   constructor(options: ChaosNodeOptions) {
     const { id, dataDir, failingDisk } = options;
@@ -59,6 +62,7 @@ export class ChaosNode {
     if ('failure' in answer)
       throw new MendlogError('INTERNAL', `${this.id} did not start: ${answer.failure}`);
     this.#url = answer.url;
+    this.#recover = false;
     await this.#options.network.setPort(this.id, Number(new URL(answer.url).port));
   }
 
@@ -75,19 +79,56 @@ export class ChaosNode {
     rmSync(this.#options.dataDir, { recursive: true, force: true });
   }
 
-  /** Whether it says that its store votes on everything; one that does not answer may not. */
-  async votes(): Promise<boolean> {
+  /** While it is stopped: keeps a copy of its directory for a later rollback. */
+  snapshot(): void {
+    rmSync(this.#snapshot, { recursive: true, force: true });
+    if (existsSync(this.#options.dataDir)) cpSync(this.#options.dataDir, this.#snapshot, { recursive: true });
+  }
+
+  /** While it is stopped. Without a snapshot this is a wipe. */
+  rollBack({ recover }: { recover: boolean }): void {
+    this.wipe();
+    if (existsSync(this.#snapshot)) cpSync(this.#snapshot, this.#options.dataDir, { recursive: true });
+    this.#recover ||= recover;
+  }
+
+  /** While it is stopped. Without a finished backup this is a wipe. The next start makes a new backup. */
+  async restore(): Promise<void> {
+    const { dataDir } = this.#options;
+    this.wipe();
+    if (!hasBackup(dataDir)) return;
+    await restoreBackup({ from: backupOf(dataDir), to: dataDir });
+    rmSync(backupOf(dataDir), { recursive: true });
+  }
+
+  /** Whether its store is in sync, and all peers have had the chance to dispute that. */
+  async isInSync(): Promise<boolean> {
+    const nodes = await this.#health();
+    return (
+      nodes.length > 0 &&
+      nodes.every(({ status, withoutVote }) => status === 'UP' && withoutVote === undefined)
+    );
+  }
+
+  async sees(nodeId: NodeId): Promise<boolean> {
+    return (await this.#health()).some(({ id, status }) => id === nodeId && status === 'UP');
+  }
+
+  /** Empty if it does not respond. */
+  async #health(): Promise<Health['nodes']> {
     try {
       const response = await fetch(`${this.#url}/api/health`, {
         signal: AbortSignal.timeout(VOTES_TIMEOUT_MS),
       });
       const { nodes }: Health = JSON.parse(await response.text());
-      return nodes.some(
-        ({ id, status, withoutVote }) => id === this.id && status === 'UP' && withoutVote === undefined,
-      );
+      return nodes;
     } catch {
-      return false;
+      return [];
     }
+  }
+
+  get #snapshot(): string {
+    return `${this.#options.dataDir}-snapshot`;
   }
 
   stop(): void {
@@ -140,6 +181,9 @@ export class ChaosNode {
       hints: { backoffMs: 200, backoffMaxMs: 2000 },
       // So that it looks while a clock is wrong.
       retention: { intervalMs: 300 },
+      // So that restored nodes have missed purges.
+      tombstones: { purgeIntervalMs: 2000 },
+      recover: this.#recover,
     };
     const environment = this.#disk?.environment ?? {};
     return new NodeChild({ node, clockShiftMs: this.#clockShiftMs, environment });

@@ -51,9 +51,13 @@ export class Cluster implements AsyncDisposable {
     switch (fault.kind) {
       case 'kill':
       case 'kill-all':
-      case 'wipe':
         await Promise.all(nodes.map((node) => node.kill()));
-        if (fault.kind === 'wipe') for (const node of nodes) await this.#wipe(node);
+        for (const node of nodes) node.snapshot();
+        break;
+      case 'wipe':
+      case 'restore':
+      case 'rollback':
+        for (const node of nodes) await this.#loseDisk(node, fault.kind);
         break;
       case 'stop':
         for (const node of nodes) node.stop();
@@ -83,6 +87,8 @@ export class Cluster implements AsyncDisposable {
       case 'kill':
       case 'kill-all':
       case 'wipe':
+      case 'restore':
+      case 'rollback':
         for (const node of nodes) this.#startAgain(node);
         break;
       case 'stop':
@@ -115,11 +121,20 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Of what only lost disks held nobody promises anything: while one has not been made good, no other is lost. */
-  async #wipe(node: ChaosNode): Promise<void> {
+  async #loseDisk(node: ChaosNode, kind: 'wipe' | 'restore' | 'rollback'): Promise<void> {
     const last = this.#lastWiped;
-    if (last !== undefined && last !== node && !(await last.votes())) return;
+    const peers = this.nodes.filter((peer) => peer !== node);
+    const [isRecovered, ...witnesses] = await Promise.all([
+      last === undefined || last === node || last.isInSync(),
+      ...peers.map((peer) => peer.sees(node.id)),
+    ]);
+    await node.kill();
+    if (!isRecovered) return;
     this.#lastWiped = node;
-    node.wipe();
+    if (kind === 'wipe') node.wipe();
+    else if (kind === 'restore') await node.restore();
+    // Detection needs a peer that has seen the node further on, whichever of them it meets first.
+    else node.rollBack({ recover: witnesses.includes(false) });
   }
 
   /** The last fault that has not ended says how wrong each is. */

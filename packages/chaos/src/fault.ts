@@ -16,6 +16,10 @@ export const FAULT_KINDS = [
   'kill-all',
   /** SIGKILL, and a new start with an empty folder; with its own, where another node has not caught up from such a loss. */
   'wipe',
+  /** As `wipe`, with a backup that it made after an earlier start. */
+  'restore',
+  /** As `wipe`, with the directory that an earlier kill left. Its peers have to notice. */
+  'rollback',
   /** SIGSTOP, and SIGCONT at the end: its connections stay open, and nobody answers. */
   'stop',
   /** Nothing passes between a node and the two others; what was sent meanwhile arrives at the end. */
@@ -77,6 +81,8 @@ export function waysOf({ kind, nodes }: Fault): Way[] {
     case 'kill':
     case 'kill-all':
     case 'wipe':
+    case 'restore':
+    case 'rollback':
     case 'stop':
     case 'clock':
     case 'disk':
@@ -105,7 +111,15 @@ export function passageOf({ kind }: Fault): Passage {
   return kind === 'refuse' ? 'refuse' : 'hold';
 }
 
-const SILENCING: ReadonlySet<FaultKind> = new Set(['kill', 'kill-all', 'wipe', 'stop', 'disk']);
+const SILENCING: ReadonlySet<FaultKind> = new Set([
+  'kill',
+  'kill-all',
+  'wipe',
+  'restore',
+  'rollback',
+  'stop',
+  'disk',
+]);
 
 /** Whether a node cannot acknowledge while this lasts: it does not run, or cannot write. */
 function silences({ kind, nodes }: Fault, node: NodeId): boolean {

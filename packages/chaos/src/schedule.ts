@@ -19,6 +19,8 @@ const WEIGHTS: Readonly<Record<FaultKind, number>> = {
   kill: 4,
   'kill-all': 1,
   wipe: 2,
+  restore: 2,
+  rollback: 2,
   stop: 3,
   isolate: 4,
   refuse: 2,

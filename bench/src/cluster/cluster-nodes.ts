@@ -33,7 +33,7 @@ export interface ClusterNodesOptions {
   /** The built checkout whose nodes run; this one unless told. */
   readonly checkout?: string | undefined;
   /** What the nodes are told beside the usual. */
-  readonly node?: Pick<NodeOptions, 'access' | 'limits' | 'secret'>;
+  readonly node?: Pick<NodeOptions, 'access' | 'limits' | 'secret' | 'reconciliation'>;
 }
 
 type NodeUrl = readonly [id: string, url: string];
@@ -111,6 +111,10 @@ export class ClusterNodes implements AsyncDisposable {
     return Object.fromEntries(
       this.#nodes.flatMap(({ id, child }) => (child.pid === undefined ? [] : [[id, child.pid]])),
     );
+  }
+
+  async stop(id: string): Promise<void> {
+    for (const node of this.#nodes) if (node.id === id) await this.#stop(node);
   }
 
   /** Stops a node, has something done to its folder, and starts it again. Resolves when it listens. */

@@ -35,6 +35,13 @@ export class PeerStores implements Disposable {
     await Promise.all(others.map(([, { call }]) => call.peer.store.mutate({ packed })));
   }
 
+  /** The calls that a peer can make to this node. */
+  callsOf(nodeId: string): Connection<NodeCalls>['call'] {
+    const connection = this.#connections.get(nodeId);
+    if (connection === undefined) throw new TypeError(`there is no ${nodeId}`);
+    return connection.call;
+  }
+
   [Symbol.dispose](): void {
     for (const connection of this.#connections.values()) connection.close();
   }

@@ -56,6 +56,7 @@ export {
   type StretchPage,
   stretchPage,
 } from './anti-entropy/missing-stretches.js';
+export type { SessionOptions } from './anti-entropy/session.js';
 export {
   AntiEntropySession,
   rememberTheSame,

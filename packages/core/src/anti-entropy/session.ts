@@ -97,11 +97,19 @@ export interface SessionOutcome {
   readonly differences: readonly IndexRange[];
 }
 
+export interface SessionOptions {
+  /** Finds the differences once and moves nothing. */
+  readonly preview: boolean;
+  /** Ends after the first round that leaves nothing out. In a busy partition, more rounds only chase writes in flight. */
+  readonly isBrief?: boolean;
+}
+
 const DIFFERENCES_MAX = 1000;
 
 export class AntiEntropySession {
   readonly #kernel: DigestKernel;
   readonly #preview: boolean;
+  readonly #isBrief: boolean;
   #level = DIGEST_LAYOUT.levels - 1;
   /** Rows that were asked for last: answers must lie in them. */
   #askedRows: readonly IndexRange[] = [];
@@ -121,8 +129,8 @@ export class AntiEntropySession {
   #recordsCompared = 0;
   readonly #differences: { from: number; to: number }[] = [];
 
-  /** A preview finds the differences once and moves nothing. */
-  constructor(kernel: DigestKernel, options: { preview: boolean }) {
+  constructor(kernel: DigestKernel, options: SessionOptions) {
+    this.#isBrief = options.isBrief ?? false;
     this.#kernel = kernel;
     this.#preview = options.preview;
   }
@@ -252,7 +260,7 @@ export class AntiEntropySession {
 
   #nextRound(): SessionStep {
     this.#isWhole = this.#isRoundWhole && this.#found > 0 && !this.#preview;
-    return this.#preview ? this.#end(false) : { need: 'roots' };
+    return this.#preview || (this.#isBrief && this.#isRoundWhole) ? this.#end(false) : { need: 'roots' };
   }
 
   #noteDifference(range: IndexRange): void {

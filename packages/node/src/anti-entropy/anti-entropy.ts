@@ -2,7 +2,7 @@
  * The anti-entropy coordinator of a node: keeps jobs, runs them, and answers for them.
  *
  *   waiting jobs --many at once--> compared together (compare-together.ts) --equal now--> done
- *                                                                          \--> one at a time: a session each
+ *                                                                          \--> a session each
  *
  * A job compares one partition between this node and each live peer that holds it. Peers are visited
  * again while a visit changed anything, so that what one peer lacked and another held reaches all. A
@@ -285,9 +285,8 @@ export class AntiEntropy {
   #pump(): void {
     if (this.#closed || this.#paused || this.#running !== undefined || this.#options.isBusy()) return;
     const { jobs, isAlone } = this.#turns.take(Date.now());
-    const [first] = jobs;
-    if (first === undefined) return;
-    this.#running = (isAlone ? this.#run(first) : this.#runTogether(jobs))
+    if (jobs.length === 0) return;
+    this.#running = (isAlone ? this.#runEach(jobs) : this.#runTogether(jobs))
       .catch((error: unknown) => {
         this.#options.log.warn('anti-entropy jobs could not be recorded', { jobs: jobs.length, error });
         // A full disk, most likely: it is tried again, but not at once.
@@ -337,6 +336,12 @@ export class AntiEntropy {
     await this.#forgetOldest();
   }
 
+  /** Rejects only when all have ended. */
+  async #runEach(jobs: readonly Job[]): Promise<void> {
+    for (const run of await Promise.allSettled(jobs.map((job) => this.#run(job))))
+      if (run.status === 'rejected') throw run.reason;
+  }
+
   async #run(waiting: Job): Promise<void> {
     const job = jobStarted(waiting, Date.now());
     const startedMs = timers.now();
@@ -380,19 +385,17 @@ export class AntiEntropy {
     const alive = job.left.filter((nodeId) => !dead.includes(nodeId));
     const failures = new Map<string, MendlogError>();
     for (let visit = 0; visit < VISITS_MAX; visit++) {
-      let moved = 0;
+      let needsVisit = false;
       for (const peerId of alive) {
         if (failures.has(peerId)) continue;
         try {
-          await this.#comparisons.reconcile(job.partition, peerId, (more) => {
-            moved += more.recordsRepaired ?? 0;
-            this.#moved(job, progress, more);
-          });
+          if (await this.#comparisons.reconcile(job, peerId, (more) => this.#moved(job, progress, more)))
+            needsVisit = true;
         } catch (thrown) {
           failures.set(peerId, toMendlogError(thrown));
         }
       }
-      if (moved === 0) break;
+      if (!needsVisit) break;
     }
     // After the others, which it keeps from nothing.
     for (const failure of failures.values()) throw failure;

@@ -6,6 +6,7 @@
 import {
   type DigestKernel,
   EMPTY_SIDE,
+  type Job,
   type JobProgress,
   LIMITS,
   MendlogError,
@@ -65,12 +66,17 @@ export class Comparisons {
   }
 
   /** Rejects as runSession(). */
-  async session(partition: string, peerId: string, { preview = false } = {}): Promise<SessionReport> {
+  async session(
+    partition: string,
+    peerId: string,
+    { preview = false, isBrief = false } = {},
+  ): Promise<SessionReport> {
     const { kernel, metrics, peers, purges, sessionBegins, store } = this.#options;
     metrics.compared(1);
     const ended = sessionBegins();
     const report = await runSession({ kernel, store, purges, peer: peers.connectionTo(peerId) }, partition, {
       preview,
+      isBrief,
     }).catch((thrown: unknown) => {
       if (preview || !needsListing(thrown)) throw thrown;
       return this.#copy(partition, peerId);
@@ -96,22 +102,30 @@ export class Comparisons {
     }
   }
 
-  /** Brings long stretches first, then a session finds the rest. Tells of what has moved as it does. Rejects as runSession(). */
+  /**
+   * Fetches long ranges first, then a session finds the rest. Reports progress as it goes, and returns whether the peers need
+   * another visit: this replica has gained records, or has more to give. Rejects as runSession().
+   */
   async reconcile(
-    partition: string,
+    { partition, reason }: Job,
     peerId: string,
     moved: (more: Partial<JobProgress>) => void,
-  ): Promise<void> {
+  ): Promise<boolean> {
     const { peers, store } = this.#options;
+    let fetched = 0;
     if (this.#exchangers.has(peerId))
       await fetchStretches({ store, peer: peers.connectionTo(peerId) }, partition, (records, bytes) => {
+        fetched += records;
         moved({ recordsCompared: records, recordsRepaired: records, bytesReceived: bytes });
         this.#checkGoesOn();
       }).catch((thrown: unknown) => {
         if (!needsListing(thrown)) throw thrown;
       });
-    const { missingHere, missingThere, ...report } = await this.session(partition, peerId);
+    const { missingHere, missingThere, ...report } = await this.session(partition, peerId, {
+      isBrief: reason === 'divergence',
+    });
     moved({ ...report, recordsRepaired: missingHere + missingThere });
+    return fetched + missingHere > 0 || (missingThere > 0 && !report.isWhole);
   }
 
   /**

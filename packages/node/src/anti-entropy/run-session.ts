@@ -18,6 +18,7 @@ import {
   packItems,
   packRecordItems,
   type RecordItem,
+  type SessionOptions,
   type SessionOutcome,
   type SessionStep,
   type Store,
@@ -46,7 +47,7 @@ export interface SessionPeers {
 export async function runSession(
   sides: SessionPeers,
   partition: string,
-  options: { preview: boolean },
+  options: SessionOptions,
 ): Promise<SessionReport> {
   const { kernel, store } = sides;
   const { peer } = sides.peer.call;

@@ -52,7 +52,8 @@ export class Fingerprints {
       for (let place = from; place < to; place++) sum = add(sum, low48(entry.bytes, entry.tagAt(place)));
       state.fingerprint = sum;
     }
-    for (const { state } of runs) this.#recent[this.#recorded++ % RECENT_MAX] = this.#of(state) ?? 0;
+    for (const { state } of runs)
+      this.#recent[this.#recorded++ % RECENT_MAX] = state.fingerprint ?? this.#of(state) ?? 0;
   }
 
   #of(state: PartitionState): number | undefined {

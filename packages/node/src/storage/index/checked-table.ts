@@ -19,7 +19,7 @@ export class CheckedTable {
   /** The next read overwrites the returned bytes. */
   getBinaryFast(key: Buffer): Buffer | undefined {
     const stored = this.#table.getBinaryFast(key);
-    return stored && this.#verify(key, stored);
+    return stored && this.#verify(key, stored, sharedPrefix);
   }
 
   getRange(options: RangeOptions): RangeIterable<{ key: Buffer; value: Buffer }> {
@@ -40,11 +40,22 @@ export class CheckedTable {
     this.#table.remove(key);
   }
 
-  #verify(key: Buffer, stored: Buffer): Buffer {
-    const value = this.#checksum.verify(key, stored);
+  #verify(key: Buffer, stored: Buffer, prefixOf?: typeof sharedPrefix): Buffer {
+    const value = this.#checksum.verify(key, stored, prefixOf);
     if (value !== undefined) return value;
     const what = `a row of the index table "${this.#table.name}" is corrupt`;
     this.#onCorrupt(what);
     throw new MendlogError('LOG_DAMAGED', `${what}; restart the node to rebuild the index`);
   }
+}
+
+const CACHED_BYTES_MAX = 2048;
+let shared: { readonly bytes: Buffer; readonly prefixes: (Buffer | undefined)[] } | undefined;
+
+/** LMDB returns the same buffer for all fast reads, so one view of each length serves them all. */
+function sharedPrefix(bytes: Buffer, length: number): Buffer {
+  if (length >= CACHED_BYTES_MAX) return bytes.subarray(0, length);
+  if (shared?.bytes !== bytes) shared = { bytes, prefixes: new Array(CACHED_BYTES_MAX) };
+  shared.prefixes[length] ??= bytes.subarray(0, length);
+  return shared.prefixes[length];
 }

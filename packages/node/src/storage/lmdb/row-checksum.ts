@@ -1,4 +1,4 @@
-/** The checksum that ends each stored value: a CRC-32 of the table's name, the key and the value. */
+/** The checksum that ends each stored value: its CRC-32, seeded with a hash of the table's name and the key. */
 import { crc32 } from 'node:zlib';
 
 const CHECKSUM_BYTES = 4;
@@ -19,16 +19,24 @@ export class RowChecksum {
   }
 
   /** Returns a view of the value without its checksum, or undefined if the row is corrupt. */
-  verify(key: string | Uint8Array, stored: Buffer): Buffer | undefined {
+  verify(key: string | Uint8Array, stored: Buffer, prefixOf = newPrefix): Buffer | undefined {
     const length = stored.length - CHECKSUM_BYTES;
     if (length < 0) return undefined;
-    const value = stored.subarray(0, length);
+    const value = prefixOf(stored, length);
     return stored.readUInt32BE(length) === this.#of(key, value) ? value : undefined;
   }
 
   #of(key: string | Uint8Array, value: Uint8Array): number {
-    const ofKey = crc32(key, this.#seed);
+    const bytes = typeof key === 'string' ? Buffer.from(key) : key;
+    // FNV-1a: for a short key a second call of zlib would cost more than the hashing. Any one changed byte changes it.
+    let hash = this.#seed | 0;
+    for (let i = 0; i < bytes.length; i++) hash = Math.imul(hash ^ (bytes[i] as number), 0x01000193);
+    const ofKey = hash >>> 0;
     // zlib resets the sum when it is given an empty buffer that has no memory.
     return value.length === 0 ? ofKey : crc32(value, ofKey);
   }
+}
+
+function newPrefix(bytes: Buffer, length: number): Buffer {
+  return bytes.subarray(0, length);
 }

@@ -5,6 +5,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { readMeta, writeMeta } from '../packages/node/src/storage/data-folder/meta.js';
 import { expectOneSentence } from './support/account.js';
 import { MAIN, mendlog, runMendlog, startCommand } from './support/command.js';
 import { eventually } from './support/eventually.js';
@@ -386,8 +387,7 @@ describe('export', () => {
   test('check and backup: a journal that a crash has left, and that is gone, is told of', async () => {
     await makeEmpty('crashed', 'node8');
     const loseJournal = () => {
-      const path = at('crashed/meta.json');
-      writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), format: 9 }));
+      writeMeta(at('crashed'), { ...readMeta(at('crashed')), hasJournal: true });
     };
     const told = expect.stringContaining('the journal is damaged or missing');
     loseJournal();

@@ -1,10 +1,13 @@
 // Nodes and clients of an earlier release beside those of this build: neighbouring releases work together.
+
+import { execFileSync } from 'node:child_process';
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
+import { readMeta } from '@mendlog/node/storage';
 import { afterAll, expect, test } from 'vitest';
 import { copyAsCrashed } from '../packages/node/test/crash-image.js';
 import { eventually } from '../packages/node/test/eventually.js';
@@ -19,17 +22,15 @@ interface Release {
 const folder = temporaryFolder();
 afterAll(() => folder[Symbol.dispose]());
 
+symlinkSync(resolve(import.meta.dirname, '../packages/node/node_modules'), join(folder.path, 'node_modules'));
 /** Made by scripts/bundle-release.mjs, of the commit that its name tells. */
 const earlier = await load('released-1efed09.mjs.gz');
+const previous = await load('released-84d24d0.mjs.gz');
 const today: Release = { createClient, createNode };
 
 async function load(name: string): Promise<Release> {
-  const file = join(folder.path, 'released.mjs');
+  const file = join(folder.path, name.replace('.gz', ''));
   writeFileSync(file, gunzipSync(readFileSync(resolve(import.meta.dirname, 'fixtures', name))));
-  symlinkSync(
-    resolve(import.meta.dirname, '../packages/node/node_modules'),
-    join(folder.path, 'node_modules'),
-  );
   return await import(pathToFileURL(file).href);
 }
 
@@ -97,7 +98,103 @@ test.each([
   expect(compared).toEqual({ total: 7, differing: 0, partitions: expect.any(Array) });
 });
 
-test('earlier release: a closed folder goes back and forth, and one with a journal is refused', async () => {
+function downgrade(dataDir: string): void {
+  execFileSync(process.execPath, [
+    resolve(import.meta.dirname, '../packages/cli/dist/main.js'),
+    'downgrade',
+    '--data',
+    dataDir,
+  ]);
+}
+
+test('previous release: a rolling upgrade and downgrade under writes lose nothing', async () => {
+  let release = previous;
+  await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, (options) =>
+    release.createNode(options),
+  );
+  await using client = createClient({ nodes: Object.values(cluster.urls) });
+  const { id: tokenId } = await client.createToken('kept', { read: ['*'] });
+  const metas = () => cluster.ids.map((id) => readMeta(cluster.dataDirOf(id)));
+  const storeIds = metas().map(({ storeId }) => storeId);
+  const acknowledged: string[] = [];
+  let isOver = false;
+  const writing = (async () => {
+    for (let i = 0; !isOver; i++)
+      await client
+        .partition('log')
+        .append(i)
+        .then(
+          () => acknowledged.push(`${i}`),
+          () => undefined,
+        );
+  })();
+  try {
+    for (const next of [today, previous, today]) {
+      release = next;
+      for (const id of cluster.ids) {
+        await cluster.stop(id);
+        if (next === previous) downgrade(cluster.dataDirOf(id));
+        await cluster.start(id);
+        await cluster.allSeen();
+        const before = acknowledged.length;
+        await eventually(
+          { for: 'more writes' },
+          () => acknowledged.length,
+          (count) => count > before + 20,
+        );
+        const { tokens } = await cluster.ask(id, ({ peer }) => peer.tokens.query(undefined));
+        expect(tokens).toMatchObject([{ id: tokenId }]);
+      }
+    }
+  } finally {
+    isOver = true;
+    await writing;
+  }
+  await cluster.converged();
+  const found = new Set(await cluster.contents('log', 'ALL'));
+  expect(acknowledged.filter((value) => !found.has(value))).toEqual([]);
+  const identity = metas()[0]?.cluster;
+  expect(identity?.founders).toHaveLength(3);
+  expect(metas()).toMatchObject(storeIds.map((storeId) => ({ format: 10, storeId, cluster: identity })));
+});
+
+test.each(['complete', 'half-filled'])(
+  'previous release: its backups restore, and only a complete one proves a deletion (%s)',
+  async (third) => {
+    let release = previous;
+    await using cluster = await TestCluster.start(3, {}, (options) => release.createNode(options));
+    await cluster.withClient((client) =>
+      client.partition('kv').putMany(
+        [
+          ['kept', 1],
+          ['deleted', 2],
+        ],
+        { consistency: 'ALL' },
+      ),
+    );
+    for (const id of ['n1', 'n2']) await cluster.backUp(id, `backup-${id}`);
+    await cluster.withClient((client) => client.partition('kv').delete('deleted', { consistency: 'ALL' }));
+    await cluster.purge('kv');
+    if (third === 'half-filled') {
+      await cluster.stopAll();
+      cluster.wipe('n3');
+      await cluster.start('n3');
+      // The first step of a refill in that release.
+      await cluster.ask('n3', ({ peer }) => peer.purge.mutate({ partition: 'kv', counter: 3 }));
+    }
+    expect(await cluster.backUp('n3', 'backup-n3')).not.toHaveProperty('complete');
+    await cluster.stopAll();
+    release = today;
+    for (const id of cluster.ids) await cluster.restore(`backup-${id}`, id);
+    await cluster.startAll();
+    await cluster.allSeen();
+    expect(await cluster.contents('kv', 'ALL')).toEqual(
+      third === 'complete' ? ['kept=1'] : ['deleted=2', 'kept=1'],
+    );
+  },
+);
+
+test('earlier release: a folder goes back after a downgrade, also one that a crash has left', async () => {
   using closed = temporaryFolder();
   using crashed = temporaryFolder();
   /** Appends two records. Resolves to the values of all. */
@@ -113,9 +210,10 @@ test('earlier release: a closed folder goes back and forth, and one with a journ
   };
   await visit(earlier, closed.path);
   await visit(today, closed.path, () => copyAsCrashed(closed.path, crashed.path));
+  downgrade(closed.path);
   expect(await visit(earlier, closed.path)).toEqual([1, 2, 3, 4, 5, 6]);
   expect(await visit(today, closed.path)).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
   await expect(visit(earlier, crashed.path)).rejects.toMatchObject({ code: 'FORMAT_UNKNOWN' });
-  await visit(today, crashed.path);
-  expect(await visit(earlier, crashed.path)).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
+  downgrade(crashed.path);
+  expect(await visit(earlier, crashed.path)).toEqual([1, 2, 3, 4, 5, 6]);
 });

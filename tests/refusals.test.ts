@@ -4,6 +4,7 @@ import { createServer } from 'node:net';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { checkedJson } from '../packages/node/src/storage/data-folder/checked-json.js';
 import { expectNothingRuns, expectOneSentence } from './support/account.js';
 import { mendlog, runMendlog } from './support/command.js';
 import { eventually } from './support/eventually.js';
@@ -210,11 +211,18 @@ describe('data folder', () => {
       (meta: Meta) => ({ ...meta, format: meta.format + 10 }),
       / has store format [0-9]+, and /,
     ],
-    ['of something else', () => 'no meta', /meta\.json is not the description of a Mendlog data folder$/],
+    [
+      'of something else',
+      () => ({}),
+      /meta\.json is not the description of a Mendlog data folder, .* --recover /,
+    ],
   ])('data folder: %s', async (what, change, sentence) => {
     const data = at(what.replaceAll(' ', '-'));
     mkdirSync(join(data, 'node1'), { recursive: true });
-    writeFileSync(join(data, 'node1/meta.json'), JSON.stringify(change(meta)));
+    writeFileSync(
+      join(data, 'node1/meta.json'),
+      checkedJson('meta.json', { ...change(meta), checksum: undefined }),
+    );
     expectOneSentence(await serve('--id', 'node1', '--data', join(data, 'node1')), sentence);
     expectOneSentence(await demo('--input', 'good.log', '--data', data), sentence);
     await expectNothingRuns(basePort);

@@ -311,6 +311,7 @@ export {
   listingEntries,
   packListingEntries,
   rangeBehind,
+  rangeOfCounters,
   type VersionRange,
 } from './protocol/listing.js';
 export {

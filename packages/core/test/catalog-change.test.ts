@@ -14,6 +14,8 @@ interface Reached {
   readonly reach?: (need: string) => readonly string[];
   /** The change ends before this need. */
   readonly until?: ChangeStep['need'];
+  /** This node's store is replaced while its acceptance is in flight. */
+  readonly replaced?: string;
 }
 
 /** Each of the first three is a primary of every partition where nothing else is said. */
@@ -48,7 +50,7 @@ class Nodes {
   change(
     self: string,
     options: PartitionOptions,
-    { reach = () => this.ids, until }: Reached = {},
+    { reach = () => this.ids, until, replaced }: Reached = {},
   ): ChangeOutcome | undefined {
     const state = this.at(self);
     const change = new CatalogChange({
@@ -66,6 +68,7 @@ class Nodes {
     while (step.need !== 'nothing') {
       if (step.need === until) return undefined;
       const reached = reach(step.need);
+      if (step.need === 'acceptances' && replaced !== undefined) change.storeReplaced(replaced);
       step = this.#perform(change, step, { options, reached, state });
     }
     return step.outcome;
@@ -133,6 +136,25 @@ describe('catalog change', () => {
     expect(nodes.entries.map((entry) => entry?.options.consistency)).toEqual(['ONE', 'TWO', 'TWO']);
     expect(nodes.change('a', {}, { reach: () => ['a'] })).toBe('unreached');
   });
+
+  test('catalog change: the acceptance of a store that is gone makes no majority', () => {
+    const nodes = new Nodes();
+    expect(nodes.change('a', { consistency: 'ONE' }, { reach: () => ['a', 'b'], replaced: 'b' })).toBe(
+      'unknown',
+    );
+    expect(nodes.entries).toEqual([undefined, undefined, undefined]);
+  });
+
+  test.each([0, 1])(
+    'catalog change: a new store inherits an accepted move, unless it holds records (records=%d)',
+    (records) => {
+      const nodes = new Nodes();
+      nodes.change('a', { replicationFactor: 1 }, { reach: () => ['a', 'b'], until: 'telling' });
+      nodes.heads.set('c', records);
+      nodes.at('c').keep(nodes.at('c').inherit(nodes.at('a').ballots('', 10)));
+      expect(nodes.at('c').undecided).toEqual(records === 0 ? [P] : []);
+    },
+  );
 
   test('catalog change: what nobody but its coordinator could be asked to accept lies nowhere', () => {
     const nodes = new Nodes();

@@ -2,6 +2,7 @@
  * Fences and purges (SPEC I5): at or below a fence no write comes in; tombstones that are purged are gone, and what
  * they had deleted stays away, whoever brings it.
  */
+import { MendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { frameVersion } from '../record.js';
 import { putKey } from '../record-key.js';
@@ -200,6 +201,31 @@ export const PURGE_CASES: readonly StoreCase[] = [
       );
       const [four, six, seven] = [frame(4), put(6, 'd'), put(7, 'back')];
       await opened.inEachState(() => opened.expectRecords('orders', [four, six, seven, ...held]));
+    },
+  ),
+
+  storeCase(
+    'store: an adopted purge keeps what is not discarded, and raises nothing if it fails',
+    async (opened) => {
+      const { store } = opened;
+      // The method is optional.
+      if (store.adoptPurge === undefined) return;
+      await opened.apply('orders', [put(1, 'a'), put(2, 'b'), tombstone(3, 'c'), frame(9)]);
+      const failing = store.adoptPurge('orders', 8, () =>
+        Promise.reject(new MendlogError('UNREACHABLE', 'no peer')),
+      );
+      await expectRejects(failing, 'UNREACHABLE', 'an adoption that fails');
+      expectFields(await opened.apply('orders', [put(4, 'a')]), { added: 1 }, 'a write after it');
+      await store.adoptPurge('orders', 8, async (discard) => {
+        await store.apply([groupOf('orders', [put(5, 'stale')])], [], { purgedTo: 0 });
+        await store.apply([groupOf('orders', [put(6, 'live')])], [], { purgedTo: 8 });
+        await discard([version(4)]);
+        expectFields(store.summary('orders'), { fencedTo: 0, purgedTo: 0 }, 'summary meanwhile');
+      });
+      await opened.inEachState(() => {
+        opened.expectRecords('orders', [put(2, 'b'), put(6, 'live'), frame(9)]);
+        expectFields(opened.store.summary('orders'), { fencedTo: 8, purgedTo: 8 }, 'summary');
+      });
     },
   ),
 

@@ -16,7 +16,7 @@ export interface Sample {
   readonly suspect?: { readonly watermarks: Watermarks; readonly previous: number | undefined };
 }
 
-type Watermarks = readonly [trimmedTo: number, purgedTo: number];
+type Watermarks = readonly [trimmedTo: number, purgedTo: number, isTrimming: boolean];
 
 export interface FingerprintRequest {
   readonly fingerprints: Uint8Array;
@@ -26,12 +26,13 @@ export interface FingerprintRequest {
 export interface FingerprintResponse {
   /** The fingerprints that the replica has not had. */
   readonly unknown: Uint8Array;
-  /** For each suspect; null while records are being removed. */
+  /** For each suspect; null during a purge. */
   readonly watermarks: readonly (Watermarks | null)[];
 }
 
 export function watermarksOf(store: Store, partition: string): Watermarks {
-  return [store.trimmedTo(partition), store.purgedTo(partition)];
+  const { trimmedTo = 0, purgedTo = 0, cleanedTo = 0 } = store.summary(partition) ?? {};
+  return [trimmedTo, purgedTo, cleanedTo < trimmedTo];
 }
 
 export function fingerprintRequest(samples: readonly Sample[]): FingerprintRequest {
@@ -69,6 +70,8 @@ export function verdictsOf(samples: readonly Sample[], response: FingerprintResp
     if (remote === undefined || remote === null) return { is: 'unknown' };
     const local = suspect.watermarks;
     if (local[0] === remote[0] && local[1] === remote[1]) return { is: 'different' };
+    // The coordinator of a trim waits for the other replicas before it trims its own.
+    if (local[2] || remote[2]) return { is: 'unknown' };
     return {
       is: 'other watermarks',
       lower: `${Math.min(local[0], remote[0])} ${Math.min(local[1], remote[1])}`,

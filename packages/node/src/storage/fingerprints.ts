@@ -5,8 +5,21 @@
  */
 
 import { createHash } from 'node:crypto';
+import {
+  allRows,
+  DIGEST_LAYOUT,
+  type DigestKernel,
+  INDEXED_ROW_BYTES,
+  LISTING_ENTRY_BYTES,
+  ROW_BYTES,
+  rangeOfCounters,
+  rowIndexOf,
+  segmentCounters,
+  VERSION_BYTES,
+} from '@mendlog/core';
 import type { PartitionState } from './partition-state.js';
 import type { Partitions } from './partitions.js';
+import type { RecordReader } from './reads/record-reader.js';
 import type { ArrivedRun } from './writes/arrivals.js';
 
 const MODULUS = 2 ** 48;
@@ -15,16 +28,18 @@ const RECENT_MAX = 32_768;
 
 export class Fingerprints {
   readonly #partitions: Partitions;
-  readonly #rootOf: (state: PartitionState) => Uint8Array;
+  readonly #reader: RecordReader;
+  readonly #kernel: DigestKernel;
   readonly #recent = new Float64Array(RECENT_MAX);
   #recorded = 0;
 
-  constructor(partitions: Partitions, rootOf: (state: PartitionState) => Uint8Array) {
+  constructor(partitions: Partitions, reader: RecordReader, kernel: DigestKernel) {
     this.#partitions = partitions;
-    this.#rootOf = rootOf;
+    this.#reader = reader;
+    this.#kernel = kernel;
   }
 
-  /** Undefined while trimmed or purged records are being removed. An unknown partition is an empty one, with 0. */
+  /** Undefined during a purge. An unknown partition is an empty one, with 0. */
   current(partition: string): number | undefined {
     const state = this.#partitions.getLogged(partition);
     return state === undefined ? 0 : this.#of(state);
@@ -57,9 +72,35 @@ export class Fingerprints {
   }
 
   #of(state: PartitionState): number | undefined {
-    if (state.isRemoving) return undefined;
-    state.fingerprint ??= add(low48(this.#rootOf(state), 0), watermarkHash(state));
+    if (state.isPurging) return undefined;
+    try {
+      state.fingerprint ??= add(this.#sumOf(state), watermarkHash(state));
+    } catch {
+      // An index that cannot be read must not fail a commit. The partition stays unverified.
+    }
     return state.fingerprint;
+  }
+
+  /** The root counts trimmed records until they are removed, so meanwhile the rows above the watermark are summed. */
+  #sumOf(state: PartitionState): number {
+    const reader = this.#reader;
+    if (state.cleanedTo >= state.trimmedTo) return low48(state.sums(reader.flushed, this.#kernel).root, 0);
+    const { levels, fanout } = DIGEST_LAYOUT;
+    const { entries } = reader.listing(
+      state,
+      rangeOfCounters(segmentCounters(rowIndexOf(state.trimmedTo, 0))),
+    );
+    let sum = 0;
+    for (let at = VERSION_BYTES; at < entries.length; at += LISTING_ENTRY_BYTES)
+      sum = add(sum, low48(entries, at));
+    for (let level = 0; level < levels; level++) {
+      const from = rowIndexOf(state.trimmedTo, level) + 1;
+      const to = level === levels - 1 ? allRows(level).to : Math.ceil(from / fanout) * fanout - 1;
+      const rows = reader.rows(state, level, from > to ? [] : [{ from, to }]);
+      for (let at = INDEXED_ROW_BYTES - ROW_BYTES; at < rows.length; at += INDEXED_ROW_BYTES)
+        sum = add(sum, low48(rows, at));
+    }
+    return sum;
   }
 }
 

@@ -106,7 +106,7 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
   const flushed = takeUpIndexed(partitions, { log, index });
   const reader = new RecordReader({ log, index, kernel, flushed });
   const lineage = new StoreLineage({ meta, log, partitions, flushed: () => reader.flushed });
-  const fingerprints = new Fingerprints(partitions, (state) => state.sums(reader.flushed, kernel).root);
+  const fingerprints = new Fingerprints(partitions, reader, kernel);
   const tail = new TailReader({
     storeId: () => lineage.storeId,
     log,

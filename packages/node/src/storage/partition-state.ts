@@ -126,9 +126,8 @@ export class PartitionState {
     this.changed();
   }
 
-  /** A trim or a purge is in progress. */
-  get isRemoving(): boolean {
-    return this.cleanedTo < this.trimmedTo || this.visiblePurgedTo < this.purge.refusedTo;
+  get isPurging(): boolean {
+    return this.visiblePurgedTo < this.purge.refusedTo;
   }
 
   /** These records have left the index, which now holds `after`. */

@@ -1,0 +1,111 @@
+// Corrupt metadata is never acted on, and a purge watermark is true whenever it can be seen.
+
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { LISTING_ENTRY_BYTES, putKey, rangeOfCounters } from '@mendlog/core';
+import { open } from 'lmdb';
+import { expect, test, vi } from 'vitest';
+import { readMeta } from '../src/storage/data-folder/meta.js';
+import { LmdbStore } from '../src/storage/lmdb-store.js';
+import { counters, frame, frameOf, groupOf } from './records.js';
+import { spoilTable } from './spoil-frame.js';
+import { temporaryFolder } from './temporary-folder.js';
+import { kernel, openStore, secret, TestStore } from './test-store.js';
+
+async function corrupt(dataDir: string, tables: string[], part: 'key' | 'value'): Promise<void> {
+  const env = open({ path: join(dataDir, 'log'), maxDbs: 32, overlappingSync: false });
+  for (const name of tables) {
+    const table = env.openDB<Buffer, string>({ name, encoding: 'binary' });
+    for (const { key, value } of [...table.getRange({ limit: 1 })]) {
+      table.removeSync(key);
+      table.putSync(
+        part === 'key' ? `${key}x` : key,
+        part === 'key' ? value : Buffer.from(value.with(-5, 0x55)),
+      );
+    }
+  }
+  await env.close();
+}
+
+test.each([
+  { tables: ['partitions'], part: 'key', keepsId: true },
+  { tables: ['partitions'], part: 'value', keepsId: true },
+  { tables: ['meta mirror'], part: 'value', keepsId: true },
+  { tables: ['votes', 'votes mirror'], part: 'value', keepsId: false },
+] as const)(
+  'metadata: a corrupt $part in $tables is reported once, and costs no record',
+  async ({ tables, part, keepsId }) => {
+    using folder = temporaryFolder();
+    const first = openStore(folder.path);
+    await first.apply([groupOf('p', [frame(1), frame(2)])], []);
+    await first.trim('p', 1);
+    await first.putVoteNote({ storeId: first.storeId, known: {} });
+    await first.close();
+    await corrupt(folder.path, [...tables], part);
+    const onDamage = vi.fn();
+    for (const _ of [1, 2]) {
+      const store = LmdbStore.open({ dataDir: folder.path, nodeId: 'n1', kernel, secret, onDamage });
+      expect(store.partitions()).toMatchObject([{ partition: 'p', records: 1, trimmedTo: 1 }]);
+      expect(store.storeId === first.storeId).toBe(keepsId);
+      await store.close();
+    }
+    expect(onDamage.mock.calls).toEqual([[expect.stringContaining('a corrupt row')]]);
+  },
+);
+
+test('metadata: a row of the index that becomes corrupt while the store is open is not returned', async () => {
+  using folder = temporaryFolder();
+  const store = openStore(folder.path);
+  await store.apply([groupOf('p', [frameOf(1, 'v', { key: 'the key' })])], []);
+  await store.cleaned();
+  const path = join(folder.path, 'index', readMeta(folder.path).logId ?? '', 'data.mdb');
+  writeFileSync(path, readFileSync(path, 'latin1').replaceAll('the key\0', 'the key\x01'), {
+    encoding: 'latin1',
+    flag: 'r+',
+  });
+  expect(() => store.keyStates('p', [putKey('the key')])).toThrow(/corrupt; restart/);
+  expect(store.isIndexCorrupt).toBe(true);
+  await store.close();
+});
+
+test('purge: at every moment, exactly the tombstones above the visible watermark are held', async () => {
+  await using opened = new TestStore();
+  const { store } = opened;
+  const count = 4000;
+  await store.apply(
+    [
+      groupOf(
+        'p',
+        counters(1, count).map((i) => frameOf(i, '', { key: `k${i}`, tombstone: true })),
+      ),
+    ],
+    [],
+  );
+  await store.fence('p', count, 0);
+  const purging = store.purge('p', count);
+  const seen = new Set<number>();
+  while (!seen.has(count)) {
+    const { purgedTo = 0, records } = store.summary('p') ?? {};
+    const listed =
+      store.list('p', rangeOfCounters({ from: 0, to: count })).entries.length / LISTING_ENTRY_BYTES;
+    expect([records, listed]).toEqual([count - purgedTo, count - purgedTo]);
+    seen.add(purgedTo);
+    await nextTurn();
+  }
+  await purging;
+  expect(seen.size).toBeGreaterThan(2);
+});
+
+test('purge: a store that has lost an entry gives its watermark up', async () => {
+  await using opened = new TestStore();
+  const lost = frameOf(1, 'a live record', { key: 'k' });
+  await opened.store.apply([groupOf('p', [lost])], []);
+  await opened.store.fence('p', 5, 0);
+  await opened.store.purge('p', 5);
+  await opened.reopen(() => {
+    spoilTable(opened.dataDir, lost, 'tag');
+    rmSync(join(opened.dataDir, 'index'), { recursive: true });
+  });
+  expect(opened.store.summary('p')).toMatchObject({ records: 0, head: 5, fencedTo: 0, purgedTo: 0 });
+});

@@ -210,3 +210,20 @@ tests:
             exp_annotations:
               summary: The disk of node2 refuses writes with errors
               description: Look at the disk and at the system's log. A new disk is filled by the other replicas.
+  - name: data stays unverified on one node, and a busy node is not blamed
+    interval: 15s
+    input_series:
+      - series: mendlog_unverified_age_seconds{node="node1"}
+        values: 0+15x40
+      - series: mendlog_unverified_age_seconds{node="node2"}
+        values: 4x40
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: MendlogDataUnverified
+      - eval_time: 7m
+        alertname: MendlogDataUnverified
+        exp_alerts:
+          - exp_labels: { node: node1, severity: warning }
+            exp_annotations:
+              summary: Data on node1 has not been verified against all replicas for five minutes
+              description: A replica is down, recovering or different, or anti-entropy is paused. Check health and the jobs.

@@ -120,6 +120,13 @@ groups:
         annotations:
           summary: The store of {{ $labels.node }} is new and has no vote yet
           description: It catches up with every other primary, all of which have to be alive. GET /api/health says what is left.
+      - alert: MendlogDataUnverified
+        expr: mendlog_unverified_age_seconds > 300
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: Data on {{ $labels.node }} has not been verified against all replicas for five minutes
+          description: A replica is down, recovering or different, or anti-entropy is paused. Check health and the jobs.
 
   - name: mendlog-disk
     rules:

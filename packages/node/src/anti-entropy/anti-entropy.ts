@@ -60,6 +60,8 @@ const FINISHED_JOBS_KEPT_MAX = 1000;
 const FINISHED_JOBS_SPARE = 100;
 const UNRECORDED_PAUSE_MS = 5000;
 const PENDING_JOBS_MAX = 10_000;
+/** Sessions for divergences move little and mostly wait for round trips, so they run beside the other jobs. */
+const DIVERGENCES_MAX = 128;
 const TICK_MS = 500;
 
 const NO_PROGRESS: JobProgress = { recordsCompared: 0, recordsRepaired: 0, bytesSent: 0, bytesReceived: 0 };
@@ -75,6 +77,7 @@ export class AntiEntropy {
   readonly #schedule: NodeJS.Timeout | undefined;
   #paused = false;
   #running: Promise<void> | undefined;
+  readonly #divergences = new Set<Promise<void>>();
   #closed = false;
 
   constructor(options: AntiEntropyOptions) {
@@ -260,7 +263,7 @@ export class AntiEntropy {
     this.#closed = true;
     timers.clearInterval(this.#timer);
     timers.clearInterval(this.#schedule);
-    await this.#running;
+    await Promise.all([this.#running, ...this.#divergences]);
   }
 
   /** The first live primary runs a partition's jobs. */
@@ -285,8 +288,9 @@ export class AntiEntropy {
   #pump(): void {
     if (this.#closed || this.#paused || this.#running !== undefined || this.#options.isBusy()) return;
     const { jobs, isAlone } = this.#turns.take(Date.now());
-    if (jobs.length === 0) return;
-    this.#running = (isAlone ? this.#runEach(jobs) : this.#runTogether(jobs))
+    const [first] = jobs;
+    if (first === undefined) return;
+    const running: Promise<void> = (isAlone ? this.#run(first) : this.#runTogether(jobs))
       .catch((error: unknown) => {
         this.#options.log.warn('anti-entropy jobs could not be recorded', { jobs: jobs.length, error });
         // A full disk, most likely: it is tried again, but not at once.
@@ -298,9 +302,13 @@ export class AntiEntropy {
         }
       })
       .finally(() => {
-        this.#running = undefined;
+        if (!this.#divergences.delete(running)) this.#running = undefined;
         this.#pump();
       });
+    if (isAlone && first.reason === 'divergence' && this.#divergences.size < DIVERGENCES_MAX) {
+      this.#divergences.add(running);
+      this.#pump();
+    } else this.#running = running;
   }
 
   /** That they run is not stored: where the node stops meanwhile they begin anew, and have done no harm. */
@@ -334,12 +342,6 @@ export class AntiEntropy {
     metrics.repaired(sum.recordsRepaired, sum);
     await Promise.all(ended.map((job) => this.#save(job)));
     await this.#forgetOldest();
-  }
-
-  /** Rejects only when all have ended. */
-  async #runEach(jobs: readonly Job[]): Promise<void> {
-    for (const run of await Promise.allSettled(jobs.map((job) => this.#run(job))))
-      if (run.status === 'rejected') throw run.reason;
   }
 
   async #run(waiting: Job): Promise<void> {

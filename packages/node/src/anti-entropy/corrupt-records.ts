@@ -13,7 +13,7 @@ import type { Log } from '../log.js';
 import type { LostRecords } from '../membership/node-totals.js';
 import type { PeerConnection, Peers } from '../membership/peers.js';
 import type { Placement } from '../membership/placement.js';
-import type { Placeholder } from '../storage/integrity/placeholders.js';
+import type { Placeholder } from '../storage/integrity/placeholder.js';
 import { Turns } from '../turns.js';
 import { framePages } from './frame-pages.js';
 

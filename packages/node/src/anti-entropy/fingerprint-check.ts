@@ -2,11 +2,13 @@
 
 import type { ReplicaVerdict, Store } from '@mendlog/core';
 import { asBuffer } from '../storage/bytes/as-buffer.js';
-import type { Fingerprints } from '../storage/fingerprints.js';
 
 export const FINGERPRINT_BYTES = 6;
 
-export type FingerprintSource = Pick<Fingerprints, 'current' | 'unknown'>;
+export interface FingerprintSource {
+  current(partition: string): number | undefined;
+  unknown(fingerprints: Iterable<number>): Set<number>;
+}
 
 /** A partition's state at one moment. */
 export interface Sample {

@@ -1,14 +1,12 @@
-/** Which jobs are next: many whose partitions are compared together, or those that need sessions. */
+/** Which jobs are next: many whose partitions are compared together, or one that needs sessions. */
 import { type Job, type JobList, nextJobs } from '@mendlog/core';
 
 /** Jobs whose partitions are compared together. */
 const TOGETHER_MAX = 256;
-/** Sessions for divergences move little and mostly wait for round trips, so they run side by side. */
-const DIVERGENCES_MAX = 128;
 
 export interface JobTurn {
   readonly jobs: readonly Job[];
-  /** Each partition needs a session with each node. */
+  /** There is one, and its partition needs a session with each node. */
   readonly isAlone: boolean;
 }
 
@@ -45,19 +43,15 @@ export class JobTurns {
       this.#next = nextJobs(this.#runnable(), nowMs, TOGETHER_MAX).map(({ id }) => id);
     const [first, ...others] = this.#waiting();
     if (first === undefined) return { jobs: [], isAlone: false };
-    const isAlone = this.#alone.has(first.id);
-    const byPartition = new Map([[first.partition, first]]);
-    for (const job of others) {
-      const fits =
-        !isAlone ||
-        (first.reason === 'divergence' && job.reason === 'divergence' && byPartition.size < DIVERGENCES_MAX);
-      if (fits && this.#alone.has(job.id) === isAlone && !byPartition.has(job.partition))
-        byPartition.set(job.partition, job);
+    if (this.#alone.delete(first.id)) {
+      this.#next = others.map(({ id }) => id);
+      return { jobs: [first], isAlone: true };
     }
-    const jobs = [...byPartition.values()];
-    for (const { id } of jobs) this.#alone.delete(id);
-    this.#next = isAlone ? others.filter((job) => !jobs.includes(job)).map(({ id }) => id) : [];
-    return { jobs, isAlone };
+    this.#next = [];
+    const byPartition = new Map([[first.partition, first]]);
+    for (const job of others)
+      if (!this.#alone.has(job.id) && !byPartition.has(job.partition)) byPartition.set(job.partition, job);
+    return { jobs: [...byPartition.values()], isAlone: false };
   }
 
   /** As they are now: one that waits may have been given more nodes. */

@@ -38,15 +38,17 @@ export class PurgeAdoption {
   /** Returns how many records it had to fetch. Rejects with UNAVAILABLE if no live replica vouches for the watermark. */
   async raise(partition: string, counter: number): Promise<number> {
     const { store } = this.#options;
-    const isFenced = () => counter <= (store.summary(partition)?.fencedTo ?? 0);
+    // Behind the fence it had a part in the proof, and below the trim watermark it has nothing to lose.
+    const isSafe = () =>
+      counter <= Math.max(store.summary(partition)?.fencedTo ?? 0, store.trimmedTo(partition));
     let fetched = 0;
-    if (!isFenced()) {
+    if (!isSafe()) {
       const running =
         this.#running.get(partition) ??
         this.#adopt(partition, counter).finally(() => this.#running.delete(partition));
       this.#running.set(partition, running);
       fetched = await running;
-      if (!isFenced()) throw noSource(partition, counter);
+      if (!isSafe()) throw noSource(partition, counter);
     }
     await store.purge(partition, counter);
     return fetched;

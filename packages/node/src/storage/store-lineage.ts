@@ -8,9 +8,9 @@ import {
   type SeenPositions,
   type StorePosition,
   type StoreRun,
-  toMendlogError,
 } from '@mendlog/core';
 import type { OpenMeta } from './data-folder/open-meta.js';
+import { isOfDamage } from './lmdb/store-error.js';
 import type { ArrivalLog } from './log/arrival-log.js';
 import type { Partitions } from './partitions.js';
 
@@ -43,8 +43,8 @@ export class StoreLineage {
       });
       this.#runs = runs;
     } catch (cause) {
-      // A store on a full disk must open, so that it can be trimmed. It continues its previous run.
-      if (toMendlogError(cause).code !== 'DISK_FULL') throw cause;
+      // A store on a full or failing disk must open, to be read and trimmed. It continues its previous run.
+      if (isOfDamage(cause)) throw cause;
     }
   }
 

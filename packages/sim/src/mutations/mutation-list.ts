@@ -484,7 +484,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'purged-taken-back',
     breaks: 'a replica takes records in that a tombstone may have deleted which is purged',
     file: STORE,
-    find: 'counter <= known.purgedTo &&',
+    find: 'counter <= purgedTo &&',
     replace: 'counter < 0 &&',
     invariants: ['I2', 'I3', 'I4', 'I5'],
     firstSeed: 650,
@@ -494,7 +494,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'fence-open',
     breaks: 'a replica takes late writes and hints below its fence, and where it has purged',
     file: STORE,
-    find: "if (present === undefined && counter <= known.fencedTo && source === 'write') {",
+    find: "if (present === undefined && counter <= fencedTo && source === 'write') {",
     replace: `if (source === 'write') source = { purgedTo: Number.POSITIVE_INFINITY };
                 if (source === 'write') {`,
     invariants: ['I2', 'I3', 'I4', 'I5'],

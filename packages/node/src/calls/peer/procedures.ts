@@ -32,7 +32,7 @@ import type { NodeTotals } from '../../membership/node-totals.js';
 import type { MerkleComparison, TreeView } from '../../merkle/comparison.js';
 import type { HeldChanges } from '../../replica/held-changes.js';
 import { ClusterIdentityShape } from '../../storage/data-folder/cluster-shape.js';
-import type { Placeholder } from '../../storage/integrity/placeholders.js';
+import type { Placeholder } from '../../storage/integrity/placeholder.js';
 import { BatchWriteInput } from '../batches/procedures.js';
 import { mutation, query } from '../binary-call.js';
 import type { NodeHistory } from '../cluster/procedures.js';

@@ -13,7 +13,7 @@ import {
 } from '@mendlog/core';
 import type { IndexFollower } from '../index/index-follower.js';
 import type { VersionIndex } from '../index/version-index.js';
-import type { Placeholder } from '../integrity/placeholders.js';
+import type { Placeholder } from '../integrity/placeholder.js';
 import type { Partitions } from '../partitions.js';
 import type { RecordReader } from '../reads/record-reader.js';
 import { applyResult, type CheckedGroup, checkGroups, type Known, sortArrivals } from './arrivals.js';

@@ -1,8 +1,5 @@
-/**
- * A placeholder stands for a record of which no replica has an intact copy. It has the record's version, key and tag, and
- * no value, so it never matches its tag: reads of it fail instead of saying "absent", digests agree, and an intact copy
- * that turns up replaces it.
- */
+/** Makes the placeholders of corrupt records. */
+
 import {
   decodeFrame,
   encodeFrame,
@@ -15,11 +12,7 @@ import { isAppendKey } from '../bytes/key-text.js';
 import type { VersionIndex } from '../index/version-index.js';
 import type { PartitionState } from '../partition-state.js';
 import type { RecordReader } from '../reads/record-reader.js';
-
-export interface Placeholder {
-  readonly frame: Uint8Array;
-  readonly tag: Uint8Array;
-}
+import type { Placeholder } from './placeholder.js';
 
 /** Built from the index alone: nothing of a corrupt frame is used. */
 export function placeholdersOf(

@@ -20,7 +20,12 @@ export interface StoppedNode extends AsyncDisposable {
 /** Throws BAD_CONFIG where there is no data folder or it is of another secret, and DATA_DIR_LOCKED while the node runs. */
 export function openStoppedNode(options: FolderOptions, onDamage = warn): StoppedNode {
   const storeOptions = storeOptionsOf(options, onDamage);
+  const { format } = readMeta(storeOptions.dataDir);
   const store = LmdbStore.open(storeOptions);
+  if (readMeta(storeOptions.dataDir).format !== format)
+    warn(
+      `${storeOptions.dataDir} was converted from store format ${format}; run mendlog downgrade before an earlier release opens it`,
+    );
   return { nodeId: storeOptions.nodeId, store, [Symbol.asyncDispose]: () => store.close() };
 }
 

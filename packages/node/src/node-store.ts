@@ -132,6 +132,7 @@ const NO_DISK: StoreDisk = {
   checkSteps: () => [].values(),
   damaged: () => [],
   isIndexCorrupt: false,
+  rememberDamaged: async () => {},
   placeholders: () => [],
   applyPlaceholders: async () => {},
   backup: async () => {

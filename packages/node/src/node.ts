@@ -181,6 +181,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
       lineage,
       peers,
       log,
+      incarnation,
       isInSync: hasVote,
       isUnused: () => catalog.size === 0 && coordinator.isIdle,
       onRenewed: () => votes.restart(),
@@ -217,7 +218,13 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
   const trees = new MerkleTrees({ store, kernel, secret, options: merkleOptions });
   const ledger = new PartitionLedger(store, takeChanged);
   const corruptRecords = new CorruptRecords({ store, disk, peers, placement, log });
-  const purges = new PurgeAdoption({ store, peers, placement, corruptRecords });
+  const purges = new PurgeAdoption({
+    store,
+    peers,
+    placement,
+    corruptRecords,
+    recoveryOrigins: () => lineage?.recoveryOrigins ?? [],
+  });
   const totals = (): NodeTotals => ({
     ...ledger.totals(),
     withoutVote: votes.withoutVote(),

@@ -1,10 +1,13 @@
 // Two histories are never merged silently.
 
+import { preferenceList } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { exportPartition } from '../src/backup/export-partition.js';
 import { importPartition } from '../src/backup/import-partition.js';
 import { clusterSecret } from '../src/cluster-secret.js';
+import { readMeta } from '../src/storage/data-folder/meta.js';
 import { LmdbStore } from '../src/storage/lmdb-store.js';
+import { copyAsCrashed } from './crash-image.js';
 import { eventually } from './eventually.js';
 import { filesOf } from './files-of.js';
 import { TestCluster } from './test-cluster.js';
@@ -85,29 +88,58 @@ test.concurrent('cluster identity: a cluster that has stored nothing gives way t
   expect(await cluster.contents('queue')).toEqual(['old 3']);
 });
 
-test.concurrent('cluster identity: after a restore of all nodes, a backup from the undone period is refused', async () => {
-  await using cluster = await TestCluster.start();
-  await append(cluster, 'monday');
-  await cluster.converged();
-  await cluster.backUp('n1', 'monday');
-  await append(cluster, 'tuesday', 'tuesday');
-  await cluster.withClient((client) => client.partition('queue').trim(3));
-  await cluster.backUp('n1', 'tuesday');
+test.concurrent('cluster identity: a node that holds no partition does not join two clusters', async () => {
+  await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
+  await append(cluster, 'old');
+  const [holder = '', second = '', idle = ''] = preferenceList('queue', cluster.ids, 3).primaries;
+  await eventually({ for: 'a heartbeat' }, () => readMeta(cluster.dataDirOf(idle)).hasData, Boolean);
   await cluster.stopAll();
-  for (const id of cluster.ids) await cluster.restore('monday', id);
-  await cluster.startAll();
+  const identity = readMeta(cluster.dataDirOf(idle)).cluster;
+  for (const id of [holder, second]) cluster.wipe(id);
+  await cluster.startAll({}, [holder, second]);
   await cluster.allSeen();
-  await append(cluster, 'wednesday');
-  await cluster.converged();
-  await cluster.backUp('n1', 'wednesday');
-  await cluster.stop('n1');
-  await cluster.restore('tuesday', 'n1');
-  await expect(cluster.start('n1')).rejects.toThrow(/backup that is newer/);
-  for (const name of ['monday', 'wednesday']) {
-    await cluster.restore(name, 'n1');
-    await cluster.start('n1');
-    await cluster.allSeen();
-    expect(await cluster.contents('queue', 'ALL')).toEqual(['monday', 'wednesday']);
-    await cluster.stop('n1');
-  }
+  await append(cluster, 'new');
+  await eventually({ for: 'a heartbeat' }, () => readMeta(cluster.dataDirOf(second)).hasData, Boolean);
+  await expect(cluster.start(idle)).rejects.toThrow(/different clusters/);
+  expect(readMeta(cluster.dataDirOf(idle)).cluster).toEqual(identity);
 });
+
+test.concurrent.each(['backups', 'snapshots', 'empty nodes first'])(
+  'cluster identity: after all nodes went back, the undone period is refused (%s)',
+  async (how) => {
+    await using cluster = await TestCluster.start();
+    await append(cluster, 'monday');
+    await cluster.converged();
+    await cluster.backUp('n1', 'monday');
+    for (const id of cluster.ids) copyAsCrashed(cluster.dataDirOf(id), cluster.dataDirOf(`monday-${id}`));
+    await append(cluster, 'tuesday', 'tuesday');
+    await cluster.withClient((client) => client.partition('queue').trim(3));
+    await cluster.backUp('n1', 'tuesday');
+    await cluster.stopAll();
+    cluster.copy('n1', 'tuesday-n1');
+    for (const id of cluster.ids) {
+      if (how === 'snapshots') cluster.copy(`monday-${id}`, id);
+      else if (how === 'backups' || id === 'n1') await cluster.restore('monday', id);
+      else cluster.wipe(id);
+    }
+    await cluster.startAll({ recover: how === 'snapshots' }, ['n2', 'n3']);
+    if (how === 'empty nodes first') await cluster.allSeen();
+    await cluster.start('n1', { recover: how === 'snapshots' });
+    await cluster.allSeen();
+    await append(cluster, 'wednesday');
+    await cluster.converged();
+    await cluster.backUp('n1', 'wednesday');
+    await cluster.stop('n1');
+    await cluster.restore('tuesday', 'n1');
+    await expect(cluster.start('n1')).rejects.toThrow(/backup that is newer/);
+    cluster.copy('tuesday-n1', 'n1');
+    await expect(cluster.start('n1')).rejects.toThrow(/backup that is newer/);
+    for (const name of how === 'snapshots' ? ['wednesday'] : ['monday', 'wednesday']) {
+      await cluster.restore(name, 'n1');
+      await cluster.start('n1');
+      await cluster.allSeen();
+      expect(await cluster.contents('queue', 'ALL')).toEqual(['monday', 'wednesday']);
+      await cluster.stop('n1');
+    }
+  },
+);

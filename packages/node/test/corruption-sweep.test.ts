@@ -134,6 +134,6 @@ test('corruption sweep: all that a majority acknowledged survives on every node'
         interval: 150,
       });
     };
-    await expect.soft(check(), story).resolves.toBeUndefined();
+    await expect(check(), story).resolves.toBeUndefined();
   }
 });

@@ -47,6 +47,14 @@ test.concurrent.each([false, true])(
       first: [{ partitionId: 'kv', version: expect.stringMatching(/^7-/) }],
     });
 
+    await cluster.stopAll();
+    await cluster.startAll();
+    await eventually(
+      { for: 'the loss to be named after a restart' },
+      () => cluster.node('n2').service.health(),
+      ({ nodes }) => nodes.every(({ lostRecords }) => lostRecords),
+    );
+
     // The refilled nodes alone must not say that it is absent.
     await cluster.stop('n1');
     await cluster.withClient(async (client) => {
@@ -205,4 +213,19 @@ test.concurrent('recovery: nodes restart with the list that they ran with, whate
   await cluster.startAll(two, ['n1', 'n2']);
   await cluster.allSeen();
   expect(await cluster.contents('pair')).toEqual(['2']);
+});
+
+test.concurrent('recovery: a put that an isolated new store has acknowledged is not taken for a deleted one', async () => {
+  await using cluster = await TestCluster.start();
+  await cluster.withClient((client) => client.partition('kv').put('old', 1, ALL));
+  await cluster.purge('kv');
+  await cluster.stopAll();
+  cluster.wipe('n1');
+  await cluster.start('n1');
+  await cluster.withClient((client) => client.partition('kv').put('new', 2, { consistency: 'ONE' }));
+  await cluster.stopAll();
+  await cluster.startAll();
+  await cluster.allSeen();
+  await cluster.converged();
+  expect(await cluster.contents('kv')).toEqual(['new=2', 'old=1']);
 });

@@ -103,9 +103,38 @@ test.concurrent('recover: a lost meta.json is rewritten, under the right secret 
   await cluster.stopAll();
   rmSync(join(cluster.dataDirOf('n1'), 'meta.json'));
   await expect(cluster.start('n1')).rejects.toThrow(/--recover/);
+  await expect(cluster.start('n1', { recover: true, id: 'n9' })).rejects.toThrow(/belongs to node n1/);
   await expect(cluster.start('n1', { recover: true, secret: 'quite another secret' })).rejects.toThrow(
     /another cluster secret/,
   );
   await cluster.start('n1', { recover: true });
   expect(await cluster.contents('kv')).toEqual(['k=kept']);
+});
+
+test.concurrent('rollback: the stale memory of a rolled-back node sends no peer into recovery', async () => {
+  await using cluster = await TestCluster.start();
+  await put(cluster, 'first', ALL);
+  await cluster.stop('n2');
+  cluster.copy('n2', 'snapshot');
+  await cluster.start('n2');
+  for (const _ of [1, 2]) {
+    await cluster.stop('n1');
+    cluster.wipe('n1');
+    await cluster.start('n1');
+    await cluster.allSeen();
+  }
+  const storeId = storeIdOf(cluster, 'n1');
+  await cluster.stop('n2');
+  cluster.copy('snapshot', 'n2');
+  await cluster.start('n2');
+  await cluster.allSeen();
+  expect(storeIdOf(cluster, 'n1')).toBe(storeId);
+});
+
+test.concurrent('recover: it does not turn a node into a cluster of one', async () => {
+  await using cluster = await TestCluster.start();
+  await put(cluster, 'first', ALL);
+  await cluster.stopAll();
+  for (const recover of [true, false])
+    await expect(cluster.start('n1', { recover, peers: {} })).rejects.toThrow(/were placed on n1, n2, n3/);
 });

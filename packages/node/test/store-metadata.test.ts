@@ -109,3 +109,20 @@ test('purge: a store that has lost an entry gives its watermark up', async () =>
   });
   expect(opened.store.summary('p')).toMatchObject({ records: 0, head: 5, fencedTo: 0, purgedTo: 0 });
 });
+
+test.each([
+  { field: 'flags of the free list', isMeta: true, at: 52, mask: 4 },
+  { field: 'flags of the table of tables', isMeta: true, at: 100, mask: 2 },
+  { field: 'transaction of a page', isMeta: false, at: 13, mask: 4 },
+  { field: 'free space of a page', isMeta: false, at: 22, mask: 2 },
+])('metadata: LMDB never gets a file that would end the process ($field)', async ({ isMeta, at, mask }) => {
+  using folder = temporaryFolder();
+  await openStore(folder.path).close();
+  const path = join(folder.path, 'log/data.mdb');
+  const bytes = readFileSync(path);
+  const pageBytes = bytes.readUInt32LE(48);
+  for (const page of isMeta ? [0, 1] : counters(2, bytes.length / pageBytes - 1))
+    bytes.writeUInt8(bytes.readUInt8(page * pageBytes + at) ^ mask, page * pageBytes + at);
+  writeFileSync(path, bytes);
+  expect(() => openStore(folder.path)).toThrow(expect.objectContaining({ code: 'LOG_DAMAGED' }));
+});

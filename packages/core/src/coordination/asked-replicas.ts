@@ -63,7 +63,10 @@ export class AskedReplicas<Ask extends { readonly node: string }, Answer> {
       (node) => excluded.get(node) === 'no vote' || (ports.isAlive(node) && !excluded.has(node)),
     );
     const [code, why] = [...excluded.values()].includes('failed')
-      ? (['READ_TIMEOUT', 'did not answer, or cannot read what they hold'] as const)
+      ? ([
+          'READ_TIMEOUT',
+          'did not answer, or cannot read what they hold (health names corrupt records)',
+        ] as const)
       : withoutVote.length > 0
         ? (['UNAVAILABLE', 'cannot be reached, or have a new store that has no vote yet'] as const)
         : (['UNAVAILABLE', 'cannot be reached'] as const);

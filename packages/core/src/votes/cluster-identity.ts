@@ -24,8 +24,8 @@ export interface ClusterClaim {
   readonly store: string;
   /** The cluster has never stored anything, so it has no history to lose. */
   readonly isBlank?: true | undefined;
-  /** While a store recovers: the time of the backup that it began with, or 0 if it began empty. */
-  readonly backupMs?: number | undefined;
+  /** The time of the state that the store started, or began to recover, with; 0 if it was empty. */
+  readonly stateMs?: number | undefined;
 }
 
 export type ClusterRelation =
@@ -73,10 +73,10 @@ function isRelated(
   return [...b.founders, storeOfB].some((store) => stores.has(store));
 }
 
-/** A backup that knows of the period was made after it, by a node whose clock is behind. */
+/** A store that knows of the period has lived through the restore, whatever the clocks say. */
 function isUndoneBy(restored: ClusterClaim, other: ClusterClaim): boolean {
-  const { backupMs = 0 } = restored;
+  const { stateMs = 0 } = restored;
   const hasUndone = ({ identity }: ClusterClaim) =>
-    identity?.undone.some(({ fromMs, toMs }) => fromMs < backupMs && backupMs < toMs) ?? false;
+    identity?.undone.some(({ fromMs, toMs }) => fromMs < stateMs && stateMs < toMs) ?? false;
   return hasUndone(other) && !hasUndone(restored);
 }

@@ -13,17 +13,17 @@ export interface StoreRun {
 /** Only flushed changes count, or a crash would look like a rollback. */
 export interface StorePosition {
   readonly storeId: string;
+  /** Orders the stores of one node: a new store takes a higher one than any that its peers remember. */
+  readonly generation: number;
   readonly run: string;
   readonly number: number;
 }
 
 /** What a store remembers of the positions in its cluster. */
 export interface SeenPositions {
-  /** The store that saw them. A restored backup must not accuse peers of having changed their stores since. */
-  readonly storeId: string;
   readonly peers: Readonly<Record<string, StorePosition>>;
-  /** Earlier stores of this node, which peers may still remember. */
-  readonly predecessors: readonly string[];
+  /** Its own. */
+  readonly generation: number;
 }
 
 export const RUNS_MAX = 64;
@@ -32,7 +32,7 @@ export const RUNS_MAX = 64;
 export function hasPassed(
   runs: readonly StoreRun[],
   current: number,
-  { run, number }: Omit<StorePosition, 'storeId'>,
+  { run, number }: Pick<StorePosition, 'run' | 'number'>,
 ): boolean {
   const at = runs.findIndex(({ id }) => id === run);
   if (at >= 0) return number <= (runs[at + 1]?.start ?? current);

@@ -20,6 +20,7 @@ import { framePages } from './frame-pages.js';
 /** The part of a store that knows of corruption. */
 export interface CorruptionStore {
   damaged(): { readonly partition: string; readonly versions: readonly Version[] }[];
+  rememberDamaged(): Promise<void>;
   placeholders(partition: string, versions: readonly Version[]): Placeholder[];
   applyPlaceholders(
     partition: string,
@@ -106,6 +107,7 @@ export class CorruptRecords {
       damaged.flatMap(({ partition, versions }) => versions.map((version) => nameOf(partition, version))),
     );
     this.#failed = new Map([...this.#failed].filter(([name]) => names.has(name)));
+    const lostBefore = this.lost?.count ?? 0;
     for (const { partition, versions } of damaged) {
       const atMs = timers.now();
       const dueMs = Math.max(atMs - RETRY_MS, this.#peerReturnedMs);
@@ -128,6 +130,10 @@ export class CorruptRecords {
       if (newlyLost > 0)
         log.warn('corrupt records have no intact copy on any replica', { partition, records: newlyLost });
     }
+    if ((this.lost?.count ?? 0) > lostBefore)
+      await disk
+        .rememberDamaged()
+        .catch((error: unknown) => log.debug('lost records could not be noted', { error }));
   }
 
   async #fetchIntact(

@@ -18,6 +18,8 @@ export interface PurgeAdoptionOptions {
   readonly peers: Peers;
   readonly placement: Pick<Placement, 'primaries'>;
   readonly corruptRecords: CorruptRecords;
+  /** What this node has coordinated during its recovery may have low counters, and is newer than the purge all the same. */
+  readonly recoveryOrigins: () => readonly string[];
 }
 
 export class PurgeAdoption {
@@ -60,7 +62,7 @@ export class PurgeAdoption {
   }
 
   async #adopt(partition: string, counter: number): Promise<number> {
-    const { store } = this.#options;
+    const { store, recoveryOrigins } = this.#options;
     const source = await this.#sourceOf(partition, counter);
     if (store.adoptPurge === undefined) {
       await store.purge(partition, source.purgedTo);
@@ -75,7 +77,11 @@ export class PurgeAdoption {
       // A second pass, so that what has replaced a record is here before that record goes.
       if (hasStale)
         fetched += await copyByListing(source, (versions) =>
-          discard(versions.filter((version) => isDeletable(source, version))),
+          discard(
+            versions.filter(
+              (version) => !recoveryOrigins().includes(version.origin) && isDeletable(source, version),
+            ),
+          ),
         );
     });
     return fetched;

@@ -14,13 +14,16 @@ import type { Log } from '../log.js';
 import type { StoreLineage } from '../storage/store-lineage.js';
 import { clusterMismatch, storeHash } from './cluster-mismatch.js';
 import type { PeerGreeting } from './greeting.js';
+import { newestRecordMs } from './kept-time.js';
 import type { Peers } from './peers.js';
 
 export interface ClusterGuardOptions {
   readonly store: Store;
   readonly lineage: StoreLineage;
-  readonly peers: Pick<Peers, 'self' | 'nodeIds'>;
+  readonly peers: Pick<Peers, 'self' | 'nodeIds' | 'isAlive' | 'beatAll'>;
   readonly log: Log;
+  /** The origin of the versions that this process gives. */
+  readonly incarnation: string;
   readonly isInSync: () => boolean;
   /** The catalog is empty and no write is in flight. */
   readonly isUnused: () => boolean;
@@ -35,17 +38,31 @@ export class ClusterGuard {
   /** The last claim of each admitted peer. */
   readonly #claims = new Map<string, PeerClaim>();
   /** See ClusterClaim. */
-  #backupMs: number | undefined;
+  #stateMs: number | undefined;
   #hasUndone = false;
 
   constructor(options: ClusterGuardOptions) {
     const { store, lineage } = options;
     this.#options = options;
+    if (!lineage.hasData) {
+      // Peers that hold no partition must learn at once that their cluster is no longer blank.
+      const stop = store.onArrival(() => {
+        stop();
+        options.peers.beatAll();
+      });
+    }
     const note = store.voteNote();
     const isInSync = note?.storeId === store.storeId;
-    if (!isInSync) this.#backupMs = lineage.backupMs ?? (lineage.isBlank ? 0 : undefined);
+    if (isInSync) this.#stateMs = this.#timeOfState();
+    else this.beginRecovery();
     if (lineage.cluster === undefined && note !== undefined && note.storeId !== '')
       this.#keep(identityOf(note, isInSync ? 'upgraded' : 'unknown'));
+  }
+
+  beginRecovery(): void {
+    this.#stateMs = this.#timeOfState();
+    this.#hasUndone = false;
+    this.#options.lineage.addRecoveryOrigin(this.#options.incarnation);
   }
 
   /** The store has joined a cluster that others founded, so it must not found another one. */
@@ -56,12 +73,12 @@ export class ClusterGuard {
 
   get claim(): ClusterClaim {
     const { lineage, isInSync, isUnused } = this.#options;
-    const isBlank = lineage.isBlank && isUnused() && (isInSync() || !this.hasJoined);
+    const isBlank = !lineage.hasData && isUnused() && (isInSync() || !this.hasJoined);
     return {
       identity: lineage.cluster,
       store: storeHash(lineage.storeId),
       ...(isBlank && { isBlank }),
-      ...(this.#backupMs !== undefined && { backupMs: this.#backupMs }),
+      ...(this.#stateMs !== undefined && { stateMs: this.#stateMs }),
     };
   }
 
@@ -71,7 +88,7 @@ export class ClusterGuard {
     const relation = peer.cluster === undefined ? 'same' : clusterRelation(this.claim, peer.cluster);
     if (relation === 'absorb' && as === 'request') return;
     const identity = peer.cluster?.identity;
-    if (relation === 'join' && identity !== undefined && this.#arePeersBlank()) {
+    if (relation === 'join' && identity !== undefined) {
       log.warn('this node had formed an empty cluster, and joins the existing cluster of a peer', {
         peer: peer.node,
       });
@@ -84,39 +101,42 @@ export class ClusterGuard {
         : clusterMismatch(peers.self, peer.node, relation);
     } else if (identity !== undefined) this.#keep(mergeIdentities(lineage.cluster ?? identity, identity));
     if (peers.nodeIds.includes(peer.node)) this.#claims.set(peer.node, peer);
-    this.#noteFullRestore();
+    if (peer.votes && peer.cluster?.isBlank !== true) lineage.markHasData();
+    this.#noteFullRestore(peer.node);
   }
 
   /** The store is about to be in sync for the first time: it has founded a cluster, or recovered. */
   inSync(note: VoteNote): void {
+    this.#noteFullRestore(this.#options.peers.self);
     const { lineage } = this.#options;
     const { cluster = identityOf(note, this.#hasOlderPeer ? 'upgraded' : 'founded') } = lineage;
     this.#keep(cluster.origin === 'unknown' ? { ...cluster, origin: 'upgraded' } : cluster);
-    if (lineage.backupMs !== undefined) lineage.forgetBackup();
-    this.#backupMs = undefined;
+    lineage.endRecovery();
+    this.#stateMs = undefined;
   }
 
   get #hasOlderPeer(): boolean {
     return [...this.#claims.values()].some(({ cluster }) => cluster === undefined);
   }
 
-  #arePeersBlank(): boolean {
-    return [...this.#claims.values()].every(({ votes, cluster }) => !votes || cluster?.isBlank === true);
+  #timeOfState(): number {
+    const { lineage, store } = this.#options;
+    return lineage.backupMs ?? Math.max(lineage.partitionChangedMs, newestRecordMs(store) ?? 0);
   }
 
-  /** If every node began with a backup or with nothing, all that happened since the newest backup is undone. */
-  #noteFullRestore(): void {
+  /** If all nodes are recovering at once, whatever happened after the newest of their states is undone. */
+  #noteFullRestore(admitted: string): void {
     const {
       lineage: { cluster },
       peers,
     } = this.#options;
-    if (this.#hasUndone || this.#backupMs === undefined || cluster === undefined) return;
-    const times = peers.nodeIds.flatMap(
-      (nodeId) =>
-        (nodeId === peers.self ? this.#backupMs : this.#claims.get(nodeId)?.cluster?.backupMs) ?? [],
+    if (this.#hasUndone || this.#stateMs === undefined || cluster === undefined) return;
+    const recovering = [...this.#claims.values()].filter(
+      ({ node, votes }) => !votes && (node === admitted || peers.isAlive(node)),
     );
+    const times = [this.#stateMs, ...recovering.flatMap((peer) => peer.cluster?.stateMs ?? [])];
     const fromMs = Math.max(...times);
-    if (times.length < peers.nodeIds.length || fromMs === 0) return;
+    if (times.length < peers.nodeIds.length || fromMs === 0 || this.#options.isInSync()) return;
     this.#keep(mergeIdentities(cluster, { ...cluster, undone: [{ fromMs, toMs: Date.now() }] }));
     this.#hasUndone = true;
   }

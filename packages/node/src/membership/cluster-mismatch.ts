@@ -19,11 +19,11 @@ export function storeHash(storeId: string): string {
 export function clusterMismatch(node: string, peer: string, relation: ClusterRelation): MendlogError {
   const problem =
     relation === 'undone'
-      ? `one of ${node} and ${peer} was restored from a backup that is newer than the backups which the cluster was last restored from`
+      ? `one of ${node} and ${peer} has a snapshot or backup that is newer than the state which the whole cluster was restored to`
       : `the data directories of ${node} and ${peer} belong to different clusters`;
   return new MendlogError(
     'BAD_CONFIG',
-    `${problem}, and merging them would lose records. Move the directory of the refused node aside, start the node with an ` +
+    `${problem}, and merging them would lose records. On the node that differs from the majority, move the directory aside, start with an ` +
       'empty one, and bring the records in with "mendlog export" and "mendlog import --into" (docs/recovery.md)',
     { details: { refused: 'cluster' } },
   );
@@ -40,7 +40,7 @@ export async function expectSameCluster(
   const own = {
     identity: meta.cluster,
     store: storeHash(meta.storeId),
-    backupMs: meta.restoredFrom?.madeAtMs,
+    stateMs: meta.restoredFrom?.madeAtMs,
   };
   const heartbeats = await Promise.all(peerUrls.map((url) => probe(url, key)));
   const refusals = heartbeats.flatMap((heartbeat) => {

@@ -18,7 +18,7 @@ export interface HistoryFields {
   readonly seen?: StorePosition | undefined;
 }
 
-export type RunPosition = Omit<StorePosition, 'storeId'>;
+export type RunPosition = Pick<StorePosition, 'run' | 'number'>;
 
 /** A replica's response to a write. */
 export interface Acknowledgement extends ApplyResult {

@@ -24,6 +24,7 @@ export class HistoryChecks {
         // Peers remember the new id, so the old one is recognised as rolled back after a restart.
         log.warn('the new store id could not be stored', { error });
       }
+      this.cluster.beginRecovery();
       onRenewed();
     };
     this.#lineage = lineage;
@@ -33,8 +34,7 @@ export class HistoryChecks {
 
   /** For acknowledgements. */
   get position(): RunPosition | undefined {
-    const { position } = this.#lineage;
-    return position && { run: position.run, number: position.number };
+    return this.#lineage.position;
   }
 
   fieldsFor(nodeId: string | undefined): HistoryFields {

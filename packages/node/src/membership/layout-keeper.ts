@@ -23,11 +23,12 @@ import type { Peers } from './peers.js';
 
 /** Rejects with BAD_CONFIG where acknowledged records would not be found. */
 export async function checkLayout(
-  { store, notes, place }: Pick<NodeStore, 'store' | 'notes' | 'place'>,
+  { store, notes, place, lineage }: Pick<NodeStore, 'store' | 'notes' | 'place' | 'lineage'>,
   layout: ClusterLayout,
 ): Promise<void> {
   const before = notes.layout();
-  const isNew = store.voteNote()?.storeId !== store.storeId;
+  // Restoring is a way to change the layout. A rollback or a repair is not.
+  const isNew = store.voteNote()?.storeId !== store.storeId && lineage?.isRenewed !== true;
   // Whatever was done under a layout that was accepted, the node starts with it again.
   if (before !== undefined && layoutText(before.running ?? before) === layoutText(layout)) return;
   let known: KnownLayout = layout;

@@ -20,27 +20,30 @@ export interface RollbackDetectorOptions {
 }
 
 const SAVE_MS = 1000;
-const PREDECESSORS_MAX = 32;
 
 export class RollbackDetector {
   readonly #options: RollbackDetectorOptions;
   readonly #seen: Map<string, StorePosition>;
   readonly #saves: Turns;
-  #predecessors: readonly string[];
+  #generation: number;
   #isDirty = false;
 
   constructor(options: RollbackDetectorOptions) {
     const { lineage } = options;
     const stored = lineage.seenPositions();
     this.#options = options;
-    this.#seen = new Map(stored?.storeId === lineage.storeId ? Object.entries(stored.peers) : []);
-    this.#predecessors = stored?.predecessors ?? [];
+    this.#seen = new Map(Object.entries(stored?.peers ?? {}));
+    this.#generation = stored?.generation ?? 0;
     this.#saves = new Turns(SAVE_MS, () => this.#save());
   }
 
   /** What a heartbeat to this peer carries, in either direction. */
   fieldsFor(nodeId: string): HistoryFields {
-    return { position: this.#options.lineage.position, seen: this.#seen.get(nodeId) };
+    const { position, storeId } = this.#options.lineage;
+    return {
+      position: position && { ...position, storeId, generation: this.#generation },
+      seen: this.#seen.get(nodeId),
+    };
   }
 
   onRequest(nodeId: string, { position, seen }: HistoryFields): void {
@@ -51,7 +54,11 @@ export class RollbackDetector {
   onResponse(nodeId: string, { position, seen }: HistoryFields): void {
     this.#check(nodeId, seen);
     const known = this.#seen.get(nodeId);
-    if (known?.run === position?.run && known?.storeId === position?.storeId) {
+    if (
+      known?.run === position?.run &&
+      known?.storeId === position?.storeId &&
+      known?.generation === position?.generation
+    ) {
       this.advance(nodeId, position);
       return;
     }
@@ -77,13 +84,13 @@ export class RollbackDetector {
     const { lineage, log, isInSync, recover } = this.#options;
     if (seen === undefined) return;
     const isOwn = seen.storeId === lineage.storeId;
-    if (isOwn ? lineage.hasPassed(seen) : this.#predecessors.includes(seen.storeId)) return;
-    // A store learns of its predecessors before it is in sync. Any other store of this node is a successor.
+    if (isOwn ? lineage.hasPassed(seen) : seen.generation < this.#generation) return;
+    // A store passes its predecessors before it is in sync. After that, a store that it has not passed is a successor.
     if (isOwn || isInSync()) {
       log.warn('the data directory was rolled back or copied; recovering from the other replicas', { peer });
       recover();
     }
-    this.#predecessors = [...this.#predecessors, seen.storeId].slice(-PREDECESSORS_MAX);
+    this.#generation = Math.max(this.#generation, seen.generation + 1);
     this.#saveNow();
   }
 
@@ -99,9 +106,8 @@ export class RollbackDetector {
     this.#isDirty = false;
     try {
       await lineage.putSeenPositions({
-        storeId: lineage.storeId,
         peers: Object.fromEntries(this.#seen),
-        predecessors: this.#predecessors,
+        generation: this.#generation,
       });
     } catch (error) {
       this.#isDirty = true;

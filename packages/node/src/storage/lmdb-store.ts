@@ -105,6 +105,9 @@ export class LmdbStore extends StoreReads implements Store {
     this.#lock = lock;
     this.#parts = parts;
     this.#closing = closing;
+    // Reading marks those that are still corrupt.
+    for (const { key, value } of log.tables.corrupt.entries())
+      for (const version of value) this.readVersions(key, [version], 1);
     this.#backups = new Backups({
       dataDir,
       nodeId,
@@ -173,6 +176,17 @@ export class LmdbStore extends StoreReads implements Store {
     source: RecordSource,
   ): Promise<void> {
     return this.#parts.writes.applyPlaceholders(partition, placeholders, source);
+  }
+
+  /** Has the next start check the records that are known to be corrupt now. */
+  async rememberDamaged(): Promise<void> {
+    const { log } = this.#parts;
+    const { corrupt } = log.tables;
+    const before = corrupt.entries();
+    await log.commitUncounted(() => {
+      for (const { key } of before) corrupt.remove(key);
+      for (const { partition, versions } of this.damaged()) corrupt.put(partition, versions);
+    });
   }
 
   get isIndexCorrupt(): boolean {

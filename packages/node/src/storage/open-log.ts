@@ -6,6 +6,7 @@ import { flushNames } from './data-folder/durable-file.js';
 import {
   checkLogIsSame,
   checkLogIsThere,
+  checkNode,
   checkSecret,
   ensureMeta,
   rewriteLostMeta,
@@ -29,7 +30,7 @@ export interface OpenedLog {
 /** `onOpened` receives the log before anything else can fail: the caller closes it. */
 export function openLog(options: LmdbStoreOptions, onOpened: (log: ArrivalLog) => void): OpenedLog {
   const { dataDir, nodeId, kernel, onDamage = () => {} } = options;
-  if (options.recover === true) rewriteLostMeta(dataDir, nodeId);
+  const isMetaLost = options.recover === true && rewriteLostMeta(dataDir, nodeId);
   const found = ensureMeta(dataDir, nodeId);
   const secretCheck = checkSecret(dataDir, found.secretCheck, options);
   checkLogIsThere(dataDir, found);
@@ -56,7 +57,10 @@ export function openLog(options: LmdbStoreOptions, onOpened: (log: ArrivalLog) =
   });
   onOpened(log);
   checkLogIsSame(dataDir, found, log.id);
-  checkSecret(dataDir, log.secretCheck, options);
+  const { owner } = log;
+  if (isMetaLost && owner.nodeId !== undefined) meta.update({ nodeId: owner.nodeId });
+  checkNode(dataDir, meta.current, nodeId);
+  checkSecret(dataDir, owner.secretCheck, options);
   if (found.logId === undefined || found.secretCheck === undefined) {
     // The meta names the log once that cannot be lost with its folders: before anything is acknowledged.
     flushNames(join(dataDir, 'log'));

@@ -9,6 +9,7 @@ import {
   type StorePosition,
   type StoreRun,
 } from '@mendlog/core';
+import type { StoreMeta } from './data-folder/meta.js';
 import type { OpenMeta } from './data-folder/open-meta.js';
 import { isOfDamage } from './lmdb/store-error.js';
 import type { ArrivalLog } from './log/arrival-log.js';
@@ -34,12 +35,12 @@ export class StoreLineage {
     this.#parts = parts;
     this.#runs = log.tables.runs.get(KEY) ?? [];
     const runs = [...this.#runs, { id: randomBytes(6).toString('hex'), start: this.number }].slice(-RUNS_MAX);
-    const { secretCheck } = meta.current;
+
     try {
       log.commitSync(() => {
         log.tables.runs.put(KEY, runs);
         log.keepLastArrival(flushed());
-        if (secretCheck !== undefined) log.putSecretCheck(secretCheck);
+        log.putOwner(meta.current);
       });
       this.#runs = runs;
     } catch (cause) {
@@ -57,9 +58,9 @@ export class StoreLineage {
     return this.#parts.flushed() + this.#parts.log.changes;
   }
 
-  get position(): StorePosition | undefined {
+  get position(): Pick<StorePosition, 'run' | 'number'> | undefined {
     const run = this.#runs.at(-1);
-    return run && { storeId: this.storeId, run: run.id, number: this.number };
+    return run && { run: run.id, number: this.number };
   }
 
   hasPassed(position: StorePosition): boolean {
@@ -75,9 +76,21 @@ export class StoreLineage {
     }
   }
 
-  /** No partition has been written, nor is being written. */
-  get isBlank(): boolean {
-    return this.#parts.partitions.isEmpty;
+  /** This store or a peer's has been written. */
+  get hasData(): boolean {
+    return !this.#parts.partitions.isEmpty || this.#parts.meta.current.hasData === true;
+  }
+
+  markHasData(): void {
+    if (this.#parts.meta.current.hasData !== true) this.#note({ hasData: true });
+  }
+
+  get isRenewed(): boolean {
+    return this.#parts.meta.current.isRenewed === true;
+  }
+
+  get partitionChangedMs(): number {
+    return this.#parts.log.partitionChangedMs;
   }
 
   get cluster(): ClusterIdentity | undefined {
@@ -93,16 +106,28 @@ export class StoreLineage {
     return this.#parts.meta.current.restoredFrom?.madeAtMs;
   }
 
-  forgetBackup(): void {
-    this.#parts.meta.update({ restoredFrom: undefined });
+  /** What these processes wrote is newer than any purge that the store has missed. */
+  get recoveryOrigins(): readonly string[] {
+    return this.#parts.meta.current.recoveryOrigins ?? [];
+  }
+
+  addRecoveryOrigin(origin: string): void {
+    this.#note({ recoveryOrigins: [...this.recoveryOrigins, origin].slice(-RUNS_MAX) });
+  }
+
+  endRecovery(): void {
+    this.#note({ restoredFrom: undefined, recoveryOrigins: undefined });
   }
 
   close(): void {
-    const { meta } = this.#parts;
+    if (this.hasData) this.markHasData();
+  }
+
+  #note(fields: Partial<StoreMeta>): void {
     try {
-      if (!this.isBlank && meta.current.hasData !== true) meta.update({ hasData: true });
+      this.#parts.meta.update(fields);
     } catch {
-      // Without the mark a foreign directory is refused after it is opened, instead of before.
+      // A full disk must not stop the node. The fields hold in memory, and are written with the next change.
     }
   }
 

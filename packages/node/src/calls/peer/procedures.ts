@@ -56,7 +56,12 @@ const PageOfNames = z.object({
   limit: z.int().min(1).max(10_000),
 });
 
-const Position = z.object({ storeId: z.string().max(100), run: z.string().max(100), number: Counter });
+const Position = z.object({
+  storeId: z.string().max(100),
+  generation: Counter,
+  run: z.string().max(100),
+  number: Counter,
+});
 const Versions = z.object({
   partition: PartitionId,
   versions: z.array(VersionShape).max(LIMITS.batchRecordsMax),
@@ -75,7 +80,7 @@ const Greeting = z.object({
       identity: ClusterIdentityShape.optional(),
       store: z.string().max(100),
       isBlank: z.literal(true).optional(),
-      backupMs: z.number().optional(),
+      stateMs: z.number().optional(),
     })
     .optional(),
   layout: z

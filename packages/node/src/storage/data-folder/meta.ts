@@ -31,9 +31,13 @@ const Meta = z.object({
   /** Why no store opens the folder as it is: it is a backup, or not whole. */
   refusal: z.string().optional(),
   hasJournal: z.boolean().optional(),
-  /** Set some time after the first write: the directory has a history that it must not lose. */
+  /** Set some time after the first write to any node: the cluster has a history that it must not lose. */
   hasData: z.boolean().optional(),
   cluster: ClusterIdentityShape.optional(),
+  /** The store has taken a new id in place, after a loss or a rollback. */
+  isRenewed: z.boolean().optional(),
+  /** The processes that have run since the store began to recover, as origins of versions. */
+  recoveryOrigins: z.array(z.string()).optional(),
   /** The backup that this store began with. */
   restoredFrom: z.object({ storeId: z.string(), madeAtMs: z.number() }).optional(),
 });
@@ -56,18 +60,24 @@ export function ensureMeta(dataDir: string, nodeId: string): StoreMeta {
     return meta;
   }
   const meta = readMeta(dataDir);
-  if (meta.nodeId !== nodeId) {
-    throw new MendlogError('BAD_CONFIG', `${dataDir} belongs to node ${meta.nodeId}, not to ${nodeId}`);
-  }
+  checkNode(dataDir, meta, nodeId);
   return meta;
 }
 
-/** Replaces a meta.json that is missing or corrupt. The log holds what is needed to complete it. */
-export function rewriteLostMeta(dataDir: string, nodeId: string): void {
+/** Throws BAD_CONFIG for the folder of another node. */
+export function checkNode(dataDir: string, meta: StoreMeta, nodeId: string): void {
+  if (meta.nodeId !== nodeId)
+    throw new MendlogError('BAD_CONFIG', `${dataDir} belongs to node ${meta.nodeId}, not to ${nodeId}`);
+}
+
+/** Replaces a meta.json that is missing or corrupt, and returns whether it was. The log holds what is needed to complete it. */
+export function rewriteLostMeta(dataDir: string, nodeId: string): boolean {
   try {
-    parse(join(dataDir, FILE));
+    peekMeta(dataDir);
+    return false;
   } catch {
-    writeMeta(dataDir, { format: STORE_FORMAT, nodeId, storeId: randomUUID() });
+    writeMeta(dataDir, { format: STORE_FORMAT, nodeId, storeId: randomUUID(), isRenewed: true });
+    return true;
   }
 }
 

@@ -26,6 +26,6 @@ export class OpenMeta {
 
   /** The store id stands for all that a store has acknowledged, so one that may have lost anything takes a new id. */
   renewStoreId(): void {
-    this.update({ storeId: randomUUID() });
+    this.update({ storeId: randomUUID(), isRenewed: true, recoveryOrigins: undefined });
   }
 }

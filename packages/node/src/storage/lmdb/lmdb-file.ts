@@ -34,6 +34,8 @@ const PAGES_MAX = 2 ** 32;
 const META_BYTES = 176;
 /** A flag of a snapshot that was not flushed when it was written. */
 const IS_UNFLUSHED = 0x1000;
+/** Of the flags of the table of free pages, those that LMDB acts on: the kinds of keys, and encryption. */
+const FREE_FLAGS = { mask: 0x207f, integerKeys: 0x08 };
 
 /**
  * Makes sure that the folder's data file can be opened: throws MALFORMED where it is none of LMDB's or pages of it are
@@ -57,10 +59,14 @@ export function makeLmdbFileSafe(folder: string, schema: LmdbSchema): void {
     if (size === 0) return;
     const { snapshot, pageBytes, pages } = readMetaPages(file, path);
     if (size < pages * pageBytes) ftruncateSync(file, pages * pageBytes);
-    checkPages({ file, path, pageBytes, pages, schema }, snapshot, {
-      free: FREE_PAGES_AT,
-      tables: TABLES_AT,
-    });
+    checkPages(
+      { file, path, pageBytes, pages, schema, transaction: u64(snapshot, TRANSACTION_AT) },
+      snapshot,
+      {
+        free: FREE_PAGES_AT,
+        tables: TABLES_AT,
+      },
+    );
   } finally {
     closeSync(file);
   }
@@ -86,7 +92,7 @@ function readMetaPages(file: number, path: string): { snapshot: Buffer; pageByte
   const second = isKnown ? readMeta(file, pageBytes) : first;
   for (const meta of [first, second]) {
     const isMeta = meta.readUInt32LE(24) === MAGIC && meta.readUInt32LE(28) === DATA_VERSION;
-    if (!isKnown || !isMeta || meta.readUInt32LE(FREE_PAGES_AT) !== pageBytes)
+    if (!isKnown || !isMeta || !hasOurFlags(meta) || meta.readUInt32LE(FREE_PAGES_AT) !== pageBytes)
       throw new MendlogError('MALFORMED', `${path} is not a database of LMDB`);
   }
   // Between the two lies what was flushed last, where commits do not wait for that.
@@ -95,6 +101,13 @@ function readMetaPages(file: number, path: string): { snapshot: Buffer; pageByte
   const pages = Math.max(...[first, second].map((meta) => u64(meta, LAST_PAGE_AT) + 1));
   if (pages > PAGES_MAX) throw new MendlogError('MALFORMED', `${path} is not a database of LMDB`);
   return { snapshot, pageBytes, pages };
+}
+
+function hasOurFlags(meta: Buffer): boolean {
+  return (
+    (meta.readUInt16LE(FREE_PAGES_AT + 4) & FREE_FLAGS.mask) === FREE_FLAGS.integerKeys &&
+    meta.readUInt16LE(TABLES_AT + 4) === 0
+  );
 }
 
 function readMeta(file: number, at: number): Buffer {

@@ -50,6 +50,8 @@ interface TableWalk extends TableChecks {
 
 export interface LmdbFile {
   readonly schema: LmdbSchema;
+  /** The one that wrote the snapshot. LMDB takes a page of a later one for its own, and writes to read-only memory. */
+  readonly transaction: number;
   readonly file: number;
   readonly path: string;
   readonly pageBytes: number;
@@ -104,9 +106,11 @@ class PageWalk {
     const page = this.#page(number, level === 0 ? LEAF_PAGE : BRANCH_PAGE);
     const count = page.readUInt16LE(20) / 2;
     let nodes = 0;
+    let lowest = page.length;
     for (let i = 0; i < count; i++) {
       const at = page.readUInt16LE(PAGE_HEADER_BYTES + 2 * i) + PAGE_HEADER_BYTES;
       if (at + NODE_HEADER_BYTES > page.length) this.#fail('a node beyond its page');
+      lowest = Math.min(lowest, at);
       const keyEnd = at + NODE_HEADER_BYTES + page.readUInt16LE(at + 6);
       if (keyEnd > page.length) this.#fail('a key beyond its page');
       const key = page.subarray(at + NODE_HEADER_BYTES, keyEnd);
@@ -120,6 +124,8 @@ class PageWalk {
         nodes += this.#nodesBelow(below, level - 1, table);
       }
     }
+    // LMDB puts the next node below this mark, over any that is there.
+    if (lowest !== PAGE_HEADER_BYTES + page.readUInt16LE(22)) this.#fail(`other bytes in page ${number}`);
     return nodes;
   }
 
@@ -139,6 +145,7 @@ class PageWalk {
     if (kind === IN_OWN_PAGES) {
       const [first, count] = [u64(page, valueAt), u64(page, valueAt + 16)];
       this.#meet(first, count);
+      if (u64(page, valueAt + 8) > this.#lmdb.transaction) this.#fail('a value of a later transaction');
       if (PAGE_HEADER_BYTES + bytes > count * page.length) this.#fail('a value beyond its pages');
       if (isIntact?.(key, this.#bytes(first * page.length + PAGE_HEADER_BYTES, bytes)) === false)
         this.#fail('a corrupt row');
@@ -158,7 +165,7 @@ class PageWalk {
   #page(number: number, kind: number): Buffer {
     this.#meet(number, 1);
     const page = this.#bytes(number * this.#lmdb.pageBytes, this.#lmdb.pageBytes);
-    if (u64(page, 0) !== number || page.readUInt16LE(18) !== kind)
+    if (u64(page, 0) !== number || u64(page, 8) > this.#lmdb.transaction || page.readUInt16LE(18) !== kind)
       this.#fail(`other bytes in page ${number}`);
     const [doubled, lowest] = [page.readUInt16LE(20), page.readUInt16LE(22)];
     if (doubled > lowest || doubled % 2 !== 0 || PAGE_HEADER_BYTES + lowest > page.length)

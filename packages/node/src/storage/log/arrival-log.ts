@@ -18,6 +18,7 @@ import { join } from 'node:path';
 import { codeOf, type DigestKernel, MendlogError } from '@mendlog/core';
 import { z } from 'zod';
 import { lowerBound } from '../bytes/lower-bound.js';
+import type { StoreMeta } from '../data-folder/meta.js';
 import { arrivalKey, arrivalLookup, arrivalOfKey } from '../index/table-keys.js';
 import { CommitQueue, type CommittedRecords } from '../journal/commit-queue.js';
 import { Journal, type Recovery } from '../journal/journal.js';
@@ -44,6 +45,8 @@ const JOURNAL_END_KEY = 'journal end';
 const LAST_ARRIVAL_KEY = 'last arrival';
 const CHANGES_KEY = 'changes';
 const SECRET_KEY = 'secret check';
+const NODE_KEY = 'node';
+const PARTITION_CHANGED_KEY = 'partition changed';
 /** Entries that one commit of a downgrade converts. */
 const DOWNGRADE_ENTRIES = 256;
 
@@ -170,14 +173,15 @@ export class ArrivalLog {
     this.commitSync(() => this.tables.removeChecksums());
   }
 
-  /** A second copy of the one in meta.json, for when that file is lost. */
-  get secretCheck(): string | undefined {
-    return this.#meta.get(SECRET_KEY);
+  /** A second copy of what meta.json says, for when that file is lost. */
+  get owner(): { readonly nodeId: string | undefined; readonly secretCheck: string | undefined } {
+    return { nodeId: this.#meta.get(NODE_KEY), secretCheck: this.#meta.get(SECRET_KEY) };
   }
 
   /** Inside a commit. */
-  putSecretCheck(secretCheck: string): void {
-    this.#meta.put(SECRET_KEY, secretCheck);
+  putOwner({ nodeId, secretCheck }: Pick<StoreMeta, 'nodeId' | 'secretCheck'>): void {
+    this.#meta.put(NODE_KEY, nodeId);
+    if (secretCheck !== undefined) this.#meta.put(SECRET_KEY, secretCheck);
   }
 
   /** Counts the flushed commits that wrote more than entries. Arrival numbers count the others. */
@@ -259,6 +263,12 @@ export class ArrivalLog {
   /** Inside a commit. */
   putPartition(name: string, partition: LoggedPartition): void {
     this.tables.partitions.put(name, partition);
+    this.#meta.put(PARTITION_CHANGED_KEY, String(Date.now()));
+  }
+
+  /** When a partition was last created, or had a watermark raised. */
+  get partitionChangedMs(): number {
+    return Number(this.#meta.get(PARTITION_CHANGED_KEY) ?? 0);
   }
 
   /** An entry to read at once: the next read overwrites its bytes. Undefined where it is none. */

@@ -1,6 +1,14 @@
 /** The metadata tables of the log: their repair when a store opens, and their conversion between store formats. */
 
-import type { CatalogSlot, Job, KnownLayout, SeenPositions, StoreRun, VoteNote } from '@mendlog/core';
+import type {
+  CatalogSlot,
+  Job,
+  KnownLayout,
+  SeenPositions,
+  StoreRun,
+  Version,
+  VoteNote,
+} from '@mendlog/core';
 import type { Environment } from '../lmdb/environment.js';
 import type { LmdbSchema, TableChecks } from '../lmdb/lmdb-pages.js';
 import { MirroredTable, mirrorOf } from './mirrored-table.js';
@@ -29,6 +37,7 @@ const ON_LOSS = {
   retried: 'incomplete',
   runs: 'incomplete',
   peers: 'harmless',
+  corrupt: 'harmless',
   jobs: 'harmless',
   counters: 'harmless',
 } as const;
@@ -61,6 +70,8 @@ export class MetadataTables {
   readonly retried: MirroredTable<Uint8Array>;
   readonly runs: MirroredTable<readonly StoreRun[]>;
   readonly peers: MirroredTable<SeenPositions>;
+  /** The versions of corrupt records, by partition. */
+  readonly corrupt: MirroredTable<readonly Version[]>;
   readonly jobs: MirroredTable<Job>;
   readonly counters: MirroredTable<number>;
   readonly #all = new Map<TableName, MirroredTable<unknown>>();
@@ -79,6 +90,7 @@ export class MetadataTables {
     this.retried = table('retried');
     this.runs = table('runs');
     this.peers = table('peers');
+    this.corrupt = table('corrupt');
     this.jobs = table('jobs');
     this.counters = table('counters');
   }

@@ -76,13 +76,13 @@ export class MirroredTable<Value> {
 
   /** Whether it has rows as store formats 8 and 9 wrote them: no checksum and no mirror. */
   get isLegacy(): boolean {
-    const [main, mirror] = this.#copies.map((copy) => [...copy.getKeys({ limit: 1 })].length);
-    return main === 1 && mirror === 0 && this.#scan().rows.size === 0;
+    const [main, mirror] = this.#copies;
+    return main.count > 0 && mirror.count === 0 && this.#scan().rows.size === 0;
   }
 
   /** Inside a synchronous commit: converts from format 8. */
   addChecksums(): void {
-    for (const { key, value } of [...this.#copies[0].getRange()])
+    for (const { key, value } of [...this.#copies[0].getReadableRange()])
       if (typeof key === 'string') this.#putBytes(key, value);
   }
 

@@ -126,3 +126,15 @@ test.each([
   writeFileSync(path, bytes);
   expect(() => openStore(folder.path)).toThrow(expect.objectContaining({ code: 'LOG_DAMAGED' }));
 });
+
+test('metadata: the header of a large entry is repaired, since LMDB frees what it says', async () => {
+  await using opened = new TestStore();
+  await opened.store.apply([groupOf('p', [frame(1, 'large'.repeat(8000))])], []);
+  await opened.store.close();
+  const path = join(opened.dataDir, 'log/data.mdb');
+  const intact = readFileSync(path);
+  const at = intact.indexOf('largelarge');
+  writeFileSync(path, intact.with(at - (at % intact.readUInt32LE(48)) + 23, 0x10));
+  makeLmdbFileSafe(dirname(path), LOG_SCHEMA);
+  expect(readFileSync(path).subarray(0, intact.length).equals(intact)).toBe(true);
+});

@@ -15,7 +15,7 @@
  * count, u64 each. A list of free pages has its length, then numbers of pages; a negative one is a count of pages from
  * the next number on, and 0 is none.
  */
-import { readSync } from 'node:fs';
+import { readSync, writeSync } from 'node:fs';
 import { MendlogError } from '@mendlog/core';
 
 const PAGE_HEADER_BYTES = 24;
@@ -25,6 +25,7 @@ const OWN_PAGES_BYTES = 24;
 
 const BRANCH_PAGE = 1;
 const LEAF_PAGE = 2;
+const OVERFLOW_PAGE = 4;
 const IN_OWN_PAGES = 1;
 const IS_TABLE = 2;
 const NO_PAGE = -1;
@@ -64,9 +65,14 @@ export function checkPages(lmdb: LmdbFile, meta: Buffer, places: { free: number;
   const walk = new PageWalk(lmdb);
   walk.table(meta, places.free, { isIntact: (_, list) => walk.freePages(list) });
   walk.table(meta, places.tables, {});
+  // Only now is it certain that no other value owns these pages.
+  for (const [number, header] of walk.repairs)
+    writeSync(lmdb.file, header, 0, header.length, number * lmdb.pageBytes);
 }
 
 class PageWalk {
+  /** The right headers of overflow pages whose own are corrupt, by page. */
+  readonly repairs = new Map<number, Buffer>();
   readonly #lmdb: LmdbFile;
   /** A bit for each page that was met. */
   readonly #met: Uint8Array;
@@ -146,6 +152,7 @@ class PageWalk {
       const [first, count] = [u64(page, valueAt), u64(page, valueAt + 16)];
       this.#meet(first, count);
       if (u64(page, valueAt + 8) > this.#lmdb.transaction) this.#fail('a value of a later transaction');
+      this.#checkOverflowHeader(page.subarray(valueAt, end));
       if (PAGE_HEADER_BYTES + bytes > count * page.length) this.#fail('a value beyond its pages');
       if (isIntact?.(key, this.#bytes(first * page.length + PAGE_HEADER_BYTES, bytes)) === false)
         this.#fail('a corrupt row');
@@ -160,6 +167,22 @@ class PageWalk {
     } else {
       this.#fail(`a value of kind ${kind}`);
     }
+  }
+
+  /** LMDB frees as many pages as this header says. The leaf's reference holds the same numbers, so it can be rewritten. */
+  #checkOverflowHeader(reference: Buffer): void {
+    const [first, count] = [u64(reference, 0), u64(reference, 16)];
+    const header = this.#bytes(first * this.#lmdb.pageBytes, PAGE_HEADER_BYTES);
+    const isIntact =
+      u64(header, 0) === first &&
+      u64(header, 8) <= this.#lmdb.transaction &&
+      header.readUInt16LE(18) === OVERFLOW_PAGE &&
+      header.readUInt32LE(20) === count;
+    if (isIntact) return;
+    reference.copy(header, 0, 0, 16);
+    header.writeUInt16LE(OVERFLOW_PAGE, 18);
+    header.writeUInt32LE(count, 20);
+    this.repairs.set(first, header);
   }
 
   #page(number: number, kind: number): Buffer {

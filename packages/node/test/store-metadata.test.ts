@@ -1,13 +1,15 @@
 // Corrupt metadata is never acted on, and a purge watermark is true whenever it can be seen.
 
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { LISTING_ENTRY_BYTES, putKey, rangeOfCounters } from '@mendlog/core';
 import { open } from 'lmdb';
 import { expect, test, vi } from 'vitest';
 import { readMeta } from '../src/storage/data-folder/meta.js';
+import { makeLmdbFileSafe } from '../src/storage/lmdb/lmdb-file.js';
 import { LmdbStore } from '../src/storage/lmdb-store.js';
+import { LOG_SCHEMA } from '../src/storage/log/metadata-tables.js';
 import { counters, frame, frameOf, groupOf } from './records.js';
 import { spoilTable } from './spoil-frame.js';
 import { temporaryFolder } from './temporary-folder.js';

@@ -1,4 +1,4 @@
-// Imports run one way, and never in a circle:
+// Imports run one way, and never in a cycle:
 //
 //   core <- merkle, transport <- node <- cli
 //   core <- transport <- client <- cli         (client -> node: types only)
@@ -24,11 +24,59 @@ function mayImport(name, allowed) {
   };
 }
 
+/** Each folder may import only the folders listed before it. Files directly in `parent` may import any of them. */
+function layers(parent, folders) {
+  const rules = folders.map((folder, i) => ({
+    name: `layer-${folder}`,
+    comment: `${folder} may import: ${folders.slice(0, i).join(', ') || 'no other folder'}`,
+    severity: 'error',
+    from: { path: `^${parent}/${folder}/` },
+    to: { path: `^${parent}/`, pathNot: `^${parent}/(${folders.slice(0, i + 1).join('|')})/` },
+  }));
+  const unlisted = {
+    name: 'folder-without-a-layer',
+    severity: 'error',
+    from: {},
+    to: { path: `^${parent}/(?!(${folders.join('|')})/)[^/]+/` },
+  };
+  return [...rules, unlisted];
+}
+
+const NODE_LAYERS = [
+  'common',
+  'replication',
+  'storage',
+  'backup',
+  'access',
+  'metrics',
+  'calls',
+  'startup',
+  'api',
+  'gateway',
+  'config',
+];
+const REPLICATION_LAYERS = [
+  'protocol',
+  'ports',
+  'membership',
+  'scrub',
+  'hints',
+  'tails',
+  'tokens',
+  'anti-entropy',
+  'recovery',
+  'merkle',
+  'coordinator',
+  'catalog',
+  'replica',
+  'assembly',
+];
+
 const words = { npm, 'node:*': '^node:|^[a-z0-9_/]+$' };
 
 module.exports = {
   forbidden: [
-    { name: 'no-circle', severity: 'error', from: {}, to: { circular: true } },
+    { name: 'no-cycle', severity: 'error', from: {}, to: { circular: true } },
     { name: 'resolvable', severity: 'error', from: {}, to: { couldNotResolve: true } },
     mayImport('core', []),
     mayImport('merkle', ['core', 'node:*']),
@@ -49,14 +97,17 @@ module.exports = {
       from: { path: '^packages/(client|console|browser)/src/' },
       to: { path: own('node'), dependencyTypesNot: ['type-only'] },
     },
+    ...layers('packages/node/src', NODE_LAYERS),
+    ...layers('packages/node/src/replication', REPLICATION_LAYERS),
     {
-      name: 'a-node-does-not-know-what-its-calls-look-like',
-      comment: 'What a call takes and answers is turned into terms of the node in calls/, and nowhere else.',
+      name: 'replication-uses-only-ports',
+      comment:
+        'The simulator runs this code, so it reaches the outside world only through replication/ports.',
       severity: 'error',
-      from: {
-        path: '^packages/node/src/(anti-entropy|backup|catalog|coordinator|hints|merkle|metrics|scrub|storage|tail|votes)/',
+      from: { path: '^packages/node/src/replication/' },
+      to: {
+        path: '^(fs|net|tls|http|https|os|child_process|worker_threads|timers)(/|$)|/(lmdb|ws)/|/(system-runtime|websocket|adapter)\\.',
       },
-      to: { path: '^packages/node/src/(api|calls|gateway)/' },
     },
     {
       name: 'zod-and-trpc-stop-at-the-shell',

@@ -21,10 +21,17 @@ const rules = [
   },
   {
     files: /^packages\/(client|node|transport)\/src\//,
-    except: /\/timers\.ts$/,
+    except: /\/(system-)?runtime\.ts$/,
     forbidden:
       /(?<![.\w#])((set|clear)(Timeout|Interval|Immediate)|queueMicrotask)\(|(?<!`)performance\.now\(|node:timers/,
-    instead: 'take it from timers of @mendlog/transport/timers: a test of an app may fake the global ones',
+    instead: 'use a Runtime: the simulator supplies its own, and the tests of an app may fake the globals',
+  },
+  {
+    files: /^packages\/(client\/src|transport\/src|node\/src\/(replication|calls|common|node-lifecycle))/,
+    except: /\/(system-)?runtime\.ts$/,
+    forbidden:
+      /^(?!\s*(\/?\*|\/\/))[^']*?(Date\.now\(|new Date\(\)|Math\.random|AbortSignal\.timeout|process\.(hrtime|nextTick)|(?<![.\w])random(Bytes|UUID|Int|FillSync)\()/,
+    instead: 'use the Runtime: the simulator runs this code, and a seed must replay exactly',
   },
   {
     files: /\.test\.ts$/,

@@ -7,7 +7,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   AntiEntropySession,
-  answerSymbols,
   encodeFrame,
   heldRecords,
   originFromBits,
@@ -16,6 +15,7 @@ import {
   type SessionOutcome,
   type SessionStep,
   type Store,
+  serveSymbols,
 } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { LmdbStore } from '@mendlog/node/storage';
@@ -85,7 +85,7 @@ function preview(here: Store, there: Store, messages: Messages): SessionOutcome 
       case 'symbols': {
         const { segments, first, symbols } = step;
         const question = { partition, segments, first, symbols };
-        const made = atOnce(answerSymbols(there, kernel, question));
+        const made = atOnce(serveSymbols(there, kernel, question));
         step = session.symbols(messages.count('symbols', question, { answer: made }).answer);
         break;
       }

@@ -34,7 +34,7 @@ const { values: flags, positionals } = parseArgs({
 });
 const COMMIT_RECORDS = Number(flags.records);
 const COMMIT_GROUPS_MAX = Number(flags.groups ?? COMMIT_RECORDS);
-const COMMITS_UNDER_WAY = 4;
+const COMMITS_IN_FLIGHT = 4;
 const keys = flags.keys ? 'append' : flags.puts === undefined ? undefined : Number(flags.puts);
 const seconds = Number(positionals[0] ?? 10);
 const partitionCounts = positionals.length > 1 ? positionals.slice(1).map(Number) : [1, 16, 256, 4096];
@@ -59,7 +59,7 @@ async function perSecond(
       records += COMMIT_RECORDS;
     }
   };
-  await Promise.all(Array.from({ length: COMMITS_UNDER_WAY }, writer));
+  await Promise.all(Array.from({ length: COMMITS_IN_FLIGHT }, writer));
   const writtenMs = performance.now() - startedMs;
   await settled();
   const settledMs = performance.now() - startedMs;

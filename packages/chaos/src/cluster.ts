@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import { ChaosNode } from './chaos-node.js';
 import { type Fault, NODE_IDS, type NodeId } from './fault.js';
+import { passagesUnder } from './link-states.js';
 import { Network } from './network.js';
-import { passagesUnder } from './passages.js';
 
 export interface ClusterOptions {
   /** A folder for each node is made in it. */

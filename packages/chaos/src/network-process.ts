@@ -3,9 +3,9 @@
  * parent says where the nodes listen and what passes; it answers each message when that holds. It ends with
  * its parent.
  */
-import { Link, WayGate } from '@mendlog/testing/link';
+import { Link, LinkGate } from '@mendlog/testing/link';
 import { NODE_IDS, type NodeId } from './fault.js';
-import type { PassageState } from './passages.js';
+import type { PassageState } from './link-states.js';
 
 /** What the parent says. */
 export interface NetworkOrder {
@@ -20,10 +20,10 @@ export type NetworkAnswer =
   | { readonly number: number }
   | { readonly links: readonly { readonly from: NodeId; readonly to: NodeId; readonly port: number }[] };
 
-const gates = new Map<string, WayGate>();
-const gateOf = (from: NodeId, to: NodeId): WayGate => {
+const gates = new Map<string, LinkGate>();
+const gateOf = (from: NodeId, to: NodeId): LinkGate => {
   const name = `${from} ${to}`;
-  const gate = gates.get(name) ?? new WayGate();
+  const gate = gates.get(name) ?? new LinkGate();
   gates.set(name, gate);
   return gate;
 };

@@ -3,8 +3,8 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { MendlogError } from '@mendlog/core';
 import type { NodeId } from './fault.js';
+import type { PassageState } from './link-states.js';
 import type { NetworkAnswer, NetworkOrder } from './network-process.js';
-import type { PassageState } from './passages.js';
 
 const NETWORK_PROCESS = fileURLToPath(new URL('./network-process.js', import.meta.url));
 const HOST = '127.0.0.1';

@@ -15,7 +15,7 @@ import { readEverything } from './last-reads.js';
 import type { ChaosOptions } from './options.js';
 import { isExpected } from './outcome.js';
 import { PartitionCalls } from './partition-calls.js';
-import { keptBy, PartitionKeeper } from './partition-keeper.js';
+import { keptBy, PartitionWorkload } from './partition-workload.js';
 import { Recorder } from './recorder.js';
 import { oneOfEach, randomSchedule } from './schedule.js';
 
@@ -77,7 +77,7 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
         const caller =
           number < options.clients
             ? new ChaosClient({ ...about, judge })
-            : new PartitionKeeper({ ...about, calls: new PartitionCalls(url, CALL_TIMEOUT_MS) });
+            : new PartitionWorkload({ ...about, calls: new PartitionCalls(url, CALL_TIMEOUT_MS) });
         return caller.run(AbortSignal.any([isOver.signal, broken]));
       }),
     );

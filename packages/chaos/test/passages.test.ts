@@ -1,6 +1,6 @@
 // What faults together make of the ways between nodes.
 import { describe, expect, test } from 'vitest';
-import { passagesUnder } from '../src/passages.js';
+import { passagesUnder } from '../src/link-states.js';
 
 describe('passages', () => {
   test('passages: faults together make the worst of each way', () => {

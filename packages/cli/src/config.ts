@@ -12,8 +12,8 @@ import {
   settingsOfFile,
   settingsOfOptions,
 } from '@mendlog/node/config';
-import { pathAsMeant } from './path-as-meant.js';
-import { whyUnreadable } from './why-unreadable.js';
+import { pathAsMeant } from './expand-path.js';
+import { whyUnreadable } from './file-errors.js';
 
 const DEFAULT_FILE = 'mendlog.json';
 const FILE_BYTES_MAX = 1024 * 1024;

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import type { ClusterProcesses } from './cluster-processes.js';
-import { keptToken } from './kept-token.js';
 import { writePrivateFile } from './private-file.js';
 import { restCall, showCredentials } from './rest-call.js';
+import { keptToken } from './saved-token.js';
 import { readSecret } from './secret.js';
-import { whileStarting } from './while-starting.js';
+import { whileStarting } from './startup-notice.js';
 
 const SECRET_BYTES = 32;
 const ALL = ['*'];

@@ -4,9 +4,9 @@ import { createReadStream } from 'node:fs';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
 import { type ImportResult, importPartition } from '@mendlog/node/backup';
+import { whyUnreadable } from './file-errors.js';
 import { Narrator } from './narrator.js';
 import { type FolderOptions, openStoppedNode } from './stopped-node.js';
-import { whyUnreadable } from './why-unreadable.js';
 import { counted } from './words.js';
 
 export interface ImportCommandOptions extends FolderOptions {

@@ -9,7 +9,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { integerFrom, numberFrom } from './arguments.js';
 import { addClusterCommands } from './cluster-commands.js';
 import { addCompletion } from './completion.js';
-import { keptByNpm } from './kept-by-npm.js';
+import { keptByNpm } from './npm-flags.js';
 import { run } from './run.js';
 
 const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));

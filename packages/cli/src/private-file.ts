@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { codeOf, MendlogError, messageOf } from '@mendlog/core';
-import { whyUnreadable } from './why-unreadable.js';
+import { whyUnreadable } from './file-errors.js';
 
 /** Empty where there is no such file. Throws BAD_CONFIG. */
 export function readPrivateFile(file: string): string {

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { MendlogError, type SecretReadings } from '@mendlog/core';
 import { clusterSecrets } from '@mendlog/node/config';
-import { whyUnreadable } from './why-unreadable.js';
+import { whyUnreadable } from './file-errors.js';
 
 const VARIABLE = 'MENDLOG_CLUSTER_SECRET';
 /** Stands for bytes that are no text: all of them look the same in a variable that Node.js has read. */

@@ -1,7 +1,7 @@
 // Options that npm has taken for its own.
 import { Command } from 'commander';
 import { expect, it } from 'vitest';
-import { keptByNpm } from '../src/kept-by-npm.js';
+import { keptByNpm } from '../src/npm-flags.js';
 
 const program = new Command();
 program.command('demo').option('--base-port <port>').option('--json').option('--prefix <prefix>');

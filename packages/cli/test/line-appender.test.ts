@@ -34,7 +34,7 @@ test('lines: one that a busy cluster refuses is sent again until it is taken (re
   await vi.runAllTimersAsync();
   await ended;
   expect(stored).toEqual(['1', '3', '2']);
-  expect(appender).toMatchObject({ written: 3, failed: undefined, mayGoOn: true });
+  expect(appender).toMatchObject({ written: 3, failed: undefined, mayProceed: true });
 });
 
 test('lines: the first that fails is the one that is told, and nothing goes on after it', async () => {
@@ -47,7 +47,7 @@ test('lines: the first that fails is the one that is told, and nothing goes on a
   await vi.runAllTimersAsync();
   await ended;
   expect(stored).toEqual(['1', '2']);
-  expect(appender).toMatchObject({ written: 2, mayGoOn: false, failed: { number: 3, recordsBefore: 2 } });
+  expect(appender).toMatchObject({ written: 2, mayProceed: false, failed: { number: 3, recordsBefore: 2 } });
   // Two timeouts: those lines may be there.
   expect(appender.inDoubt).toBe(2);
   // Nobody has to ask for it: the next line may be long in coming.

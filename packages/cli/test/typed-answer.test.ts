@@ -1,8 +1,8 @@
 // What the keys of a terminal mean at a question.
 import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
+import { typedAnswer } from '../src/confirm-prompt.js';
 import { Interrupted } from '../src/interrupt.js';
-import { typedAnswer } from '../src/typed-answer.js';
 
 function answerTo(keys: string, signal = new AbortController().signal): Promise<string | undefined> {
   const input = new PassThrough();

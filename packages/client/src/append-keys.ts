@@ -1,10 +1,4 @@
-/**
- * Keys of appends that may be retried: UUIDs of version 7 (RFC 9562): 48 bits of milliseconds, a counter of 12 bits, and
- * 62 random bits. Those of a process ascend, each above all before it (section 6.2 of the RFC, method 1), so a store that
- * is given a new one knows without a look-up that nobody holds it. The counter begins at random in each millisecond.
- * Random bytes are taken from the system many at a time.
- */
-import { randomFillSync } from 'node:crypto';
+import type { Runtime } from '@mendlog/transport/runtime';
 
 const POOL_KEYS = 512;
 const RANDOM_BYTES = 10;
@@ -13,15 +7,20 @@ const COUNTER_MAX = 0xfff;
 const FIRST_MASK = 0x7ff;
 
 export class AppendKeys {
-  readonly #pool = Buffer.alloc(POOL_KEYS * RANDOM_BYTES);
+  readonly #runtime: Runtime;
+  #pool: Buffer = Buffer.alloc(0);
   #next = POOL_KEYS;
   #lastMs = 0;
   #counter = 0;
 
+  constructor(runtime: Runtime) {
+    this.#runtime = runtime;
+  }
+
   /** Above all keys before it, also where the clock goes back, or more keys are made than a millisecond has room for. */
   make(nowMs: number): Uint8Array {
     if (this.#next === POOL_KEYS) {
-      randomFillSync(this.#pool);
+      this.#pool = this.#runtime.randomBytes(POOL_KEYS * RANDOM_BYTES);
       this.#next = 0;
     }
     const at = this.#next++ * RANDOM_BYTES;
@@ -48,8 +47,13 @@ export class AppendKeys {
 }
 
 /** One for all clients of the process. */
-const keys = new AppendKeys();
+const generators = new WeakMap<Runtime, AppendKeys>();
 
-export function newAppendKey(nowMs: number): Uint8Array {
-  return keys.make(nowMs);
+export function newAppendKey(runtime: Runtime): Uint8Array {
+  let keys = generators.get(runtime);
+  if (keys === undefined) {
+    keys = new AppendKeys(runtime);
+    generators.set(runtime, keys);
+  }
+  return keys.make(runtime.wallMs());
 }

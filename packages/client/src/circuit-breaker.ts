@@ -5,7 +5,9 @@
  *
  * What counts as a failure says that the node is at fault, not the request.
  */
+
 import { type Backoff, backoffMs, type ErrorCode, type MendlogError } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
 
 export type CircuitState = 'closed' | 'open' | 'half-open';
 
@@ -41,6 +43,7 @@ const FAULTS: ReadonlySet<ErrorCode> = new Set([
 ]);
 
 export class CircuitBreaker {
+  readonly #runtime: Runtime;
   readonly #tell: (state: CircuitState, error?: MendlogError) => void;
   #state: CircuitState = 'closed';
   #failures = 0;
@@ -49,7 +52,8 @@ export class CircuitBreaker {
   /** When it may be tried again. */
   #untilMs = 0;
 
-  constructor(tell: (state: CircuitState, error?: MendlogError) => void) {
+  constructor(runtime: Runtime, tell: (state: CircuitState, error?: MendlogError) => void) {
+    this.#runtime = runtime;
     this.#tell = tell;
   }
 
@@ -90,7 +94,7 @@ export class CircuitBreaker {
       this.#state === 'half-open' || (this.#state === 'closed' && this.#failures >= FAILURES_MAX);
     if (!isOver) return;
     this.#openings++;
-    this.#untilMs = nowMs + backoffMs(PAUSE, this.#openings, Math.random());
+    this.#untilMs = nowMs + backoffMs(PAUSE, this.#openings, this.#runtime.random());
     this.#become('open', error);
   }
 

@@ -1,7 +1,10 @@
 /** The client: partitions of one cluster, over one connection to each of its nodes. */
+
 import { checkPartitionName, type Level, MendlogError, secretReadings } from '@mendlog/core';
 import type { ConnectionKey } from '@mendlog/transport/connection';
 import { ownerProof, pskOf } from '@mendlog/transport/psk';
+import type { NetworkPorts } from '@mendlog/transport/socket';
+import { systemNetwork } from '@mendlog/transport/websocket';
 import type { CircuitEvent } from './circuit-breaker.js';
 import { type Codec, jsonCodec, type Schema } from './codec.js';
 import { GetBatcher } from './get-batcher.js';
@@ -83,11 +86,16 @@ const TIMEOUT_MS_MAX = 100 * 365 * 24 * 3600 * 1000;
 
 /** Connects in the background; the first call waits until a node is reached. Throws BAD_CONFIG. */
 export function createClient(options: ClientOptions): Client {
+  return createClientOn(systemNetwork, options);
+}
+
+export function createClientOn(network: NetworkPorts, options: ClientOptions): Client {
   checkNames('createClient', options, CLIENT_OPTION_NAMES);
   if (!((options.timeoutMs ?? 1) > 0))
     throw new MendlogError('BAD_CONFIG', `timeoutMs is ${options.timeoutMs}: expected a number above 0`);
   const timeoutMs = Math.min(options.timeoutMs ?? TIMEOUT_MS_DEFAULT, TIMEOUT_MS_MAX);
   const pool = new NodePool(options.nodes, {
+    network,
     timeoutMs,
     keys: keysOf(options),
     onCircuit: options.onCircuit,
@@ -98,7 +106,7 @@ export function createClient(options: ClientOptions): Client {
   const gets = new GetBatcher(pool, timeoutMs);
   const reads = new ReadBatcher(pool);
   const budget = newRetryBudget();
-  const ordered = new OrderedAppends(batcher, () => pool.ready());
+  const ordered = new OrderedAppends(network.runtime, batcher, () => pool.ready());
   const changes = new PartitionChanges(pool);
   const shared = { consistency, pool, batcher, ordered, gets, reads, seen, budget, changes };
 

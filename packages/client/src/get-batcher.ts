@@ -4,19 +4,18 @@
  * answer has no room for go out again, before the others: each answer has one record at least.
  */
 import {
+  BoundedQueue,
   encodePacked,
   type Level,
   LIMITS,
   levelText,
   MendlogError,
-  packKeyQuestions,
+  packKeyQueries,
   type RecordKey,
   toMendlogError,
-  WaitingLine,
 } from '@mendlog/core';
-import { timers } from '@mendlog/transport/timers';
 import type { Span } from '@mendlog/transport/tracing';
-import { clientLine, timeLeft, timeOver } from './client-line.js';
+import { queueBounds, timeLeft, timeOver } from './backpressure.js';
 import type { NodeConnection, NodePool } from './node-pool.js';
 import { RequestPacer } from './request-pacer.js';
 import { traced, traceOf } from './traced.js';
@@ -37,7 +36,7 @@ interface PendingGet {
 interface Lane {
   readonly connection: NodeConnection;
   readonly level: Level | undefined;
-  readonly queue: WaitingLine<PendingGet>;
+  readonly queue: BoundedQueue<PendingGet>;
   /** Those that an answer had no room for: they go first. */
   readonly again: PendingGet[];
   readonly pacer: RequestPacer;
@@ -74,7 +73,7 @@ export class GetBatcher {
   #ask(get: PendingGet): void {
     const { partition, key, level } = get;
     const lane = this.#laneOf(this.#pool.pick(partition), level);
-    const nowMs = timers.now();
+    const nowMs = this.#pool.runtime.now();
     if (this.#waiting >= LIMITS.readQueueMax || !lane.queue.hasRoom(key.length))
       throw lane.queue.refusal(nowMs);
     get.deadlineMs = nowMs + this.#timeoutMs;
@@ -100,7 +99,7 @@ export class GetBatcher {
   #schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    timers.setImmediate(() => {
+    this.#pool.runtime.setImmediate(() => {
       this.#isScheduled = false;
       for (const lanes of this.#lanes.values()) for (const lane of lanes.values()) this.#pump(lane);
     });
@@ -122,8 +121,14 @@ export class GetBatcher {
   }
 
   #newLane(connection: NodeConnection, level: Level | undefined): Lane {
-    const queue = new WaitingLine<PendingGet>(clientLine('reads', this.#timeoutMs));
-    return { connection, level, queue, again: [], pacer: new RequestPacer(() => this.#schedule()) };
+    const queue = new BoundedQueue<PendingGet>(queueBounds('reads', this.#timeoutMs));
+    return {
+      connection,
+      level,
+      queue,
+      again: [],
+      pacer: new RequestPacer(this.#pool.runtime, () => this.#schedule()),
+    };
   }
 
   #pump(lane: Lane): void {
@@ -136,13 +141,13 @@ export class GetBatcher {
       lane.pacer.sent();
       void this.#send(lane, batch).finally(() => lane.pacer.ended());
     }
-    lane.queue.turned(timers.now());
+    lane.queue.turned(this.#pool.runtime.now());
   }
 
   /** As many as one request takes, without those whose time is over. */
   #takeBatch({ again, queue }: Lane): PendingGet[] {
     const batch: PendingGet[] = [];
-    const nowMs = timers.now();
+    const nowMs = this.#pool.runtime.now();
     while (batch.length < LIMITS.rangesMax) {
       const get = again.shift() ?? queue.takeOldest();
       if (get === undefined) break;
@@ -156,9 +161,9 @@ export class GetBatcher {
   async #send(lane: Lane, batch: readonly PendingGet[]): Promise<void> {
     const { connection, level } = lane;
     try {
-      const input = { packed: encodePacked(packKeyQuestions(batch)), consistency: level };
+      const input = { packed: encodePacked(packKeyQueries(batch)), consistency: level };
       const { frames, failed } = await connection.call.batches.get.query(input, {
-        ...timeLeft(batch),
+        ...timeLeft(this.#pool.runtime, batch),
         ...traceOf(batch),
       });
       const error = failed.length < batch.length ? undefined : failed[0]?.[1];

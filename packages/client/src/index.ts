@@ -23,6 +23,6 @@ export type {
 } from './partition-options.js';
 export type { ReadRecord } from './record-reader.js';
 export type { TailOptions } from './tail.js';
-export type { TailCursor, TailPlace } from './tail-places.js';
+export type { TailCursor, TailPlace } from './tail-cursor.js';
 export type { CreateTokenOptions, Token } from './token-changes.js';
 export type { WriteResult } from './write-batcher.js';

@@ -3,12 +3,14 @@
  * and the choice of the node that a partition's calls go to: the first of its primaries that is
  * connected and not silent, since that is the one that coordinates.
  */
+
 import type { Duplex } from 'node:stream';
 import { MendlogError, preferenceList, toMendlogError } from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
 import { isLoopback } from '@mendlog/transport/psk';
-import { timers } from '@mendlog/transport/timers';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { NetworkPorts } from '@mendlog/transport/socket';
 import { CircuitBreaker, type CircuitEvent } from './circuit-breaker.js';
 
 export type NodeConnection = Connection<NodeCalls>;
@@ -32,6 +34,7 @@ function isLocal(node: unknown): node is LocalNode {
 }
 
 interface NodePoolOptions {
+  readonly network: NetworkPorts;
   readonly timeoutMs: number;
   /** What connections show: the first that a node takes. */
   readonly keys: readonly ConnectionKey[];
@@ -55,6 +58,8 @@ const RETRY_MS = 50;
 const READ_ATTEMPTS_MAX = 3;
 
 export class NodePool {
+  readonly runtime: Runtime;
+  readonly #network: NetworkPorts;
   readonly #connections = new Map<string, NodeConnection>();
   readonly #breakers = new Map<NodeConnection, CircuitBreaker>();
   readonly #onCircuit: (event: CircuitEvent) => void;
@@ -74,12 +79,14 @@ export class NodePool {
 
   constructor(
     nodes: readonly (string | LocalNode)[],
-    { timeoutMs, keys, onCircuit = () => {} }: NodePoolOptions,
+    { network, timeoutMs, keys, onCircuit = () => {} }: NodePoolOptions,
   ) {
     if (!Array.isArray(nodes) || nodes.length === 0)
       throw new MendlogError('BAD_CONFIG', 'nodes is empty or no list: give a list of at least one URL');
     this.#timeoutMs = timeoutMs;
     this.#keys = keys;
+    this.#network = network;
+    this.runtime = network.runtime;
     this.#onCircuit = onCircuit;
     for (const node of nodes) {
       const local = isLocal(node) ? node : undefined;
@@ -128,7 +135,7 @@ export class NodePool {
 
   #pick(partition: string, lets: (connection: NodeConnection) => boolean): NodeConnection {
     if (this.#closed) throw new MendlogError('CLOSED', 'the client is closed');
-    const primaries = this.#primariesOf(partition);
+    const primaries = this.#replicaSetOf(partition);
     for (const connection of primaries) if (connection.isResponsive && lets(connection)) return connection;
     // Where no node is of any use, the usual one says best why.
     const best = this.#anyOpen(lets) ?? this.#anyOpen();
@@ -173,14 +180,14 @@ export class NodePool {
   answered({ connection, error }: { connection: NodeConnection; error?: MendlogError | undefined }): void {
     const breaker = this.#breakers.get(connection);
     if (error === undefined) breaker?.succeeded();
-    else breaker?.failed(error, timers.now());
+    else breaker?.failed(error, this.runtime.now());
   }
 
   readonly #lets = (connection: NodeConnection): boolean =>
-    this.#tripped(connection)?.lets(timers.now()) ?? true;
+    this.#tripped(connection)?.lets(this.runtime.now()) ?? true;
 
   readonly #wouldLet = (connection: NodeConnection): boolean =>
-    this.#tripped(connection)?.wouldLet(timers.now()) ?? true;
+    this.#tripped(connection)?.wouldLet(this.runtime.now()) ?? true;
 
   /** Only of these the clock is asked: each write comes by twice. */
   #tripped(connection: NodeConnection): CircuitBreaker | undefined {
@@ -257,17 +264,17 @@ export class NodePool {
         onOpen: resolve,
         onClose: resolve,
       };
-      const connection: NodeConnection = new Connection({ url: key, ...how });
+      const connection: NodeConnection = new Connection({ url: key, ...how }, this.#network);
       this.#connections.set(key, connection);
       // What a listener throws is none of the call's that has told it.
-      const tell = (event: CircuitEvent) => timers.queueMicrotask(() => this.#tellCircuit(event));
-      const breaker = new CircuitBreaker((state, error) => tell({ url: key, state, error }));
+      const tell = (event: CircuitEvent) => this.runtime.queueMicrotask(() => this.#tellCircuit(event));
+      const breaker = new CircuitBreaker(this.runtime, (state, error) => tell({ url: key, state, error }));
       this.#breakers.set(connection, breaker);
     });
     this.#attempts.set(key, attempted);
   }
 
-  #primariesOf(partition: string): readonly NodeConnection[] {
+  #replicaSetOf(partition: string): readonly NodeConnection[] {
     if (this.#layout === undefined) return [];
     // A write asks twice.
     if (partition === this.#lastPartition) return this.#lastPrimaries;
@@ -286,10 +293,10 @@ export class NodePool {
   }
 
   async #learnLayout(): Promise<void> {
-    const deadline = timers.now() + this.#timeoutMs;
+    const deadline = this.runtime.now() + this.#timeoutMs;
     for (;;) {
       if (this.#closed) throw new MendlogError('CLOSED', 'the client is closed');
-      const leftMs = deadline - timers.now();
+      const leftMs = deadline - this.runtime.now();
       if (leftMs <= 0) {
         throw this.#noneOpen('no node answered');
       }
@@ -306,7 +313,7 @@ export class NodePool {
         for (const { url } of nodes) this.#connect(url);
         return;
       }
-      await new Promise<void>((resolve) => timers.setTimeout(resolve, Math.min(RETRY_MS, leftMs)));
+      await new Promise<void>((resolve) => this.runtime.setTimeout(resolve, Math.min(RETRY_MS, leftMs)));
     }
   }
 

@@ -4,10 +4,11 @@
  * alone, goes again from the first such append on, all of it anew: each record then has a version above those called
  * before it, and above those that the first attempt may have left.
  */
+
 import { type Draft, draftBytes, draftOf, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
-import { timers } from '@mendlog/transport/timers';
+import type { Runtime } from '@mendlog/transport/runtime';
 import { newAppendKey } from './append-keys.js';
-import { isTooLate, isUnknown, pauseAfter, SENDS_MAX } from './retried-append.js';
+import { isTooLate, isUnknown, pauseAfter, SENDS_MAX } from './append-retry.js';
 import type { WriteBatcher, WriteHow, WriteResult } from './write-batcher.js';
 
 interface PendingAppend {
@@ -22,6 +23,7 @@ interface PendingAppend {
 }
 
 export class OrderedAppends {
+  readonly #runtime: Runtime;
   readonly #batcher: Pick<WriteBatcher, 'write'>;
   readonly #ready: () => Promise<void>;
   /** Partitions with appends that wait or are under way. */
@@ -29,7 +31,8 @@ export class OrderedAppends {
   #waitingBytes = 0;
 
   /** `ready` resolves once nodes are known; it is waited for here, since a wait before would let calls overtake. */
-  constructor(batcher: Pick<WriteBatcher, 'write'>, ready: () => Promise<void>) {
+  constructor(runtime: Runtime, batcher: Pick<WriteBatcher, 'write'>, ready: () => Promise<void>) {
+    this.#runtime = runtime;
     this.#batcher = batcher;
     this.#ready = ready;
   }
@@ -37,7 +40,7 @@ export class OrderedAppends {
   /** Rejects as an append that is retried, and with OVERLOADED where too much waits: nothing was sent. */
   append(partition: string, value: Uint8Array, how: WriteHow): Promise<WriteResult> {
     return new Promise((resolve, reject) => {
-      const id = newAppendKey(Date.now());
+      const id = newAppendKey(this.#runtime);
       const bytes = draftBytes(draftFor({ value, id }, 0));
       if (this.#waitingBytes + bytes > LIMITS.writeQueueBytesMax)
         throw new MendlogError('OVERLOADED', 'too many writes are waiting; await some before you send more');
@@ -50,7 +53,7 @@ export class OrderedAppends {
       }
       const begun = [append];
       this.#queues.set(partition, begun);
-      timers.setImmediate(() => void this.#sendAll(partition, begun));
+      this.#runtime.setImmediate(() => void this.#sendAll(partition, begun));
     });
   }
 
@@ -83,7 +86,7 @@ export class OrderedAppends {
       for (let i = 0; i < ended; i++) settle(open[i] as PendingAppend, outcomes[i] as Outcome);
       for (let i = ended; i < open.length; i++) noteUnknown(open[i] as PendingAppend, outcomes[i] as Outcome);
       open = open.slice(ended);
-      if (open.length > 0) await pauseAfter(attempt + 1);
+      if (open.length > 0) await pauseAfter(this.#runtime, attempt + 1);
     }
   }
 }

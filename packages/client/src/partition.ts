@@ -16,10 +16,13 @@ import {
   parseRecordId,
   putKey,
   type RecordId,
+  type RetryBudget,
   toMendlogError,
   VERSION_HIGHEST,
   VERSION_LOWEST,
 } from '@mendlog/core';
+import { abortableIterator } from './abortable-iterator.js';
+import { appendOnce } from './append-retry.js';
 import {
   type AppendOptions,
   type CallOptions,
@@ -31,7 +34,6 @@ import {
 import { type Codec, encodePooled } from './codec.js';
 import { flattened } from './flattened.js';
 import type { GetBatcher } from './get-batcher.js';
-import { leavable } from './leavable.js';
 import type { NodeConnection, NodePool } from './node-pool.js';
 import { checkNames } from './option-names.js';
 import type { OrderedAppends } from './ordered-appends.js';
@@ -44,12 +46,10 @@ import {
 } from './partition-options.js';
 import type { ReadBatcher } from './read-batcher.js';
 import { type ReadRecord, RecordReader } from './record-reader.js';
-import { appendOnce } from './retried-append.js';
-import type { RetryBudget } from './retry-budget.js';
 import { scanPages } from './scan-pages.js';
 import type { SeenCounters } from './seen-counters.js';
 import { TAIL_OPTION_NAMES, Tail, type TailedFrame, type TailOptions } from './tail.js';
-import type { TailCursor } from './tail-places.js';
+import type { TailCursor } from './tail-cursor.js';
 import { untilAborted } from './until-aborted.js';
 import type { WriteBatcher, WriteHow, WriteResult } from './write-batcher.js';
 
@@ -117,7 +117,9 @@ export class Partition<T> {
       const how = this.#how(options);
       if (options.idempotent === false) return this.#write(draftOf({ value: bytes }), how);
       if (options.pipeline === 'ordered') return ordered.append(this.name, bytes, how);
-      return this.#whenReady(() => appendOnce(batcher, this.name, { value: bytes, how, budget }));
+      return this.#whenReady(() =>
+        appendOnce(batcher, this.name, { value: bytes, how, budget, runtime: pool.runtime }),
+      );
     });
   }
 
@@ -222,7 +224,7 @@ export class Partition<T> {
       descending: options.reverse ?? false,
     };
     const time = { fromMs: options.fromTimeMs, toMs: options.toTimeMs };
-    const pages = scanPages(range, async (asked) => {
+    const pages = scanPages(this.#options.pool.runtime, range, async (asked) => {
       const input = { partition: this.name, range: asked, time, consistency };
       const ask = ({ call }: NodeConnection) => call.batches.scan.query(input, { signal });
       const { packed, next } = await untilAborted(signal, () =>
@@ -251,7 +253,7 @@ export class Partition<T> {
    */
   tail(options: TailOptions = {}): AsyncGenerator<TailedRecord<T>, void, undefined> {
     checkNames('tail', options, TAIL_OPTION_NAMES);
-    return leavable(options.signal, (signal) => flattened(this.#tailed({ ...options, signal })));
+    return abortableIterator(options.signal, (signal) => flattened(this.#tailed({ ...options, signal })));
   }
 
   async *#tailed(options: TailOptions): AsyncGenerator<Generator<TailedRecord<T>, void, undefined>> {

@@ -3,7 +3,6 @@
  * goes out as one request.
  */
 import { type Level, LIMITS, type MendlogError, toMendlogError } from '@mendlog/core';
-import { timers } from '@mendlog/transport/timers';
 import type { Span } from '@mendlog/transport/tracing';
 import type { NodePool } from './node-pool.js';
 import { traced, traceOf } from './traced.js';
@@ -37,7 +36,7 @@ export class ReadBatcher {
       partition,
       (span) =>
         new Promise((resolve, reject) => {
-          if (this.#lanes.size === 0) timers.setImmediate(() => this.#send());
+          if (this.#lanes.size === 0) this.#pool.runtime.setImmediate(() => this.#send());
           const name = level === undefined ? partition : `${JSON.stringify(level)} ${partition}`;
           let lane = this.#lanes.get(name);
           if (lane === undefined) {

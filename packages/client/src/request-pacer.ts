@@ -10,11 +10,11 @@
  * next; a moment later the other nodes have answered too. PostgreSQL waits so before a flush (`commit_delay`), as long
  * as others are active (`commit_siblings`).
  */
-import { timers } from '@mendlog/transport/timers';
+import type { Runtime, Timer } from '@mendlog/transport/runtime';
 
-const UNDER_WAY_MAX = 16;
+const IN_FLIGHT_MAX = 16;
 /** Of full batches, which gain nothing by waiting. */
-const FULL_UNDER_WAY_MAX = 4;
+const FULL_IN_FLIGHT_MAX = 4;
 /** So long after the last request another one may follow, whether or not that one was answered. */
 const PAUSE_MS = 20;
 /** Of the time since the last request was sent; in whole milliseconds, as timers count, so short trips have none. */
@@ -22,63 +22,65 @@ const GATHER_SHARE = 1 / 8;
 const GATHER_MS_MAX = 2;
 
 export class RequestPacer {
-  readonly #mayGoOn: () => void;
+  readonly #runtime: Runtime;
+  readonly #mayProceed: () => void;
   readonly #moreMayCome: () => boolean;
-  #underWay = 0;
+  #inFlight = 0;
   #lastSentMs = Number.NEGATIVE_INFINITY;
   /** Until then what is called joins the next request. */
   #gatherUntilMs = Number.NEGATIVE_INFINITY;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
 
   /**
-   * `mayGoOn` is called whenever a request that had to wait may go out. It goes at the end of that turn of the event
+   * `mayProceed` is called whenever a request that had to wait may go out. It goes at the end of that turn of the event
    * loop, so that the calls which an answer brings about go along. `moreMayCome` tells whether other nodes are to answer
    * soon, which brings calls about; where that ends without an answer, the gathering goes on to its end.
    */
-  constructor(mayGoOn: () => void, moreMayCome: () => boolean = () => false) {
-    this.#mayGoOn = mayGoOn;
+  constructor(runtime: Runtime, mayProceed: () => void, moreMayCome: () => boolean = () => false) {
+    this.#runtime = runtime;
+    this.#mayProceed = mayProceed;
     this.#moreMayCome = moreMayCome;
   }
 
-  /** Whether a request may go out now, as full as it gets or not; if not, `mayGoOn` will be called. */
+  /** Whether a request may go out now, as full as it gets or not; if not, `mayProceed` will be called. */
   mayGo(isFull: boolean): boolean {
-    if (isFull && this.#underWay < FULL_UNDER_WAY_MAX) return true;
-    if (this.#underWay >= UNDER_WAY_MAX) return false;
-    const leftMs = this.#mayGoAtMs() - timers.now();
+    if (isFull && this.#inFlight < FULL_IN_FLIGHT_MAX) return true;
+    if (this.#inFlight >= IN_FLIGHT_MAX) return false;
+    const leftMs = this.#mayGoAtMs() - this.#runtime.now();
     if (leftMs <= 0) return true;
-    this.#timer ??= timers.setTimeout(() => {
+    this.#timer ??= this.#runtime.setTimeout(() => {
       this.#timer = undefined;
       // It may have fired a little early: waiting for that little would take another millisecond.
       this.#gatherUntilMs = Number.NEGATIVE_INFINITY;
-      this.#mayGoOn();
+      this.#mayProceed();
     }, leftMs);
     return false;
   }
 
   /** An answer is to come soon: a request is under way, and not for long. */
   get isToBeAnswered(): boolean {
-    return this.#underWay > 0 && timers.now() < this.#lastSentMs + PAUSE_MS;
+    return this.#inFlight > 0 && this.#runtime.now() < this.#lastSentMs + PAUSE_MS;
   }
 
   sent(): void {
-    this.#underWay++;
-    this.#lastSentMs = timers.now();
+    this.#inFlight++;
+    this.#lastSentMs = this.#runtime.now();
   }
 
   ended(): void {
-    this.#underWay--;
-    if (this.#underWay === 0) {
-      timers.clearTimeout(this.#timer);
+    this.#inFlight--;
+    if (this.#inFlight === 0) {
+      this.#runtime.clearTimeout(this.#timer);
       this.#timer = undefined;
-      const nowMs = timers.now();
+      const nowMs = this.#runtime.now();
       const gatherMs = Math.min(GATHER_MS_MAX, Math.round((nowMs - this.#lastSentMs) * GATHER_SHARE));
       this.#gatherUntilMs = nowMs + gatherMs;
     }
-    this.#mayGoOn();
+    this.#mayProceed();
   }
 
   #mayGoAtMs(): number {
-    if (this.#underWay > 0) return this.#lastSentMs + PAUSE_MS;
+    if (this.#inFlight > 0) return this.#lastSentMs + PAUSE_MS;
     return this.#moreMayCome() ? this.#gatherUntilMs : Number.NEGATIVE_INFINITY;
   }
 }

@@ -3,10 +3,8 @@
  * and a few more after a quiet time. Without that, retries keep a cluster overloaded that was so for a moment ("The Site
  * Reliability Workbook", O'Reilly 2018).
  */
-import { TokenBudget } from '@mendlog/core';
-
-export type RetryBudget = TokenBudget;
+import { RetryBudget } from '@mendlog/core';
 
 export function newRetryBudget(): RetryBudget {
-  return new TokenBudget({ tokensMax: 100, earned: 0.1 });
+  return new RetryBudget({ tokensMax: 100, earned: 0.1 });
 }

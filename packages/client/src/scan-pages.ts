@@ -1,6 +1,7 @@
 /** The records of a range, page by page. Whoever has read two pages reads on, most likely: the next one is fetched ahead then. */
+
 import { frameIsTombstone, LIMITS, type Version, type VersionRange } from '@mendlog/core';
-import { timers } from '@mendlog/transport/timers';
+import type { Runtime } from '@mendlog/transport/runtime';
 
 export interface ScanPage {
   readonly frames: readonly Uint8Array[];
@@ -14,6 +15,7 @@ const SPARE_FACTOR = 8;
 
 /** Frames of records, without those of deleted keys, as many as the range is limited to. */
 export async function* scanPages(
+  runtime: Runtime,
   range: VersionRange,
   fetch: (range: VersionRange) => Promise<ScanPage>,
 ): AsyncGenerator<Uint8Array[], void, undefined> {
@@ -46,8 +48,8 @@ export async function* scanPages(
       // Nobody may come back for it.
       coming.catch(() => undefined);
       // The request leaves at the end of a turn, and a reader who awaits nothing else would let none end.
-      await timers.nextTurn();
-      await timers.nextTurn();
+      await runtime.nextIteration();
+      await runtime.nextIteration();
       yield given;
     }
   }

@@ -1,7 +1,7 @@
 /** The replicas of one partition as a tail sees them: who they are, which can be reached, and where their arrivals end. */
 import { type ArrivalCursor, MendlogError, toMendlogError } from '@mendlog/core';
 import type { NodePool, PoolNode } from './node-pool.js';
-import type { ReplicaEnd } from './tail-places.js';
+import type { ReplicaEnd } from './tail-cursor.js';
 
 export class TailReplicas {
   readonly #pool: NodePool;

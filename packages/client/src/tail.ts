@@ -1,10 +1,11 @@
 /**
  * Follows a partition at one of its replicas, and goes on by itself: at the same one while that comes back soon, else
- * at another. docs/client.md says what is promised, tail-places.ts why it holds.
+ * at another. docs/client.md says what is promised, tail-cursor.ts why it holds.
  *
  * Now and then the serving replica is asked whether it is still there, since a silent one looks like a quiet
  * partition; and the others whether they hold the same, so that little is repeated when one of them takes over.
  */
+
 import {
   type Backoff,
   backoffMs,
@@ -15,10 +16,10 @@ import {
   toMendlogError,
 } from '@mendlog/core';
 import { itemsOf } from '@mendlog/transport/items';
-import { timers } from '@mendlog/transport/timers';
+import type { Timer } from '@mendlog/transport/runtime';
 import type { NodePool, PoolNode } from './node-pool.js';
 import { namesOf } from './option-names.js';
-import { type TailCursor, TailPlaces } from './tail-places.js';
+import { type TailCursor, TailPlaces } from './tail-cursor.js';
 import { primariesNamedBy, TailReplicas } from './tail-replicas.js';
 
 export interface TailOptions {
@@ -139,7 +140,7 @@ export class Tail {
     const lost = new AbortController();
     const { signal: stopped } = this.#options;
     const signal = stopped === undefined ? lost.signal : AbortSignal.any([stopped, lost.signal]);
-    const beganMs = timers.now();
+    const beganMs = this.#pool.runtime.now();
     const endChecks = this.#checkNowAndThen(node, lost);
     try {
       for await (const item of itemsOf<TailItem>(
@@ -161,7 +162,7 @@ export class Tail {
     } catch (thrown) {
       stopped?.throwIfAborted();
       const error = toMendlogError(thrown);
-      if (timers.now() - beganMs >= STEADY_MS) this.#troubleSinceMs = undefined;
+      if (this.#pool.runtime.now() - beganMs >= STEADY_MS) this.#troubleSinceMs = undefined;
       await this.#failed(node, error);
     } finally {
       endChecks();
@@ -200,23 +201,26 @@ export class Tail {
   /** Waits a little. Throws UNAVAILABLE when that has not helped for too long. */
   async #backOff(cause: MendlogError): Promise<void> {
     const { patienceMs = PATIENCE_MS, signal } = this.#options;
-    this.#troubleSinceMs ??= timers.now();
+    this.#troubleSinceMs ??= this.#pool.runtime.now();
     const leftMs = patienceMs - this.#troubleMs();
     if (leftMs <= 0) {
       const why = `no replica of ${this.#partition} has served this tail for ${patienceMs} ms: go on with its last cursor`;
       throw new MendlogError('UNAVAILABLE', why, { cause });
     }
     this.#failures++;
-    await timers.pause(Math.min(backoffMs(BACKOFF, this.#failures, Math.random()), leftMs), signal);
+    await this.#pool.runtime.pause(
+      Math.min(backoffMs(BACKOFF, this.#failures, this.#pool.runtime.random()), leftMs),
+      signal,
+    );
   }
 
   #troubleMs(): number {
-    return this.#troubleSinceMs === undefined ? 0 : timers.now() - this.#troubleSinceMs;
+    return this.#troubleSinceMs === undefined ? 0 : this.#pool.runtime.now() - this.#troubleSinceMs;
   }
 
   /** Returns what ends it. */
   #checkNowAndThen(node: PoolNode, lost: AbortController): () => void {
-    let timer: NodeJS.Timeout | undefined;
+    let timer: Timer | undefined;
     let compared: unknown;
     const check = async () => {
       const place = this.#places.of(node.id);
@@ -234,13 +238,13 @@ export class Tail {
       if (!lost.signal.aborted) wait();
     };
     const wait = () => {
-      timer = timers.setTimeout(() => void check(), CHECK_MS);
+      timer = this.#pool.runtime.setTimeout(() => void check(), CHECK_MS);
       timer.unref();
     };
     wait();
     return () => {
       lost.abort(new MendlogError('CONNECTION_LOST', 'the tail has left this replica'));
-      timers.clearTimeout(timer);
+      this.#pool.runtime.clearTimeout(timer);
     };
   }
 }

@@ -9,6 +9,7 @@
  * earlier attempt has left.
  */
 import {
+  BoundedQueue,
   type Draft,
   draftBytes,
   encodeDrafts,
@@ -16,13 +17,11 @@ import {
   LIMITS,
   MendlogError,
   toMendlogError,
-  WaitingLine,
   type WriteLevel,
   type WriteOrder,
 } from '@mendlog/core';
-import { timers } from '@mendlog/transport/timers';
 import type { Span } from '@mendlog/transport/tracing';
-import { clientLine, timeLeft, timeOver } from './client-line.js';
+import { queueBounds, timeLeft, timeOver } from './backpressure.js';
 import type { NodeConnection, NodePool } from './node-pool.js';
 import { RequestPacer } from './request-pacer.js';
 import type { SeenCounters } from './seen-counters.js';
@@ -60,7 +59,7 @@ export interface WriteHow {
 }
 
 interface Lane {
-  readonly queue: WaitingLine<PendingWrite>;
+  readonly queue: BoundedQueue<PendingWrite>;
   readonly pacer: RequestPacer;
 }
 
@@ -90,7 +89,7 @@ export class WriteBatcher {
     return new Promise((resolve, reject) => {
       const bytes = draftBytes(draft);
       const lane = this.#laneOf(this.#pool.pick(partition));
-      const nowMs = timers.now();
+      const nowMs = this.#pool.runtime.now();
       if (this.#waitingBytes + bytes > LIMITS.writeQueueBytesMax || !lane.queue.hasRoom(bytes))
         throw lane.queue.refusal(nowMs);
       const deadlineMs = nowMs + this.#timeoutMs;
@@ -103,13 +102,13 @@ export class WriteBatcher {
   /** Throws what would become of a write, where that is known before its value is even looked at. */
   checkRoom(partition: string): void {
     const { queue } = this.#laneOf(this.#pool.look(partition));
-    if (!queue.hasRoom(0)) throw queue.refusal(timers.now());
+    if (!queue.hasRoom(0)) throw queue.refusal(this.#pool.runtime.now());
   }
 
   #laneOf(connection: NodeConnection): Lane {
     let lane = this.#lanes.get(connection);
     if (lane === undefined) {
-      const queue = new WaitingLine<PendingWrite>(clientLine('writes', this.#timeoutMs));
+      const queue = new BoundedQueue<PendingWrite>(queueBounds('writes', this.#timeoutMs));
       lane = { queue, pacer: this.#newPacer() };
       this.#lanes.set(connection, lane);
     }
@@ -118,6 +117,7 @@ export class WriteBatcher {
 
   #newPacer(): RequestPacer {
     return new RequestPacer(
+      this.#pool.runtime,
       () => this.#schedule(),
       () => this.#isAnyToAnswer(),
     );
@@ -132,7 +132,7 @@ export class WriteBatcher {
   #schedule(): void {
     if (this.#scheduled) return;
     this.#scheduled = true;
-    timers.setImmediate(() => {
+    this.#pool.runtime.setImmediate(() => {
       this.#scheduled = false;
       for (const [connection, lane] of this.#lanes) this.#pump(connection, lane);
     });
@@ -145,13 +145,13 @@ export class WriteBatcher {
       pacer.sent();
       void this.#send(connection, batch).finally(() => pacer.ended());
     }
-    queue.turned(timers.now());
+    queue.turned(this.#pool.runtime.now());
   }
 
   /** The longest prefix of one kind that fits a batch, without those whose time is over. */
-  #takeBatch(queue: WaitingLine<PendingWrite>): PendingWrite[] {
+  #takeBatch(queue: BoundedQueue<PendingWrite>): PendingWrite[] {
     const batch: PendingWrite[] = [];
-    const nowMs = timers.now();
+    const nowMs = this.#pool.runtime.now();
     // Two halves keep client and nodes busy side by side, where a full batch and a small rest take turns.
     const target = LIMITS.batchBytesTarget;
     const bytesMax = queue.bytes > target ? Math.min(target, queue.bytes / 2) : target;
@@ -186,7 +186,7 @@ export class WriteBatcher {
       );
       const input = { packed, consistency: level, order };
       const answer = await connection.call.batches.write.mutate(input, {
-        ...timeLeft(batch),
+        ...timeLeft(this.#pool.runtime, batch),
         ...traceOf(batch),
       });
       const { counters, acks, origins, originOf, refused } = answer;
@@ -223,7 +223,7 @@ export class WriteBatcher {
 }
 
 /** What waits makes a batch that gains little by more. */
-function isFull({ bytes, length }: WaitingLine<PendingWrite>): boolean {
+function isFull({ bytes, length }: BoundedQueue<PendingWrite>): boolean {
   return bytes >= LIMITS.batchBytesTarget / 2 || length >= LIMITS.batchRecordsMax;
 }
 

@@ -1,5 +1,7 @@
 // When a node is asked that has failed again and again.
+
 import { MendlogError } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { CircuitBreaker } from '../src/circuit-breaker.js';
 
@@ -7,7 +9,7 @@ const fault = new MendlogError('UNAVAILABLE', 'cut off');
 
 test('circuit breaker: opens after five faults in a row, tries one request out, and closes when that succeeds', () => {
   const told: string[] = [];
-  const breaker = new CircuitBreaker((state) => told.push(state));
+  const breaker = new CircuitBreaker(systemRuntime, (state) => told.push(state));
   for (let i = 0; i < 4; i++) breaker.failed(fault, 0);
   breaker.succeeded();
   for (let i = 0; i < 4; i++) breaker.failed(fault, 0);
@@ -23,14 +25,14 @@ test('circuit breaker: opens after five faults in a row, tries one request out, 
 });
 
 test('circuit breaker: what is the fault of the request, or of too many of them, counts for nothing', () => {
-  const breaker = new CircuitBreaker(() => {});
+  const breaker = new CircuitBreaker(systemRuntime, () => {});
   for (const code of ['NOT_FOUND', 'TOO_LARGE', 'OVERLOADED', 'TRIMMED', 'FORBIDDEN'] as const)
     for (let i = 0; i < 10; i++) breaker.failed(new MendlogError(code, 'no'), 0);
   expect(breaker.lets(0)).toBe(true);
 });
 
 test('circuit breaker: a refusal shows that a node works, and a timeout shows nothing', () => {
-  const breaker = new CircuitBreaker(() => {});
+  const breaker = new CircuitBreaker(systemRuntime, () => {});
   for (let i = 0; i < 5; i++) breaker.failed(fault, 0);
   breaker.failed(new MendlogError('WRITE_TIMEOUT', 'late'), 0);
   expect(breaker.lets(0)).toBe(false);

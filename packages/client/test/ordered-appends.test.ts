@@ -1,6 +1,8 @@
 // Ordered appends: against a log that a test keeps itself, whose answers are lost, refused and late as a seed says.
+
 import { type Draft, LIMITS, MendlogError } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { OrderedAppends } from '../src/ordered-appends.js';
 import type { WriteBatcher, WriteHow, WriteResult } from '../src/write-batcher.js';
@@ -26,7 +28,7 @@ type Fate = 'acknowledged' | keyof typeof CODES;
 class TestLog implements Pick<WriteBatcher, 'write'> {
   readonly stored = new Map<string, Stored>();
   readonly turns: number[] = [];
-  #underWay = 0;
+  #inFlight = 0;
   #turn: { count: number } | undefined;
   #head = 0;
   readonly #fateOf: (turn: number) => Fate;
@@ -42,7 +44,7 @@ class TestLog implements Pick<WriteBatcher, 'write'> {
   async write(_: string, { keyPart, value }: Draft): Promise<WriteResult> {
     // All that is called in one turn is one request, with one fate for each.
     if (this.#turn === undefined) {
-      expect(this.#underWay, 'requests under way').toBe(0);
+      expect(this.#inFlight, 'requests under way').toBe(0);
       const turn = { count: 0 };
       this.#turn = turn;
       queueMicrotask(() => {
@@ -51,7 +53,7 @@ class TestLog implements Pick<WriteBatcher, 'write'> {
       });
     }
     this.#turn.count++;
-    this.#underWay++;
+    this.#inFlight++;
     const id = ++this.#head;
     const fate = this.#fateOf(id);
     if (fate === 'acknowledged' || fate === 'stored, answer lost') {
@@ -61,7 +63,7 @@ class TestLog implements Pick<WriteBatcher, 'write'> {
         this.stored.set(key, { value: Buffer.from(value).toString(), attempt, id });
     }
     await new Promise((resolve) => setImmediate(resolve));
-    this.#underWay--;
+    this.#inFlight--;
     if (fate === 'acknowledged') return { version: `${id}-0000000000001`, id, acks: 2 };
     throw new MendlogError(CODES[fate], fate);
   }
@@ -69,7 +71,7 @@ class TestLog implements Pick<WriteBatcher, 'write'> {
 
 test('ordered appends: what is called while a batch is under way is one batch, and the next', async () => {
   const log = new TestLog(() => 'acknowledged');
-  const appends = new OrderedAppends(log, ready);
+  const appends = new OrderedAppends(systemRuntime, log, ready);
   const append = (i: number) => appends.append('p', Buffer.from(String(i)), HOW);
   const first = append(0);
   await new Promise((resolve) => setImmediate(resolve));
@@ -86,7 +88,7 @@ test.each(process.env.MENDLOG_SEED === undefined ? seeds : [Number(process.env.M
     const seeded = new Seeded(seed);
     const fates: readonly Fate[] = ['refused', 'overtaken', 'stored, answer lost', 'lost'];
     const log = new TestLog(() => (seeded.percent(95) ? 'acknowledged' : seeded.of(fates)));
-    const appends = new OrderedAppends(log, ready);
+    const appends = new OrderedAppends(systemRuntime, log, ready);
     const outcomes: Promise<PromiseSettledResult<WriteResult>[]>[] = [];
     for (let burst = 0; burst < 8; burst++) {
       const values = Array.from({ length: seeded.between(1, 10) }, (_, i) => `${burst}-${i}`);
@@ -106,7 +108,7 @@ test.each(process.env.MENDLOG_SEED === undefined ? seeds : [Number(process.env.M
 test('ordered appends: of an append that stays unknown the later ones are not held up for ever (attempts=4)', async () => {
   let calls = 0;
   const log = new TestLog(() => (++calls <= 4 ? 'lost' : 'acknowledged'));
-  const appends = new OrderedAppends(log, ready);
+  const appends = new OrderedAppends(systemRuntime, log, ready);
   const lost = appends.append('p', Buffer.from('lost'), HOW);
   await new Promise((resolve) => setImmediate(resolve));
   const next = appends.append('p', Buffer.from('next'), HOW);
@@ -117,7 +119,7 @@ test('ordered appends: of an append that stays unknown the later ones are not he
 test('ordered appends: one that a trim overtook goes again, and those after it too, in their order', async () => {
   let calls = 0;
   const log = new TestLog(() => (++calls === 2 ? 'overtaken' : 'acknowledged'));
-  const appends = new OrderedAppends(log, ready);
+  const appends = new OrderedAppends(systemRuntime, log, ready);
   const results = await Promise.all(
     ['a', 'b', 'c'].map((value) => appends.append('p', Buffer.from(value), HOW)),
   );
@@ -126,13 +128,13 @@ test('ordered appends: one that a trim overtook goes again, and those after it t
 });
 
 test('ordered appends: what is refused and never stored is refused as it is', async () => {
-  const appends = new OrderedAppends(new TestLog(() => 'refused'), ready);
+  const appends = new OrderedAppends(systemRuntime, new TestLog(() => 'refused'), ready);
   await expect(appends.append('p', Buffer.from('x'), HOW)).rejects.toMatchObject({ code: 'UNAVAILABLE' });
 });
 
 test('ordered appends: where no node is known it says so, and the next are tried', async () => {
   const states = [new MendlogError('UNREACHABLE', 'no node'), undefined];
-  const appends = new OrderedAppends(new TestLog(() => 'acknowledged'), async () => {
+  const appends = new OrderedAppends(systemRuntime, new TestLog(() => 'acknowledged'), async () => {
     const error = states.shift();
     if (error !== undefined) throw error;
   });
@@ -142,7 +144,7 @@ test('ordered appends: where no node is known it says so, and the next are tried
 
 test('ordered appends: waiting bytes are bounded, and what was called before is not harmed (SPEC I8)', async () => {
   const log = new TestLog(() => 'acknowledged');
-  const appends = new OrderedAppends(log, ready);
+  const appends = new OrderedAppends(systemRuntime, log, ready);
   const value = Buffer.alloc(LIMITS.valueBytesMax - 100);
   const fits = Math.floor(LIMITS.writeQueueBytesMax / LIMITS.valueBytesMax);
   const waiting = Array.from({ length: fits }, () => appends.append('p', value, HOW));

@@ -1,5 +1,6 @@
 // Reads by ids that travel together, and what one of them does to the others.
 import { MendlogError } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import type { NodePool } from '../src/node-pool.js';
 import { ReadBatcher } from '../src/read-batcher.js';
@@ -14,7 +15,7 @@ function poolWithout(lost: string): { readonly pool: NodePool; readonly asked: s
   };
   const read = (_: string, ask: (connection: object) => Promise<unknown>) =>
     ask({ call: { batches: { read: { query } } } });
-  return { pool: { read } as unknown as NodePool, asked };
+  return { pool: { runtime: systemRuntime, read } as unknown as NodePool, asked };
 }
 
 test('read batcher: one that cannot be read takes no other along', async () => {

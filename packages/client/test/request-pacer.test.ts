@@ -1,9 +1,9 @@
-import { timers } from '@mendlog/transport/timers';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { fakeTimersOf } from '../../transport/test/fake-timers.js';
 import { RequestPacer } from '../src/request-pacer.js';
 
-const { useFakeTimers, useRealTimers } = fakeTimersOf(timers);
+const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 
 beforeEach(() => {
   useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
@@ -14,18 +14,18 @@ afterEach(() => {
 });
 
 /** How long a request has to wait that is asked for now, in milliseconds. */
-function waitOf(pacer: RequestPacer, mayGoOn: { readonly mock: { readonly calls: unknown[] } }): number {
-  const told = mayGoOn.mock.calls.length;
+function waitOf(pacer: RequestPacer, mayProceed: { readonly mock: { readonly calls: unknown[] } }): number {
+  const told = mayProceed.mock.calls.length;
   const startedMs = performance.now();
   if (pacer.mayGo(false)) return 0;
-  while (mayGoOn.mock.calls.length === told) vi.advanceTimersToNextTimer();
+  while (mayProceed.mock.calls.length === told) vi.advanceTimersToNextTimer();
   expect(pacer.mayGo(false)).toBe(true);
   return performance.now() - startedMs;
 }
 
 /** A pacer whose only request has just been answered, after so long. */
-function answeredAfter(tripMs: number, moreMayCome: () => boolean, mayGoOn = vi.fn()): RequestPacer {
-  const pacer = new RequestPacer(mayGoOn, moreMayCome);
+function answeredAfter(tripMs: number, moreMayCome: () => boolean, mayProceed = vi.fn()): RequestPacer {
+  const pacer = new RequestPacer(systemRuntime, mayProceed, moreMayCome);
   pacer.sent();
   vi.advanceTimersByTime(tripMs);
   pacer.ended();
@@ -34,21 +34,21 @@ function answeredAfter(tripMs: number, moreMayCome: () => boolean, mayGoOn = vi.
 
 describe('request pacer', () => {
   test('request pacer: while one is under way the next one waits for its answer', () => {
-    const mayGoOn = vi.fn();
-    const pacer = new RequestPacer(mayGoOn);
+    const mayProceed = vi.fn();
+    const pacer = new RequestPacer(systemRuntime, mayProceed);
     expect(pacer.mayGo(false)).toBe(true);
     pacer.sent();
     expect(pacer.mayGo(false)).toBe(false);
     pacer.ended();
-    expect(mayGoOn).toHaveBeenCalledTimes(1);
+    expect(mayProceed).toHaveBeenCalledTimes(1);
     expect(pacer.mayGo(false)).toBe(true);
   });
 
   test('request pacer: one that is not answered holds the others up for 20 ms', () => {
-    const mayGoOn = vi.fn();
-    const pacer = new RequestPacer(mayGoOn);
+    const mayProceed = vi.fn();
+    const pacer = new RequestPacer(systemRuntime, mayProceed);
     pacer.sent();
-    expect(waitOf(pacer, mayGoOn)).toBe(20);
+    expect(waitOf(pacer, mayProceed)).toBe(20);
   });
 
   test.each([
@@ -60,10 +60,10 @@ describe('request pacer', () => {
   ])(
     'request pacer: an eighth of the trip later other answers have brought calls about (trip of %s ms: %s ms)',
     (tripMs, waitMs) => {
-      const mayGoOn = vi.fn();
-      const pacer = answeredAfter(tripMs, () => true, mayGoOn);
-      expect(waitOf(pacer, mayGoOn)).toBe(waitMs);
-      expect(waitOf(pacer, mayGoOn)).toBe(0);
+      const mayProceed = vi.fn();
+      const pacer = answeredAfter(tripMs, () => true, mayProceed);
+      expect(waitOf(pacer, mayProceed)).toBe(waitMs);
+      expect(waitOf(pacer, mayProceed)).toBe(0);
     },
   );
 
@@ -78,7 +78,7 @@ describe('request pacer', () => {
   });
 
   test('request pacer: an answer is to come for 20 ms after a request', () => {
-    const pacer = new RequestPacer(vi.fn());
+    const pacer = new RequestPacer(systemRuntime, vi.fn());
     expect(pacer.isToBeAnswered).toBe(false);
     pacer.sent();
     vi.advanceTimersByTime(19);

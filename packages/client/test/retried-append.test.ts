@@ -1,7 +1,9 @@
 // The attempts of one append, against a batcher that a test makes answer as it likes.
+
 import { type Draft, type ErrorCode, MendlogError } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { describe, expect, test } from 'vitest';
-import { appendOnce } from '../src/retried-append.js';
+import { appendOnce } from '../src/append-retry.js';
 import { newRetryBudget } from '../src/retry-budget.js';
 import type { WriteBatcher, WriteHow, WriteResult } from '../src/write-batcher.js';
 
@@ -32,7 +34,7 @@ class ScriptedBatcher implements Pick<WriteBatcher, 'write'> {
 }
 
 const append = (batcher: ScriptedBatcher, budget = newRetryBudget()) =>
-  appendOnce(batcher, 'p', { value: Buffer.from('x'), how: HOW, budget });
+  appendOnce(batcher, 'p', { value: Buffer.from('x'), how: HOW, budget, runtime: systemRuntime });
 
 describe('retried append', () => {
   test('retried append: attempts of unknown outcome are followed by others of the same key, numbered (SPEC I9)', async () => {

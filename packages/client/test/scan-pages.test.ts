@@ -1,4 +1,5 @@
 import { encodeFrame, LIMITS, VERSION_HIGHEST, VERSION_LOWEST, type VersionRange } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { scanPages } from '../src/scan-pages.js';
 
@@ -30,7 +31,7 @@ test('scan: pages grow, and from the third on each is asked for before the one b
   const { asked, fetch } = served();
   const askedAtPage: number[] = [];
   let records = 0;
-  for await (const frames of scanPages(ALL, fetch)) {
+  for await (const frames of scanPages(systemRuntime, ALL, fetch)) {
     askedAtPage.push(asked.length);
     records += frames.length;
   }
@@ -43,7 +44,7 @@ test('scan: a limit is all that is asked for, and nothing is asked for a limit o
   for (const limit of [0, 1, 1500]) {
     const { asked, fetch } = served();
     let records = 0;
-    for await (const frames of scanPages({ ...ALL, limit }, fetch)) records += frames.length;
+    for await (const frames of scanPages(systemRuntime, { ...ALL, limit }, fetch)) records += frames.length;
     expect(records).toBe(limit);
     expect(asked.reduce((sum, range) => sum + range.limit, 0)).toBe(limit);
   }
@@ -51,7 +52,7 @@ test('scan: a limit is all that is asked for, and nothing is asked for a limit o
 
 test('scan: a page that was fetched ahead fails when it is read, and not before', async () => {
   const { asked, fetch } = served();
-  const pages = scanPages(ALL, async (range) => {
+  const pages = scanPages(systemRuntime, ALL, async (range) => {
     if (asked.length === 2) throw new Error('the third page is lost');
     return await fetch(range);
   });

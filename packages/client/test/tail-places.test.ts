@@ -1,6 +1,6 @@
 // Where a tail may go on without a gap.
 import { describe, expect, test } from 'vitest';
-import { lowWaterOf, type ReplicaEnd, TailPlaces } from '../src/tail-places.js';
+import { lowWaterOf, type ReplicaEnd, TailPlaces } from '../src/tail-cursor.js';
 
 const endOf = (storeId: string, arrival: number, how: Partial<ReplicaEnd> = {}): ReplicaEnd => ({
   end: { storeId, arrival, ordinal: 0 },

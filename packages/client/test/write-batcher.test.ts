@@ -1,12 +1,12 @@
 import { draftOf } from '@mendlog/core';
-import { timers } from '@mendlog/transport/timers';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { fakeTimersOf } from '../../transport/test/fake-timers.js';
 import type { NodePool } from '../src/node-pool.js';
 import { SeenCounters } from '../src/seen-counters.js';
 import { WriteBatcher } from '../src/write-batcher.js';
 
-const { useFakeTimers, useRealTimers } = fakeTimersOf(timers);
+const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 
 beforeEach(() => {
   useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setImmediate', 'performance'] });
@@ -30,7 +30,7 @@ class Nodes {
       this.#connections.set(partition, known);
       return known;
     };
-    return { pick, answered: () => {} } as unknown as NodePool;
+    return { runtime: systemRuntime, pick, answered: () => {} } as unknown as NodePool;
   }
 
   async answer(): Promise<void> {

@@ -20,7 +20,7 @@ export function majorityOf(replicationFactor: number): number {
 }
 
 /** The number of replicas that must answer a read. Throws TOO_FEW_NODES where there are not that many, BAD_REQUEST for ANY. */
-export function answersNeeded(level: WriteLevel, replicationFactor: number): number {
+export function responsesNeeded(level: WriteLevel, replicationFactor: number): number {
   if (level === 'ANY')
     throw new MendlogError('BAD_REQUEST', 'ANY is a level of writes: a read asks one replica at least');
   return needed(level, 'r', replicationFactor);

@@ -13,15 +13,6 @@ export {
   seesPartition,
 } from './access/grants.js';
 export { type TokenEntry, TokenSet, type TokenState } from './access/token-set.js';
-export { type AnsweredItems, answerItems, unreadItems } from './anti-entropy/answer-items.js';
-export {
-  answerSymbols,
-  type HeldQuestion,
-  type HeldRecords,
-  heldRecords,
-  type SymbolsAnswer,
-  type SymbolsQuestion,
-} from './anti-entropy/answer-symbols.js';
 export {
   Exchange,
   type ExchangedPartition,
@@ -51,19 +42,36 @@ export {
 } from './anti-entropy/job.js';
 export { JobList } from './anti-entropy/job-list.js';
 export {
-  missingStretches,
-  STRETCH_ROWS,
-  type StretchPage,
-  stretchPage,
-} from './anti-entropy/missing-stretches.js';
+  missingRanges,
+  RANGE_ROWS,
+  type StreamedPage,
+  streamedPage,
+} from './anti-entropy/missing-ranges.js';
+export {
+  checkSnapshots,
+  EMPTY_REPLICA,
+  isWhole,
+  type PartitionSnapshot,
+  partitionSnapshots,
+  replicaSummary,
+} from './anti-entropy/partition-snapshots.js';
+export { type ItemsResponse, serveItems, unreadItems } from './anti-entropy/serve-items.js';
+export {
+  type HeldRecords,
+  type HeldRequest,
+  heldRecords,
+  type SymbolsRequest,
+  type SymbolsResponse,
+  serveSymbols,
+} from './anti-entropy/serve-symbols.js';
 export type { SessionOptions } from './anti-entropy/session.js';
 export {
   AntiEntropySession,
+  type ReplicaSummary,
   rememberTheSame,
   type SessionOutcome,
   type SessionStep,
-  type SideSummary,
-  sidesAreEqual,
+  summariesAreEqual,
 } from './anti-entropy/session.js';
 export { SettledHeads } from './anti-entropy/settled-heads.js';
 export {
@@ -78,21 +86,8 @@ export {
   UnverifiedPartitions,
   VERIFIED_MAX,
 } from './anti-entropy/unverified-partitions.js';
-export {
-  checkWholes,
-  EMPTY_SIDE,
-  isWhole,
-  sideSummary,
-  type WholePartition,
-  wholePartitions,
-} from './anti-entropy/whole-partitions.js';
 export { type Backoff, backoffMs } from './backoff.js';
-export {
-  CatalogChange,
-  type ChangeOutcome,
-  type ChangeStep,
-  type EntryContent,
-} from './catalog/catalog-change.js';
+export { BoundedQueue, type QueueBounds, tooMany } from './bounded-queue.js';
 export {
   type CatalogEntry,
   type CatalogSlot,
@@ -102,6 +97,12 @@ export {
   type PartitionOptions,
   type ProposedEntry,
 } from './catalog/catalog-entry.js';
+export {
+  CatalogChange,
+  type ChangeOutcome,
+  type ChangeStep,
+  type EntryContent,
+} from './catalog/catalog-paxos.js';
 export type { CatalogBallots } from './catalog/catalog-state.js';
 export {
   type CatalogAcceptance,
@@ -129,14 +130,14 @@ export {
   type Retention,
   retentionCut,
 } from './catalog/retention.js';
-export { type RetentionStep, RetentionTurn } from './catalog/retention-turn.js';
+export { RetentionPass, type RetentionStep } from './catalog/retention-pass.js';
 export {
   CLOCKS_APART_MS,
   type ClockNote,
   type ClocksApart,
   ClusterClock,
 } from './clock/cluster-clock.js';
-export type { ClockReading } from './clock/sure-time.js';
+export type { ClockReading } from './clock/trusted-time.js';
 export {
   type ClusterLayout,
   isMadeGood,
@@ -149,39 +150,39 @@ export {
 export { packingOf } from './compressed-file.js';
 export {
   acknowledgementsNeeded,
-  answersNeeded,
   CONSISTENCY_LEVELS,
   type ConsistencyLevel,
   type Level,
   levelText,
   majorityOf,
+  responsesNeeded,
   WRITE_LEVELS,
   type WriteLevel,
 } from './consistency.js';
-export {
-  answerRangeQuestion,
-  digestsOf,
-  framesOf,
-  pagesOf,
-  type RangeStore,
-} from './coordination/answer-range-question.js';
 export { type Caller, callerGone, PATIENT } from './coordination/caller.js';
 export { Coordinator } from './coordination/coordinator.js';
-export { type HeadsQuestion, NO_VOTE } from './coordination/counter-round.js';
-export type { KeyAnswers, KeyAsk, KeyQuestion, KeyReadPorts } from './coordination/key-read-ports.js';
+export { type HeadsRequest, NO_VOTE } from './coordination/counter-round.js';
+export type { KeyAsk, KeyQuery, KeyReadPorts, KeyResponses } from './coordination/key-read-ports.js';
 export type { KeyOutcome, KeyReadRequest, ReadRepairMode } from './coordination/key-read-request.js';
-export { packKeyQuestions } from './coordination/pack-key-questions.js';
+export { packKeyQueries } from './coordination/pack-key-queries.js';
 export type {
-  AnsweredFrames,
-  RangeAnswer,
+  FramesResponse,
   RangeDigest,
   RangePage,
-  RangeQuestion,
-} from './coordination/range-questions.js';
+  RangeRequest,
+  RangeResponse,
+} from './coordination/range-messages.js';
 export type { RangeReadResult } from './coordination/range-read.js';
 export type { RangeAsk, RangeReadPorts } from './coordination/range-read-ports.js';
 export { type RangeReadRequest, RangeReads } from './coordination/range-reads.js';
 export type { RangeOutcome } from './coordination/range-task.js';
+export {
+  digestsOf,
+  framesOf,
+  pagesOf,
+  type RangeStore,
+  serveRangeRequest,
+} from './coordination/serve-range-request.js';
 export {
   refusedWrite,
   WRITE_ORDERS,
@@ -264,6 +265,7 @@ export { checkPartitionName, PARTITION_NAME_PATTERN } from './partition-name.js'
 export { type PreferenceList, preferenceList } from './placement.js';
 export { checkCursor } from './ports/arrival-cursor.js';
 export { ArrivalListeners } from './ports/arrival-listeners.js';
+export type { RecordSource } from './ports/record-source.js';
 export type {
   ApplyResult,
   ArrivalCursor,
@@ -273,7 +275,6 @@ export type {
   KeyHoldings,
   Page,
   PartitionSummary,
-  RecordSource,
   Store,
   StoredHintBatch,
   TailPage,
@@ -283,6 +284,14 @@ export type {
   TimeWindow,
   TombstoneTotals,
 } from './ports/store.js';
+export type {
+  ChangeTracking,
+  FingerprintSource,
+  IntegrityFinding,
+  IntegrityStep,
+  Placeholder,
+  StoreIntegrity,
+} from './ports/store-extensions.js';
 export {
   type AppendClaim,
   findAppendClaim,
@@ -327,9 +336,9 @@ export {
   packItems,
 } from './protocol/packed.js';
 export { packRecordItems, type RecordItem, unpackRecordItems } from './protocol/record-items.js';
-export { mergeListings, type RangeReadAnswer } from './quorum/range-read.js';
+export { mergeListings, type RangeReadResponse } from './quorum/range-read.js';
 export { doubtfulKeys, withoutSuperseded } from './quorum/superseded.js';
-export { type ReplicaAnswer, WriteQuorum, type WriteVerdict } from './quorum/write-quorum.js';
+export { type ReplicaResponse, WriteQuorum, type WriteVerdict } from './quorum/write-quorum.js';
 export { isUtf16, textOf } from './read-text.js';
 export {
   checkFrame,
@@ -363,10 +372,35 @@ export {
   putKey,
   type RecordKey,
 } from './record-key.js';
+export { COMPARED_PAGE_MAX, type ComparedPage } from './recovery/catch-up.js';
+export {
+  type ClusterClaim,
+  type ClusterIdentity,
+  type ClusterRelation,
+  clusterRelation,
+  FOUNDERS_MAX,
+  mergeIdentities,
+  UNDONE_MAX,
+} from './recovery/cluster-identity.js';
+export type { HandshakeRequest, HandshakeResponse, VoteNote } from './recovery/recovery-marker.js';
+export type { NoteOccasion } from './recovery/recovery-state.js';
+export {
+  type CompareWork,
+  type OpenSession,
+  type RecoveryPorts,
+  RecoveryState,
+} from './recovery/recovery-state.js';
+export {
+  hasPassed,
+  RUNS_MAX,
+  type SeenPositions,
+  type StorePosition,
+  type StoreRun,
+} from './recovery/store-history.js';
+export { RetryBudget } from './retry-budget.js';
 export { type SecretReadings, secretReadings } from './secret-readings.js';
 export { MemoryStore, type MemoryStoreOptions } from './storage/memory-store.js';
 export { codeOf, messageOf } from './thrown.js';
-export { TokenBudget } from './token-budget.js';
 export {
   compareVersionAt,
   compareVersions,
@@ -388,29 +422,3 @@ export {
   versionBefore,
   writeVersion,
 } from './version.js';
-export { COMPARED_PAGE_MAX, type ComparedPage } from './votes/catch-up.js';
-export {
-  type ClusterClaim,
-  type ClusterIdentity,
-  type ClusterRelation,
-  clusterRelation,
-  FOUNDERS_MAX,
-  mergeIdentities,
-  UNDONE_MAX,
-} from './votes/cluster-identity.js';
-export {
-  hasPassed,
-  RUNS_MAX,
-  type SeenPositions,
-  type StorePosition,
-  type StoreRun,
-} from './votes/store-history.js';
-export type { NoteOccasion } from './votes/store-votes.js';
-export {
-  type CompareWork,
-  type OpenSession,
-  StoreVotes,
-  type StoreVotesPorts,
-} from './votes/store-votes.js';
-export type { Greeting, VoteNote, Welcome } from './votes/vote-note.js';
-export { type LineBounds, tooMany, WaitingLine } from './waiting-line.js';

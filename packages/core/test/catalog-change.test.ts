@@ -1,7 +1,7 @@
 // How an entry of the catalog is chosen: nodes of which some do not answer, or come to an end in the middle.
 import { describe, expect, test } from 'vitest';
-import { CatalogChange, type ChangeOutcome, type ChangeStep } from '../src/catalog/catalog-change.js';
 import type { CatalogEntry, PartitionOptions } from '../src/catalog/catalog-entry.js';
+import { CatalogChange, type ChangeOutcome, type ChangeStep } from '../src/catalog/catalog-paxos.js';
 import { type CatalogAcceptance, type CatalogPromise, CatalogState } from '../src/catalog/catalog-state.js';
 import { version } from './bytes.js';
 import { oracleKernel } from './oracle-kernel.js';
@@ -33,7 +33,7 @@ class Nodes {
         kernel: oracleKernel,
         key,
         replicas: ({ replicationFactor = 3 }: PartitionOptions) => replicationFactor,
-        isPrimary: (_: string, replicas: number) => ids.slice(0, replicas).includes(node),
+        isReplica: (_: string, replicas: number) => ids.slice(0, replicas).includes(node),
         holdsAbove: (_: string, counter: number) => (this.heads.get(node) ?? 0) > counter,
       };
       this.states.set(node, new CatalogState(ports, []));
@@ -104,9 +104,9 @@ class Nodes {
         return change.content({ exists: true, options, floor: 0 });
       case 'acceptances': {
         const answers = new Map<string, CatalogAcceptance>();
-        const inForce = state.entry(P);
+        const committed = state.entry(P);
         for (const node of step.nodes.filter((one) => reached.includes(one))) {
-          if (inForce !== undefined) this.at(node).keep(this.at(node).learn([inForce]).slots);
+          if (committed !== undefined) this.at(node).keep(this.at(node).learn([committed]).slots);
           this.at(node).close(step.entry);
           const { answer, slots } = this.at(node).accept(step.entry);
           this.at(node).keep(slots);

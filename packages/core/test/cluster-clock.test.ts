@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { CLOCKS_APART_MS, ClusterClock } from '../src/clock/cluster-clock.js';
-import { SURE_PACE } from '../src/clock/sure-time.js';
+import { TRUSTED_PACE } from '../src/clock/trusted-time.js';
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
@@ -45,7 +45,7 @@ class Clocks {
 
   /** It knows of nothing but the time of which it was sure. */
   startAgain(i: number): void {
-    const sureMs = this.clocks[i]?.ownSureMs(this.reading(i));
+    const sureMs = this.clocks[i]?.ownTrustedMs(this.reading(i));
     const nodes = this.clocks.map((_, j) => `n${j + 1}`);
     this.clocks[i] = new ClusterClock({ self: `n${i + 1}`, nodes, sureMs }, this.reading(i));
   }
@@ -55,7 +55,7 @@ class Clocks {
     for (const [i, from] of this.clocks.entries()) {
       if (this.isDown[i]) continue;
       const reading = this.reading(i);
-      const note = { timeMs: reading.wallMs, sureMs: from.ownSureMs(reading) };
+      const note = { timeMs: reading.wallMs, sureMs: from.ownTrustedMs(reading) };
       for (const [j, to] of this.clocks.entries())
         if (j !== i && !this.isDown[j]) to.told(`n${i + 1}`, note, this.reading(j).elapsedMs);
     }
@@ -168,14 +168,14 @@ describe('cluster clock', () => {
       const jumped = new Clocks(Array(nodes).fill(0));
       jumped.aheadMs.fill(2 * DAY);
       jumped.pass(12_000);
-      for (const aheadMs of jumped.sure()) expect(aheadMs).toBeLessThan(SURE_PACE * 12_000);
+      for (const aheadMs of jumped.sure()) expect(aheadMs).toBeLessThan(TRUSTED_PACE * 12_000);
 
       const suspended = new Clocks(Array(nodes).fill(0));
       suspended.suspend(HOUR);
       suspended.beat();
       expect(suspended.stamps()).toEqual(Array(nodes).fill(0));
       expect(suspended.sure()).toEqual(Array(nodes).fill(-HOUR));
-      suspended.pass(HOUR / (SURE_PACE - 1) + BEAT_MS);
+      suspended.pass(HOUR / (TRUSTED_PACE - 1) + BEAT_MS);
       expect(suspended.sure()).toEqual(Array(nodes).fill(0));
     }
   });
@@ -189,7 +189,7 @@ describe('cluster clock', () => {
     again.told('n2', { timeMs, sureMs: timeMs }, elapsedMs);
     again.told('n3', { timeMs, sureMs: timeMs }, elapsedMs);
     again.beat(clocks.reading(0));
-    expect(again.ownSureMs(clocks.reading(0))).toBe(START);
+    expect(again.ownTrustedMs(clocks.reading(0))).toBe(START);
   });
 
   test('cluster clock: no record seems older than it is while one clock is wrong, whoever is away or starts again (n=3, random)', () => {
@@ -252,7 +252,7 @@ describe('cluster clock', () => {
           for (const sure of clocks.sure()) {
             for (const { stampMs, trueMs } of records) {
               const age = (sure ?? Number.NEGATIVE_INFINITY) + clocks.trueMs - stampMs;
-              expect(age).toBeLessThanOrEqual(SURE_PACE * (clocks.trueMs - trueMs) + CLOCKS_APART_MS);
+              expect(age).toBeLessThanOrEqual(TRUSTED_PACE * (clocks.trueMs - trueMs) + CLOCKS_APART_MS);
             }
           }
         }

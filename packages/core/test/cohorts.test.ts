@@ -20,8 +20,8 @@ const write = (partition: string, needed = 2): PendingWrite => ({
 
 test('cohorts: partitions on which a replica may have no vote are apart, each one for all of its writes', () => {
   const writes = ['p', 'x', 'q', 'y', 'x', 'p', 'x'].map((partition) => write(partition));
-  const votes = (partition: string, node: string) => node !== 'b' || !['x', 'y'].includes(partition);
-  const cohorts = cohortsOf([...writes, write('x', 3)], { self: 'a', votes });
+  const isInSyncOn = (partition: string, node: string) => node !== 'b' || !['x', 'y'].includes(partition);
+  const cohorts = cohortsOf([...writes, write('x', 3)], { self: 'a', isInSyncOn });
   const told = cohorts.map((cohort) => [
     cohort.writes.map(({ group }) => group.partition).join(''),
     cohort.quorum.needed,
@@ -37,5 +37,5 @@ test('cohorts: partitions on which a replica may have no vote are apart, each on
 
 test('cohorts: the order of the primaries makes no difference', () => {
   const other = { ...write('q'), primaries: ['c', 'a', 'b'] };
-  expect(cohortsOf([write('p'), other], { self: 'a', votes: () => true })).toHaveLength(1);
+  expect(cohortsOf([write('p'), other], { self: 'a', isInSyncOn: () => true })).toHaveLength(1);
 });

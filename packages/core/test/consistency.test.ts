@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import {
   acknowledgementsNeeded,
-  answersNeeded,
   CONSISTENCY_LEVELS,
   majorityOf,
+  responsesNeeded,
   WRITE_LEVELS,
 } from '../src/consistency.js';
 import { checkPartitionName } from '../src/partition-name.js';
@@ -12,7 +12,7 @@ test('consistency: answers needed of each level, or BAD_REQUEST (n=1 to 5)', () 
   const needed = (n: number) =>
     CONSISTENCY_LEVELS.map((level) => {
       try {
-        return answersNeeded(level, n);
+        return responsesNeeded(level, n);
       } catch (error) {
         expect(error).toMatchObject({ code: 'TOO_FEW_NODES' });
         return 'refused';
@@ -29,7 +29,7 @@ test('consistency: answers needed of each level, or BAD_REQUEST (n=1 to 5)', () 
 test('consistency: ANY is a level of writes, and needs one acknowledgement (n=1 to 5)', () => {
   for (let n = 1; n <= 5; n++) {
     expect(acknowledgementsNeeded('ANY', n)).toBe(1);
-    expect(() => answersNeeded('ANY', n)).toThrow(expect.objectContaining({ code: 'BAD_REQUEST' }));
+    expect(() => responsesNeeded('ANY', n)).toThrow(expect.objectContaining({ code: 'BAD_REQUEST' }));
   }
   expect([...WRITE_LEVELS]).toEqual(['ANY', ...CONSISTENCY_LEVELS]);
 });

@@ -7,12 +7,12 @@ import {
   type MovedPartition,
 } from '../src/anti-entropy/exchange.js';
 import {
-  checkWholes,
+  checkSnapshots,
   isWhole,
-  sideSummary,
-  type WholePartition,
-  wholePartitions,
-} from '../src/anti-entropy/whole-partitions.js';
+  type PartitionSnapshot,
+  partitionSnapshots,
+  replicaSummary,
+} from '../src/anti-entropy/partition-snapshots.js';
 import { LIMITS } from '../src/limits.js';
 import { packItems } from '../src/protocol/packed.js';
 import { encodeFrame } from '../src/record.js';
@@ -32,7 +32,7 @@ function holding(records: Readonly<Record<string, readonly Uint8Array[]>>): Memo
   return store;
 }
 
-function move(wholes: readonly WholePartition[], to: MemoryStore): boolean[] {
+function move(wholes: readonly PartitionSnapshot[], to: MemoryStore): boolean[] {
   return wholes.map(({ records, side }) => {
     const { trimmed, purged } = to.applyNow([records], [], { purgedTo: side.purgedTo });
     return trimmed.length + purged.length === 0;
@@ -58,7 +58,7 @@ async function run(
     switch (step.need) {
       case 'sides': {
         const of = (store: MemoryStore, names: readonly string[]) =>
-          names.map((name) => sideSummary(store, name));
+          names.map((name) => replicaSummary(store, name));
         step = exchange.sides(of(here, step.partitions), of(there, step.partitions));
         break;
       }
@@ -70,22 +70,22 @@ async function run(
         step = exchange.raised();
         break;
       case 'pull': {
-        const wholes = wholePartitions(there, step.partitions);
+        const wholes = partitionSnapshots(there, step.partitions);
         const taken = move(wholes, here);
         step = exchange.pulled(
           wholes.map((whole, i): MovedPartition => {
-            const side = sideSummary(here, whole.records.partition);
+            const side = replicaSummary(here, whole.records.partition);
             return { here: side, there: whole.side, isWhole: isWhole(whole) && taken[i] === true };
           }),
         );
         break;
       }
       case 'push': {
-        const wholes = wholePartitions(here, step.partitions);
+        const wholes = partitionSnapshots(here, step.partitions);
         const taken = move(wholes, there);
         step = exchange.pushed(
           wholes.map((whole, i): MovedPartition => {
-            const side = sideSummary(there, whole.records.partition);
+            const side = replicaSummary(there, whole.records.partition);
             return { here: whole.side, there: side, isWhole: isWhole(whole) && taken[i] === true };
           }),
         );
@@ -98,7 +98,8 @@ async function run(
 }
 
 const sameRoots = (stores: readonly MemoryStore[], partition: string) =>
-  new Set(stores.map((store) => Buffer.from(sideSummary(store, partition).root).toString('hex'))).size === 1;
+  new Set(stores.map((store) => Buffer.from(replicaSummary(store, partition).root).toString('hex'))).size ===
+  1;
 
 describe('exchange', () => {
   test('exchange: an empty store is filled with many partitions, and equal ones cost one comparison', async () => {
@@ -168,8 +169,8 @@ describe('exchange', () => {
     const exchange = new Exchange(['p']);
     const [empty, held] = [holding({}), holding({ p: frames(1, 3) })];
     expect(exchange.start().need).toBe('sides');
-    const there = sideSummary(held, 'p');
-    expect(exchange.sides([sideSummary(empty, 'p')], [there]).need).toBe('pull');
+    const there = replicaSummary(held, 'p');
+    expect(exchange.sides([replicaSummary(empty, 'p')], [there]).need).toBe('pull');
     const damaged = { records: packItems('p', frames(1, 2)), side: there };
     expect(isWhole(damaged)).toBe(false);
     const step = exchange.pulled([{ here: there, there, isWhole: isWhole(damaged) }]);
@@ -177,8 +178,8 @@ describe('exchange', () => {
   });
 
   test('exchange: answers about other partitions are refused', () => {
-    const side = sideSummary(holding({ p: frames(1, 3) }), 'p');
-    const none = sideSummary(holding({}), 'p');
+    const side = replicaSummary(holding({ p: frames(1, 3) }), 'p');
+    const none = replicaSummary(holding({}), 'p');
     const malformed = expect.objectContaining({ code: 'MALFORMED' });
     const asked = () => {
       const exchange = new Exchange(['p']);
@@ -192,9 +193,9 @@ describe('exchange', () => {
     pulling.sides([none], [side]);
     expect(() => pulling.pulled([])).toThrow(malformed);
     const whole = { records: packItems('p', []), side };
-    expect(() => checkWholes(['q'], [whole])).toThrow(malformed);
-    expect(() => checkWholes(['p'], [])).toThrow(malformed);
-    expect(() => checkWholes(['p'], [whole, whole])).toThrow(malformed);
-    expect(() => checkWholes(['p', 'q'], [whole])).not.toThrow();
+    expect(() => checkSnapshots(['q'], [whole])).toThrow(malformed);
+    expect(() => checkSnapshots(['p'], [])).toThrow(malformed);
+    expect(() => checkSnapshots(['p'], [whole, whole])).toThrow(malformed);
+    expect(() => checkSnapshots(['p', 'q'], [whole])).not.toThrow();
   });
 });

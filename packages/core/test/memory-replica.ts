@@ -1,17 +1,17 @@
 // A replica as sets of versions and tags, and a session between two of them, with everything that travels counted.
 import {
-  answerSymbols,
-  type HeldQuestion,
   type HeldRecords,
+  type HeldRequest,
   heldRecords,
-  type SymbolsAnswer,
-  type SymbolsQuestion,
-} from '../src/anti-entropy/answer-symbols.js';
+  type SymbolsRequest,
+  type SymbolsResponse,
+  serveSymbols,
+} from '../src/anti-entropy/serve-symbols.js';
 import {
   AntiEntropySession,
+  type ReplicaSummary,
   type SessionOutcome,
   type SessionStep,
-  type SideSummary,
 } from '../src/anti-entropy/session.js';
 import { INDEXED_ROW_BYTES, ROW_BYTES, TAG_BYTES } from '../src/digest/kernel.js';
 import { type IndexRange, rowIndexOf } from '../src/digest/layout.js';
@@ -58,7 +58,7 @@ export class MemoryReplica {
     return this.#records.get(formatVersion(version));
   }
 
-  root(): SideSummary {
+  root(): ReplicaSummary {
     return { root: sumOf(this.records), trimmedTo: this.#trimmedTo, purgedTo: this.#purgedTo };
   }
 
@@ -88,12 +88,12 @@ export class MemoryReplica {
     return this.records.find(({ version, tag }) => version.counter === counter && hasPrefix(tag, tagPrefix));
   }
 
-  held(question: Omit<HeldQuestion, 'partition'>): HeldRecords | undefined {
+  held(question: Omit<HeldRequest, 'partition'>): HeldRecords | undefined {
     return atOnce(heldRecords(this.#store, { partition: '', ...question }));
   }
 
-  symbols(question: Omit<SymbolsQuestion, 'partition'>): SymbolsAnswer | undefined {
-    return atOnce(answerSymbols(this.#store, oracleKernel, { partition: '', ...question }));
+  symbols(question: Omit<SymbolsRequest, 'partition'>): SymbolsResponse | undefined {
+    return atOnce(serveSymbols(this.#store, oracleKernel, { partition: '', ...question }));
   }
 
   get #store() {
@@ -192,7 +192,7 @@ export function runSession(here: MemoryReplica, there: Peer, options: { preview:
     bytes += answer.length;
     return answer;
   };
-  const summarised = (summary: SideSummary) => {
+  const summarised = (summary: ReplicaSummary) => {
     received(summary.root);
     return summary;
   };

@@ -1,6 +1,6 @@
 // Who has to agree before retention takes anything.
 import { describe, expect, test } from 'vitest';
-import { levelledWith, retentionPage } from '../src/catalog/retention-page.js';
+import { retentionPage, syncedWith } from '../src/catalog/retention-page.js';
 import type { PartitionSummary } from '../src/ports/store.js';
 import { encodeFrame } from '../src/record.js';
 import { utf8, version } from './bytes.js';
@@ -34,7 +34,7 @@ describe('retention', () => {
   ])(
     'retention: a leader trims when it is level with a majority (primaries=$primaries, voters=$voters)',
     ({ primaries, voters, others }) => {
-      expect(levelledWith(primaries, 'a', (nodeId) => voters.includes(nodeId))).toEqual(others);
+      expect(syncedWith(primaries, 'a', (nodeId) => voters.includes(nodeId))).toEqual(others);
     },
   );
 });

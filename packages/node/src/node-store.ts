@@ -6,52 +6,40 @@
  */
 
 import { type DigestKernel, MendlogError, type SecretReadings, type Store } from '@mendlog/core';
-import { keepTokens, tokensInFolder } from './access/kept-tokens.js';
-import type { CorruptionStore } from './anti-entropy/corrupt-records.js';
-import type { FingerprintSource } from './anti-entropy/fingerprint-check.js';
-import type { BackupOptions } from './backup/back-up-store.js';
-import type { BackupManifest } from './backup/manifest.js';
-import { connectionKey, longEnough } from './cluster-secret.js';
-import type { Log } from './log.js';
-import { chooseSecret } from './membership/choose-secret.js';
-import { expectSameCluster } from './membership/cluster-mismatch.js';
-import { keepTime, timeInFolder } from './membership/kept-time.js';
-import { NO_NOTES, type NodeNotes } from './node-notes.js';
-import type { NodeOptions } from './node-options.js';
-import type { IntegrityStep } from './storage/integrity/integrity-finding.js';
-import type { DiskTrouble } from './storage/lmdb/disk-watch.js';
+import { connectionKey, longEnough } from './common/cluster-secret.js';
+import type { DiskTrouble } from './common/disk-trouble.js';
+import type { Log } from './common/log.js';
+import type { NodeOptions } from './config/node-options.js';
+import { checkStoreTags } from './custom-engine-check.js';
+import { NO_NOTES, type NodeNotes } from './replication/ports/node-metadata.js';
+import type { StoragePorts } from './replication/ports/ports.js';
+import { chooseSecret } from './startup/choose-secret.js';
+import { expectSameCluster } from './startup/cluster-probe.js';
+import type { BackupOptions } from './storage/backup/create-backup.js';
+import type { BackupManifest } from './storage/backup/manifest.js';
+import { keepTime, timeInFolder } from './storage/data-folder/clock-file.js';
+import { keepTokens, tokensInFolder } from './storage/data-folder/tokens-file.js';
 import { openStore } from './storage/open-store.js';
-import type { StoreLineage } from './storage/store-lineage.js';
-import { checkStoreTags } from './store-tags.js';
 
-interface StoreDisk extends CorruptionStore {
+interface StoreDisk {
   readonly isIndexCorrupt: boolean;
   /** Why it refuses writes; undefined while it takes them. */
   readonly diskTrouble: DiskTrouble | undefined;
   /** Bytes that are flushed and not indexed yet. */
   readonly indexLagBytes: number;
-  checkSteps(): Iterator<IntegrityStep>;
 
   backup(folder: string, options?: BackupOptions): Promise<BackupManifest>;
 }
 
-export interface NodeStore {
-  readonly store: Store;
+export interface NodeStore extends StoragePorts {
   readonly disk: StoreDisk;
-  /** As LmdbStore's; an engine of the caller's cannot tell. */
-  readonly takeChanged?: () => string[];
-  readonly fingerprints?: FingerprintSource;
-  readonly lineage?: StoreLineage;
-  readonly notes: NodeNotes;
-  /** Where the records are, for people. */
-  readonly place: string;
   /** The reading of the cluster secret that its tags are keyed with. */
   readonly secret: Uint8Array;
   /** To be called when nothing of the node uses it any more. */
   close(): Promise<void>;
 }
 
-interface Circumstances {
+export interface StorageContext {
   readonly kernel: DigestKernel;
   readonly secrets: SecretReadings;
   readonly peerUrls: readonly string[];
@@ -61,7 +49,7 @@ interface Circumstances {
 }
 
 /** Rejects with BAD_CONFIG, and with what opening a data folder throws. */
-export async function openNodeStore(options: NodeOptions, found: Circumstances): Promise<NodeStore> {
+export async function openNodeStore(options: NodeOptions, found: StorageContext): Promise<NodeStore> {
   const { store, dataDir } = options;
   if (store !== undefined) return givenStore(store, options, found);
   if (dataDir !== undefined) return await storeInFolder(dataDir, options, found);
@@ -74,7 +62,7 @@ export async function openNodeStore(options: NodeOptions, found: Circumstances):
 async function storeInFolder(
   dataDir: string,
   { id, recover }: NodeOptions,
-  { kernel, secrets, peerUrls, address, log }: Circumstances,
+  { kernel, secrets, peerUrls, address, log }: StorageContext,
 ): Promise<NodeStore> {
   const secret = await chooseSecret({ dataDir, peerUrls }, { kernel, secrets });
   await expectSameCluster(dataDir, peerUrls, connectionKey(kernel, secret));
@@ -108,33 +96,16 @@ async function storeInFolder(
     await store.indexed().catch(() => undefined);
     await store.close();
   };
-  const takeChanged = () => store.takeChanged();
-  const { fingerprints, lineage } = store;
-  return {
-    store,
-    disk: store,
-    takeChanged,
-    fingerprints,
-    lineage,
-    notes,
-    place: dataDir,
-    secret,
-    close,
-  };
+  return { store, disk: store, lineage: store.lineage, notes, place: dataDir, secret, close };
 }
 
 /** Which node has a store that was given. */
 const owners = new WeakMap<Store, string>();
 
-const NO_DISK: StoreDisk = {
+export const NO_DISK: StoreDisk = {
   diskTrouble: undefined,
   indexLagBytes: 0,
-  checkSteps: () => [].values(),
-  damaged: () => [],
   isIndexCorrupt: false,
-  rememberDamaged: async () => {},
-  placeholders: () => [],
-  applyPlaceholders: async () => {},
   backup: async () => {
     throw new MendlogError(
       'BAD_CONFIG',
@@ -146,7 +117,7 @@ const NO_DISK: StoreDisk = {
 function givenStore(
   store: Store,
   { id, notes = NO_NOTES }: NodeOptions,
-  { kernel, secrets, log }: Circumstances,
+  { kernel, secrets, log }: StorageContext,
 ): NodeStore {
   const owner = owners.get(store);
   if (owner !== undefined)

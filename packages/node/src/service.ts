@@ -1,20 +1,20 @@
 /** A node as a program finds it that embeds it: the calls that others make over the network, as plain functions. */
 import type { PartitionOptions } from '@mendlog/core';
-import type { NodeAnswers } from './api/answer-table.js';
-import type { Answers } from './calls/answers.js';
 import type { Health, Layout, Summary } from './calls/cluster/procedures.js';
+import type { NodeHandlers } from './calls/handler-table.js';
 import type { HintStats, HintsPage } from './calls/hints/procedures.js';
 import type { Jobs, JobsQuery, Preview, Trigger } from './calls/jobs/procedures.js';
 import type { merkle } from './calls/merkle/procedures.js';
 import type { Partitions } from './calls/partitions/procedures.js';
-import type { peer } from './calls/peer/procedures.js';
-import type { PartitionDetails } from './catalog/partition-details.js';
-import type { MerkleBuild, MerkleComparison } from './merkle/comparison.js';
-import type { RecordService } from './record-service.js';
-import { LOCAL_CALLER } from './request-caller.js';
+import type { Handlers } from './replication/protocol/handler-types.js';
+import type { MerkleBuild, MerkleComparison } from './replication/protocol/merkle-messages.js';
+import type { PartitionDetails } from './replication/protocol/partition-details.js';
+import type { peer } from './replication/protocol/peer-procedures.js';
+import type { RecordService } from './replication/protocol/record-service.js';
+import { LOCAL_CALLER } from './replication/protocol/request-caller.js';
 
 /** What a node does for its peers. */
-export type PeerService = Answers<typeof peer>;
+export type PeerService = Handlers<typeof peer>;
 
 interface Page {
   readonly limit: number;
@@ -37,7 +37,7 @@ export interface Service extends RecordService {
 
   merkleBuild(partition: string, nodeUrl: string): Promise<MerkleBuild>;
   merkleCompare(partition: string, node1Url: string, node2Url: string): Promise<MerkleComparison>;
-  merkleHealth(): Promise<Awaited<ReturnType<Answers<typeof merkle>['health']>>>;
+  merkleHealth(): Promise<Awaited<ReturnType<Handlers<typeof merkle>['health']>>>;
 
   hintStats(): Promise<HintStats>;
   hintsPending(page: Page): Promise<HintsPage>;
@@ -53,7 +53,7 @@ export interface Service extends RecordService {
 
 export function serviceOf(
   records: RecordService,
-  { cluster, partitions, merkle, hints, antiEntropy }: NodeAnswers,
+  { cluster, partitions, merkle, hints, antiEntropy }: NodeHandlers,
 ): Service {
   const caller = LOCAL_CALLER;
   return {

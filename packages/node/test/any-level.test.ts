@@ -1,7 +1,7 @@
 // Writes at ANY: while no primary can be reached, whoever takes one keeps it for them, and they get it when they return.
 import { decodeFrame, LIMITS, preferenceList, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
 import { describe, expect, test } from 'vitest';
-import { silentLog } from '../src/log.js';
+import { silentLog } from '../src/common/log.js';
 import { eventually } from './eventually.js';
 import { draftsOf } from './records.js';
 import { spoilFrame } from './spoil-frame.js';

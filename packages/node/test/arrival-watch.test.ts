@@ -1,7 +1,7 @@
 // Where a reader of one partition stands: it waits without a read, and misses nothing.
 import { MemoryStore, packItems } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import { ArrivalWatch } from '../src/tail/arrival-watch.js';
+import { ArrivalWatch } from '../src/replication/tails/arrival-watch.js';
 import { frame } from './records.js';
 import { kernel, tagKeyOf } from './test-store.js';
 

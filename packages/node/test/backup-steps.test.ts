@@ -6,7 +6,7 @@ import { MemoryStore } from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
 import { open } from 'lmdb';
 import { expect, test } from 'vitest';
-import { backUpStore } from '../src/backup/back-up-store.js';
+import { backUpStore } from '../src/storage/backup/create-backup.js';
 import { IndexFollower } from '../src/storage/index/index-follower.js';
 import { arrivalOfKey } from '../src/storage/index/table-keys.js';
 import { VersionIndex } from '../src/storage/index/version-index.js';

@@ -38,12 +38,12 @@ class Busy {
     await Promise.all(this.#loops);
   }
 
-  get #goesOn(): boolean {
+  get #continues(): boolean {
     return !this.#stops.signal.aborted;
   }
 
   async #append(): Promise<void> {
-    while (this.#goesOn) {
+    while (this.#continues) {
       const first = this.head + 1;
       this.head += 64;
       const frames = counters(first, this.head).map((counter) => frame(counter, `${counter} `.repeat(40)));
@@ -54,12 +54,12 @@ class Busy {
   }
 
   async #supersede(): Promise<void> {
-    for (let counter = 1; this.#goesOn; counter++)
+    for (let counter = 1; this.#continues; counter++)
       await this.#store.apply([groupOf('keys', [keyed(counter, `k${counter % 7}`, 'v'.repeat(2000))])], []);
   }
 
   async #trim(): Promise<void> {
-    while (this.#goesOn) {
+    while (this.#continues) {
       await delay(20);
       this.trimmedTo = Math.max(0, this.head - 4000);
       if (this.trimmedTo > 0) await this.#store.trim('log', this.trimmedTo);

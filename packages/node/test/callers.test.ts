@@ -1,4 +1,5 @@
 // Who waits for a call travels with it, hop by hop: whatever way it came, the coordinator learns that nobody does any more.
+
 import { once } from 'node:events';
 import { request } from 'node:http';
 import {
@@ -12,14 +13,15 @@ import {
   refusedWrite,
 } from '@mendlog/core';
 import { Connection } from '@mendlog/transport/connection';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { createTRPCClient, httpLink } from '@trpc/client';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import type { AppRouter, NodeCalls } from '../src/calls/all-calls.js';
-import { NodeCoordinator } from '../src/coordinator/node-coordinator.js';
 import { createGateway, type Gateway } from '../src/gateway/gateway.js';
 import { createNode, type MendlogNode } from '../src/node.js';
-import { abandonmentOf, RequestCaller } from '../src/request-caller.js';
+import { NodeCoordinator } from '../src/replication/coordinator/node-coordinator.js';
+import { abandonmentOf, RequestCaller } from '../src/replication/protocol/request-caller.js';
 import { eventually } from './eventually.js';
 import { TestCluster } from './test-cluster.js';
 
@@ -101,7 +103,13 @@ const WAYS: readonly [way: string, call: Way][] = [
     'another node',
     async () => {
       const controller = new AbortController();
-      void other.service.write([group()], {}, new RequestCaller(abandonmentOf(controller.signal)));
+      void other.service.write(
+        [group()],
+        {},
+        new RequestCaller(abandonmentOf(controller.signal), Number.POSITIVE_INFINITY, {
+          clock: systemRuntime,
+        }),
+      );
       return () => controller.abort();
     },
   ],
@@ -204,7 +212,9 @@ describe('callers', () => {
     ['by another node', () => other],
   ])('callers: nothing is written for a caller that has gone (to be coordinated %s)', async (_, nodeOf) => {
     const before = (await node.service.partition(partition).catch(() => undefined))?.records ?? 0;
-    const caller = new RequestCaller(abandonmentOf(AbortSignal.abort()));
+    const caller = new RequestCaller(abandonmentOf(AbortSignal.abort()), Number.POSITIVE_INFINITY, {
+      clock: systemRuntime,
+    });
     const gone = { ok: false, error: { code: 'REQUEST_TIMEOUT' } };
     expect(await nodeOf().service.write([group()], {}, caller)).toMatchObject([gone]);
     expect(await nodeOf().service.write([group()], {})).toMatchObject([{ ok: true }]);

@@ -7,7 +7,7 @@ import {
   MendlogError,
   type PartitionOptions,
   packItems,
-  packKeyQuestions,
+  packKeyQueries,
   putKey,
   toMendlogError,
   unpackKeyStates,
@@ -180,7 +180,7 @@ describe('catalog: coordinators that are behind', () => {
     await append(service, 'line');
     await cluster.converged();
     const ranges = [{ from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 10 }];
-    const key = packKeyQuestions([{ partition: P, key: putKey('colour') }]);
+    const key = packKeyQueries([{ partition: P, key: putKey('colour') }]);
     const frame = encodeFrame({ version: version(7), timeMs: 1, value: Buffer.from('another line') });
     for (const id of cluster.ids) {
       const ask = (replicas: number) =>

@@ -1,6 +1,8 @@
 // What the console shows of replicas, without a look at any record.
+
 import { expect, test } from 'vitest';
-import { type Held, ReplicaTable } from '../src/membership/compare-replicas.js';
+import { ReplicaTable } from '../src/calls/cluster/replica-table.js';
+import type { Held } from '../src/replication/protocol/node-status.js';
 
 const of = (partitionId: string, records: number, root = `${records}`) => ({ partitionId, records, root });
 

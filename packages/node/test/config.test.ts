@@ -3,7 +3,9 @@ import { readFileSync } from 'node:fs';
 import { nearestName } from '@mendlog/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { jsonFaultOf } from '../src/config/json-fault.js';
+import { duplicateKeyOf } from '../src/common/json-duplicate-key.js';
+import { jsonSyntaxError } from '../src/common/json-syntax-error.js';
+import { withDefaults } from '../src/common/with-defaults.js';
 import { gatewayOptionsOf, nodeOptionsOf } from '../src/config/options.js';
 import {
   mergeSettings,
@@ -12,9 +14,7 @@ import {
   settingsOfOptions,
   variableOf,
 } from '../src/config/read-config.js';
-import { repeatedKeyOf } from '../src/config/repeated-key.js';
 import { factsOf, SETTING_KEYS } from '../src/config/settings.js';
-import { withDefaults } from '../src/config/with-defaults.js';
 
 const file = (content: unknown) => settingsOfFile(JSON.stringify(content), 'mendlog.json');
 const badConfig = (message: string | RegExp) =>
@@ -284,7 +284,7 @@ describe('config', () => {
   test('config: JSON that was written by a program has no fault (random content)', () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.constantFrom(0, 2), (value, indent) => {
-        expect(jsonFaultOf(JSON.stringify(value, null, indent))).toBeUndefined();
+        expect(jsonSyntaxError(JSON.stringify(value, null, indent))).toBeUndefined();
       }),
     );
   });
@@ -295,7 +295,7 @@ describe('config', () => {
   });
 
   test('config: no key stands twice in JSON that was written by a program (random content)', () => {
-    fc.assert(fc.property(fc.jsonValue(), (value) => repeatedKeyOf(JSON.stringify(value)) === undefined));
+    fc.assert(fc.property(fc.jsonValue(), (value) => duplicateKeyOf(JSON.stringify(value)) === undefined));
   });
 
   test('config: the secret, the log level and what is not ours are no settings', () => {

@@ -54,7 +54,7 @@ test.each([
 ])('faults of a node: %s (%s)', async (reason, _, bytes) => {
   await sendRaw(node.url, bytes);
   await told(reason);
-  await neighbour.goesOn();
+  await neighbour.continues();
 });
 
 test('faults of a node: wrong-secret (a token that is none)', async () => {
@@ -66,7 +66,7 @@ test('faults of a node: wrong-secret (a token that is none)', async () => {
   );
   connection.close();
   await told('wrong-secret');
-  await neighbour.goesOn();
+  await neighbour.continues();
 });
 
 test('faults of a node: wrong-secret (a peer with another secret says so once)', async () => {
@@ -80,7 +80,7 @@ test('faults of a node: wrong-secret (a peer with another secret says so once)',
   expect(new Set(complaints)).toEqual(new Set(['a peer refuses this node: their secrets differ']));
   expect(complaints).toHaveLength(1);
   await told('wrong-secret');
-  await neighbour.goesOn();
+  await neighbour.continues();
 });
 
 function temporaryNode() {

@@ -1,7 +1,7 @@
 // An app that is bundled into one file has no files of the console beside it.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { expect, test, vi } from 'vitest';
-import { answerConsole } from '../src/api/console-page.js';
+import { serveConsole } from '../src/api/console-page.js';
 
 vi.mock('node:fs', () => ({
   readFileSync() {
@@ -11,5 +11,5 @@ vi.mock('node:fs', () => ({
 
 test('console: where its files are missing, nothing is thrown and the request is left to the others', () => {
   const request = { method: 'GET', url: '/', headers: { accept: 'text/html' } } as unknown as IncomingMessage;
-  expect(answerConsole(request, {} as ServerResponse)).toBe(false);
+  expect(serveConsole(request, {} as ServerResponse)).toBe(false);
 });

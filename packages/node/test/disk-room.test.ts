@@ -1,9 +1,9 @@
-import { timers } from '@mendlog/transport/timers';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { fakeTimersOf } from '../../transport/test/fake-timers.js';
 import { DiskRoom } from '../src/storage/disk-room.js';
 
-const { useFakeTimers, useRealTimers } = fakeTimersOf(timers);
+const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 
 const KIB = 1024;
 const GIB = 1024 ** 3;

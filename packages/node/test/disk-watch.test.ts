@@ -1,10 +1,11 @@
 import { MendlogError } from '@mendlog/core';
-import { timers } from '@mendlog/transport/timers';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { fakeTimersOf } from '../../transport/test/fake-timers.js';
-import { type DiskTrouble, DiskWatch } from '../src/storage/lmdb/disk-watch.js';
+import type { DiskTrouble } from '../src/common/disk-trouble.js';
+import { DiskWatch } from '../src/storage/lmdb/disk-watch.js';
 
-const { useFakeTimers, useRealTimers } = fakeTimersOf(timers);
+const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 
 beforeEach(() => {
   useFakeTimers();

@@ -144,7 +144,7 @@ test.each<[what: string, bytes: string | Uint8Array, status: number, code: strin
   expect(answer.status, answer.text.slice(0, 500)).toBe(status);
   expect(problemIn(answer)).toMatchObject({ status, code, type: `urn:mendlog:error:${code}` });
   expect(answer.text).not.toMatch(/\bat .*\.js/);
-  await neighbour.goesOn();
+  await neighbour.continues();
 });
 
 test('garbage on HTTP: a wrong method is told the right ones', async () => {
@@ -184,7 +184,7 @@ test.each<[what: string, bytes: string | Uint8Array]>([
 ])('garbage on HTTP: a sender that stalls is cut: %s', async (_what, bytes) => {
   const answer = await sendRaw(node.url, bytes);
   expect([408, 400, undefined], answer.text).toContain(answer.status);
-  await neighbour.goesOn();
+  await neighbour.continues();
 });
 
 const seed = Number(process.env.MENDLOG_TEST_SEED ?? Math.floor(Math.random() * 2 ** 31));
@@ -202,7 +202,7 @@ test(`garbage on HTTP: random bytes (rounds=100, MENDLOG_TEST_SEED=${seed})`, as
     if (answer.status !== undefined) expect(String(answer.status), `round ${round}`).toMatch(/^4/);
     else expect(answer.text, `round ${round}`).toBe('');
   }
-  await neighbour.goesOn();
+  await neighbour.continues();
 });
 
 test.each<[what: string, path: string, init: RequestInit, status: number]>([
@@ -228,5 +228,5 @@ test.each<[what: string, path: string, init: RequestInit, status: number]>([
   const text = await response.text();
   expect(response.status, text).toBe(status);
   expect(text).not.toMatch(/\bat .*\.js|stack/);
-  await neighbour.goesOn();
+  await neighbour.continues();
 });

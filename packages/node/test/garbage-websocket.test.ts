@@ -76,7 +76,7 @@ test.each<[what: string, message: string | Uint8Array, closedWith: readonly numb
 ])('garbage on the binary WebSocket: %s closes it', async (_what, message, closedWith) => {
   const reaction = await reactionTo('/trpc/binary', [message], SUBPROTOCOL);
   expect(closedWith).toContain(reaction.closedWith);
-  await neighbour.goesOn();
+  await neighbour.continues();
 });
 
 test.each<[what: string, path: string, input: unknown, code: string]>([
@@ -89,7 +89,7 @@ test.each<[what: string, path: string, input: unknown, code: string]>([
 ])('garbage on the binary WebSocket: %s is refused', async (_what, path, input, code) => {
   const { answer } = await reactionTo('/trpc/binary', [packr.pack([7, 1, path, input, 1000])], SUBPROTOCOL);
   expect(answer === undefined ? undefined : packr.unpack(answer)).toMatchObject([7, 1, { code }]);
-  await neighbour.goesOn();
+  await neighbour.continues();
 });
 
 test.each<[what: string, packed: Uint8Array]>([
@@ -109,7 +109,7 @@ test.each<[what: string, packed: Uint8Array]>([
     [7, 1, { code: 'BAD_REQUEST' }],
     [7, 0, { counters: [], acks: [], origins: [], originOf: [], levels: [], levelOf: [], refused: [] }],
   ]).toContainEqual(withCodeAlone(unpacked));
-  await neighbour.goesOn();
+  await neighbour.continues();
 });
 
 function withCodeAlone(answer: unknown): unknown {
@@ -134,7 +134,7 @@ test(`garbage on the binary WebSocket: random messages (rounds=200, MENDLOG_TEST
     if (answer === undefined) expect(closedWith, `round ${round}`).toBe(1007);
     else expect(JSON.stringify(packr.unpack(answer)), `round ${round}`).not.toContain('INTERNAL');
   }
-  await neighbour.goesOn();
+  await neighbour.continues();
 });
 
 /** The bytes with three of them changed. */
@@ -154,7 +154,7 @@ test.each<[what: string, path: string, protocol: string, status: number]>([
     rawRequest(`GET ${path}`, { ...headers, 'sec-websocket-version': '13' }),
   );
   expect(answer.status, answer.text).toBe(status);
-  await neighbour.goesOn();
+  await neighbour.continues();
 });
 
 test('garbage on a WebSocket: bytes that are no frames end the connection', async () => {
@@ -167,7 +167,7 @@ test('garbage on a WebSocket: bytes that are no frames end the connection', asyn
   });
   const answer = await sendRaw(node.url, Buffer.concat([handshake, Buffer.alloc(1000, 0xff)]));
   expect(answer.status, answer.text).toBe(101);
-  await neighbour.goesOn();
+  await neighbour.continues();
 });
 
 test.each([
@@ -181,5 +181,5 @@ test.each([
     expect(text).toContain('"error"');
     expect(text).not.toMatch(/\bat .*\.js/);
   }
-  await neighbour.goesOn();
+  await neighbour.continues();
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { healthOf } from '../src/membership/health.js';
-import type { NodeTotals } from '../src/membership/node-totals.js';
+import { healthOf } from '../src/calls/cluster/health.js';
+import type { NodeTotals } from '../src/replication/protocol/node-status.js';
 
 const TOTALS: NodeTotals = { partitions: 1, records: 2 };
 const NEW: NodeTotals = { ...TOTALS, withoutVote: { partitions: 1, first: ['p'], waitsFor: ['n2'] } };

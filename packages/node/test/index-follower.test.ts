@@ -1,12 +1,12 @@
 // When the index begins a step, with timers that never fire by themselves.
-import { timers } from '@mendlog/transport/timers';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fakeTimersOf } from '../../transport/test/fake-timers.js';
 import { counters, frame, groupOf } from './records.js';
 import { temporaryFolder } from './temporary-folder.js';
 import { openStore } from './test-store.js';
 
-const { useFakeTimers, useRealTimers } = fakeTimersOf(timers);
+const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 
 const TURNS_MAX = 100_000;
 /** In which a step that does not wait is long over. */

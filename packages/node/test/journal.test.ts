@@ -1,8 +1,9 @@
 // Small commits are acknowledged when the journal has them: they outlive a crash, and a loss is told.
+
 import { existsSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Store } from '@mendlog/core';
-import { timers } from '@mendlog/transport/timers';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { readMeta } from '../src/storage/data-folder/meta.js';
 import { Journal, REST_MS } from '../src/storage/journal/journal.js';
@@ -71,8 +72,8 @@ function failNextWrite(then = () => {}): void {
 }
 
 function passRest(): void {
-  const { now } = timers;
-  vi.spyOn(timers, 'now').mockImplementation(() => now() + REST_MS);
+  const { now } = systemRuntime;
+  vi.spyOn(systemRuntime, 'now').mockImplementation(() => now() + REST_MS);
 }
 
 describe('journal', () => {
@@ -271,9 +272,9 @@ describe('journal', () => {
     for (const commits of [10, 250, 10, 60]) {
       for (let left = commits + draw(20); left > 0; left--) await next();
       const acknowledged = frames.length + 1;
-      const underWay = [next(), next(), next(), next()];
-      await underWay[0];
-      await Promise.all([opened.crash(), ...underWay]);
+      const inFlight = [next(), next(), next(), next()];
+      await inFlight[0];
+      await Promise.all([opened.crash(), ...inFlight]);
       expect(opened.store.head('orders')).toBeGreaterThanOrEqual(acknowledged);
       frames.length = opened.store.head('orders');
       expectDigestsOf(opened.store, 'orders', frames);

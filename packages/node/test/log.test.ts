@@ -1,7 +1,7 @@
 // Loggers that an app hands in: the facts of a line arrive, whichever order the logger has.
 import { pino } from 'pino';
 import { expect, test } from 'vitest';
-import { logOf } from '../src/log.js';
+import { logOf } from '../src/common/log.js';
 
 test('log: pino as it is gets the facts of a line, and its message', () => {
   const lines: string[] = [];

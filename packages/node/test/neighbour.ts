@@ -27,7 +27,7 @@ export class Neighbour {
   }
 
   /** Resolves when it has made another call since. */
-  async goesOn(): Promise<void> {
+  async continues(): Promise<void> {
     const before = this.#calls;
     await eventually(
       { for: 'another call of the neighbour' },

@@ -1,8 +1,10 @@
 // A node's coordinator without its node: what is under way ends, also when the node closes meanwhile.
+
 import { encodeDraft, MemoryStore, MendlogError, packItems } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { describe, expect, test } from 'vitest';
-import { NodeCoordinator } from '../src/coordinator/node-coordinator.js';
-import { silentLog } from '../src/log.js';
+import { silentLog } from '../src/common/log.js';
+import { NodeCoordinator } from '../src/replication/coordinator/node-coordinator.js';
 import { version } from './records.js';
 import { kernel, tagKeyOf } from './test-store.js';
 
@@ -20,9 +22,10 @@ function coordinatorOf({ onConnect = () => {} }: { onConnect?: () => void } = {}
         throw new MendlogError('UNREACHABLE', 'the peer has died');
       },
     },
-    votes: { votes: () => true, votesHere: () => true },
-    placement: { primaries: () => PRIMARIES, replicasCounted: () => 0, counted: () => 0 },
-    hints: { keep: async () => {}, takeRoom() {}, giveRoom() {}, noteStored() {} },
+    runtime: systemRuntime,
+    recovery: { isInSyncOn: () => true, isInSyncHere: () => true },
+    placement: { replicaSet: () => PRIMARIES, replicasCounted: () => 0, counted: () => 0 },
+    hints: { keep: async () => {}, reserve() {}, release() {}, noteStored() {} },
     metrics: { wrote() {}, read() {}, readRepair() {} },
     log: silentLog,
     incarnation: version(1, 9).origin,

@@ -2,8 +2,8 @@
 import { bytesCodec, createClient, type Partition } from '@mendlog/client';
 import { LIMITS, MendlogError, refusedWrite, toMendlogError, type WriteOutcome } from '@mendlog/core';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
-import { NodeCoordinator } from '../src/coordinator/node-coordinator.js';
 import { createNode, type MendlogNode } from '../src/node.js';
+import { NodeCoordinator } from '../src/replication/coordinator/node-coordinator.js';
 import { eventually } from './eventually.js';
 import { version } from './records.js';
 import { temporaryFolder } from './temporary-folder.js';
@@ -11,7 +11,7 @@ import { temporaryFolder } from './temporary-folder.js';
 const VALUE = Buffer.from('x');
 const ONCE = { idempotent: false } as const;
 /** As many requests of a client as may be under way to one node. */
-const UNDER_WAY_MAX = 16;
+const IN_FLIGHT_MAX = 16;
 
 const folder = temporaryFolder();
 let node: MendlogNode;
@@ -86,8 +86,8 @@ describe('overload', () => {
     await using client = createClient({ nodes: [node.url], timeoutMs: 8000 });
     const partition = client.partition('p', { codec: bytesCodec });
     const calls = await callUntilRefused(partition);
-    expect(state.requests).toBe(UNDER_WAY_MAX);
-    expect(calls.length).toBeGreaterThan(UNDER_WAY_MAX);
+    expect(state.requests).toBe(IN_FLIGHT_MAX);
+    expect(calls.length).toBeGreaterThan(IN_FLIGHT_MAX);
     state.letGo();
     expect(new Set(await Promise.all(calls))).toEqual(new Set(['done']));
     await partition.append(VALUE, ONCE);
@@ -99,7 +99,7 @@ describe('overload', () => {
     const partition = client.partition('p', { codec: bytesCodec });
     // A request each, called in one turn: no answer makes room for more than may be under way.
     const value = new Uint8Array(LIMITS.batchBytesTarget);
-    const calls = Array.from({ length: 4 * UNDER_WAY_MAX }, () => partition.append(value, ONCE));
+    const calls = Array.from({ length: 4 * IN_FLIGHT_MAX }, () => partition.append(value, ONCE));
     const ended = await Promise.allSettled(calls);
     const codes = ended.map((call) => (call.status === 'rejected' ? toMendlogError(call.reason).code : ''));
     const [sent, unsent] = ['CONNECTION_LOST', 'REQUEST_TIMEOUT'].map(

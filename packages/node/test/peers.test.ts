@@ -1,11 +1,13 @@
 // Who is alive, as one process sees it.
+
 import { LIMITS } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret, peerToken } from '@mendlog/node';
 import { Connection } from '@mendlog/transport/connection';
 import { pskOf } from '@mendlog/transport/psk';
+import { systemNetwork } from '@mendlog/transport/websocket';
 import { expect, test } from 'vitest';
-import { Peers } from '../src/membership/peers.js';
+import { Peers } from '../src/replication/membership/peer-liveness.js';
 import { eventually } from './eventually.js';
 import { TestCluster } from './test-cluster.js';
 
@@ -16,6 +18,7 @@ test('peers: who stood still itself takes nobody for dead when it goes on (n=1)'
   const lines: string[] = [];
   const log = { debug() {}, info: (line: string) => void lines.push(line), warn() {} };
   const peers = new Peers({
+    ...systemNetwork,
     self: '',
     nodes: new Map([['n1', cluster.urlOf('n1')]]),
     token: peerToken(loadKernel(), secret),

@@ -1,6 +1,6 @@
 import { preferenceList } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import { Placement } from '../src/membership/placement.js';
+import { Placement } from '../src/replication/membership/placement.js';
 
 const NODES = ['n1', 'n2', 'n3', 'n4'];
 const PARTITIONS = Array.from({ length: 200 }, (_, i) => `p${i}`);
@@ -18,14 +18,14 @@ test('placement: primaries are a prefix of the preference list, as long as the p
       NODES,
       Math.min(factors.get(partition) ?? 3, NODES.length),
     );
-    expect(placement.primaries(partition)).toEqual(primaries);
+    expect(placement.replicaSet(partition)).toEqual(primaries);
   }
   factors.set('p1', 2);
-  expect(placement.primaries('p1')).toHaveLength(2);
+  expect(placement.replicaSet('p1')).toHaveLength(2);
 });
 
 test('placement: partitions with the same primaries in the same order have the same list', () => {
   const placement = new Placement(NODES, 2);
-  const lists = new Set(PARTITIONS.map((partition) => placement.primaries(partition)));
+  const lists = new Set(PARTITIONS.map((partition) => placement.replicaSet(partition)));
   expect(lists.size).toBe(new Set([...lists].map((list) => list.join())).size);
 });

@@ -1,13 +1,15 @@
 // What every procedure of a binary connection has in common, whether it is called by a standard tRPC client or directly.
+
 import { MendlogError } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { ANYONE, PEER } from '../src/access/identity.js';
-import { type AskedCall, answerCall } from '../src/api/answer-call.js';
-import { CallGate } from '../src/api/call-gate.js';
-import { errorShapeOf } from '../src/api/error-shape.js';
-import type { AnswerTable, CallContext } from '../src/api/procedure.js';
+import { AdmissionControl } from '../src/access/admission-control.js';
+import { dispatchCall, type IncomingCall } from '../src/api/binary-dispatch.js';
 import { router } from '../src/calls/all-calls.js';
-import { abandonmentOf } from '../src/request-caller.js';
+import type { CallContext, HandlerTable } from '../src/calls/call-pipeline.js';
+import { errorShapeOf } from '../src/calls/error-shape.js';
+import { ANYONE, PEER } from '../src/replication/protocol/identity.js';
+import { abandonmentOf } from '../src/replication/protocol/request-caller.js';
 
 interface Way {
   readonly how: string;
@@ -16,11 +18,11 @@ interface Way {
   readonly input: unknown;
   readonly malformed: unknown;
   readonly valid: unknown;
-  readonly ask: (ctx: CallContext, call: AskedCall) => Promise<unknown>;
+  readonly ask: (ctx: CallContext, call: IncomingCall) => Promise<unknown>;
 }
 
 /** As standard tRPC clients do. */
-async function askByTrpc(ctx: CallContext, { input }: AskedCall): Promise<unknown> {
+async function askByTrpc(ctx: CallContext, { input }: IncomingCall): Promise<unknown> {
   return await Reflect.apply(router.createCaller(ctx).antiEntropy.preview, undefined, [input]);
 }
 
@@ -44,7 +46,7 @@ const WAYS: readonly Way[] = [
     input: { partitionId: 'p1' },
     malformed: { partitionId: 7 },
     valid: { pairs: [] },
-    ask: answerCall,
+    ask: dispatchCall,
   },
   {
     how: 'in binary',
@@ -53,7 +55,7 @@ const WAYS: readonly Way[] = [
     input: { partition: 'p1' },
     malformed: { partition: 7 },
     valid: { node: 'node1', cursor: { arrival: 7, ordinal: 0 } },
-    ask: answerCall,
+    ask: dispatchCall,
   },
   {
     how: 'by a peer',
@@ -62,17 +64,17 @@ const WAYS: readonly Way[] = [
     input: { partition: 'p1', counter: 5 },
     malformed: { partition: 'p1', counter: 'five' },
     valid: { trimmedTo: 5 },
-    ask: answerCall,
+    ask: dispatchCall,
   },
 ];
 
-let gate: CallGate;
+let gate: AdmissionControl;
 let asked: unknown[][];
 let warned: unknown[];
 let answer: () => unknown;
 
 beforeEach(() => {
-  gate = new CallGate({ isBusy: () => false, callsMax: 4, bytesMax: 1000 });
+  gate = new AdmissionControl({ isBusy: () => false, callsMax: 4, bytesMax: 1000 });
   asked = [];
   warned = [];
   answer = () => {
@@ -86,7 +88,7 @@ async function outcomeOf(
   input: unknown,
   context: Partial<CallContext> = {},
 ) {
-  const answers: AnswerTable = new Map(
+  const answers: HandlerTable = new Map(
     WAYS.map((way) => [
       way.path,
       async (given) => {
@@ -108,6 +110,7 @@ async function outcomeOf(
     abandonment: abandonmentOf(new AbortController().signal),
     bytes: 100,
     gate,
+    clock: systemRuntime,
     deadlineMs: Number.POSITIVE_INFINITY,
     ...context,
   };
@@ -228,7 +231,7 @@ test.each([
 ] as const)(
   'procedures: what is not declared is refused, and nothing is asked (%s %s)',
   async (type, path) => {
-    const ask = (ctx: CallContext, { input }: AskedCall) => answerCall(ctx, { type, path, input });
+    const ask = (ctx: CallContext, { input }: IncomingCall) => dispatchCall(ctx, { type, path, input });
     const told = await outcomeOf({ ask, type: 'query', path }, {});
     expect(told).toMatchObject({ code: 'NOT_FOUND', message: `there is no ${type} ${path}` });
     expect([asked, warned]).toEqual([[], []]);

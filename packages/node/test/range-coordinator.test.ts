@@ -1,8 +1,10 @@
 // A node's reads of ranges beside the machine that decides them: callers, metrics, and large pages over a connection.
+
 import { createClient } from '@mendlog/client';
 import { frameVersion, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { describe, expect, test } from 'vitest';
-import { abandonmentOf, RequestCaller } from '../src/request-caller.js';
+import { abandonmentOf, RequestCaller } from '../src/replication/protocol/request-caller.js';
 import { frame, groupOf } from './records.js';
 import { TestCluster } from './test-cluster.js';
 
@@ -28,7 +30,9 @@ describe('range coordinator', () => {
     const ids = [{ counter: 1 }];
     const gone = { code: 'REQUEST_TIMEOUT' };
     const controller = new AbortController();
-    const caller = new RequestCaller(abandonmentOf(controller.signal));
+    const caller = new RequestCaller(abandonmentOf(controller.signal), Number.POSITIVE_INFINITY, {
+      clock: systemRuntime,
+    });
     const read = service.read('orders', ids, 'ALL', caller);
     controller.abort();
     await expect(read).rejects.toMatchObject(gone);
@@ -36,11 +40,12 @@ describe('range coordinator', () => {
     await expect(service.scan('orders', EVERYTHING, 'ALL', caller)).rejects.toMatchObject(gone);
     const timed = { ...EVERYTHING, time: { fromMs: 0 } };
     await expect(service.scan('orders', timed, 'ALL', caller)).rejects.toMatchObject(gone);
-    const late = new RequestCaller(undefined, performance.now());
+    const late = new RequestCaller(undefined, performance.now(), { clock: systemRuntime });
     await expect(service.read('orders', ids, 'ALL', late)).rejects.toMatchObject(gone);
     const patient = new RequestCaller(
       abandonmentOf(new AbortController().signal),
       performance.now() + 60_000,
+      { clock: systemRuntime },
     );
     expect(await service.read('orders', ids, 'ALL', patient)).toMatchObject([{ repaired: true }]);
     const text = await service.metrics();

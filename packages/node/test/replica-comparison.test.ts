@@ -1,5 +1,4 @@
-// How long one comparison of the replicas is shown to whoever looks.
-import { timers } from '@mendlog/transport/timers';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, expect, test, vi } from 'vitest';
 import { replicaComparison } from '../src/calls/cluster/replicas.js';
 
@@ -9,7 +8,7 @@ afterEach(() => {
 
 test('replicas: an answer that waited for a silent node is not shown for minutes', async () => {
   let nowMs = 0;
-  vi.spyOn(timers, 'now').mockImplementation(() => nowMs);
+  vi.spyOn(systemRuntime, 'now').mockImplementation(() => nowMs);
   let isSilent = true;
   const query = async () => {
     if (!isSilent) return { isAll: true, partitions: [] };
@@ -21,7 +20,7 @@ test('replicas: an answer that waited for a silent node is not shown for minutes
     nodeIds: ['n1'],
     connectionTo: () => ({ call: { peer: { held: { query } } } }),
   };
-  const sources = { peers, placement: { primaries: () => [] } };
+  const sources = { runtime: systemRuntime, peers, placement: { replicaSet: () => [] } };
   const compare = replicaComparison(sources as unknown as Parameters<typeof replicaComparison>[0]);
   expect(await compare()).toMatchObject({ unreachable: ['n1'] });
   isSilent = false;

@@ -1,7 +1,7 @@
 // All partitions that were there when the first page was asked for, each once and in order.
 import { MemoryStore } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import { RootPages } from '../src/replica/root-pages.js';
+import { RootPages } from '../src/replication/replica/root-pages.js';
 import { frame, groupOf } from './records.js';
 import { kernel, tagKeyOf } from './test-store.js';
 

@@ -1,7 +1,7 @@
 // What becomes of a write when the node that coordinates it does not answer.
 import { type ErrorCode, encodeDraft, MendlogError, packItems, type WriteOutcome } from '@mendlog/core';
 import { describe, expect, test } from 'vitest';
-import { routeWrites } from '../src/coordinator/route-writes.js';
+import { routeWrites } from '../src/replication/coordinator/route-writes.js';
 
 const groupOf = (partition: string) => packItems(partition, [encodeDraft({ value: Buffer.from('x') })]);
 

@@ -1,15 +1,15 @@
 // A session as a node runs it, with a peer that does not answer as it should.
 import {
-  answerItems,
   encodePacked,
   itemsOf,
   MemoryStore,
   packItems,
-  sideSummary,
+  replicaSummary,
+  serveItems,
   unpackRecordItems,
 } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import { runSession, type SessionPeers } from '../src/anti-entropy/run-session.js';
+import { runSession, type SessionPeers } from '../src/replication/anti-entropy/run-session.js';
 import { counters, frame, groupOf } from './records.js';
 import { framesOf, hex } from './store-digests.js';
 import { kernel, tagKeyOf } from './test-store.js';
@@ -30,7 +30,7 @@ function sidesWith(change: (items: Items) => Items): { sides: SessionPeers; here
   if (here === undefined || there === undefined) throw new Error('there are two');
   there.applyNow([groupOf('p', ALL)], []);
   const peer = {
-    root: { query: async () => sideSummary(there, 'p') },
+    root: { query: async () => replicaSummary(there, 'p') },
     rows: {
       query: async ({ level, ranges }: { level: number; ranges: Parameters<MemoryStore['rows']>[2] }) => ({
         rows: there.rows('p', level, ranges),
@@ -44,7 +44,7 @@ function sidesWith(change: (items: Items) => Items): { sides: SessionPeers; here
     },
     items: {
       query: async ({ items }: { items: Uint8Array }) => {
-        const { frames, ...rest } = change(answerItems(there, 'p', unpackRecordItems(items)));
+        const { frames, ...rest } = change(serveItems(there, 'p', unpackRecordItems(items)));
         return { packed: encodePacked([packItems('p', frames)]), ...rest };
       },
     },

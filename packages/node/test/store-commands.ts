@@ -180,14 +180,14 @@ function toCrash(work: Work, isIndexing: boolean, turns: number): StoreCommand {
   return command(name, async (oracle, { opened, manner }) => {
     const deeds = work.deeds(oracle.store, manner);
     const acknowledged = new Set<Deed>();
-    const underWay = Promise.allSettled([
+    const inFlight = Promise.allSettled([
       ...deeds.map((deed) => deed(opened.store).then(() => acknowledged.add(deed))),
       isIndexing ? opened.store.cleaned() : undefined,
     ]);
     for (let turn = 0; turn < turns; turn++) await new Promise((resolve) => setImmediate(resolve));
     const sure = new Set(acknowledged);
     await opened.crash();
-    await underWay;
+    await inFlight;
     if (work.leavesWork) await opened.store.cleaned();
     const told = toldBy(opened.store, ASKED);
     const possible = [];

@@ -30,7 +30,7 @@ class Story {
   readonly #numbers = seededNumbers(SEED);
   #head = 0;
   #next = 1;
-  #underWay: Deed | undefined;
+  #inFlight: Deed | undefined;
   /** By key the counter of its put; a deleted key has none. */
   #held = new Map<string, number>();
   #purgedTo = 0;
@@ -43,7 +43,7 @@ class Story {
     const id = this.#next++;
     if (this.drawn(4) === 0 && this.#head > 0) {
       const counter = Math.max(1, this.#head - this.drawn(30));
-      this.#underWay = { id, puts: new Map(), purgedTo: counter };
+      this.#inFlight = { id, puts: new Map(), purgedTo: counter };
       return { id, purged: { partition: PARTITION, counter } };
     }
     const puts = new Map<string, number | 'deleted'>();
@@ -55,14 +55,14 @@ class Story {
       puts.set(key, isDeleted ? 'deleted' : counter);
       return frameOf(counter, isDeleted ? '' : `v${counter}`, isDeleted ? { key, tombstone: true } : { key });
     });
-    this.#underWay = { id, puts, purgedTo: 0 };
+    this.#inFlight = { id, puts, purgedTo: 0 };
     return { id, groups: [groupOf(PARTITION, frames)] };
   }
 
   acknowledge(id: number): void {
-    const deed = this.#underWay;
+    const deed = this.#inFlight;
     if (deed?.id !== id) return;
-    this.#underWay = undefined;
+    this.#inFlight = undefined;
     this.#held = after(this.#held, deed);
     this.#purgedTo = Math.max(this.#purgedTo, deed.purgedTo);
   }
@@ -82,7 +82,7 @@ class Story {
         if (tombstone !== undefined) tombstones.push(version.counter);
         else if (key !== undefined) held.set(key, version.counter);
       }
-      const deed = this.#underWay;
+      const deed = this.#inFlight;
       const possible = [this.#held, ...(deed === undefined ? [] : [after(this.#held, deed)])];
       expect(possible.map(textOf), REPLAY).toContain(textOf(held));
       const { purgedTo = 0, fencedTo = 0, head = 0 } = store.summary(PARTITION) ?? {};
@@ -94,7 +94,7 @@ class Story {
       this.#held = held;
       this.#purgedTo = purgedTo;
       this.#head = head;
-      this.#underWay = undefined;
+      this.#inFlight = undefined;
     } finally {
       await store.close();
     }

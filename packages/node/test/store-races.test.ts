@@ -6,7 +6,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { DIGEST_LAYOUT, encodeFrame, listingEntries, ROW_BYTES } from '@mendlog/core';
 import { expect, test, vi } from 'vitest';
 import { ContestedRecords } from '../src/storage/index/contested-records.js';
-import { PIECE_RECORDS } from '../src/storage/index/pieces.js';
+import { PIECE_RECORDS } from '../src/storage/index/work-slices.js';
 import type { LmdbStore } from '../src/storage/lmdb-store.js';
 import { fillDiskWhere } from './full-disk.js';
 import { counters, frameOf, groupOf, version } from './records.js';

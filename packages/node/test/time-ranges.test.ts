@@ -1,7 +1,11 @@
 // What several replicas say of where records of a time lie, taken together.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { clipped, mergeTimeRanges, type ReplicaTimeRanges } from '../src/coordinator/time-ranges.js';
+import {
+  clipped,
+  mergeTimeRanges,
+  type ReplicaTimeRanges,
+} from '../src/replication/coordinator/time-ranges.js';
 
 const answer = (
   ranges: readonly (readonly [number, number])[],

@@ -86,7 +86,7 @@ describe('TLS-PSK: one port', () => {
     const record = await connection.call.records.read.query({ partitionId: 'p', id: version });
     expect(record.message).toBe(message);
     connection.close();
-    await neighbour.goesOn();
+    await neighbour.continues();
   });
 
   test('TLS-PSK: the suite is authenticated and forward secret', async () => {
@@ -111,7 +111,7 @@ describe('TLS-PSK: one port', () => {
     });
     connection.close();
     await told('wrong-secret');
-    await neighbour.goesOn();
+    await neighbour.continues();
   });
 
   test('TLS-PSK: another identity is wrong-secret', async () => {
@@ -122,7 +122,7 @@ describe('TLS-PSK: one port', () => {
       code: expect.stringContaining('PSK_IDENTITY'),
     });
     await told('wrong-secret');
-    await neighbour.goesOn();
+    await neighbour.continues();
   });
 
   test.each([
@@ -137,7 +137,7 @@ describe('TLS-PSK: one port', () => {
   ])('TLS-PSK: %s (%s)', async (reason, _, bytes) => {
     await sendRaw(node.url, bytes);
     await told(reason);
-    await neighbour.goesOn();
+    await neighbour.continues();
   });
 
   test('TLS-PSK: one who is gone before the first byte, or in the middle of the handshake, costs nothing', async () => {
@@ -149,7 +149,7 @@ describe('TLS-PSK: one port', () => {
       socket.resume();
       await once(socket, 'close');
     }
-    await neighbour.goesOn();
+    await neighbour.continues();
   });
 
   test('TLS-PSK: a node closes with such connections open (plain, in the handshake, within TLS)', async () => {

@@ -3,7 +3,7 @@
  *
  *   operations and faults --> everything works again --> reads --> hints, sessions --> checks
  */
-import { LIMITS, sidesAreEqual } from '@mendlog/core';
+import { LIMITS, summariesAreEqual } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { checkExactlyOnce } from './checkers/appends.js';
 import { checkHistory } from './checkers/check-history.js';
@@ -171,7 +171,7 @@ class Run {
     for (const { id, process } of nodes.values()) {
       if (!process.coordinator.writes.isIdle || !process.ranges.isIdle)
         this.#monitor.violated('I8', `${id} has writes or scans under way long after the last one`, []);
-      if (!process.votes.hasVote)
+      if (!process.votes.isInSync)
         this.#monitor.violated('I8', `${id} has no vote long after everything works again`, []);
     }
     this.#check();
@@ -271,5 +271,5 @@ class Run {
 }
 
 function areRaisedAlike(one: SimulatedNode, other: SimulatedNode, partition: string): boolean {
-  return sidesAreEqual(summaryOf(one, partition), summaryOf(other, partition));
+  return summariesAreEqual(summaryOf(one, partition), summaryOf(other, partition));
 }

@@ -1,7 +1,7 @@
 /** Whether the nodes of a cluster know each other as they are, and hold the same. */
 import { MendlogError, messageOf } from '@mendlog/core';
 import type { MendlogNode, Summary } from '@mendlog/node';
-import { timers } from '@mendlog/transport/timers';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { ClusterNode } from './cluster-node.js';
 
 const LOOK_MS = 10;
@@ -15,16 +15,16 @@ export async function untilNothingIsMissing(
   timeoutMs: number,
   look: () => Promise<readonly string[]>,
 ): Promise<void> {
-  const untilMs = timers.now() + timeoutMs;
+  const untilMs = systemRuntime.now() + timeoutMs;
   for (;;) {
     const missing = await look().catch((thrown: unknown) => [messageOf(thrown)]);
     if (missing.length === 0) return;
-    if (timers.now() >= untilMs) {
+    if (systemRuntime.now() >= untilMs) {
       const more = missing.length > NAMED_MAX ? `; and ${missing.length - NAMED_MAX} more` : '';
       const named = missing.slice(0, NAMED_MAX).join('; ');
       throw new MendlogError('READ_TIMEOUT', `after ${timeoutMs} ms ${what}: ${named}${more}`);
     }
-    await timers.pause(LOOK_MS);
+    await systemRuntime.pause(LOOK_MS);
   }
 }
 

@@ -5,17 +5,17 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import type { WayGate } from './way-gate.js';
+import type { LinkGate } from './link-gate.js';
 
-export { type Passage, WayGate } from './way-gate.js';
+export { LinkGate, type Passage } from './link-gate.js';
 
 const HOST = '127.0.0.1';
 const CONNECTIONS_MAX = 1000;
 
 export interface Ways {
   /** From who connects to the node that is connected to. */
-  readonly out: WayGate;
-  readonly back: WayGate;
+  readonly out: LinkGate;
+  readonly back: LinkGate;
 }
 
 export class Link {
@@ -101,7 +101,7 @@ async function isNode(caller: Socket): Promise<boolean> {
 }
 
 /** Ends when the source does. Each end is passed on by the one that reads it, so that it too comes only when it may. */
-async function passOn(source: Socket, sink: Socket, gate: WayGate): Promise<void> {
+async function passOn(source: Socket, sink: Socket, gate: LinkGate): Promise<void> {
   try {
     // A source that has ended can still be written to.
     for await (const bytes of source.iterator({ destroyOnReturn: false })) {

@@ -8,7 +8,7 @@
  * Nodes tell clients the addresses that they know. So clients come through links too, and are not cut off with the nodes.
  */
 import { Link } from './link.js';
-import { type Passage, WayGate } from './way-gate.js';
+import { LinkGate, type Passage } from './link-gate.js';
 
 /** isolated: without the others, and there for clients; paused: it says nothing to anybody. */
 export type NodeState = 'running' | 'isolated' | 'paused' | 'killed';
@@ -18,8 +18,8 @@ interface OpenLink {
   /** Undefined where a node was killed that it was made for. */
   from: string | undefined;
   readonly to: string;
-  readonly forNodes: WayGate;
-  readonly forClients: WayGate;
+  readonly forNodes: LinkGate;
+  readonly forClients: LinkGate;
 }
 
 const HOST = '127.0.0.1';
@@ -71,7 +71,7 @@ export class Network {
   }
 
   async #open(from: string, to: string): Promise<string> {
-    const [forNodes, forClients] = [new WayGate(), new WayGate()];
+    const [forNodes, forClients] = [new LinkGate(), new LinkGate()];
     const link = new Link({ out: forNodes, back: forNodes }, { out: forClients, back: forClients });
     const open: OpenLink = { link, from, to, forNodes, forClients };
     this.#links.add(open);

@@ -2,12 +2,12 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { describe, expect, test } from 'vitest';
-import { Link, WayGate } from '../src/link.js';
+import { Link, LinkGate } from '../src/link.js';
 
 /** A node that answers every piece with itself, through a link. */
 class Echo implements AsyncDisposable {
-  readonly out = new WayGate();
-  readonly back = new WayGate();
+  readonly out = new LinkGate();
+  readonly back = new LinkGate();
   readonly link = new Link({ out: this.out, back: this.back });
   /** All that has come to the node. */
   heard = '';

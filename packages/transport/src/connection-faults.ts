@@ -2,7 +2,7 @@
  * Why connections were ended: each is counted under a stable word, and logged with the address it came from.
  * The log is bounded: beyond a number of lines a minute faults are only counted, and the next line says how many.
  */
-import { timers } from './timers.js';
+import { systemRuntime } from './system-runtime.js';
 
 export const FAULT_REASONS = [
   /** Bytes that are no HTTP, no WebSocket frames, or no message. */
@@ -58,7 +58,7 @@ export class ConnectionFaults {
   #lines = 0;
   #unlogged = 0;
 
-  constructor({ warn, nowMs = () => timers.now() }: ConnectionFaultsOptions) {
+  constructor({ warn, nowMs = () => systemRuntime.now() }: ConnectionFaultsOptions) {
     this.#warn = warn;
     this.#nowMs = nowMs;
   }

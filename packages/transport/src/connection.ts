@@ -9,25 +9,24 @@
  * waits any more, and stops. Calls under way are bounded in number and bytes by what the node grants: one
  * more is refused as OVERLOADED, and not sent.
  */
+
 import type { Duplex } from 'node:stream';
 import { type Backoff, backoffMs, LIMITS, MendlogError } from '@mendlog/core';
-import type { WebSocket } from 'ws';
 import { callsOver } from './calls.js';
-import { GRANT_HEADER, parseGrant } from './grant.js';
 import {
-  type AnswerMessage,
-  decodeAnswer,
+  decodeResponse,
   encodeRequest,
   ITEM_OVERHEAD_BYTES,
   type RequestMessage,
+  type ResponseMessage,
 } from './messages.js';
-import { openSocket } from './open-socket.js';
 import type { Outcome, OutgoingCall, SendCall, SentCall } from './outgoing-call.js';
 import { PendingCalls } from './pending-calls.js';
 import { TRACED_PROTOCOL } from './protocol.js';
-import { Silence } from './silence.js';
-import { timers } from './timers.js';
-import { TurnWriter } from './turn-writer.js';
+import type { Timer } from './runtime.js';
+import { Silence } from './silence-detector.js';
+import type { Dial, MessageSocket, NetworkPorts } from './socket.js';
+import { systemNetwork } from './websocket.js';
 
 export interface ConnectionKey {
   /** Proof of the cluster secret, for the peer procedures. */
@@ -67,22 +66,30 @@ export class Connection<Calls extends object> {
   readonly #pending: PendingCalls;
   readonly #silence: Silence;
   readonly #openWaiters = new Set<() => void>();
-  #socket: WebSocket | undefined;
-  #writer: TurnWriter | undefined;
-  #open = false;
+  readonly #ports: NetworkPorts;
+  #attempt: ReturnType<Dial> | undefined;
+  /** Set while it is open. */
+  #socket: MessageSocket | undefined;
+  #isTraced = false;
   #closed = false;
   #failures = 0;
   #refusal: MendlogError | undefined;
   #unreachable: MendlogError | undefined;
   #nextId = 1;
-  #reconnectTimer: NodeJS.Timeout | undefined;
+  #reconnectTimer: Timer | undefined;
 
-  constructor(options: ConnectionOptions) {
+  constructor(options: ConnectionOptions, ports: NetworkPorts = systemNetwork) {
+    const { runtime } = ports;
+    this.#ports = ports;
     this.url = options.url;
     this.#options = options;
     this.#keys = [options, ...(options.otherKeys ?? [])];
-    this.#pending = new PendingCalls(options.url, { onTimeout: (id) => this.#tell({ id, type: 'cancel' }) });
+    this.#pending = new PendingCalls(options.url, {
+      runtime,
+      onTimeout: (id) => this.#tell({ id, type: 'cancel' }),
+    });
     this.#silence = new Silence({
+      runtime,
       isWaiting: () => this.#pending.isWaiting,
       ping: () => this.#socket?.ping(),
     });
@@ -92,7 +99,7 @@ export class Connection<Calls extends object> {
   }
 
   get isOpen(): boolean {
-    return this.#open && !this.#closed;
+    return this.#socket !== undefined && !this.#closed;
   }
 
   /** It is open, and the node is not silent while calls wait for it: stopped, or cut off. */
@@ -112,14 +119,14 @@ export class Connection<Calls extends object> {
 
   /** Resolves to whether the connection is open, as soon as it is or when time is up. */
   async waitUntilOpen(timeoutMs: number): Promise<boolean> {
-    if (this.#open || this.#closed) return this.isOpen;
+    if (this.isOpen || this.#closed) return this.isOpen;
     await new Promise<void>((resolve) => {
       const done = () => {
-        timers.clearTimeout(timer);
+        this.#ports.runtime.clearTimeout(timer);
         this.#openWaiters.delete(done);
         resolve();
       };
-      const timer = timers.setTimeout(done, timeoutMs);
+      const timer = this.#ports.runtime.setTimeout(done, timeoutMs);
       this.#openWaiters.add(done);
     });
     return this.isOpen;
@@ -127,13 +134,13 @@ export class Connection<Calls extends object> {
 
   /** Drops the socket of a node that no longer answers; the connection then tries anew. */
   reset(): void {
-    this.#socket?.terminate();
+    this.#attempt?.terminate();
   }
 
   close(): void {
     this.#closed = true;
-    timers.clearTimeout(this.#reconnectTimer);
-    this.#socket?.terminate();
+    this.#ports.runtime.clearTimeout(this.#reconnectTimer);
+    this.#attempt?.terminate();
     this.#silence.stop();
     this.#pending.failAll('CLOSED', 'the connection was closed');
     for (const done of [...this.#openWaiters]) done();
@@ -143,7 +150,7 @@ export class Connection<Calls extends object> {
     this.#reconnectTimer = undefined;
     const { path = '/trpc/binary', tls = 'off-loopback', protocols, connect } = this.#options;
     const [key, ...others] = this.#keys;
-    const socket = openSocket(
+    this.#attempt = this.#ports.dial(
       { url: this.url, path, token: key?.token, psk: key?.psk, tls, protocols, stream: connect?.() },
       {
         onRefused: (refusal) => {
@@ -153,59 +160,54 @@ export class Connection<Calls extends object> {
         onUnreachable: (error) => {
           this.#unreachable = error;
         },
+        onOpen: (socket, { grant, protocol }) => {
+          this.#socket = socket;
+          this.#pending.grant = grant;
+          this.#isTraced = protocol === TRACED_PROTOCOL;
+          this.#failures = 0;
+          this.#refusal = undefined;
+          this.#unreachable = undefined;
+          this.#options.onOpen?.();
+          for (const done of [...this.#openWaiters]) done();
+        },
+        onPong: () => this.#silence.heard(),
+        onMessage: (bytes) => this.#receive(bytes),
+        onClose: (code, reason) => {
+          // An end with this code is for whoever may not ask any more.
+          if (code === 1008)
+            this.#refusal = new MendlogError(
+              'UNAUTHORIZED',
+              `${this.url} has ended the connection: ${reason}`,
+            );
+          this.#onSocketClosed();
+        },
       },
     );
-    this.#socket = socket;
-    socket.on('upgrade', (response) => {
-      this.#writer = new TurnWriter(socket, response.socket);
-      const grant = parseGrant(response.headers[GRANT_HEADER]);
-      if (grant !== undefined) this.#pending.grant = grant;
-      else {
-        this.#refusal = new MendlogError('UNREACHABLE', `${this.url} does not say how much may be under way`);
-        socket.terminate();
-      }
-    });
-    socket.on('open', () => {
-      this.#open = true;
-      this.#failures = 0;
-      this.#refusal = undefined;
-      this.#unreachable = undefined;
-      this.#options.onOpen?.();
-      for (const done of [...this.#openWaiters]) done();
-    });
-    socket.on('pong', () => this.#silence.heard());
-    socket.on('message', (bytes: Buffer) => this.#receive(bytes));
-    socket.on('close', (code, reason) => {
-      // An end with this code is for whoever may not ask any more.
-      if (code === 1008)
-        this.#refusal = new MendlogError('UNAUTHORIZED', `${this.url} has ended the connection: ${reason}`);
-      this.#onSocketClosed();
-    });
   }
 
   #onSocketClosed(): void {
-    this.#open = false;
+    this.#socket = undefined;
     this.#silence.stop();
     this.#pending.failAll('CONNECTION_LOST', `the connection to ${this.url} ended before the answer came`);
     this.#options.onClose?.();
     if (this.#closed) return;
     this.#failures++;
-    const waitMs = backoffMs(BACKOFF, this.#failures, Math.random());
-    this.#reconnectTimer = timers.setTimeout(() => this.#connect(), waitMs);
+    const waitMs = backoffMs(BACKOFF, this.#failures, this.#ports.runtime.random());
+    this.#reconnectTimer = this.#ports.runtime.setTimeout(() => this.#connect(), waitMs);
   }
 
   /** Ends the pause before the next attempt: the node is known to be there. */
   connectNow(): void {
     if (this.#closed || this.#reconnectTimer === undefined) return;
-    timers.clearTimeout(this.#reconnectTimer);
+    this.#ports.runtime.clearTimeout(this.#reconnectTimer);
     this.#connect();
   }
 
   #receive(bytes: Uint8Array): void {
     this.#silence.heard();
-    let answer: AnswerMessage;
+    let answer: ResponseMessage;
     try {
-      answer = decodeAnswer(bytes);
+      answer = decodeResponse(bytes);
     } catch {
       this.#socket?.close(1007, 'malformed answer');
       return;
@@ -214,21 +216,21 @@ export class Connection<Calls extends object> {
   }
 
   #tell(message: RequestMessage): void {
-    if (this.#open) this.#writer?.send(encodeRequest(message));
+    this.#socket?.send(encodeRequest(message));
   }
 
   /** Throws where nothing was sent. */
   #send(call: OutgoingCall, outcome: Outcome): SentCall {
     if (this.#closed) throw new MendlogError('CLOSED', 'the connection was closed');
-    const writer = this.#writer;
-    if (!this.#open || writer === undefined)
+    const socket = this.#socket;
+    if (socket === undefined)
       throw new MendlogError(
         this.failure?.code ?? 'UNREACHABLE',
         this.failure?.message ?? `no connection to ${this.url}`,
       );
     const id = this.#nextId++;
-    const isTraced = this.#socket?.protocol === TRACED_PROTOCOL;
-    const bytes = encodeRequest({ id, ...call, ...(isTraced ? {} : { traceparent: undefined }) });
+
+    const bytes = encodeRequest({ id, ...call, ...(this.#isTraced ? {} : { traceparent: undefined }) });
     if (bytes.length > LIMITS.messageBytesMax) {
       throw new MendlogError(
         'TOO_LARGE',
@@ -236,7 +238,7 @@ export class Connection<Calls extends object> {
       );
     }
     this.#pending.makeRoomFor(bytes.length);
-    const nowMs = timers.now();
+    const nowMs = this.#ports.runtime.now();
     const timeoutMs = call.type === 'subscription' ? Number.POSITIVE_INFINITY : call.timeoutMs;
     this.#pending.add(
       {
@@ -252,7 +254,7 @@ export class Connection<Calls extends object> {
       nowMs,
     );
     this.#silence.watch();
-    writer.send(bytes);
+    socket.send(bytes);
     return {
       cancel: () => {
         if (this.#pending.drop(id)) this.#tell({ id, type: 'cancel' });

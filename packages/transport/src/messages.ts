@@ -51,7 +51,7 @@ interface CreditMessage {
 
 export type RequestMessage = CallMessage | SubscribeMessage | CancelMessage | CreditMessage;
 
-export type AnswerMessage =
+export type ResponseMessage =
   | { readonly id: number; readonly type: 'answer' | 'item'; readonly data: unknown }
   | { readonly id: number; readonly type: 'refusal'; readonly error: ErrorShape }
   | { readonly id: number; readonly type: 'end' };
@@ -94,7 +94,7 @@ export function encodeRequest(message: RequestMessage): Uint8Array {
   }
 }
 
-export function encodeAnswer(message: AnswerMessage): Uint8Array {
+export function encodeResponse(message: ResponseMessage): Uint8Array {
   switch (message.type) {
     case 'answer':
       return packr.pack([message.id, ANSWER, message.data]);
@@ -133,7 +133,7 @@ export function decodeRequest(bytes: Uint8Array): RequestMessage {
 }
 
 /** Throws MALFORMED. */
-export function decodeAnswer(bytes: Uint8Array): AnswerMessage {
+export function decodeResponse(bytes: Uint8Array): ResponseMessage {
   const { id, fields } = unpack(bytes);
   const [, kind, body] = fields;
   if (fields.length === 3 && kind === ANSWER) return { id, type: 'answer', data: body };

@@ -2,10 +2,12 @@
  * The calls of a connection that wait for their answers: bounded in number and bytes, each until its deadline.
  * A subscription is one without a deadline, whose items come before its answer.
  */
+
 import { MendlogError } from '@mendlog/core';
 import { Deadlines } from './deadlines.js';
 import { GRANT_DEFAULT, type Grant } from './grant.js';
-import type { AnswerMessage } from './messages.js';
+import type { ResponseMessage } from './messages.js';
+import type { Runtime } from './runtime.js';
 
 export interface PendingCall {
   readonly id: number;
@@ -27,10 +29,11 @@ export class PendingCalls {
   #grant = GRANT_DEFAULT;
   #bytes = 0;
 
-  constructor(url: string, { onTimeout }: { onTimeout: (id: number) => void }) {
+  constructor(url: string, { runtime, onTimeout }: { runtime: Runtime; onTimeout: (id: number) => void }) {
     this.#url = url;
     this.#deadlines = new Deadlines({
-      underWay: () => this.#calls.values(),
+      runtime,
+      inFlight: () => this.#calls.values(),
       onDue: ({ id, path, timeoutMs }) => {
         const why = `${url} did not answer ${path} in ${Math.round(timeoutMs)} ms`;
         this.#fail(id, new MendlogError('CONNECTION_LOST', why));
@@ -67,7 +70,7 @@ export class PendingCalls {
   }
 
   /** An answer to a call that timed out has no one waiting for it any more. `bytes` is what an item costs. */
-  settle(answer: AnswerMessage, bytes: number): void {
+  settle(answer: ResponseMessage, bytes: number): void {
     if (answer.type === 'item') {
       this.#calls.get(answer.id)?.onItem?.(answer.data, bytes);
       return;

@@ -1,43 +1,36 @@
-/**
- * One connection at the serving side: messages in, calls answered, answers out.
- *
- * Whatever answers a call is told when nobody waits for it any more: at its deadline, when the caller
- * cancels, and when the connection ends. What it answers after that is thrown away; it counts among the
- * calls under way until it has really ended. A connection that is no good ends for one reason, which is told.
- */
-import type { Writable } from 'node:stream';
 import { type ErrorShape, LIMITS, MendlogError } from '@mendlog/core';
-import type { WebSocket } from 'ws';
 import { Abandonment } from './abandonment.js';
 import type { FaultReason } from './connection-faults.js';
 import { Credits } from './credits.js';
 import { Deadlines } from './deadlines.js';
 import type { Grant } from './grant.js';
 import {
-  type AnswerMessage,
   type CallMessage,
   decodeRequest,
-  encodeAnswer,
+  encodeResponse,
   type RequestMessage,
+  type ResponseMessage,
   type SubscribeMessage,
 } from './messages.js';
+import type { Runtime } from './runtime.js';
 import { sendItems } from './send-items.js';
-import { timers } from './timers.js';
-import { TurnWriter } from './turn-writer.js';
+import type { MessageSocket, SocketEvents } from './socket.js';
 
 /** Resolves to the answer, which of a subscription is an async iterable of its items. */
-export type AnswerCall = (call: AskedCall) => Promise<unknown>;
+export type CallHandler = (call: IncomingCall) => Promise<unknown>;
 
 export interface ServedConnectionOptions {
-  readonly answer: AnswerCall;
+  readonly runtime: Runtime;
+  readonly answer: CallHandler;
   /** Turns anything that a call throws into what the caller gets to see. */
   readonly toErrorShape: (thrown: unknown) => ErrorShape;
   readonly grant: Grant;
   /** The connection is ended for this reason; called once at most. */
   readonly onFault: (reason: FaultReason) => void;
+  readonly onClose: () => void;
 }
 
-interface AskedCall {
+interface IncomingCall {
   readonly type: 'query' | 'mutation' | 'subscription';
   readonly path: string;
   readonly input: unknown;
@@ -61,9 +54,8 @@ const SILENT_TIMES_MAX = 2;
 /** Whoever is told to go, goes; else it is cut off. */
 const CLOSE_TIMEOUT_MS = 1000;
 
-export class ServedConnection {
-  readonly #socket: WebSocket;
-  readonly #writer: TurnWriter;
+export class ServedConnection implements SocketEvents {
+  readonly #socket: MessageSocket;
   readonly #options: ServedConnectionOptions;
   /** Those whose answer is waited for. */
   readonly #calls = new Map<number, ServedCall>();
@@ -75,33 +67,31 @@ export class ServedConnection {
   #silentTimes = 0;
   #ended = false;
 
-  constructor(socket: WebSocket, stream: Writable, options: ServedConnectionOptions) {
+  constructor(socket: MessageSocket, options: ServedConnectionOptions) {
     this.#socket = socket;
-    this.#writer = new TurnWriter(socket, stream);
+
     this.#options = options;
     this.#deadlines = new Deadlines({
-      underWay: () => this.#calls.values(),
+      runtime: options.runtime,
+      inFlight: () => this.#calls.values(),
       onDue: (call) => this.#abandon(call, 'the deadline of the call has passed'),
     });
-    socket.binaryType = 'nodebuffer';
-    socket.on('message', (bytes: Buffer, isBinary: boolean) => this.#receive(bytes, isBinary));
-    socket.on('pong', () => {
-      this.#silentTimes = 0;
-    });
-    // What ws finds wrong has a code of its own; it closes the connection itself. Others are the network's.
-    socket.on('error', (error) => {
-      const code = 'code' in error ? String(error.code) : '';
-      if (code === 'WS_ERR_UNSUPPORTED_MESSAGE_LENGTH') this.#end('oversized');
-      else if (code.startsWith('WS_ERR_')) this.#end('garbage');
-    });
-    socket.on('close', () => this.#stop());
+  }
+
+  onPong(): void {
+    this.#silentTimes = 0;
+  }
+
+  onClose(): void {
+    this.#stop();
+    this.#options.onClose();
   }
 
   /** To be called now and then: ends the connection if nothing was heard of it since the time before the last. */
   checkAlive(): void {
     if (this.#ended) return;
     if (this.#silentTimes >= SILENT_TIMES_MAX) {
-      this.#end(this.#socket.bufferedAmount > 0 ? 'answers-unread' : 'silent');
+      this.fail(this.#socket.bufferedBytes > 0 ? 'answers-unread' : 'silent');
       this.#socket.terminate();
       return;
     }
@@ -109,26 +99,25 @@ export class ServedConnection {
     this.#socket.ping();
   }
 
-  /** Whoever has it may not ask any more. */
-  refuse(reason: FaultReason, why: string): void {
+  /** Ends the connection with a WebSocket close code. */
+  refuse(reason: FaultReason, code: number, why: string): void {
     if (this.#ended) return;
-    this.#end(reason);
-    this.#socket.close(1008, why);
+    this.fail(reason);
+    this.#socket.close(code, why);
   }
 
-  #receive(bytes: Buffer, isBinary: boolean): void {
+  terminate(): void {
+    this.#socket.terminate();
+  }
+
+  onMessage(bytes: Uint8Array): void {
     if (this.#ended) return;
     this.#silentTimes = 0;
-    if (!isBinary) {
-      this.#end('text');
-      this.#socket.close(1007, 'a message is text');
-      return;
-    }
+
     try {
       this.#take(decodeRequest(bytes), bytes.length);
     } catch {
-      this.#end('garbage');
-      this.#socket.close(1007, 'malformed message');
+      this.refuse('garbage', 1007, 'malformed message');
     }
   }
 
@@ -186,7 +175,7 @@ export class ServedConnection {
       const credits = new Credits(request.creditBytes);
       call = { id, abandonment, credits, deadlineMs: Number.POSITIVE_INFINITY };
     } else {
-      const nowMs = timers.now();
+      const nowMs = this.#options.runtime.now();
       call = { id, abandonment, deadlineMs: nowMs + request.timeoutMs };
       this.#deadlines.watch(call.deadlineMs, nowMs);
     }
@@ -202,7 +191,7 @@ export class ServedConnection {
     }
   }
 
-  #answer(call: ServedCall, message: AnswerMessage): void {
+  #answer(call: ServedCall, message: ResponseMessage): void {
     if (this.#calls.get(call.id) !== call) return;
     // Where this throws, the refusal is another answer to the same call.
     this.#send(message);
@@ -210,17 +199,17 @@ export class ServedConnection {
   }
 
   /** Returns the length of the message, 0 where it is not sent. Throws TOO_LARGE. */
-  #send(message: AnswerMessage): number {
-    if (this.#ended || this.#socket.readyState !== this.#socket.OPEN) return 0;
-    if (this.#socket.bufferedAmount > LIMITS.connectionBytesMax) {
-      this.#end('answers-unread');
+  #send(message: ResponseMessage): number {
+    if (this.#ended || !this.#socket.isOpen) return 0;
+    if (this.#socket.bufferedBytes > LIMITS.connectionBytesMax) {
+      this.fail('answers-unread');
       this.#socket.terminate();
       return 0;
     }
-    const bytes = encodeAnswer(message);
+    const bytes = encodeResponse(message);
     if (bytes.length > LIMITS.messageBytesMax)
       throw new MendlogError('TOO_LARGE', 'the answer is over the message limit');
-    this.#writer.send(bytes);
+    this.#socket.send(bytes);
     return bytes.length;
   }
 
@@ -229,11 +218,12 @@ export class ServedConnection {
     call.abandonment.abandon(new MendlogError('CONNECTION_LOST', why));
   }
 
-  #end(reason: FaultReason): void {
+  /** Reports a fault, and stops serving. */
+  fail(reason: FaultReason): void {
     if (this.#ended) return;
     this.#options.onFault(reason);
     this.#stop();
-    timers.setTimeout(() => this.#socket.terminate(), CLOSE_TIMEOUT_MS).unref();
+    this.#options.runtime.setTimeout(() => this.#socket.terminate(), CLOSE_TIMEOUT_MS).unref();
   }
 
   /** Nobody waits for anything any more. */
@@ -244,6 +234,6 @@ export class ServedConnection {
   }
 }
 
-function refusal(id: number, error: ErrorShape): AnswerMessage {
+function refusal(id: number, error: ErrorShape): ResponseMessage {
   return { id, type: 'refusal', error };
 }

@@ -6,7 +6,7 @@ import { Packr } from 'msgpackr';
 import { describe, expect, test } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { Connection } from '../src/connection.js';
-import { decodeAnswer, encodeRequest } from '../src/messages.js';
+import { decodeResponse, encodeRequest } from '../src/messages.js';
 import { PROTOCOLS } from '../src/protocol.js';
 import { eventually } from './eventually.js';
 import { type TestCalls, TestServer } from './test-server.js';
@@ -241,7 +241,7 @@ describe('adapter: strangers', () => {
     for (let id = 1; id <= LIMITS.connectionRequestsMax + 2; id++) send(id);
     await eventually('two refusals', () => stranger.received.length === 2);
     expect(server.waiting.size).toBe(LIMITS.connectionRequestsMax);
-    expect(stranger.received.map(decodeAnswer)).toMatchObject(
+    expect(stranger.received.map(decodeResponse)).toMatchObject(
       [1, 2].map((i) => ({
         id: LIMITS.connectionRequestsMax + i,
         type: 'refusal',
@@ -261,12 +261,12 @@ describe('adapter: strangers', () => {
       encodeRequest({ id: 77, type: 'mutation', path: 'echo', input: 1, timeoutMs: 1000 }),
     );
     await eventually('all answers', () => stranger.received.length === paths.length + 1);
-    for (const bytes of stranger.received) expect(decodeAnswer(bytes).type).toBe('refusal');
+    for (const bytes of stranger.received) expect(decodeResponse(bytes).type).toBe('refusal');
     stranger.socket.send(
       encodeRequest({ id: 78, type: 'query', path: 'echo', input: 'fine', timeoutMs: 1000 }),
     );
     await eventually('one more answer', () => stranger.received.length === paths.length + 2);
-    expect(decodeAnswer(stranger.received.at(-1) ?? new Uint8Array(0))).toMatchObject({
+    expect(decodeResponse(stranger.received.at(-1) ?? new Uint8Array(0))).toMatchObject({
       type: 'answer',
       data: 'fine',
     });

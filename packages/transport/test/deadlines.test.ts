@@ -4,13 +4,13 @@ import { getEventListeners } from 'node:events';
 import { LIMITS } from '@mendlog/core';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { Deadlines, type Due } from '../src/deadlines.js';
-import { decodeAnswer, encodeRequest } from '../src/messages.js';
-import { timers } from '../src/timers.js';
+import { decodeResponse, encodeRequest } from '../src/messages.js';
+import { systemRuntime } from '../src/system-runtime.js';
 import { eventually } from './eventually.js';
 import { fakeTimersOf } from './fake-timers.js';
 import { TestServer } from './test-server.js';
 
-const { useFakeTimers, useRealTimers } = fakeTimersOf(timers);
+const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 
 const failsWith = (error: object) => ({ name: 'MendlogError', ...error });
 
@@ -23,41 +23,42 @@ describe('deadlines: the timer', () => {
   });
 
   function watched() {
-    const underWay = new Set<Due>();
+    const inFlight = new Set<Due>();
     const ended: number[] = [];
     const beganMs = performance.now();
     const deadlines = new Deadlines<Due>({
-      underWay: () => underWay,
+      runtime: systemRuntime,
+      inFlight: () => inFlight,
       onDue: (call) => {
-        underWay.delete(call);
+        inFlight.delete(call);
         ended.push(call.deadlineMs - beganMs);
       },
     });
     const begin = (timeoutMs: number): Due => {
       const nowMs = performance.now();
       const call = { deadlineMs: nowMs + timeoutMs };
-      underWay.add(call);
+      inFlight.add(call);
       deadlines.watch(call.deadlineMs, nowMs);
       return call;
     };
-    return { begin, deadlines, ended, underWay };
+    return { begin, deadlines, ended, inFlight };
   }
 
   test('deadlines: a thousand calls have one timer (the earliest)', () => {
-    const { begin, ended, underWay } = watched();
+    const { begin, ended, inFlight } = watched();
     for (let i = 0; i < 1000; i++) begin(5000 - i);
     expect(vi.getTimerCount()).toBe(1);
     vi.advanceTimersByTime(4001);
     expect(ended).toEqual([4001]);
     vi.advanceTimersByTime(1000);
     expect(ended).toHaveLength(1000);
-    expect(underWay.size).toBe(0);
+    expect(inFlight.size).toBe(0);
     expect(vi.getTimerCount()).toBe(0);
   });
 
   test('deadlines: calls that ended in time are not ended again, and leave no timer', () => {
-    const { begin, ended, underWay } = watched();
-    underWay.delete(begin(10));
+    const { begin, ended, inFlight } = watched();
+    inFlight.delete(begin(10));
     begin(100);
     vi.advanceTimersByTime(50);
     expect(ended).toEqual([]);
@@ -106,7 +107,7 @@ describe('deadlines: at the server', () => {
       encodeRequest({ id: 2, type: 'query', path: 'echo', input: 'next', timeoutMs: 5000 }),
     );
     await eventually('the next answer', () => stranger.received.length > 0);
-    expect(stranger.received.map(decodeAnswer)).toEqual([{ id: 2, type: 'answer', data: 'next' }]);
+    expect(stranger.received.map(decodeResponse)).toEqual([{ id: 2, type: 'answer', data: 'next' }]);
   });
 
   test('deadlines: an aborted call ends at both ends, and the connection goes on', async () => {
@@ -203,7 +204,7 @@ describe('deadlines: at the server', () => {
     await eventually('the aborts', () => server.aborts.length === connectionRequestsMax);
     ask(connectionRequestsMax + 1);
     await eventually('the refusal', () => stranger.received.length === 1);
-    expect(stranger.received.map(decodeAnswer)).toMatchObject([
+    expect(stranger.received.map(decodeResponse)).toMatchObject([
       { type: 'refusal', error: { code: 'OVERLOADED' } },
     ]);
   });

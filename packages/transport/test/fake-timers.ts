@@ -1,11 +1,11 @@
-// Fake timers for tests of code that keeps to the real ones (src/timers.ts).
+// Fake timers for tests of code that keeps to the real ones (src/system-runtime.ts).
 import { vi } from 'vitest';
-import type { timers } from '../src/timers.js';
+import type { systemRuntime } from '../src/system-runtime.js';
 
 type Config = Parameters<typeof vi.useFakeTimers>[0];
 
 /** Of the module as the tested code imports it: the source and the built package are two. */
-export function fakeTimersOf(used: typeof timers) {
+export function fakeTimersOf(used: typeof systemRuntime) {
   const real = { ...used };
   return {
     /** As `vi.useFakeTimers`. */

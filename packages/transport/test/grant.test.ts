@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { Connection } from '../src/connection.js';
 import { formatGrant, parseGrant } from '../src/grant.js';
-import { decodeAnswer, encodeRequest } from '../src/messages.js';
+import { decodeResponse, encodeRequest } from '../src/messages.js';
 import { PROTOCOLS } from '../src/protocol.js';
 import { eventually } from './eventually.js';
 import { type TestCalls, TestServer } from './test-server.js';
@@ -47,14 +47,14 @@ describe('grant: calls and bytes', () => {
     for (let id = 1; id <= 4; id++)
       stranger.socket.send(encodeRequest({ id, type: 'query', path: 'wait', input, timeoutMs: 60_000 }));
     await eventually('the refusals', () => stranger.received.length === 2);
-    expect(stranger.received.map(decodeAnswer)).toMatchObject(
+    expect(stranger.received.map(decodeResponse)).toMatchObject(
       [3, 4].map((id) => ({ id, type: 'refusal', error: { code: 'OVERLOADED' } })),
     );
     for (const answer of server.waiting) answer('done');
     await eventually('the answers', () => stranger.received.length === 4);
     stranger.socket.send(encodeRequest({ id: 5, type: 'query', path: 'echo', input, timeoutMs: 5000 }));
     await eventually('one more', () => stranger.received.length === 5);
-    expect(stranger.received.map(decodeAnswer).at(-1)).toEqual({ id: 5, type: 'answer', data: input });
+    expect(stranger.received.map(decodeResponse).at(-1)).toEqual({ id: 5, type: 'answer', data: input });
   });
 });
 

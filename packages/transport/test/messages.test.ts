@@ -3,7 +3,7 @@ import { MendlogError } from '@mendlog/core';
 import fc from 'fast-check';
 import { Packr } from 'msgpackr';
 import { describe, expect, test } from 'vitest';
-import { decodeAnswer, decodeRequest, encodeAnswer, encodeRequest } from '../src/messages.js';
+import { decodeRequest, decodeResponse, encodeRequest, encodeResponse } from '../src/messages.js';
 
 const decodeCall = (bytes: Uint8Array) => {
   const message = decodeRequest(bytes);
@@ -44,18 +44,18 @@ describe('messages', () => {
     const end = { id: 7, type: 'end' } as const;
     expect(hex(encodeRequest(subscribe))).toBe('950702a16101cd03e8');
     expect(hex(encodeRequest(credit))).toBe('930704cd03e8');
-    expect(hex(encodeAnswer(item))).toBe('930702a161');
-    expect(hex(encodeAnswer(end))).toBe('920703');
+    expect(hex(encodeResponse(item))).toBe('930702a161');
+    expect(hex(encodeResponse(end))).toBe('920703');
     for (const message of [subscribe, credit]) expect(decodeRequest(encodeRequest(message))).toEqual(message);
-    for (const message of [item, end]) expect(decodeAnswer(encodeAnswer(message))).toEqual(message);
+    for (const message of [item, end]) expect(decodeResponse(encodeResponse(message))).toEqual(message);
   });
 
   test('messages: golden answers, since other versions read them', () => {
     const answer = { id: 1, type: 'answer', data: [1, 'a'] } as const;
-    expect(hex(encodeAnswer(answer))).toBe('9301009201a161');
-    expect(decodeAnswer(Buffer.from('9301009201a161', 'hex'))).toEqual(answer);
+    expect(hex(encodeResponse(answer))).toBe('9301009201a161');
+    expect(decodeResponse(Buffer.from('9301009201a161', 'hex'))).toEqual(answer);
     const refusal = { id: 2, type: 'refusal', error: { code: 'CLOSED', message: 'm' } } as const;
-    expect(decodeAnswer(encodeAnswer(refusal))).toEqual(refusal);
+    expect(decodeResponse(encodeResponse(refusal))).toEqual(refusal);
   });
 
   test.each([
@@ -96,7 +96,7 @@ describe('messages', () => {
     ['an error without a message', pack([1, 1, { code: 'CLOSED' }])],
     ['no error', pack([1, 1, null])],
   ])('messages: a malformed answer is refused (%s)', (_, bytes) => {
-    expect(() => decodeAnswer(bytes)).toThrow(expect.objectContaining({ code: 'MALFORMED' }));
+    expect(() => decodeResponse(bytes)).toThrow(expect.objectContaining({ code: 'MALFORMED' }));
   });
 
   test('messages: any bytes are a message or MALFORMED (random bytes)', () => {
@@ -107,7 +107,7 @@ describe('messages', () => {
     );
     fc.assert(
       fc.property(bytes, (bytes) => {
-        for (const decode of [decodeRequest, decodeAnswer]) {
+        for (const decode of [decodeRequest, decodeResponse]) {
           try {
             decode(bytes);
           } catch (error) {

@@ -3,7 +3,7 @@ import { LIMITS } from '@mendlog/core';
 import { describe, expect, test } from 'vitest';
 import type { Connection } from '../src/connection.js';
 import { type ItemsOptions, itemsOf } from '../src/items.js';
-import { decodeAnswer, encodeRequest, ITEM_OVERHEAD_BYTES } from '../src/messages.js';
+import { decodeResponse, encodeRequest, ITEM_OVERHEAD_BYTES } from '../src/messages.js';
 import { eventually } from './eventually.js';
 import { type TestCalls, TestServer } from './test-server.js';
 
@@ -227,7 +227,7 @@ describe('subscriptions: ends', () => {
     const stranger = await server.connectRaw();
     stranger.socket.send(encodeRequest({ id: 1, type: 'subscription', path, input: 1, creditBytes: 1000 }));
     await eventually('the refusal', () => stranger.received.length === 1);
-    expect(stranger.received.map(decodeAnswer)).toMatchObject([{ id: 1, type: 'refusal' }]);
+    expect(stranger.received.map(decodeResponse)).toMatchObject([{ id: 1, type: 'refusal' }]);
   });
 
   test('subscriptions: they count among the calls under way', async () => {

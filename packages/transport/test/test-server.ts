@@ -141,7 +141,7 @@ export class TestServer implements AsyncDisposable {
   /** On a free port at first, and on the same one after `die`. */
   async listen(): Promise<void> {
     const adapter = createBinaryAdapter({
-      answerer:
+      handlerFor:
         ({ headers: { authorization } }) =>
         async ({ type, path, input, abandonment }) => {
           const { waiting, aborts, generators } = this;

@@ -6,8 +6,8 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import { LIMITS, MendlogError } from '@mendlog/core';
-import { pathAsMeant } from '../path-as-meant.js';
-import { whyUnreadable } from '../why-unreadable.js';
+import { pathAsMeant } from '../expand-path.js';
+import { whyUnreadable } from '../file-errors.js';
 import type { Lines } from '../written.js';
 import { logText } from './log-text.js';
 

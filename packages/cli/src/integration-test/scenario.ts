@@ -8,7 +8,7 @@ import { type Client, createClient } from '@mendlog/client';
 import { type ClusterProcesses, NODE_IDS } from '../cluster-processes.js';
 import type { GatewayApi } from '../gateway-api.js';
 import { Written } from '../written.js';
-import { madeLines } from './made-lines.js';
+import { madeLines } from './generated-lines.js';
 import { differences, digestOf, type ReplicaRecords, readReplica, recordName } from './replica-records.js';
 import { must, type Steps } from './steps.js';
 

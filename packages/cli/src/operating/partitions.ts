@@ -1,10 +1,10 @@
 /** `mendlog partitions`: which there are, and their changes. */
 import type { PartitionDetails, PartitionTotals } from '@mendlog/client';
 import { type ConsistencyLevel, MendlogError } from '@mendlog/core';
+import { typedAnswer } from '../confirm-prompt.js';
 import { foundPartition } from '../found-partition.js';
 import { type ClusterOptions, runningCluster } from '../running-cluster.js';
 import { printRows } from '../table.js';
-import { typedAnswer } from '../typed-answer.js';
 import { counted } from '../words.js';
 
 export interface SettingsCommandOptions extends ClusterOptions {

@@ -1,8 +1,8 @@
 /** `mendlog token`: who may do what. */
 import type { Token } from '@mendlog/client';
 import { CLUSTER_OPERATIONS, MendlogError, PARTITION_OPERATIONS } from '@mendlog/core';
-import { keptToken } from '../kept-token.js';
 import { type ClusterOptions, runningCluster } from '../running-cluster.js';
+import { keptToken } from '../saved-token.js';
 import { printRows } from '../table.js';
 import { safeJson } from '../terminal-text.js';
 

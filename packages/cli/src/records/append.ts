@@ -60,7 +60,7 @@ async function appendInput(
     await appendLines(appender);
   } catch (cause) {
     // Otherwise it was ended from here.
-    if (appender.mayGoOn)
+    if (appender.mayProceed)
       unreadable = new MendlogError('BAD_REQUEST', `cannot read standard input: ${messageOf(cause)}`, {
         cause,
       });
@@ -84,7 +84,7 @@ async function appendLines(appender: LineAppender): Promise<void> {
   for await (const lines of inputLines(process.stdin)) {
     for (const line of lines) {
       if (appender.isFull) await appender.room();
-      if (!appender.mayGoOn) return;
+      if (!appender.mayProceed) return;
       appender.append(line);
       read += line.length + 1;
     }

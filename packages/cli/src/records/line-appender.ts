@@ -22,8 +22,8 @@ export interface FailedLine extends Line {
   readonly error: MendlogError;
 }
 
-const UNDER_WAY_MAX = 4096;
-const UNDER_WAY_BYTES_MAX = 16 * 1024 * 1024;
+const IN_FLIGHT_MAX = 4096;
+const IN_FLIGHT_BYTES_MAX = 16 * 1024 * 1024;
 const PATIENCE_MS = 15_000;
 const PAUSE_MS = 100;
 /** A node that asks for more is not waited for so long. */
@@ -49,8 +49,8 @@ export class LineAppender {
   /** Records that have failed, and may be written all the same. */
   #unknown = 0;
   #failed: FailedLine | undefined;
-  #underWay = 0;
-  #underWayBytes = 0;
+  #inFlight = 0;
+  #inFlightBytes = 0;
   #isStopped = false;
   #farewell: NodeJS.Timeout | undefined;
   #isOver = false;
@@ -73,7 +73,7 @@ export class LineAppender {
 
   /** Records that may be written or not. */
   get inDoubt(): number {
-    return this.#underWay + this.#unknown;
+    return this.#inFlight + this.#unknown;
   }
 
   /** The first one in the order of the lines: all before it are written once all have ended. */
@@ -81,13 +81,13 @@ export class LineAppender {
     return this.#failed;
   }
 
-  get mayGoOn(): boolean {
+  get mayProceed(): boolean {
     return this.#failed === undefined && !this.#isStopped;
   }
 
   /** Nothing is sent a second time from now on, and what is under way is waited for only a little longer. */
   stop(): void {
-    const wasGoingOn = this.mayGoOn;
+    const wasGoingOn = this.mayProceed;
     this.#isStopped = true;
     this.#farewell = setTimeout(() => {
       this.#isOver = true;
@@ -109,8 +109,8 @@ export class LineAppender {
       return;
     }
     this.#records++;
-    this.#underWay++;
-    this.#underWayBytes += value.length;
+    this.#inFlight++;
+    this.#inFlightBytes += value.length;
     this.#partition.append(value, this.#how).then(
       () => this.#end(value),
       (thrown) => void this.#again(at, value, toMendlogError(thrown)),
@@ -118,28 +118,28 @@ export class LineAppender {
   }
 
   get isFull(): boolean {
-    return this.#underWay >= UNDER_WAY_MAX || this.#underWayBytes >= UNDER_WAY_BYTES_MAX;
+    return this.#inFlight >= IN_FLIGHT_MAX || this.#inFlightBytes >= IN_FLIGHT_BYTES_MAX;
   }
 
   /** Resolves once half of what may be under way has ended, or nothing more is to be sent. */
   async room(): Promise<void> {
     await this.#until(
       () =>
-        !this.mayGoOn ||
-        (this.#underWay <= UNDER_WAY_MAX / 2 && this.#underWayBytes <= UNDER_WAY_BYTES_MAX / 2),
+        !this.mayProceed ||
+        (this.#inFlight <= IN_FLIGHT_MAX / 2 && this.#inFlightBytes <= IN_FLIGHT_BYTES_MAX / 2),
     );
   }
 
   /** Resolves once the outcome of all is known, or a while after a stop. */
   async allEnded(): Promise<void> {
-    await this.#until(() => this.#underWay === 0 || this.#isOver);
+    await this.#until(() => this.#inFlight === 0 || this.#isOver);
     clearTimeout(this.#farewell);
   }
 
   async #again(line: Line, value: Uint8Array, refusal: MendlogError): Promise<void> {
     const beganMs = performance.now();
     let error = refusal;
-    while (error.retryable && this.mayGoOn && performance.now() - beganMs < PATIENCE_MS) {
+    while (error.retryable && this.mayProceed && performance.now() - beganMs < PATIENCE_MS) {
       const pauseMs = pauseAfter(error);
       await new Promise((resolve) => setTimeout(resolve, pauseMs));
       try {
@@ -156,7 +156,7 @@ export class LineAppender {
   }
 
   #fail(line: Line, thrown: unknown): void {
-    const wasGoingOn = this.mayGoOn;
+    const wasGoingOn = this.mayProceed;
     if (this.#failed === undefined || line.number < this.#failed.number)
       this.#failed = { ...line, error: toMendlogError(thrown) };
     if (wasGoingOn) this.#onEnough?.();
@@ -168,8 +168,8 @@ export class LineAppender {
   }
 
   #leave(value: Uint8Array): void {
-    this.#underWay--;
-    this.#underWayBytes -= value.length;
+    this.#inFlight--;
+    this.#inFlightBytes -= value.length;
     this.#look();
   }
 

@@ -14,8 +14,8 @@
 import { ROW_BYTES } from '../digest/kernel.js';
 import { MendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
-import { rememberTheSame, type SideSummary, sidesAreEqual } from './session.js';
-import { EMPTY_SIDE, recordsOf } from './whole-partitions.js';
+import { EMPTY_REPLICA, recordsOf } from './partition-snapshots.js';
+import { type ReplicaSummary, rememberTheSame, summariesAreEqual } from './session.js';
 
 export interface RaisedMarks {
   readonly partition: string;
@@ -28,16 +28,16 @@ export type ExchangeStep =
   | { readonly need: 'sides'; readonly partitions: readonly string[] }
   /** This side is to raise its watermarks. */
   | { readonly need: 'raise'; readonly marks: readonly RaisedMarks[] }
-  /** The first of these, as wholePartitions() of the peer gives them, are to be stored here. */
+  /** The first of these, as partitionSnapshots() of the peer gives them, are to be stored here. */
   | { readonly need: 'pull'; readonly partitions: readonly string[] }
-  /** The first of these, as wholePartitions() gives them here, are to be stored by the peer. */
+  /** The first of these, as partitionSnapshots() gives them here, are to be stored by the peer. */
   | { readonly need: 'push'; readonly partitions: readonly string[] }
   | { readonly need: 'nothing'; readonly outcome: ExchangeOutcome };
 
 /** What two sides hold of a partition once records were moved. */
 export interface MovedPartition {
-  readonly here: SideSummary;
-  readonly there: SideSummary;
+  readonly here: ReplicaSummary;
+  readonly there: ReplicaSummary;
   /** All that the giving side held was taken. */
   readonly isWhole: boolean;
 }
@@ -61,8 +61,8 @@ const FEW_RECORDS = 64;
 const ROUNDS_MAX = 3;
 
 interface Open {
-  here: SideSummary;
-  there: SideSummary;
+  here: ReplicaSummary;
+  there: ReplicaSummary;
   missingHere: number;
   missingThere: number;
   recordsCompared: number;
@@ -80,7 +80,7 @@ export class Exchange {
   constructor(partitions: readonly string[]) {
     const nothing = { missingHere: 0, missingThere: 0, recordsCompared: 0 };
     this.#open = new Map(
-      partitions.map((partition) => [partition, { here: EMPTY_SIDE, there: EMPTY_SIDE, ...nothing }]),
+      partitions.map((partition) => [partition, { here: EMPTY_REPLICA, there: EMPTY_REPLICA, ...nothing }]),
     );
   }
 
@@ -94,12 +94,12 @@ export class Exchange {
   }
 
   /** One for each partition that was asked for, in order. */
-  sides(here: readonly SideSummary[], there: readonly SideSummary[]): ExchangeStep {
+  sides(here: readonly ReplicaSummary[], there: readonly ReplicaSummary[]): ExchangeStep {
     if (there.length !== this.#open.size || !there.every(isSide))
       throw new MendlogError('MALFORMED', 'other partitions were asked for');
     for (const [i, [partition, open]] of [...this.#open].entries()) {
-      open.here = here[i] ?? EMPTY_SIDE;
-      open.there = there[i] ?? EMPTY_SIDE;
+      open.here = here[i] ?? EMPTY_REPLICA;
+      open.there = there[i] ?? EMPTY_REPLICA;
       this.#sort(partition, open);
     }
     return this.#next();
@@ -124,7 +124,7 @@ export class Exchange {
       open.here = here;
       open.there = there;
       if (!isWhole) this.#leave(partition);
-      else if (sidesAreEqual(here, there)) this.#close(partition, open);
+      else if (summariesAreEqual(here, there)) this.#close(partition, open);
       else this.#push.push(partition);
     }
     return this.#next();
@@ -137,7 +137,7 @@ export class Exchange {
       open.missingThere += gained(open.there, there);
       open.recordsCompared += recordsOf(here);
       if (!isWhole) this.#leave(partition);
-      else if (sidesAreEqual(here, there)) this.#close(partition, open);
+      else if (summariesAreEqual(here, there)) this.#close(partition, open);
     }
     return this.#next();
   }
@@ -151,7 +151,7 @@ export class Exchange {
 
   #sort(partition: string, open: Open): void {
     const { here, there } = open;
-    if (sidesAreEqual(here, there)) this.#close(partition, open);
+    if (summariesAreEqual(here, there)) this.#close(partition, open);
     else if (
       here.trimmedTo > there.trimmedTo ||
       here.purgedTo > there.purgedTo ||
@@ -192,7 +192,7 @@ export class Exchange {
   }
 }
 
-function isSide({ root, trimmedTo, purgedTo }: SideSummary): boolean {
+function isSide({ root, trimmedTo, purgedTo }: ReplicaSummary): boolean {
   return root.length === ROW_BYTES && Number.isSafeInteger(trimmedTo) && Number.isSafeInteger(purgedTo);
 }
 
@@ -203,7 +203,7 @@ function isMovedWhole(here: number, there: number): boolean {
 }
 
 /** Some may have taken the place of others. */
-function gained(before: SideSummary, after: SideSummary): number {
+function gained(before: ReplicaSummary, after: ReplicaSummary): number {
   if (after.root.every((byte, i) => byte === before.root[i])) return 0;
   return Math.max(1, recordsOf(after) - recordsOf(before));
 }

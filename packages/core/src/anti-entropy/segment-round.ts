@@ -6,10 +6,10 @@ import type { DigestKernel } from '../digest/kernel.js';
 import { segmentCounters } from '../digest/layout.js';
 import { type Listing, rangeOfCounters, type VersionRange } from '../protocol/listing.js';
 import { type RecordItem, TAG_PREFIX_BYTES } from '../protocol/record-items.js';
-import { mergeListings, type RangeReadAnswer } from '../quorum/range-read.js';
-import type { HeldRecords, SymbolsAnswer } from './answer-symbols.js';
+import { mergeListings, type RangeReadResponse } from '../quorum/range-read.js';
 import { type DifferingSegment, planDiff, type SketchPlan } from './plan-diff.js';
 import { SegmentSketch, type SketchStep } from './segment-sketch.js';
+import type { HeldRecords, SymbolsResponse } from './serve-symbols.js';
 
 /** What comparing segments needs of both sides. */
 export type CompareStep =
@@ -73,7 +73,7 @@ export class SegmentRound {
     return this.#after(sketch, sketch.held(records));
   }
 
-  symbols(answer: SymbolsAnswer | undefined): RoundStep {
+  symbols(answer: SymbolsResponse | undefined): RoundStep {
     const sketch = this.#running;
     return this.#after(sketch, sketch.symbols(answer));
   }
@@ -132,7 +132,7 @@ function rangeOfSegment(segment: number): VersionRange {
 }
 
 /** The records of the answer that one side lacks. */
-function itemsMissing({ entries, missing }: RangeReadAnswer, side: 'here' | 'there'): RecordItem[] {
+function itemsMissing({ entries, missing }: RangeReadResponse, side: 'here' | 'there'): RecordItem[] {
   const lacked = new Set(missing.get(side));
   return entries
     .filter(({ version }) => lacked.has(version))

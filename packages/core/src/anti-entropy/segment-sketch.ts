@@ -21,13 +21,13 @@ import { SketchDecoder, type SketchItem } from '../digest/sketch-decoder.js';
 import { toMendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { hasPrefix, type RecordItem } from '../protocol/record-items.js';
-import type { HeldRecords, SymbolsAnswer } from './answer-symbols.js';
 import { type SketchPlan, symbolsAfter } from './plan-diff.js';
+import type { HeldRecords, SymbolsResponse } from './serve-symbols.js';
 
 export type SketchStep =
   /** What this side holds in these segments, as heldRecords() reads it. */
   | { readonly need: 'held'; readonly segments: readonly IndexRange[] }
-  /** Symbols of what the peer holds in them, as answerSymbols() makes them. */
+  /** Symbols of what the peer holds in them, as serveSymbols() makes them. */
   | {
       readonly need: 'symbols';
       readonly segments: readonly IndexRange[];
@@ -81,7 +81,7 @@ export class SegmentSketch {
     return this.#ask();
   }
 
-  symbols(answer: SymbolsAnswer | undefined): SketchStep | SketchFindings | typeof FAILED {
+  symbols(answer: SymbolsResponse | undefined): SketchStep | SketchFindings | typeof FAILED {
     if (answer === undefined || answer.row.length !== ROW_BYTES) return FAILED;
     if (this.#row?.some((byte, i) => byte !== answer.row[i])) {
       return this.#restarts++ < RESTARTS_MAX ? this.start() : FAILED;

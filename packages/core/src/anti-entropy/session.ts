@@ -24,13 +24,13 @@ import { MendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import type { Listing } from '../protocol/listing.js';
 import type { RecordItem } from '../protocol/record-items.js';
-import type { HeldRecords, SymbolsAnswer } from './answer-symbols.js';
 import type { DifferingSegment } from './plan-diff.js';
 import { recordsOfRows } from './rows-of-records.js';
 import { type CompareStep, type RoundStep, SegmentRound } from './segment-round.js';
+import type { HeldRecords, SymbolsResponse } from './serve-symbols.js';
 
 /** What stands for all that one side holds: one row of 24 bytes, and its trim and purge watermarks. */
-export interface SideSummary {
+export interface ReplicaSummary {
   readonly root: Uint8Array;
   readonly trimmedTo: number;
   readonly purgedTo: number;
@@ -39,7 +39,7 @@ export interface SideSummary {
 }
 
 /** Whether two sides have nothing to give each other, watermarks included. */
-export function sidesAreEqual(a: SideSummary, b: SideSummary): boolean {
+export function summariesAreEqual(a: ReplicaSummary, b: ReplicaSummary): boolean {
   return (
     a.trimmedTo === b.trimmedTo &&
     a.purgedTo === b.purgedTo &&
@@ -51,8 +51,8 @@ export function sidesAreEqual(a: SideSummary, b: SideSummary): boolean {
 
 /** Whether what two sides have trimmed keeps the same attempts of appends away. */
 export function rememberTheSame(
-  { retried: a }: Pick<SideSummary, 'retried'>,
-  { retried: b }: Pick<SideSummary, 'retried'>,
+  { retried: a }: Pick<ReplicaSummary, 'retried'>,
+  { retried: b }: Pick<ReplicaSummary, 'retried'>,
 ): boolean {
   if (a === undefined || b === undefined) return true;
   return a.length === b.length && a.every((byte, i) => byte === b[i]);
@@ -68,7 +68,7 @@ export type SessionStep =
   | { readonly need: 'rows'; readonly level: number; readonly ranges: readonly IndexRange[] }
   | CompareStep
   /**
-   * The holder finds the records behind the items, as answerItems() does. Both sides have purged up to `purgedTo`: what
+   * The holder finds the records behind the items, as serveItems() does. Both sides have purged up to `purgedTo`: what
    * moves comes from one that has.
    */
   | {
@@ -139,7 +139,7 @@ export class AntiEntropySession {
     return { need: 'roots' };
   }
 
-  roots(here: SideSummary, there: SideSummary): SessionStep {
+  roots(here: ReplicaSummary, there: ReplicaSummary): SessionStep {
     if (there.root.length !== ROW_BYTES) throw new MendlogError('MALFORMED', 'a root is not one row');
     if (![there.trimmedTo, there.purgedTo].every(Number.isSafeInteger))
       throw new MendlogError('MALFORMED', 'a watermark is not a counter');
@@ -209,7 +209,7 @@ export class AntiEntropySession {
   }
 
   /** The peer's symbols; undefined where it holds too much for a sketch. */
-  symbols(answer: SymbolsAnswer | undefined): SessionStep {
+  symbols(answer: SymbolsResponse | undefined): SessionStep {
     return this.#go(this.#running.symbols(answer));
   }
 

@@ -1,7 +1,7 @@
 /**
  * The catalog: what users decided about single partitions, the same on every node.
  *
- * An entry is in force once a majority of the nodes has accepted it (catalog-change.ts). Nodes exchange these
+ * An entry is in force once a majority of the nodes has accepted it (catalog-paxos.ts). Nodes exchange these
  * and keep the one of the highest version, beside a floor that only rises: in whatever order they arrive, all
  * catalogs become equal. A partition without an entry follows the cluster's defaults, and is there while it has records.
  *
@@ -12,7 +12,7 @@
  * How many replicas a partition has is decided once, when it is created: raising or lowering it later
  * would be a change of layout, with records to move.
  */
-import { answersNeeded, type ConsistencyLevel } from '../consistency.js';
+import { type ConsistencyLevel, responsesNeeded } from '../consistency.js';
 import { MendlogError } from '../errors.js';
 import { compareVersions, formatVersion, VERSION_LOWEST, type Version } from '../version.js';
 import type { Retention } from './retention.js';
@@ -94,7 +94,7 @@ export function checkPartitionOptions(
       `a replication factor of ${replicationFactor} needs as many nodes, and the cluster has ${cluster.nodes}`,
     );
   }
-  if (consistency !== undefined) answersNeeded(consistency, replicationFactor);
+  if (consistency !== undefined) responsesNeeded(consistency, replicationFactor);
   if (retention !== undefined && Object.values(retention).every((limit) => limit === undefined)) {
     throw new MendlogError('BAD_REQUEST', 'a retention names at least one of maxAgeMs, maxRecords, maxBytes');
   }

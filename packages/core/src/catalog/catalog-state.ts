@@ -1,7 +1,7 @@
 /**
  * One node's copy of the catalog: the entries in force, and its part in the choice of later ones.
  *
- *   promise --> accept --> learn        of one partition, as catalog-change.ts asks for it
+ *   promise --> accept --> learn        of one partition, as catalog-paxos.ts asks for it
  *
  * What a method returns to be kept is flushed first and handed to `keep` then, one call after another: an answer never
  * says what a crash could take back.
@@ -34,7 +34,7 @@ export interface CatalogStatePorts {
   /** How many replicas a partition has with these options. */
   replicas(options: PartitionOptions): number;
   /** Whether this node is one of the first so many of the partition's preference list. */
-  isPrimary(partition: string, replicas: number): boolean;
+  isReplica(partition: string, replicas: number): boolean;
   /** Whether a record of the partition with a counter above this one is flushed here. */
   holdsAbove(partition: string, counter: number): boolean;
 }
@@ -329,7 +329,7 @@ export class CatalogState {
     const isOpen =
       slot === undefined ||
       ((slot.accepted === undefined || !this.#moves(slot.accepted)) &&
-        (isEmpty(slot) || this.#ports.isPrimary(partition, this.#ports.replicas(slot.options))));
+        (isEmpty(slot) || this.#ports.isReplica(partition, this.#ports.replicas(slot.options))));
     if (isOpen) this.#closed.delete(partition);
     else this.#closed.add(partition);
   }

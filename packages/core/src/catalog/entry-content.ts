@@ -1,8 +1,8 @@
 /** What becomes of a partition's entry in the catalog when somebody changes the partition, and who must accept that. */
 import type { Store } from '../ports/store.js';
 import { ORIGIN_LOWEST, VERSION_HIGHEST } from '../version.js';
-import type { EntryContent } from './catalog-change.js';
 import type { CatalogEntry, PartitionOptions } from './catalog-entry.js';
+import type { EntryContent } from './catalog-paxos.js';
 
 /** What may change once a partition is there. */
 export type PartitionSettings = Omit<PartitionOptions, 'replicationFactor'>;

@@ -14,14 +14,14 @@ const PAGE_BYTES_MAX = 4 * 1024 * 1024;
  * The primaries with which a leader compares the partition before it trims: with them it is a majority, and holds all that
  * was acknowledged. Undefined where too few have a vote: then nothing goes.
  */
-export function levelledWith(
+export function syncedWith(
   primaries: readonly string[],
   self: string,
-  hasVote: (nodeId: string) => boolean,
+  isInSync: (nodeId: string) => boolean,
 ): readonly string[] | undefined {
   const needed = majorityOf(primaries.length);
-  const others = primaries.filter((nodeId) => nodeId !== self && hasVote(nodeId));
-  return hasVote(self) && others.length + 1 >= needed ? others.slice(0, needed - 1) : undefined;
+  const others = primaries.filter((nodeId) => nodeId !== self && isInSync(nodeId));
+  return isInSync(self) && others.length + 1 >= needed ? others.slice(0, needed - 1) : undefined;
 }
 
 export interface RetentionPage {

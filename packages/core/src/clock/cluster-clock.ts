@@ -1,6 +1,6 @@
 /**
  * The time by the clocks of all nodes, as one of them sees it. No single clock is believed: with each heartbeat a peer tells
- * what its clock says, and of which time it is sure (sure-time.ts).
+ * what its clock says, and of which time it is sure (trusted-time.ts).
  *
  *   node1  12:00:00  sure 12:00:00        a time has come when a majority of the nodes is sure of it: 12:00:00.
  *   node2  12:00:00  sure 12:00:00        Records are removed by that.
@@ -9,7 +9,7 @@
  * With two nodes the earlier time counts, and nobody can tell whose clock is wrong. Pure: readings are arguments.
  */
 import { majorityOf } from '../consistency.js';
-import { type ClockReading, type SureTime, sureTimeAfter } from './sure-time.js';
+import { type ClockReading, type TrustedTime, trustedTimeAfter } from './trusted-time.js';
 
 /** What a node tells its peers, in milliseconds since 1970. */
 export interface ClockNote {
@@ -44,7 +44,7 @@ export class ClusterClock {
   readonly #isNode: boolean;
   readonly #told = new Map<string, ClockNote & { readonly elapsedMs: number }>();
   #last: ClockReading;
-  #sure: SureTime;
+  #sure: TrustedTime;
   #apart: ClocksApart | undefined;
   /** The time that records are stamped with, at the last beat, and whether it is not that of this node's clock. */
   #stamp: Stamp;
@@ -77,7 +77,7 @@ export class ClusterClock {
     // Either this clock jumped, or time stood still here: then what the others told is of an earlier time than it seems.
     const jumpMs = wallMs - this.#last.wallMs - (elapsedMs - this.#last.elapsedMs);
     if (jumpMs > CLOCKS_APART_MS) this.#told.clear();
-    const { sureMs } = sureTimeAfter(this.#sure, reading);
+    const { sureMs } = trustedTimeAfter(this.#sure, reading);
     const common = this.sureMs(reading) ?? sureMs;
     this.#sure = { sureMs: Math.max(sureMs, Math.min(wallMs, common)), elapsedMs };
     this.#compare(reading);
@@ -87,13 +87,13 @@ export class ClusterClock {
   /** The time that has come: a majority of the nodes is sure of it. Undefined while fewer are heard. */
   sureMs(reading: ClockReading): number | undefined {
     const sure = this.#heard(reading, ({ sureMs }) => sureMs);
-    if (this.#isNode) sure.set(this.#self, this.ownSureMs(reading));
+    if (this.#isNode) sure.set(this.#self, this.ownTrustedMs(reading));
     return [...sure.values()].sort((a, b) => b - a)[this.#majority - 1];
   }
 
   /** The time of which this node is sure, by its own clock and what it heard. */
-  ownSureMs(reading: ClockReading): number {
-    return sureTimeAfter(this.#sure, reading).sureMs;
+  ownTrustedMs(reading: ClockReading): number {
+    return trustedTimeAfter(this.#sure, reading).sureMs;
   }
 
   /** What this node stamps its records with: its clock's time, or that of the others where it is off. */
@@ -168,7 +168,7 @@ export class ClusterClock {
       return { timeMs: isOfOthers ? timeMs : wallMs, isOfOthers };
     }
     const told = this.#heard(reading, ({ sureMs }) => sureMs);
-    const sureMs = Math.max(this.ownSureMs(reading), ...(told.size < this.#peers ? told.values() : []));
+    const sureMs = Math.max(this.ownTrustedMs(reading), ...(told.size < this.#peers ? told.values() : []));
     const isOfOthers = wallMs < sureMs - CLOCKS_APART_MS;
     return { timeMs: isOfOthers ? sureMs : wallMs, isOfOthers };
   }

@@ -3,9 +3,9 @@ import type { HintBatch, StoredHintBatch } from '../ports/store.js';
 import { encodePacked } from '../protocol/packed.js';
 import { VERSION_BYTES, writeVersion } from '../version.js';
 import { expectEqual, expectTrue } from './expect.js';
-import { frame, groupOf, version } from './made-records.js';
 import { type OpenedStore, storeCase } from './opened-store.js';
 import type { StoreCase } from './store-engine.js';
+import { frame, groupOf, version } from './test-records.js';
 
 export function hintOf(target: string, ...counters: number[]): HintBatch {
   const versions = new Uint8Array(counters.length * VERSION_BYTES);

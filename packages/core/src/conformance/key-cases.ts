@@ -6,10 +6,10 @@ import { itemsOf, packItems } from '../protocol/packed.js';
 import { frameKey, frameVersion } from '../record.js';
 import { appendKey, putKey, type RecordKey } from '../record-key.js';
 import { expectEqual, expectFields } from './expect.js';
-import { bytesOf, counters, entryOf, frame, groupOf, keyedFrame, version } from './made-records.js';
 import { type OpenedStore, storeCase } from './opened-store.js';
 import { EVERYTHING, UNBOUNDED } from './store-digests.js';
 import type { StoreCase } from './store-engine.js';
+import { bytesOf, counters, entryOf, frame, groupOf, keyedFrame, version } from './test-records.js';
 
 const put = (counter: number, key: string) => keyedFrame(version(counter), `v${counter}`, { key });
 const tombstone = (counter: number, key: string) =>

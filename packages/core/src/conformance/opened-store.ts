@@ -1,9 +1,9 @@
 /** A case's store: open on a disk of its own, closed and removed when the case ends. */
 import type { ApplyResult, Store } from '../ports/store.js';
 import { expectEqual, within } from './expect.js';
-import { bytesOf, groupOf, tagOfFrame } from './made-records.js';
 import { expectDigests, framesOf } from './store-digests.js';
 import type { StoreCase, StoreDisk, StoreEngine } from './store-engine.js';
+import { bytesOf, groupOf, tagOfFrame } from './test-records.js';
 
 export class OpenedStore {
   readonly engine: StoreEngine;

@@ -8,10 +8,10 @@ import { frameVersion } from '../record.js';
 import { putKey } from '../record-key.js';
 import { VERSION_HIGHEST, VERSION_LOWEST } from '../version.js';
 import { expectEqual, expectFields, expectRejects, show } from './expect.js';
-import { counters, frame, groupOf, keyedFrame, version } from './made-records.js';
 import { type OpenedStore, storeCase } from './opened-store.js';
 import { framesOf, UNBOUNDED } from './store-digests.js';
 import type { StoreCase } from './store-engine.js';
+import { counters, frame, groupOf, keyedFrame, version } from './test-records.js';
 
 const put = (counter: number, key: string) => keyedFrame(version(counter), `v${counter}`, { key });
 const tombstone = (counter: number, key: string) =>

@@ -2,19 +2,20 @@
  * The random case: batches with duplicates, conflicts and keys, trims, fences, purges and restarts, and after each step all that
  * the port tells is compared with a model. A run that fails is made smaller before it is shown.
  */
+
 import { DIGEST_LAYOUT } from '../digest/layout.js';
-import type { RecordSource } from '../ports/store.js';
+import type { RecordSource } from '../ports/record-source.js';
 import { packListingEntries } from '../protocol/listing.js';
 import { appendKey, putKey } from '../record-key.js';
 import { messageOf } from '../thrown.js';
 import { VERSION_HIGHEST, VERSION_LOWEST } from '../version.js';
 import { expectEqual, expectFields, show, within } from './expect.js';
-import { bytesOf, entryOf, groupOf, type Keyed, keyedFrame, tagOfFrame, version } from './made-records.js';
 import { type OpenedStore, withStore } from './opened-store.js';
 import { Seeded } from './seeded.js';
 import { UNBOUNDED } from './store-digests.js';
 import type { StoreCase, StoreEngine } from './store-engine.js';
 import { PartitionModel, type Refusal } from './store-model.js';
+import { bytesOf, entryOf, groupOf, type Keyed, keyedFrame, tagOfFrame, version } from './test-records.js';
 
 const RUNS = 25;
 const STEPS_MAX = 8;

@@ -14,6 +14,9 @@ import {
   versionBefore,
 } from '../version.js';
 import { expectEqual, expectThrows, within } from './expect.js';
+import { type OpenedStore, storeCase } from './opened-store.js';
+import { EVERYTHING, UNBOUNDED } from './store-digests.js';
+import type { StoreCase } from './store-engine.js';
 import {
   byVersion,
   counters,
@@ -23,10 +26,7 @@ import {
   groupOf,
   keyedFrame,
   version,
-} from './made-records.js';
-import { type OpenedStore, storeCase } from './opened-store.js';
-import { EVERYTHING, UNBOUNDED } from './store-digests.js';
-import type { StoreCase } from './store-engine.js';
+} from './test-records.js';
 
 export const RANGE_CASES: readonly StoreCase[] = [
   storeCase('store: a listing has versions and tags, and says when it is cut (limit)', async (opened) => {

@@ -3,10 +3,10 @@ import { allRows } from '../digest/layout.js';
 import { compareTags } from '../protocol/listing.js';
 import { packItems } from '../protocol/packed.js';
 import { expectEqual, expectFields } from './expect.js';
-import { counters, frame, groupOf, keyedFrame, version } from './made-records.js';
 import { type OpenedStore, storeCase } from './opened-store.js';
 import { EVERYTHING, framesOf, UNBOUNDED } from './store-digests.js';
 import type { StoreCase } from './store-engine.js';
+import { counters, frame, groupOf, keyedFrame, version } from './test-records.js';
 
 const ORDERS = [
   'lower tag first',

@@ -2,10 +2,10 @@
 import { LIMITS } from '../limits.js';
 import { expectEqual, expectRejects } from './expect.js';
 import { hintOf } from './hint-cases.js';
-import { frame, groupOf, keyedFrame, version } from './made-records.js';
 import { storeCase } from './opened-store.js';
 import { framesOf } from './store-digests.js';
 import type { StoreCase } from './store-engine.js';
+import { frame, groupOf, keyedFrame, version } from './test-records.js';
 
 const WHOLE = frame(2);
 const KEYED = keyedFrame(version(2), '', { key: 'key' });

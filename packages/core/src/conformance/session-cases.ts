@@ -1,6 +1,6 @@
 /** What sessions make of a store: symbols of its segments, and the records behind items. */
-import { answerItems } from '../anti-entropy/answer-items.js';
-import { answerSymbols, type HeldRecords, heldRecords } from '../anti-entropy/answer-symbols.js';
+import { serveItems } from '../anti-entropy/serve-items.js';
+import { type HeldRecords, heldRecords, serveSymbols } from '../anti-entropy/serve-symbols.js';
 import { CELL_BYTES } from '../digest/kernel.js';
 import { DIGEST_LAYOUT, rowIndexOf } from '../digest/layout.js';
 import { SketchDecoder } from '../digest/sketch-decoder.js';
@@ -8,9 +8,9 @@ import { LIMITS } from '../limits.js';
 import type { RecordItem } from '../protocol/record-items.js';
 import { frameVersion } from '../record.js';
 import { expectEqual } from './expect.js';
-import { counters, countersOf, frame, groupOf, keyedFrame, version } from './made-records.js';
 import { type OpenedStore, storeCase } from './opened-store.js';
 import type { StoreCase } from './store-engine.js';
+import { counters, countersOf, frame, groupOf, keyedFrame, version } from './test-records.js';
 
 const SEGMENT = DIGEST_LAYOUT.segmentSize;
 const SYMBOLS = 40;
@@ -52,7 +52,7 @@ export const SESSION_CASES: readonly StoreCase[] = [
     expectEqual(heldIn(opened, segments), undefined, 'records of a sketch that are too many');
     const question = { partition: 'orders', segments, first: 0, symbols: 16 };
     expectEqual(
-      inOneTurn(answerSymbols(opened.store, opened.engine.kernel, question)),
+      inOneTurn(serveSymbols(opened.store, opened.engine.kernel, question)),
       undefined,
       'symbols of too many',
     );
@@ -69,7 +69,7 @@ export const SESSION_CASES: readonly StoreCase[] = [
     const gone = items.at(-1) as RecordItem;
     await opened.inEachState(() => {
       const order = [60, 2, 0, 29, 1, 30];
-      const { frames: found, ...rest } = answerItems(
+      const { frames: found, ...rest } = serveItems(
         opened.store,
         'orders',
         order.map((place) => items[place] as RecordItem),
@@ -86,11 +86,11 @@ export const SESSION_CASES: readonly StoreCase[] = [
     await opened.inEachState(() => {
       const strange = { counter: 25, tagPrefix: new Uint8Array(8).fill(1) };
       const asked = [items[4], items[24], gone, strange, items[59]] as RecordItem[];
-      const { frames: found, ...rest } = answerItems(opened.store, 'orders', asked);
+      const { frames: found, ...rest } = serveItems(opened.store, 'orders', asked);
       expectEqual(countersOf(found), [25, 60], 'counters of what is held still');
       expectEqual(rest, { answered: 5, vanished: 3 }, 'answer');
       expectEqual(
-        answerItems(opened.store, 'nothing', asked),
+        serveItems(opened.store, 'nothing', asked),
         { frames: [], answered: 5, vanished: 5 },
         'answer of an unknown partition',
       );
@@ -109,7 +109,7 @@ export const SESSION_CASES: readonly StoreCase[] = [
       let vanished = 0;
       for (let calls = 0; open.length > 0; calls++) {
         if (calls > 8) throw new Error('items are not answered to the end');
-        const answer = answerItems(opened.store, 'orders', open);
+        const answer = serveItems(opened.store, 'orders', open);
         found.push(...answer.frames);
         vanished += answer.vanished;
         open = open.slice(answer.answered);
@@ -145,7 +145,7 @@ function expectHeld(
     [1, SYMBOLS - 1],
   ] as const) {
     const question = { partition: 'orders', segments, first, symbols };
-    const answer = inOneTurn(answerSymbols(opened.store, kernel, question));
+    const answer = inOneTurn(serveSymbols(opened.store, kernel, question));
     const cells = new Uint8Array(symbols * CELL_BYTES);
     kernel.addToSketch(cells, first, held.counters, held.tags, 1);
     decoder.push(answer?.message ?? new Uint8Array(0), cells);

@@ -1,12 +1,12 @@
 import { HINT_CASES } from './hint-cases.js';
 import { KEY_CASES } from './key-cases.js';
+import { METADATA_CASES } from './metadata-cases.js';
 import { PURGE_CASES } from './purge-cases.js';
 import { randomCase } from './random-case.js';
 import { RANGE_CASES } from './range-cases.js';
 import { RECORD_CASES } from './record-cases.js';
 import { REFUSAL_CASES } from './refusal-cases.js';
 import { SESSION_CASES } from './session-cases.js';
-import { SIDE_CASES } from './side-cases.js';
 import type { ConformanceCase, StoreEngine } from './store-engine.js';
 import { TAIL_CASES } from './tail-cases.js';
 import { TIME_CASES } from './time-cases.js';
@@ -35,7 +35,7 @@ export function storeConformance(
     ...TIME_CASES,
     ...TAIL_CASES,
     ...HINT_CASES,
-    ...SIDE_CASES,
+    ...METADATA_CASES,
     ...SESSION_CASES,
   ];
   return cases.map(({ name, run }) => ({ name, run: () => run(engine) }));

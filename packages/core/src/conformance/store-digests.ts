@@ -7,7 +7,7 @@ import type { VersionRange } from '../protocol/listing.js';
 import { frameVersion } from '../record.js';
 import { VERSION_HIGHEST, VERSION_LOWEST, type Version, versionAfter } from '../version.js';
 import { expectEqual } from './expect.js';
-import { type TagKeys, tagOfFrame } from './made-records.js';
+import { type TagKeys, tagOfFrame } from './test-records.js';
 
 export const EVERYTHING: VersionRange = {
   from: VERSION_LOWEST,

@@ -2,13 +2,13 @@
  * What a store should hold, record by record, as the port says it: the model that the random case compares an
  * engine with.
  */
-import type { RecordSource } from '../ports/store.js';
+import type { RecordSource } from '../ports/record-source.js';
 import { compareTags, type VersionRange } from '../protocol/listing.js';
 import { frameKey, frameVersion } from '../record.js';
 import { APPEND_NAMESPACE, compareClaims, type KeyClaim, type RecordKey } from '../record-key.js';
 import { compareVersions, formatVersion, type Version } from '../version.js';
 import { show } from './expect.js';
-import { byVersion } from './made-records.js';
+import { byVersion } from './test-records.js';
 
 interface Kept extends KeyClaim {
   readonly frame: Uint8Array;

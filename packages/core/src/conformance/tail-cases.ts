@@ -3,9 +3,9 @@ import { LIMITS } from '../limits.js';
 import type { TailPage, TailRange } from '../ports/store.js';
 import { frameVersion } from '../record.js';
 import { expectEqual, expectThrows, expectTrue } from './expect.js';
-import { counters, frame, groupOf, keyedFrame, version } from './made-records.js';
 import { storeCase } from './opened-store.js';
 import type { StoreCase } from './store-engine.js';
+import { counters, frame, groupOf, keyedFrame, version } from './test-records.js';
 
 const WIDE = { recordsMax: 1000, bytesMax: 1_000_000 };
 const [FIRST, SECOND] = [frame(5, 'of b'), frame(6, 'of b too')];

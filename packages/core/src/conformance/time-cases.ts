@@ -2,9 +2,9 @@
 import type { IndexRange } from '../digest/layout.js';
 import type { TimeWindow } from '../ports/store.js';
 import { expectEqual } from './expect.js';
-import { counters, keyedFrame, version } from './made-records.js';
 import { type OpenedStore, storeCase } from './opened-store.js';
 import type { StoreCase } from './store-engine.js';
+import { counters, keyedFrame, version } from './test-records.js';
 
 const ALL = { from: 0, limit: 100 };
 

@@ -1,10 +1,10 @@
 /** Trims (SPEC I5): what is trimmed is gone at once and stays away; what it took is given back behind that. */
 import { LIMITS } from '../limits.js';
 import { expectEqual, expectFields, expectRejects } from './expect.js';
-import { counters, countersOf, frame, groupOf, version } from './made-records.js';
 import { storeCase } from './opened-store.js';
 import { EVERYTHING, framesOf, UNBOUNDED } from './store-digests.js';
 import type { StoreCase } from './store-engine.js';
+import { counters, countersOf, frame, groupOf, version } from './test-records.js';
 
 export const TRIM_CASES: readonly StoreCase[] = [
   storeCase(

@@ -4,10 +4,10 @@ import { type AppendClaim, packAppendClaims } from '../protocol/append-claims.js
 import type { KeyState } from '../protocol/key-claims.js';
 import { appendKey } from '../record-key.js';
 import { expectEqual, expectFields, expectRejects } from './expect.js';
-import { frame, keyedFrame, version } from './made-records.js';
 import { type OpenedStore, storeCase } from './opened-store.js';
 import { UNBOUNDED } from './store-digests.js';
 import type { StoreCase } from './store-engine.js';
+import { frame, keyedFrame, version } from './test-records.js';
 
 /** Ascending by the number. */
 const idOf = (last: number) => new Uint8Array(16).fill(last, 15);

@@ -7,8 +7,8 @@ import { isStamped, stampDraft, unstampDraft } from '../record.js';
 import type { AssignedHeads } from './assigned-heads.js';
 import { callerGone } from './caller.js';
 import type { CounterRound } from './counter-round.js';
+import type { Proposal } from './fast-path-write.js';
 import { type Cohort, type PendingWrite, refuseWrite } from './group-commit.js';
-import type { Proposal } from './proposal.js';
 import type { WritePorts } from './write-ports.js';
 import { tooFewReplicas } from './write-queue.js';
 

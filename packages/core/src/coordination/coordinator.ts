@@ -19,7 +19,7 @@ export class Coordinator {
   constructor(ports: { readonly writes: WritePorts; readonly reads: KeyReadPorts }) {
     this.writes = new WriteCoordinator(ports.writes);
     this.reads = new KeyReads(ports.reads);
-    this.#earlier = new EarlierAttempts(this.reads, (partition) => ports.writes.primaries(partition));
+    this.#earlier = new EarlierAttempts(this.reads, (partition) => ports.writes.replicaSet(partition));
   }
 
   /** Calls back once, with an outcome for each key in order. */
@@ -54,7 +54,7 @@ export class Coordinator {
     const done = () => {
       if (--open === 0) answer(outcomes);
     };
-    const writeAnew = (indexes: readonly number[]) => {
+    const rewrite = (indexes: readonly number[]) => {
       if (indexes.length === 0) return;
       open++;
       this.writes.submit({ ...request, groups: indexes.map((i) => groups[i] as PackedGroup) }, (written) => {
@@ -62,11 +62,11 @@ export class Coordinator {
         done();
       });
     };
-    writeAnew(first);
+    rewrite(first);
     if (retried.length > 0) {
       open++;
       this.#earlier.lookUp(request, retried, (found) => {
-        writeAnew(retried.flatMap(({ group }) => (found.has(group) ? [] : [group])));
+        rewrite(retried.flatMap(({ group }) => (found.has(group) ? [] : [group])));
         for (const [i, outcome] of found) outcomes[i] = outcome;
         done();
       });

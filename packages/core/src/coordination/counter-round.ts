@@ -12,7 +12,7 @@ import { type Cohort, partitionsOf } from './group-commit.js';
 /** In the place of a counter: the replica has no vote on the partition. */
 export const NO_VOTE = -1;
 
-export interface HeadsQuestion {
+export interface HeadsRequest {
   readonly node: string;
   readonly partitions: readonly string[];
 }
@@ -23,7 +23,7 @@ interface Part {
   readonly partitions: readonly string[];
   /** Who may still be asked. */
   readonly left: string[];
-  readonly waiting: Set<HeadsQuestion>;
+  readonly waiting: Set<HeadsRequest>;
   /** Those that have said so, this node included. */
   readonly withoutVote: string[];
   /** Answers that are needed still. */
@@ -32,28 +32,28 @@ interface Part {
 
 interface RoundPorts {
   readonly self: string;
-  votes(partition: string, node: string): boolean;
+  isInSyncOn(partition: string, node: string): boolean;
 }
 
 export type Hopeless = Pick<Part, 'cohort' | 'withoutVote'>;
 
 export class CounterRound {
   readonly #parts: Part[] = [];
-  readonly #asked = new Map<HeadsQuestion, Part[]>();
+  readonly #asked = new Map<HeadsRequest, Part[]>();
 
   constructor(cohorts: readonly Cohort[], ports: RoundPorts) {
     const { self } = ports;
     for (const cohort of cohorts) {
       if (!cohort.inRealTime) continue;
       const partitions = partitionsOf(cohort.writes);
-      const isVoter = (node: string) =>
-        !cohort.isApart || partitions.every((partition) => ports.votes(partition, node));
+      const isNodeInSync = (node: string) =>
+        !cohort.isApart || partitions.every((partition) => ports.isInSyncOn(partition, node));
       // Those that may have no vote are asked last.
       const left = cohort.replicas
         .filter((node) => node !== self)
-        .sort((a, b) => Number(isVoter(b)) - Number(isVoter(a)));
+        .sort((a, b) => Number(isNodeInSync(b)) - Number(isNodeInSync(a)));
       const isReplica = left.length < cohort.replicas.length;
-      const own = isReplica && isVoter(self) ? 1 : 0;
+      const own = isReplica && isNodeInSync(self) ? 1 : 0;
       const missing = majorityOf(cohort.replicas.length) - own;
       if (missing <= 0) continue;
       const withoutVote = isReplica && own === 0 ? [self] : [];
@@ -66,7 +66,7 @@ export class CounterRound {
   }
 
   /** The next questions: as many as answers are missing, or to everybody that is left. */
-  ask(isUsable: (node: string) => boolean, everybody = false): HeadsQuestion[] {
+  ask(isUsable: (node: string) => boolean, everybody = false): HeadsRequest[] {
     const partsOf = new Map<string, Part[]>();
     for (const part of this.#parts) {
       if (part.missing <= 0) continue;
@@ -90,7 +90,7 @@ export class CounterRound {
   }
 
   /** A counter, or NO_VOTE, for each partition of the question. */
-  told(question: HeadsQuestion, heads: readonly number[]): void {
+  told(question: HeadsRequest, heads: readonly number[]): void {
     let at = 0;
     for (const part of this.#asked.get(question) ?? []) {
       const told = heads.slice(at, at + part.partitions.length);
@@ -101,7 +101,7 @@ export class CounterRound {
     }
   }
 
-  failed(question: HeadsQuestion): void {
+  failed(question: HeadsRequest): void {
     for (const part of this.#asked.get(question) ?? []) part.waiting.delete(question);
   }
 

@@ -40,7 +40,7 @@ export interface Cohort {
 
 interface CohortPorts {
   readonly self: string;
-  votes(partition: string, node: string): boolean;
+  isInSyncOn(partition: string, node: string): boolean;
 }
 
 /**
@@ -53,7 +53,7 @@ export function cohortsOf(writes: readonly PendingWrite[], ports: CohortPorts): 
   for (const write of writes) {
     const { primaries } = write;
     const { partition } = write.group;
-    const isApart = !primaries.every((node) => ports.votes(partition, node));
+    const isApart = !primaries.every((node) => ports.isInSyncOn(partition, node));
     let cohorts = isApart ? apart.get(partition) : shared;
     if (cohorts === undefined) {
       cohorts = [];

@@ -3,13 +3,13 @@ import type { KeyState } from '../protocol/key-claims.js';
 import type { PackedGroup } from '../protocol/packed.js';
 import type { RecordKey } from '../record-key.js';
 
-export interface KeyQuestion {
+export interface KeyQuery {
   readonly partition: string;
   readonly key: RecordKey;
 }
 
 /** What one replica says of each question, in order. */
-export interface KeyAnswers {
+export interface KeyResponses {
   readonly states: readonly KeyState[];
   /** The trim watermark of each question's partition. */
   readonly trimmedTo: readonly number[];
@@ -21,10 +21,10 @@ export interface KeyAnswers {
 
 export interface KeyReadPorts {
   readonly self: string;
-  primaries(partition: string): readonly string[];
+  replicaSet(partition: string): readonly string[];
   isAlive(node: string): boolean;
   /** Exact of this node. Of a peer: whether it votes on all partitions, as far as is known; it says so itself of one. */
-  votes(partition: string, node: string): boolean;
+  isInSyncOn(partition: string, node: string): boolean;
   /** Milliseconds of a clock that never goes back. */
   elapsedMs(): number;
   /** Calls `pump` when this turn of the event loop ends. */
@@ -42,7 +42,7 @@ export interface KeyReadPorts {
     ask: number,
     node: string,
     groups: readonly PackedGroup[],
-    reads: readonly { readonly question: KeyQuestion }[],
+    reads: readonly { readonly question: KeyQuery }[],
   ): void;
 }
 
@@ -53,7 +53,7 @@ export interface RoundTimes {
 }
 
 export interface KeyAsk {
-  readonly questions: readonly KeyQuestion[];
+  readonly questions: readonly KeyQuery[];
   readonly withRecords: boolean;
   /** How many replicas each partition has, as the read knows it: no answer of a node that knows better counts. */
   readonly replicas: number;

@@ -2,21 +2,22 @@
  * Reads of keys that wait for their round. What could not be answered anyway is refused before it waits, and what nobody waits
  * for any more before it is taken.
  */
-import { answersNeeded } from '../consistency.js';
+
+import { BoundedQueue, tooMany } from '../bounded-queue.js';
+import { responsesNeeded } from '../consistency.js';
 import { MendlogError, toMendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { checkRecordKey } from '../record-key.js';
-import { tooMany, WaitingLine } from '../waiting-line.js';
-import type { Exclusion } from './asked-replicas.js';
 import { callerGone, PATIENT } from './caller.js';
 import { replicaSetOf } from './group-commit.js';
-import type { KeyQuestion, KeyReadPorts } from './key-read-ports.js';
+import type { KeyQuery, KeyReadPorts } from './key-read-ports.js';
 import type { KeyOutcome, KeyReadRequest } from './key-read-request.js';
 import type { PendingRead } from './key-read-round.js';
+import type { Exclusion } from './replica-selection.js';
 
 export class KeyReadQueue {
   readonly #ports: KeyReadPorts;
-  readonly #line = new WaitingLine<PendingRead>({
+  readonly #line = new BoundedQueue<PendingRead>({
     itemsMax: LIMITS.readQueueMax,
     bytesMax: LIMITS.readQueueBytesMax,
     waitMsMax: LIMITS.queueWaitMsMax,
@@ -59,13 +60,13 @@ export class KeyReadQueue {
       };
       try {
         const nowMs = this.#ports.elapsedMs();
-        const underWay = this.#open - this.#line.length;
-        if (!this.#line.hasRoom(bytesOf(question), underWay)) throw this.#line.refusal(nowMs);
+        const inFlight = this.#open - this.#line.length;
+        if (!this.#line.hasRoom(bytesOf(question), inFlight)) throw this.#line.refusal(nowMs);
         // One that no store can look up would spoil the round that it is asked in.
         checkRecordKey(question.key);
-        const primaries = this.#ports.primaries(question.partition);
+        const primaries = this.#ports.replicaSet(question.partition);
         const level = levelOf(question.partition);
-        const needed = answersNeeded(level, primaries.length);
+        const needed = responsesNeeded(level, primaries.length);
         const read = {
           question,
           caller,
@@ -122,13 +123,13 @@ export class KeyReadQueue {
 
   /** The read of a partition that was given other replicas since: as if it came now. Throws TOO_FEW_NODES. */
   #moved(read: PendingRead): PendingRead | undefined {
-    const primaries = this.#ports.primaries(read.question.partition);
+    const primaries = this.#ports.replicaSet(read.question.partition);
     if (primaries.length === read.primaries.length) return undefined;
-    return { ...read, primaries, needed: answersNeeded(read.level, primaries.length), excluded: NOBODY };
+    return { ...read, primaries, needed: responsesNeeded(read.level, primaries.length), excluded: NOBODY };
   }
 }
 
-function bytesOf({ partition, key }: KeyQuestion): number {
+function bytesOf({ partition, key }: KeyQuery): number {
   return partition.length + key.length;
 }
 

@@ -2,7 +2,7 @@
 import type { Level } from '../consistency.js';
 import type { ErrorShape } from '../errors.js';
 import type { Caller } from './caller.js';
-import type { KeyQuestion } from './key-read-ports.js';
+import type { KeyQuery } from './key-read-ports.js';
 import type { TrimmedAppend } from './key-winner.js';
 
 /** blocking: before the answer; async: after it; off: not at all. */
@@ -21,7 +21,7 @@ export type KeyOutcome =
   | { readonly ok: false; readonly error: ErrorShape };
 
 export interface KeyReadRequest {
-  readonly questions: readonly KeyQuestion[];
+  readonly questions: readonly KeyQuery[];
   readonly levelOf: (partition: string) => Level;
   readonly repair: ReadRepairMode;
   /** Bytes of records after which the other keys are refused as TOO_LARGE, to be read again; no limit unless told. */

@@ -1,13 +1,13 @@
 /** Reads of keys that ask the same replicas, together. */
 import type { Level } from '../consistency.js';
-import { AskedReplicas, type Exclusion } from './asked-replicas.js';
 import { type Caller, lastDeadlineMs } from './caller.js';
-import type { KeyAnswers, KeyQuestion } from './key-read-ports.js';
+import type { KeyQuery, KeyResponses } from './key-read-ports.js';
 import type { KeyOutcome, ReadRepairMode } from './key-read-request.js';
 import type { TrimmedAppend, Winner } from './key-winner.js';
+import { type Exclusion, ReplicaSelection } from './replica-selection.js';
 
 export interface PendingRead {
-  readonly question: KeyQuestion;
+  readonly question: KeyQuery;
   readonly caller: Caller;
   readonly primaries: readonly string[];
   readonly level: Level;
@@ -20,7 +20,7 @@ export interface PendingRead {
   readonly end: (outcome: KeyOutcome) => void;
 }
 
-export class KeyReadRound extends AskedReplicas<RoundAsk, KeyAnswers> {
+export class KeyReadRound extends ReplicaSelection<RoundAsk, KeyResponses> {
   readonly id: number;
   reads: PendingRead[];
   readonly repair: ReadRepairMode;

@@ -17,14 +17,14 @@ import { MendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { compareHoldings } from '../protocol/key-claims.js';
 import { APPEND_NAMESPACE } from '../record-key.js';
-import type { Exclusion } from './asked-replicas.js';
-import type { KeyAnswers, KeyReadPorts } from './key-read-ports.js';
+import type { KeyReadPorts, KeyResponses } from './key-read-ports.js';
 import { GONE, KeyReadQueue } from './key-read-queue.js';
+import { type KeyRepair, keyRepairs } from './key-read-repair.js';
 import type { KeyOutcome, KeyReadRequest } from './key-read-request.js';
 import { KeyReadRound, type PendingRead, type RoundAsk } from './key-read-round.js';
-import { type KeyRepair, keyRepairs } from './key-repairs.js';
 import { isHeldBy, trimmedAppend, winnerOf } from './key-winner.js';
-import { Speculation } from './speculation.js';
+import type { Exclusion } from './replica-selection.js';
+import { Speculation } from './speculative-reads.js';
 
 export class KeyReads {
   readonly #ports: KeyReadPorts;
@@ -35,7 +35,7 @@ export class KeyReads {
   /** Repairs that are under way still, of reads that did not have to wait for them. */
   readonly #unawaited = new Set<number>();
   /** Rounds that are not slow. */
-  #underWay = 0;
+  #inFlight = 0;
   #nextRound = 1;
   #nextAsk = 1;
   #isScheduled = false;
@@ -69,14 +69,14 @@ export class KeyReads {
     this.#isScheduled = false;
     while (
       this.#queue.length > 0 &&
-      this.#underWay < LIMITS.readRoundsMax &&
+      this.#inFlight < LIMITS.readRoundsMax &&
       this.#rounds.size < LIMITS.unansweredReadRoundsMax
     )
       for (const reads of this.#queue.takeAlike()) this.#begin(reads);
     this.#queue.turned();
   }
 
-  answered(id: number, answers: KeyAnswers): void {
+  answered(id: number, answers: KeyResponses): void {
     const ask = this.#take(id);
     if (ask === undefined) return;
     const { round, node, reads } = ask;
@@ -109,7 +109,7 @@ export class KeyReads {
       const winner = round.winners[i];
       if (winner !== undefined && reads.includes(read)) winner.repaired = true;
     }
-    this.#goOn(round);
+    this.#proceed(round);
   }
 
   /** Those asked take long: one more may be asked, if there is one, and other rounds do not wait for this one. */
@@ -160,7 +160,7 @@ export class KeyReads {
 
   #begin(reads: PendingRead[]): void {
     const round = new KeyReadRound(this.#nextRound++, reads);
-    this.#underWay++;
+    this.#inFlight++;
     this.#rounds.set(round.id, round);
     this.#speculation.begun();
     const { lateAfterMs } = this.#speculation;
@@ -169,9 +169,9 @@ export class KeyReads {
   }
 
   #usable(round: KeyReadRound): string[] {
-    const isVoter = (node: string) =>
-      round.reads.every(({ question }) => this.#ports.votes(question.partition, node));
-    return round.candidates(this.#ports, isVoter);
+    const isNodeInSync = (node: string) =>
+      round.reads.every(({ question }) => this.#ports.isInSyncOn(question.partition, node));
+    return round.candidates(this.#ports, isNodeInSync);
   }
 
   /** Asks so many more; where there are not enough, the reads fail. */
@@ -229,7 +229,7 @@ export class KeyReads {
       return;
     }
     this.#again(round, reads, { node, why: 'failed' });
-    this.#goOn(round);
+    this.#proceed(round);
   }
 
   /** Takes reads out of a round, and reads them anew: without a node, where one is named. */
@@ -251,7 +251,7 @@ export class KeyReads {
     this.#schedule();
   }
 
-  #goOn(round: KeyReadRound): void {
+  #proceed(round: KeyReadRound): void {
     for (const { isExtra } of round.waiting.values()) if (!isExtra) return;
     if (round.phase === 'fetching') this.#repair(round);
     else this.#answer(round);
@@ -281,7 +281,7 @@ export class KeyReads {
       unread.set(winner.holder, [...(unread.get(winner.holder) ?? []), read]);
     }
     for (const [node, wanted] of unread) this.#ask({ round, node, reads: wanted }, true);
-    this.#goOn(round);
+    this.#proceed(round);
   }
 
   /**
@@ -289,7 +289,7 @@ export class KeyReads {
    * many records: those behind the last that it gives are read anew, together with what has come meanwhile. They
    * get nearer to the front each time, so this ends.
    */
-  #fetched({ round, node, reads }: RoundAsk, { states, frames }: KeyAnswers): void {
+  #fetched({ round, node, reads }: RoundAsk, { states, frames }: KeyResponses): void {
     const unread: PendingRead[] = [];
     const leftOut: PendingRead[] = [];
     const last = lastGiven(frames);
@@ -310,7 +310,7 @@ export class KeyReads {
     }
     if (unread.length > 0) this.#again(round, unread, { node, why: 'failed' });
     if (leftOut.length > 0) this.#again(round, leftOut);
-    this.#goOn(round);
+    this.#proceed(round);
   }
 
   #repair(round: KeyReadRound): void {
@@ -336,7 +336,7 @@ export class KeyReads {
     if (node !== undefined) this.#ask({ round, node, reads: lacked, isExtra: true }, false);
   }
 
-  #extraAnswered({ round, reads }: RoundAsk, answers: KeyAnswers): void {
+  #extraAnswered({ round, reads }: RoundAsk, answers: KeyResponses): void {
     for (const [i, read] of reads.entries()) {
       const winner = round.winners[round.reads.indexOf(read)];
       // Read anew by now, or on as many replicas as it has to be.
@@ -375,14 +375,14 @@ export class KeyReads {
   #release(round: KeyReadRound): void {
     if (round.isReleased) return;
     round.isReleased = true;
-    this.#underWay--;
+    this.#inFlight--;
     this.#schedule();
   }
 }
 
 const NO_REPAIRS: readonly KeyRepair<PendingRead>[] = [];
 /** The place of the last record that there is; -1 where there is none. */
-function lastGiven(frames: KeyAnswers['frames']): number {
+function lastGiven(frames: KeyResponses['frames']): number {
   let last = frames.length - 1;
   while (last >= 0 && frames[last] === undefined) last--;
   return last;

@@ -2,7 +2,7 @@
 import { compareHoldings, type KeyHolding } from '../protocol/key-claims.js';
 import { compareClaims } from '../record-key.js';
 import { compareVersions, type Version } from '../version.js';
-import type { KeyAnswers } from './key-read-ports.js';
+import type { KeyResponses } from './key-read-ports.js';
 
 export interface Winner {
   readonly holding: KeyHolding;
@@ -16,7 +16,7 @@ export interface Winner {
  * Of the replicas' answers to one question the holder with the highest claim; nobody where that is trimmed. An append
  * that was made again may have been trimmed at a lower version than an earlier attempt has, which stays superseded.
  */
-export function winnerOf(answers: ReadonlyMap<string, KeyAnswers>, i: number): Winner | undefined {
+export function winnerOf(answers: ReadonlyMap<string, KeyResponses>, i: number): Winner | undefined {
   const trimmedTo = trimmedToOf(answers, i);
   let best: { holding: KeyHolding; node: string } | undefined;
   for (const [node, { states }] of answers) {
@@ -50,7 +50,7 @@ export interface TrimmedAppend {
 
 /** Undefined where no replica has held it, or may have. */
 export function trimmedAppend(
-  answers: ReadonlyMap<string, KeyAnswers>,
+  answers: ReadonlyMap<string, KeyResponses>,
   i: number,
 ): TrimmedAppend | undefined {
   let strangers = 0;
@@ -67,14 +67,14 @@ export function trimmedAppend(
   return { version, holders, strangers };
 }
 
-function trimmedToOf(answers: ReadonlyMap<string, KeyAnswers>, i: number): number {
+function trimmedToOf(answers: ReadonlyMap<string, KeyResponses>, i: number): number {
   let trimmedTo = 0;
   for (const answer of answers.values()) trimmedTo = Math.max(trimmedTo, answer.trimmedTo[i] ?? 0);
   return trimmedTo;
 }
 
 /** Whether a replica's answer to a question is this very holder: something newer may be gone elsewhere. */
-export function isHeldBy({ states, trimmedTo }: KeyAnswers, i: number, holding: KeyHolding): boolean {
+export function isHeldBy({ states, trimmedTo }: KeyResponses, i: number, holding: KeyHolding): boolean {
   const state = states[i];
   if (state === undefined || typeof state === 'string') return false;
   return state.version.counter > (trimmedTo[i] ?? 0) && compareHoldings(state, holding) === 0;
@@ -85,7 +85,7 @@ export function isHeldBy({ states, trimmedTo }: KeyAnswers, i: number, holding: 
  * of an earlier time. What has deleted it may be gone by now, and would not be found. Who has purged as far as that
  * replica and holds it knows better: then the other has lost it. An earlier purge, which the record outlived, proves nothing.
  */
-function isPurged(answers: ReadonlyMap<string, KeyAnswers>, i: number, version: Version): boolean {
+function isPurged(answers: ReadonlyMap<string, KeyResponses>, i: number, version: Version): boolean {
   /** The highest purge watermarks of those that hold it, and of those that do not. */
   let [heldAt, lackedAt] = [0, 0];
   for (const { states, purgedTo } of answers.values()) {

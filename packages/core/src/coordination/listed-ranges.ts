@@ -10,17 +10,17 @@
  */
 
 import type { Listing, VersionRange } from '../protocol/listing.js';
-import { mergeListings, orderOf, type RangeReadAnswer } from '../quorum/range-read.js';
+import { mergeListings, orderOf, type RangeReadResponse } from '../quorum/range-read.js';
 import { doubtfulKeys, withoutSuperseded } from '../quorum/superseded.js';
 import { frameVersion } from '../record.js';
 import type { RecordKey } from '../record-key.js';
 import { compareVersions, formatVersion, type Version } from '../version.js';
-import type { AnsweredFrames } from './range-questions.js';
+import type { FramesResponse } from './range-messages.js';
 import { cutPage, type RangeTask } from './range-task.js';
 
 interface ListedTask {
   readonly task: RangeTask;
-  readonly answer: RangeReadAnswer;
+  readonly answer: RangeReadResponse;
   page: readonly Uint8Array[];
   next: Version | undefined;
 }
@@ -75,7 +75,7 @@ export class ListedRanges {
   }
 
   /** What came of it. What an answer had no room for is left to the next page. */
-  fetched(holder: string, asked: readonly Version[], { frames, unread, reached }: AnsweredFrames): void {
+  fetched(holder: string, asked: readonly Version[], { frames, unread, reached }: FramesResponse): void {
     const wanted = new Map(this.#wanted.map((one) => [formatVersion(one.version), one]));
     const names = new Set(asked.map(formatVersion));
     for (const frame of frames) {

@@ -1,9 +1,9 @@
 /** What the coordination of reads of ranges needs of the node around it, and asks of it. Calls return at once. */
 import type { PackedGroup } from '../protocol/packed.js';
-import type { RangeQuestion } from './range-questions.js';
+import type { RangeRequest } from './range-messages.js';
 
 export interface RangeAsk {
-  readonly question: RangeQuestion;
+  readonly question: RangeRequest;
   /** How many replicas the partition has, as the read knows it: no answer of a node that knows better counts. */
   readonly replicas: number;
   /** Nobody waits for the answer after that. */
@@ -12,10 +12,10 @@ export interface RangeAsk {
 
 export interface RangeReadPorts {
   readonly self: string;
-  primaries(partition: string): readonly string[];
+  replicaSet(partition: string): readonly string[];
   isAlive(node: string): boolean;
   /** Exact of this node. Of a peer: whether it votes on all partitions, as far as is known; it says so itself of one. */
-  votes(partition: string, node: string): boolean;
+  isInSyncOn(partition: string, node: string): boolean;
   /**
    * Calls `isSlow` again and again, and `timeUp` after the read time-out, or at the deadline where that is earlier,
    * unless `stopTimers` comes first.

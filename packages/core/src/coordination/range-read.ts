@@ -3,14 +3,14 @@ import { type ErrorShape, MendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import type { Listing, VersionRange } from '../protocol/listing.js';
 import { laterVersion, ORIGIN_LOWEST } from '../version.js';
-import { provenRange } from './answer-range-question.js';
-import { AskedReplicas } from './asked-replicas.js';
 import type { Caller } from './caller.js';
 import type { ReadRepairMode } from './key-read-request.js';
 import type { ListedRanges } from './listed-ranges.js';
-import type { RangeAnswer, RangePage, RangeQuestion } from './range-questions.js';
+import type { RangePage, RangeRequest, RangeResponse } from './range-messages.js';
 import type { RangeReadPorts } from './range-read-ports.js';
 import { type RangeOutcome, RangeTask } from './range-task.js';
+import { ReplicaSelection } from './replica-selection.js';
+import { provenRange } from './serve-range-request.js';
 
 export type Phase = 'page' | 'digests' | 'listings' | 'frames' | 'keys' | 'repair';
 
@@ -32,10 +32,10 @@ export interface AdmittedRead {
 /** What a replica is asked; undefined where it is given records. */
 interface RangeAsk {
   readonly node: string;
-  readonly question: RangeQuestion | undefined;
+  readonly question: RangeRequest | undefined;
 }
 
-export class RangeRead extends AskedReplicas<RangeAsk, RangeAnswer> {
+export class RangeRead extends ReplicaSelection<RangeAsk, RangeResponse> {
   readonly id: number;
   readonly partition: string;
   readonly repair: ReadRepairMode;
@@ -44,13 +44,13 @@ export class RangeRead extends AskedReplicas<RangeAsk, RangeAnswer> {
   phase: Phase = 'page';
   round: ListedRanges | undefined;
   isOver = false;
-  readonly #ports: Pick<RangeReadPorts, 'self' | 'isAlive' | 'votes'>;
+  readonly #ports: Pick<RangeReadPorts, 'self' | 'isAlive' | 'isInSyncOn'>;
   readonly #tasks: readonly RangeTask[];
   #page: { readonly node: string; readonly pages: readonly RangePage[] } | undefined;
   /** Who takes part in the rounds of listings. */
   #chosen: readonly string[] = [];
 
-  constructor(ports: Pick<RangeReadPorts, 'self' | 'isAlive' | 'votes'>, admitted: AdmittedRead) {
+  constructor(ports: Pick<RangeReadPorts, 'self' | 'isAlive' | 'isInSyncOn'>, admitted: AdmittedRead) {
     const { id, partition, ranges, replicas, needed, repair, caller, end } = admitted;
     super(replicas, needed);
     this.id = id;
@@ -79,18 +79,18 @@ export class RangeRead extends AskedReplicas<RangeAsk, RangeAnswer> {
 
   /** Who may still be asked in this phase. */
   usable(): string[] {
-    const isVoter = (node: string) => this.#ports.votes(this.partition, node);
-    return this.candidates(this.#ports, isVoter)
+    const isNodeInSync = (node: string) => this.#ports.isInSyncOn(this.partition, node);
+    return this.candidates(this.#ports, isNodeInSync)
       .filter((node) => this.#mayAnswer(node))
       .filter((node) => this.phase !== 'digests' || this.#page?.node !== node);
   }
 
-  pagesQuestion(): RangeQuestion {
+  pagesQuestion(): RangeRequest {
     return { ask: 'pages', partition: this.partition, ranges: this.open.map(({ range }) => range) };
   }
 
   /** About what the pages prove, above the watermark of who gave them: below it the others have nothing to say. */
-  digestsQuestion(node: string, pages: readonly RangePage[]): RangeQuestion {
+  digestsQuestion(node: string, pages: readonly RangePage[]): RangeRequest {
     this.#page = { node, pages };
     const { open } = this;
     const ranges = pages.map((page, i) => {
@@ -121,7 +121,7 @@ export class RangeRead extends AskedReplicas<RangeAsk, RangeAnswer> {
     return [...usable.filter(isChosen), ...usable.filter((node) => !isChosen(node))].slice(0, this.needed);
   }
 
-  listingsQuestion(): RangeQuestion {
+  listingsQuestion(): RangeRequest {
     return { ask: 'listings', partition: this.partition, ranges: this.open.map(({ range }) => range) };
   }
 
@@ -156,6 +156,6 @@ export class RangeRead extends AskedReplicas<RangeAsk, RangeAnswer> {
 
   /** A peer that may have no vote says so itself. */
   #mayAnswer(node: string): boolean {
-    return node !== this.#ports.self || this.#ports.votes(this.partition, node);
+    return node !== this.#ports.self || this.#ports.isInSyncOn(this.partition, node);
   }
 }

@@ -11,20 +11,20 @@
  * another one: such keys are looked up. A synchronous state machine: events are its methods, what it wants done are calls
  * of its ports.
  */
-import { answersNeeded, type Level } from '../consistency.js';
+import { type Level, responsesNeeded } from '../consistency.js';
 import { MendlogError, toMendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import type { VersionRange } from '../protocol/listing.js';
-import type { Exclusion } from './asked-replicas.js';
 import { type Caller, callerGone, PATIENT } from './caller.js';
-import { checkRangeAnswer } from './check-range-answer.js';
+import { checkRangeResponse } from './check-range-response.js';
 import type { KeyOutcome, ReadRepairMode } from './key-read-request.js';
 import type { KeyReads } from './key-reads.js';
 import { type Lacking, ListedRanges } from './listed-ranges.js';
-import type { RangeAnswer, RangePage, RangeQuestion } from './range-questions.js';
+import type { RangePage, RangeRequest, RangeResponse } from './range-messages.js';
 import { type AdmittedRead, type Phase, RangeRead, type RangeReadResult } from './range-read.js';
 import type { RangeReadPorts } from './range-read-ports.js';
 import { recordRepairs } from './record-repairs.js';
+import type { Exclusion } from './replica-selection.js';
 
 export interface RangeReadRequest {
   readonly partition: string;
@@ -39,7 +39,7 @@ interface Ask {
   readonly read: RangeRead;
   readonly node: string;
   /** Undefined where it gives records. */
-  readonly question: RangeQuestion | undefined;
+  readonly question: RangeRequest | undefined;
 }
 
 export class RangeReads {
@@ -59,7 +59,7 @@ export class RangeReads {
     return this.#reads.size === 0;
   }
 
-  isUnderWay(id: number): boolean {
+  isInFlight(id: number): boolean {
     return this.#reads.has(id);
   }
 
@@ -72,8 +72,8 @@ export class RangeReads {
       if (result.ok && this.#ports.comparesAll()) this.#compareAll(request);
     };
     try {
-      const replicas = this.#ports.primaries(partition);
-      const needed = answersNeeded(level, replicas.length);
+      const replicas = this.#ports.replicaSet(partition);
+      const needed = responsesNeeded(level, replicas.length);
       this.#begin({ id, partition, ranges, replicas, needed, repair, caller, end });
     } catch (thrown) {
       answer({ ok: false, error: toMendlogError(thrown).toShape() });
@@ -87,13 +87,13 @@ export class RangeReads {
     if (read !== undefined) this.#fail(read, callerGone());
   }
 
-  answered(id: number, answer: RangeAnswer): void {
+  answered(id: number, answer: RangeResponse): void {
     const ask = this.#take(id);
     if (ask?.question === undefined) return;
     const { read, node, question } = ask;
     this.#within(read, () => {
       try {
-        checkRangeAnswer(question, answer);
+        checkRangeResponse(question, answer);
       } catch {
         this.#leave(ask);
         return;
@@ -171,8 +171,10 @@ export class RangeReads {
 
   /** Compares all live replicas behind the answer; what goes wrong there is anti-entropy's to mend. */
   #compareAll({ partition, ranges }: RangeReadRequest): void {
-    const replicas = this.#ports.primaries(partition);
-    const live = replicas.filter((node) => this.#ports.isAlive(node) && this.#ports.votes(partition, node));
+    const replicas = this.#ports.replicaSet(partition);
+    const live = replicas.filter(
+      (node) => this.#ports.isAlive(node) && this.#ports.isInSyncOn(partition, node),
+    );
     const needed = live.length;
     if (needed < 2 || this.#reads.size >= LIMITS.rangeReadsMax) return;
     const how = { repair: 'blocking', caller: PATIENT, end: () => {} } as const;
@@ -205,11 +207,11 @@ export class RangeReads {
 
   #compare(read: RangeRead): void {
     read.compareDigests();
-    this.#goOn(read);
+    this.#proceed(read);
   }
 
   /** Ranges without an outcome are listed; where there are none, the read is answered. */
-  #goOn(read: RangeRead): void {
+  #proceed(read: RangeRead): void {
     if (read.open.length === 0) {
       this.#answer(read);
       return;
@@ -228,7 +230,7 @@ export class RangeReads {
       const { replica } = toMendlogError(thrown).details;
       if (typeof replica !== 'string') throw thrown;
       read.excluded.set(replica, 'failed');
-      this.#goOn(read);
+      this.#proceed(read);
       return;
     }
     this.#fetch(read);
@@ -296,7 +298,7 @@ export class RangeReads {
   #settle(read: RangeRead, isRepaired: boolean): void {
     read.round?.settle(isRepaired);
     read.round = undefined;
-    this.#goOn(read);
+    this.#proceed(read);
   }
 
   #answer(read: RangeRead): void {
@@ -319,17 +321,17 @@ export class RangeReads {
         break;
       default:
         read.round = undefined;
-        this.#goOn(read);
+        this.#proceed(read);
     }
   }
 
-  #askMore(read: RangeRead, count: number, question: RangeQuestion): void {
+  #askMore(read: RangeRead, count: number, question: RangeRequest): void {
     const usable = read.usable();
     if (usable.length < count) throw read.tooFewLeft();
     for (const node of usable.slice(0, count)) this.#ask(read, node, question);
   }
 
-  #ask(read: RangeRead, node: string, question: RangeQuestion): void {
+  #ask(read: RangeRead, node: string, question: RangeRequest): void {
     const id = this.#nextAsk++;
     const ask = { read, node, question };
     read.waiting.set(id, ask);

@@ -5,8 +5,8 @@ import type { VersionRange } from '../protocol/listing.js';
 import { rangeBeyond } from '../quorum/range-read.js';
 import { frameVersion } from '../record.js';
 import type { Version } from '../version.js';
-import { PAGE_BYTES_MAX } from './answer-range-question.js';
-import type { RangeDigest, RangePage } from './range-questions.js';
+import type { RangeDigest, RangePage } from './range-messages.js';
+import { PAGE_BYTES_MAX } from './serve-range-request.js';
 
 export interface RangeOutcome {
   /** The records of the range, in its order. */

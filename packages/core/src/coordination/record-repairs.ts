@@ -1,6 +1,6 @@
 /** Records of one partition for replicas that lack them. */
 import { type PackedGroup, packItems } from '../protocol/packed.js';
-import { cutRepairs } from './cut-repairs.js';
+import { cutRepairs } from './repair-batches.js';
 
 export function recordRepairs(
   partition: string,

@@ -17,7 +17,7 @@ import { MendlogError } from '../errors.js';
 import type { PackedGroup } from '../protocol/packed.js';
 import { frameHasKey, frameKey, frameKeyAt, frameVersion } from '../record.js';
 import type { Version } from '../version.js';
-import type { KeyQuestion } from './key-read-ports.js';
+import type { KeyQuery } from './key-read-ports.js';
 import type { KeyOutcome, ReadRepairMode } from './key-read-request.js';
 import type { KeyReads } from './key-reads.js';
 import { refusedWrite, type WriteOutcome } from './write.js';
@@ -27,7 +27,7 @@ import type { WriteRequest } from './write-queue.js';
 export interface RetriedAppend {
   /** Its place in the request. */
   readonly group: number;
-  readonly question: KeyQuestion;
+  readonly question: KeyQuery;
   readonly isFirstRetry: boolean;
 }
 
@@ -45,13 +45,13 @@ type Found = { readonly version: Version } | 'anew' | 'unclear' | MendlogError;
 
 export class EarlierAttempts {
   readonly #reads: Pick<KeyReads, 'submit'>;
-  readonly #primaries: (partition: string) => readonly string[];
+  readonly #replicaSet: (partition: string) => readonly string[];
   /** Look-ups in the order in which they came, each with what is to be done when those before it are over. */
   readonly #turns: { end?: () => void }[] = [];
 
-  constructor(reads: Pick<KeyReads, 'submit'>, primaries: (partition: string) => readonly string[]) {
+  constructor(reads: Pick<KeyReads, 'submit'>, replicaSet: (partition: string) => readonly string[]) {
     this.#reads = reads;
-    this.#primaries = primaries;
+    this.#replicaSet = replicaSet;
   }
 
   /**
@@ -91,7 +91,7 @@ export class EarlierAttempts {
   ): void {
     const questions = appends.map(({ question }) => question);
     const levelOf = (partition: string) => {
-      const replicas = ofAll ? this.#primaries(partition).length : this.#needed(request, partition);
+      const replicas = ofAll ? this.#replicaSet(partition).length : this.#needed(request, partition);
       return { r: replicas, w: replicas };
     };
     this.#reads.submit({ questions, levelOf, repair, caller: request.caller }, (outcomes) => {
@@ -116,17 +116,17 @@ export class EarlierAttempts {
     if (trimmed === undefined) return 'anew';
     const { version, holders, strangers } = trimmed;
     if (version.counter > 0 && holders >= this.#needed(request, partition)) return { version };
-    const replicas = this.#primaries(partition).length;
+    const replicas = this.#replicaSet(partition).length;
     return replicas - strangers < majorityOf(replicas) ? 'anew' : 'unclear';
   }
 
   #needed({ levelOf }: WriteRequest, partition: string): number {
-    const replicas = this.#primaries(partition).length;
+    const replicas = this.#replicaSet(partition).length;
     return Math.max(acknowledgementsNeeded(levelOf(partition), replicas), majorityOf(replicas));
   }
 
   /** Undefined where it is to be written. */
-  #outcomeOf(request: WriteRequest, { partition }: KeyQuestion, found: Found): WriteOutcome | undefined {
+  #outcomeOf(request: WriteRequest, { partition }: KeyQuery, found: Found): WriteOutcome | undefined {
     if (found === 'anew') return undefined;
     if (found === 'unclear')
       return refusedWrite(untold('it may have been trimmed, and too few replicas remember it'));

@@ -9,7 +9,7 @@
  * joins only a round that begins after the write arrived: the group is closed before its round begins. Rounds
  * overlap and may end in any order; versions are given in the order of the groups, so that what a client sends
  * one after another is ordered as it was sent. A commit that comes while nothing else is under way goes without a
- * round: see proposal.ts.
+ * round: see fast-path-write.ts.
  */
 import { MendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
@@ -20,11 +20,11 @@ import { checkFrame } from '../record.js';
 import { AssignedHeads } from './assigned-heads.js';
 import { type Commit, groupsOf, isAnswered, refuseSome } from './commit.js';
 import { hintsFor } from './commit-hints.js';
-import { CounterRound, type HeadsQuestion, NO_VOTE } from './counter-round.js';
+import { CounterRound, type HeadsRequest, NO_VOTE } from './counter-round.js';
+import type { Proposal } from './fast-path-write.js';
 import { cohortsOf, type PendingWrite, partitionsOf, splitCohort } from './group-commit.js';
-import type { Proposal } from './proposal.js';
-import { countTooLate, type RefusingMark } from './too-late.js';
-import { VersionTurns } from './version-turns.js';
+import { countTooLate, type RefusingMark } from './stale-writes.js';
+import { VersionSequencer } from './version-sequencer.js';
 import type { WriteOutcome } from './write.js';
 import { answerOf, countAnswer, loseAnswer, settleCohort } from './write-outcomes.js';
 import type { WritePorts } from './write-ports.js';
@@ -35,8 +35,8 @@ export class WriteCoordinator {
   readonly #heads: AssignedHeads;
   readonly #queue: WriteQueue;
   readonly #commits = new Map<number, Commit>();
-  readonly #turns: VersionTurns;
-  #underWay = 0;
+  readonly #turns: VersionSequencer;
+  #inFlight = 0;
   #nextCommit = 1;
   #isScheduled = false;
 
@@ -44,7 +44,7 @@ export class WriteCoordinator {
     this.#ports = ports;
     this.#heads = new AssignedHeads((partition) => ports.storedHead(partition));
     this.#queue = new WriteQueue(ports, this.#heads);
-    this.#turns = new VersionTurns(ports, this.#heads, (commit) => this.#replicate(commit));
+    this.#turns = new VersionSequencer(ports, this.#heads, (commit) => this.#replicate(commit));
   }
 
   get queuedBytes(): number {
@@ -67,10 +67,10 @@ export class WriteCoordinator {
   }
 
   /** What this node tells a counter round: its highest counters, or NO_VOTE. */
-  tellHeads(partitions: readonly string[]): number[] {
+  reportHeads(partitions: readonly string[]): number[] {
     const { self } = this.#ports;
     return partitions.map((partition) =>
-      this.#ports.votes(partition, self) ? this.head(partition) : NO_VOTE,
+      this.#ports.isInSyncOn(partition, self) ? this.head(partition) : NO_VOTE,
     );
   }
 
@@ -88,7 +88,7 @@ export class WriteCoordinator {
     this.#isScheduled = false;
     while (
       this.#queue.length > 0 &&
-      this.#underWay < LIMITS.groupCommitsMax &&
+      this.#inFlight < LIMITS.groupCommitsMax &&
       this.#commits.size < LIMITS.unansweredCommitsMax
     ) {
       const writes = this.#queue.takeGroup();
@@ -97,12 +97,12 @@ export class WriteCoordinator {
     this.#queue.turned();
   }
 
-  headsTold(id: number, question: HeadsQuestion, heads: readonly number[]): void {
+  headsReceived(id: number, question: HeadsRequest, heads: readonly number[]): void {
     const commit = this.#commits.get(id);
-    if (commit !== undefined) this.#turns.headsTold(commit, question, heads);
+    if (commit !== undefined) this.#turns.headsReceived(commit, question, heads);
   }
 
-  headsFailed(id: number, question: HeadsQuestion): void {
+  headsFailed(id: number, question: HeadsRequest): void {
     const commit = this.#commits.get(id);
     if (commit !== undefined) this.#turns.headsFailed(commit, question);
   }
@@ -122,7 +122,7 @@ export class WriteCoordinator {
     const views = new BufferViews();
     return groups.every(
       (group) =>
-        this.#ports.votes(group.partition, self) &&
+        this.#ports.isInSyncOn(group.partition, self) &&
         firstCounterIn(group, views.of(group)) > this.head(group.partition),
     );
   }
@@ -257,7 +257,7 @@ export class WriteCoordinator {
       isOver: false,
     };
     this.#commits.set(commit.id, commit);
-    this.#underWay++;
+    this.#inFlight++;
     this.#turns.add(commit);
   }
 
@@ -274,7 +274,7 @@ export class WriteCoordinator {
     const { verdict } = proposal;
     if (verdict === 'open') return;
     if (verdict === 'unknown') this.#leaveInDoubt(commit, proposal);
-    else if (this.#turns.canBeginAnew(commit)) this.#turns.beginAnew(commit);
+    else if (this.#turns.canRestart(commit)) this.#turns.restart(commit);
     else this.#refuseProposed(commit);
     this.#turns.decided(commit);
   }
@@ -356,7 +356,7 @@ export class WriteCoordinator {
   #release(commit: Commit): void {
     if (commit.isReleased) return;
     commit.isReleased = true;
-    this.#underWay--;
+    this.#inFlight--;
   }
 }
 

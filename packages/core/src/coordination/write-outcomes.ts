@@ -1,6 +1,6 @@
 /** What the answers of replicas make of writes: each cohort is answered once, when its outcome is known. */
 import { type ErrorCode, MendlogError } from '../errors.js';
-import type { ReplicaAnswer, WriteQuorum } from '../quorum/write-quorum.js';
+import type { ReplicaResponse, WriteQuorum } from '../quorum/write-quorum.js';
 import type { Cohort } from './group-commit.js';
 
 /** With these a replica says that it has stored nothing. UNREACHABLE: nothing was sent. */
@@ -15,7 +15,7 @@ const REFUSALS: ReadonlySet<ErrorCode> = new Set([
   'REQUEST_TIMEOUT',
 ]);
 
-export function answerOf(failure: MendlogError | undefined): Exclude<ReplicaAnswer, 'pending'> {
+export function answerOf(failure: MendlogError | undefined): Exclude<ReplicaResponse, 'pending'> {
   if (failure === undefined) return 'acknowledged';
   return REFUSALS.has(failure.code) ? 'refused' : 'failed';
 }

@@ -1,7 +1,7 @@
 /** What the coordination of writes needs of the node around it, and asks of it. Calls return at once. */
 import type { ApplyResult, HintBatch } from '../ports/store.js';
 import type { PackedGroup } from '../protocol/packed.js';
-import type { HeadsQuestion } from './counter-round.js';
+import type { HeadsRequest } from './counter-round.js';
 
 export interface WritePorts {
   /** This node. */
@@ -9,10 +9,10 @@ export interface WritePorts {
   /** The origin of the versions that it gives: random, and fresh at each start. */
   readonly incarnation: string;
   /** The same array for the same partition, as long as its primaries are the same. */
-  primaries(partition: string): readonly string[];
+  replicaSet(partition: string): readonly string[];
   isAlive(node: string): boolean;
   /** Exact of this node. Of a peer: whether it votes on all partitions, as far as is known; it says so itself of one. */
-  votes(partition: string, node: string): boolean;
+  isInSyncOn(partition: string, node: string): boolean;
   /** The highest counter of the partition that is stored here. */
   storedHead(partition: string): number;
   /** Wall clock, milliseconds since 1970: it is written into records, and orders nothing. */
@@ -26,10 +26,10 @@ export interface WritePorts {
   startTimer(commit: number, what: 'slow' | 'time-up'): void;
   stopTimers(commit: number): void;
   /**
-   * Asks a peer for its highest counters, those that `tellHeads` gives: `headsTold` or `headsFailed` follows, in any
+   * Asks a peer for its highest counters, those that `reportHeads` gives: `headsReceived` or `headsFailed` follows, in any
    * case. After the deadline nobody waits for the commit.
    */
-  askHeads(commit: number, question: HeadsQuestion, deadlineMs: number): void;
+  askHeads(commit: number, question: HeadsRequest, deadlineMs: number): void;
   /** Stores here, in one transaction, and flushes: `stored` or `notStored` follows, in any case. */
   storeHere(commit: number, groups: readonly PackedGroup[], hints: readonly HintBatch[]): void;
   /**

@@ -2,13 +2,14 @@
  * Writes that wait for a group commit. What could not be written anyway is refused before it waits, and what nobody waits for
  * any more before it is taken.
  */
+
+import { BoundedQueue, tooMany } from '../bounded-queue.js';
 import { acknowledgementsNeeded, majorityOf, type WriteLevel } from '../consistency.js';
 import { MendlogError, toMendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { BufferViews } from '../protocol/buffer-views.js';
 import type { PackedGroup } from '../protocol/packed.js';
 import { draftFloor } from '../record.js';
-import { tooMany, WaitingLine } from '../waiting-line.js';
 import type { AssignedHeads } from './assigned-heads.js';
 import { type Caller, callerGone, PATIENT } from './caller.js';
 import { type PendingWrite, refuseWrite } from './group-commit.js';
@@ -36,7 +37,7 @@ interface AskedGroup {
 export class WriteQueue {
   readonly #ports: WritePorts;
   readonly #heads: AssignedHeads;
-  readonly #line = new WaitingLine<PendingWrite>({
+  readonly #line = new BoundedQueue<PendingWrite>({
     itemsMax: LIMITS.writeQueueGroupsMax,
     bytesMax: LIMITS.writeQueueBytesMax,
     waitMsMax: LIMITS.queueWaitMsMax,
@@ -156,7 +157,7 @@ export class WriteQueue {
     if (this.#isClosed) throw new MendlogError('CLOSED', 'the node is closing');
     if (!this.#line.hasRoom(group.bytes.length)) throw this.#line.refusal(this.#ports.elapsedMs());
     const level = levelOf(group.partition);
-    const primaries = this.#ports.primaries(group.partition);
+    const primaries = this.#ports.replicaSet(group.partition);
     const needed = acknowledgementsNeeded(level, primaries.length);
     const isCarried = level === 'ANY' && !primaries.includes(this.#ports.self);
     if (aliveOf(primaries) + (isCarried ? 1 : 0) < needed)

@@ -14,8 +14,10 @@ import type { KeyState } from '../protocol/key-claims.js';
 import type { Listing, VersionRange } from '../protocol/listing.js';
 import type { PackedGroup } from '../protocol/packed.js';
 import type { RecordKey } from '../record-key.js';
+import type { VoteNote } from '../recovery/recovery-marker.js';
 import type { RecordId, Version } from '../version.js';
-import type { VoteNote } from '../votes/vote-note.js';
+import type { RecordSource } from './record-source.js';
+import type { ChangeTracking, StoreIntegrity } from './store-extensions.js';
 
 export interface PartitionSummary {
   readonly partition: string;
@@ -78,12 +80,6 @@ export interface ApplyResult {
    */
   readonly purged: readonly { readonly partition: string; readonly purgedTo: number }[];
 }
-
-/**
- * Where records come from: a client's write or a hint, a read that brings a replica what it lacks, or a session
- * with a replica whose purge watermark was this one when it read them.
- */
-export type RecordSource = 'write' | 'repair' | { readonly purgedTo: number };
 
 export interface Page {
   readonly frames: readonly Uint8Array[];
@@ -159,6 +155,8 @@ export type DiscardRecords = (versions: readonly Version[]) => Promise<void>;
 export interface Store {
   /** Random. It changes only if the store may have lost something that it acknowledged. */
   readonly storeId: string;
+  readonly integrity?: StoreIntegrity;
+  readonly changeTracking?: ChangeTracking;
 
   /**
    * Stores frames and hints in one transaction. A record that is already there is left as it is; of

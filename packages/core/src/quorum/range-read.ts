@@ -26,7 +26,7 @@ import {
   versionBefore,
 } from '../version.js';
 
-export interface RangeReadAnswer {
+export interface RangeReadResponse {
   /** The records of the answer, in the order of the range. */
   readonly entries: readonly ListingEntry[];
   /** Where the rest of the range begins; undefined where the answer is all of it. */
@@ -42,7 +42,10 @@ export interface RangeReadAnswer {
 }
 
 /** Listings of one range by replica. Throws MALFORMED, with the `replica`, where one is not an answer to the range. */
-export function mergeListings(listings: ReadonlyMap<string, Listing>, range: VersionRange): RangeReadAnswer {
+export function mergeListings(
+  listings: ReadonlyMap<string, Listing>,
+  range: VersionRange,
+): RangeReadResponse {
   const perReplica = new Map<string, ListingEntry[]>();
   const inOrder = orderOf(range);
   let provenTo: Version | undefined;

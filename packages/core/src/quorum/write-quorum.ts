@@ -15,11 +15,11 @@
  */
 
 export type WriteVerdict = 'waiting' | 'acknowledged' | 'refused' | 'unknown';
-export type ReplicaAnswer = 'pending' | 'acknowledged' | 'refused' | 'failed';
+export type ReplicaResponse = 'pending' | 'acknowledged' | 'refused' | 'failed';
 
 export class WriteQuorum {
   readonly needed: number;
-  readonly #answers = new Map<string, ReplicaAnswer>();
+  readonly #answers = new Map<string, ReplicaResponse>();
   #acks = 0;
   #refusals = 0;
   #pending: number;
@@ -53,7 +53,7 @@ export class WriteQuorum {
   }
 
   /** The first answer of a replica counts; a stranger's and a second one are ignored. */
-  answer(replica: string, answer: Exclude<ReplicaAnswer, 'pending'>): WriteVerdict {
+  answer(replica: string, answer: Exclude<ReplicaResponse, 'pending'>): WriteVerdict {
     if (this.#answers.get(replica) !== 'pending') return this.#verdict;
     this.#answers.set(replica, answer);
     this.#pending--;

@@ -15,6 +15,7 @@ import { type IndexRange, joinedRanges, rowIndexOf, segmentCounters } from '../d
 import { MendlogError } from '../errors.js';
 import { checkCursor } from '../ports/arrival-cursor.js';
 import { ArrivalListeners } from '../ports/arrival-listeners.js';
+import type { RecordSource } from '../ports/record-source.js';
 import type {
   ApplyResult,
   ArrivalCursor,
@@ -24,7 +25,6 @@ import type {
   KeyHoldings,
   Page,
   PartitionSummary,
-  RecordSource,
   Store,
   StoredHintBatch,
   TailPage,
@@ -40,8 +40,8 @@ import { compareTags, type Listing, packListingEntries, type VersionRange } from
 import { itemsOf, type PackedGroup } from '../protocol/packed.js';
 import { decodeFrame, frameKey, frameVersion } from '../record.js';
 import { APPEND_NAMESPACE, compareClaims, type RecordKey } from '../record-key.js';
+import type { VoteNote } from '../recovery/recovery-marker.js';
 import { compareVersions, formatVersion, type RecordId, type Version } from '../version.js';
-import type { VoteNote } from '../votes/vote-note.js';
 import { TrimmedAppends } from './trimmed-appends.js';
 
 export interface MemoryStoreOptions {

@@ -1,10 +1,11 @@
 // The ports of a coordinator of reads of ranges over three stores: what it asks for is held until a test lets it happen.
-import { answerRangeQuestion, type RangeStore } from '../../src/coordination/answer-range-question.js';
+
 import type { KeyOutcome, KeyReadRequest } from '../../src/coordination/key-read-request.js';
-import type { RangeAnswer, RangeQuestion } from '../../src/coordination/range-questions.js';
+import type { RangeRequest, RangeResponse } from '../../src/coordination/range-messages.js';
 import type { RangeReadResult } from '../../src/coordination/range-read.js';
 import type { RangeAsk, RangeReadPorts } from '../../src/coordination/range-read-ports.js';
 import { type RangeReadRequest, RangeReads } from '../../src/coordination/range-reads.js';
+import { type RangeStore, serveRangeRequest } from '../../src/coordination/serve-range-request.js';
 import { compareHoldings, type KeyHolding } from '../../src/protocol/key-claims.js';
 import { type PackedGroup, packItems } from '../../src/protocol/packed.js';
 import { frameVersion } from '../../src/record.js';
@@ -16,7 +17,7 @@ export const NODES = ['a', 'b', 'c'] as const;
 export const EVERYTHING = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 100 };
 
 type Held = { readonly id: number; readonly node: string } & (
-  | { readonly question: RangeQuestion }
+  | { readonly question: RangeRequest }
   | { readonly groups: readonly PackedGroup[] }
 );
 
@@ -32,7 +33,7 @@ class HeldRangePorts implements RangeReadPorts {
   repairsCounted = 0;
   isDrawn = false;
 
-  primaries(): readonly string[] {
+  replicaSet(): readonly string[] {
     return NODES;
   }
 
@@ -40,7 +41,7 @@ class HeldRangePorts implements RangeReadPorts {
     return !this.down.has(node);
   }
 
-  votes(_partition: string, node: string): boolean {
+  isInSyncOn(_partition: string, node: string): boolean {
     return !this.voteless.has(node);
   }
 
@@ -138,8 +139,8 @@ export class RangeCluster {
     }
   }
 
-  answerOf(node: string, question: RangeQuestion): RangeAnswer {
-    return answerRangeQuestion(this.#readable(node), oracleKernel, question);
+  answerOf(node: string, question: RangeRequest): RangeResponse {
+    return serveRangeRequest(this.#readable(node), oracleKernel, question);
   }
 
   /** Lets everything be answered that is asked. */

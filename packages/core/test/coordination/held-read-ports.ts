@@ -1,5 +1,10 @@
 // The ports of a coordinator of reads of keys: what it asks for is held until a test answers it, in any order.
-import type { KeyAnswers, KeyAsk, KeyReadPorts, RoundTimes } from '../../src/coordination/key-read-ports.js';
+import type {
+  KeyAsk,
+  KeyReadPorts,
+  KeyResponses,
+  RoundTimes,
+} from '../../src/coordination/key-read-ports.js';
 import type { KeyReads } from '../../src/coordination/key-reads.js';
 import { TAG_BYTES } from '../../src/digest/kernel.js';
 import type { KeyState } from '../../src/protocol/key-claims.js';
@@ -37,7 +42,7 @@ export class HeldReadPorts implements KeyReadPorts {
     this.replicas = primaries;
   }
 
-  primaries(): readonly string[] {
+  replicaSet(): readonly string[] {
     return this.replicas;
   }
 
@@ -45,7 +50,7 @@ export class HeldReadPorts implements KeyReadPorts {
     return !this.down.has(node);
   }
 
-  votes(_partition: string, node: string): boolean {
+  isInSyncOn(_partition: string, node: string): boolean {
     return !this.newStores.has(node);
   }
 
@@ -161,7 +166,7 @@ function answersTo(
   { questions, withRecords }: KeyAsk,
   heldOf: (place: number) => Held,
   { trimmedTo = 0, purgedTo = 0, withoutFrames = () => false }: AnswerOptions,
-): KeyAnswers {
+): KeyResponses {
   const held = questions.map((_, place) => heldOf(place));
   return {
     states: held.map((one): KeyState => {

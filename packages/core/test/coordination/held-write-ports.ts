@@ -1,5 +1,5 @@
 // The ports of a coordinator of writes: what it asks for is held until a test answers it, in any order.
-import type { HeadsQuestion } from '../../src/coordination/counter-round.js';
+import type { HeadsRequest } from '../../src/coordination/counter-round.js';
 import type { WriteCoordinator } from '../../src/coordination/write-coordinator.js';
 import type { WritePorts } from '../../src/coordination/write-ports.js';
 import { type ErrorCode, MendlogError } from '../../src/errors.js';
@@ -11,9 +11,9 @@ import { version } from '../bytes.js';
 
 export const INCARNATION = version(1, 7).origin;
 
-export interface HeldQuestion {
+export interface HeldRequest {
   readonly commit: number;
-  readonly question: HeadsQuestion;
+  readonly question: HeadsRequest;
   readonly deadlineMs: number;
 }
 
@@ -32,7 +32,7 @@ export class HeldWritePorts implements WritePorts {
   /** Nodes whose stores have no vote. */
   readonly newStores = new Set<string>();
   readonly storedHeads = new Map<string, number>();
-  readonly questions: HeldQuestion[] = [];
+  readonly questions: HeldRequest[] = [];
   readonly stores: HeldStore[] = [];
   readonly keptHints: HintBatch[] = [];
   /** Partitions whose replicas may differ. */
@@ -47,7 +47,7 @@ export class HeldWritePorts implements WritePorts {
     this.#primaries = new Map(Object.entries(primaries));
   }
 
-  primaries(partition: string): readonly string[] {
+  replicaSet(partition: string): readonly string[] {
     return this.#primaries.get(partition) ?? ABC;
   }
 
@@ -55,7 +55,7 @@ export class HeldWritePorts implements WritePorts {
     return !this.down.has(node);
   }
 
-  votes(_partition: string, node: string): boolean {
+  isInSyncOn(_partition: string, node: string): boolean {
     return !this.newStores.has(node);
   }
 
@@ -85,7 +85,7 @@ export class HeldWritePorts implements WritePorts {
     this.timers.delete(commit);
   }
 
-  askHeads(commit: number, question: HeadsQuestion, deadlineMs: number): void {
+  askHeads(commit: number, question: HeadsRequest, deadlineMs: number): void {
     this.questions.push({ commit, question, deadlineMs });
   }
 
@@ -136,7 +136,7 @@ export class WriteEvents {
   /** This peer tells the same head of all that it is asked first. */
   tell(node: string, head = 0): void {
     const { commit, question } = this.#takeQuestion(node);
-    this.#writes.headsTold(
+    this.#writes.headsReceived(
       commit,
       question,
       question.partitions.map(() => head),
@@ -178,7 +178,7 @@ export class WriteEvents {
     else this.#writes.timeUp(commit);
   }
 
-  #takeQuestion(node: string): HeldQuestion {
+  #takeQuestion(node: string): HeldRequest {
     return taken(this.#ports.questions, (held) => held.question.node === node);
   }
 

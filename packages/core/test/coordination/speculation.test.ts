@@ -1,12 +1,12 @@
 // When one replica more is asked: after the 99th percentile, within a budget, and free in place of a silent one.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { AnswerTimes } from '../../src/coordination/answer-times.js';
-import { Speculation } from '../../src/coordination/speculation.js';
+import { ResponseTimes } from '../../src/coordination/response-times.js';
+import { Speculation } from '../../src/coordination/speculative-reads.js';
 
 describe('answer times', () => {
   test('answer times: nothing is told of fewer than a hundred', () => {
-    const times = new AnswerTimes();
+    const times = new ResponseTimes();
     for (let i = 0; i < 99; i++) times.record(1);
     expect(times.p99Ms).toBeUndefined();
     times.record(1);
@@ -20,7 +20,7 @@ describe('answer times', () => {
     });
     fc.assert(
       fc.property(anyTimes, (all) => {
-        const times = new AnswerTimes();
+        const times = new ResponseTimes();
         const counted = all.slice(0, all.length - (all.length % 50));
         for (const ms of counted) times.record(ms);
         const sorted = [...counted].sort((a, b) => b - a);
@@ -32,7 +32,7 @@ describe('answer times', () => {
   });
 
   test('answer times: what was long ago is forgotten (two generations of 1,000)', () => {
-    const times = new AnswerTimes();
+    const times = new ResponseTimes();
     for (let i = 0; i < 1000; i++) times.record(500);
     for (let i = 0; i < 2000; i++) times.record(3);
     expect(times.p99Ms).toBeLessThan(4);
@@ -41,7 +41,7 @@ describe('answer times', () => {
   });
 
   test('answer times: however long, there is a last bucket (SPEC I8)', () => {
-    const times = new AnswerTimes();
+    const times = new ResponseTimes();
     for (let i = 0; i < 100; i++) times.record(Number.MAX_SAFE_INTEGER);
     expect(times.p99Ms).toBeGreaterThan(3000);
   });

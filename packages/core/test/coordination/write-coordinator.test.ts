@@ -159,7 +159,7 @@ describe('write coordinator: group commit and counter round', () => {
   test('write coordinator: a new store coordinates with the votes of the others, and what it stores counts (n=3, w=2)', () => {
     const { ports, writes, events, submitAlone } = setUp();
     ports.newStores.add('a');
-    expect(writes.tellHeads(['p'])).toEqual([NO_VOTE]);
+    expect(writes.reportHeads(['p'])).toEqual([NO_VOTE]);
     const outcomes = submitAlone([groupOf('p', 'x')]);
     expect(ports.questions.map(({ question }) => question.node)).toEqual(['b', 'c']);
     events.tell('b', 4);
@@ -168,7 +168,7 @@ describe('write coordinator: group commit and counter round', () => {
     for (const node of ['a', 'b']) events.store(node);
     expect(outcomes).toMatchObject([acknowledged(10, 2)]);
     ports.newStores.delete('a');
-    expect(writes.tellHeads(['p'])).toEqual([10]);
+    expect(writes.reportHeads(['p'])).toEqual([10]);
   });
 
   test('write coordinator: partitions on which a store may have no vote wait for nobody else (one group commit)', () => {
@@ -181,7 +181,7 @@ describe('write coordinator: group commit and counter round', () => {
     if (asked === undefined) throw new Error('c was to be asked');
     expect(asked.question).toEqual({ node: 'c', partitions: ['p', 'q'] });
     // It has caught up with one of the two.
-    writes.headsTold(asked.commit, asked.question, [NO_VOTE, 3]);
+    writes.headsReceived(asked.commit, asked.question, [NO_VOTE, 3]);
     for (const node of ['a', 'c']) events.store(node);
     expect(outcomes).toMatchObject([[refused('UNAVAILABLE')], [acknowledged(4, 2)]]);
   });
@@ -256,9 +256,9 @@ describe('write coordinator: group commit and counter round', () => {
     const [first, second] = [submitAlone([groupOf('p', '1')]), submitAlone([groupOf('p', '2')])];
     const [early, late] = ports.questions;
     if (early === undefined || late === undefined) throw new Error('two rounds were to be under way');
-    writes.headsTold(late.commit, late.question, [7]);
+    writes.headsReceived(late.commit, late.question, [7]);
     expect(ports.stores).toEqual([]);
-    writes.headsTold(early.commit, early.question, [3]);
+    writes.headsReceived(early.commit, early.question, [3]);
     expect(ports.stores.filter(({ node }) => node === 'a').map(({ groups }) => recordsOf(groups))).toEqual([
       [['p', 8, '1']],
       [['p', 9, '2']],
@@ -358,7 +358,7 @@ describe('write coordinator: group commit and counter round', () => {
     submitAlone([groupOf('p', 'x')]);
     const held = ports.questions.shift();
     if (held === undefined) throw new Error('nobody was asked');
-    writes.headsTold(held.commit, held.question, heads);
+    writes.headsReceived(held.commit, held.question, heads);
     expect(ports.stores).toEqual([]);
     events.tell('c', 2);
     expect(recordsOf(ports.stores[0]?.groups ?? [])).toEqual([['p', 3, 'x']]);
@@ -632,7 +632,7 @@ describe('write coordinator: bounds', () => {
 
   test('write coordinator: close refuses what waits and what comes, what is under way ends', () => {
     const { writes, events, submitAlone } = setUp();
-    const underWay = [submitAlone([groupOf('p', '1')]), submitAlone([groupOf('p', '2')])];
+    const inFlight = [submitAlone([groupOf('p', '1')]), submitAlone([groupOf('p', '2')])];
     const waiting = submitAlone([groupOf('p', '3')]);
     writes.close();
     expect(waiting).toMatchObject([refused('CLOSED')]);
@@ -642,7 +642,7 @@ describe('write coordinator: bounds', () => {
     for (const node of ['a', 'b', 'c']) events.store(node);
     expect(writes.isIdle).toBe(false);
     for (const node of ['b', 'c']) events.failHeads(node);
-    expect(underWay).toMatchObject([[acknowledged(1, 2)], [refused('UNAVAILABLE')]]);
+    expect(inFlight).toMatchObject([[acknowledged(1, 2)], [refused('UNAVAILABLE')]]);
     expect(writes.isIdle).toBe(true);
   });
 });

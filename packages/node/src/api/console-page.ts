@@ -46,7 +46,7 @@ const POLICY = [
 const read = new Map<string, Sent>();
 
 /** Whether the request was for the page, which has been sent then. */
-export function answerConsole(request: IncomingMessage, response: ServerResponse): boolean {
+export function serveConsole(request: IncomingMessage, response: ServerResponse): boolean {
   const { method, headers } = request;
   const path = (request.url ?? '/').replace(/[?#].*$/s, '');
   const file = Object.hasOwn(FILES, path) ? FILES[path] : undefined;

@@ -7,8 +7,8 @@
  */
 import type { IncomingMessage } from 'node:http';
 import { LIMITS, MendlogError, textOf } from '@mendlog/core';
-import { jsonFaultOf, TYPED_CHARACTERS_MAX } from '../config/json-fault.js';
-import { repeatedKeyOf } from '../config/repeated-key.js';
+import { duplicateKeyOf } from '../common/json-duplicate-key.js';
+import { jsonSyntaxError, TYPED_CHARACTERS_MAX } from '../common/json-syntax-error.js';
 
 const JSON_TYPE = /^application\/(?:[\w.+-]+\+)?json$/;
 const TAKEN_FOR_JSON = ['', 'text/plain', 'application/x-www-form-urlencoded'];
@@ -98,7 +98,7 @@ export function textOfBody(bytes: Buffer): string {
 function parse(bytes: Buffer): unknown {
   const text = textOfBody(bytes);
   const body = parsed(text);
-  const repeated = text.length > TYPED_CHARACTERS_MAX ? undefined : repeatedKeyOf(text);
+  const repeated = text.length > TYPED_CHARACTERS_MAX ? undefined : duplicateKeyOf(text);
   if (repeated !== undefined)
     throw new MendlogError('BAD_REQUEST', `${repeated.slice(0, 100)} stands twice in the body: say it once`);
   return body;
@@ -108,7 +108,7 @@ function parsed(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (cause) {
-    const why = jsonFaultOf(text);
+    const why = jsonSyntaxError(text);
     throw new MendlogError('BAD_REQUEST', `the body is not JSON${why === undefined ? '' : `: ${why}`}`, {
       cause,
     });

@@ -6,12 +6,13 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { LIMITS } from '@mendlog/core';
 import type { ConnectionFaults } from '@mendlog/transport/connection-faults';
-import { timers } from '@mendlog/transport/timers';
+import type { Timer } from '@mendlog/transport/runtime';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { applyWSSHandler, type CreateWSSContextFnOptions } from '@trpc/server/adapters/ws';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { router } from '../calls/all-calls.js';
-import type { CallContext } from './procedure.js';
-import { rawAnswer } from './refused-request.js';
+import type { CallContext } from '../calls/call-pipeline.js';
+import { rawResponse } from './malformed-request.js';
 
 export interface JsonSocketsOptions {
   readonly createContext: (options: CreateWSSContextFnOptions) => CallContext | Promise<CallContext>;
@@ -32,14 +33,14 @@ export class JsonSockets {
   /** Pings since each was last heard of. */
   readonly #silent = new Map<WebSocket, number>();
   readonly #requests = new WeakMap<WebSocket, IncomingMessage>();
-  readonly #timer: NodeJS.Timeout;
+  readonly #timer: Timer;
 
   constructor(options: JsonSocketsOptions) {
     this.#options = options;
     applyWSSHandler({ wss: this.#server, router, createContext: options.createContext });
-    this.#timer = timers.setInterval(
+    this.#timer = systemRuntime.setInterval(
       // What arrived while this process was busy is read before anyone is taken for silent.
-      () => timers.setImmediate(() => this.#ping()),
+      () => systemRuntime.setImmediate(() => this.#ping()),
       options.pingMs ?? PING_MS,
     );
     this.#timer.unref();
@@ -54,7 +55,7 @@ export class JsonSockets {
     const { remoteAddress } = request.socket;
     if (this.connections + otherClients() >= connectionsMax) {
       faults.record('too-many-connections', remoteAddress);
-      socket.end(rawAnswer(503, 'text/plain', `there are ${connectionsMax} connections already\n`));
+      socket.end(rawResponse(503, 'text/plain', `there are ${connectionsMax} connections already\n`));
       return;
     }
     this.#server.handleUpgrade(request, socket, head, (webSocket) => {
@@ -80,7 +81,7 @@ export class JsonSockets {
   }
 
   close(): void {
-    timers.clearInterval(this.#timer);
+    systemRuntime.clearInterval(this.#timer);
     for (const webSocket of this.#silent.keys()) webSocket.terminate();
     this.#server.close();
   }

@@ -1,14 +1,14 @@
 /** Connections of clients in the same process: they come in as all others do, and no network carries them. */
 import { createServer } from 'node:http';
 import { type Duplex, duplexPair } from 'node:stream';
-import type { RequestAnswerer } from './answer-requests.js';
+import type { RequestRouter } from './request-router.js';
 
 export class LocalConnections {
   readonly #server = createServer();
   readonly #ends = new Set<Duplex>();
   #isClosed = false;
 
-  constructor({ answer, upgrade }: Pick<RequestAnswerer, 'answer' | 'upgrade'>) {
+  constructor({ answer, upgrade }: Pick<RequestRouter, 'answer' | 'upgrade'>) {
     this.#server.on('request', answer);
     this.#server.on('upgrade', upgrade);
   }

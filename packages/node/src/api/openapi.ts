@@ -1,7 +1,7 @@
 /** The OpenAPI 3.1 document, made from the table of routes and the schemas that check them. */
 import { z } from 'zod';
-import { VERSION } from '../version.js';
-import { codesByStatus, PROBLEM_TYPE, ProblemOutput } from './problems.js';
+import { VERSION } from '../common/version.js';
+import { codesByStatus, PROBLEM_TYPE, ProblemOutput } from './error-responses.js';
 import { ROUTES, type Route } from './routes.js';
 
 type JsonSchema = Record<string, unknown>;

@@ -1,28 +1,40 @@
 /** Finds out for each request, and each connection, who asks, what answers that one, and how much it may ask for. */
-import type { IncomingMessage } from 'node:http';
+
+import type { IncomingHttpHeaders } from 'node:http';
 import { TLSSocket } from 'node:tls';
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { Refusal } from '@mendlog/transport/connection-faults';
 import { isLoopback } from '@mendlog/transport/psk';
-import type { Access } from '../access/access.js';
-import { Allowances, type LimitOptions } from '../access/allowances.js';
-import { countedAddress } from '../access/counted-address.js';
-import { ANYONE, type Identity, NOBODY, PEER } from '../access/identity.js';
-import type { PlaintextFrom } from '../cluster-secret.js';
-import { carriesToken } from '../cluster-secret.js';
-import { answerTableOf, type GatewayAnswers, type NodeAnswers } from './answer-table.js';
-import type { AnswerTable, CallContext } from './procedure.js';
+import type { Clock } from '@mendlog/transport/runtime';
+import type { Access } from '../access/authentication.js';
+import { countedAddress } from '../access/rate-limit-address.js';
+import { type LimitOptions, RateLimiter } from '../access/rate-limiter.js';
+import type { CallContext, HandlerTable } from '../calls/call-pipeline.js';
+import { type GatewayHandlers, handlerTableOf, type NodeHandlers } from '../calls/handler-table.js';
+import type { PlaintextFrom } from '../common/cluster-secret.js';
+import { carriesToken } from '../common/cluster-secret.js';
+import { ANYONE, type Identity, NOBODY, PEER } from '../replication/protocol/identity.js';
 
 export interface RequestGuardOptions {
-  readonly answers: NodeAnswers | GatewayAnswers;
+  readonly answers: NodeHandlers | GatewayHandlers;
   /** What other nodes show. */
   readonly token: string;
   readonly plaintext?: PlaintextFrom | undefined;
   /** Everybody may do everything unless this says less. */
   readonly access?: Access | undefined;
   /** The answers for somebody who may not do everything. */
-  readonly answersFor?: ((identity: Identity) => NodeAnswers | GatewayAnswers) | undefined;
+  readonly answersFor?: ((identity: Identity) => NodeHandlers | GatewayHandlers) | undefined;
   readonly limits?: LimitOptions | undefined;
+}
+
+/** What the guard reads of an HTTP request or a WebSocket handshake. */
+export interface GuardedRequest extends Closable {
+  readonly headers: IncomingHttpHeaders;
+  readonly socket: Closable & { readonly remoteAddress?: string | undefined; readonly bytesRead: number };
+}
+
+interface Closable {
+  once(event: 'close', listener: () => void): unknown;
 }
 
 export type CallerContext = Pick<CallContext, 'answers' | 'identity' | 'address' | 'refusal' | 'spend'>;
@@ -41,25 +53,25 @@ const PLAINTEXT: Refusal = {
 
 export class RequestGuard {
   readonly #options: RequestGuardOptions;
-  readonly #allowances: Allowances;
-  readonly #answers: AnswerTable;
+  readonly #allowances: RateLimiter;
+  readonly #answers: HandlerTable;
   /** WebSockets of clients, by address. */
   readonly #connections = new Map<string, number>();
   /** How much of what a socket has brought is paid for. */
-  readonly #paidBytes = new WeakMap<IncomingMessage['socket'], number>();
+  readonly #paidBytes = new WeakMap<GuardedRequest['socket'], number>();
   /** Who has begun a connection. */
-  readonly #callers = new WeakMap<IncomingMessage, Identity>();
-  readonly #answersOf = new WeakMap<Identity, AnswerTable>();
+  readonly #callers = new WeakMap<GuardedRequest, Identity>();
+  readonly #answersOf = new WeakMap<Identity, HandlerTable>();
 
-  constructor(options: RequestGuardOptions) {
+  constructor(options: RequestGuardOptions, clock: Clock) {
     this.#options = options;
-    this.#allowances = new Allowances(options.limits ?? {});
-    this.#answers = answerTableOf(options.answers);
+    this.#allowances = new RateLimiter({ ...options.limits, nowMs: () => clock.now() });
+    this.#answers = handlerTableOf(options.answers);
   }
 
   /** `shown` is what the request has in its Authorization header, or what came in place of one. */
   callerOf(
-    request: IncomingMessage,
+    request: GuardedRequest,
     shown = request.headers.authorization,
     way: 'messages' | 'request' | 'socket' = 'messages',
   ): CallerContext {
@@ -76,7 +88,7 @@ export class RequestGuard {
   }
 
   /** Why an HTTP request is not answered: where tokens are, they are not to be sent in the clear. */
-  refusalOf({ socket }: IncomingMessage): MendlogError | undefined {
+  refusalOf({ socket }: GuardedRequest): MendlogError | undefined {
     const { access, plaintext } = this.#options;
     const isOpen = access?.mode !== 'tokens' || plaintext === 'anywhere' || !isPlain(socket);
     if (isOpen) return undefined;
@@ -84,12 +96,12 @@ export class RequestGuard {
     return new MendlogError('FORBIDDEN', what);
   }
 
-  isPeer({ headers }: IncomingMessage): boolean {
+  isPeer({ headers }: GuardedRequest): boolean {
     return carriesToken(headers.authorization, this.#options.token);
   }
 
   /** Why a binary connection is not taken. */
-  refusalOfConnection(request: IncomingMessage): Refusal | undefined {
+  refusalOfConnection(request: GuardedRequest): Refusal | undefined {
     const { socket, headers } = request;
     if (isPlain(socket) && this.#options.plaintext !== 'anywhere') return PLAINTEXT;
     const shown = headers.authorization;
@@ -102,13 +114,13 @@ export class RequestGuard {
   }
 
   /** Whether the token has ended that a connection began with. */
-  isOver(request: IncomingMessage): boolean {
+  isOver(request: GuardedRequest): boolean {
     const identity = this.#callers.get(request);
     return identity !== undefined && this.#options.access?.isValid(identity) === false;
   }
 
   /** Whether the address may have another WebSocket; it is counted until it ends. */
-  takesConnection(request: IncomingMessage): boolean {
+  takesConnection(request: GuardedRequest): boolean {
     const most = this.#options.limits?.connectionsPerAddress || Number.POSITIVE_INFINITY;
     const { socket } = request;
     const address = countedAddress(socket.remoteAddress);
@@ -130,13 +142,13 @@ export class RequestGuard {
     return carriesToken(shown, token) ? PEER : ANYONE;
   }
 
-  #answersFor(identity: Identity): AnswerTable {
+  #answersFor(identity: Identity): HandlerTable {
     const { answersFor } = this.#options;
     if (answersFor === undefined) return this.#answers;
     let table = this.#answersOf.get(identity);
     if (table === undefined) {
       const answers = answersFor(identity);
-      table = answers === this.#options.answers ? this.#answers : answerTableOf(answers);
+      table = answers === this.#options.answers ? this.#answers : handlerTableOf(answers);
       this.#answersOf.set(identity, table);
     }
     return table;
@@ -145,7 +157,7 @@ export class RequestGuard {
   /** A message says how long it is, and a request unless it is sent in chunks; of the rest the socket knows what has come. */
   #spending(
     identity: Identity,
-    request: IncomingMessage,
+    request: GuardedRequest,
     way: 'messages' | 'request' | 'socket',
   ): CallerContext['spend'] {
     if (identity.isPeer) return () => {};
@@ -170,6 +182,6 @@ export class RequestGuard {
   }
 }
 
-function isPlain(socket: IncomingMessage['socket']): boolean {
+function isPlain(socket: GuardedRequest['socket']): boolean {
   return !(socket instanceof TLSSocket) && !isLoopback(socket.remoteAddress ?? '');
 }

@@ -5,13 +5,13 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type ErrorShape, MendlogError } from '@mendlog/core';
-import { timers } from '@mendlog/transport/timers';
-import { errorShapeOf } from './error-shape.js';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { admitRequest, type CallContext, handleAdmitted } from '../calls/call-pipeline.js';
+import { errorShapeOf } from '../calls/error-shape.js';
+import { PROBLEM_TYPE, problemOf, retryAfterOf } from './error-responses.js';
 import { hasBody, readJsonBody } from './json-body.js';
 import { readLines } from './lines-body.js';
 import { openApiDocument } from './openapi.js';
-import { PROBLEM_TYPE, problemOf, retryAfterOf } from './problems.js';
-import { admitRequest, answerAdmitted, type CallContext } from './procedure.js';
 import { ROUTES, type Route } from './routes.js';
 
 const REFUSED_BODY_MS = 1000;
@@ -19,7 +19,7 @@ const SHORT_BODY_BYTES = 64 * 1024;
 const DOCUMENT_PATH = '/openapi.json';
 
 /** Answers any request; never throws. */
-export async function answerRest(
+export async function serveRest(
   request: IncomingMessage,
   response: ServerResponse,
   context: CallContext,
@@ -38,7 +38,7 @@ export async function answerRest(
     const given = await givenBy(request, query, route);
     checkNotContradicted(parameters, given);
     const input = Object.assign(given, parameters);
-    const answer = await answerAdmitted(context, { path: route.call, input }, route.shapes);
+    const answer = await handleAdmitted(context, { path: route.call, input }, route.shapes);
     const status = route.statusOf?.(answer) ?? route.status;
     if (route.output === undefined) sendText(response, status, String(answer));
     else sendJson(response, status, answer);
@@ -55,7 +55,7 @@ export function refuse(request: IncomingMessage, response: ServerResponse, throw
   else if (!request.complete) {
     response.setHeader('connection', 'close');
     request.resume();
-    timers.setTimeout(() => request.destroy(), REFUSED_BODY_MS).unref();
+    systemRuntime.setTimeout(() => request.destroy(), REFUSED_BODY_MS).unref();
   }
   sendProblem(response, errorShapeOf(thrown));
 }

@@ -1,11 +1,11 @@
 /** The routes of REST, as the calls declare them. */
 import type { ErrorCode } from '@mendlog/core';
 import type { z } from 'zod';
-import type { Needs } from '../access/identity.js';
 import { jsonCalls } from '../calls/all-calls.js';
+import type { Shapes } from '../calls/call-pipeline.js';
 import { type JsonCall, type Place, Text } from '../calls/json-call.js';
-import { NoInput } from '../calls/shapes.js';
-import type { Shapes } from './procedure.js';
+import type { Needs } from '../replication/protocol/identity.js';
+import { NoInput } from '../replication/protocol/schemas.js';
 
 export interface Route {
   readonly method: string;

@@ -4,14 +4,14 @@ import { type AddressInfo, isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
 import type { ConnectionFaults, FaultReason } from '@mendlog/transport/connection-faults';
-import { withDefaults } from '../config/with-defaults.js';
-import { type AnswersOptions, addressOf, answerRequests, type RequestAnswerer } from './answer-requests.js';
-import type { CertificateFiles } from './certificates.js';
-import { type FirstBytes, serveTlsToo } from './first-byte.js';
+import { withDefaults } from '../common/with-defaults.js';
 import { LocalConnections } from './local-connections.js';
-import { refuseRequest } from './refused-request.js';
+import { refuseRequest } from './malformed-request.js';
+import { addressOf, createRequestRouter, type RequestRouter, type RouterOptions } from './request-router.js';
+import type { CertificateFiles } from './tls-certificates.js';
+import { type FirstBytes, serveTlsToo } from './tls-detection.js';
 
-export interface ApiServerOptions extends AnswersOptions {
+export interface ApiServerOptions extends RouterOptions {
   /** Of connections that speak TLS. */
   readonly psk: Uint8Array;
   /** For HTTPS. */
@@ -36,14 +36,14 @@ export interface ApiServer {
   /** Connections that were ended for a fault, by reason. */
   readonly faults: ConnectionFaults;
   /** For requests that reach another server. */
-  readonly requests: Pick<RequestAnswerer, 'answer' | 'upgrade'>;
+  readonly requests: Pick<RequestRouter, 'answer' | 'upgrade'>;
 }
 
 const TIMEOUTS_DEFAULT: HttpTimeouts = { headersMs: 10_000, requestMs: 30_000 };
 
 export function createApiServer({ psk, certificates, ...rest }: ApiServerOptions): ApiServer {
   const timeouts = withDefaults(TIMEOUTS_DEFAULT, rest.timeouts);
-  const requests = answerRequests(rest);
+  const requests = createRequestRouter(rest);
   const { faults } = requests;
   const local = new LocalConnections(requests);
   const listeners: { readonly server: Server; readonly firstBytes: FirstBytes }[] = [];

@@ -1,7 +1,7 @@
 /** A partition as lines of JSON: what any program can read, and importPartition() reads again. */
 
 import { MendlogError, type Store } from '@mendlog/core';
-import { timers } from '@mendlog/transport/timers';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { endLine, headerLine, recordLine } from './partition-lines.js';
 import { recordPages } from './record-pages.js';
 
@@ -31,7 +31,7 @@ export async function* exportPartition(
     damaged += page.damaged;
     if (page.frames.length > 0) yield page.frames.map(recordLine).join('');
     onProgress?.(records);
-    await timers.nextTurn();
+    await systemRuntime.nextIteration();
   }
   if (damaged > 0) throw unreadable(partition, { damaged, records });
   yield endLine(records);

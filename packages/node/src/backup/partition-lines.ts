@@ -20,7 +20,7 @@ import {
   parseRecordId,
 } from '@mendlog/core';
 import { z } from 'zod';
-import { asBuffer } from '../storage/bytes/as-buffer.js';
+import { asBuffer } from '../common/as-buffer.js';
 
 const FORMAT = 1;
 const Count = z.int().min(0);

@@ -82,7 +82,7 @@ export class PresentValues {
       Buffer.compare(present.value, record.value) === 0;
     if (this.#options.overwrite && !isSame) {
       this.replaced++;
-      return this.#writtenAnew(record);
+      return this.#rewritten(record);
     }
     const isLater =
       this.#writers.has(holder.origin) || record.timeMs > (present?.timeMs ?? Number.POSITIVE_INFINITY);
@@ -101,7 +101,7 @@ export class PresentValues {
   }
 
   /** Its own version may be below that of the present value, or below the fence. */
-  #writtenAnew(record: LogRecord): Uint8Array {
+  #rewritten(record: LogRecord): Uint8Array {
     this.#head = Math.max(this.#head, this.#store.head(this.#partition)) + 1;
     return encodeFrame({ ...record, version: { counter: this.#head, origin: this.#origin } });
   }

@@ -1,13 +1,13 @@
 /** Makes a data folder of a backup, on which a node starts. */
 import { randomUUID } from 'node:crypto';
 import { MendlogError } from '@mendlog/core';
-import { checkNodeId } from '../config/peer-list.js';
+import { checkNodeId } from '../common/peer-list.js';
+import { checkFiles, type FileWork } from '../storage/backup/backup-files.js';
+import type { BackupManifest } from '../storage/backup/manifest.js';
+import { TargetDirectory } from '../storage/backup/target-directory.js';
 import { lockDataDir } from '../storage/data-folder/data-dir-lock.js';
 import { dataDirError } from '../storage/data-folder/make-data-dir.js';
-import { checkFiles, type FileWork } from './backup-files.js';
 import { copyBackup } from './copy-backup.js';
-import { MadeFolder } from './made-folder.js';
-import type { BackupManifest } from './manifest.js';
 
 export interface RestoreOptions extends FileWork {
   /** The folder of the backup, which is only read. */
@@ -32,7 +32,7 @@ export interface Restored {
 export async function restoreBackup(options: RestoreOptions): Promise<Restored> {
   const { from, to, signal } = options;
   if (options.nodeId !== undefined) checkNodeId(options.nodeId, 'the node id');
-  const made = new MadeFolder(to);
+  const made = new TargetDirectory(to);
   // Whoever else has found it empty too is refused, and so is a node that starts there meanwhile.
   const lock = lockDataDir(to, { node: options.nodeId });
   try {

@@ -9,13 +9,13 @@ import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { type DigestKernel, MendlogError, packItems, ROW_BYTES, type Store, TAG_BYTES } from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
-import { timers } from '@mendlog/transport/timers';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { checkFiles, type FileWork } from '../storage/backup/backup-files.js';
+import type { BackedUpPartition, BackupManifest } from '../storage/backup/manifest.js';
 import { dataDirError } from '../storage/data-folder/make-data-dir.js';
 import { checkSecret, secretCheckOf } from '../storage/data-folder/meta.js';
 import { LmdbStore } from '../storage/lmdb-store.js';
-import { checkFiles, type FileWork } from './backup-files.js';
 import { copyBackup } from './copy-backup.js';
-import type { BackedUpPartition, BackupManifest } from './manifest.js';
 import { recordPages } from './record-pages.js';
 
 /** Faults that an error names, at most. */
@@ -89,7 +89,7 @@ async function faultsOf(store: Store, manifest: BackupManifest, options: VerifyO
   const onRecords = async (more: number) => {
     records += more;
     onProgress?.({ step: 'reading', records, recordsInAll });
-    await timers.nextTurn();
+    await systemRuntime.nextIteration();
     signal?.throwIfAborted();
   };
   try {

@@ -1,13 +1,14 @@
 /** Every call, by its subject. */
-import { t } from '../api/procedure.js';
-import type { CallsOf } from './answers.js';
+
+import type { CallsOf } from '../replication/protocol/handler-types.js';
+import { peer } from '../replication/protocol/peer-procedures.js';
 import { batches } from './batches/procedures.js';
+import { t } from './call-pipeline.js';
 import { cluster } from './cluster/procedures.js';
 import { hints } from './hints/procedures.js';
 import { antiEntropy } from './jobs/procedures.js';
 import { merkle } from './merkle/procedures.js';
 import { partitions } from './partitions/procedures.js';
-import { peer } from './peer/procedures.js';
 import { processes } from './processes/procedures.js';
 import { records } from './records/procedures.js';
 import { tokens } from './tokens/procedures.js';

@@ -1,13 +1,13 @@
 /**
  * A call in JSON, declared once: what it takes and answers, and where REST has it. It is a procedure of tRPC's too, for standard
- * clients. What answers it stands in a table of the same shape (Answers).
+ * clients. What answers it stands in a table of the same shape (Handlers).
  */
 import { type ErrorCode, MendlogError } from '@mendlog/core';
 import { getTRPCErrorFromUnknown, TRPCError } from '@trpc/server';
 import { z } from 'zod';
-import type { Needs } from '../access/identity.js';
-import { trpcCodeOf } from '../api/error-shape.js';
-import { admitRequest, answerAdmitted, type CallContext, t } from '../api/procedure.js';
+import type { Needs } from '../replication/protocol/identity.js';
+import { admitRequest, type CallContext, handleAdmitted, t } from './call-pipeline.js';
+import { trpcCodeOf } from './error-shape.js';
 
 type Method = 'GET' | 'POST' | 'PUT' | 'DELETE';
 /** `:name` stands for one path segment. */
@@ -49,7 +49,7 @@ function answering(call: JsonCall<z.ZodType, z.ZodType>) {
   return async ({ ctx, path, getRawInput }: AskedByTrpc) => {
     try {
       await admitRequest(ctx, path, call.needs);
-      return await answerAdmitted(ctx, { path, input: undefined, readInput: getRawInput }, call);
+      return await handleAdmitted(ctx, { path, input: undefined, readInput: getRawInput }, call);
     } catch (thrown) {
       if (!(thrown instanceof MendlogError)) throw getTRPCErrorFromUnknown(thrown);
       // Standard clients expect the issues of zod as the message.

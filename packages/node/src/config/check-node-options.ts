@@ -3,8 +3,8 @@
  * node that began with half of what it needs would leave a folder that no other can use.
  */
 import { MendlogError, nearestName } from '@mendlog/core';
-import type { LoneNodeOptions, NodeOptions } from '../node-options.js';
-import { checkNodeId, checkPeers } from './peer-list.js';
+import { checkNodeId, checkPeers } from '../common/peer-list.js';
+import type { LoneNodeOptions, NodeOptions } from './node-options.js';
 import { factsOf, type SettingKey, Settings } from './settings.js';
 
 type Sections =

@@ -2,10 +2,10 @@ export { isLoopback, ownerProof } from '@mendlog/transport/psk';
 /** What can be checked before a node or a gateway starts, apart from them: it loads neither storage nor server. */
 
 export { nearestName } from '@mendlog/core';
-export { clusterSecret, clusterSecrets } from '../cluster-secret.js';
+export { clusterSecret, clusterSecrets } from '../common/cluster-secret.js';
+export { peersFromText } from '../common/peer-list.js';
 export { makeDataDir } from '../storage/data-folder/make-data-dir.js';
 export { dataDirOf, gatewayOptionsOf, nodeOptionsOf } from './options.js';
-export { peersFromText } from './peer-list.js';
 export {
   mergeSettings,
   PATH_KEYS,

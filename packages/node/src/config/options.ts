@@ -1,10 +1,10 @@
 /** Settings as the options that createNode and createGateway take. */
 import { MendlogError } from '@mendlog/core';
-import type { LimitOptions } from '../access/allowances.js';
-import type { CertificateFiles } from '../api/certificates.js';
-import type { SiteOptions } from '../api/site-guard.js';
+import type { LimitOptions } from '../access/rate-limiter.js';
+import type { SiteOptions } from '../api/origin-guard.js';
+import type { CertificateFiles } from '../api/tls-certificates.js';
 import type { GatewayOptions } from '../gateway/gateway.js';
-import type { NodeOptions } from '../node-options.js';
+import type { NodeOptions } from './node-options.js';
 import { optionOf, variableOf } from './read-config.js';
 import type { Config, SettingKey } from './settings.js';
 

@@ -7,10 +7,10 @@
  * with the place where it was made.
  */
 import { MendlogError, messageOf, nearestName } from '@mendlog/core';
-import { BACKSLASH, jsonFaultOf } from './json-fault.js';
-import { checkPeers, peersFromText } from './peer-list.js';
+import { duplicateKeyOf } from '../common/json-duplicate-key.js';
+import { BACKSLASH, jsonSyntaxError } from '../common/json-syntax-error.js';
+import { checkPeers, peersFromText } from '../common/peer-list.js';
 import { isOfPlatform } from './platform-variables.js';
-import { repeatedKeyOf } from './repeated-key.js';
 import { type Config, factsOf, isSettingKey, SETTING_KEYS, type SettingKey, Settings } from './settings.js';
 
 /** Checked values by key. */
@@ -71,11 +71,11 @@ export function settingsOfFile(text: string, name: string): Source {
     // Some editors put a byte-order mark before it.
     content = JSON.parse(text.replace(/^\ufeff/, ''));
   } catch (cause) {
-    const why = jsonFaultOf(text) ?? messageOf(cause).replaceAll('\n', ' ');
+    const why = jsonSyntaxError(text) ?? messageOf(cause).replaceAll('\n', ' ');
     throw new MendlogError('BAD_CONFIG', `${name} is not JSON: ${why}`, { cause });
   }
   if (!isSection(content)) throw new MendlogError('BAD_CONFIG', `${name} does not hold a JSON object`);
-  const repeated = repeatedKeyOf(text);
+  const repeated = duplicateKeyOf(text);
   if (repeated !== undefined)
     throw new MendlogError('BAD_CONFIG', `${repeated} stands twice in ${name}: say it once`);
   const found = new Map<SettingKey, unknown>();

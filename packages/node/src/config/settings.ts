@@ -13,9 +13,9 @@ import {
   MERKLE_DEPTH_MAX,
 } from '@mendlog/core';
 import { z } from 'zod';
-import { originOf } from '../api/site-guard.js';
-import { NODE_DEFAULTS } from './node-defaults.js';
-import { parseListen } from './parse-listen.js';
+import { originOf } from '../api/origin-guard.js';
+import { NODE_DEFAULTS } from '../common/node-defaults.js';
+import { parseListen } from '../common/parse-listen.js';
 
 /** How a setting is written as text, in an environment variable. */
 type SettingForm = 'text' | 'list' | 'number' | 'urls';

@@ -1,13 +1,13 @@
 /** Records as a gateway serves them: from the replicas of their partitions. */
 import { decodeItems, encodePacked, formatVersion } from '@mendlog/core';
-import { unpackKeyOutcomes, unpackOutcomes } from '../coordinator/packed-outcomes.js';
-import { readKeysByNode } from '../coordinator/route-key-reads.js';
-import { routeWrites } from '../coordinator/route-writes.js';
-import type { Placement } from '../membership/placement.js';
-import type { RecordService } from '../record-service.js';
-import { forwardedFor, LOCAL_CALLER } from '../request-caller.js';
-import { notReplica } from '../tail/tails.js';
-import type { Nodes } from './nodes.js';
+import type { Nodes } from '../calls/cluster-nodes.js';
+import { readKeysByNode } from '../replication/coordinator/route-key-reads.js';
+import { routeWrites } from '../replication/coordinator/route-writes.js';
+import type { Placement } from '../replication/membership/placement.js';
+import { unpackKeyOutcomes, unpackOutcomes } from '../replication/protocol/packed-outcomes.js';
+import type { RecordService } from '../replication/protocol/record-service.js';
+import { forwardedFor, LOCAL_CALLER } from '../replication/protocol/request-caller.js';
+import { notReplica } from '../replication/tails/tails.js';
 
 export function gatewayRecords(nodes: Nodes, placement: Placement): RecordService {
   const coordinatorOf = (partition: string): string => nodes.coordinatorOf(partition);
@@ -49,10 +49,10 @@ export function gatewayRecords(nodes: Nodes, placement: Placement): RecordServic
     },
 
     tail({ partition }) {
-      throw notReplica('a gateway', partition, placement.primaries(partition));
+      throw notReplica('a gateway', partition, placement.replicaSet(partition));
     },
     tailEnd: async (partition) => {
-      throw notReplica('a gateway', partition, placement.primaries(partition));
+      throw notReplica('a gateway', partition, placement.replicaSet(partition));
     },
   };
 }

@@ -1,34 +1,37 @@
 /** A gateway: the API of the cluster in a process of its own, which stores nothing. */
+
 import { type ClusterLayout, layoutChange, layoutText } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
-import { Access, type AccessMode, accessMode } from '../access/access.js';
-import type { LimitOptions } from '../access/allowances.js';
-import { allowedAnswers } from '../access/allowed-answers.js';
-import { TokenKeeper } from '../access/token-keeper.js';
-import { CallGate } from '../api/call-gate.js';
-import type { CertificateFiles } from '../api/certificates.js';
+import { systemNetwork } from '@mendlog/transport/websocket';
+import { AdmissionControl } from '../access/admission-control.js';
+import { Access, type AccessMode, accessMode } from '../access/authentication.js';
+import type { LimitOptions } from '../access/rate-limiter.js';
+import { OriginGuard, type SiteOptions } from '../api/origin-guard.js';
 import { createApiServer, type HttpTimeouts } from '../api/server.js';
-import { SiteGuard, type SiteOptions } from '../api/site-guard.js';
-import { answerBatches } from '../calls/batches/answers.js';
-import { clusterOnGateway } from '../calls/cluster/answers.js';
-import { hintsOnGateway } from '../calls/hints/answers.js';
-import { jobsOnGateway } from '../calls/jobs/answers.js';
-import { merkleOnGateway } from '../calls/merkle/answers.js';
-import { partitionsOnGateway } from '../calls/partitions/answers.js';
-import { answerProcesses, type Supervisor } from '../calls/processes/answers.js';
-import { answerRecords } from '../calls/records/answers.js';
-import { answerTokens } from '../calls/tokens/answers.js';
-import { clusterSecrets, connectionKey, type PlaintextFrom } from '../cluster-secret.js';
-import { NODE_DEFAULTS } from '../config/node-defaults.js';
-import { parseListen } from '../config/parse-listen.js';
-import { checkPeers } from '../config/peer-list.js';
-import { type Log, logOf } from '../log.js';
-import { chooseGatewaySecret } from '../membership/choose-secret.js';
-import { Clocks } from '../membership/clocks.js';
-import { Peers } from '../membership/peers.js';
-import { Placement } from '../membership/placement.js';
+import type { CertificateFiles } from '../api/tls-certificates.js';
+import type { NodeCalls } from '../calls/all-calls.js';
+import { authorizedHandlers } from '../calls/authorization/authorized-handlers.js';
+import { batchHandlers } from '../calls/batches/handlers.js';
+import { clusterOnGateway } from '../calls/cluster/handlers.js';
+import { Nodes } from '../calls/cluster-nodes.js';
+import { hintsOnGateway } from '../calls/hints/handlers.js';
+import { jobsOnGateway } from '../calls/jobs/handlers.js';
+import { merkleOnGateway } from '../calls/merkle/handlers.js';
+import { partitionsOnGateway } from '../calls/partitions/handlers.js';
+import { processHandlers, type Supervisor } from '../calls/processes/handlers.js';
+import { recordHandlers } from '../calls/records/handlers.js';
+import { tokenHandlers } from '../calls/tokens/handlers.js';
+import { clusterSecrets, connectionKey, type PlaintextFrom } from '../common/cluster-secret.js';
+import { type Log, logOf } from '../common/log.js';
+import { NODE_DEFAULTS } from '../common/node-defaults.js';
+import { parseListen } from '../common/parse-listen.js';
+import { checkPeers } from '../common/peer-list.js';
+import { Clocks } from '../replication/membership/clock-skew.js';
+import { Peers } from '../replication/membership/peer-liveness.js';
+import { Placement } from '../replication/membership/placement.js';
+import { TokenStore } from '../replication/tokens/token-store.js';
+import { chooseGatewaySecret } from '../startup/choose-secret.js';
 import { gatewayRecords } from './gateway-records.js';
-import { Nodes } from './nodes.js';
 
 export interface GatewayOptions {
   /** One or more `host:port`: every path answers on each of them. */
@@ -80,36 +83,37 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   const { secret, others } = await chooseGatewaySecret([...nodes.values()], { kernel, secrets });
   const { token, psk } = connectionKey(kernel, secret);
   const otherKeys = others.map((other) => connectionKey(kernel, other));
-  const peers = new Peers({ self: NO_NODE, nodes, token, psk, otherKeys, log });
-  const clocks = new Clocks({ peers, log });
-  tellOfOtherLayouts(peers, layout, log);
+  const { runtime } = systemNetwork;
+  const peers = new Peers<NodeCalls>({ ...systemNetwork, self: NO_NODE, nodes, token, psk, otherKeys, log });
+  const clocks = new Clocks({ runtime, peers, log });
+  warnOfOtherLayouts(peers, layout, log);
   const asked = new Nodes(peers, placement);
   const records = gatewayRecords(asked, placement);
   const nowMs = () => clocks.stampMs();
-  const tokens = new TokenKeeper({ peers, log, nowMs });
+  const tokens = new TokenStore({ peers, log, nowMs });
   const answers = {
-    records: answerRecords(records),
-    batches: answerBatches(records),
+    records: recordHandlers(runtime, records),
+    batches: batchHandlers(records),
     partitions: partitionsOnGateway(asked),
-    cluster: clusterOnGateway(asked, { placement, clocks }),
+    cluster: clusterOnGateway(asked, { runtime, placement, clocks }),
     merkle: merkleOnGateway(asked),
     hints: hintsOnGateway(asked),
     antiEntropy: jobsOnGateway(asked),
-    tokens: answerTokens(tokens, nowMs),
-    processes: answerProcesses(options.supervisor),
+    tokens: tokenHandlers(runtime, tokens, nowMs),
+    processes: processHandlers(options.supervisor),
   };
   const server = createApiServer({
     answers,
-    answersFor: (identity) => allowedAnswers(identity, { answers, records }),
+    answersFor: (identity) => authorizedHandlers(identity, { runtime, answers, records }),
     access: new Access({ mode: access, tokens, secret, peerToken: token }),
     limits: options.limits,
     certificates: options.tls,
     // What it passes on is for the nodes to refuse.
-    gate: new CallGate({ isBusy: () => false }),
+    gate: new AdmissionControl({ isBusy: () => false }),
     token,
     psk,
     plaintext: options.plaintext,
-    sites: new SiteGuard(options.http ?? {}, nodes.values()),
+    sites: new OriginGuard(options.http ?? {}, nodes.values()),
     log,
     timeouts: options.httpTimeouts,
   });
@@ -131,7 +135,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
 }
 
 /** Of nodes that it was not given a gateway tells nothing, and with another factor it misjudges their health. */
-function tellOfOtherLayouts(peers: Peers, own: ClusterLayout, log: Log): void {
+function warnOfOtherLayouts(peers: Peers, own: ClusterLayout, log: Log): void {
   const told = new Set<string>();
   peers.onHeartbeat((nodeId, { layout }) => {
     if (layout === undefined || told.has(nodeId) || layoutChange(layout, own) === 'none') return;

@@ -2,28 +2,10 @@
  * What a node has done in the last minutes, in steps of some seconds: enough for a look at it without Prometheus. A request is
  * counted once, whatever it brought.
  */
+
 import { LatencyHistogram } from '@mendlog/core';
-import { timers } from '@mendlog/transport/timers';
-
-export interface HistoryPoint {
-  /** Records acknowledged in this step. */
-  readonly records: number;
-  /** Ranges and keys read. */
-  readonly reads: number;
-  /** Writes and reads that failed. */
-  readonly failed: number;
-  /** Reads that found a replica lacking a record. */
-  readonly readRepairs: number;
-  /** 0 where there was none. */
-  readonly writeP99Ms: number;
-  readonly readP99Ms: number;
-}
-
-export interface History {
-  readonly stepMs: number;
-  /** The oldest first; the last one ended less than a step ago. */
-  readonly points: readonly HistoryPoint[];
-}
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import type { History, HistoryPoint } from '../replication/protocol/node-status.js';
 
 const STEP_MS = 5000;
 const STEPS_MAX = 120;
@@ -47,7 +29,7 @@ export class RecentHistory {
   #failed = 0;
   #readRepairs = 0;
 
-  constructor(nowMs = () => timers.now()) {
+  constructor(nowMs = () => systemRuntime.now()) {
     this.#nowMs = nowMs;
     this.#beganMs = nowMs();
   }

@@ -1,5 +1,5 @@
 /** How busy this process keeps its machine, and how much room its disk has, for whoever looks. */
-import { timers } from '@mendlog/transport/timers';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { freeBytes } from '../storage/lmdb/store-error.js';
 
 export interface MachineLoad {
@@ -12,7 +12,10 @@ export interface MachineLoad {
 /** Looks that follow each other closely get the same answer. */
 const WINDOW_MS = 4000;
 
-export function machineLoad(dataDir: string | undefined, nowMs = () => timers.now()): () => MachineLoad {
+export function machineLoad(
+  dataDir: string | undefined,
+  nowMs = () => systemRuntime.now(),
+): () => MachineLoad {
   let sinceMs = nowMs();
   let usage = process.cpuUsage();
   let cores = 0;

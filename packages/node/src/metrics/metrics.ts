@@ -2,33 +2,23 @@
  * What a node counts, for Prometheus: only what has no state elsewhere. Each is counted once for a group,
  * a read or a job, never for each record.
  */
+
 import { CONSISTENCY_LEVELS, WRITE_LEVELS } from '@mendlog/core';
 import { Counter, collectDefaultMetrics, Histogram, Registry } from 'prom-client';
-import { type History, RecentHistory } from './history.js';
+import {
+  type CountedReads,
+  type CountedWrites,
+  PURGE_OUTCOMES,
+  READ_OUTCOMES,
+  type ReplicationMetrics,
+  WRITE_OUTCOMES,
+} from '../replication/ports/metrics.js';
+import type { History } from '../replication/protocol/node-status.js';
+import { RecentHistory } from './history.js';
 import { type MetricSources, registerStateGauges } from './state-gauges.js';
 
 /** Seconds; from a commit on a fast disk to the time-outs. */
 const LATENCY_BUCKETS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
-
-/** Refused: nothing was written. Unknown: the records may be stored or not. */
-const WRITE_OUTCOMES = ['acknowledged', 'refused', 'unknown'] as const;
-const READ_OUTCOMES = ['answered', 'failed'] as const;
-/** Idle: nothing was old enough. Unproven: the replicas went on differing. */
-const PURGE_OUTCOMES = ['purged', 'idle', 'unproven', 'failed'] as const;
-/** Groups of one request with the same result and level. */
-export interface CountedWrites {
-  readonly result: (typeof WRITE_OUTCOMES)[number];
-  readonly level: string;
-  groups: number;
-  records: number;
-  bytes: number;
-}
-/** Ranges, or keys, of one request with the same result and level. */
-export interface CountedReads {
-  readonly result: (typeof READ_OUTCOMES)[number];
-  readonly level: string;
-  reads: number;
-}
 
 /** Seconds; from a comparison of equal roots to the streaming of a whole partition. */
 const JOB_BUCKETS = [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300];
@@ -47,7 +37,7 @@ function processRegistry(): Registry {
   return ofProcess;
 }
 
-export class Metrics {
+export class Metrics implements ReplicationMetrics {
   readonly #nodeId: string;
   readonly #registry = new Registry();
   readonly #jobsCompleted = this.#counter(

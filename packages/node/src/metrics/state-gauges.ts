@@ -3,11 +3,12 @@
  * when somebody scrapes. A peer or a status without anything to report is shown as 0, so that a graph
  * has a line before the first event and an alert has something to compare.
  */
+
 import { Counter, Gauge, type Registry } from 'prom-client';
-import type { HintSummary } from '../hints/hint-counts.js';
-import type { WithoutVote } from '../membership/node-totals.js';
-import type { ScrubCounts } from '../scrub/scrubber.js';
-import { DISK_TROUBLES, type DiskTrouble } from '../storage/lmdb/disk-watch.js';
+import { DISK_TROUBLES, type DiskTrouble } from '../common/disk-trouble.js';
+import type { HintSummary } from '../replication/hints/hint-counts.js';
+import type { RecoveryStatus } from '../replication/protocol/node-status.js';
+import type { ScrubCounts } from '../replication/scrub/scrubber.js';
 
 /** What a scrape asks the parts of a node. */
 export interface MetricSources {
@@ -17,14 +18,14 @@ export interface MetricSources {
   hintAgesMs(): Readonly<Record<string, number>>;
   totals(): { partitions: number; records: number };
   /** Undefined where the store votes on all partitions. */
-  withoutVote(): WithoutVote | undefined;
+  withoutVote(): RecoveryStatus | undefined;
   /** Why the disk refuses writes. */
   diskTrouble(): DiskTrouble | undefined;
   writeQueueBytes(): number;
   readQueueReads(): number;
   speculativeReads(): number;
   /** Calls of this process: those that it works on, and those refused since its start. */
-  calls(): { readonly underWay: number; readonly refused: number };
+  calls(): { readonly inFlight: number; readonly refused: number };
   /** Bytes that are flushed and not in the index yet. */
   indexLagBytes(): number;
   jobs(): Readonly<Record<string, number>>;
@@ -105,7 +106,7 @@ export function registerStateGauges(registry: Registry, sources: MetricSources):
   });
   gauge('mendlog_write_queue_bytes', 'Bytes that wait for a group commit', () => sources.writeQueueBytes());
   gauge('mendlog_read_queue_reads', 'Reads of keys that wait for their turn', () => sources.readQueueReads());
-  gauge('mendlog_calls', 'Calls that this process works on', () => sources.calls().underWay);
+  gauge('mendlog_calls', 'Calls that this process works on', () => sources.calls().inFlight);
   gauge('mendlog_merkle_cached_trees', 'Merkle trees that are kept', () => sources.cachedTrees());
   gaugeBy('status', 'mendlog_jobs', 'Anti-entropy jobs that are kept, by status', () =>
     Object.entries(sources.jobs()),

@@ -14,7 +14,7 @@
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
-import { timers } from '@mendlog/transport/timers';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { allocate } from './lmdb/allocate.js';
 import { freeBytes } from './lmdb/store-error.js';
 
@@ -69,7 +69,7 @@ export class DiskRoom {
   /** Throws DISK_FULL where a commit that writes about so many bytes may not fit. */
   check(bytes: number, purpose: Purpose): void {
     const neededBytes = COMMIT_BYTES + 2 * bytes;
-    const nowMs = timers.now();
+    const nowMs = systemRuntime.now();
     if (nowMs < this.#plentyUntilMs && neededBytes <= UNLOOKED_BYTES_MAX) return;
     const free = freeBytes(this.folder);
     this.#lastFree = free;

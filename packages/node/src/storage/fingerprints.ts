@@ -4,7 +4,6 @@
  * compare with. Digests are sums, so a commit updates a fingerprint with one addition per record.
  */
 
-import { createHash } from 'node:crypto';
 import {
   allRows,
   DIGEST_LAYOUT,
@@ -17,21 +16,23 @@ import {
   segmentCounters,
   VERSION_BYTES,
 } from '@mendlog/core';
+import {
+  add48,
+  FINGERPRINT_MODULUS,
+  low48,
+  RecentFingerprints,
+  watermarkHash,
+} from '../common/fingerprint.js';
 import type { PartitionState } from './partition-state.js';
 import type { Partitions } from './partitions.js';
 import type { RecordReader } from './reads/record-reader.js';
 import type { ArrivedRun } from './writes/arrivals.js';
 
-const MODULUS = 2 ** 48;
-/** Covers how far this replica can be ahead of a peer's request. */
-const RECENT_MAX = 32_768;
-
 export class Fingerprints {
   readonly #partitions: Partitions;
   readonly #reader: RecordReader;
   readonly #kernel: DigestKernel;
-  readonly #recent = new Float64Array(RECENT_MAX);
-  #recorded = 0;
+  readonly #recent = new RecentFingerprints();
 
   constructor(partitions: Partitions, reader: RecordReader, kernel: DigestKernel) {
     this.#partitions = partitions;
@@ -47,34 +48,31 @@ export class Fingerprints {
 
   /** Returns those of the fingerprints that no partition has, or had recently. */
   unknown(fingerprints: Iterable<number>): Set<number> {
-    const unknown = new Set(fingerprints);
-    const oldest = Math.max(0, this.#recorded - RECENT_MAX);
-    for (let at = this.#recorded - 1; at >= oldest && unknown.size > 0; at--)
-      unknown.delete(this.#recent[at % RECENT_MAX] as number);
+    const unknown = this.#recent.unknown(fingerprints);
     if (unknown.size > 0) for (const state of this.#partitions.all()) unknown.delete(this.#of(state) ?? 0);
     return unknown;
   }
 
   /** A record of the commit that `committed` will report has replaced this one. */
   replaced(state: PartitionState, tag: Uint8Array): void {
-    if (state.fingerprint !== undefined) state.fingerprint = add(state.fingerprint, MODULUS - low48(tag, 0));
+    if (state.fingerprint !== undefined)
+      state.fingerprint = add48(state.fingerprint, FINGERPRINT_MODULUS - low48(tag, 0));
   }
 
   committed(runs: readonly ArrivedRun[]): void {
     for (const { state, entry, from, to } of runs) {
       let sum = state.fingerprint;
       if (sum === undefined) continue;
-      for (let place = from; place < to; place++) sum = add(sum, low48(entry.bytes, entry.tagAt(place)));
+      for (let place = from; place < to; place++) sum = add48(sum, low48(entry.bytes, entry.tagAt(place)));
       state.fingerprint = sum;
     }
-    for (const { state } of runs)
-      this.#recent[this.#recorded++ % RECENT_MAX] = state.fingerprint ?? this.#of(state) ?? 0;
+    for (const { state } of runs) this.#recent.add(state.fingerprint ?? this.#of(state) ?? 0);
   }
 
   #of(state: PartitionState): number | undefined {
     if (state.isPurging) return undefined;
     try {
-      state.fingerprint ??= add(this.#sumOf(state), watermarkHash(state));
+      state.fingerprint ??= add48(this.#sumOf(state), watermarkHash(state));
     } catch {
       // An index that cannot be read must not fail a commit. The partition stays unverified.
     }
@@ -92,34 +90,14 @@ export class Fingerprints {
     );
     let sum = 0;
     for (let at = VERSION_BYTES; at < entries.length; at += LISTING_ENTRY_BYTES)
-      sum = add(sum, low48(entries, at));
+      sum = add48(sum, low48(entries, at));
     for (let level = 0; level < levels; level++) {
       const from = rowIndexOf(state.trimmedTo, level) + 1;
       const to = level === levels - 1 ? allRows(level).to : Math.ceil(from / fanout) * fanout - 1;
       const rows = reader.rows(state, level, from > to ? [] : [{ from, to }]);
       for (let at = INDEXED_ROW_BYTES - ROW_BYTES; at < rows.length; at += INDEXED_ROW_BYTES)
-        sum = add(sum, low48(rows, at));
+        sum = add48(sum, low48(rows, at));
     }
     return sum;
   }
-}
-
-/** Tags are keyed by their partition, so without watermarks the name is not needed. */
-function watermarkHash({ name, trimmedTo, purgedTo, retriedTag }: PartitionState): number {
-  if (trimmedTo === 0 && purgedTo === 0) return 0;
-  return low48(
-    createHash('sha256').update(`${name} ${trimmedTo} ${purgedTo} `).update(retriedTag).digest(),
-    0,
-  );
-}
-
-function add(a: number, b: number): number {
-  return a + b < MODULUS ? a + b : a + b - MODULUS;
-}
-
-/** Little-endian, as the lanes of a digest row are. */
-function low48(bytes: Uint8Array, at: number): number {
-  let value = 0;
-  for (let i = 5; i >= 0; i--) value = value * 256 + (bytes[at + i] as number);
-  return value;
 }

@@ -10,13 +10,16 @@
  * can be made anew from it; docs/storage.md has the layout and what each part guarantees.
  */
 
+import type { IntegrityStep, Placeholder } from '@mendlog/core';
 import {
   type ApplyResult,
   type ArrivalCursor,
   type Arrived,
   type CatalogSlot,
+  type ChangeTracking,
   type DigestKernel,
   type DiscardRecords,
+  type FingerprintSource,
   type HintBatch,
   type Job,
   type KnownLayout,
@@ -25,25 +28,23 @@ import {
   type RecordSource,
   type Store,
   type StoredHintBatch,
+  type StoreIntegrity,
   type TailPage,
   type TailRange,
   type Version,
   type VoteNote,
 } from '@mendlog/core';
-import type { BackupOptions } from '../backup/back-up-store.js';
-import type { BackupManifest } from '../backup/manifest.js';
-import { Backups } from './backups.js';
+import type { DiskTrouble } from '../common/disk-trouble.js';
+import { Backups } from './backup/backups.js';
+import type { BackupOptions } from './backup/create-backup.js';
+import type { BackupManifest } from './backup/manifest.js';
 import { type DataDirLock, lockDataDir } from './data-folder/data-dir-lock.js';
 import { handOver } from './data-folder/folder-owner.js';
 import { dataDirError, makeDataDir } from './data-folder/make-data-dir.js';
-import type { Fingerprints } from './fingerprints.js';
 import type { VersionIndex } from './index/version-index.js';
 import { IntegrityCheck } from './integrity/integrity-check.js';
-import type { IntegrityStep } from './integrity/integrity-finding.js';
 import { type IntegrityReport, reportOf } from './integrity/integrity-report.js';
 import { placeholdersOf } from './integrity/make-placeholders.js';
-import type { Placeholder } from './integrity/placeholder.js';
-import type { DiskTrouble } from './lmdb/disk-watch.js';
 import type { ArrivalLog } from './log/arrival-log.js';
 import { openParts, type StoreParts } from './open-parts.js';
 import { StoreReads } from './reads/store-reads.js';
@@ -124,11 +125,19 @@ export class LmdbStore extends StoreReads implements Store {
     return this.lineage.storeId;
   }
 
+  get integrity(): StoreIntegrity {
+    return this;
+  }
+
+  get changeTracking(): ChangeTracking {
+    return this;
+  }
+
   get lineage(): StoreLineage {
     return this.#parts.lineage;
   }
 
-  get fingerprints(): Pick<Fingerprints, 'current' | 'unknown'> {
+  get fingerprints(): FingerprintSource {
     return this.#parts.fingerprints;
   }
 

@@ -2,12 +2,12 @@
 import { type DigestKernel, ROW_BYTES } from '@mendlog/core';
 import { RowChanges } from './index/row-changes.js';
 import type { IndexedPartition } from './index/table-keys.js';
-import { DamagedRecords } from './integrity/damaged-records.js';
+import { DamagedRecords } from './integrity/corrupt-record-set.js';
 import type { LocatedRecord, Run } from './log/located-record.js';
 import type { LoggedPartition } from './log/metadata-tables.js';
 import { KeyHolders } from './overlay/key-holders.js';
-import { LeavingRecords } from './overlay/leaving-records.js';
 import { OverlayRecords } from './overlay/overlay.js';
+import { SupersededRecords } from './overlay/superseded-records.js';
 import { Watermark } from './removal/watermark.js';
 import { PartitionBatch } from './writes/partition-batch.js';
 
@@ -22,7 +22,7 @@ export class PartitionState {
   /** Appends that have come since a step of the index last began with any of it. */
   gathered = 0;
   readonly holders = new KeyHolders();
-  readonly leaving = new LeavingRecords();
+  readonly leaving = new SupersededRecords();
   readonly damaged = new DamagedRecords(() => this.onDamaged());
   readonly name: string;
   readonly id: number;

@@ -9,6 +9,7 @@ import {
   type StorePosition,
   type StoreRun,
 } from '@mendlog/core';
+import type { Lineage } from '../replication/ports/lineage.js';
 import type { StoreMeta } from './data-folder/meta.js';
 import type { OpenMeta } from './data-folder/open-meta.js';
 import { isOfDamage } from './lmdb/store-error.js';
@@ -25,7 +26,7 @@ interface LineageParts {
   readonly flushed: () => number;
 }
 
-export class StoreLineage {
+export class StoreLineage implements Lineage {
   readonly #parts: LineageParts;
   #runs: readonly StoreRun[];
 
@@ -67,7 +68,6 @@ export class StoreLineage {
     return hasPassed(this.#runs, this.number, position);
   }
 
-  /** Takes a new store id and lowers the fences, as a restore does. Takes effect even if it throws. */
   renew(): void {
     try {
       this.#parts.meta.renewStoreId();
@@ -76,7 +76,6 @@ export class StoreLineage {
     }
   }
 
-  /** This store or a peer's has been written. */
   get hasData(): boolean {
     return !this.#parts.partitions.isEmpty || this.#parts.meta.current.hasData === true;
   }
@@ -101,12 +100,10 @@ export class StoreLineage {
     this.#parts.meta.update({ cluster });
   }
 
-  /** The time of the backup that the store was restored from, until it has recovered. */
   get backupMs(): number | undefined {
     return this.#parts.meta.current.restoredFrom?.madeAtMs;
   }
 
-  /** What these processes wrote is newer than any purge that the store has missed. */
   get recoveryOrigins(): readonly string[] {
     return this.#parts.meta.current.recoveryOrigins ?? [];
   }
@@ -135,7 +132,6 @@ export class StoreLineage {
     return this.#parts.log.tables.peers.get(KEY);
   }
 
-  /** Uncounted, or two idle nodes would advance each other's positions for ever. */
   putSeenPositions(seen: SeenPositions): Promise<void> {
     const { log } = this.#parts;
     return log.commitUncounted(() => log.tables.peers.put(KEY, seen));

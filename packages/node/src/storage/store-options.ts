@@ -1,7 +1,7 @@
 /** The options of a store on LMDB. */
 
 import type { DigestKernel } from '@mendlog/core';
-import type { DiskTrouble } from './lmdb/disk-watch.js';
+import type { DiskTrouble } from '../common/disk-trouble.js';
 
 export interface LmdbStoreOptions {
   readonly dataDir: string;

@@ -53,7 +53,7 @@ export class Client extends RunClient {
   /** Some do little but read: they see what writers, who wait for their writes, do not. */
   readonly #isReader: boolean;
   #values = 0;
-  #underWay = 0;
+  #inFlight = 0;
 
   constructor(number: number, context: ClusterContext, history: RunHistory) {
     super();
@@ -77,7 +77,7 @@ export class Client extends RunClient {
     for (const partition of scenario.partitions) this.#scan(partition, random.of([20, PAGE_RECORDS_MAX]));
   }
 
-  protected goOn(): void {
+  protected proceed(): void {
     const { random, scheduler, scenario } = this.#context;
     const thinkUsMax = this.#isReader ? scenario.thinkUsMax / 4 : scenario.thinkUsMax;
     scheduler.after(1 + random.below(thinkUsMax), () => {
@@ -88,8 +88,8 @@ export class Client extends RunClient {
   }
 
   #done(): void {
-    this.#underWay -= 1;
-    if (this.#underWay === 0) this.goOn();
+    this.#inFlight -= 1;
+    if (this.#inFlight === 0) this.proceed();
   }
 
   #operate(): void {
@@ -106,7 +106,7 @@ export class Client extends RunClient {
       trim: kind === 'trimmed' && scenario.retentionEveryUs === 0 ? 12 : 0,
       scan: !scenario.hasScans ? 0 : this.#isReader ? 60 : 6,
     };
-    this.#underWay += 1;
+    this.#inFlight += 1;
     switch (random.weighted(weights)) {
       case 'get':
         this.#get(partition, random.chance(0.2) ? scenario.keys : [random.of(scenario.keys)]);
@@ -292,7 +292,7 @@ export class Client extends RunClient {
     const { random, trace } = this.#context;
     this.#send<void>(
       (node, answer) => {
-        const isReplica = node.primaries(partition).includes(node.id);
+        const isReplica = node.replicaSet(partition).includes(node.id);
         const counter = node.disk.store.head(partition) + random.between(-8, 3);
         if (isReplica && counter > 0) {
           trace.note(node.id, `trims ${partition} to ${counter}`);

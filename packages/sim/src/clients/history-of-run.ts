@@ -33,7 +33,7 @@ export class RunHistory {
     loose: new HistoryCollector(),
     trimmed: new HistoryCollector(),
   };
-  readonly #underWay = new Set<Begun>();
+  readonly #inFlight = new Set<Begun>();
   #lastNs = 0;
   readonly counts: OutcomeCounts = { ok: 0, fail: 0, unknown: 0 };
   /** Of the scans of strict partitions: they have no place in a history. */
@@ -45,13 +45,13 @@ export class RunHistory {
     this.#now = now;
   }
 
-  get underWay(): number {
-    return this.#underWay.size;
+  get inFlight(): number {
+    return this.#inFlight.size;
   }
 
   begin(operation: Omit<Begun, 'start'>): Begun {
     const begun = { ...operation, start: this.#instantNs() };
-    this.#underWay.add(begun);
+    this.#inFlight.add(begun);
     const { op, partition, key, value, isRetried } = begun;
     if (op !== 'get' && kindOfPartition(partition) === 'strict')
       this.scans.issue(partition, { key, value, isRetried });
@@ -59,7 +59,7 @@ export class RunHistory {
   }
 
   end(begun: Begun, { outcome, version, found }: Ended): void {
-    this.#underWay.delete(begun);
+    this.#inFlight.delete(begun);
     this.counts[outcome] += 1;
     this.#tellJudge(begun, outcome, version);
     const { isRetried: _, ...operation } = begun;
@@ -74,12 +74,12 @@ export class RunHistory {
 
   /** Nobody waits for what is still under way: its outcome is unknown. */
   close(): void {
-    for (const begun of this.#underWay) {
+    for (const begun of this.#inFlight) {
       this.counts.unknown += 1;
       const { isRetried: _, ...operation } = begun;
       this.#add({ ...operation, version: null, end: null, outcome: 'unknown' });
     }
-    this.#underWay.clear();
+    this.#inFlight.clear();
   }
 
   addFinal(final: FinalRead): void {

@@ -58,7 +58,7 @@ export class PartitionClient extends RunClient {
     this.#history = history;
   }
 
-  /** Every partition takes records again, whatever has become of it. Once: replicas are levelled afterwards. */
+  /** Every partition takes records again, whatever has become of it. Once: replicas are synced afterwards. */
   readAll(): void {
     if (this.#isDone) return;
     this.#isDone = true;
@@ -69,7 +69,7 @@ export class PartitionClient extends RunClient {
     for (const partition of this.#context.scenario.partitions) this.#scan(partition);
   }
 
-  protected goOn(): void {
+  protected proceed(): void {
     const { random, scheduler, scenario } = this.#context;
     scheduler.after(1 + random.below(scenario.thinkUsMax), () => {
       if (!this.isStopped) this.#operate(random.of(scenario.partitions));
@@ -121,7 +121,7 @@ export class PartitionClient extends RunClient {
         if (outcome === 'changed') counts.changes += 1;
         if (outcome === 'unknown') counts.changesUnknown += 1;
         trace.note(this.id, `${change.change} ${change.partition}: ${outcome}`);
-        this.goOn();
+        this.proceed();
       },
     );
   }
@@ -149,7 +149,7 @@ export class PartitionClient extends RunClient {
           const { firstCounter: counter, origin } = answer.value;
           this.#history.end(begun, { outcome, version: { counter, origin } });
         } else this.#history.end(begun, { outcome });
-        this.goOn();
+        this.proceed();
       },
     );
   }
@@ -175,7 +175,7 @@ export class PartitionClient extends RunClient {
             [record],
             outcome.frame === undefined ? [] : [frameVersion(outcome.frame)],
           );
-        this.goOn();
+        this.proceed();
       },
     );
   }
@@ -208,7 +208,7 @@ export class PartitionClient extends RunClient {
             before,
             scanned.records.map(({ version }) => version),
           );
-        this.goOn();
+        this.proceed();
       },
     );
   }

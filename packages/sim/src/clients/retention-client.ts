@@ -29,7 +29,7 @@ export class RetentionClient extends RunClient {
 
   scanAll(): void {}
 
-  protected goOn(): void {
+  protected proceed(): void {
     const { random, scheduler } = this.#context;
     scheduler.after(random.below(THINK_US_MAX), () => {
       if (!this.isStopped) this.#configure();
@@ -49,7 +49,7 @@ export class RetentionClient extends RunClient {
         const outcome = answer.ok ? answer.value : 'unknown';
         if (outcome === 'changed') counts.changes += 1;
         trace.note(this.id, `configure ${partition}: ${outcome}`);
-        this.goOn();
+        this.proceed();
       },
     });
   }

@@ -13,7 +13,7 @@ export abstract class RunClient implements Endpoint {
   }
 
   start(): void {
-    this.goOn();
+    this.proceed();
   }
 
   /** Begins nothing more. */
@@ -29,5 +29,5 @@ export abstract class RunClient implements Endpoint {
   abstract readAll(): void;
   abstract scanAll(): void;
   /** Has the next operation begin a while later, unless it is stopped by then. */
-  protected abstract goOn(): void;
+  protected abstract proceed(): void;
 }

@@ -56,7 +56,7 @@ class Partition {
   readonly plans = new Map<string, Plan>();
   readonly planOf = new Map<string, Plan>();
   /** Entries that are in force, by version, in the order in which that was seen. */
-  readonly inForce = new Map<string, CatalogEntry>();
+  readonly committed = new Map<string, CatalogEntry>();
   /** Those that callers were told of. */
   readonly told: Plan[] = [];
   readonly records: Written[] = [];
@@ -118,13 +118,13 @@ export class EntryWatch implements CatalogWatch {
         if (outcome === 'changed' && last !== undefined) partition.told.push(last);
         if (!NOTHING_CHANGED.has(outcome)) return;
         for (const plan of proposed) plan.hopeful.delete(watched);
-        for (const entry of partition.inForce.values()) this.#checkHope(partition, entry);
+        for (const entry of partition.committed.values()) this.#checkHope(partition, entry);
       },
     };
     return watched;
   }
 
-  inForce(node: SimulatedNode, entry: CatalogEntry): void {
+  committed(node: SimulatedNode, entry: CatalogEntry): void {
     this.#anyNode = node;
     const partition = this.#partition(entry.partition);
     const seen = this.#seenAt.get(node.disk) ?? new Map<string, Version>();
@@ -155,9 +155,9 @@ export class EntryWatch implements CatalogWatch {
     return versions.reduce((a, b) => (compareVersions(a, b) > 0 ? a : b), VERSION_LOWEST);
   }
 
-  inForceFrom(name: string, version: Version): readonly CatalogEntry[] {
-    const { inForce } = this.#partition(name);
-    return [...inForce.values()].filter((entry) => compareVersions(entry.version, version) >= 0);
+  committedFrom(name: string, version: Version): readonly CatalogEntry[] {
+    const { committed } = this.#partition(name);
+    return [...committed.values()].filter((entry) => compareVersions(entry.version, version) >= 0);
   }
 
   /** Everything works, and nobody changes anything any more. */
@@ -190,14 +190,14 @@ export class EntryWatch implements CatalogWatch {
 
   #chosen(partition: Partition, entry: CatalogEntry): void {
     const version = formatVersion(entry.version);
-    const known = partition.inForce.get(version);
+    const known = partition.committed.get(version);
     if (known !== undefined) {
       if (catalogEntryText(known) !== catalogEntryText(entry))
         this.#violated(partition, `${entryText(known)} and ${entryText(entry)} have one version`);
       return;
     }
     const plan = partition.planOf.get(version);
-    for (const other of partition.inForce.values()) {
+    for (const other of partition.committed.values()) {
       const otherPlan = partition.planOf.get(formatVersion(other.version));
       const isLater = compareVersions(entry.version, other.version) > 0;
       if (isLater ? isBuiltOn(plan, otherPlan) : isBuiltOn(otherPlan, plan)) continue;
@@ -206,7 +206,7 @@ export class EntryWatch implements CatalogWatch {
         `${entryText(entry)} is in force, and so is ${entryText(other)}: neither knows of the other`,
       );
     }
-    partition.inForce.set(version, entry);
+    partition.committed.set(version, entry);
     this.#checkHope(partition, entry);
     if (compareVersions(entry.version, partition.latest?.version ?? VERSION_LOWEST) <= 0) return;
     partition.latest = entry;
@@ -222,7 +222,7 @@ export class EntryWatch implements CatalogWatch {
   #checkSeen(partition: Partition, entry: CatalogEntry, records: readonly Written[]): void {
     const node = this.#anyNode;
     if (node === undefined) return;
-    const ids = node.primariesWith(partition.name, entry.options.replicationFactor);
+    const ids = node.replicaSetWith(partition.name, entry.options.replicationFactor);
     const replicas = ids.map((id) => nodeOf(node.context, id));
     for (const { version } of records) {
       if (version.counter <= entry.floor) continue;

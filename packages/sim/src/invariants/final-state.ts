@@ -26,7 +26,7 @@ const decoder = new TextDecoder();
 
 export function replicasOf(context: ClusterContext, partition: string): SimulatedNode[] {
   const [any] = context.nodes.values();
-  return (any?.primaries(partition) ?? []).map((id) => nodeOf(context, id));
+  return (any?.replicaSet(partition) ?? []).map((id) => nodeOf(context, id));
 }
 
 function contentOf({ disk }: SimulatedNode, partition: string): Page['frames'] {

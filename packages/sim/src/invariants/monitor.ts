@@ -161,7 +161,7 @@ export class Monitor implements Watch {
    */
   spareRecord(node: SimulatedNode, partition: string, { scarce }: { scarce: boolean }): Version | undefined {
     const { context, disk } = node;
-    const replicas = node.primaries(partition).map((id) => nodeOf(context, id));
+    const replicas = node.replicaSet(partition).map((id) => nodeOf(context, id));
     const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: Number.MAX_SAFE_INTEGER };
     const spare: Version[] = [];
     for (const frame of disk.store.readRange(partition, range, Number.POSITIVE_INFINITY).frames) {
@@ -177,7 +177,7 @@ export class Monitor implements Watch {
 
   /** Another replica that holds a record which is on no more than a bare majority, this one among them. */
   sharesWith(node: SimulatedNode, partition: string): string | undefined {
-    const replicas = node.primaries(partition).map((id) => nodeOf(node.context, id));
+    const replicas = node.replicaSet(partition).map((id) => nodeOf(node.context, id));
     const others = replicas.filter((one) => one !== node);
     if (others.length === replicas.length) return undefined;
     const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: Number.MAX_SAFE_INTEGER };

@@ -51,13 +51,13 @@ interface Partition {
 export class RemovalWatch implements RetentionWatch {
   readonly #now: () => number;
   readonly #watch: Pick<Watch, 'violated'>;
-  readonly #entries: Pick<CatalogWatch, 'lastTold' | 'inForceFrom'>;
+  readonly #entries: Pick<CatalogWatch, 'lastTold' | 'committedFrom'>;
   readonly #partitions = new Map<string, Partition>();
 
   constructor(
     now: () => number,
     watch: Pick<Watch, 'violated'>,
-    entries: Pick<CatalogWatch, 'lastTold' | 'inForceFrom'>,
+    entries: Pick<CatalogWatch, 'lastTold' | 'committedFrom'>,
   ) {
     this.#now = now;
     this.#watch = watch;
@@ -102,7 +102,7 @@ export class RemovalWatch implements RetentionWatch {
       trims: (counter) => {
         const partition = this.#partition(name);
         const allowed = this.#entries
-          .inForceFrom(name, told)
+          .committedFrom(name, told)
           .flatMap(({ options }) => options.retention ?? []);
         for (const record of livingIn(partition)) {
           if (record.version.counter > counter) continue;

@@ -5,10 +5,10 @@
 import type { Mutation } from './mutation.js';
 
 const WRITES = 'core/dist/coordination/write-coordinator.js';
-const TURNS = 'core/dist/coordination/version-turns.js';
+const TURNS = 'core/dist/coordination/version-sequencer.js';
 const READS = 'core/dist/coordination/key-reads.js';
 const ROUND = 'core/dist/coordination/counter-round.js';
-const PROPOSAL = 'core/dist/coordination/proposal.js';
+const PROPOSAL = 'core/dist/coordination/fast-path-write.js';
 const QUORUM = 'core/dist/quorum/write-quorum.js';
 const RANGES = 'core/dist/coordination/range-reads.js';
 const LISTED = 'core/dist/coordination/listed-ranges.js';
@@ -18,14 +18,14 @@ const STORE = 'core/dist/storage/memory-store.js';
 const SESSION = 'core/dist/anti-entropy/session.js';
 const SKETCH = 'core/dist/anti-entropy/segment-sketch.js';
 const SEGMENTS = 'core/dist/anti-entropy/segment-round.js';
-const VOTES = 'core/dist/votes/store-votes.js';
+const VOTES = 'core/dist/recovery/recovery-state.js';
 const PURGE = 'core/dist/anti-entropy/tombstone-purge.js';
 const DISK = 'sim/dist/world/disk.js';
-const CHANGE = 'core/dist/catalog/catalog-change.js';
+const CHANGE = 'core/dist/catalog/catalog-paxos.js';
 const CATALOG = 'core/dist/catalog/catalog-state.js';
 const CONTENT = 'core/dist/catalog/entry-content.js';
 const KEEPER = 'sim/dist/node/catalog-keeper.js';
-const TURN = 'core/dist/catalog/retention-turn.js';
+const TURN = 'core/dist/catalog/retention-pass.js';
 const CLOCK = 'core/dist/clock/cluster-clock.js';
 
 export const MUTATIONS: readonly Mutation[] = [
@@ -317,7 +317,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'item-by-counter',
     breaks: 'a replica gives some record of the counter that was named, whichever it is',
-    file: 'core/dist/anti-entropy/answer-items.js',
+    file: 'core/dist/anti-entropy/serve-items.js',
     find: 'if (hasPrefix(tag, items[place].tagPrefix))',
     replace: '',
     invariants: ['I2'],
@@ -346,7 +346,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'new-store-votes',
     breaks: 'a node whose disk was lost votes as if it had lost nothing',
     file: VOTES,
-    find: 'return this.#hasVote || this.waitsFor(partition).length === 0;',
+    find: 'return this.#isInSync || this.waitsFor(partition).length === 0;',
     replace: 'return true;',
     invariants: ['I1', 'I3', 'I4', 'I9'],
     seeds: 1500,
@@ -577,8 +577,8 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'read-while-undecided',
     breaks: 'a replica answers reads while it is being decided who holds their partition',
     file: 'sim/dist/node/vote-keeper.js',
-    find: 'this.votes.votes(partition) &&',
-    replace: 'this.votes.votes(partition) ||',
+    find: 'this.votes.isInSyncOn(partition) &&',
+    replace: 'this.votes.isInSyncOn(partition) ||',
     simulation: 'partitions',
     invariants: ['I3'],
     firstSeed: 530,
@@ -588,8 +588,8 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'read-by-former-replicas',
     breaks: 'a replica answers reads of a coordinator that has not heard of further replicas',
     file: 'sim/dist/node/sim-node.js',
-    find: 'votesHere(partition, counted) === true',
-    replace: 'votesHere(partition) === true',
+    find: 'isInSyncHere(partition, counted) === true',
+    replace: 'isInSyncHere(partition) === true',
     simulation: 'partitions',
     invariants: ['I3'],
     firstSeed: 530,

@@ -35,7 +35,7 @@ export class CatalogKeeper implements NodeCatalog {
         kernel,
         key: tagKeyOf(''),
         replicas: ({ replicationFactor = scenario.replicationFactor }) => replicationFactor,
-        isPrimary: (partition, replicas) => node.primariesWith(partition, replicas).includes(node.id),
+        isReplica: (partition, replicas) => node.replicaSetWith(partition, replicas).includes(node.id),
         holdsAbove: (partition, counter) => holdsAbove(store, partition, counter),
       },
       store.catalog(),
@@ -62,7 +62,7 @@ export class CatalogKeeper implements NodeCatalog {
     done: Done<CatalogPromise>,
   ): void {
     this.#inTurn(done, (end) => {
-      this.#expectVote();
+      this.#expectInSync();
       const { answer, slots } = this.state.promise(partition, version);
       this.#putAndKeep(slots, answer, end);
     });
@@ -75,7 +75,7 @@ export class CatalogKeeper implements NodeCatalog {
       done(answer);
     };
     this.#inTurn(reopened, (end) => {
-      this.#expectVote();
+      this.#expectInSync();
       this.state.close(entry);
       // What was taken before is seen by who decides now: the disk flushes in order.
       this.#flush([], (flushed) => {
@@ -98,7 +98,7 @@ export class CatalogKeeper implements NodeCatalog {
     this.state.keep(slots);
     for (const { partition } of slots) {
       const entry = this.state.entry(partition);
-      if (entry !== undefined) this.#node.context.catalogWatch.inForce(this.#node, entry);
+      if (entry !== undefined) this.#node.context.catalogWatch.committed(this.#node, entry);
     }
   }
 
@@ -116,8 +116,8 @@ export class CatalogKeeper implements NodeCatalog {
     for (const { partition, floor } of entries) if (floor > 0) this.#node.disk.trim(partition, floor);
   }
 
-  #expectVote(): void {
-    if (!this.#node.process.votes.hasVote)
+  #expectInSync(): void {
+    if (!this.#node.process.votes.isInSync)
       throw new MendlogError('NO_VOTE', `the store of ${this.#node.id} is new: it decides nothing yet`);
   }
 

@@ -15,8 +15,8 @@ import type {
   ProposedEntry,
   RangeReads,
   RecordKey,
+  RecoveryState,
   SessionOutcome,
-  StoreVotes,
   Version,
   WriteOutcome,
 } from '@mendlog/core';
@@ -98,18 +98,18 @@ export interface SimulatedNode extends Endpoint {
   clockOffsetMs: number;
   clockDriftRate: number;
   /** By the catalog that it has, or had when it went down; the same array for the same partition and number of replicas. */
-  primaries(partition: string): readonly string[];
+  replicaSet(partition: string): readonly string[];
   /** With this number of replicas; undefined: the default one. */
-  primariesWith(partition: string, replicationFactor: number | undefined): readonly string[];
+  replicaSetWith(partition: string, replicationFactor: number | undefined): readonly string[];
   /** How many replicas it counts on, for others to compare with what they know; 0 stands for all nodes. */
   replicasCounted(partition: string): number;
   /** So many replicas, as it is told other nodes. */
   counted(replicas: number): number;
   isAlive(nodeId: string): boolean;
   /** Exact of this node. Of another: whether it has said that it votes on all partitions. */
-  votes(partition: string, nodeId: string): boolean;
+  isInSyncOn(partition: string, nodeId: string): boolean;
   /** Whether it has a vote for another node, which counts on so many replicas. */
-  votesHere(partition: string, counted: number): boolean;
+  isInSyncHere(partition: string, counted: number): boolean;
   /** As the real one: of the primaries of a partition the first live one coordinates it. */
   coordinatorOf(partition: string): string | undefined;
   start(): void;
@@ -134,7 +134,7 @@ export interface NodeProcess {
   readonly liveness: { isAlive(nodeId: string): boolean };
   readonly hints: { keep(hint: HintBatch): void };
   readonly clock: PeerClock;
-  readonly votes: StoreVotes;
+  readonly votes: RecoveryState;
   readonly catalog: NodeCatalog;
   readonly changes: NodeChanges;
   readonly sessions: { run(partition: string, peer: string, ended: SessionEnded): void };
@@ -217,14 +217,14 @@ export interface Watch {
 export interface CatalogWatch {
   begins(partition: string): WatchedChange;
   /** This is in force at the node, and flushed. */
-  inForce(node: SimulatedNode, entry: CatalogEntry): void;
+  committed(node: SimulatedNode, entry: CatalogEntry): void;
   /** Records at a majority, from this version on; the coordinator got them at that time. */
   acknowledged(group: PackedGroup, first: Version, beganUs: number): void;
   /** What was acknowledged by now, and no drop in force has taken. */
   recordsOf(partition: string): readonly WrittenRecord[];
   /** No later than the last change that a caller was told of. */
   lastTold(partition: string): Version;
-  inForceFrom(partition: string, version: Version): readonly CatalogEntry[];
+  committedFrom(partition: string, version: Version): readonly CatalogEntry[];
 }
 
 /** Who watches what retention removes. */

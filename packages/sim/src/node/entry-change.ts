@@ -62,8 +62,8 @@ class EntryChange {
 
   #listsFor(entry: CatalogEntry): readonly (readonly string[])[] {
     const { partition, options } = entry;
-    const now = this.#node.primaries(partition);
-    const then = this.#node.primariesWith(partition, options.replicationFactor);
+    const now = this.#node.replicaSet(partition);
+    const then = this.#node.replicaSetWith(partition, options.replicationFactor);
     return listsToAccept(entry, this.#catalog.state.entry(partition), { now, then });
   }
 
@@ -128,8 +128,8 @@ class EntryChange {
   }
 
   #askToAccept(entry: ProposedEntry, nodes: readonly string[]): void {
-    const inForce = this.#catalog.state.entry(this.#options.partition);
-    const entries = inForce === undefined ? [] : [inForce];
+    const committed = this.#catalog.state.entry(this.#options.partition);
+    const entries = committed === undefined ? [] : [committed];
     askLive<CatalogAcceptance>(
       this.#node,
       nodes,

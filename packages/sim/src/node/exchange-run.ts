@@ -6,9 +6,9 @@ import {
   type ExchangeStep,
   isWhole,
   type MovedPartition,
-  type SideSummary,
-  type WholePartition,
-  wholePartitions,
+  type PartitionSnapshot,
+  partitionSnapshots,
+  type ReplicaSummary,
 } from '@mendlog/core';
 import type { Answer } from '../world/network.js';
 import type { SimulatedNode } from './cluster-context.js';
@@ -19,7 +19,7 @@ import { summaryOf } from './side-summary.js';
 type ExchangeEnded = (equal: ReadonlyMap<string, ExchangedPartition> | undefined) => void;
 
 interface Taken {
-  readonly sides: readonly SideSummary[];
+  readonly sides: readonly ReplicaSummary[];
   readonly refused: ReadonlySet<string>;
 }
 
@@ -49,8 +49,8 @@ export class ExchangeRun {
     switch (step.need) {
       case 'sides': {
         const { partitions } = step;
-        const sidesOf = (one: SimulatedNode) => partitions.map((partition) => summaryOf(one, partition));
-        this.#ask(answerWith(sidesOf), (there) => this.#exchange.sides(sidesOf(node), there));
+        const summariesOf = (one: SimulatedNode) => partitions.map((partition) => summaryOf(one, partition));
+        this.#ask(answerWith(summariesOf), (there) => this.#exchange.sides(summariesOf(node), there));
         break;
       }
       case 'raise':
@@ -64,7 +64,7 @@ export class ExchangeRun {
         this.#ask(
           answerWith((peer) => wholesOn(peer, step.partitions)),
           (wholes) => {
-            storeWholes(node, wholes, (answer) => {
+            storeSnapshots(node, wholes, (answer) => {
               if (!answer.ok) this.#ended(undefined);
               else this.#perform(this.#exchange.pulled(movedOf(wholes, answer.value, 'here')));
             });
@@ -75,7 +75,7 @@ export class ExchangeRun {
       case 'push': {
         const wholes = wholesOn(node, step.partitions);
         this.#ask<Taken>(
-          (peer, answer) => storeWholes(peer, wholes, answer),
+          (peer, answer) => storeSnapshots(peer, wholes, answer),
           (taken) => this.#exchange.pushed(movedOf(wholes, taken, 'there')),
         );
         break;
@@ -101,19 +101,19 @@ export class ExchangeRun {
   }
 }
 
-function wholesOn(node: SimulatedNode, partitions: readonly string[]): WholePartition[] {
+function wholesOn(node: SimulatedNode, partitions: readonly string[]): PartitionSnapshot[] {
   const { ranges } = node.disk;
   const summary = (partition: string) => node.disk.store.summary(partition);
-  return wholePartitions({ ...ranges, summary }, partitions).map(({ records }) => ({
+  return partitionSnapshots({ ...ranges, summary }, partitions).map(({ records }) => ({
     records,
     side: summaryOf(node, records.partition),
   }));
 }
 
 /** One after another; the answer comes when all are flushed. */
-function storeWholes(
+function storeSnapshots(
   node: SimulatedNode,
-  wholes: readonly WholePartition[],
+  wholes: readonly PartitionSnapshot[],
   done: (answer: Answer<Taken>) => void,
 ): void {
   const refused = new Set<string>();
@@ -135,7 +135,7 @@ function storeWholes(
 }
 
 function movedOf(
-  wholes: readonly WholePartition[],
+  wholes: readonly PartitionSnapshot[],
   { sides, refused }: Taken,
   to: 'here' | 'there',
 ): MovedPartition[] {

@@ -1,15 +1,15 @@
 /** What a node does for its clients: it reads itself, and has the coordinator of the partition write. */
 import {
   acknowledgementsNeeded,
-  answersNeeded,
   type Caller,
   type KeyOutcome,
-  type KeyQuestion,
+  type KeyQuery,
   type Level,
   MendlogError,
   type PackedGroup,
   type RangeOutcome,
   type ReadRepairMode,
+  responsesNeeded,
   type VersionRange,
   type WriteLevel,
   type WriteOrder,
@@ -28,7 +28,7 @@ export interface ClientWrite {
 }
 
 export interface ClientRead {
-  readonly questions: readonly KeyQuestion[];
+  readonly questions: readonly KeyQuery[];
   readonly level: Level;
   readonly repair: ReadRepairMode;
   readonly caller: Caller;
@@ -129,7 +129,7 @@ function coordinate(
     if (outcome === undefined) throw new Error('the coordinator answered without an outcome');
     if (outcome.ok) {
       const { firstCounter: counter, origin } = outcome;
-      const replicas = node.primaries(group.partition).map((id) => nodeOf(node.context, id));
+      const replicas = node.replicaSet(group.partition).map((id) => nodeOf(node.context, id));
       const needed = acknowledgementsNeeded(level, replicas.length);
       if (trace.isOn) trace.note(node.id, `acknowledges ${group.partition}/${counter}-${origin}`);
       const carrier = level === 'ANY' ? node : undefined;
@@ -175,8 +175,8 @@ export function serveScan(
   answer: (answer: Answer<RangeOutcome>) => void,
 ): void {
   const { monitor } = node.context;
-  const replicas = node.primaries(partition).map((id) => nodeOf(node.context, id));
-  const needed = answersNeeded(level, replicas.length);
+  const replicas = node.replicaSet(partition).map((id) => nodeOf(node.context, id));
+  const needed = responsesNeeded(level, replicas.length);
   // However it chooses whom to ask, one of them has trimmed the partition so far.
   const trimmedTo =
     replicas.map(({ disk }) => disk.trimmedTo(partition)).sort((a, b) => b - a)[replicas.length - needed] ??

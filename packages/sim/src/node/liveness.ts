@@ -2,7 +2,7 @@
  * Failure detection by heartbeats, each node for itself: two nodes may see a third one differently. With them nodes tell
  * each other which store they have.
  */
-import type { ClockNote, Welcome } from '@mendlog/core';
+import type { ClockNote, HandshakeResponse } from '@mendlog/core';
 import { nodeOf, type SimulatedNode } from './cluster-context.js';
 import { answerWith } from './peer-call.js';
 
@@ -30,12 +30,12 @@ export class Liveness {
     const { network, scenario, scheduler, deaf } = context;
     const { votes, clock } = this.#node.process;
     votes.beat();
-    const greeting = { storeId: this.#node.disk.store.storeId, votes: votes.hasVote };
+    const greeting = { storeId: this.#node.disk.store.storeId, votes: votes.isInSync };
     for (const peer of scenario.nodeIds) {
       if (peer === id || this.#beating.has(peer) || (deaf.get(`${id}>${peer}`) ?? 0) > 0) continue;
       this.#beating.add(peer);
       const askedUs = scheduler.nowUs;
-      network.call<SimulatedNode, Welcome & { readonly clock: ClockNote }>({
+      network.call<SimulatedNode, HandshakeResponse & { readonly clock: ClockNote }>({
         from: this.#node,
         to: nodeOf(context, peer),
         timeoutUs: scenario.deadAfterUs,

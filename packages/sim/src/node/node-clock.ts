@@ -37,7 +37,7 @@ export class NodeClock {
   /** What peers are told. */
   get note(): ClockNote {
     const now = this.#reading;
-    return { timeMs: now.wallMs, sureMs: Math.floor(this.#clock.ownSureMs(now)) };
+    return { timeMs: now.wallMs, sureMs: Math.floor(this.#clock.ownTrustedMs(now)) };
   }
 
   /** It was told in the middle of the way there and back. */

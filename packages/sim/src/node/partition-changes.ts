@@ -87,7 +87,7 @@ export class PartitionChanges implements NodeChanges {
     this.#ofPrimaries(
       partition,
       (peer) => {
-        if (!peer.votes(partition, peer.id)) return undefined;
+        if (!peer.isInSyncOn(partition, peer.id)) return undefined;
         return { head: peer.disk.store.head(partition), trimmedTo: peer.disk.trimmedTo(partition) };
       },
       (answers) => {
@@ -106,11 +106,11 @@ export class PartitionChanges implements NodeChanges {
     before: CatalogEntry | undefined,
     decided: (content: EntryContent | undefined) => void,
   ): void {
-    const tellHead = (peer: SimulatedNode) => {
-      const [head = NO_VOTE] = peer.process.coordinator.writes.tellHeads([partition]);
+    const reportHead = (peer: SimulatedNode) => {
+      const [head = NO_VOTE] = peer.process.coordinator.writes.reportHeads([partition]);
       return head === NO_VOTE ? undefined : head;
     };
-    this.#ofPrimaries(partition, tellHead, (heads) => {
+    this.#ofPrimaries(partition, reportHead, (heads) => {
       if (heads === undefined) return decided(undefined);
       const head = Math.max(...heads);
       if (head === 0) return decided(droppedEntry(before, head));
@@ -127,7 +127,7 @@ export class PartitionChanges implements NodeChanges {
     tell: (peer: SimulatedNode) => Value | undefined,
     done: (answers: Value[] | undefined) => void,
   ): void {
-    const primaries = this.#node.primaries(partition);
+    const primaries = this.#node.replicaSet(partition);
     askLive(this.#node, primaries, answerWith(tell), (told) => {
       const answers = [...told.values()].filter((answer) => answer !== undefined);
       done(answers.length < majorityOf(primaries.length) ? undefined : answers);

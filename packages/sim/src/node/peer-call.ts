@@ -91,7 +91,7 @@ export function storePlaced(
 }
 
 /** Has a replica, perhaps this node, store records that it was found to lack. */
-export function giveRecords(
+export function sendReadRepair(
   from: SimulatedNode,
   { to, groups }: { readonly to: string; readonly groups: readonly PackedGroup[] },
   done: (answer: Answer<ApplyResult>) => void,

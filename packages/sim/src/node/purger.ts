@@ -27,7 +27,7 @@ export class Purger {
   #look(partition: string): void {
     const { context, disk, id } = this.#node;
     const { scheduler } = context;
-    const primaries = this.#node.primaries(partition);
+    const primaries = this.#node.replicaSet(partition);
     if (!primaries.includes(id) || this.#running.has(partition)) return;
     const settledHead = this.#heads.settled(partition, disk.store.head(partition), scheduler.nowUs / 1000);
     const isWhole = primaries.every((nodeId) => this.#node.isAlive(nodeId));
@@ -40,7 +40,7 @@ export class Purger {
 
   #perform(partition: string, purge: TombstonePurge, step: PurgeStep): void {
     const { context, id } = this.#node;
-    const primaries = this.#node.primaries(partition);
+    const primaries = this.#node.replicaSet(partition);
     const next = (one: PurgeStep) => this.#perform(partition, purge, one);
     switch (step.need) {
       case 'states':

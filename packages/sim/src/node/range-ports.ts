@@ -1,15 +1,15 @@
 /** What core's reads of ranges ask of the node around them, on virtual time. */
 import {
   type ApplyResult,
-  answerRangeQuestion,
   MendlogError,
-  type RangeAnswer,
-  type RangeQuestion,
   type RangeReadPorts,
+  type RangeRequest,
+  type RangeResponse,
+  serveRangeRequest,
 } from '@mendlog/core';
 import type { Answer } from '../world/network.js';
 import type { SimulatedNode } from './cluster-context.js';
-import { callPeer, giveRecords } from './peer-call.js';
+import { callPeer, sendReadRepair } from './peer-call.js';
 import { groupsText } from './write-ports.js';
 
 /** How many reads compare all replicas behind the answer. */
@@ -21,19 +21,19 @@ export function rangePorts(node: SimulatedNode): RangeReadPorts {
   const reads = () => node.process.ranges;
   const answerOf = (
     replica: SimulatedNode,
-    question: RangeQuestion,
+    question: RangeRequest,
     counted: number,
-  ): Answer<RangeAnswer> => {
+  ): Answer<RangeResponse> => {
     const { ask, partition } = question;
-    if (ask !== 'frames' && !replica.votesHere(partition, counted))
+    if (ask !== 'frames' && !replica.isInSyncHere(partition, counted))
       return { ok: false, error: new MendlogError('NO_VOTE', `it has no vote on ${partition}`) };
-    return { ok: true, value: answerRangeQuestion(replica.disk.ranges, kernel, question) };
+    return { ok: true, value: serveRangeRequest(replica.disk.ranges, kernel, question) };
   };
   return {
     self: node.id,
-    primaries: (partition) => node.primaries(partition),
+    replicaSet: (partition) => node.replicaSet(partition),
     isAlive: (nodeId) => node.isAlive(nodeId),
-    votes: (partition, nodeId) => node.votes(partition, nodeId),
+    isInSyncOn: (partition, nodeId) => node.isInSyncOn(partition, nodeId),
     startTimers(read, deadlineMs) {
       const leftUs = Math.max(0, deadlineMs * 1000 - scheduler.nowUs);
       const end = node.after(Math.min(scenario.readTimeoutUs, leftUs), () => reads().timeUp(read));
@@ -48,7 +48,7 @@ export function rangePorts(node: SimulatedNode): RangeReadPorts {
       timers.delete(read);
     },
     ask(ask, to, { question, replicas, deadlineMs }) {
-      const done = (answer: Answer<RangeAnswer>) => {
+      const done = (answer: Answer<RangeResponse>) => {
         if (trace.isOn) trace.note(node.id, `range ask ${ask}: ${to} ${answerText(question, answer)}`);
         if (answer.ok) reads().answered(ask, answer.value);
         else reads().failed(ask, answer.error.code === 'NO_VOTE' ? 'no vote' : 'failed');
@@ -69,7 +69,7 @@ export function rangePorts(node: SimulatedNode): RangeReadPorts {
         if (answer.ok) reads().given(ask);
         else reads().failed(ask);
       };
-      giveRecords(node, { to, groups }, done);
+      sendReadRepair(node, { to, groups }, done);
     },
     // Its answer comes to nobody.
     drop() {},
@@ -78,7 +78,7 @@ export function rangePorts(node: SimulatedNode): RangeReadPorts {
   };
 }
 
-function answerText({ partition, ask }: RangeQuestion, answer: Answer<RangeAnswer>): string {
+function answerText({ partition, ask }: RangeRequest, answer: Answer<RangeResponse>): string {
   if (!answer.ok) return `does not tell ${ask} of ${partition}/: ${answer.error.code}`;
   const told = answer.value;
   switch (told.ask) {

@@ -3,14 +3,14 @@
 import {
   type ApplyResult,
   formatVersion,
-  type KeyAnswers,
   type KeyAsk,
   type KeyReadPorts,
+  type KeyResponses,
   type KeyState,
 } from '@mendlog/core';
 import type { Answer } from '../world/network.js';
 import type { SimulatedNode } from './cluster-context.js';
-import { answerWith, callPeer, giveRecords } from './peer-call.js';
+import { answerWith, callPeer, sendReadRepair } from './peer-call.js';
 import { groupsText } from './write-ports.js';
 
 export function readPorts(node: SimulatedNode): KeyReadPorts {
@@ -19,9 +19,9 @@ export function readPorts(node: SimulatedNode): KeyReadPorts {
   const reads = () => node.process.coordinator.reads;
   return {
     self: node.id,
-    primaries: (partition) => node.primaries(partition),
+    replicaSet: (partition) => node.replicaSet(partition),
     isAlive: (nodeId) => node.isAlive(nodeId),
-    votes: (partition, nodeId) => node.votes(partition, nodeId),
+    isInSyncOn: (partition, nodeId) => node.isInSyncOn(partition, nodeId),
     elapsedMs: () => scheduler.nowUs / 1000,
     schedule: () => node.soon(() => reads().pump()),
     startTimers(round, { lateAfterMs, deadlineMs }) {
@@ -37,7 +37,7 @@ export function readPorts(node: SimulatedNode): KeyReadPorts {
       timers.delete(round);
     },
     ask(ask, to, what) {
-      const done = (answer: Answer<KeyAnswers>) => {
+      const done = (answer: Answer<KeyResponses>) => {
         if (trace.isOn)
           trace.note(
             node.id,
@@ -63,17 +63,17 @@ export function readPorts(node: SimulatedNode): KeyReadPorts {
         if (answer.ok) reads().given(ask);
         else reads().failed(ask);
       };
-      giveRecords(node, { to, groups }, done);
+      sendReadRepair(node, { to, groups }, done);
     },
   };
 }
 
 /** What a replica says of keys to who counts on so many replicas. */
-function keyAnswers(node: SimulatedNode, { questions, withRecords }: KeyAsk, counted: number): KeyAnswers {
+function keyAnswers(node: SimulatedNode, { questions, withRecords }: KeyAsk, counted: number): KeyResponses {
   const { disk } = node;
   return {
     states: questions.map(({ partition, key }) =>
-      node.votesHere(partition, counted) ? disk.keyState(partition, key) : 'no vote',
+      node.isInSyncHere(partition, counted) ? disk.keyState(partition, key) : 'no vote',
     ),
     trimmedTo: questions.map(({ partition }) => disk.trimmedTo(partition)),
     purgedTo: questions.map(({ partition }) => disk.purgedTo(partition)),
@@ -81,7 +81,7 @@ function keyAnswers(node: SimulatedNode, { questions, withRecords }: KeyAsk, cou
   };
 }
 
-function statesText({ questions }: KeyAsk, { states }: KeyAnswers): string {
+function statesText({ questions }: KeyAsk, { states }: KeyResponses): string {
   return questions
     .map(({ partition, key }, i) => `${partition}/${keyName(key)} ${stateText(states[i])}`)
     .join(', ');

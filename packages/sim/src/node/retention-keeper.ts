@@ -3,14 +3,14 @@ import {
   type CatalogEntry,
   countTombstones,
   majorityOf,
+  RetentionPass,
   type RetentionStep,
-  RetentionTurn,
 } from '@mendlog/core';
 import type { SimulatedNode, WatchedTurn } from './cluster-context.js';
 import { answerWith, askLive } from './peer-call.js';
 import { atOnce } from './sessions.js';
 
-export class RetentionKeeper {
+export class RetentionWorker {
   readonly #node: SimulatedNode;
   readonly #running = new Set<string>();
 
@@ -32,13 +32,13 @@ export class RetentionKeeper {
     const { id, disk, process, context } = this.#node;
     if (this.#running.has(partition) || this.#node.coordinatorOf(partition) !== id) return;
     this.#running.add(partition);
-    const turn = new RetentionTurn({
+    const turn = new RetentionPass({
       self: id,
       partition,
-      primaries: this.#node.primaries(partition),
+      primaries: this.#node.replicaSet(partition),
       store: disk.store,
       retention: () => process.catalog.state.optionsOf(partition).retention,
-      hasVote: (nodeId) => this.#node.isAlive(nodeId) && this.#node.votes(partition, nodeId),
+      isInSync: (nodeId) => this.#node.isAlive(nodeId) && this.#node.isInSyncOn(partition, nodeId),
       nowMs: () => process.clock.sureMs(),
     });
     this.#perform(partition, { turn, watched: context.retentionWatch.begins(partition) }, turn.start());
@@ -46,7 +46,7 @@ export class RetentionKeeper {
 
   #perform(
     partition: string,
-    look: { turn: RetentionTurn; watched: WatchedTurn },
+    look: { turn: RetentionPass; watched: WatchedTurn },
     step: RetentionStep,
   ): void {
     const { turn, watched } = look;
@@ -57,7 +57,7 @@ export class RetentionKeeper {
         next(turn.cleaned());
         break;
       case 'level':
-        this.#level(partition, [...step.nodes], (isWhole) => next(turn.levelled(isWhole)));
+        this.#level(partition, [...step.nodes], (isWhole) => next(turn.synced(isWhole)));
         break;
       case 'tombstones':
         next(turn.counted(atOnce(countTombstones(this.#node.disk.store, partition))));
@@ -93,7 +93,7 @@ export class RetentionKeeper {
       context.counts.trims += 1;
       if (context.trace.isOn) context.trace.note(id, `retention trims ${partition} to ${counter}`);
       watched.trims(counter);
-      const primaries = this.#node.primaries(partition);
+      const primaries = this.#node.replicaSet(partition);
       const others = primaries.filter((nodeId) => nodeId !== id);
       const trim = answerWith((peer) => peer.disk.trim(partition, counter));
       return askLive(this.#node, others, trim, (told) => {

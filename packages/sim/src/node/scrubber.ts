@@ -19,7 +19,7 @@ export class Scrubber {
 
   #mend(): void {
     for (const { partition, version } of this.#node.disk.damaged) {
-      for (const peer of this.#node.primaries(partition)) {
+      for (const peer of this.#node.replicaSet(partition)) {
         if (peer === this.#node.id) continue;
         callPeer<Uint8Array[]>(this.#node, {
           to: peer,

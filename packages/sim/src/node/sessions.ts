@@ -1,18 +1,18 @@
 /** Anti-entropy sessions of one node: core's state machine, what it asks for fetched from both sides, step by step. */
 
 import {
-  type AnsweredItems,
   AntiEntropySession,
   type ApplyResult,
-  answerItems,
-  answerSymbols,
   heldRecords,
+  type ItemsResponse,
   type Listing,
   packItems,
   type RecordItem,
   type SessionStep,
-  type SymbolsAnswer,
-  type SymbolsQuestion,
+  type SymbolsRequest,
+  type SymbolsResponse,
+  serveItems,
+  serveSymbols,
   unreadItems,
 } from '@mendlog/core';
 import type { Answer } from '../world/network.js';
@@ -34,8 +34,8 @@ export class Sessions {
     if (scenario.healing === 'hints alone') return;
     this.#node.every(scenario.sessionEveryUs, () => {
       const partition = random.of(scenario.partitions);
-      const peers = this.#node.primaries(partition).filter((id) => id !== this.#node.id);
-      if (this.#isRunning || peers.length === 0 || !this.#node.primaries(partition).includes(this.#node.id))
+      const peers = this.#node.replicaSet(partition).filter((id) => id !== this.#node.id);
+      if (this.#isRunning || peers.length === 0 || !this.#node.replicaSet(partition).includes(this.#node.id))
         return;
       const peer = random.of(peers);
       if (!this.#node.isAlive(peer)) return;
@@ -54,7 +54,7 @@ export class Sessions {
       return;
     }
     const shared = partitions.filter((one) =>
-      [peer, this.#node.id].every((id) => this.#node.primaries(one).includes(id)),
+      [peer, this.#node.id].every((id) => this.#node.replicaSet(one).includes(id)),
     );
     new ExchangeRun(this.#node, { peer, partitions: shared }, (equal) => {
       const found = equal?.get(partition);
@@ -124,9 +124,9 @@ class SessionRun {
         this.perform(this.#session.held(atOnce(heldRecords(store, { partition, segments: step.segments }))));
         break;
       case 'symbols': {
-        const question: SymbolsQuestion = { partition, ...step };
-        this.#ask<SymbolsAnswer | undefined>(
-          answerWith((peer) => atOnce(answerSymbols(peer.disk.store, context.kernel, question))),
+        const question: SymbolsRequest = { partition, ...step };
+        this.#ask<SymbolsResponse | undefined>(
+          answerWith((peer) => atOnce(serveSymbols(peer.disk.store, context.kernel, question))),
           (there) => {
             context.counts.symbolMessages++;
             return this.#session.symbols(there);
@@ -172,7 +172,7 @@ class SessionRun {
 
   #transfer(pull: readonly RecordItem[], push: readonly RecordItem[], source: { purgedTo: number }): void {
     const pushed = itemsOn(this.#node, this.#partition, push);
-    this.#ask<AnsweredItems>(
+    this.#ask<ItemsResponse>(
       answerWith((peer) => itemsOn(peer, this.#partition, pull)),
       (pulled) => {
         const stored = (answer: Answer<ApplyResult>) => {
@@ -206,8 +206,8 @@ class SessionRun {
   }
 }
 
-function itemsOn({ disk }: SimulatedNode, partition: string, items: readonly RecordItem[]): AnsweredItems {
-  const answer = answerItems(disk.ranges, partition, items);
+function itemsOn({ disk }: SimulatedNode, partition: string, items: readonly RecordItem[]): ItemsResponse {
+  const answer = serveItems(disk.ranges, partition, items);
   if (answer.answered < items.length)
     throw new Error('records are to be few and small: one answer holds them');
   return answer;

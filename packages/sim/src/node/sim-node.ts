@@ -16,10 +16,10 @@ import { PartitionChanges } from './partition-changes.js';
 import { Purger } from './purger.js';
 import { rangePorts } from './range-ports.js';
 import { readPorts } from './read-ports.js';
-import { RetentionKeeper } from './retention-keeper.js';
+import { RetentionWorker } from './retention-keeper.js';
 import { Scrubber } from './scrubber.js';
 import { Sessions } from './sessions.js';
-import { VoteKeeper } from './vote-keeper.js';
+import { ReplicaRecovery } from './vote-keeper.js';
 import { writePorts } from './write-ports.js';
 
 interface Held {
@@ -33,7 +33,7 @@ export class SimNode implements SimulatedNode {
   readonly context: ClusterContext;
   readonly lostDisks: Disk[] = [];
   #disk: Disk;
-  #voteKeeper: VoteKeeper | undefined;
+  #voteKeeper: ReplicaRecovery | undefined;
   #catalog: CatalogKeeper | undefined;
   readonly #primaries = new Map<string, readonly string[]>();
   readonly #held: Held[] = [];
@@ -71,11 +71,11 @@ export class SimNode implements SimulatedNode {
     return Math.floor(TRUE_START_MS + this.clockOffsetMs + elapsedMs * (1 + this.clockDriftRate));
   }
 
-  primaries(partition: string): readonly string[] {
-    return this.primariesWith(partition, this.#catalog?.state.optionsOf(partition).replicationFactor);
+  replicaSet(partition: string): readonly string[] {
+    return this.replicaSetWith(partition, this.#catalog?.state.optionsOf(partition).replicationFactor);
   }
 
-  primariesWith(partition: string, replicationFactor: number | undefined): readonly string[] {
+  replicaSetWith(partition: string, replicationFactor: number | undefined): readonly string[] {
     const { nodeIds, replicationFactor: usual } = this.context.scenario;
     const name = replicationFactor === undefined ? partition : `${partition} ${replicationFactor}`;
     let primaries = this.#primaries.get(name);
@@ -87,7 +87,7 @@ export class SimNode implements SimulatedNode {
   }
 
   replicasCounted(partition: string): number {
-    return this.counted(this.primaries(partition).length);
+    return this.counted(this.replicaSet(partition).length);
   }
 
   counted(replicas: number): number {
@@ -98,16 +98,16 @@ export class SimNode implements SimulatedNode {
     return nodeId === this.id || this.process.liveness.isAlive(nodeId);
   }
 
-  votes(partition: string, nodeId: string): boolean {
+  isInSyncOn(partition: string, nodeId: string): boolean {
     return this.#voteKeeper?.votesOn(partition, nodeId) === true;
   }
 
-  votesHere(partition: string, counted?: number): boolean {
-    return this.#voteKeeper?.votesHere(partition, counted) === true;
+  isInSyncHere(partition: string, counted?: number): boolean {
+    return this.#voteKeeper?.isInSyncHere(partition, counted) === true;
   }
 
   coordinatorOf(partition: string): string | undefined {
-    return this.primaries(partition).find((nodeId) => this.isAlive(nodeId));
+    return this.replicaSet(partition).find((nodeId) => this.isAlive(nodeId));
   }
 
   start(): void {
@@ -124,7 +124,7 @@ export class SimNode implements SimulatedNode {
     const hints = new HintReplay(this);
     const sessions = new Sessions(this);
     const changes = new PartitionChanges(this, incarnation);
-    const voteKeeper = new VoteKeeper(this);
+    const voteKeeper = new ReplicaRecovery(this);
     const { votes } = voteKeeper;
     this.#voteKeeper = voteKeeper;
     this.#process = { coordinator, ranges, liveness, hints, sessions, votes, catalog, changes, clock };
@@ -132,7 +132,7 @@ export class SimNode implements SimulatedNode {
       new Scrubber(this),
       new Purger(this),
       new CatalogRounds(this),
-      new RetentionKeeper(this),
+      new RetentionWorker(this),
     ];
     for (const part of [clock, liveness, hints, sessions, voteKeeper, ...keepers]) part.start();
     trace.note(this.id, `* starts, incarnation ${incarnation}`);

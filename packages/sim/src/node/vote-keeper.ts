@@ -1,6 +1,6 @@
 /** Has core decide whether this node's store votes: compares it with its peers, and runs the sessions that it lacks. */
 
-import { type SideSummary, StoreVotes, sidesAreEqual } from '@mendlog/core';
+import { RecoveryState, type ReplicaSummary, summariesAreEqual } from '@mendlog/core';
 import { fetchCatalog } from './catalog-rounds.js';
 import { nodeOf, type SimulatedNode } from './cluster-context.js';
 import { answerWith, callPeer } from './peer-call.js';
@@ -8,8 +8,8 @@ import { summaryOf } from './side-summary.js';
 
 const TICK_US = 20_000;
 
-export class VoteKeeper {
-  readonly votes: StoreVotes;
+export class ReplicaRecovery {
+  readonly votes: RecoveryState;
   readonly #node: SimulatedNode;
   #isRunning = false;
 
@@ -17,13 +17,13 @@ export class VoteKeeper {
     const { scenario, trace } = node.context;
     const { disk } = node;
     this.#node = node;
-    this.votes = new StoreVotes(
+    this.votes = new RecoveryState(
       {
         self: node.id,
         storeId: disk.store.storeId,
         others: scenario.nodeIds.filter((id) => id !== node.id),
         wasEmpty: disk.store.partitions().every(({ records }) => records === 0),
-        primaries: (partition) => node.primaries(partition),
+        replicaSet: (partition) => node.replicaSet(partition),
         isAlive: (nodeId) => node.isAlive(nodeId),
         keep: (note) => {
           disk.putVoteNote(note);
@@ -53,28 +53,30 @@ export class VoteKeeper {
 
   /** Of a peer: whether it has said so. */
   votesOn(partition: string, nodeId: string): boolean {
-    return nodeId === this.#node.id ? this.votesHere(partition) : this.votes.isVoter(nodeId);
+    return nodeId === this.#node.id ? this.isInSyncHere(partition) : this.votes.isNodeInSync(nodeId);
   }
 
-  votesHere(partition: string, counted?: number): boolean {
-    return this.votes.votes(partition) && this.#node.process.catalog.state.isPlacedHere(partition, counted);
+  isInSyncHere(partition: string, counted?: number): boolean {
+    return (
+      this.votes.isInSyncOn(partition) && this.#node.process.catalog.state.isPlacedHere(partition, counted)
+    );
   }
 
   /** All partitions are one page. */
   #compare(peer: string, tick: number): void {
     const { partitions } = this.#node.context.scenario;
     const shared = partitions.filter((partition) => {
-      const primaries = this.#node.primaries(partition);
+      const primaries = this.#node.replicaSet(partition);
       return primaries.includes(peer) && primaries.includes(this.#node.id);
     });
-    callPeer<SideSummary[]>(this.#node, {
+    callPeer<ReplicaSummary[]>(this.#node, {
       to: peer,
       serve: answerWith((other) => shared.map((partition) => summaryOf(other, partition))),
       done: (answer) => {
         if (!answer.ok) return this.votes.notCompared(peer, tick);
         const differing = shared.filter((partition, i) => {
           const [here, there] = [summaryOf(this.#node, partition), answer.value[i]];
-          return there === undefined || !sidesAreEqual(here, there);
+          return there === undefined || !summariesAreEqual(here, there);
         });
         const last = [...partitions].sort().at(-1) ?? '';
         return this.votes.compared(peer, tick, { differing, last, isLast: true });

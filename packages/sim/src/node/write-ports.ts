@@ -32,9 +32,9 @@ export function writePorts(node: SimulatedNode, incarnation: string): WritePorts
   return {
     self: node.id,
     incarnation,
-    primaries: (partition) => node.primaries(partition),
+    replicaSet: (partition) => node.replicaSet(partition),
     isAlive: (nodeId) => node.isAlive(nodeId),
-    votes: (partition, nodeId) => node.votes(partition, nodeId),
+    isInSyncOn: (partition, nodeId) => node.isInSyncOn(partition, nodeId),
     storedHead: (partition) => node.disk.store.head(partition),
     nowMs: () => node.process.clock.stampMs(),
     elapsedMs: () => scheduler.nowUs / 1000,
@@ -56,14 +56,14 @@ export function writePorts(node: SimulatedNode, incarnation: string): WritePorts
       callPeer<number[]>(node, {
         to: question.node,
         timeoutUs: Math.min(scenario.writeTimeoutUs, deadlineMs * 1000 - scheduler.nowUs),
-        serve: answerWith((peer) => peer.process.coordinator.writes.tellHeads(question.partitions)),
+        serve: answerWith((peer) => peer.process.coordinator.writes.reportHeads(question.partitions)),
         done(answer) {
           if (trace.isOn)
             trace.note(
               node.id,
               `commit ${commit}: ${question.node} told ${answer.ok ? answer.value : answer.error.code}`,
             );
-          if (answer.ok) writes().headsTold(commit, question, answer.value);
+          if (answer.ok) writes().headsReceived(commit, question, answer.value);
           else writes().headsFailed(commit, question);
         },
       });

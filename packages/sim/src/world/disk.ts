@@ -100,7 +100,7 @@ export class Disk {
   }
 
   /** It remembers that it votes. */
-  get isVoter(): boolean {
+  get isNodeInSync(): boolean {
     return this.#store.voteNote()?.storeId === this.#store.storeId;
   }
 

@@ -68,7 +68,7 @@ export class FaultInjector {
   #split(): void {
     const { random, scenario, network, nodes, faults } = this.#context;
     const [any] = nodes.values();
-    const [first = '', second = ''] = any?.primariesWith(random.of(scenario.partitions), 2) ?? [];
+    const [first = '', second = ''] = any?.replicaSetWith(random.of(scenario.partitions), 2) ?? [];
     faults['heartbeats lost'] += 1;
     this.#ends.add(this.#deafen([`${second}>${first}`]));
     Object.assign(network.weather, { lateRate: 0.2, lateUsMax: random.of([10, 20, 50]) * MS });
@@ -118,13 +118,13 @@ export class FaultInjector {
     switch (kind) {
       case 'partition':
         return this.#cut(
-          this.#sidesOf(node).flatMap(([a, b]) => [
+          this.#summariesOf(node).flatMap(([a, b]) => [
             [a, b],
             [b, a],
           ]),
         );
       case 'one-way partition':
-        return this.#cut(random.chance(0.5) ? this.#sidesOf(node) : [[node.id, random.of(others)]]);
+        return this.#cut(random.chance(0.5) ? this.#summariesOf(node) : [[node.id, random.of(others)]]);
       case 'heartbeats lost': {
         const links = [random.of(others), random.of(others)].map((id) => `${id}>${node.id}`);
         return this.#deafen(links);
@@ -163,7 +163,7 @@ export class FaultInjector {
   }
 
   /** Links from one side of the cluster, this node's, to the other one. */
-  #sidesOf(node: SimulatedNode): [string, string][] {
+  #summariesOf(node: SimulatedNode): [string, string][] {
     const { random, scenario } = this.#context;
     const here = scenario.nodeIds.filter(
       (id) => id === node.id || (scenario.nodeIds.length > 3 && random.chance(0.3)),
@@ -256,7 +256,7 @@ export class FaultInjector {
       if (isOver) return;
       const node = nodeOf(this.#context, random.of(scenario.nodeIds));
       const others = [...nodes.values()].filter((one) => one !== node);
-      const areSound = others.every(({ disk }) => disk.isVoter && disk.damaged.length === 0);
+      const areSound = others.every(({ disk }) => disk.isNodeInSync && disk.damaged.length === 0);
       const isOnlyReplica = scenario.replicationFactor === 1;
       const holder =
         areSlow && !isOnlyReplica

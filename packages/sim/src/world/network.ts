@@ -97,12 +97,12 @@ export class Network {
     const link = `${from.id}>${to.id}`;
     const fromEpoch = from.epoch;
     const toEpoch = to.epoch;
-    const underWay = this.#calls.get(link) ?? 0;
+    const inFlight = this.#calls.get(link) ?? 0;
     const refuse = (error: MendlogError) =>
       scheduler.after(random.between(1, 20), () =>
         from.run(fromEpoch, () => call.done({ ok: false, error })),
       );
-    if (underWay >= callsMax) {
+    if (inFlight >= callsMax) {
       faults['queue full'] += 1;
       refuse(new MendlogError('OVERLOADED', `too many calls of ${to.id} are under way`));
       return;
@@ -111,8 +111,8 @@ export class Network {
       refuse(new MendlogError('UNREACHABLE', `${to.id} refuses connections`));
       return;
     }
-    this.#calls.set(link, underWay + 1);
-    this.callsSeenMax = Math.max(this.callsSeenMax, underWay + 1);
+    this.#calls.set(link, inFlight + 1);
+    this.callsSeenMax = Math.max(this.callsSeenMax, inFlight + 1);
     const pendingOfServer = this.#pendingOf(to.id);
     let isOver = false;
     const end = (answer: Answer<Value>) => {

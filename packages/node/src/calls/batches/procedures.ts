@@ -1,42 +1,20 @@
 /** Records as our own client and gateways ask for them: many in one call, packed, over a binary connection. */
-import {
-  type ArrivalCursor,
-  CONSISTENCY_LEVELS,
-  LIMITS,
-  type Version,
-  WRITE_LEVELS,
-  WRITE_ORDERS,
-} from '@mendlog/core';
+
+import { type ArrivalCursor, LIMITS, type Version } from '@mendlog/core';
 import { z } from 'zod';
-import type { PackedKeyOutcomes, PackedOutcomes } from '../../coordinator/packed-outcomes.js';
-import type { TailEnd } from '../../tail/tail-end.js';
-import { mutation, query, subscription } from '../binary-call.js';
+import { mutation, query, subscription } from '../../replication/protocol/binary-call.js';
+import type { PackedKeyOutcomes, PackedOutcomes } from '../../replication/protocol/packed-outcomes.js';
 import {
+  AnyLevel,
+  BatchWriteInput,
   Bytes,
   Counter,
-  Level,
   PartitionId,
   RangeShape,
   RecordIdText,
   VersionShape,
-  WriteLevel,
-} from '../shapes.js';
-
-const Replicas = z.int().min(1).max(100);
-/** By name, or how many replicas must answer a read and have flushed a write. */
-const AnyLevel = z.union([Level, z.strictObject({ r: Replicas, w: Replicas })], {
-  error: `expected one of ${CONSISTENCY_LEVELS.join(', ')}, or { r, w } with numbers of replicas`,
-});
-const AnyWriteLevel = z.union([WriteLevel, z.strictObject({ r: Replicas, w: Replicas })], {
-  error: `expected one of ${WRITE_LEVELS.join(', ')}, or { r, w } with numbers of replicas`,
-});
-
-/** Groups of drafts, which are frames without a version. */
-export const BatchWriteInput = z.object({
-  packed: Bytes,
-  consistency: AnyWriteLevel.optional(),
-  order: z.enum(WRITE_ORDERS).optional(),
-});
+} from '../../replication/protocol/schemas.js';
+import type { TailEnd } from '../../replication/protocol/tail-end.js';
 
 const CursorShape = z.object({
   storeId: z.string().min(1).max(100),

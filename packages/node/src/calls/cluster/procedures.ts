@@ -1,8 +1,9 @@
 /** The cluster as a whole: its nodes, how they are, and what they hold. */
+
 import { z } from 'zod';
-import { DISK_TROUBLES } from '../../storage/lmdb/disk-watch.js';
+import { DISK_TROUBLES } from '../../common/disk-trouble.js';
+import { Counter, NodeId, NoInput, PartitionId, Unreachable } from '../../replication/protocol/schemas.js';
 import { query, Text } from '../json-call.js';
-import { Counter, NodeId, NoInput, PartitionId, Unreachable } from '../shapes.js';
 
 const HealthReport = z.object({
   status: z.enum(['UP', 'DEGRADED', 'DOWN']),
@@ -77,7 +78,6 @@ const HistoryShape = z.object({
   unreachable: Unreachable,
 });
 export type ClusterHistory = z.infer<typeof HistoryShape>;
-export type NodeHistory = ClusterHistory['nodes'][number];
 
 const LayoutShape = z.object({
   replicationFactor: z.int(),

@@ -1,13 +1,16 @@
 /** Compares the replicas of all partitions, for whoever looks: by what has changed, and once for all who ask within a moment. */
+
 import { toMendlogError } from '@mendlog/core';
-import { timers } from '@mendlog/transport/timers';
-import { type ComparedReplicas, ReplicaTable } from '../../membership/compare-replicas.js';
-import type { Peers } from '../../membership/peers.js';
-import type { Placement } from '../../membership/placement.js';
-import type { HeldChanges, HeldCursor } from '../../replica/held-changes.js';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Peers } from '../../replication/membership/peer-liveness.js';
+import type { Placement } from '../../replication/membership/placement.js';
+import type { HeldChanges, HeldCursor } from '../../replication/protocol/node-status.js';
+import type { NodeCalls } from '../all-calls.js';
+import { type ComparedReplicas, ReplicaTable } from './replica-table.js';
 
 export interface ReplicaSources {
-  readonly peers: Peers;
+  readonly runtime: Runtime;
+  readonly peers: Peers<NodeCalls>;
   readonly placement: Placement;
   /** Of this process, where it is a node. */
   readonly ownChanges?: (after: HeldCursor | undefined) => HeldChanges;
@@ -23,8 +26,8 @@ const PARTITIONS_MAX = 200;
 const IN_TIME = { timeoutMs: 2000 };
 
 export function replicaComparison(sources: ReplicaSources): () => Promise<Answer> {
-  const { peers, placement } = sources;
-  const table = new ReplicaTable((partition) => placement.primaries(partition));
+  const { runtime, peers, placement } = sources;
+  const table = new ReplicaTable((partition) => placement.replicaSet(partition));
   const cursors = new Map<string, HeldCursor | undefined>();
   let last: Promise<Answer> | undefined;
   let untilMs = 0;
@@ -43,7 +46,7 @@ export function replicaComparison(sources: ReplicaSources): () => Promise<Answer
         changes += told?.partitions.length ?? 0;
       }),
     );
-    untilMs = timers.now() + Math.min(KEPT_MS_MAX, Math.max(KEPT_MS, KEPT_MS_A_CHANGE * changes));
+    untilMs = runtime.now() + Math.min(KEPT_MS_MAX, Math.max(KEPT_MS, KEPT_MS_A_CHANGE * changes));
     return {
       ...table.compared(PARTITIONS_MAX),
       ...(unreachable.length > 0 ? { unreachable: unreachable.sort() } : {}),
@@ -51,7 +54,7 @@ export function replicaComparison(sources: ReplicaSources): () => Promise<Answer
   };
 
   return () => {
-    if (last === undefined || timers.now() >= untilMs) last = compare();
+    if (last === undefined || runtime.now() >= untilMs) last = compare();
     return last;
   };
 }

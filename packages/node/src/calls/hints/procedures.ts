@@ -1,7 +1,14 @@
 /** Hints: writes that are kept for a node that was away. */
 import { z } from 'zod';
+import {
+  NodeId,
+  NoInput,
+  PageInput,
+  PartitionId,
+  Unreachable,
+  VersionText,
+} from '../../replication/protocol/schemas.js';
 import { mutation, query } from '../json-call.js';
-import { NodeId, NoInput, PageInput, PartitionId, Unreachable, VersionText } from '../shapes.js';
 
 const Stats = z.object({
   pending: z.int(),

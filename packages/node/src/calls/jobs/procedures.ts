@@ -1,8 +1,8 @@
 /** The jobs of anti-entropy: each compares a partition between nodes, and brings them what they lack. */
 import { JOB_REASONS, JOB_STATUSES } from '@mendlog/core';
 import { z } from 'zod';
+import { NodeId, NoInput, PageLimit, PartitionId, Unreachable } from '../../replication/protocol/schemas.js';
 import { mutation, query } from '../json-call.js';
-import { NodeId, NoInput, PageLimit, PartitionId, Unreachable } from '../shapes.js';
 
 const JobsQueryShape = z.strictObject({
   status: z.enum(JOB_STATUSES).optional(),

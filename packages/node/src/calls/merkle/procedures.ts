@@ -1,7 +1,14 @@
 /** Merkle trees of partitions, and how two nodes compare by them. */
 import { z } from 'zod';
+import {
+  Counter,
+  NodeId,
+  NoInput,
+  PartitionId,
+  Unreachable,
+  VersionText,
+} from '../../replication/protocol/schemas.js';
 import { mutation, query } from '../json-call.js';
-import { Counter, NodeId, NoInput, PartitionId, Unreachable, VersionText } from '../shapes.js';
 
 /** A node by its address, its id, or a URL whose host is its id. */
 const NodeUrl = z

@@ -1,7 +1,7 @@
 /** Partitions: which there are, and their options. */
+
 import type { ErrorCode } from '@mendlog/core';
 import { z } from 'zod';
-import { mutation, query } from '../json-call.js';
 import {
   Counter,
   Level,
@@ -9,9 +9,12 @@ import {
   PageInput,
   PartitionId,
   PartitionInput,
+  partitionSettings,
   ReplicationFactor,
+  RetentionShape,
   Unreachable,
-} from '../shapes.js';
+} from '../../replication/protocol/schemas.js';
+import { mutation, query } from '../json-call.js';
 
 /** A change of a partition reads first, and may meet a replica that the trim or the options do not reach. */
 const CHANGE_ERRORS: readonly ErrorCode[] = ['READ_TIMEOUT', 'WRITE_TIMEOUT', 'DISK_FULL', 'DISK_FAILED'];
@@ -26,18 +29,6 @@ const PartitionTotals = z.object({
   trimmedTo: Counter,
   primaries: z.array(NodeId),
 });
-
-const RetentionShape = z
-  .strictObject({
-    /** Records older than this go, by the clock of the coordinator that wrote them. */
-    maxAgeMs: z.int().min(1).optional(),
-    maxRecords: z.int().min(0).optional(),
-    maxBytes: z.int().min(0).optional(),
-  })
-  .refine((limits) => Object.keys(limits).length > 0, { error: 'name at least one limit' })
-  .meta({ minProperties: 1 });
-/** What is not named follows the cluster's default. */
-export const partitionSettings = { consistency: Level.optional(), retention: RetentionShape.optional() };
 
 const PartitionsPage = z.object({
   partitions: z.array(PartitionTotals),

@@ -1,7 +1,7 @@
 /** The processes of the nodes, where the cluster was started by `mendlog dev` or `npm start`: to watch it heal. */
 import { z } from 'zod';
+import { NodeId, NoInput } from '../../replication/protocol/schemas.js';
 import { mutation, query } from '../json-call.js';
-import { NodeId, NoInput } from '../shapes.js';
 
 const Processes = z.object({
   processes: z.array(z.object({ node: NodeId, isRunning: z.boolean() })),

@@ -1,17 +1,18 @@
 /** Records in JSON: one at a time, and pages of a range. */
+
 import { type ErrorCode, LIMITS } from '@mendlog/core';
 import { z } from 'zod';
-import { mutation, query } from '../json-call.js';
 import {
   Counter,
   Level,
   PageLimit,
   PartitionId,
   RecordIdText,
-  Time,
   VersionText,
   WriteLevel,
-} from '../shapes.js';
+} from '../../replication/protocol/schemas.js';
+import { mutation, query } from '../json-call.js';
+import { Time } from '../time-input.js';
 
 const messageOfWrite = {
   /** The value as text. */

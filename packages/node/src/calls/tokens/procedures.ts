@@ -1,8 +1,10 @@
 /** Tokens: who may do what. */
+
 import { z } from 'zod';
-import { grantShape, NamePrefix, TokenId, TokenName } from '../../access/token-shapes.js';
+import { NoInput } from '../../replication/protocol/schemas.js';
+import { grantShape, NamePrefix, TokenId, TokenName } from '../../replication/protocol/token-schemas.js';
 import { mutation, query } from '../json-call.js';
-import { NoInput, Time } from '../shapes.js';
+import { Time } from '../time-input.js';
 
 const TokenFacts = z.object({
   id: TokenId,

@@ -1,6 +1,6 @@
 /** Keys as texts that sort as their bytes do, the namespace first: maps take them. */
 import { APPEND_NAMESPACE, frameKeyAt, LIMITS } from '@mendlog/core';
-import { asBuffer } from './as-buffer.js';
+import { asBuffer } from '../../common/as-buffer.js';
 
 /** The bytes of a key, from `start` up to `end`, as a text that sorts as they do. */
 export function textOfKey(bytes: Uint8Array, start: number, end: number): string {

@@ -8,8 +8,8 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type DigestKernel, MendlogError } from '@mendlog/core';
 import { z } from 'zod';
+import { ClusterIdentityShape } from '../../common/cluster-identity-schema.js';
 import { checkedJson, parseCheckedJson } from './checked-json.js';
-import { ClusterIdentityShape } from './cluster-shape.js';
 import { writeDurably } from './durable-file.js';
 
 export const STORE_FORMAT = 10;

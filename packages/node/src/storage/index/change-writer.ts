@@ -15,7 +15,6 @@ import type { IndexTables } from './index-tables.js';
 import type { IndexWrites } from './index-writes.js';
 import { changeOf } from './partition-change.js';
 import type { PartitionChange, PartitionView } from './partition-view.js';
-import { atOnce, type InPieces, PIECE_RECORDS } from './pieces.js';
 import type { RecordKeys } from './record-keys.js';
 import { RowChanges } from './row-changes.js';
 import { type ArrivedRuns, recordsIn } from './step-slices.js';
@@ -27,6 +26,7 @@ import {
   keyLookup,
   writeClaim,
 } from './table-keys.js';
+import { atOnce, type Cooperative, PIECE_RECORDS } from './work-slices.js';
 
 /** What the slices of one step have in common. */
 interface Step {
@@ -77,7 +77,7 @@ export class ChangeWriter {
     writes: IndexWrites,
     arrived: readonly ArrivedRuns[],
     { usages, applied, after, isOfDisk }: Step,
-  ): InPieces {
+  ): Cooperative {
     const changes = new RowChanges(arrived.reduce((sum, [, runs]) => sum + recordsIn(runs), 0));
     const known = new Map<number, IndexedPartition>();
     const changed = new Map<number, IndexedPartition>();
@@ -154,7 +154,7 @@ export class ChangeWriter {
       changes,
       after,
     }: { usages: EntryUsages; changes: RowChanges; after: Map<number, IndexedPartition> },
-  ): InPieces {
+  ): Cooperative {
     const { added, removed, dead, keys, hasNewAppends, compactable } = change;
     const before = after.get(partitionId) ?? EMPTY_PARTITION;
     let { bytes, head, appendHead } = before;

@@ -9,7 +9,7 @@
  */
 
 import { LIMITS, MendlogError } from '@mendlog/core';
-import { timers } from '@mendlog/transport/timers';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { ArrivalLog } from '../log/arrival-log.js';
 import { ascendingRuns, type Run } from '../log/located-record.js';
 import type { PartitionState } from '../partition-state.js';
@@ -189,7 +189,7 @@ export class IndexFollower {
       if (hasNewAppends || isKeyless === true) state.gathered += to - from;
       this.#mostOfOne = Math.max(this.#mostOfOne, state.gathered);
     }
-    this.#queue.push({ runs, last, records, bytes, sinceMs: timers.now(), indexed });
+    this.#queue.push({ runs, last, records, bytes, sinceMs: systemRuntime.now(), indexed });
     this.#queued += records;
     this.#queuedBytes += bytes;
     this.#work();
@@ -316,7 +316,7 @@ export class IndexFollower {
 
   /** Waits for more to come, as long as little has come and nobody waits: each step costs a commit. */
   async #gathered(): Promise<void> {
-    if (this.#isGathered || this.#isAwaited) await timers.nextTurn();
+    if (this.#isGathered || this.#isAwaited) await systemRuntime.nextIteration();
     else await this.#pause(GATHER_MS);
   }
 
@@ -339,9 +339,9 @@ export class IndexFollower {
   /** Until somebody is in a hurry. */
   async #pause(ms: number): Promise<void> {
     await new Promise<void>((resolve) => {
-      const timer = timers.setTimeout(resolve, ms);
+      const timer = systemRuntime.setTimeout(resolve, ms);
       this.#endPause = () => {
-        timers.clearTimeout(timer);
+        systemRuntime.clearTimeout(timer);
         resolve();
       };
     });
@@ -351,10 +351,10 @@ export class IndexFollower {
   /** Of a step whose first record came at `sinceMs`. */
   #pace(sinceMs: number): StepPace {
     return new StepPace(sinceMs, {
-      nowMs: () => timers.now(),
+      nowMs: () => systemRuntime.now(),
       isHurried: () =>
         this.#isAwaited || this.#isGathered || this.#overlayBytes >= HURRY_SHARE * this.#overlayBytesMax,
-      turn: timers.nextTurn,
+      turn: systemRuntime.nextIteration,
       pause: async (ms) => await this.#pause(ms),
     });
   }

@@ -11,14 +11,14 @@ import { isAboveAppends } from '../bytes/key-text.js';
 import { type Run, recordsOf } from '../log/located-record.js';
 import { ContestedRecords } from './contested-records.js';
 import type { PartitionChange, PartitionView } from './partition-view.js';
-import { type InPieces, PIECE_RECORDS } from './pieces.js';
 import { type IndexedClaim, markAt } from './table-keys.js';
+import { type Cooperative, PIECE_RECORDS } from './work-slices.js';
 
 const NO_ENTRY: ReadonlySet<number> = new Set();
 const NO_KEYS: ReadonlyMap<string, IndexedClaim> = new Map();
 
 /** `runs` are in the order of arrival. */
-export function* changeOf(runs: readonly Run[], view: PartitionView): InPieces<PartitionChange> {
+export function* changeOf(runs: readonly Run[], view: PartitionView): Cooperative<PartitionChange> {
   if (view.hasDamaged) return yield* oneByOne(runs, view);
   const nothingElse = { added: runs, removed: [], dead: [], compactable: NO_ENTRY };
   if (areNewAppends(runs, view)) return { keys: NO_KEYS, hasNewAppends: true, ...nothingElse };
@@ -57,7 +57,7 @@ function areNewAppends(
 function* newKeys(
   runs: readonly Run[],
   view: PartitionView,
-): InPieces<Map<string, IndexedClaim> | undefined> {
+): Cooperative<Map<string, IndexedClaim> | undefined> {
   const keys = new Map<string, IndexedClaim>();
   let below = Math.max(view.head, view.purgedTo);
   for (const { entry, from, to, isKeyless } of runs) {
@@ -84,7 +84,7 @@ function mayBeHeld(key: string, { appendHead, holder }: PartitionView): boolean 
   return !isAboveAppends(key, appendHead) && holder(key) !== undefined;
 }
 
-function* oneByOne(runs: readonly Run[], view: PartitionView): InPieces<PartitionChange> {
+function* oneByOne(runs: readonly Run[], view: PartitionView): Cooperative<PartitionChange> {
   let taken = 0;
   const records = new ContestedRecords(view);
   for (const run of runs) {

@@ -9,8 +9,8 @@
  */
 
 import { type DigestKernel, ORIGIN_HIGHEST, VERSION_LOWEST, type Version, versionAfter } from '@mendlog/core';
-import { timers } from '@mendlog/transport/timers';
-import { inPieces } from '../../in-pieces.js';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { runCooperatively } from '../../common/run-cooperatively.js';
 import { isAppendKey } from '../bytes/key-text.js';
 import type { LocatedRecord } from '../log/located-record.js';
 import type { ClaimChange } from './append-pages.js';
@@ -20,11 +20,11 @@ import { type ArrivedEntry, EntryUsages, writeUsages } from './entry-usages.js';
 import { IndexReader } from './index-reader.js';
 import { IndexTables, type IndexTablesOptions } from './index-tables.js';
 import { IndexWrites } from './index-writes.js';
-import { atOnce } from './pieces.js';
 import { type FrameOf, RecordKeys } from './record-keys.js';
 import type { StepPace } from './step-pace.js';
 import { type ArrivedRuns, slicesOf } from './step-slices.js';
 import { arrivalLookup, type IndexedClaim, type IndexedPartition, liveValue } from './table-keys.js';
+import { atOnce } from './work-slices.js';
 
 /** Slices that are written in one transaction at most. */
 const SLICES_TOGETHER_MAX = 12;
@@ -44,7 +44,7 @@ export interface Arrived {
 /** Lets others have their turn, and no more. */
 const AT_ONCE: Pick<StepPace, 'isSpread' | 'rest'> = {
   isSpread: false,
-  rest: async () => await timers.nextTurn(),
+  rest: async () => await systemRuntime.nextIteration(),
 };
 
 /** Told who holds append keys whose records a trim is about to take. */
@@ -124,7 +124,10 @@ export class VersionIndex extends IndexReader {
       let together = 0;
       const slices = slicesOf(runs);
       for (const [i, slice] of slices.entries()) {
-        await inPieces(this.#changes.slice(writes, slice, { usages, applied, after, isOfDisk: false }));
+        await runCooperatively(
+          systemRuntime,
+          this.#changes.slice(writes, slice, { usages, applied, after, isOfDisk: false }),
+        );
         together++;
         const isLast = i === slices.length - 1;
         if (!isLast) await pace.rest((i + 1) / slices.length);

@@ -1,11 +1,10 @@
 /** What the disk has changed: the bytes of a record are not given out, and an index that is wrong is made anew. */
-import type { DigestKernel } from '@mendlog/core';
+import type { DigestKernel, IntegrityFinding } from '@mendlog/core';
 import { markForRebuild } from '../index/open-index.js';
 import type { ArrivalLog } from '../log/arrival-log.js';
 import type { LocatedRecord } from '../log/located-record.js';
 import type { Partitions } from '../partitions.js';
-import type { IntegrityFinding } from './integrity-finding.js';
-import { isSoundFrame } from './sound-frame.js';
+import { isIntactFrame } from './verify-frame.js';
 
 interface DiskDamageOptions {
   readonly log: ArrivalLog;
@@ -33,7 +32,7 @@ export class DiskDamage {
     const state = partitions.byId(partitionId);
     if (frame === undefined || state === undefined) return undefined;
     const { tagKey } = state;
-    return isSoundFrame(kernel, frame, { tagKey, tag: record.tag }) ? frame : undefined;
+    return isIntactFrame(kernel, frame, { tagKey, tag: record.tag }) ? frame : undefined;
   }
 
   mark(finding: IntegrityFinding): void {

@@ -6,6 +6,8 @@
  * One after another the steps go through everything; whoever runs them decides how fast. What is written
  * meanwhile may be seen or not.
  */
+
+import type { IntegrityFinding, IntegrityStep } from '@mendlog/core';
 import {
   childRanges,
   compareTags,
@@ -33,8 +35,7 @@ import type { LogEntry } from '../log/log-entry.js';
 import { isSuperseded } from '../overlay/key-holders.js';
 import type { PartitionState } from '../partition-state.js';
 import { trimmedHolder } from '../reads/point-reads.js';
-import type { IntegrityFinding, IntegrityStep } from './integrity-finding.js';
-import { isSoundFrame } from './sound-frame.js';
+import { isIntactFrame } from './verify-frame.js';
 
 interface CheckOptions {
   readonly log: ArrivalLog;
@@ -243,7 +244,7 @@ export class IntegrityCheck {
     // What made its records dead may be gone already: it is about to be written anew.
     if (this.#index.isCompactable(arrival)) return findings;
     // What is live of it is written with the end of the step that brings it.
-    if (this.#index.applied >= arrival && !this.#isUsageSound(arrival, entry))
+    if (this.#index.applied >= arrival && !this.#isUsageValid(arrival, entry))
       findings.push(
         indexFinding(`what the index has of entry ${arrival} of the log is not what it says of it`),
       );
@@ -260,7 +261,7 @@ export class IntegrityCheck {
     return findings;
   }
 
-  #isUsageSound(arrival: number, entry: LogEntry): boolean {
+  #isUsageValid(arrival: number, entry: LogEntry): boolean {
     const usage = this.#index.live(arrival);
     const { records, bytes } = liveRecordsOf(this.#index, arrival, entry);
     const bytesInLog = entry.frameBytes(0, entry.records);
@@ -280,7 +281,7 @@ export class IntegrityCheck {
     if (indexed !== undefined && compareTags(indexed.tag, entry.tag(place)) >= 0) return true;
     // Of a record that the index does not know, and whose frame the disk has changed, nothing can be said.
     const { tagKey } = state;
-    if (!isSoundFrame(this.#kernel, entry.frame(place), { tagKey, tag: entry.tag(place) })) return true;
+    if (!isIntactFrame(this.#kernel, entry.frame(place), { tagKey, tag: entry.tag(place) })) return true;
     if (!entry.hasKey(place)) return false;
     if (state.hasDiscarded) return true;
     const { key, attempt } = entry.key(place);

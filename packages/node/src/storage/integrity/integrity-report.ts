@@ -1,6 +1,7 @@
 /** What a check of a store has found. */
-import { timers } from '@mendlog/transport/timers';
-import type { IntegrityFinding, IntegrityStep } from './integrity-finding.js';
+
+import type { IntegrityFinding, IntegrityStep } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 
 export interface IntegrityReport {
   /** Nothing was found. */
@@ -34,7 +35,7 @@ export async function reportOf(
       if (findings.length < FINDINGS_MAX) findings.push(finding);
     }
     onProgress?.(records);
-    await timers.nextTurn();
+    await systemRuntime.nextIteration();
     signal?.throwIfAborted();
   }
   const isSound = counts.record + counts.entry + counts.index === 0;

@@ -1,5 +1,6 @@
 /** Makes the placeholders of corrupt records. */
 
+import type { Placeholder } from '@mendlog/core';
 import {
   decodeFrame,
   encodeFrame,
@@ -12,7 +13,6 @@ import { isAppendKey } from '../bytes/key-text.js';
 import type { VersionIndex } from '../index/version-index.js';
 import type { PartitionState } from '../partition-state.js';
 import type { RecordReader } from '../reads/record-reader.js';
-import type { Placeholder } from './placeholder.js';
 
 /** Built from the index alone: nothing of a corrupt frame is used. */
 export function placeholdersOf(

@@ -9,7 +9,7 @@
  * which cannot be read was not torn by a crash.
  */
 
-import { timers } from '@mendlog/transport/timers';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import {
   BATCH_BYTES_MAX,
   batchBytes,
@@ -102,7 +102,7 @@ export class Journal {
   }
 
   takes(entries: readonly NumberedEntry[]): boolean {
-    if (timers.now() < this.#restsUntilMs) return false;
+    if (systemRuntime.now() < this.#restsUntilMs) return false;
     return batchBytes(entries) <= Math.min(BATCH_BYTES_MAX, RING_BYTES - this.heldBytes);
   }
 
@@ -193,9 +193,9 @@ export class Journal {
   }
 
   #failed(cause: unknown): void {
-    this.#restsUntilMs = timers.now() + REST_MS;
+    this.#restsUntilMs = systemRuntime.now() + REST_MS;
     // What a listener throws must not leave commits waiting.
-    timers.queueMicrotask(() => this.#options.onFailure(cause));
+    systemRuntime.queueMicrotask(() => this.#options.onFailure(cause));
   }
 
   async #commitHeld(): Promise<void> {

@@ -1,5 +1,5 @@
 /** Tries something again until it succeeds: soon where somebody waits for it, and seldom else. */
-import { timers } from '@mendlog/transport/timers';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 
 /** Between two attempts at least. */
 const PAUSE_MS = 100;
@@ -50,12 +50,12 @@ export class Attempts {
   async #until(ms: number, isEnough: () => boolean): Promise<void> {
     if (isEnough()) return;
     await new Promise<void>((resolve) => {
-      const timer = timers.setTimeout(resolve, ms);
+      const timer = systemRuntime.setTimeout(resolve, ms);
       // A process that has nothing else to do ends.
       timer.unref();
       this.#endPause = () => {
         if (!isEnough()) return;
-        timers.clearTimeout(timer);
+        systemRuntime.clearTimeout(timer);
         resolve();
       };
     });

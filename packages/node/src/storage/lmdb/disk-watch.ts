@@ -1,11 +1,9 @@
 /** What the disk of a store refuses: told when it begins, when it becomes something else and when it is over, not for each write. */
 
 import type { MendlogError } from '@mendlog/core';
-import { timers } from '@mendlog/transport/timers';
-
-/** The gravest first. */
-export const DISK_TROUBLES = ['failing', 'quota', 'full'] as const;
-export type DiskTrouble = (typeof DISK_TROUBLES)[number];
+import type { Timer } from '@mendlog/transport/runtime';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { DISK_TROUBLES, type DiskTrouble } from '../../common/disk-trouble.js';
 
 /** Between two looks whether it is over. */
 const LOOK_MS = 1000;
@@ -20,7 +18,7 @@ export class DiskWatch {
   /** By folder. */
   readonly #refusals = new Map<string, Refusal>();
   #told: DiskTrouble | undefined;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
 
   constructor(tell: (trouble: DiskTrouble | undefined) => void = () => {}) {
     this.#tell = tell;
@@ -35,12 +33,12 @@ export class DiskWatch {
   /** A write in this folder was refused with such an error; `isOver` says whether the next one would be. */
   refused(folder: string, error: MendlogError, isOver: () => boolean): void {
     this.#refusals.set(folder, { trouble: troubleOf(error), isOver });
-    this.#timer ??= timers.setInterval(() => this.#look(), LOOK_MS).unref();
+    this.#timer ??= systemRuntime.setInterval(() => this.#look(), LOOK_MS).unref();
     this.#change();
   }
 
   close(): void {
-    timers.clearInterval(this.#timer);
+    systemRuntime.clearInterval(this.#timer);
   }
 
   #look(): void {
@@ -51,7 +49,7 @@ export class DiskWatch {
   #change(): void {
     const troubles = [...this.#refusals.values()].map(({ trouble }) => trouble);
     if (troubles.length === 0) {
-      timers.clearInterval(this.#timer);
+      systemRuntime.clearInterval(this.#timer);
       this.#timer = undefined;
     }
     const gravest = DISK_TROUBLES.find((trouble) => troubles.includes(trouble));

@@ -13,7 +13,8 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
-import { timers } from '@mendlog/transport/timers';
+import type { Timer } from '@mendlog/transport/runtime';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { type Key, open, type RootDatabaseOptions } from 'lmdb';
 import { DiskRoom, type Purpose } from '../disk-room.js';
 import { Attempts } from './attempts.js';
@@ -284,11 +285,11 @@ export class Environment {
 
 /** Whether a promise resolves within so many milliseconds. */
 async function isInTime(promise: Promise<unknown>, ms: number): Promise<boolean> {
-  let timer: NodeJS.Timeout | undefined;
+  let timer: Timer | undefined;
   const late = new Promise<boolean>((resolve) => {
-    timer = timers.setTimeout(() => resolve(false), ms);
+    timer = systemRuntime.setTimeout(() => resolve(false), ms);
   });
   const isThere = await Promise.race([promise.then(() => true), late]);
-  timers.clearTimeout(timer);
+  systemRuntime.clearTimeout(timer);
   return isThere;
 }

@@ -9,7 +9,7 @@
  *
  * With overlapping sync a commit may succeed and the flush behind it may not, which nobody is told: then it is found out here.
  */
-import { withRealImmediates } from '@mendlog/transport/timers';
+import { withRealImmediates } from '@mendlog/transport/system-runtime';
 import type { RootDatabase } from 'lmdb';
 
 /** What a transaction that is under way says when readers see it, and not yet that it has ended. */
@@ -44,7 +44,7 @@ export class OpenedEnvironment {
   readonly #overlappingSync: boolean;
   readonly #native: NativeEnvironment;
   readonly #waiting: (() => void)[] = [];
-  readonly #underWay = new Set<(cause: CommitFailure) => void>();
+  readonly #inFlight = new Set<(cause: CommitFailure) => void>();
   readonly #untilIdle: (() => void)[] = [];
   #isWriting = false;
   #isClosed = false;
@@ -96,9 +96,9 @@ export class OpenedEnvironment {
     return new Promise((resolve, reject) => {
       // lmdb-js begins the transaction in the next turn.
       const batch = withRealImmediates(() => this.root.batch(write));
-      this.#underWay.add(reject);
+      this.#inFlight.add(reject);
       const written = () => {
-        this.#underWay.delete(reject);
+        this.#inFlight.delete(reject);
         resolve();
       };
       // Of a failure #ended tells, with its cause.
@@ -149,8 +149,8 @@ export class OpenedEnvironment {
   #fail(failure: CommitFailure): void {
     this.#failure = failure;
     this.#waiting.length = 0;
-    for (const reject of this.#underWay) reject(failure);
-    this.#underWay.clear();
+    for (const reject of this.#inFlight) reject(failure);
+    this.#inFlight.clear();
   }
 }
 

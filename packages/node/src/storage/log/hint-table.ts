@@ -31,7 +31,7 @@ export class HintTable {
     this.#bytes = env.table({ name: TABLE, encoding: 'binary' });
     this.#counters = counters;
     this.#next = this.#counters.get(NEXT_HINT_KEY) ?? this.#highestSequence() + 1;
-    if (!this.#areKeysSound()) this.#putAnew(env);
+    if (!this.#areKeysValid()) this.#putRewritten(env);
   }
 
   /** Inside a commit. */
@@ -77,7 +77,7 @@ export class HintTable {
   }
 
   /** A corrupt key is not found where it is stored, and may hide others. */
-  #areKeysSound(): boolean {
+  #areKeysValid(): boolean {
     let intact = 0;
     for (const { key } of this.#bytes.getReadableRange())
       if (isHintKey(key) && this.#hints.doesExist(key)) intact++;
@@ -85,7 +85,7 @@ export class HintTable {
   }
 
   /** All under their keys, as far as these are any: a hint that is for nobody is a damaged one. */
-  #putAnew(env: Environment): void {
+  #putRewritten(env: Environment): void {
     env.commitSync(() => {
       const all = [...this.#bytes.getReadableRange()];
       // One corrupt hint stands for those that cannot be reached, so that their loss is reported and repaired.

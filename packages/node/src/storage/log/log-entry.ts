@@ -32,7 +32,7 @@ import {
   VERSION_BYTES,
   type Version,
 } from '@mendlog/core';
-import { asBuffer } from '../bytes/as-buffer.js';
+import { asBuffer } from '../../common/as-buffer.js';
 import { copy16, copyBytes, isSame16 } from '../bytes/copy-bytes.js';
 import { keyOfFrame } from '../bytes/key-text.js';
 import { lowerBound } from '../bytes/lower-bound.js';

@@ -29,8 +29,8 @@ import {
   TAG_BYTES,
   type Version,
 } from '@mendlog/core';
+import { asBuffer } from '../../common/as-buffer.js';
 import { compareAppendKeys, compareAppendKeyTo } from '../bytes/append-keys.js';
-import { asBuffer } from '../bytes/as-buffer.js';
 import { keyOfFrame } from '../bytes/key-text.js';
 import { ascendingRuns, type LocatedRecord, type Run } from '../log/located-record.js';
 import { type EntryGroup, type EntryWriter, planEntries } from '../log/log-entry.js';

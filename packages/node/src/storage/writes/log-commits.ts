@@ -51,7 +51,7 @@ export class LogCommits {
   /** The highest arrival number that was given out. */
   #arrival: number;
   /** Commits of records whose end is not known yet. */
-  readonly #underWay = new Set<Promise<void>>();
+  readonly #inFlight = new Set<Promise<void>>();
   /** Resolves when all commits before are at their end. */
   #turn: Promise<unknown> = Promise.resolve();
 
@@ -72,8 +72,8 @@ export class LogCommits {
   }
 
   /** Those of records whose end is not known yet. */
-  get underWay(): Promise<void>[] {
-    return [...this.#underWay];
+  get inFlight(): Promise<void>[] {
+    return [...this.#inFlight];
   }
 
   /** Resolves when all before are at their end. */
@@ -142,8 +142,8 @@ export class LogCommits {
         throw cause;
       },
     );
-    this.#underWay.add(ended);
-    this.#turn = ended.catch(() => undefined).then(() => this.#underWay.delete(ended));
+    this.#inFlight.add(ended);
+    this.#turn = ended.catch(() => undefined).then(() => this.#inFlight.delete(ended));
     return ended;
   }
 

@@ -1,5 +1,6 @@
 /** Takes batches of records and hints: what is there already is left out, and the rest is one commit. */
 
+import type { Placeholder } from '@mendlog/core';
 import {
   type ApplyResult,
   checkCounterJump,
@@ -13,7 +14,6 @@ import {
 } from '@mendlog/core';
 import type { IndexFollower } from '../index/index-follower.js';
 import type { VersionIndex } from '../index/version-index.js';
-import type { Placeholder } from '../integrity/placeholder.js';
 import type { Partitions } from '../partitions.js';
 import type { RecordReader } from '../reads/record-reader.js';
 import { applyResult, type CheckedGroup, checkGroups, type Known, sortArrivals } from './arrivals.js';
@@ -95,7 +95,7 @@ export class RecordWrites {
     checkOpen();
     const sorted = sortArrivals(checked, { known: this.#known, kernel, source });
     // What is there already may be on its way to the disk still, with any of these.
-    const earlier = sorted.repeats ? commits.underWay : [];
+    const earlier = sorted.repeats ? commits.inFlight : [];
     const trims = [...sorted.trimmed.keys()].map(({ trim }) => trim.settled);
     const fences = [...sorted.fenced.keys()].map(({ fence }) => fence.settled);
     let own: Promise<void> | undefined;

@@ -1,0 +1,148 @@
+/**
+ * A client that creates, fills, configures, trims and drops partitions of its own, one call after another. What it was
+ * told goes into the history: an append that was acknowledged is there in the end, unless a trim or a drop may have
+ * taken it.
+ */
+import { setTimeout as delay } from 'node:timers/promises';
+import { type Client, textCodec } from '@mendlog/client';
+import { toMendlogError, type Version } from '@mendlog/core';
+import type { Seeded } from '@mendlog/core/conformance';
+import type { Outcome } from '@mendlog/sim';
+import { type Tally, versionOf } from './chaos-client.js';
+import { outcomeOf } from './outcome.js';
+import type { PartitionCalls, PartitionState } from './partition-calls.js';
+import type { Recorder } from './recorder.js';
+
+type Step = 'append' | 'create' | 'configure' | 'trim' | 'drop';
+
+const WEIGHTS: readonly (readonly [step: Step, weight: number])[] = [
+  ['append', 70],
+  ['create', 8],
+  ['configure', 8],
+  ['trim', 9],
+  ['drop', 5],
+];
+const PARTITIONS_EACH = 3;
+const PAUSE_MS_MAX = 20;
+/** No run is as long: what retention removes is lost. */
+const RETENTION = { maxAgeMs: 2 * 86_400_000 };
+
+export interface PartitionWorkloadOptions {
+  /** Of the client in the history. */
+  readonly number: number;
+  readonly client: Client;
+  readonly calls: PartitionCalls;
+  readonly seeded: Seeded;
+  readonly recorder: Recorder;
+  readonly tally: Tally;
+}
+
+/** The partitions of the keeper with this number. */
+export function keptBy(number: number): string[] {
+  return Array.from({ length: PARTITIONS_EACH }, (_, i) => `kept-${number}-${i}`);
+}
+
+export class PartitionWorkload {
+  readonly #options: PartitionWorkloadOptions;
+  /** By partition, the counter of the last append that was acknowledged. */
+  readonly #heads = new Map<string, number>();
+  #writes = 0;
+
+  constructor(options: PartitionWorkloadOptions) {
+    this.#options = options;
+  }
+
+  /** Until it is told to stop, or the history is full. Rejects only where the history cannot be written. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { number, seeded, recorder } = this.#options;
+    while (!signal.aborted && !recorder.isFull) {
+      const name = seeded.of(keptBy(number));
+      await this.#perform(seeded.weighted(WEIGHTS), name);
+      await delay(seeded.below(PAUSE_MS_MAX + 1));
+    }
+  }
+
+  async #perform(step: Step, name: string): Promise<void> {
+    const { calls, seeded } = this.#options;
+    const settings = seeded.percent(50) ? { retention: RETENTION } : {};
+    switch (step) {
+      case 'append':
+        await this.#append(name);
+        break;
+      case 'create':
+        await this.#change(step, () => calls.create(name, settings));
+        break;
+      case 'configure':
+        await this.#change(step, () => calls.configure(name, settings));
+        break;
+      case 'trim': {
+        const to = (this.#heads.get(name) ?? 0) - seeded.below(10);
+        if (to > 0) await this.#remove(step, name, { to, call: () => calls.trim(name, to) });
+        break;
+      }
+      case 'drop':
+        await this.#remove(step, name, { to: null, call: () => calls.drop(name) });
+        break;
+    }
+  }
+
+  async #append(partition: string): Promise<void> {
+    const { number, client, recorder, tally } = this.#options;
+    const value = `k${number}-${this.#writes++}`;
+    const about = { client: number, op: 'append', partition, key: null, value } as const;
+    const start = recorder.now();
+    let version: Version | null = null;
+    let outcome: Outcome = 'ok';
+    try {
+      const written = await client.partition(partition, { codec: textCodec }).append(value);
+      version = versionOf(written.version);
+      this.#heads.set(partition, version.counter);
+    } catch (thrown) {
+      const error = toMendlogError(thrown);
+      tally.failed('append', error);
+      outcome = outcomeOf('append', error.code);
+    }
+    await recorder.add({ ...about, version, start, end: recorder.now(), outcome });
+  }
+
+  /** A trim, or a drop, whose answer says how far it went. */
+  async #remove(
+    step: 'trim' | 'drop',
+    partition: string,
+    { to, call }: { readonly to: number | null; readonly call: () => Promise<PartitionState> },
+  ): Promise<void> {
+    const { recorder } = this.#options;
+    const start = recorder.now();
+    const { outcome, state } = await this.#change(step, call);
+    const removedTo = to ?? droppedTo(state);
+    await recorder.add({
+      op: 'trim',
+      partition,
+      to: removedTo,
+      start,
+      end: recorder.now(),
+      outcome: outcome === 'ok' && removedTo === null ? 'unknown' : outcome,
+    });
+  }
+
+  async #change(
+    step: Step,
+    call: () => Promise<PartitionState>,
+  ): Promise<{ readonly outcome: Outcome; readonly state?: PartitionState }> {
+    const { tally } = this.#options;
+    try {
+      const state = await call();
+      tally.changes.set(step, (tally.changes.get(step) ?? 0) + 1);
+      return { outcome: 'ok', state };
+    } catch (thrown) {
+      const error = toMendlogError(thrown);
+      tally.failed('change', error);
+      return { outcome: outcomeOf('change', error.code) };
+    }
+  }
+}
+
+/** Null where the node that answered has records still: it learns of the drop from the others, and has not told how far it goes. */
+function droppedTo(state: PartitionState | undefined): number | null {
+  return state === undefined || state.records > 0 ? null : state.trimmedTo;
+}

@@ -1,0 +1,2 @@
+/** For the simulator. Not a public API. */
+export { createClientOn } from './client.js';

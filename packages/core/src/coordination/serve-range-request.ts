@@ -1,0 +1,163 @@
+/** What a replica says of ranges, out of its store. */
+import { type DigestKernel, ROW_BYTES } from '../digest/kernel.js';
+import { LIMITS } from '../limits.js';
+import type { Page, Store } from '../ports/store.js';
+import {
+  LISTING_ENTRY_BYTES,
+  type Listing,
+  rowsOfEntries,
+  type VersionRange,
+  versionsOfEntries,
+} from '../protocol/listing.js';
+import { frameVersion } from '../record.js';
+import { compareVersions, formatVersion, type Version } from '../version.js';
+import type {
+  FramesResponse,
+  RangeDigest,
+  RangePage,
+  RangeRequest,
+  RangeResponse,
+} from './range-messages.js';
+
+/** An answer stays well below the limit of a message, whatever the values' sizes; one record may go beyond. */
+export const PAGE_BYTES_MAX = LIMITS.messageBytesMax / 4;
+
+export type RangeStore = Pick<Store, 'list' | 'readRange' | 'readVersions'>;
+
+export function serveRangeRequest(
+  store: RangeStore,
+  kernel: DigestKernel,
+  question: RangeRequest,
+): RangeResponse {
+  const { ask, partition } = question;
+  switch (ask) {
+    case 'pages':
+      return { ask, pages: pagesOf(store, kernel, question) };
+    case 'digests':
+      return { ask, digests: digestsOf(store, kernel, question) };
+    case 'listings':
+      return { ask, listings: question.ranges.map((range) => store.list(partition, range)) };
+    case 'frames':
+      return { ask, ...framesOf(store, partition, question.versions) };
+  }
+}
+
+/** The part of a range that a page has all records of, as its replica holds them. */
+export function provenRange(range: VersionRange, { frames, truncated }: Page): VersionRange {
+  const last = frames.at(-1);
+  // One record more shows that there are more.
+  const limit = Math.max(1, frames.length);
+  if (!truncated || last === undefined) return { from: range.from, to: range.to, limit };
+  const end = frameVersion(last);
+  return range.descending === true
+    ? { from: end, to: range.to, limit }
+    : { from: range.from, to: end, limit };
+}
+
+interface Ranges {
+  readonly partition: string;
+  readonly ranges: readonly VersionRange[];
+}
+
+/** A page, and the listing of what it proves. */
+interface ListedPage extends Page {
+  readonly listing: Listing;
+}
+
+export function pagesOf(store: RangeStore, kernel: DigestKernel, asked: Ranges): RangePage[] {
+  const pages = pagesOfIds(store, asked) ?? pagesOneByOne(store, asked);
+  const digests = digestsOfListings(
+    kernel,
+    pages.map(({ listing }) => listing),
+  );
+  return pages.map(({ frames, truncated }, i) => ({ frames, truncated, digest: digests[i] as RangeDigest }));
+}
+
+/**
+ * Ranges of one counter each, in one read of the store, up to the first whose record is damaged or has no room. Undefined for
+ * other ranges, and where that leaves none.
+ */
+function pagesOfIds(store: RangeStore, { partition, ranges }: Ranges): ListedPage[] | undefined {
+  if (ranges.some(({ from, to }) => from.counter !== to.counter)) return undefined;
+  const listings = ranges.map((range) => store.list(partition, range));
+  const versions = versionsOfEntries(listings.map(({ entries }) => entries));
+  if (versions.length > LIMITS.batchRecordsMax || listings.some(({ truncated }) => truncated))
+    return undefined;
+  const frames = store.readVersions(partition, versions, PAGE_BYTES_MAX);
+  const isOther = (frame: Uint8Array, i: number) =>
+    compareVersions(frameVersion(frame), versions[i] as Version) !== 0;
+  const gapAt = frames.length < versions.length ? frames.findIndex(isOther) : -1;
+  const pages: ListedPage[] = [];
+  let start = 0;
+  for (const listing of listings) {
+    const end = start + listing.entries.length / LISTING_ENTRY_BYTES;
+    if (end > (gapAt < 0 ? frames.length : gapAt)) break;
+    pages.push({ frames: frames.slice(start, end), truncated: false, listing });
+    start = end;
+  }
+  return pages.length > 0 ? pages : undefined;
+}
+
+function pagesOneByOne(store: RangeStore, { partition, ranges }: Ranges): ListedPage[] {
+  const pages: ListedPage[] = [];
+  let bytes = 0;
+  let records = 0;
+  for (const range of ranges) {
+    if (bytes >= PAGE_BYTES_MAX || records >= LIMITS.batchRecordsMax) break;
+    const limit = Math.min(range.limit, LIMITS.batchRecordsMax - records);
+    const page = store.readRange(partition, { ...range, limit }, PAGE_BYTES_MAX - bytes);
+    const { frames, truncated } = page;
+    records += frames.length;
+    pages.push({ frames, truncated, listing: store.list(partition, provenRange(range, page)) });
+    for (const { length } of frames) bytes += length;
+  }
+  return pages;
+}
+
+export function digestsOf(
+  store: Pick<RangeStore, 'list'>,
+  kernel: DigestKernel,
+  { partition, ranges }: Ranges,
+): RangeDigest[] {
+  return digestsOfListings(
+    kernel,
+    ranges.map((range) => store.list(partition, range)),
+  );
+}
+
+function digestsOfListings(kernel: DigestKernel, listings: readonly Listing[]): RangeDigest[] {
+  const rows = rowsOfEntries(
+    kernel,
+    listings.map(({ entries }) => entries),
+  );
+  return listings.map(({ truncated, trimmedTo, head }, i) => ({
+    row: rows.subarray(i * ROW_BYTES, (i + 1) * ROW_BYTES),
+    truncated,
+    trimmedTo,
+    head,
+  }));
+}
+
+/** As many as fit PAGE_BYTES_MAX, the last of them perhaps beyond. */
+export function framesOf(store: RangeStore, partition: string, versions: readonly Version[]): FramesResponse {
+  const found = new Map(
+    store
+      .readVersions(partition, versions, PAGE_BYTES_MAX)
+      .map((frame) => [formatVersion(frameVersion(frame)), frame]),
+  );
+  const frames: Uint8Array[] = [];
+  const unread: Version[] = [];
+  let bytes = 0;
+  for (const [i, version] of versions.entries()) {
+    if (bytes >= PAGE_BYTES_MAX) return { frames, unread, reached: i };
+    // One that was not read may be behind damaged ones, which have used the room up.
+    const frame =
+      found.get(formatVersion(version)) ?? store.readVersions(partition, [version], PAGE_BYTES_MAX)[0];
+    if (frame !== undefined) {
+      frames.push(frame);
+      bytes += frame.length;
+    } else if (store.list(partition, { from: version, to: version, limit: 1 }).entries.length > 0)
+      unread.push(version);
+  }
+  return { frames, unread, reached: versions.length };
+}

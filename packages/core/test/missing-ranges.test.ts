@@ -1,0 +1,63 @@
+// What most of is missing is fetched page by page; the rest is a session's.
+import { expect, test } from 'vitest';
+import { missingRanges, RANGE_ROWS, streamedPage } from '../src/anti-entropy/missing-ranges.js';
+import { LIMITS } from '../src/limits.js';
+import { itemsOf, packItems } from '../src/protocol/packed.js';
+import { encodeFrame, frameVersion } from '../src/record.js';
+import { MemoryStore } from '../src/storage/memory-store.js';
+import { version } from './bytes.js';
+import { MEMORY_OPTIONS } from './memory-engine.js';
+
+/** Counters that one row of the level covers. */
+const SPAN = 64_000;
+
+function holding(counters: readonly number[], origins = 1): MemoryStore {
+  const store = new MemoryStore(MEMORY_OPTIONS);
+  const frames = counters.flatMap((counter) =>
+    Array.from({ length: origins }, (_, i) =>
+      encodeFrame({ version: version(counter, i + 1), timeMs: 1, value: new Uint8Array(0) }),
+    ),
+  );
+  store.applyNow([packItems('p', frames)], []);
+  return store;
+}
+
+const from = (first: number, count: number) => Array.from({ length: count }, (_, i) => first + i);
+
+test('stretches: those of which most is missing, joined where they meet', () => {
+  const rows = (store: MemoryStore) => store.rows('p', RANGE_ROWS.level, RANGE_ROWS.ranges);
+  const there = holding([0, 1, 2, 4].flatMap((row) => from(row * SPAN + 1, 1000)));
+  const here = holding([...from(1, 900), ...from(SPAN + 1, 400)]);
+  expect(missingRanges(rows(here), rows(there))).toEqual([
+    { from: SPAN, to: 3 * SPAN - 1 },
+    { from: 4 * SPAN, to: 5 * SPAN - 1 },
+  ]);
+  expect(missingRanges(rows(there), rows(here))).toEqual([]);
+});
+
+function pagesOf(store: MemoryStore, to: number): { records: Set<string>; pages: number } {
+  const records = new Set<string>();
+  let pages = 0;
+  for (let next: number | undefined = 1; next !== undefined; pages++) {
+    const page = streamedPage(store, 'p', { from: next, to });
+    for (const frame of itemsOf(page.records)) records.add(JSON.stringify(frameVersion(frame)));
+    next = page.next;
+  }
+  return { records, pages };
+}
+
+test('stretches: pages lead through all records, those of one counter too (origins=1, 3)', () => {
+  for (const origins of [1, 3]) {
+    const { records, pages } = pagesOf(holding(from(1, 5000), origins), 5000);
+    expect([records.size, pages]).toEqual([
+      5000 * origins,
+      Math.ceil((5000 * origins) / (LIMITS.fillPageRecords - 1)),
+    ]);
+  }
+  expect(pagesOf(holding(from(1, 100)), 50).records.size).toBe(50);
+});
+
+test('stretches: a counter with more records than a page holds stops nobody', () => {
+  const { records } = pagesOf(holding([1], LIMITS.fillPageRecords + 10), 9);
+  expect(records.size).toBe(LIMITS.fillPageRecords);
+});

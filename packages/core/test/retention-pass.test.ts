@@ -1,0 +1,112 @@
+// One look at a partition for what retention keeps no longer: what it asks for before anything goes, and what goes then.
+import { expect, test } from 'vitest';
+import { countTombstones } from '../src/catalog/count-tombstones.js';
+import type { Retention } from '../src/catalog/retention.js';
+import { RetentionPass, type RetentionStep } from '../src/catalog/retention-pass.js';
+import { counters, frame, groupOf, keyedFrame, version } from '../src/conformance/test-records.js';
+import { LIMITS } from '../src/limits.js';
+import { MemoryStore } from '../src/storage/memory-store.js';
+import { MEMORY_OPTIONS } from './memory-engine.js';
+
+const P = 'orders';
+const NOTHING = { need: 'nothing' };
+
+interface Made {
+  readonly retention?: Retention;
+  readonly voters?: readonly string[];
+  /** What the sessions before a trim bring. */
+  readonly brought?: readonly Uint8Array[] | 'not all';
+}
+
+function storeWith(frames: readonly Uint8Array[]): MemoryStore {
+  const store = new MemoryStore(MEMORY_OPTIONS);
+  store.applyNow([groupOf(P, frames)], []);
+  return store;
+}
+
+/** Does what the steps need, and tells which they were. */
+async function steps(
+  store: MemoryStore,
+  { retention, voters = ['a', 'b', 'c'], brought = [] }: Made,
+): Promise<RetentionStep[]> {
+  const turn = new RetentionPass({
+    self: 'a',
+    partition: P,
+    primaries: ['a', 'b', 'c'],
+    store,
+    retention: () => retention,
+    isInSync: (nodeId) => voters.includes(nodeId),
+    nowMs: () => undefined,
+  });
+  const perform = async (step: Exclude<RetentionStep, { need: 'nothing' }>): Promise<RetentionStep> => {
+    switch (step.need) {
+      case 'cleaned':
+        return turn.cleaned();
+      case 'level':
+        if (brought !== 'not all') store.applyNow([groupOf(P, brought)], []);
+        return turn.synced(brought !== 'not all');
+      case 'tombstones': {
+        const counting = countTombstones(store, P);
+        let counted = counting.next();
+        while (counted.done !== true) counted = counting.next();
+        return turn.counted(counted.value);
+      }
+      case 'trim':
+        await store.trim(P, step.counter);
+        return turn.trimmed();
+    }
+  };
+  const taken = [turn.start()];
+  for (let step = taken[0]; step !== undefined && step.need !== 'nothing'; step = taken.at(-1))
+    taken.push(await perform(step));
+  return taken;
+}
+
+const tenRecords = counters(1, 10).map((counter) => frame(counter));
+
+test('retention turn: a leader is level with a majority before anything goes', async () => {
+  expect(await steps(storeWith(tenRecords), { retention: { maxRecords: 4 } })).toEqual([
+    { need: 'cleaned' },
+    { need: 'level', nodes: ['b'] },
+    { need: 'tombstones' },
+    { need: 'trim', counter: 6 },
+    { need: 'cleaned' },
+    NOTHING,
+  ]);
+});
+
+test.each([
+  ['without a retention', {}, [NOTHING]],
+  ['where all of it is kept', { retention: { maxRecords: 10 } }, [{ need: 'cleaned' }, NOTHING]],
+  [
+    'where too few have a vote',
+    { retention: { maxRecords: 4 }, voters: ['a'] },
+    [{ need: 'cleaned' }, NOTHING],
+  ],
+  [
+    'where a peer did not give all that it holds',
+    { retention: { maxRecords: 4 }, brought: 'not all' },
+    [{ need: 'cleaned' }, { need: 'level', nodes: ['b'] }, NOTHING],
+  ],
+] satisfies [string, Made, unknown][])('retention turn: nothing goes %s', async (_, made, taken) => {
+  expect(await steps(storeWith(tenRecords), made)).toEqual(taken);
+});
+
+test('retention turn: what was deleted while the leader was away pushes nothing out', async () => {
+  const put = (counter: number) => keyedFrame(version(counter), 'x', { key: `key ${counter}` });
+  const deleted = counters(2, 9).map((counter) =>
+    keyedFrame(version(counter + 10), '', { key: `key ${counter}`, tombstone: true }),
+  );
+  const store = storeWith(counters(1, 10).map(put));
+  const taken = await steps(store, { retention: { maxRecords: 4 }, brought: deleted });
+  expect(taken.slice(-2)).toEqual([{ need: 'tombstones' }, NOTHING]);
+});
+
+test('retention turn: page after page goes in one turn', async () => {
+  const store = storeWith(counters(1, LIMITS.trimStepRecords + 10).map((counter) => frame(counter)));
+  const taken = await steps(store, { retention: { maxRecords: 4 } });
+  expect(taken.flatMap((step) => (step.need === 'trim' ? [step.counter] : []))).toEqual([
+    LIMITS.trimStepRecords - 1,
+    LIMITS.trimStepRecords + 6,
+  ]);
+});

@@ -1,0 +1,57 @@
+/** Answers a call of a binary connection by its declaration. */
+
+import { MendlogError } from '@mendlog/core';
+import type { ServedConnectionsOptions } from '@mendlog/transport/served-connections';
+import { binaryCalls } from '../calls/all-calls.js';
+import { type Asked, admit, type CallContext, handleAdmitted, type Shapes } from '../calls/call-pipeline.js';
+import { errorShapeOf } from '../calls/error-shape.js';
+import type { Needs } from '../replication/protocol/identity.js';
+import { callContext, type ServerContext } from './call-context.js';
+import type { GuardedRequest, RequestGuard } from './request-guard.js';
+
+interface Declared extends Shapes {
+  readonly type: 'query' | 'mutation' | 'subscription';
+  readonly needs: Needs;
+}
+
+const declaredCalls: ReadonlyMap<string, Declared> = new Map(
+  Object.entries(binaryCalls).flatMap(([subject, calls]) =>
+    Object.entries(calls).map(([name, { declared }]): [string, Declared] => [`${subject}.${name}`, declared]),
+  ),
+);
+
+export interface IncomingCall extends Asked {
+  readonly type: Declared['type'];
+}
+
+/** How binary connections are admitted and served, on any network. */
+export function binaryEndpoint(
+  guard: RequestGuard,
+  server: ServerContext,
+): Omit<ServedConnectionsOptions<GuardedRequest>, 'faults'> {
+  return {
+    admit: (request) => guard.refusalOfConnection(request),
+    isPeer: (request) => guard.isPeer(request),
+    isRevoked: (request) => guard.isOver(request),
+    handlerFor(request) {
+      const caller = guard.callerOf(request);
+      return (call) => dispatchCall(callContext(server, caller, call), call);
+    },
+    toErrorShape(thrown) {
+      const shape = errorShapeOf(thrown);
+      // Clients of earlier releases do not know RATE_LIMITED.
+      return shape.code === 'RATE_LIMITED' ? { ...shape, code: 'OVERLOADED' } : shape;
+    },
+  };
+}
+
+/** Resolves to the answer; of a subscription, to its items. Throws NOT_FOUND, and as admit() and handleAdmitted(). */
+export async function dispatchCall(ctx: CallContext, asked: IncomingCall): Promise<unknown> {
+  const { type, path } = asked;
+  const declared = declaredCalls.get(path);
+  if (declared?.type !== type) throw new MendlogError('NOT_FOUND', `there is no ${type} ${path}`);
+  if (path.startsWith('peer.') && !ctx.identity.isPeer)
+    throw new MendlogError('UNAUTHORIZED', 'the peer procedures need the cluster secret');
+  admit(ctx, path, declared.needs);
+  return await handleAdmitted(ctx, asked, declared);
+}

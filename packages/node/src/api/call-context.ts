@@ -1,0 +1,29 @@
+/** Builds the context of a call. */
+
+import type { CallContext } from '../calls/call-pipeline.js';
+import type { CallerContext } from './request-guard.js';
+
+export type ServerContext = Pick<CallContext, 'clock' | 'gate' | 'log'>;
+type RequestContext = Pick<CallContext, 'abandonment' | 'traceparent' | 'deadlineMs' | 'bytes'>;
+
+export function callContext(
+  { clock, gate, log }: ServerContext,
+  caller: CallerContext,
+  request: RequestContext,
+): CallContext {
+  // Field by field: in Node.js 20, an object that begins with a spread gets a new hidden class each time.
+  return {
+    identity: caller.identity,
+    address: caller.address,
+    answers: caller.answers,
+    refusal: caller.refusal,
+    spend: caller.spend,
+    abandonment: request.abandonment,
+    traceparent: request.traceparent,
+    deadlineMs: request.deadlineMs,
+    bytes: request.bytes,
+    clock,
+    log,
+    gate,
+  };
+}

@@ -1,0 +1,42 @@
+/** The answers of a process as a token gets them. Operations that concern the cluster are looked at before (identity.ts). */
+
+import { ALL_GRANTS, allowsCluster } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Identity } from '../../replication/protocol/identity.js';
+import type { RecordService } from '../../replication/protocol/record-service.js';
+import { batchHandlers } from '../batches/handlers.js';
+import type { GatewayHandlers } from '../handler-table.js';
+import { recordHandlers } from '../records/handlers.js';
+import { authorizedPartitions } from './authorized-partitions.js';
+import { authorizedRecords } from './authorized-records.js';
+
+export function authorizedHandlers<All extends GatewayHandlers>(
+  identity: Identity,
+  {
+    runtime,
+    answers,
+    records,
+  }: { readonly runtime: Runtime; readonly answers: All; readonly records: RecordService },
+): All | GatewayHandlers {
+  if (identity.grants === ALL_GRANTS) return answers;
+  const { cluster, partitions, merkle, hints, antiEntropy, tokens, processes } = answers;
+  const allowed = authorizedRecords(identity, records);
+  return {
+    merkle,
+    hints,
+    antiEntropy,
+    tokens,
+    processes,
+    records: recordHandlers(runtime, allowed),
+    batches: batchHandlers(allowed),
+    partitions: authorizedPartitions(identity, partitions),
+    cluster: {
+      ...cluster,
+      // Load balancers ask it without a token: which nodes and partitions there are is nobody else's business.
+      async health(input, caller) {
+        const health = await cluster.health(input, caller);
+        return allowsCluster(identity.grants, 'observe') ? health : { ...health, nodes: [] };
+      },
+    },
+  };
+}

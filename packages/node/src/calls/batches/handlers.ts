@@ -1,0 +1,49 @@
+/** What answers packed calls over records, on a node as on a gateway. */
+import { decodePacked, encodeItems, itemsOf, LIMITS, MendlogError, parseRecordId } from '@mendlog/core';
+import type { Handlers } from '../../replication/protocol/handler-types.js';
+import { packKeyOutcomes, packOutcomes } from '../../replication/protocol/packed-outcomes.js';
+import type { RecordService } from '../../replication/protocol/record-service.js';
+import type { batches } from './procedures.js';
+
+export function batchHandlers(service: RecordService): Handlers<typeof batches> {
+  return {
+    async write({ packed, consistency, order }, caller) {
+      return packOutcomes(await service.write(decodePacked(packed), { level: consistency, order }, caller));
+    },
+
+    async get({ packed, consistency }, caller) {
+      const questions = decodePacked(packed).flatMap((group) =>
+        [...itemsOf(group)].map((key) => ({ partition: group.partition, key })),
+      );
+      if (questions.length > LIMITS.rangesMax) {
+        const message = `${questions.length} keys are over the limit of ${LIMITS.rangesMax} for one call`;
+        throw new MendlogError('TOO_LARGE', message);
+      }
+      return packKeyOutcomes(await service.readKeys(questions, consistency, caller));
+    },
+
+    async read({ partition, ids, consistency }, caller) {
+      const found = await service.read(partition, ids.map(parseRecordId), consistency, caller);
+      return { records: found.map(({ frames, repaired }) => ({ frames, repaired })) };
+    },
+
+    async scan({ partition, range, time, consistency }, caller) {
+      const { frames, ...page } = await service.scan(partition, { ...range, time }, consistency, caller);
+      return { packed: encodeItems(partition, frames), ...page };
+    },
+
+    async *tail(input, { signal }) {
+      for await (const { records, cursor } of service.tail(input, signal)) {
+        const frames = records.map(({ frame }) => frame);
+        yield {
+          packed: encodeItems(input.partition, frames),
+          arrivals: records.map(({ arrival }) => arrival),
+          ordinals: records.map(({ ordinal }) => ordinal),
+          cursor,
+        };
+      }
+    },
+
+    tailEnd: ({ partition, after }) => service.tailEnd(partition, after),
+  };
+}

@@ -1,0 +1,111 @@
+/** What answers calls about the cluster as a whole. */
+
+import { type DigestKernel, type Store, TAG_BYTES } from '@mendlog/core';
+import { partitionKey } from '@mendlog/merkle';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { mergeMetricsTexts } from '../../metrics/merge-text.js';
+import type { Metrics } from '../../metrics/metrics.js';
+import type { Peers } from '../../replication/membership/peer-liveness.js';
+import type { Placement } from '../../replication/membership/placement.js';
+import type { Handlers } from '../../replication/protocol/handler-types.js';
+import type { NodeHistory } from '../../replication/protocol/node-status.js';
+import { heldPartitions } from '../../storage/held-partitions.js';
+import type { NodeCalls } from '../all-calls.js';
+import type { Nodes } from '../cluster-nodes.js';
+import { type HealthSources, healthOf } from './health.js';
+import type { ClusterHistory, cluster, Layout, Summary } from './procedures.js';
+import { type ReplicaSources, replicaComparison } from './replicas.js';
+
+const HISTORY_TIMEOUT_MS = 1000;
+
+export interface ClusterSources extends HealthSources, Pick<ReplicaSources, 'ownChanges'> {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly kernel: DigestKernel;
+  readonly secret: Uint8Array;
+  readonly peers: Peers<NodeCalls>;
+  readonly placement: Placement;
+  readonly metrics: Metrics;
+  readonly ownHistory: () => NodeHistory;
+}
+
+export function clusterOnNode(parts: ClusterSources): Handlers<typeof cluster> {
+  return {
+    layout: () => layoutOf(parts),
+    health: () => healthOf(parts),
+    history: () => historyOf(parts.peers, parts.ownHistory),
+    replicas: replicaComparison(parts),
+    summary: () => [summaryOf(parts)],
+    metrics: () => parts.metrics.text(),
+  };
+}
+
+export function clusterOnGateway(
+  nodes: Nodes,
+  { runtime, placement, clocks }: Pick<ClusterSources, 'runtime' | 'placement' | 'clocks'>,
+): Handlers<typeof cluster> {
+  const { peers } = nodes;
+  return {
+    layout: () => layoutOf({ peers, placement }),
+    health: () => healthOf({ peers, placement, clocks }),
+    history: () => historyOf(peers),
+    replicas: replicaComparison({ runtime, peers, placement }),
+    summary: async () =>
+      (await nodes.askAll((call) => call.cluster.summary.query())).answers
+        .flat()
+        .sort((a, b) => (a.node < b.node ? -1 : 1)),
+    async metrics() {
+      const { answers, unreachable = [] } = await nodes.askAll((call) => call.cluster.metrics.query());
+      return mergeMetricsTexts([...answers, reachability(peers.nodeIds, unreachable)]);
+    },
+  };
+}
+
+/** Of all nodes, whoever is asked. */
+async function historyOf(peers: Peers<NodeCalls>, own?: () => NodeHistory): Promise<ClusterHistory> {
+  const unreachable: string[] = [];
+  const nodes = await Promise.all(
+    peers.nodeIds.map(async (id) => {
+      if (id === peers.self && own !== undefined) return [own()];
+      try {
+        return [
+          await peers.connectionTo(id).call.peer.history.query(undefined, { timeoutMs: HISTORY_TIMEOUT_MS }),
+        ];
+      } catch {
+        unreachable.push(id);
+        return [];
+      }
+    }),
+  );
+  return { nodes: nodes.flat(), ...(unreachable.length > 0 ? { unreachable: unreachable.sort() } : {}) };
+}
+
+function layoutOf({ peers, placement }: Pick<ClusterSources, 'peers' | 'placement'>): Layout {
+  return {
+    replicationFactor: placement.replicationFactor,
+    nodes: peers.nodeIds.map((id) => ({ id, url: peers.urlOf(id) })),
+  };
+}
+
+/** Partitions by name; the root of the node is the keyed hash of all names and roots. */
+function summaryOf({ store, peers, kernel, secret }: ClusterSources): Summary {
+  const partitions = heldPartitions(store)
+    .sort((a, b) => (a.partition < b.partition ? -1 : 1))
+    .map(({ partition, records, head, root }) => ({
+      partitionId: partition,
+      records,
+      head,
+      root: Buffer.from(root).toString('hex'),
+    }));
+  const text = Buffer.from(partitions.map(({ partitionId, root }) => `${partitionId} ${root}\n`).join(''));
+  const root = new Uint8Array(TAG_BYTES);
+  kernel.tags(partitionKey(kernel, secret, ''), text, Uint32Array.of(text.length), root);
+  return { node: peers.self, root: Buffer.from(root).toString('hex'), partitions };
+}
+
+/** Which nodes the other samples come from. */
+function reachability(nodeIds: readonly string[], unreachable: readonly string[]): string {
+  const name = 'mendlog_gateway_node_up';
+  const samples = nodeIds.map((node) => `${name}{node="${node}"} ${unreachable.includes(node) ? 0 : 1}\n`);
+  return `# HELP ${name} 1 for each node whose metrics are here\n# TYPE ${name} gauge\n${samples.join('')}`;
+}

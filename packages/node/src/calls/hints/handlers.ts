@@ -1,0 +1,172 @@
+/** What answers calls about hints: the node that keeps them, a record each, page by page. */
+
+import {
+  formatVersion,
+  hintedVersions,
+  MendlogError,
+  type StoredHintBatch,
+  unlessUnreachable,
+} from '@mendlog/core';
+import type { HintedHandoff } from '../../replication/hints/hinted-handoff.js';
+import type { Peers } from '../../replication/membership/peer-liveness.js';
+import type { Handlers } from '../../replication/protocol/handler-types.js';
+import type { NodeCalls } from '../all-calls.js';
+import type { Nodes } from '../cluster-nodes.js';
+import type { hints as declared, HintStats, HintsPage } from './procedures.js';
+
+type ShownHint = HintsPage['hints'][number];
+
+export interface HintParts {
+  readonly peers: Peers<NodeCalls>;
+  readonly hints: HintedHandoff;
+}
+
+export function hintsOnNode({ peers, hints }: HintParts): Handlers<typeof declared> {
+  return {
+    stats: () => hints.stats(),
+
+    /** The cursor names the last one shown. */
+    pending({ limit, cursor }) {
+      const last = parseCursor(cursor);
+      const page: ShownHint[] = [];
+      for (const hint of hints.pending(last)) {
+        const isResumed = hint.target === last?.target && hint.sequence === last.sequence;
+        const behind = isResumed ? last.record + 1 : 0;
+        for (const [i, item] of shown(hint, { node: peers.self, expiryMs: hints.expiryMs }).entries()) {
+          if (i < behind) continue;
+          page.push(item);
+          if (page.length === limit) return { hints: page, next: `${hint.target}:${hint.sequence}:${i}` };
+        }
+      }
+      return { hints: page };
+    },
+
+    async drop({ target, fraction }) {
+      // Of a node that has left the cluster there may be hints still.
+      const targets = [...peers.nodeIds, ...Object.keys(hints.stats().byTarget)];
+      if (target !== undefined && !targets.includes(target))
+        throw new MendlogError(
+          'NOT_FOUND',
+          `there is no node ${target}; the nodes are ${peers.nodeIds.join(', ')}`,
+        );
+      return { dropped: await hints.drop(target, fraction) };
+    },
+  };
+}
+
+function shown(
+  hint: StoredHintBatch,
+  { node, expiryMs }: { readonly node: string; readonly expiryMs: number },
+): ShownHint[] {
+  const { target, createdAtMs, attempts, nextAttemptAtMs } = hint;
+  const times = {
+    createdAt: new Date(createdAtMs).toISOString(),
+    expiresAt: new Date(createdAtMs + expiryMs).toISOString(),
+    attempts,
+    nextAttemptAt: nextAttemptAtMs === 0 ? null : new Date(nextAttemptAtMs).toISOString(),
+  };
+  return hint.groups.flatMap(({ partition, versions }) =>
+    hintedVersions(versions).map((version) => ({
+      ...{ node, target, partitionId: partition, version: formatVersion(version) },
+      ...times,
+    })),
+  );
+}
+
+interface ShownLast {
+  readonly target: string;
+  readonly sequence: number;
+  /** Which record of the hint. */
+  readonly record: number;
+}
+
+/** Reads `target:sequence:record`; node ids may hold colons. Throws BAD_REQUEST. */
+function parseCursor(cursor: string | undefined): ShownLast | undefined {
+  if (cursor === undefined) return undefined;
+  const match = /^(.+):([0-9]{1,15}):([0-9]{1,9})$/.exec(cursor);
+  if (match === null) throw foreignCursor();
+  return { target: match[1] ?? '', sequence: Number(match[2]), record: Number(match[3]) };
+}
+
+function foreignCursor(): MendlogError {
+  return new MendlogError('BAD_REQUEST', 'the cursor is not one that a page of hints ended with');
+}
+
+export function hintsOnGateway(nodes: Nodes): Handlers<typeof declared> {
+  const { peers } = nodes;
+  return {
+    async stats() {
+      const { answers, ...rest } = await nodes.askAll((call) => call.hints.stats.query());
+      return { ...answers.reduce(sumOf), ...rest };
+    },
+
+    /** Page by page, node after node: the cursor names the node whose page comes next. */
+    async pending({ limit, cursor }) {
+      const [from, inner] = nodeAndCursor(peers, cursor);
+      const hints: ShownHint[] = [];
+      const unreachable: string[] = [];
+      const pageWith = (next?: string): HintsPage => ({
+        hints,
+        ...(next === undefined ? {} : { next }),
+        ...(unreachable.length > 0 ? { unreachable } : {}),
+      });
+      for (const nodeId of [...peers.nodeIds].sort()) {
+        if (nodeId < from) continue;
+        const resumes = nodeId === from && inner !== '';
+        const asked = { limit: limit - hints.length, ...(resumes ? { cursor: inner } : {}) };
+        const page = peers.isAlive(nodeId)
+          ? await nodes.callTo(nodeId).hints.pending.query(asked).catch(unlessUnreachable)
+          : undefined;
+        if (page === undefined) {
+          unreachable.push(nodeId);
+          continue;
+        }
+        hints.push(...page.hints);
+        if (page.next !== undefined) return pageWith(`${nodeId}/${page.next}`);
+      }
+      return pageWith();
+    },
+
+    async drop(asked) {
+      // Of a node that has left the cluster only some may have hints still, and the others do not know it.
+      const { answers } = await nodes.askAll((call) => call.hints.drop.mutate(asked).catch(notFound));
+      const known = answers.filter((answer) => 'dropped' in answer);
+      const [unknown] = answers.filter((answer) => answer instanceof MendlogError);
+      if (known.length === 0 && unknown !== undefined) throw unknown;
+      return { dropped: known.reduce((sum, { dropped }) => sum + dropped, 0) };
+    },
+  };
+}
+
+/** As an answer: what one node does not know another may. */
+function notFound(thrown: unknown): MendlogError {
+  if (thrown instanceof MendlogError && thrown.code === 'NOT_FOUND') return thrown;
+  throw thrown;
+}
+
+/** Reads `node/cursor of that node`; node ids may hold slashes. Throws BAD_REQUEST. */
+function nodeAndCursor(peers: Peers<NodeCalls>, cursor: string | undefined): [from: string, inner: string] {
+  if (cursor === undefined) return ['', ''];
+  const from = peers.nodeIds.find((nodeId) => cursor.startsWith(`${nodeId}/`));
+  if (from !== undefined) return [from, cursor.slice(from.length + 1)];
+  throw foreignCursor();
+}
+
+function sumOf(a: HintStats, b: HintStats): HintStats {
+  const byTarget = { ...a.byTarget };
+  for (const [target, count] of Object.entries(b.byTarget))
+    byTarget[target] = (byTarget[target] ?? 0) + count;
+  return {
+    pending: a.pending + b.pending,
+    byTarget,
+    stored: a.stored + b.stored,
+    replayed: a.replayed + b.replayed,
+    expired: a.expired + b.expired,
+    dropped: a.dropped + b.dropped,
+    failed: a.failed + b.failed,
+    oldestAgeMs:
+      a.oldestAgeMs === null || b.oldestAgeMs === null
+        ? (a.oldestAgeMs ?? b.oldestAgeMs)
+        : Math.max(a.oldestAgeMs, b.oldestAgeMs),
+  };
+}

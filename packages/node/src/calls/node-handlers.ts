@@ -1,0 +1,49 @@
+/** The handlers of all calls that a node serves. */
+
+import type { Metrics } from '../metrics/metrics.js';
+import { peerHandlers } from '../replication/peer-handlers.js';
+import type { NodeHistory, NodeTotals } from '../replication/protocol/node-status.js';
+import { heldChanges } from '../replication/replica/partition-updates.js';
+import type { Replica } from '../replication/replica-lifecycle.js';
+import type { NodeCalls } from './all-calls.js';
+import { batchHandlers } from './batches/handlers.js';
+import { clusterOnNode } from './cluster/handlers.js';
+import type { NodeHandlers } from './handler-table.js';
+import { hintsOnNode } from './hints/handlers.js';
+import { jobsOnNode } from './jobs/handlers.js';
+import { merkleOnNode } from './merkle/handlers.js';
+import { partitionsOnNode } from './partitions/handlers.js';
+import { processHandlers } from './processes/handlers.js';
+import { recordHandlers } from './records/handlers.js';
+import { tokenHandlers } from './tokens/handlers.js';
+
+interface NodeState {
+  readonly metrics: Metrics;
+  readonly totals: () => NodeTotals;
+  readonly history: () => NodeHistory;
+}
+
+export function nodeHandlers(
+  replica: Replica<NodeCalls>,
+  { metrics, totals, history }: NodeState,
+): NodeHandlers {
+  const { runtime, records, antiEntropy, tokens, clocks } = replica;
+  return {
+    records: recordHandlers(runtime, records),
+    batches: batchHandlers(records),
+    partitions: partitionsOnNode(replica),
+    cluster: clusterOnNode({
+      ...replica,
+      metrics,
+      ownTotals: totals,
+      ownHistory: history,
+      ownChanges: (after) => heldChanges(replica, after),
+    }),
+    merkle: merkleOnNode(replica),
+    hints: hintsOnNode(replica),
+    antiEntropy: jobsOnNode(antiEntropy),
+    tokens: tokenHandlers(runtime, tokens, () => clocks.stampMs()),
+    processes: processHandlers(),
+    peer: peerHandlers({ ...replica, totals, history }),
+  };
+}

@@ -1,0 +1,70 @@
+/** What answers calls about partitions: a node from its catalog, a gateway from the nodes'. */
+
+import { mergePartitions, type Store } from '@mendlog/core';
+import type { Catalog } from '../../replication/catalog/catalog.js';
+import type { PartitionChanges } from '../../replication/catalog/partition-changes.js';
+import { partitionTotals } from '../../replication/catalog/partition-totals.js';
+import { coordinatorOf } from '../../replication/coordinator/coordinator-of.js';
+import type { Peers } from '../../replication/membership/peer-liveness.js';
+import type { Placement } from '../../replication/membership/placement.js';
+import type { Handlers } from '../../replication/protocol/handler-types.js';
+import type { PartitionChange, PartitionDetails } from '../../replication/protocol/partition-details.js';
+import { heldPartitions } from '../../storage/held-partitions.js';
+import type { NodeCalls } from '../all-calls.js';
+import type { Nodes } from '../cluster-nodes.js';
+import type { partitions } from './procedures.js';
+
+export interface PartitionParts {
+  readonly store: Store;
+  readonly peers: Peers<NodeCalls>;
+  readonly placement: Placement;
+  readonly catalog: Catalog;
+  readonly changes: PartitionChanges;
+}
+
+export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partitions> {
+  const { store, peers, catalog, changes } = parts;
+
+  /** Carried out by the node that coordinates the partition. */
+  const change = async (asked: PartitionChange): Promise<PartitionDetails> => {
+    const coordinator = coordinatorOf(parts, asked.partition);
+    if (coordinator === peers.self) return await changes.carryOut(asked);
+    return await peers.connectionTo(coordinator).call.peer.changePartition.mutate(asked);
+  };
+
+  return {
+    list({ cursor = '', limit }) {
+      const names = new Set(catalog.existing().map(({ partition }) => partition));
+      for (const { partition } of heldPartitions(store)) names.add(partition);
+      const left = [...names].filter((name) => name > cursor).sort();
+      const page = left.slice(0, limit).map((partition) => partitionTotals(parts, partition));
+      const last = page.at(-1);
+      return { partitions: page, ...(left.length > limit && last ? { next: last.partitionId } : {}) };
+    },
+    async get({ partitionId: partition }) {
+      const coordinator = coordinatorOf(parts, partition);
+      if (coordinator === peers.self) return await changes.details(partition);
+      return await peers.connectionTo(coordinator).call.peer.partition.query({ partition });
+    },
+    create: ({ partitionId, ...options }) => change({ change: 'create', partition: partitionId, options }),
+    configure: ({ partitionId, ...options }) =>
+      change({ change: 'configure', partition: partitionId, options }),
+    trim: ({ partitionId, to }) => change({ change: 'trim', partition: partitionId, to }),
+    drop: ({ partitionId }) => change({ change: 'drop', partition: partitionId }),
+  };
+}
+
+export function partitionsOnGateway(nodes: Nodes): Handlers<typeof partitions> {
+  const callsOf = (partition: string) => nodes.replicaOf(partition).partitions;
+  return {
+    async list(page) {
+      const { answers, ...rest } = await nodes.askAll((call) => call.partitions.list.query(page));
+      return { ...mergePartitions(answers, ({ partitionId }) => partitionId, page.limit), ...rest };
+    },
+    get: (asked) => callsOf(asked.partitionId).get.query(asked),
+    create: (asked) => callsOf(asked.partitionId).create.mutate(asked),
+    configure: (asked) => callsOf(asked.partitionId).configure.mutate(asked),
+    trim: (asked) => callsOf(asked.partitionId).trim.mutate(asked),
+    drop: (asked) => callsOf(asked.partitionId).drop.mutate(asked),
+  };
+}

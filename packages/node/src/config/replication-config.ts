@@ -1,0 +1,42 @@
+/** Applies the defaults to the options that concern replication. */
+
+import { hostname } from 'node:os';
+import { checkMerkleOptions, HINT_POLICY_DEFAULT, MERKLE_DEFAULT, responsesNeeded } from '@mendlog/core';
+import { NODE_DEFAULTS } from '../common/node-defaults.js';
+import { withDefaults } from '../common/with-defaults.js';
+import type { ReplicationConfig } from '../replication/assembly/config.js';
+import type { NodeOptions } from './node-options.js';
+
+/** Throws BAD_CONFIG. This node's URL is empty if `peers` leaves it out. */
+export function replicationConfigOf(options: NodeOptions): ReplicationConfig {
+  const {
+    id,
+    replicationFactor = NODE_DEFAULTS.replicationFactor,
+    consistency = NODE_DEFAULTS.consistency,
+  } = options;
+  const nodes = new Map(Object.entries(options.peers ?? {}));
+  nodes.set(id, nodes.get(id) ?? '');
+  const merkleOptions = withDefaults(MERKLE_DEFAULT, options.merkle);
+  checkMerkleOptions(merkleOptions);
+  responsesNeeded(consistency, Math.min(replicationFactor, nodes.size));
+  return {
+    self: id,
+    nodes,
+    address: `${options.listen} on ${hostname()}`,
+    layout: { nodes: [...nodes.keys()].sort(), replicationFactor },
+    consistency,
+    writeTimeoutMs: options.writeTimeoutMs ?? NODE_DEFAULTS.writeTimeoutMs,
+    readTimeoutMs: options.readTimeoutMs ?? NODE_DEFAULTS.readTimeoutMs,
+    readRepair: options.readRepair ?? NODE_DEFAULTS.readRepair,
+    readRepairChance: options.readRepairChance ?? NODE_DEFAULTS.readRepairChance,
+    merkleOptions,
+    hintPolicy: withDefaults(HINT_POLICY_DEFAULT, options.hints),
+    scrub: {
+      bytesPerSecondMax: options.scrub?.bytesPerSecondMax ?? NODE_DEFAULTS.scrubBytesPerSecondMax,
+      pauseMs: options.scrub?.pauseMs ?? NODE_DEFAULTS.scrubPauseMs,
+    },
+    reconciliationIntervalMs: options.reconciliation?.intervalMs ?? NODE_DEFAULTS.reconciliationIntervalMs,
+    retentionIntervalMs: options.retention?.intervalMs ?? NODE_DEFAULTS.retentionIntervalMs,
+    purgeIntervalMs: options.tombstones?.purgeIntervalMs ?? NODE_DEFAULTS.tombstonePurgeIntervalMs,
+  };
+}

@@ -1,0 +1,52 @@
+/** Connects the gauges to the parts of a node. */
+
+import type { ConnectionFaults } from '@mendlog/transport/connection-faults';
+import type { AdmissionControl } from '../access/admission-control.js';
+import type { DiskTrouble } from '../common/disk-trouble.js';
+import type { NodeTotals } from '../replication/protocol/node-status.js';
+import type { Replica } from '../replication/replica-lifecycle.js';
+import type { MetricSources } from './state-gauges.js';
+
+interface NodeState {
+  readonly totals: () => NodeTotals;
+  readonly disk: { readonly diskTrouble: DiskTrouble | undefined; readonly indexLagBytes: number };
+  readonly gate: AdmissionControl;
+  readonly faults: ConnectionFaults;
+}
+
+export function metricSourcesOf(replica: Replica, { totals, disk, gate, faults }: NodeState): MetricSources {
+  const {
+    self,
+    kernel,
+    hints,
+    recovery,
+    coordinator,
+    antiEntropy,
+    detector,
+    trees,
+    scrubber,
+    clocks,
+    peers,
+  } = replica;
+  return {
+    kernel: kernel.kind,
+    hints: () => hints.stats(),
+    hintAgesMs: () => hints.agesMs(),
+    totals,
+    diskTrouble: () => disk.diskTrouble,
+    withoutVote: () => recovery.withoutVote(),
+    indexLagBytes: () => disk.indexLagBytes,
+    writeQueueBytes: () => coordinator.queuedBytes,
+    readQueueReads: () => coordinator.queuedReads,
+    speculativeReads: () => coordinator.speculativeReads,
+    calls: () => ({ inFlight: gate.calls, refused: gate.refused }),
+    jobs: () => antiEntropy.countByStatus(),
+    oldestPendingJobMs: () => antiEntropy.oldestPendingMs(),
+    unverifiedMs: () => detector?.unverifiedMs ?? 0,
+    cachedTrees: () => trees.cachedTrees,
+    scrub: () => scrubber.counts,
+    connectionFaults: () => faults.counts,
+    clock: () => ({ aheadMs: clocks.aheadMs(self), behindMs: clocks.behindMs }),
+    peers: () => peers.nodeIds.filter((id) => id !== self).map((id) => ({ id, alive: peers.isAlive(id) })),
+  };
+}

@@ -1,0 +1,143 @@
+/** Startup and graceful shutdown of a node: storage, then replication, then the API. The simulator runs this on fake ports. */
+
+import type { DigestKernel } from '@mendlog/core';
+import { isLoopback } from '@mendlog/transport/psk';
+import type { NetworkPorts } from '@mendlog/transport/socket';
+import { AdmissionControl } from './access/admission-control.js';
+import { Access, accessMode } from './access/authentication.js';
+import { OriginGuard } from './api/origin-guard.js';
+import type { ApiServer, ApiServerOptions } from './api/server.js';
+import type { NodeCalls } from './calls/all-calls.js';
+import { authorizedHandlers } from './calls/authorization/authorized-handlers.js';
+import { nodeHandlers } from './calls/node-handlers.js';
+import { clusterSecrets, connectionKey } from './common/cluster-secret.js';
+import { logOf } from './common/log.js';
+import { parseListen } from './common/parse-listen.js';
+import { VERSION } from './common/version.js';
+import type { NodeOptions } from './config/node-options.js';
+import { replicationConfigOf } from './config/replication-config.js';
+import { machineLoad } from './metrics/machine-load.js';
+import { metricSourcesOf } from './metrics/metric-sources.js';
+import { Metrics } from './metrics/metrics.js';
+import type { NodeStore, StorageContext } from './node-store.js';
+import type { ReplicationObserver } from './replication/ports/observer.js';
+import type { NodeTotals } from './replication/protocol/node-status.js';
+import {
+  drainWrites,
+  joinCluster,
+  type Replica,
+  startReplica,
+  stopReplica,
+  syncMetadata,
+} from './replication/replica-lifecycle.js';
+import { type Service, serviceOf } from './service.js';
+
+export type NodeServer = Pick<ApiServer, 'listen' | 'close' | 'faults'>;
+
+export interface NodePorts<Server extends NodeServer> extends NetworkPorts {
+  readonly kernel: DigestKernel;
+  readonly observer?: ReplicationObserver;
+  openStorage(context: StorageContext): Promise<NodeStore>;
+  createServer(options: ApiServerOptions): Server;
+}
+
+export interface RunningNode<Server extends NodeServer = NodeServer> {
+  readonly url: string;
+  readonly replica: Replica;
+  readonly service: Service;
+  readonly server: Server;
+  readonly storage: NodeStore;
+  close(): Promise<void>;
+}
+
+/** Leaves nothing running if it rejects. */
+export async function startNode<Server extends NodeServer>(
+  options: NodeOptions,
+  ports: NodePorts<Server>,
+): Promise<RunningNode<Server>> {
+  const { runtime, kernel } = ports;
+  const listen = parseListen(options.listen);
+  const secrets = clusterSecrets(options.secret, listen.host);
+  const mode = accessMode(options.access, options.secret);
+  const isOpen = mode === 'open' && !isLoopback(listen.host);
+  const log = logOf(options.log);
+  const config = replicationConfigOf(options);
+  const nodes = new Map(config.nodes);
+  const peerUrls = [...nodes].flatMap(([id, url]) => (id === options.id ? [] : url));
+  const address = nodes.get(options.id) || (listen.port > 0 ? options.listen : undefined);
+
+  const storage = await ports.openStorage({ kernel, secrets, peerUrls, address, log });
+  const { disk, secret } = storage;
+  const metrics = new Metrics(options.id);
+  const replica = await startReplica<NodeCalls>({
+    ...config,
+    ...ports,
+    ...storage,
+    nodes,
+    log,
+    metrics,
+  }).catch(async (cause: unknown) => {
+    await storage.close();
+    throw cause;
+  });
+
+  const { records, tokens } = replica;
+  const totals = (): NodeTotals => ({
+    ...replica.ledger.totals(),
+    withoutVote: replica.recovery.withoutVote(),
+    disk: disk.diskTrouble,
+    lostRecords: replica.corruptRecords.lost,
+    isIndexCorrupt: disk.isIndexCorrupt || undefined,
+    ...(isOpen ? { isOpen } : {}),
+  });
+  const startedAt = new Date(runtime.wallMs()).toISOString();
+  const load = machineLoad(options.dataDir);
+  const history = () => ({ node: options.id, version: VERSION, startedAt, ...load(), ...metrics.history });
+  const handlers = nodeHandlers(replica, { metrics, totals, history });
+  const gate = new AdmissionControl({ isBusy: replica.load.isBusy });
+  const { token, psk } = connectionKey(kernel, secret);
+  const server = ports.createServer({
+    answers: handlers,
+    answersFor: (identity) => authorizedHandlers(identity, { runtime, answers: handlers, records }),
+    access: new Access({ mode, tokens, secret, peerToken: token }),
+    limits: options.limits,
+    certificates: options.tls,
+    gate,
+    token,
+    psk,
+    plaintext: options.plaintext,
+    sites: new OriginGuard(options.http ?? {}, nodes.values()),
+    log,
+    timeouts: options.httpTimeouts,
+  });
+  metrics.observe(metricSourcesOf(replica, { totals, disk, gate, faults: server.faults }));
+
+  let closing: Promise<void> | undefined;
+  const close = (): Promise<void> => {
+    closing ??= shutDown({ replica, server, storage });
+    return closing;
+  };
+  try {
+    await syncMetadata(replica);
+    const url = await server.listen(listen);
+    if (nodes.get(options.id) === '') nodes.set(options.id, url);
+    await joinCluster(replica);
+    log.info('node listens', { node: options.id, url });
+    if (isOpen) log.warn('whoever reaches this node can read and change everything: see docs/access.md');
+    return { url, replica, service: serviceOf(records, handlers), server, storage, close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+async function shutDown({
+  replica,
+  server,
+  storage,
+}: Pick<RunningNode, 'replica' | 'server' | 'storage'>): Promise<void> {
+  await drainWrites(replica);
+  await server.close();
+  await stopReplica(replica);
+  await storage.close();
+}

@@ -1,0 +1,208 @@
+/**
+ * Comparisons of this replica with a peer: many partitions in an exchange, one in a session, or all by their roots. Peers of an
+ * earlier release know no exchanges.
+ */
+
+import {
+  type DigestKernel,
+  EMPTY_REPLICA,
+  type Job,
+  type JobProgress,
+  LIMITS,
+  MendlogError,
+  type ReplicaSummary,
+  replicaSummary,
+  rowCount,
+  type Store,
+  summariesAreEqual,
+  toMendlogError,
+} from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import type { Peers } from '../membership/peer-liveness.js';
+import type { Placement } from '../membership/placement.js';
+import type { ReplicationMetrics } from '../ports/metrics.js';
+import type { CorruptRecords } from './corruption-repair.js';
+import { copyByListing } from './listing-copy.js';
+import type { PurgeAdoption } from './purge-adoption.js';
+import { streamRanges } from './range-streaming.js';
+import { type ExchangeReport, runExchange } from './run-exchange.js';
+import { runSession, type SessionReport } from './run-session.js';
+import { summariesOf } from './watermark-sync.js';
+
+export interface ComparisonsOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly kernel: DigestKernel;
+  readonly peers: Peers;
+  readonly placement: Placement;
+  readonly purges: PurgeAdoption;
+  readonly corruptRecords: CorruptRecords;
+  readonly metrics: ReplicationMetrics;
+  readonly log: Log;
+  /** Called when a session begins; what it returns is called when that ends well. */
+  readonly sessionBegins: () => (
+    partition: string,
+    nodeId: string,
+    report: Pick<SessionReport, 'isWhole'>,
+  ) => void;
+  /** Whether this node runs the jobs of a partition. */
+  readonly leads: (partition: string) => boolean;
+  /** Whether this node is new and about to bring here what a peer holds of a partition. */
+  readonly brings: (partition: string, nodeId: string) => boolean;
+}
+
+export class Comparisons {
+  readonly #options: ComparisonsOptions;
+  readonly #isClosed: () => boolean;
+  /** Peers that take part in exchanges. */
+  readonly #exchangers = new Set<string>();
+
+  constructor(options: ComparisonsOptions, isClosed: () => boolean) {
+    this.#options = options;
+    this.#isClosed = isClosed;
+    options.peers.onHeartbeat((nodeId, { exchanges }) => {
+      if (exchanges === true) this.#exchangers.add(nodeId);
+      else this.#exchangers.delete(nodeId);
+    });
+  }
+
+  /** Rejects as runSession(). */
+  async session(
+    partition: string,
+    peerId: string,
+    { preview = false, isBrief = false } = {},
+  ): Promise<SessionReport> {
+    const { runtime, kernel, metrics, peers, purges, sessionBegins, store } = this.#options;
+    metrics.compared(1);
+    const ended = sessionBegins();
+    const report = await runSession(
+      { runtime, kernel, store, purges, peer: peers.connectionTo(peerId) },
+      partition,
+      {
+        preview,
+        isBrief,
+      },
+    ).catch((thrown: unknown) => {
+      if (preview || !needsListing(thrown)) throw thrown;
+      return this.#copy(partition, peerId);
+    });
+    ended(partition, peerId, report);
+    return report;
+  }
+
+  /** Undefined where the peer takes part in none, or something went wrong: sessions find out what. */
+  async exchange(peerId: string, partitions: readonly string[]): Promise<ExchangeReport | undefined> {
+    const { log, metrics, peers, purges, sessionBegins, store } = this.#options;
+    if (!this.#exchangers.has(peerId)) return undefined;
+    const ended = sessionBegins();
+    try {
+      const sides = { store, purges, peer: peers.connectionTo(peerId) };
+      const report = await runExchange(sides, partitions, () => this.#checkOpen());
+      metrics.compared(report.equal.size);
+      for (const partition of report.equal.keys()) ended(partition, peerId, { isWhole: true });
+      return report;
+    } catch (thrown) {
+      log.debug('an exchange failed', { peer: peerId, error: toMendlogError(thrown).message });
+      return undefined;
+    }
+  }
+
+  /**
+   * Fetches long ranges first, then a session finds the rest. Reports progress as it goes, and returns whether the peers need
+   * another visit: this replica has gained records, or has more to give. Rejects as runSession().
+   */
+  async reconcile(
+    { partition, reason }: Job,
+    peerId: string,
+    moved: (more: Partial<JobProgress>) => void,
+  ): Promise<boolean> {
+    const { peers, store } = this.#options;
+    let fetched = 0;
+    if (this.#exchangers.has(peerId))
+      await streamRanges({ store, peer: peers.connectionTo(peerId) }, partition, (records, bytes) => {
+        fetched += records;
+        moved({ recordsCompared: records, recordsRepaired: records, bytesReceived: bytes });
+        this.#checkOpen();
+      }).catch((thrown: unknown) => {
+        if (!needsListing(thrown)) throw thrown;
+      });
+    const { missingHere, missingThere, ...report } = await this.session(partition, peerId, {
+      isBrief: reason === 'divergence',
+    });
+    moved({ ...report, recordsRepaired: missingHere + missingThere });
+    return fetched + missingHere > 0 || (missingThere > 0 && !report.isWhole);
+  }
+
+  /**
+   * Partitions of which the roots differ, of those that this node leads: all roots of the peer come in one message, or a few. What
+   * a new store is about to bring itself would only be sent twice.
+   */
+  async differingFrom(peerId: string): Promise<string[]> {
+    const { brings, leads, metrics, peers, placement, store } = this.#options;
+    const theirs = new Map<string, ReplicaSummary>();
+    for await (const [partition, side] of summariesOf(peers, peerId)) theirs.set(partition, side);
+    const names = new Set([...theirs.keys(), ...store.partitions().map(({ partition }) => partition)]);
+    const shared = [...names].filter(
+      (partition) => leads(partition) && placement.replicaSet(partition).includes(peerId),
+    );
+    metrics.compared(shared.length);
+    const differing = shared.filter(
+      (partition) =>
+        !summariesAreEqual(replicaSummary(store, partition), theirs.get(partition) ?? EMPTY_REPLICA) &&
+        !brings(partition, peerId),
+    );
+    if (!this.#exchangers.has(peerId)) return differing;
+    const { sides } = peers.connectionTo(peerId).call.peer;
+    const left: string[] = [];
+    for (let at = 0; at < differing.length; at += LIMITS.batchGroupsMax) {
+      const partitions = differing.slice(at, at + LIMITS.batchGroupsMax);
+      const brought = new Set((await sides.query({ partitions, from: peers.self })).brought);
+      left.push(...partitions.filter((partition) => !brought.has(partition)));
+    }
+    return left;
+  }
+
+  /** Fetches what a session cannot. If the replicas still differ, the peer is asked to do the same. */
+  async #copy(partition: string, peerId: string): Promise<SessionReport> {
+    const { store, peers, corruptRecords } = this.#options;
+    const peer = peers.connectionTo(peerId);
+    const there = await peer.call.peer.root.query({ partition });
+    const checkOpen = () => this.#checkOpen();
+    const missingHere = await copyByListing({
+      store,
+      partition,
+      peer,
+      purgedTo: there.purgedTo,
+      corruptRecords,
+      checkOpen,
+    });
+    const here = replicaSummary(store, partition);
+    const equal = summariesAreEqual(here, there);
+    // Only the leader asks, or two replicas could pass the job back and forth.
+    if (!equal && this.#options.leads(partition))
+      await peer.call.peer.repair.mutate({ partition, reason: 'divergence' });
+    return {
+      equal,
+      isWhole: here.purgedTo === there.purgedTo,
+      rounds: 1,
+      missingHere,
+      missingThere: 0,
+      recordsCompared: rowCount(there.root),
+      differences: [],
+      bytesSent: 0,
+      bytesReceived: 0,
+    };
+  }
+
+  /** Throws CLOSED: a node that ends waits for what runs. */
+  #checkOpen(): void {
+    if (this.#isClosed()) throw new MendlogError('CLOSED', 'the node is closing');
+  }
+}
+
+/** A session fails on a corrupt record, and on counters so sparse that their digest rows do not fit a message. */
+function needsListing(thrown: unknown): boolean {
+  const { code } = toMendlogError(thrown);
+  return code === 'NOT_FOUND' || code === 'TOO_LARGE';
+}

@@ -1,0 +1,156 @@
+/** Replaces corrupt records with intact copies from other replicas, and keeps track of those that have none. */
+
+import {
+  formatVersion,
+  frameVersion,
+  MendlogError,
+  packItems,
+  type RecordSource,
+  type Store,
+  type StoreIntegrity,
+  type Version,
+} from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import { PeriodicTask } from '../../common/periodic-task.js';
+import type { PeerConnection, Peers } from '../membership/peer-liveness.js';
+import type { Placement } from '../membership/placement.js';
+import type { LostRecords } from '../protocol/node-status.js';
+import { framePages } from './frame-pages.js';
+
+interface CorruptRecordsOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly integrity: StoreIntegrity;
+  readonly peers: Peers;
+  readonly placement: Pick<Placement, 'replicaSet'>;
+  readonly log: Log;
+}
+
+const PASS_MS = 500;
+/** An intact copy may turn up later, with a restored backup. */
+const RETRY_MS = 10_000;
+const NAMED_MAX = 10;
+
+export class CorruptRecords {
+  readonly #options: CorruptRecordsOptions;
+  readonly #passes: PeriodicTask;
+  /** The last failed repair of each record that the store lists as corrupt. */
+  #failed = new Map<string, { readonly atMs: number; readonly isLost: boolean }>();
+  #peerReturnedMs = 0;
+  #repairing: Promise<void> | undefined;
+
+  constructor(options: CorruptRecordsOptions) {
+    this.#options = options;
+    this.#passes = new PeriodicTask(options.runtime, PASS_MS, () => this.repair());
+    options.peers.onAlive(() => {
+      this.#peerReturnedMs = options.runtime.now();
+    });
+  }
+
+  /** The records of which no replica has an intact copy; undefined if there are none. */
+  get lost(): LostRecords | undefined {
+    const lost = this.#options.integrity
+      .damaged()
+      .flatMap(({ partition, versions }) =>
+        versions
+          .filter((version) => this.#failed.get(nameOf(partition, version))?.isLost)
+          .map((version) => ({ partitionId: partition, version: formatVersion(version) })),
+      );
+    return lost.length === 0 ? undefined : { count: lost.length, first: lost.slice(0, NAMED_MAX) };
+  }
+
+  /** Tries to repair the records that are known to be corrupt. Never rejects. */
+  repair(): Promise<void> {
+    this.#repairing ??= this.#repairAll().finally(() => {
+      this.#repairing = undefined;
+    });
+    return this.#repairing;
+  }
+
+  /** Stores records that a peer holds and cannot read: from another replica, or else as placeholders. */
+  async salvage(
+    { partition, peer, purgedTo }: { partition: string; peer: PeerConnection; purgedTo: number },
+    versions: readonly Version[],
+  ): Promise<void> {
+    const { left, unreached } = await this.#fetchIntact(partition, versions, { purgedTo });
+    if (left.length === 0) return;
+    if (unreached.length > 0)
+      throw new MendlogError(
+        'UNAVAILABLE',
+        `${left.length} corrupt records of ${partition} may have an intact copy on ${unreached.join(', ')}`,
+      );
+    const { placeholders } = await peer.call.peer.placeholders.query({ partition, versions: left });
+    await this.#options.integrity.applyPlaceholders(partition, placeholders, { purgedTo });
+    await this.repair();
+  }
+
+  async close(): Promise<void> {
+    await this.#passes.close();
+    await this.#repairing;
+  }
+
+  async #repairAll(): Promise<void> {
+    const { integrity, log } = this.#options;
+    const damaged = integrity.damaged();
+    const names = new Set(
+      damaged.flatMap(({ partition, versions }) => versions.map((version) => nameOf(partition, version))),
+    );
+    this.#failed = new Map([...this.#failed].filter(([name]) => names.has(name)));
+    const lostBefore = this.lost?.count ?? 0;
+    for (const { partition, versions } of damaged) {
+      const atMs = this.#options.runtime.now();
+      const dueMs = Math.max(atMs - RETRY_MS, this.#peerReturnedMs);
+      const due = versions.filter(
+        (version) => (this.#failed.get(nameOf(partition, version))?.atMs ?? dueMs) <= dueMs,
+      );
+      if (due.length === 0 || this.#passes.isClosed) continue;
+      const { left, unreached } = await this.#fetchIntact(partition, due, 'repair');
+      if (left.length < due.length)
+        log.warn('corrupt records were replaced from another replica', {
+          partition,
+          records: due.length - left.length,
+        });
+      let newlyLost = 0;
+      for (const version of left) {
+        const wasLost = this.#failed.get(nameOf(partition, version))?.isLost === true;
+        if (!wasLost && unreached.length === 0) newlyLost++;
+        this.#failed.set(nameOf(partition, version), { atMs, isLost: wasLost || unreached.length === 0 });
+      }
+      if (newlyLost > 0)
+        log.warn('corrupt records have no intact copy on any replica', { partition, records: newlyLost });
+    }
+    if ((this.lost?.count ?? 0) > lostBefore)
+      await integrity
+        .rememberDamaged()
+        .catch((error: unknown) => log.debug('lost records could not be noted', { error }));
+  }
+
+  async #fetchIntact(
+    partition: string,
+    versions: readonly Version[],
+    source: RecordSource,
+  ): Promise<{ left: Version[]; unreached: string[] }> {
+    const { store, peers, placement } = this.#options;
+    const left = new Map(versions.map((version) => [formatVersion(version), version]));
+    const unreached: string[] = [];
+    for (const nodeId of placement.replicaSet(partition)) {
+      if (nodeId === peers.self) continue;
+      try {
+        for await (const { frames } of framePages(peers.connectionTo(nodeId), partition, [
+          ...left.values(),
+        ])) {
+          await store.apply([packItems(partition, frames)], [], source);
+          for (const frame of frames) left.delete(formatVersion(frameVersion(frame)));
+        }
+      } catch {
+        unreached.push(nodeId);
+      }
+    }
+    return { left: [...left.values()], unreached };
+  }
+}
+
+function nameOf(partition: string, version: Version): string {
+  return `${partition} ${formatVersion(version)}`;
+}

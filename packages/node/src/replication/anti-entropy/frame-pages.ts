@@ -1,0 +1,26 @@
+/** Reads records from a peer by version, in as many responses as they need. */
+import {
+  decodePacked,
+  type FramesResponse,
+  itemsOf,
+  LIMITS,
+  MendlogError,
+  type Version,
+} from '@mendlog/core';
+import type { PeerConnection } from '../membership/peer-liveness.js';
+
+/** `unread` are those that the peer holds and cannot read. */
+export async function* framePages(
+  peer: PeerConnection,
+  partition: string,
+  versions: readonly Version[],
+): AsyncGenerator<Pick<FramesResponse, 'frames' | 'unread'>> {
+  for (let at = 0; at < versions.length; ) {
+    const asked = versions.slice(at, at + LIMITS.fillPageRecords);
+    const { packed, unread, reached } = await peer.call.peer.frames.query({ partition, versions: asked });
+    if (!(reached >= 1))
+      throw new MendlogError('MALFORMED', 'a response covers none of the requested records');
+    yield { frames: decodePacked(packed).flatMap((group) => [...itemsOf(group)]), unread };
+    at += reached;
+  }
+}

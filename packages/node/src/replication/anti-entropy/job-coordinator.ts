@@ -1,0 +1,489 @@
+/**
+ * The anti-entropy coordinator of a node: keeps jobs, runs them, and answers for them.
+ *
+ *   waiting jobs --many at once--> compared together (batch-comparison.ts) --equal now--> done
+ *                                                                          \--> a session each
+ *
+ * A job compares one partition between this node and each live peer that holds it. Peers are visited
+ * again while a visit changed anything, so that what one peer lacked and another held reaches all. A
+ * peer that is down keeps nobody from the others: the job then waits for it alone, or fails, where it
+ * was asked for by hand. Jobs are stored before they run and survive a restart.
+ */
+
+import {
+  isJobDue,
+  type Job,
+  JobList,
+  type JobProgress,
+  type JobReason,
+  type JobStatus,
+  jobAfterRestart,
+  jobCancelled,
+  jobCompleted,
+  jobFailed,
+  jobLeft,
+  jobMoved,
+  jobStarted,
+  MendlogError,
+  newJob,
+  toMendlogError,
+} from '@mendlog/core';
+import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import { compareTogether, VISITS_MAX } from './batch-comparison.js';
+import { Comparisons, type ComparisonsOptions } from './comparisons.js';
+import type { JobOptions } from './job-options.js';
+import { RepairScheduler } from './repair-scheduler.js';
+
+export interface AntiEntropyOptions extends Omit<ComparisonsOptions, 'leads'> {
+  /** This node has more to do than it can: jobs wait. */
+  readonly isBusy: () => boolean;
+  /** Between two scheduled comparisons of all partitions; 0 for never. */
+  readonly intervalMs: number;
+  /** Whether the divergence detector keeps up with a peer: the schedule leaves it out. */
+  readonly isVerified: (nodeId: string) => boolean;
+  /** Whether there is such a partition anywhere. */
+  readonly isKnown: (partition: string) => Promise<boolean>;
+}
+
+/** What each of two nodes lacks of a partition that the other holds. */
+export interface MissingRecords {
+  readonly partition: string;
+  readonly node: string;
+  readonly peer: string;
+  readonly missingOnNode: number;
+  readonly missingOnPeer: number;
+}
+
+const FINISHED_JOBS_KEPT_MAX = 1000;
+/** So many more may be there until some are forgotten: to find the oldest takes a look at all. */
+const FINISHED_JOBS_SPARE = 100;
+const UNRECORDED_PAUSE_MS = 5000;
+const PENDING_JOBS_MAX = 10_000;
+/** Sessions for divergences move little and mostly wait for round trips, so they run beside the other jobs. */
+const DIVERGENCES_MAX = 128;
+const TICK_MS = 500;
+
+const NO_PROGRESS: JobProgress = { recordsCompared: 0, recordsRepaired: 0, bytesSent: 0, bytesReceived: 0 };
+
+type Writable<T> = { -readonly [Key in keyof T]: T[Key] };
+
+export class AntiEntropy {
+  readonly #runtime: Runtime;
+  readonly #options: AntiEntropyOptions;
+  readonly #jobs = new JobList();
+  readonly #turns: RepairScheduler;
+  readonly #comparisons: Comparisons;
+  readonly #timer: Timer;
+  readonly #schedule: Timer | undefined;
+  #paused = false;
+  #running: Promise<void> | undefined;
+  readonly #divergences = new Set<Promise<void>>();
+  #closed = false;
+
+  constructor(options: AntiEntropyOptions) {
+    this.#options = options;
+    this.#runtime = options.runtime;
+    this.#turns = new RepairScheduler(this.#jobs, (nodeId) => options.peers.isAlive(nodeId));
+    for (const job of options.store.jobs()) this.#jobs.put(jobAfterRestart(job));
+    this.#comparisons = new Comparisons(
+      { ...options, leads: (partition) => this.leads(partition) },
+      () => this.#closed,
+    );
+    this.#timer = this.#runtime.setInterval(() => {
+      // A pause of a job may be over, or a node back.
+      this.#turns.changed();
+      this.#pump();
+    }, TICK_MS);
+    if (options.intervalMs > 0)
+      this.#schedule = this.#runtime.setInterval(
+        () => void this.compareAll(options.isVerified),
+        options.intervalMs,
+      );
+  }
+
+  get isPaused(): boolean {
+    return this.#paused;
+  }
+
+  setPaused(paused: boolean): void {
+    this.#paused = paused;
+    this.#pump();
+  }
+
+  /** Takes a waiting job back. Throws NOT_FOUND, and JOB_NOT_WAITING. */
+  async cancel(jobId: string): Promise<void> {
+    const job = this.#jobs.get(jobId);
+    if (job === undefined) throw new MendlogError('NOT_FOUND', `there is no job ${jobId}`);
+    if (job.status !== 'PENDING')
+      throw new MendlogError(
+        'JOB_NOT_WAITING',
+        `job ${jobId} is ${job.status}: only a waiting job can be cancelled`,
+      );
+    this.#turns.cancelled(jobId);
+    await this.#save(jobCancelled(job, this.#runtime.wallMs()));
+  }
+
+  countByStatus(): Record<JobStatus, number> {
+    return { ...this.#jobs.counts };
+  }
+
+  /** How long the longest waiting job has waited; 0 where none waits. */
+  oldestPendingMs(): number {
+    const nowMs = this.#runtime.wallMs();
+    let oldestAtMs = nowMs;
+    for (const { status, createdAtMs } of this.#jobs.all())
+      if (status === 'PENDING') oldestAtMs = Math.min(oldestAtMs, createdAtMs);
+    return nowMs - oldestAtMs;
+  }
+
+  /** Queues jobs without waiting for them; `fields` are logged with a failure. */
+  repairSoon(
+    partitions: readonly string[],
+    reason: JobReason,
+    fields: Readonly<Record<string, unknown>> = {},
+  ): void {
+    for (const partition of new Set(partitions))
+      this.queueAtLeader(partition, reason).catch((error: unknown) => {
+        this.#options.log.warn('a partition could not be marked for repair', {
+          partition,
+          reason,
+          ...fields,
+          error,
+        });
+      });
+  }
+
+  /** Queues a job at the node that leads the partition, and returns the job's id. */
+  async queueAtLeader(partition: string, reason: JobReason, options: JobOptions = {}): Promise<string> {
+    const { peers, placement } = this.#options;
+    const leader = peers.firstAlive(placement.replicaSet(partition));
+    if (leader === undefined || leader === peers.self) return await this.queue(partition, reason, options);
+    // The leader queues it whatever it thinks who leads: two views must not pass a job to and fro.
+    const { repair } = peers.connectionTo(leader).call.peer;
+    return (await repair.mutate({ partition, reason, ...options })).jobId;
+  }
+
+  /**
+   * Queues a job for each partition of which this node is the first live primary, or for the one that
+   * is asked for, at the node that leads it.
+   */
+  async trigger(asked: string | undefined, { nodes, priority }: JobOptions): Promise<string[]> {
+    const { peers } = this.#options;
+    const unknown = nodes?.find((nodeId) => !peers.nodeIds.includes(nodeId));
+    if (unknown !== undefined) throw new MendlogError('NOT_FOUND', `there is no node ${unknown}`);
+    if (asked !== undefined) {
+      const records = this.#options.store.summary(asked)?.records ?? 0;
+      if (records === 0 && !(await this.#options.isKnown(asked)))
+        throw new MendlogError('NOT_FOUND', `there is no partition ${asked}`);
+      return [await this.queueAtLeader(asked, 'manual', { nodes, priority })];
+    }
+    const concerned = this.#ownPartitions().filter(
+      (partition) =>
+        nodes === undefined || this.#othersOf(partition).some((nodeId) => nodes.includes(nodeId)),
+    );
+    // Together, so that one flush keeps many.
+    return await Promise.all(
+      concerned.map((partition) => this.queue(partition, 'manual', { nodes, priority })),
+    );
+  }
+
+  /** A partition that already waits with the same reason is not queued twice. */
+  async queue(partition: string, reason: JobReason, options: JobOptions = {}): Promise<string> {
+    const self = this.#options.peers.self;
+    const chosen = this.#othersOf(partition).filter((nodeId) => options.nodes?.includes(nodeId) ?? true);
+    if (chosen.length === 0 && options.nodes !== undefined) {
+      throw new MendlogError(
+        'BAD_REQUEST',
+        `${options.nodes.join(', ')}: name a replica of ${partition} beside ${self}, which compares them`,
+      );
+    }
+    const open = this.#jobs.openOf(partition).filter((job) => job.reason === reason);
+    // A new store asks again and again until it has everything.
+    const running = open.find(({ status }) => status === 'RUNNING');
+    if (running !== undefined && reason === 'new-store') return running.id;
+    const alike = open.filter(({ status }) => status === 'PENDING');
+    // One that waits already does as well, unless it would do less, or later.
+    const same = alike.find(
+      ({ left, priority }) =>
+        priority >= (options.priority ?? 0) && chosen.every((nodeId) => left.includes(nodeId)),
+    );
+    if (same !== undefined) return same.id;
+    // What nobody asked for by its id is one job a partition and reason: it may wait for a dead node for
+    // days, and is to compare with the others again meanwhile.
+    const [narrower] = alike;
+    if (narrower !== undefined && reason !== 'manual') {
+      const left = [...new Set([...narrower.left, ...chosen])];
+      this.#turns.changed();
+      await this.#save({ ...narrower, left, priority: Math.max(narrower.priority, options.priority ?? 0) });
+      this.#pump();
+      return narrower.id;
+    }
+    if (this.#jobs.counts.PENDING >= PENDING_JOBS_MAX)
+      throw new MendlogError('OVERLOADED', 'too many anti-entropy jobs are waiting');
+    const nodes = [self, ...chosen];
+    const job = newJob(
+      { id: this.#runtime.randomUUID(), partition, nodes, reason, priority: options.priority },
+      this.#runtime.wallMs(),
+    );
+    this.#turns.changed();
+    await this.#save(job);
+    this.#pump();
+    return job.id;
+  }
+
+  /** Replicas were seen to differ: a job, unless there is one that will compare all that are alive. */
+  async diverged(partition: string): Promise<void> {
+    const alive = this.#othersOf(partition).filter((nodeId) => this.#options.peers.isAlive(nodeId));
+    const isCovered = this.#jobs
+      .openOf(partition)
+      .some(({ left }) => alive.every((nodeId) => left.includes(nodeId)));
+    if (!isCovered) await this.queueAtLeader(partition, 'divergence');
+  }
+
+  /** All jobs, newest first, and what keeps those that wait. */
+  list(): { readonly job: Job; readonly waitingFor: string | null }[] {
+    return this.#newestFirst().map((job) => ({ job, waitingFor: this.#waitingFor(job) }));
+  }
+
+  /** What sessions between this node and each live peer would move, without moving it. */
+  async preview(partition: string | undefined): Promise<MissingRecords[]> {
+    const { peers, placement, store } = this.#options;
+    const partitions =
+      partition === undefined ? store.partitions().map((summary) => summary.partition) : [partition];
+    const pairs: MissingRecords[] = [];
+    for (const name of partitions) {
+      // A watermark is kept of partitions that are not placed here.
+      if (!placement.replicaSet(name).includes(peers.self)) continue;
+      for (const peerId of this.#othersOf(name)) {
+        if (!peers.isAlive(peerId)) continue;
+        const report = await this.#comparisons.session(name, peerId, { preview: true });
+        pairs.push({
+          partition: name,
+          node: peers.self,
+          peer: peerId,
+          missingOnNode: report.missingHere,
+          missingOnPeer: report.missingThere,
+        });
+      }
+    }
+    return pairs;
+  }
+
+  /** One session now, beside the jobs. Rejects as runSession(), and with OVERLOADED while sessions are paused. */
+  async compareNow(partition: string, peerId: string): Promise<boolean> {
+    if (this.#paused) throw new MendlogError('OVERLOADED', 'anti-entropy is paused');
+    const { recordsCompared: _, ...report } = await this.#comparisons.session(partition, peerId);
+    this.#options.metrics.repaired(report.missingHere + report.missingThere, {
+      sent: report.bytesSent,
+      received: report.bytesReceived,
+    });
+    return report.isWhole;
+  }
+
+  async close(): Promise<void> {
+    this.#closed = true;
+    this.#runtime.clearInterval(this.#timer);
+    this.#runtime.clearInterval(this.#schedule);
+    await Promise.all([this.#running, ...this.#divergences]);
+  }
+
+  /** The first live primary runs a partition's jobs. */
+  leads(partition: string): boolean {
+    const { peers, placement } = this.#options;
+    return peers.firstAlive(placement.replicaSet(partition)) === peers.self;
+  }
+
+  /** The replicas that this node compares a partition with. */
+  #othersOf(partition: string): string[] {
+    const { peers, placement } = this.#options;
+    return placement.replicaSet(partition).filter((nodeId) => nodeId !== peers.self);
+  }
+
+  #ownPartitions(): string[] {
+    return this.#options.store
+      .partitions()
+      .map((summary) => summary.partition)
+      .filter((partition) => this.leads(partition));
+  }
+
+  #pump(): void {
+    if (this.#closed || this.#paused || this.#running !== undefined || this.#options.isBusy()) return;
+    const { jobs, isAlone } = this.#turns.take(this.#runtime.wallMs());
+    const [first] = jobs;
+    if (first === undefined) return;
+    const running: Promise<void> = (isAlone ? this.#run(first) : this.#runTogether(jobs))
+      .catch((error: unknown) => {
+        this.#options.log.warn('anti-entropy jobs could not be recorded', { jobs: jobs.length, error });
+        // A full disk, most likely: it is tried again, but not at once.
+        const notBeforeMs = this.#runtime.wallMs() + UNRECORDED_PAUSE_MS;
+        for (const { id } of jobs) {
+          const job = this.#jobs.get(id);
+          if (job?.status === 'PENDING' || job?.status === 'RUNNING')
+            this.#jobs.put({ ...job, status: 'PENDING', notBeforeMs });
+        }
+      })
+      .finally(() => {
+        if (!this.#divergences.delete(running)) this.#running = undefined;
+        this.#pump();
+      });
+    if (isAlone && first.reason === 'divergence' && this.#divergences.size < DIVERGENCES_MAX) {
+      this.#divergences.add(running);
+      this.#pump();
+    } else this.#running = running;
+  }
+
+  /** That they run is not stored: where the node stops meanwhile they begin anew, and have done no harm. */
+  async #runTogether(waiting: readonly Job[]): Promise<void> {
+    const { metrics, peers } = this.#options;
+    const startedMs = this.#runtime.now();
+    const jobs = waiting.map((job) => jobStarted(job, this.#runtime.wallMs()));
+    for (const job of jobs) this.#jobs.put(job);
+    const nodes = new Set(jobs.flatMap(({ left }) => left).filter((nodeId) => peers.isAlive(nodeId)));
+    const compared = await compareTogether(jobs, {
+      nodes,
+      exchange: (nodeId, partitions) => this.#comparisons.exchange(nodeId, partitions),
+    });
+    const ended: Job[] = [];
+    const sum = { recordsRepaired: 0, sent: 0, received: 0 };
+    for (const job of jobs) {
+      const { progress, isLeft = true } = compared.get(job.partition) ?? { progress: NO_PROGRESS };
+      sum.recordsRepaired += progress.recordsRepaired;
+      sum.sent += progress.bytesSent;
+      sum.received += progress.bytesReceived;
+      const dead = job.left.filter((nodeId) => !nodes.has(nodeId));
+      if (isLeft || (dead.length > 0 && job.reason === 'manual')) {
+        this.#turns.leaveAlone(job.id);
+        this.#jobs.put(jobLeft(job, progress, job.left));
+      } else if (dead.length > 0) ended.push(jobLeft(job, progress, dead));
+      else {
+        ended.push(jobCompleted(job, progress, this.#runtime.wallMs()));
+        metrics.jobEnded('completed', (this.#runtime.now() - startedMs) / 1000);
+      }
+    }
+    metrics.repaired(sum.recordsRepaired, sum);
+    await Promise.all(ended.map((job) => this.#save(job)));
+    await this.#forgetOldest();
+  }
+
+  async #run(waiting: Job): Promise<void> {
+    const job = jobStarted(waiting, this.#runtime.wallMs());
+    const startedMs = this.#runtime.now();
+    const progress = { recordsCompared: 0, recordsRepaired: 0, bytesSent: 0, bytesReceived: 0 };
+    const { log, metrics } = this.#options;
+    await this.#save(job);
+    try {
+      const dead = await this.#reconcile(job, progress);
+      if (dead.length > 0 && job.reason === 'manual')
+        throw new MendlogError('UNREACHABLE', `${dead.join(', ')} cannot be reached`);
+      const ended =
+        dead.length > 0 ? jobLeft(job, progress, dead) : jobCompleted(job, progress, this.#runtime.wallMs());
+      await this.#save(ended);
+      if (dead.length === 0) metrics.jobEnded('completed', (this.#runtime.now() - startedMs) / 1000);
+    } catch (thrown) {
+      // It is stored as one that runs, and begins anew at the next start.
+      if (this.#closed) return;
+      const { message } = toMendlogError(thrown);
+      log.warn('an anti-entropy job failed', { job: job.id, partition: job.partition, error: message });
+      metrics.jobEnded('failed', (this.#runtime.now() - startedMs) / 1000);
+      const failure = { error: message, jitter: this.#runtime.random(), progress };
+      await this.#save(jobFailed(job, failure, this.#runtime.wallMs()));
+    }
+    await this.#forgetOldest();
+  }
+
+  /** Counts it in the job at once, so that whoever looks sees how far it is. */
+  #moved(job: Job, progress: Writable<JobProgress>, more: Partial<JobProgress>): void {
+    const { recordsCompared = 0, recordsRepaired = 0, bytesSent = 0, bytesReceived = 0 } = more;
+    progress.recordsCompared += recordsCompared;
+    progress.recordsRepaired += recordsRepaired;
+    progress.bytesSent += bytesSent;
+    progress.bytesReceived += bytesReceived;
+    this.#options.metrics.repaired(recordsRepaired, { sent: bytesSent, received: bytesReceived });
+    this.#jobs.put(jobMoved(job, progress));
+  }
+
+  /** Compares with those that are alive; what is done counts in `progress`, also where it ends early. Returns the dead. */
+  async #reconcile(job: Job, progress: Writable<JobProgress>): Promise<string[]> {
+    const { peers } = this.#options;
+    const dead = job.left.filter((nodeId) => !peers.isAlive(nodeId));
+    const alive = job.left.filter((nodeId) => !dead.includes(nodeId));
+    const failures = new Map<string, MendlogError>();
+    for (let visit = 0; visit < VISITS_MAX; visit++) {
+      let needsVisit = false;
+      for (const peerId of alive) {
+        if (failures.has(peerId)) continue;
+        try {
+          if (await this.#comparisons.reconcile(job, peerId, (more) => this.#moved(job, progress, more)))
+            needsVisit = true;
+        } catch (thrown) {
+          failures.set(peerId, toMendlogError(thrown));
+        }
+      }
+      if (!needsVisit) break;
+    }
+    // After the others, which it keeps from nothing.
+    for (const failure of failures.values()) throw failure;
+    return dead;
+  }
+
+  /** At hand first, so that whoever looks meanwhile decides by it; then flushed, or as it was before. */
+  async #save(job: Job): Promise<void> {
+    const before = this.#jobs.get(job.id);
+    this.#jobs.put(job);
+    try {
+      await this.#options.store.putJob(job);
+    } catch (error) {
+      if (before === undefined) this.#jobs.delete(job.id);
+      else this.#jobs.put(before);
+      throw error;
+    }
+  }
+
+  async #forgetOldest(): Promise<void> {
+    const { COMPLETED, FAILED, CANCELLED } = this.#jobs.counts;
+    if (COMPLETED + FAILED + CANCELLED < FINISHED_JOBS_KEPT_MAX + FINISHED_JOBS_SPARE) return;
+    const finished = this.#newestFirst().filter(({ finishedAtMs }) => finishedAtMs !== undefined);
+    const ids = finished.slice(FINISHED_JOBS_KEPT_MAX).map(({ id }) => id);
+    if (ids.length === 0) return;
+    await this.#options.store.deleteJobs(ids);
+    for (const id of ids) this.#jobs.delete(id);
+  }
+
+  /**
+   * The scheduled comparison: all roots of a live peer in one message (or a few), and a job for each partition
+   * that this node leads and whose roots differ. Equal partitions cost nothing more. Never rejects.
+   */
+  async compareAll(isVerified: (nodeId: string) => boolean = () => false): Promise<void> {
+    const { log, peers } = this.#options;
+    if (this.#paused) return;
+    for (const peerId of peers.nodeIds) {
+      if (peerId === peers.self || !peers.isAlive(peerId)) continue;
+      if (isVerified(peerId)) {
+        this.#options.metrics.compared(1);
+        continue;
+      }
+      try {
+        const differing = await this.#comparisons.differingFrom(peerId);
+        // Together, so that one flush keeps many.
+        await Promise.all(differing.map((partition) => this.queue(partition, 'scheduled')));
+      } catch (thrown) {
+        log.warn('a scheduled comparison failed', { peer: peerId, error: toMendlogError(thrown).message });
+      }
+    }
+  }
+
+  #newestFirst(): Job[] {
+    return [...this.#jobs.all()].sort((a, b) => b.createdAtMs - a.createdAtMs || (a.id < b.id ? 1 : -1));
+  }
+
+  #waitingFor(job: Job): string | null {
+    if (job.status !== 'PENDING') return null;
+    if (this.#paused) return 'resume: anti-entropy is paused';
+    const isAnyAlive = job.left.some((nodeId) => this.#options.peers.isAlive(nodeId));
+    if (!isAnyAlive && job.reason !== 'manual' && job.left.length > 0)
+      return `${job.left.join(', ')} to be alive`;
+    if (!isJobDue(job, this.#runtime.wallMs()))
+      return `the next attempt at ${new Date(job.notBeforeMs).toISOString()}`;
+    return this.#running === undefined ? 'its turn' : 'the job that is running';
+  }
+}

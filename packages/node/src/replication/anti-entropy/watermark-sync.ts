@@ -1,0 +1,72 @@
+/**
+ * Takes over the trim watermarks of a peer that has become alive: this node, or the peer, may have been
+ * away while a partition was trimmed. Until it knows, it would serve what is gone, and give out counters
+ * below the watermark to writes that ask for no quorum. So it would with early attempts of appends whose last one was
+ * trimmed: the peer tells of these too.
+ */
+
+import {
+  type ReplicaSummary,
+  rememberTheSame,
+  replicaSummary,
+  type Store,
+  toMendlogError,
+} from '@mendlog/core';
+import type { Log } from '../../common/log.js';
+import type { Peers } from '../membership/peer-liveness.js';
+import { adoptTrim } from './adopt-trim.js';
+
+const PAGE = 10_000;
+
+export class WatermarkSync {
+  readonly #store: Store;
+  readonly #peers: Peers;
+  readonly #log: Log;
+  readonly #inFlight = new Set<Promise<void>>();
+
+  constructor(parts: { store: Store; peers: Peers; log: Log }) {
+    this.#store = parts.store;
+    this.#peers = parts.peers;
+    this.#log = parts.log;
+    parts.peers.onAlive((peerId) => {
+      const run = this.#takeOver(peerId)
+        .catch((thrown: unknown) => {
+          const error = toMendlogError(thrown).message;
+          this.#log.warn('trim watermarks could not be taken over', { peer: peerId, error });
+        })
+        .finally(() => this.#inFlight.delete(run));
+      this.#inFlight.add(run);
+    });
+  }
+
+  /** Resolves when what is being taken over is flushed. */
+  async settled(): Promise<void> {
+    await Promise.all(this.#inFlight);
+  }
+
+  async #takeOver(peerId: string): Promise<void> {
+    for await (const [partition, there] of summariesOf(this.#peers, peerId)) {
+      const here = replicaSummary(this.#store, partition);
+      const isTold = (there.retried?.length ?? 0) > 0 && !rememberTheSame(here, there);
+      if (there.trimmedTo <= here.trimmedTo && !isTold) continue;
+      const { peer } = this.#peers.connectionTo(peerId).call;
+      const retried = isTold ? (await peer.retriedAppends.query({ partition })).packed : undefined;
+      await adoptTrim(this.#store, { partition, counter: there.trimmedTo, retried });
+    }
+  }
+}
+
+/** What a live peer holds of each partition: root and watermark, fetched page by page. */
+export async function* summariesOf(
+  peers: Peers,
+  peerId: string,
+): AsyncGenerator<[partition: string, side: ReplicaSummary], void, undefined> {
+  for (let after = ''; ; ) {
+    const { roots } = await peers.connectionTo(peerId).call.peer.roots.query({ after, limit: PAGE });
+    for (const { partition, ...side } of roots) yield [partition, side];
+    const last = roots.at(-1)?.partition;
+    // Names ascend, so that the pages of a peer that repeats itself end as well.
+    if (last === undefined || last <= after || roots.length < PAGE) return;
+    after = last;
+  }
+}

@@ -1,0 +1,114 @@
+/** The first stage of a replica: what it knows of its cluster, and whether it is in sync. Heartbeats drive all of it. */
+
+import { type Level, originFromBits, type WriteLevel } from '@mendlog/core';
+import { connectionKey } from '../../common/cluster-secret.js';
+import { Catalog } from '../catalog/catalog.js';
+import { CatalogSync } from '../catalog/catalog-sync.js';
+import { ForegroundLoad } from '../coordinator/foreground-load.js';
+import { PartitionSurvey } from '../coordinator/partition-survey.js';
+import { Clocks } from '../membership/clock-skew.js';
+import { LayoutRecorder } from '../membership/layout-changes.js';
+import { newestRecordMs } from '../membership/newest-record.js';
+import { Admission } from '../membership/peer-admission.js';
+import { type PeerCalls, Peers } from '../membership/peer-liveness.js';
+import { Placement } from '../membership/placement.js';
+import { HistoryChecks } from '../recovery/history-checks.js';
+import { ReplicaRecovery } from '../recovery/replica-recovery.js';
+import { TokenStore } from '../tokens/token-store.js';
+import type { ReplicationContext } from './config.js';
+
+export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
+  /** Random for each start: the origin of the versions that this process assigns. */
+  readonly incarnation: string;
+  readonly peers: Peers<Calls>;
+  readonly admission: Admission;
+  readonly placement: Placement;
+  readonly catalog: Catalog;
+  readonly catalogSync: CatalogSync;
+  readonly clocks: Clocks;
+  readonly tokens: TokenStore;
+  readonly historyChecks: HistoryChecks | undefined;
+  readonly recovery: ReplicaRecovery;
+  readonly layoutRecorder: LayoutRecorder;
+  readonly survey: PartitionSurvey;
+  readonly load: ForegroundLoad;
+  /** The level of a request: its own, else its partition's, else the node's default. */
+  readonly levelOf: <Requested extends WriteLevel>(
+    partition: string,
+    level: Requested | undefined,
+  ) => Requested | Level;
+}
+
+export function startClusterParts<Calls extends PeerCalls>(context: ReplicationContext): ClusterParts<Calls> {
+  const { runtime, self, layout, store, notes, lineage } = context;
+  // These reads can throw, so they come before anything is started.
+  const sureMs = notes.sureMs() ?? newestRecordMs(store);
+  const storedTokens = notes.tokens?.() ?? [];
+
+  const incarnation = originFromBits(runtime.randomBytes(8).readBigUInt64BE());
+  const load = new ForegroundLoad();
+  const isInSync = (): boolean => recovery.greeting.votes;
+  const placement = new Placement(
+    layout.nodes,
+    layout.replicationFactor,
+    (partition) => catalog.optionsOf(partition).replicationFactor,
+  );
+  const catalog: Catalog = new Catalog({ ...context, placement, isInSync });
+  const peers: Peers<Calls> = new Peers({
+    ...context,
+    ...connectionKey(context.kernel, context.secret),
+    greeting: (nodeId) => ({
+      node: self,
+      process: incarnation,
+      at: context.address,
+      layout,
+      ...recovery.greeting,
+      ...historyChecks?.fieldsFor(nodeId),
+    }),
+    admit: (heartbeat) => historyChecks?.onResponse(heartbeat),
+  });
+  const shared = { ...context, peers, placement, catalog, incarnation, isInSync };
+  const historyChecks: HistoryChecks | undefined =
+    lineage &&
+    new HistoryChecks({
+      ...shared,
+      lineage,
+      isUnused: () => catalog.size === 0 && load.isIdle(),
+      onRenewed: () => recovery.restart(),
+    });
+  const admission = new Admission({ ...shared, process: incarnation });
+  const clocks = new Clocks({ ...shared, sureMs, keep: (timeMs) => notes.putSureMs(timeMs) });
+  const catalogSync = new CatalogSync(shared);
+  const tokens = new TokenStore({
+    ...shared,
+    nowMs: () => clocks.stampMs(),
+    kept: { tokens: storedTokens, keep: (all) => notes.putTokens?.(all) },
+  });
+  const recovery: ReplicaRecovery = new ReplicaRecovery({
+    ...shared,
+    fetchCatalog: (nodeId) => catalogSync.fetch(nodeId),
+    inheritCatalog: (nodeId) => catalogSync.inherit(nodeId),
+    cluster: historyChecks?.cluster,
+    isPlacedHere: (partition, counted) => catalog.isPlacedHere(partition, counted),
+  });
+  const layoutRecorder = new LayoutRecorder(shared);
+  const levelOf: ClusterParts['levelOf'] = (partition, level) =>
+    level ?? catalog.optionsOf(partition).consistency ?? context.consistency;
+  const survey = new PartitionSurvey({ ...shared, recovery, levelOf });
+  return {
+    incarnation,
+    peers,
+    admission,
+    placement,
+    catalog,
+    catalogSync,
+    clocks,
+    tokens,
+    historyChecks,
+    recovery,
+    layoutRecorder,
+    survey,
+    load,
+    levelOf,
+  };
+}

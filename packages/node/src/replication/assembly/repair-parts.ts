@@ -1,0 +1,123 @@
+/** The second stage of a replica: everything that finds and repairs differences in the background. */
+
+import type { FingerprintSource, StoreIntegrity } from '@mendlog/core';
+import { ChangedPartitions } from '../anti-entropy/changed-partitions.js';
+import { CorruptRecords } from '../anti-entropy/corruption-repair.js';
+import { DivergenceDetector } from '../anti-entropy/divergence-detector.js';
+import { AntiEntropy } from '../anti-entropy/job-coordinator.js';
+import { PurgeAdoption } from '../anti-entropy/purge-adoption.js';
+import { SummaryFingerprints } from '../anti-entropy/summary-fingerprints.js';
+import { TombstonePurger } from '../anti-entropy/tombstone-purger.js';
+import { WatermarkSync } from '../anti-entropy/watermark-sync.js';
+import { HintedHandoff } from '../hints/hinted-handoff.js';
+import { createMerkleService, type MerkleService } from '../merkle/merkle-service.js';
+import { MerkleTrees } from '../merkle/merkle-trees.js';
+import { Scrubber } from '../scrub/scrubber.js';
+import type { ClusterParts } from './cluster-parts.js';
+import type { ReplicationContext } from './config.js';
+
+export interface RepairParts {
+  readonly integrity: StoreIntegrity;
+  /** Set if this node runs the divergence detector. */
+  readonly fingerprints: FingerprintSource | undefined;
+  readonly detector: DivergenceDetector | undefined;
+  readonly ledger: ChangedPartitions;
+  readonly watermarkSync: WatermarkSync;
+  readonly corruptRecords: CorruptRecords;
+  readonly purges: PurgeAdoption;
+  readonly antiEntropy: AntiEntropy;
+  readonly hints: HintedHandoff;
+  readonly scrubber: Scrubber;
+  readonly trees: MerkleTrees;
+  readonly merkle: MerkleService;
+  closeRepair(): Promise<void>;
+}
+
+const UNCHECKED: StoreIntegrity = {
+  checkSteps: () => [].values(),
+  damaged: () => [],
+  rememberDamaged: async () => {},
+  placeholders: () => [],
+  applyPlaceholders: async () => {},
+};
+
+export function startRepairParts(parts: ReplicationContext & ClusterParts): RepairParts {
+  const { store, peers, catalog, recovery, survey, clocks, lineage, metrics, reconciliationIntervalMs } =
+    parts;
+  const { integrity = UNCHECKED, changeTracking } = store;
+  const { isBusy } = parts.load;
+  const watermarkSync = new WatermarkSync(parts);
+  const ledger = new ChangedPartitions(store, changeTracking && (() => changeTracking.takeChanged()));
+  const corruptRecords = new CorruptRecords({ ...parts, integrity });
+  const purges = new PurgeAdoption({
+    ...parts,
+    corruptRecords,
+    recoveryOrigins: () => lineage?.recoveryOrigins ?? [],
+  });
+  const antiEntropy: AntiEntropy = new AntiEntropy({
+    ...parts,
+    isBusy,
+    purges,
+    corruptRecords,
+    intervalMs: reconciliationIntervalMs,
+    isVerified: (nodeId) => detector?.isVerified(nodeId) ?? false,
+    isKnown: async (partition) => catalog.exists(partition) || (await survey.isKnown(partition)),
+    sessionBegins: () => recovery.sessionBegins(),
+    brings: (partition, nodeId) => recovery.brings(partition, nodeId),
+  });
+  recovery.repairWith((partition, nodes) => antiEntropy.queue(partition, 'new-store', { nodes }));
+  const hints = new HintedHandoff({
+    ...parts,
+    isBusy,
+    policy: parts.hintPolicy,
+    give: (target, packed) => peers.connectionTo(target).call.peer.replay.mutate({ packed }),
+    nowMs: () => clocks.ownTrustedMs(),
+    onLost: (target, partitions) => antiEntropy.repairSoon(partitions, 'hint-lost', { target }),
+    onUnreadable: () => void antiEntropy.compareAll(),
+  });
+  const fingerprints =
+    reconciliationIntervalMs === 0
+      ? undefined
+      : changeTracking && (changeTracking.fingerprints ?? new SummaryFingerprints(store));
+  const detector =
+    fingerprints &&
+    new DivergenceDetector({
+      ...parts,
+      fingerprints,
+      ledger,
+      status: () => ({ votes: recovery.greeting.votes, hintsFor: hints.targets, hasFingerprints: true }),
+      isPaused: () => antiEntropy.isPaused,
+      repair: (partition) => antiEntropy.diverged(partition),
+    });
+  const purger = new TombstonePurger({
+    ...parts,
+    purges,
+    intervalMs: parts.purgeIntervalMs,
+    compare: async (partition, nodeId) => void (await antiEntropy.compareNow(partition, nodeId)),
+    ended: (outcome) => metrics.purgeEnded(outcome),
+  });
+  const scrubber = new Scrubber({ ...parts, ...parts.scrub, store: integrity });
+  const trees = new MerkleTrees({ ...parts, options: parts.merkleOptions });
+  const merkle = createMerkleService({ ...parts, trees, exists: (partition) => catalog.exists(partition) });
+  const closeRepair = async (): Promise<void> => {
+    scrubber.close();
+    if (fingerprints instanceof SummaryFingerprints) fingerprints.close();
+    await Promise.all([purger.close(), purges.close(), detector?.close()]);
+    await Promise.all([hints.close(), antiEntropy.close(), corruptRecords.close()]);
+  };
+  return {
+    integrity,
+    fingerprints,
+    detector,
+    ledger,
+    watermarkSync,
+    corruptRecords,
+    purges,
+    antiEntropy,
+    hints,
+    scrubber,
+    trees,
+    merkle,
+    closeRepair,
+  };
+}

@@ -1,0 +1,71 @@
+/** The third stage of a replica: it coordinates reads, writes and changes of partitions. */
+
+import { NO_VOTE } from '@mendlog/core';
+import { CatalogCleaner } from '../catalog/catalog-cleaner.js';
+import { CatalogProposer } from '../catalog/catalog-proposer.js';
+import { CatalogSettler } from '../catalog/catalog-settler.js';
+import { PartitionChanges } from '../catalog/partition-changes.js';
+import { RetentionWorker } from '../catalog/retention-worker.js';
+import { NodeCoordinator } from '../coordinator/node-coordinator.js';
+import { RangeCoordinator } from '../coordinator/range-coordinator.js';
+import type { RecordService } from '../protocol/record-service.js';
+import { nodeRecords } from '../replica/node-records.js';
+import type { ClusterParts } from './cluster-parts.js';
+import type { ReplicationContext } from './config.js';
+import type { RepairParts } from './repair-parts.js';
+
+export interface ServingParts {
+  readonly coordinator: NodeCoordinator;
+  readonly changes: PartitionChanges;
+  readonly records: RecordService;
+  closeCatalogTasks(): Promise<unknown>;
+}
+
+export function startServingParts(parts: ReplicationContext & ClusterParts & RepairParts): ServingParts {
+  const { store, catalog, clocks, recovery, historyChecks, antiEntropy, ledger, load, log } = parts;
+  const coordinator = new NodeCoordinator({
+    ...parts,
+    placedWrites: catalog.writes,
+    nowMs: () => clocks.stampMs(),
+    onAcknowledged: (nodeId, position) => historyChecks?.rollback.advance(nodeId, position),
+    mayDiffer: (partitions) => antiEntropy.repairSoon(partitions, 'divergence'),
+  });
+  load.follow(coordinator);
+  const ranges = new RangeCoordinator({ ...parts, isBusy: load.isBusy, keys: coordinator.keyReads });
+  const entries = new CatalogProposer(parts);
+  recovery.onStoreReplaced((nodeId) => {
+    for (const part of [entries, coordinator, ranges]) part.storeReplaced(nodeId);
+  });
+  catalog.onLearned(({ moved }) => {
+    ledger.touch(moved);
+    for (const partition of moved) {
+      coordinator.moved(partition);
+      // Records that only this node holds must reach the new replicas.
+      if ((store.summary(partition)?.records ?? 0) === 0) continue;
+      antiEntropy.queue(partition, 'divergence').catch((error: unknown) => {
+        log.warn('a partition could not be marked for repair', { partition, error });
+      });
+    }
+  });
+  const changes = new PartitionChanges({
+    ...parts,
+    entries,
+    reportHead: (partition) => coordinator.reportHeads([partition])[0] ?? NO_VOTE,
+  });
+  const tasks = [
+    new CatalogSettler({ ...parts, changes }),
+    new CatalogCleaner(parts),
+    new RetentionWorker({
+      ...parts,
+      changes,
+      intervalMs: parts.retentionIntervalMs,
+      compare: (partition, nodeId) => antiEntropy.compareNow(partition, nodeId),
+    }),
+  ];
+  return {
+    coordinator,
+    changes,
+    records: nodeRecords({ ...parts, coordinator, ranges }),
+    closeCatalogTasks: () => Promise.all(tasks.map((task) => task.close())),
+  };
+}

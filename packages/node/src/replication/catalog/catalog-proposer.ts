@@ -1,0 +1,226 @@
+/** Changes entries of the catalog by core's state machine: asks all nodes that can be reached for what a step needs. */
+
+import {
+  type CatalogAcceptance,
+  CatalogChange,
+  type CatalogEntry,
+  type CatalogPromise,
+  type ChangeOutcome,
+  type ChangeStep,
+  type EntryContent,
+  forgottenEntry,
+  listsToAccept,
+  MendlogError,
+  majorityOf,
+  settledEntry,
+  toMendlogError,
+} from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import type { Peers } from '../membership/peer-liveness.js';
+import type { Placement } from '../membership/placement.js';
+import type { CatalogChangeObserver, ReplicationObserver } from '../ports/observer.js';
+import type { CatalogRequest, CatalogResponse } from '../protocol/catalog-messages.js';
+import type { Catalog } from './catalog.js';
+
+export interface CatalogProposerOptions {
+  readonly runtime: Runtime;
+  readonly catalog: Catalog;
+  readonly peers: Peers;
+  readonly placement: Placement;
+  readonly incarnation: string;
+  readonly log: Log;
+  readonly observer?: ReplicationObserver | undefined;
+}
+
+/** What an entry becomes; undefined where it is to stay as it is. */
+export type Decide = (before: CatalogEntry | undefined) => Promise<EntryContent | undefined>;
+
+interface ChangeInFlight {
+  readonly partition: string;
+  readonly change: CatalogChange;
+  readonly decide: Decide;
+  readonly observer: CatalogChangeObserver | undefined;
+}
+
+/**
+ * Later nothing is decided any more: whoever asked for it may have given up, and written again what a drop would then take.
+ */
+const DECIDED_WITHIN_MS = 3000;
+
+export class CatalogProposer {
+  readonly #options: CatalogProposerOptions;
+  readonly #inFlight = new Set<CatalogChange>();
+
+  constructor(options: CatalogProposerOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Rejects with UNAVAILABLE, OVERLOADED or PARTITION_EXISTS, or as `decide` does, where nothing was changed; with
+   * WRITE_TIMEOUT where the outcome is unknown.
+   */
+  async change(partition: string, decide: Decide): Promise<void> {
+    const { catalog, incarnation, peers } = this.#options;
+    catalog.expectRoom(partition);
+    const change = new CatalogChange({
+      self: peers.self,
+      partition,
+      nodes: peers.nodeIds,
+      nextVersion: () => catalog.nextVersion(incarnation),
+      raise: (counter) => catalog.raise(counter),
+      listsFor: (entry) => this.#listsFor(entry),
+    });
+    const untilMs = this.#options.runtime.now() + DECIDED_WITHIN_MS;
+    this.#inFlight.add(change);
+    const observer = this.#options.observer?.catalogChange(partition);
+    let step: ChangeStep | undefined = change.start();
+    try {
+      while (step !== undefined && step.need !== 'nothing') {
+        if (step.need === 'content' && this.#options.runtime.now() > untilMs)
+          throw this.#failureOf(partition, 'contested');
+        observer?.step(step, catalog.entry(partition));
+        step = await this.#perform({ partition, change, decide, observer }, step);
+      }
+    } catch (thrown) {
+      throw change.isInDoubt ? this.#failureOf(partition, 'unknown', thrown) : thrown;
+    } finally {
+      this.#inFlight.delete(change);
+      if (step?.need === 'nothing') observer?.step(step, undefined);
+      else observer?.abandoned(change.isInDoubt);
+    }
+    if (step !== undefined && step.outcome !== 'changed') throw this.#failureOf(partition, step.outcome);
+  }
+
+  storeReplaced(nodeId: string): void {
+    for (const change of this.#inFlight) change.storeReplaced(nodeId);
+  }
+
+  /** Ends what is undecided about an entry: what a majority may have accepted comes into force, and nothing else. */
+  async settle(partition: string, isDisputed: boolean): Promise<void> {
+    const { catalog } = this.#options;
+    await this.change(partition, async (before) => {
+      if (!isDisputed && !catalog.undecided.includes(partition)) return undefined;
+      return settledEntry(before);
+    });
+  }
+
+  /** Of a dropped partition, where nothing was written since: it would be found by the options. */
+  async forgetOptions(partition: string): Promise<void> {
+    try {
+      await this.change(partition, async (before) => forgottenEntry(before));
+    } catch (thrown) {
+      const { code } = toMendlogError(thrown);
+      this.#options.log.info('a dropped partition keeps its replication factor', { partition, code });
+    }
+  }
+
+  /** Whether a majority of the nodes has no later entry of the partition than this node; what they have is known here then. */
+  async isCurrent(partition: string): Promise<boolean> {
+    const { catalog, peers } = this.#options;
+    const entry = catalog.entry(partition);
+    if (entry === undefined) return true;
+    const others = peers.nodeIds.filter((nodeId) => nodeId !== peers.self);
+    const told = await this.#ofLive(others, async (merge) => (await merge({ entries: [entry] })).entries);
+    await catalog.merge([...told.values()].flat());
+    const isMajority = told.size + 1 >= majorityOf(peers.nodeIds.length);
+    return isMajority && catalog.entry(partition)?.version.counter === entry.version.counter;
+  }
+
+  #listsFor(entry: CatalogEntry): readonly (readonly string[])[] {
+    const { catalog, placement } = this.#options;
+    const { partition, options } = entry;
+    const now = placement.replicaSet(partition);
+    const then = placement.replicaSetWith(partition, options.replicationFactor);
+    return listsToAccept(entry, catalog.entry(partition), { now, then });
+  }
+
+  async #perform(
+    { partition, change, decide, observer }: ChangeInFlight,
+    step: Exclude<ChangeStep, { need: 'nothing' }>,
+  ): Promise<ChangeStep | undefined> {
+    const { catalog, peers } = this.#options;
+    switch (step.need) {
+      case 'promises': {
+        const asked = { partition, version: step.version };
+        const promises = await this.#ofLive<CatalogPromise | 'older'>(
+          peers.nodeIds,
+          async (merge) => (await merge({ entries: [], promise: asked })).promise ?? 'older',
+        );
+        observer?.promised(promises.values());
+        return change.promised(promises);
+      }
+      case 'learning':
+        await catalog.merge(step.entries);
+        return change.learned();
+      case 'content': {
+        const content = await decide(catalog.entry(partition));
+        return content === undefined ? undefined : change.content(content);
+      }
+      case 'acceptances': {
+        const { entry } = step;
+        const committed = catalog.entry(partition);
+        const entries = committed === undefined ? [] : [committed];
+        return change.accepted(
+          await this.#ofLive<CatalogAcceptance>(
+            step.nodes,
+            async (merge) => (await merge({ entries, accept: entry })).acceptance ?? 'outdated',
+          ),
+        );
+      }
+      case 'telling': {
+        const entries = [step.entry];
+        const told = await this.#ofLive(peers.nodeIds, (merge) => merge({ entries }));
+        return change.told(new Set(told.keys()));
+      }
+    }
+  }
+
+  #failureOf(partition: string, outcome: Exclude<ChangeOutcome, 'changed'>, cause?: unknown): MendlogError {
+    const { peers } = this.#options;
+    const missing = peers.nodeIds.filter((nodeId) => !peers.isAlive(nodeId));
+    switch (outcome) {
+      case 'unreached': {
+        const who = missing.length === 0 ? 'a majority of the nodes' : missing.join(', ');
+        const why = `${who} cannot be reached, or has no vote yet: ${partition} was not changed`;
+        return new MendlogError('UNAVAILABLE', why, { details: { missing } });
+      }
+      case 'contested': {
+        const why = `${partition} is being changed by others, and was not changed; try again later`;
+        return new MendlogError('OVERLOADED', why);
+      }
+      case 'in-use': {
+        const why = `there are records of ${partition} already, placed by another replication factor: it was not changed`;
+        return new MendlogError('PARTITION_EXISTS', why);
+      }
+      case 'unknown': {
+        const why = `outcome unknown: some nodes have accepted the change of ${partition}. It is in force in some seconds, or never`;
+        return new MendlogError('WRITE_TIMEOUT', why, { details: { missing }, cause });
+      }
+    }
+  }
+
+  /** The answers of those that gave one; those that are not alive are not asked. */
+  async #ofLive<Answer>(
+    nodeIds: readonly string[],
+    ask: (merge: (question: CatalogRequest) => Promise<CatalogResponse>) => Promise<Answer>,
+  ): Promise<Map<string, Answer>> {
+    const { catalog, peers } = this.#options;
+    const answers = new Map<string, Answer>();
+    const askOne = (nodeId: string) =>
+      ask((question) =>
+        nodeId === peers.self
+          ? catalog.answer(question)
+          : peers.connectionTo(nodeId).call.peer.mergeCatalog.mutate(sent(question)),
+      );
+    const live = nodeIds.filter((nodeId) => peers.isAlive(nodeId));
+    await Promise.allSettled(live.map(async (nodeId) => answers.set(nodeId, await askOne(nodeId))));
+    return answers;
+  }
+}
+
+/** As the schema has it. */
+function sent({ entries, accept, ...rest }: CatalogRequest) {
+  const lists = accept?.lists?.map((list) => [...list]);
+  return { entries: [...entries], ...(accept && { accept: { ...accept, lists } }), ...rest };
+}

@@ -1,0 +1,68 @@
+/**
+ * Ends changes of the catalog whose coordinator did not: entries that this node has accepted, and has heard no more of, and
+ * those of an older build that contradict the records here.
+ */
+
+import { toMendlogError } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import { PeriodicTask } from '../../common/periodic-task.js';
+import type { Peers } from '../membership/peer-liveness.js';
+import type { Catalog } from './catalog.js';
+import type { PartitionChanges } from './partition-changes.js';
+
+const TURN_MS = 500;
+/** Turns that a change has for itself: whoever completes it while it is under way leaves its caller in doubt. */
+const OWN_TURNS = 5;
+
+export interface CatalogSettlerOptions {
+  readonly runtime: Runtime;
+  readonly catalog: Catalog;
+  readonly changes: Pick<PartitionChanges, 'settle'>;
+  readonly peers: Pick<Peers, 'self' | 'nodeIds' | 'isAlive'>;
+  readonly log: Log;
+}
+
+export class CatalogSettler {
+  readonly #options: CatalogSettlerOptions;
+  readonly #turns: PeriodicTask;
+  /** Since the last turn. */
+  readonly #disputed = new Set<string>();
+  /** In how many turns a partition was found in doubt. */
+  readonly #waited = new Map<string, number>();
+
+  constructor(options: CatalogSettlerOptions) {
+    this.#options = options;
+    // As long as it is not settled, the others tell of it again.
+    options.catalog.onLearned(({ disputed }) => {
+      for (const partition of disputed) this.#disputed.add(partition);
+    });
+    this.#turns = new PeriodicTask(options.runtime, TURN_MS, () => this.#turn());
+  }
+
+  async close(): Promise<void> {
+    await this.#turns.close();
+  }
+
+  async #turn(): Promise<void> {
+    const { catalog, changes, log, peers } = this.#options;
+    const disputed = new Set(this.#disputed);
+    this.#disputed.clear();
+    const inDoubt = new Set([...disputed, ...catalog.undecided]);
+    for (const partition of this.#waited.keys()) if (!inDoubt.has(partition)) this.#waited.delete(partition);
+    // One node after another, so that they do not get into each other's way.
+    const rank = peers.nodeIds.filter((nodeId) => peers.isAlive(nodeId) && nodeId < peers.self).length;
+    for (const partition of inDoubt) {
+      if (this.#turns.isClosed) return;
+      const waited = this.#waited.get(partition) ?? 0;
+      this.#waited.set(partition, waited + 1);
+      if (waited < OWN_TURNS + rank) continue;
+      try {
+        await changes.settle(partition, disputed.has(partition));
+      } catch (thrown) {
+        const { code, message } = toMendlogError(thrown);
+        log.info('a change of a partition could not be settled yet', { partition, code, error: message });
+      }
+    }
+  }
+}

@@ -1,0 +1,127 @@
+/**
+ * Keeps partitions within their retention: now and then core's state machine looks at the oldest records of each partition
+ * that this node leads and that has limits, and has what is over them trimmed, page by page, on all replicas.
+ */
+
+import {
+  countTombstones,
+  RetentionPass,
+  type RetentionStep,
+  type Store,
+  toMendlogError,
+} from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import { PeriodicTask } from '../../common/periodic-task.js';
+import { runCooperatively } from '../../common/run-cooperatively.js';
+import type { Clocks } from '../membership/clock-skew.js';
+import type { Peers } from '../membership/peer-liveness.js';
+import type { Placement } from '../membership/placement.js';
+import type { ReplicationObserver } from '../ports/observer.js';
+import type { ReplicaRecovery } from '../recovery/replica-recovery.js';
+import type { Catalog } from './catalog.js';
+import type { PartitionChanges } from './partition-changes.js';
+
+export interface RetentionWorkerOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly catalog: Catalog;
+  readonly changes: PartitionChanges;
+  readonly peers: Peers;
+  readonly clocks: Pick<Clocks, 'sureMs'>;
+  readonly placement: Placement;
+  readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;
+  /** Levels a partition with a peer; resolves with whether everything is here that the peer held when it began. */
+  readonly compare: (partition: string, nodeId: string) => Promise<boolean>;
+  readonly log: Log;
+  readonly observer?: ReplicationObserver | undefined;
+  readonly intervalMs: number;
+}
+
+/** What is left then goes on by itself, and is looked at in the next turn. */
+const TRIM_STEPS_MAX = 16;
+
+export class RetentionWorker {
+  readonly #options: RetentionWorkerOptions;
+  readonly #turns: PeriodicTask;
+
+  constructor(options: RetentionWorkerOptions) {
+    this.#options = options;
+    this.#turns = new PeriodicTask(options.runtime, options.intervalMs, () => this.#turn());
+  }
+
+  async close(): Promise<void> {
+    await this.#turns.close();
+  }
+
+  async #turn(): Promise<void> {
+    const { catalog, log, peers, placement } = this.#options;
+    for (const { partition, options } of catalog.existing()) {
+      const leader = peers.firstAlive(placement.replicaSet(partition));
+      if (options.retention === undefined || leader !== peers.self) continue;
+      try {
+        await this.#trim(partition);
+      } catch (thrown) {
+        log.warn('retention could not trim', { partition, error: toMendlogError(thrown).message });
+      }
+    }
+  }
+
+  async #trim(partition: string): Promise<void> {
+    const { store, catalog, clocks, peers, placement, recovery } = this.#options;
+    const turn = new RetentionPass({
+      self: peers.self,
+      partition,
+      get primaries() {
+        return placement.replicaSet(partition);
+      },
+      store,
+      retention: () => catalog.optionsOf(partition).retention,
+      isInSync: (nodeId) => peers.isAlive(nodeId) && recovery.isInSyncOn(partition, nodeId),
+      nowMs: () => clocks.sureMs(),
+    });
+    const onTrim = this.#options.observer?.retentionPass(partition);
+    let step = turn.start();
+    while (step.need !== 'nothing' && !this.#turns.isClosed) {
+      if (step.need === 'trim') {
+        await this.#options.changes.expectCurrentOptions(partition);
+        onTrim?.(step.counter);
+      }
+      step = await this.#perform(partition, turn, step);
+    }
+  }
+
+  async #perform(
+    partition: string,
+    turn: RetentionPass,
+    step: Exclude<RetentionStep, { need: 'nothing' }>,
+  ): Promise<RetentionStep> {
+    const { store, changes } = this.#options;
+    switch (step.need) {
+      case 'cleaned':
+        await this.#clean(partition);
+        return turn.cleaned();
+      case 'level':
+        return turn.synced(await this.#level(partition, step.nodes));
+      case 'tombstones':
+        return turn.counted(await runCooperatively(this.#options.runtime, countTombstones(store, partition)));
+      case 'trim':
+        await changes.trimReplicas(partition, step.counter);
+        return turn.trimmed();
+    }
+  }
+
+  /** On a disk that is short it takes many small steps, of which a call waits for one. */
+  async #clean(partition: string): Promise<void> {
+    for (let step = 0; step < TRIM_STEPS_MAX; step++) {
+      const { trimmedTo = 0, cleanedTo = 0 } = this.#options.store.summary(partition) ?? {};
+      if (cleanedTo >= trimmedTo) return;
+      await this.#options.store.trim(partition, trimmedTo);
+    }
+  }
+
+  async #level(partition: string, nodeIds: readonly string[]): Promise<boolean> {
+    for (const nodeId of nodeIds) if (!(await this.#options.compare(partition, nodeId))) return false;
+    return true;
+  }
+}

@@ -1,0 +1,112 @@
+/** Performs what the coordination of reads of keys decides: asks replicas, repairs them, keeps time. */
+
+import {
+  type Coordinator,
+  encodePacked,
+  type KeyAsk,
+  type KeyReadPorts,
+  type KeyResponses,
+  packKeyQueries,
+  type Store,
+} from '@mendlog/core';
+import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import type { Peers } from '../membership/peer-liveness.js';
+import type { Placement } from '../membership/placement.js';
+import type { ReplicationMetrics } from '../ports/metrics.js';
+import { lookUpKeys, unpackKeyResponses } from '../protocol/key-lookup.js';
+import { timeLeftMs } from '../protocol/request-caller.js';
+import type { ReplicaRecovery } from '../recovery/replica-recovery.js';
+import { sendReadRepair } from './read-repair.js';
+import type { TracedWork } from './traced-work.js';
+
+export interface KeyReadAdapterOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo'>;
+  readonly placement: Pick<Placement, 'replicaSet' | 'counted'>;
+  readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn' | 'isInSyncHere'>;
+  readonly metrics: Pick<ReplicationMetrics, 'readRepair'>;
+  readonly log: Log;
+  readonly readTimeoutMs: number;
+  readonly traced: TracedWork;
+}
+
+/** What is late is looked at again after that. */
+const AGAIN_MS = 50;
+
+type Reads = Coordinator['reads'];
+
+/** `reads` is what these ports are for; it is asked for when it is there. */
+export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads): KeyReadPorts {
+  const { store, peers, runtime, placement, recovery, metrics, log, readTimeoutMs, traced } = options;
+  const running = new Map<number, Timer>();
+  const how = { timeoutMs: readTimeoutMs };
+
+  const answersOf = async (
+    node: string,
+    { questions, withRecords, replicas, deadlineMs }: KeyAsk,
+    traceparent: string | undefined,
+  ): Promise<KeyResponses> => {
+    const groups = packKeyQueries(questions);
+    const counted = placement.counted(replicas);
+    if (node === peers.self) {
+      const here = { store, isInSyncOn: (partition: string) => recovery.isInSyncHere(partition, counted) };
+      return unpackKeyResponses(questions, lookUpKeys(here, groups, withRecords));
+    }
+    const { keys } = peers.connectionTo(node).call.peer;
+    const input = { packed: encodePacked(groups), withRecords, replicas: groups.map(() => counted) };
+    const timeoutMs = timeLeftMs(runtime, deadlineMs, readTimeoutMs);
+    return unpackKeyResponses(questions, await keys.query(input, { timeoutMs, traceparent }));
+  };
+  const failed = (ask: number, node: string, error: unknown) => {
+    log.debug('a replica did not take part in a read of keys', { node, error });
+    reads().failed(ask);
+  };
+
+  return {
+    self: peers.self,
+    replicaSet: (partition) => placement.replicaSet(partition),
+    isAlive: (node) => peers.isAlive(node),
+    isInSyncOn: (partition, node) => recovery.isInSyncOn(partition, node),
+    elapsedMs: () => runtime.now(),
+    schedule: () => void runtime.setImmediate(() => reads().pump()),
+    startTimers(round, { lateAfterMs, deadlineMs }) {
+      const endMs = Math.min(runtime.now() + readTimeoutMs, deadlineMs);
+      const set = (ms: number, run: () => void) => running.set(round, runtime.setTimeout(run, ms));
+      const wait = (lateMs: number) => {
+        const leftMs = endMs - runtime.now();
+        if (leftMs <= lateMs) set(leftMs, () => reads().timeUp(round));
+        else
+          set(lateMs, () => {
+            wait(AGAIN_MS);
+            reads().isSlow(round);
+          });
+      };
+      wait(Math.min(lateAfterMs, readTimeoutMs / 2));
+    },
+    stopTimers(round) {
+      runtime.clearTimeout(running.get(round));
+      running.delete(round);
+    },
+    ask(ask, node, what) {
+      const work = { node, parts: () => what.questions };
+      traced
+        .run('read', work, (traceparent) => answersOf(node, what, traceparent))
+        .then(
+          (answers) => reads().answered(ask, answers),
+          (error: unknown) => failed(ask, node, error),
+        );
+    },
+    give(ask, node, groups, found) {
+      metrics.readRepair();
+      const work = { node, parts: () => found.map(({ question }) => question) };
+      traced
+        .run('repair', work, () => sendReadRepair(options, { node, groups }, how))
+        .then(
+          () => reads().given(ask),
+          (error: unknown) => failed(ask, node, error),
+        );
+    },
+  };
+}

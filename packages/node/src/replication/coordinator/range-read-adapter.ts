@@ -1,0 +1,139 @@
+/** Performs what the coordination of reads of ranges decides: asks replicas, repairs them, keeps time. */
+
+import {
+  type DigestKernel,
+  decodeItems,
+  type RangeAsk,
+  type RangeReadPorts,
+  type RangeReads,
+  type RangeResponse,
+  type Store,
+  serveRangeRequest,
+  toMendlogError,
+} from '@mendlog/core';
+import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import type { Peers } from '../membership/peer-liveness.js';
+import type { Placement } from '../membership/placement.js';
+import type { ReplicationMetrics } from '../ports/metrics.js';
+import { unpackPages } from '../protocol/packed-pages.js';
+import { timeLeftMs } from '../protocol/request-caller.js';
+import type { ReplicaRecovery } from '../recovery/replica-recovery.js';
+import { sendReadRepair } from './read-repair.js';
+
+export interface RangeReadAdapterOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly kernel: DigestKernel;
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo'>;
+  readonly placement: Pick<Placement, 'replicaSet' | 'counted'>;
+  readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn' | 'expectInSync'>;
+  readonly metrics: Pick<ReplicationMetrics, 'readRepair'>;
+  readonly log: Log;
+  readonly readTimeoutMs: number;
+  /** How likely a read also compares the live replicas beyond those its level asks, in the background. */
+  readonly readRepairChance: number;
+  /** This node has more to do than it can: it compares no more than it has to. */
+  readonly isBusy: () => boolean;
+}
+
+/** One more replica is asked whenever those asked have not answered for so long. */
+const SLOW_MS = 50;
+
+/** `reads` is what these ports are for; it is asked for when it is there. */
+export function rangeReadPorts(options: RangeReadAdapterOptions, reads: () => RangeReads): RangeReadPorts {
+  const {
+    store,
+    kernel,
+    runtime,
+    peers,
+    placement,
+    recovery,
+    metrics,
+    log,
+    readTimeoutMs,
+    readRepairChance,
+    isBusy,
+  } = options;
+  const running = new Map<number, { readonly slow: Timer; readonly end: Timer }>();
+  const calls = new Map<number, AbortController>();
+
+  const answerOf = async (
+    node: string,
+    { question, deadlineMs, ...asked }: RangeAsk,
+    signal: AbortSignal,
+  ): Promise<RangeResponse> => {
+    const { ask, partition } = question;
+    const replicas = placement.counted(asked.replicas);
+    if (node === peers.self) {
+      if (ask !== 'frames') recovery.expectInSync(partition, replicas);
+      return serveRangeRequest(store, kernel, question);
+    }
+    const { pages, digests, list, frames } = peers.connectionTo(node).call.peer;
+    const how = { signal, timeoutMs: timeLeftMs(runtime, deadlineMs, readTimeoutMs) };
+    switch (ask) {
+      case 'pages': {
+        const input = { partition, replicas, ranges: [...question.ranges] };
+        return { ask, pages: unpackPages(await pages.query(input, how)) };
+      }
+      case 'digests':
+        return { ask, ...(await digests.query({ partition, replicas, ranges: [...question.ranges] }, how)) };
+      case 'listings': {
+        const ranges = question.ranges.map((range) => ({ partition, range }));
+        return { ask, ...(await list.query({ ranges, asVote: true, replicas }, how)) };
+      }
+      case 'frames': {
+        const input = { partition, versions: [...question.versions] };
+        const { packed, ...rest } = await frames.query(input, how);
+        return { ask, frames: decodeItems(packed), ...rest };
+      }
+    }
+  };
+  /** Until it has ended, the call can be dropped. */
+  const call = <Value>(
+    ask: number,
+    node: string,
+    { start, done }: { start: (signal: AbortSignal) => Promise<Value>; done: (value: Value) => void },
+  ): void => {
+    const controller = new AbortController();
+    calls.set(ask, controller);
+    start(controller.signal)
+      .finally(() => calls.delete(ask))
+      .then(done, (error: unknown) => {
+        log.debug('a replica did not take part in a read of ranges', { node, error });
+        reads().failed(ask, toMendlogError(error).code === 'NO_VOTE' ? 'no vote' : 'failed');
+      });
+  };
+
+  return {
+    self: peers.self,
+    replicaSet: (partition) => placement.replicaSet(partition),
+    isAlive: (node) => peers.isAlive(node),
+    isInSyncOn: (partition, node) => recovery.isInSyncOn(partition, node),
+    startTimers(read, deadlineMs) {
+      const slow = runtime.setInterval(() => reads().isSlow(read), SLOW_MS);
+      const leftMs = Math.min(readTimeoutMs, deadlineMs - runtime.now());
+      const end = runtime.setTimeout(() => reads().timeUp(read), leftMs);
+      running.set(read, { slow, end });
+    },
+    stopTimers(read) {
+      const { slow, end } = running.get(read) ?? {};
+      runtime.clearInterval(slow);
+      runtime.clearTimeout(end);
+      running.delete(read);
+    },
+    ask: (ask, node, what) =>
+      call(ask, node, {
+        start: (signal) => answerOf(node, what, signal),
+        done: (answer) => reads().answered(ask, answer),
+      }),
+    give: (ask, node, groups) =>
+      call(ask, node, {
+        start: (signal) => sendReadRepair(options, { node, groups }, { signal, timeoutMs: readTimeoutMs }),
+        done: () => reads().given(ask),
+      }),
+    drop: (ask) => calls.get(ask)?.abort(),
+    repairs: () => metrics.readRepair(),
+    comparesAll: () => runtime.random() < readRepairChance && !isBusy(),
+  };
+}

@@ -1,0 +1,193 @@
+/**
+ * Keeps the hints of this coordinator, and has them replayed when their target is alive.
+ *
+ * A hint is a target and versions; the payload is in this node's own log, or in the hint where this node is no
+ * replica and carries the records for those that are. What is done with the hints of one target, replaying and dropping
+ * alike, is done one after another.
+ */
+
+import {
+  type HintBatch,
+  hintedPartitions,
+  hintedRecords,
+  hintWithout,
+  type StoredHintBatch,
+} from '@mendlog/core';
+import type { Timer } from '@mendlog/transport/runtime';
+import { KeyedMutex } from '../../common/keyed-mutex.js';
+import type { Peers } from '../membership/peer-liveness.js';
+import { HintCounts, type HintSummary } from './hint-counts.js';
+import { type HintPlace, hintPages, hintsOf, pendingHints } from './hint-pages.js';
+import { HintReplay, type HintReplayOptions } from './hint-replay.js';
+
+export interface HintedHandoffOptions extends HintReplayOptions {
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'onAlive'>;
+}
+
+const TICK_MS = 500;
+
+export class HintedHandoff {
+  readonly #options: HintedHandoffOptions;
+  readonly #counts = new HintCounts();
+  readonly #replay: HintReplay;
+  /** By target. */
+  readonly #work = new KeyedMutex();
+  readonly #keeping = new Set<Promise<void>>();
+  readonly #timer: Timer;
+  #isClosed = false;
+
+  constructor(options: HintedHandoffOptions) {
+    const { store, peers } = options;
+    this.#options = options;
+    this.#replay = new HintReplay(options, this.#counts);
+    for (const target of store.hintTargets())
+      for (const hint of hintsOf(store, target)) this.#counts.found(hint);
+    this.#timer = options.runtime.setInterval(() => this.#tick(), TICK_MS);
+    peers.onAlive((target) => this.#replaySoon(target));
+  }
+
+  /** Takes the room that the payloads of these hints need, before they are stored. Throws OVERLOADED where there is none. */
+  reserve(hints: readonly HintBatch[]): void {
+    this.#counts.reserve(hints);
+  }
+
+  /** They were not stored. */
+  release(hints: readonly HintBatch[]): void {
+    this.#counts.release(hints);
+  }
+
+  /** Hints that were stored together with their records. */
+  noteStored(hints: readonly HintBatch[]): void {
+    this.#counts.stored(hints);
+  }
+
+  /** Stores a hint by itself: its target was believed alive and did not acknowledge. Never rejects. */
+  async keep(hint: HintBatch): Promise<void> {
+    const kept = this.#kept(hint).finally(() => this.#keeping.delete(kept));
+    this.#keeping.add(kept);
+    await kept;
+  }
+
+  async #kept(hint: HintBatch): Promise<void> {
+    try {
+      this.reserve([hint]);
+      await this.#options.store.apply([], [hint]).catch((error: unknown) => {
+        this.release([hint]);
+        throw error;
+      });
+      this.noteStored([hint]);
+    } catch (error) {
+      this.#options.log.warn('a hint could not be stored', { target: hint.target, error });
+      this.#options.onLost(hint.target, hintedPartitions([hint]));
+    }
+  }
+
+  /** The nodes that hints are waiting for. */
+  get targets(): readonly string[] {
+    return this.#counts.targets;
+  }
+
+  stats(): HintSummary {
+    const waiting = this.#options.store
+      .hintTargets()
+      .map((target) => [target, this.#counts.pendingFor(target)] as const);
+    const byTarget = Object.fromEntries(waiting.filter(([, count]) => count > 0));
+    const agesMs = Object.values(this.agesMs());
+    return {
+      pending: Object.values(byTarget).reduce((sum, count) => sum + count, 0),
+      byTarget,
+      ...this.#counts.totals,
+      oldestAgeMs: agesMs.length > 0 ? Math.max(...agesMs) : null,
+    };
+  }
+
+  /** The age of the oldest pending hint of each target that has any. */
+  agesMs(): Record<string, number> {
+    const { store, nowMs } = this.#options;
+    const ages: Record<string, number> = {};
+    for (const target of store.hintTargets()) {
+      const [oldest] = store.hints({ target, limit: 1 });
+      if (oldest !== undefined) ages[target] = Math.max(0, nowMs() - oldest.createdAtMs);
+    }
+    return ages;
+  }
+
+  /** In order of target and writing, from a place on. */
+  pending(from: HintPlace | undefined): Generator<StoredHintBatch> {
+    return pendingHints(this.#options.store, from);
+  }
+
+  get expiryMs(): number {
+    return this.#options.policy.expiryMs;
+  }
+
+  /** Throws away a share of the pending hints, spread evenly. Returns how many records they stood for. */
+  async drop(target: string | undefined, fraction: number): Promise<number> {
+    let owed = 0;
+    const isDropped = () => {
+      owed += fraction;
+      if (owed < 1) return false;
+      owed -= 1;
+      return true;
+    };
+    const { store } = this.#options;
+    let dropped = 0;
+    for (const one of target === undefined ? store.hintTargets() : [target])
+      dropped += await this.#work.run(one, () => this.#dropFor(one, isDropped));
+    return dropped;
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#options.runtime.clearInterval(this.#timer);
+    await Promise.all([this.#work.settled(), ...this.#keeping]);
+  }
+
+  async #dropFor(target: string, isDropped: () => boolean): Promise<number> {
+    let dropped = 0;
+    for (const page of hintPages(this.#options.store, target)) {
+      const lost = new Set<string>();
+      // Together they take one flush, which is less than writes need to add as many.
+      const ended = await Promise.allSettled(
+        page.map(async (hint) => {
+          const count = await this.#dropOf(hint, isDropped);
+          dropped += count;
+          if (count > 0) for (const partition of hintedPartitions([hint])) lost.add(partition);
+        }),
+      );
+      if (lost.size > 0) this.#options.onLost(target, [...lost]);
+      for (const outcome of ended) if (outcome.status === 'rejected') throw outcome.reason;
+    }
+    return dropped;
+  }
+
+  async #dropOf(hint: StoredHintBatch, isDropped: () => boolean): Promise<number> {
+    if (hint.isDamaged === true) return 0;
+    const { store } = this.#options;
+    const rest = hintWithout(hint, isDropped);
+    const count = hintedRecords(hint) - hintedRecords(rest);
+    if (count === 0) return 0;
+    if (rest.groups.length === 0) await store.deleteHints([hint]);
+    else await store.putHint(rest);
+    this.#counts.shrunk(hint, rest);
+    return count;
+  }
+
+  /** While the disk fails the hints cannot be read: the next tick looks again. */
+  #tick(): void {
+    const { log, store } = this.#options;
+    try {
+      for (const target of store.hintTargets()) this.#replaySoon(target);
+    } catch (error) {
+      log.debug('the hints cannot be read now', { error });
+    }
+  }
+
+  #replaySoon(target: string): void {
+    if (this.#isClosed || this.#work.count(target) > 0) return;
+    const isOver = () => this.#isClosed || this.#work.count(target) > 1;
+    this.#work
+      .run(target, () => this.#replay.run(target, isOver))
+      .catch((error: unknown) => this.#options.log.warn('hint replay ended early', { target, error }));
+  }
+}

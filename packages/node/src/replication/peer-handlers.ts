@@ -1,0 +1,198 @@
+/** What this node does for its peers: it answers from the local store, and coordinates what they forward. */
+
+import {
+  type ApplyResult,
+  decodePacked,
+  digestsOf,
+  encodeItems,
+  encodePacked,
+  framesOf,
+  MendlogError,
+  pagesOf,
+  partitionSnapshots,
+  replicaSummary,
+  serveItems,
+  serveSymbols,
+  streamedPage,
+  unpackRecordItems,
+} from '@mendlog/core';
+import { runCooperatively } from '../common/run-cooperatively.js';
+import { adoptTrim } from './anti-entropy/adopt-trim.js';
+import { purgeDigest } from './anti-entropy/purge-digest.js';
+import { timeRangesOf } from './coordinator/time-ranges.js';
+import { treeView } from './merkle/compare.js';
+import { fingerprintResponse } from './protocol/fingerprint-check.js';
+import type { Handlers } from './protocol/handler-types.js';
+import type { Acknowledgement } from './protocol/heartbeat.js';
+import { lookUpKeys } from './protocol/key-lookup.js';
+import type { NodeHistory, NodeTotals } from './protocol/node-status.js';
+import { packOutcomes } from './protocol/packed-outcomes.js';
+import { packPages } from './protocol/packed-pages.js';
+import { packSnapshots, storeSnapshots, unpackSnapshots } from './protocol/packed-snapshots.js';
+import type { peer } from './protocol/peer-procedures.js';
+import { heldChanges } from './replica/partition-updates.js';
+import { RootPages } from './replica/root-pages.js';
+import type { Replica } from './replica-lifecycle.js';
+
+export interface ReplicaOptions extends Replica {
+  readonly totals: () => NodeTotals;
+  readonly history: () => NodeHistory;
+}
+
+export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
+  const {
+    runtime,
+    self: nodeId,
+    incarnation: process,
+    layout,
+    store,
+    kernel,
+    peers,
+    clocks,
+    admission,
+    catalog,
+    changes,
+  } = options;
+  const { coordinator, trees, merkle, antiEntropy, recovery, tokens, totals, history } = options;
+  const { purges, integrity, hints, fingerprints, historyChecks } = options;
+  const acknowledged = (result: ApplyResult): Acknowledgement => ({
+    ...result,
+    position: historyChecks?.position,
+  });
+  const roots = new RootPages(store);
+
+  return {
+    async heartbeat({ from, store: greeting }) {
+      if (greeting !== undefined) await admission.expectPeer(greeting);
+      if (from !== undefined) peers.heardFrom(from);
+      if (greeting !== undefined) historyChecks?.onRequest(greeting);
+      const welcome =
+        greeting === undefined
+          ? { ...recovery.greeting, knows: 'another' as const }
+          : recovery.greeted(greeting.node, greeting);
+      return {
+        node: nodeId,
+        catalog: catalog.digest,
+        clock: clocks.note,
+        tokens: tokens.digest,
+        process,
+        layout,
+        exchanges: true,
+        hasSafeRecovery: true,
+        hasFingerprints: fingerprints !== undefined,
+        hintsFor: hints.targets,
+        ...historyChecks?.fieldsFor(greeting?.node),
+        ...welcome,
+      };
+    },
+    totals,
+    history,
+
+    heads: ({ partitions }) => ({ heads: coordinator.reportHeads(partitions) }),
+    write: async ({ packed, consistency, order }, caller) =>
+      packOutcomes(await coordinator.write(decodePacked(packed), { level: consistency, order }, caller)),
+    keys({ packed, withRecords, replicas }) {
+      const isInSyncOn = (partition: string, group: number) =>
+        recovery.isInSyncHere(partition, replicas?.[group]);
+      return lookUpKeys({ store, isInSyncOn }, decodePacked(packed), withRecords);
+    },
+    store: ({ packed, source, replicas }) =>
+      source === undefined
+        ? catalog.writes.apply(decodePacked(packed), [], replicas).then(acknowledged)
+        : store.apply(decodePacked(packed), [], source),
+    async propose({ packed, replicas }) {
+      const groups = decodePacked(packed);
+      if (!coordinator.accepts(groups)) return { stored: undefined };
+      return { stored: acknowledged(await catalog.writes.apply(groups, [], replicas)) };
+    },
+    replay: ({ packed, source }) => store.apply(decodePacked(packed), [], source),
+
+    trim: (trim) => adoptTrim(store, trim),
+    retriedAppends: ({ partition }) => ({ packed: store.retriedAppends(partition) }),
+    fence: async ({ partition, counter, purgedTo }) => ({
+      raised: await store.fence(partition, counter, purgedTo),
+    }),
+    purge: async ({ partition, counter }) => void (await purges.raise(partition, counter)),
+    purgeDigest: (asked) => purgeDigest(store, kernel, asked),
+
+    list: ({ ranges, asVote, replicas }) => ({
+      listings: ranges.map(({ partition, range }) => {
+        if (asVote === true) recovery.expectInSync(partition, replicas);
+        return store.list(partition, range);
+      }),
+    }),
+    pages({ partition, ranges, replicas }) {
+      recovery.expectInSync(partition, replicas);
+      return packPages(partition, pagesOf(store, kernel, { partition, ranges }));
+    },
+    digests({ partition, ranges, replicas }) {
+      recovery.expectInSync(partition, replicas);
+      return { digests: digestsOf(store, kernel, { partition, ranges }) };
+    },
+    frames({ partition, versions }) {
+      const { frames, ...rest } = framesOf(store, partition, versions);
+      return { packed: encodeItems(partition, frames), ...rest };
+    },
+    timeRanges({ partition, replicas, fromMs, toMs, from, limit }) {
+      recovery.expectInSync(partition, replicas);
+      return timeRangesOf(store, partition, { time: { fromMs, toMs }, from, limit });
+    },
+
+    sides: ({ partitions, from }) => ({
+      sides: partitions.map((partition) => replicaSummary(store, partition)),
+      // While it is paused it brings nothing.
+      brought:
+        from === undefined || antiEntropy.isPaused
+          ? []
+          : partitions.filter((partition) => recovery.brings(partition, from)),
+    }),
+    wholes: ({ partitions }) => packSnapshots(partitionSnapshots(store, partitions)),
+    async fill(given) {
+      const wholes = unpackSnapshots(given);
+      const taken = await storeSnapshots(store, wholes);
+      return { sides: wholes.map(({ records }) => replicaSummary(store, records.partition)), taken };
+    },
+
+    stretch({ partition, ...stretch }) {
+      const { records, ...rest } = streamedPage(store, partition, stretch);
+      return { packed: encodePacked([records]), ...rest };
+    },
+
+    items({ partition, items }) {
+      const { frames, ...rest } = serveItems(store, partition, unpackRecordItems(items));
+      return { packed: encodeItems(partition, frames), ...rest };
+    },
+    symbols: async (question, caller) => ({
+      answer: await runCooperatively(runtime, serveSymbols(store, kernel, question), caller),
+    }),
+    rows: ({ partition, level, ranges }) => ({ rows: store.rows(partition, level, ranges) }),
+    root: ({ partition }) => replicaSummary(store, partition),
+    roots: ({ after, limit }) => ({ roots: roots.page(after, limit) }),
+    async verify(request) {
+      if (fingerprints === undefined)
+        throw new MendlogError('NOT_FOUND', `${nodeId} does not compare fingerprints`);
+      await catalog.writes.settled();
+      return fingerprintResponse(store, fingerprints, request);
+    },
+    placeholders: ({ partition, versions }) => ({
+      placeholders: integrity.placeholders(partition, versions),
+    }),
+    held: ({ after }) => heldChanges(options, after),
+    tree: ({ partition, reach }) => treeView(trees, { store }, partition, reach),
+    compare: ({ partition, other }) => merkle.compare(partition, other),
+    repair: async ({ partition, reason, nodes, priority }) => ({
+      jobId: await antiEntropy.queue(partition, reason, { nodes, priority }),
+    }),
+
+    catalog: ({ after, limit }) => ({
+      entries: catalog.page(after, limit),
+      forgottenTo: catalog.forgottenTo,
+    }),
+    ballots: ({ after, limit }) => catalog.ballots(after, limit),
+    mergeCatalog: (question) => catalog.answer(question),
+    tokens: () => ({ tokens: tokens.tokens }),
+    learnTokens: ({ tokens: told }) => tokens.learn(told),
+    partition: ({ partition }) => changes.details(partition),
+    changePartition: (change) => changes.carryOut(change),
+  };
+}

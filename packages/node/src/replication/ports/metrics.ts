@@ -1,0 +1,35 @@
+/** The events that replication reports for metrics. */
+
+/** Refused: nothing was written. Unknown: the records may be stored or not. */
+export const WRITE_OUTCOMES = ['acknowledged', 'refused', 'unknown'] as const;
+
+export const READ_OUTCOMES = ['answered', 'failed'] as const;
+
+/** Idle: nothing was old enough. Unproven: the replicas went on differing. */
+export const PURGE_OUTCOMES = ['purged', 'idle', 'unproven', 'failed'] as const;
+
+/** Groups of one request with the same result and level. */
+export interface CountedWrites {
+  readonly result: (typeof WRITE_OUTCOMES)[number];
+  readonly level: string;
+  groups: number;
+  records: number;
+  bytes: number;
+}
+
+/** Ranges, or keys, of one request with the same result and level. */
+export interface CountedReads {
+  readonly result: (typeof READ_OUTCOMES)[number];
+  readonly level: string;
+  reads: number;
+}
+
+export interface ReplicationMetrics {
+  wrote(counts: readonly CountedWrites[], seconds: number): void;
+  read(counts: readonly CountedReads[], seconds: number): void;
+  readRepair(): void;
+  compared(partitions: number): void;
+  jobEnded(ended: 'completed' | 'failed', seconds: number): void;
+  repaired(records: number, bytes: { sent: number; received: number }): void;
+  purgeEnded(outcome: (typeof PURGE_OUTCOMES)[number]): void;
+}

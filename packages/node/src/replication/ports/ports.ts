@@ -1,0 +1,25 @@
+/** Everything that replication needs of the outside world. `createNode` supplies the real ports, the simulator fake ones. */
+
+import type { DigestKernel, Store } from '@mendlog/core';
+import type { NetworkPorts } from '@mendlog/transport/socket';
+import type { Log } from '../../common/log.js';
+import type { Lineage } from './lineage.js';
+import type { ReplicationMetrics } from './metrics.js';
+import type { NodeNotes } from './node-metadata.js';
+import type { ReplicationObserver } from './observer.js';
+
+export interface StoragePorts {
+  readonly store: Store;
+  readonly notes: NodeNotes;
+  /** Missing for a custom engine. */
+  readonly lineage?: Lineage | undefined;
+  /** Where the records are, for error messages. */
+  readonly place: string;
+}
+
+export interface ReplicationPorts extends NetworkPorts, StoragePorts {
+  readonly kernel: DigestKernel;
+  readonly log: Log;
+  readonly metrics: ReplicationMetrics;
+  readonly observer?: ReplicationObserver | undefined;
+}

@@ -1,0 +1,119 @@
+/**
+ * Remembers how far each peer's store has got, and checks what peers remember of this one (core/votes/store-history.ts).
+ *
+ * A heartbeat carries what its sender remembers of the receiver, who checks it before responding. Only that response replaces
+ * the memory, so a rolled-back store cannot erase the evidence. A peer is not counted as alive before either check.
+ */
+
+import type { StorePosition } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import { PeriodicTask } from '../../common/periodic-task.js';
+import type { Lineage } from '../ports/lineage.js';
+import type { HistoryFields, RunPosition } from '../protocol/heartbeat.js';
+
+export interface RollbackDetectorOptions {
+  readonly runtime: Runtime;
+  readonly lineage: Lineage;
+  readonly log: Log;
+  readonly isInSync: () => boolean;
+  /** Makes the store recover like a lost disk. */
+  readonly recover: () => void;
+}
+
+const SAVE_MS = 1000;
+
+export class RollbackDetector {
+  readonly #options: RollbackDetectorOptions;
+  readonly #seen: Map<string, StorePosition>;
+  readonly #saves: PeriodicTask;
+  #generation: number;
+  #isDirty = false;
+
+  constructor(options: RollbackDetectorOptions) {
+    const { lineage } = options;
+    const stored = lineage.seenPositions();
+    this.#options = options;
+    this.#seen = new Map(Object.entries(stored?.peers ?? {}));
+    this.#generation = stored?.generation ?? 0;
+    this.#saves = new PeriodicTask(options.runtime, SAVE_MS, () => this.#save());
+  }
+
+  /** What a heartbeat to this peer carries, in either direction. */
+  fieldsFor(nodeId: string): HistoryFields {
+    const { position, storeId } = this.#options.lineage;
+    return {
+      position: position && { ...position, storeId, generation: this.#generation },
+      seen: this.#seen.get(nodeId),
+    };
+  }
+
+  onRequest(nodeId: string, { position, seen }: HistoryFields): void {
+    this.#check(nodeId, seen);
+    this.advance(nodeId, position);
+  }
+
+  onResponse(nodeId: string, { position, seen }: HistoryFields): void {
+    this.#check(nodeId, seen);
+    const known = this.#seen.get(nodeId);
+    if (
+      known?.run === position?.run &&
+      known?.storeId === position?.storeId &&
+      known?.generation === position?.generation
+    ) {
+      this.advance(nodeId, position);
+      return;
+    }
+    if (position === undefined) this.#seen.delete(nodeId);
+    else this.#seen.set(nodeId, position);
+    this.#saveNow();
+  }
+
+  /** A peer has got further within the run that is known. */
+  advance(nodeId: string, position: RunPosition | undefined): void {
+    const known = this.#seen.get(nodeId);
+    if (known === undefined || known.run !== position?.run || position.number <= known.number) return;
+    this.#seen.set(nodeId, { ...known, number: position.number });
+    this.#isDirty = true;
+  }
+
+  async close(): Promise<void> {
+    await this.#saves.close();
+    await this.#save();
+  }
+
+  #check(peer: string, seen: StorePosition | undefined): void {
+    const { lineage, log, isInSync, recover } = this.#options;
+    if (seen === undefined) return;
+    const isOwn = seen.storeId === lineage.storeId;
+    if (isOwn ? lineage.hasPassed(seen) : seen.generation < this.#generation) return;
+    // A store passes its predecessors before it is in sync. After that, a store that it has not passed is a successor.
+    if (isOwn || isInSync()) {
+      log.warn('the data directory was rolled back or copied; recovering from the other replicas', { peer });
+      recover();
+    }
+    this.#generation = Math.max(this.#generation, seen.generation + 1);
+    this.#saveNow();
+  }
+
+  #saveNow(): void {
+    this.#isDirty = true;
+    void this.#save();
+  }
+
+  /** Never rejects. */
+  async #save(): Promise<void> {
+    if (!this.#isDirty) return;
+    const { lineage, log } = this.#options;
+    this.#isDirty = false;
+    try {
+      await lineage.putSeenPositions({
+        peers: Object.fromEntries(this.#seen),
+        generation: this.#generation,
+      });
+    } catch (error) {
+      this.#isDirty = true;
+      log.debug('the positions of the peers could not be stored', { error });
+    }
+  }
+}

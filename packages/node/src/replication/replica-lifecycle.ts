@@ -1,0 +1,79 @@
+/** Starts a replica, joins it to its cluster, and shuts it down. Each stage uses only the stages before it. */
+
+import { majorityOf } from '@mendlog/core';
+import { type ClusterParts, startClusterParts } from './assembly/cluster-parts.js';
+import type { ReplicationContext } from './assembly/config.js';
+import { type RepairParts, startRepairParts } from './assembly/repair-parts.js';
+import { type ServingParts, startServingParts } from './assembly/serving-parts.js';
+import { awaitAdmission } from './membership/await-admission.js';
+import { checkLayout } from './membership/layout-changes.js';
+import type { PeerCalls } from './membership/peer-liveness.js';
+
+export type Replica<Calls extends PeerCalls = PeerCalls> = ReplicationContext &
+  ClusterParts<Calls> &
+  RepairParts &
+  ServingParts;
+
+/** How long a starting node waits for a majority to be up. */
+const JOIN_TIMEOUT_MS = 1000;
+/** How long it then waits for a majority to be in sync. */
+const IN_SYNC_TIMEOUT_MS = 2000;
+
+/** Rejects with BAD_CONFIG if the store was written under an incompatible layout. */
+export async function startReplica<Calls extends PeerCalls>(
+  context: ReplicationContext,
+): Promise<Replica<Calls>> {
+  await checkLayout(context, context.layout);
+  const cluster = { ...context, ...startClusterParts<Calls>(context) };
+  const repair = { ...cluster, ...startRepairParts(cluster) };
+  return { ...repair, ...startServingParts(repair) };
+}
+
+/** Fetches the catalog, watermarks and tokens of the peers that are up. Call it before serving. Rejects with BAD_CONFIG. */
+export async function syncMetadata(replica: Replica): Promise<void> {
+  const { runtime, catalog, peers, catalogSync, watermarkSync, tokens, corruptRecords } = replica;
+  await catalog.applyFloors();
+  await peers.firstContact();
+  await awaitAdmission(runtime, peers);
+  await Promise.all([
+    catalogSync.settled(),
+    watermarkSync.settled(),
+    tokens.settled(),
+    corruptRecords.repair(),
+  ]);
+}
+
+/** Announces that the node listens, and waits briefly for a majority, so that the first write succeeds. Rejects with BAD_CONFIG. */
+export async function joinCluster({ runtime, peers, recovery, log }: Replica): Promise<void> {
+  const majority = majorityOf(peers.nodeIds.length);
+  peers.announce();
+  await peers.untilAlive(majority, JOIN_TIMEOUT_MS);
+  await awaitAdmission(runtime, peers);
+  await recovery.untilInSync(majority, IN_SYNC_TIMEOUT_MS);
+  const absent = peers.nodeIds.filter((nodeId) => !peers.isAlive(nodeId));
+  if (absent.length > 0) log.info('some peers are not there yet', { absent });
+}
+
+/** Rejects new writes, and waits for those in flight. */
+export async function drainWrites({ coordinator, peers }: Replica): Promise<void> {
+  await coordinator.close();
+  // Peers learn the position of the last writes.
+  peers.beatAll();
+}
+
+/** Resolves when nothing uses the store any more. Call it after the server has closed. */
+export async function stopReplica(replica: Replica): Promise<void> {
+  const { recovery, catalogSync, tokens, watermarkSync, layoutRecorder, clocks, peers, historyChecks } =
+    replica;
+  await recovery.close();
+  await Promise.all([replica.closeRepair(), replica.closeCatalogTasks()]);
+  await Promise.all([
+    catalogSync.settled(),
+    tokens.settled(),
+    watermarkSync.settled(),
+    layoutRecorder.settled(),
+    clocks.close(),
+  ]);
+  peers.close();
+  await historyChecks?.rollback.close();
+}

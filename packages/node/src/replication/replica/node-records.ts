@@ -1,0 +1,85 @@
+/** Records as a node serves them: it coordinates what it leads, and forwards the rest. */
+
+import {
+  encodePacked,
+  MendlogError,
+  ORIGIN_HIGHEST,
+  ORIGIN_LOWEST,
+  type RecordId,
+  type Store,
+  type VersionRange,
+} from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Catalog } from '../catalog/catalog.js';
+import { coordinatorOf } from '../coordinator/coordinator-of.js';
+import type { NodeCoordinator } from '../coordinator/node-coordinator.js';
+import type { PartitionSurvey } from '../coordinator/partition-survey.js';
+import type { RangeCoordinator } from '../coordinator/range-coordinator.js';
+import { routeWrites } from '../coordinator/route-writes.js';
+import { scanTime } from '../coordinator/scan-time.js';
+import type { Peers } from '../membership/peer-liveness.js';
+import type { Placement } from '../membership/placement.js';
+import { KEYS_BYTES_MAX, unpackOutcomes } from '../protocol/packed-outcomes.js';
+import type { RecordService } from '../protocol/record-service.js';
+import { forwardedFor, LOCAL_CALLER } from '../protocol/request-caller.js';
+import { createTails } from '../tails/tails.js';
+
+export interface NodeRecordsOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly peers: Peers;
+  readonly placement: Placement;
+  readonly catalog: Catalog;
+  readonly coordinator: NodeCoordinator;
+  readonly ranges: RangeCoordinator;
+  readonly survey: PartitionSurvey;
+}
+
+/** Records with one counter: as many as coordinators that issued it at the same time. */
+const SAME_COUNTER_MAX = 64;
+
+export function nodeRecords(options: NodeRecordsOptions): RecordService {
+  const { store, peers, placement, catalog, coordinator, ranges, survey } = options;
+  return {
+    write: (groups, how, caller = LOCAL_CALLER) =>
+      routeWrites(groups, {
+        // At ANY this node carries it, where no primary is alive.
+        coordinatorOf: (partition) =>
+          how.level === 'ANY'
+            ? (peers.firstAlive(placement.replicaSet(partition)) ?? peers.self)
+            : coordinatorOf(options, partition),
+        async send(nodeId, part) {
+          if (nodeId === peers.self) return await coordinator.write(part, how, caller);
+          const input = { packed: encodePacked(part), consistency: how.level, order: how.order };
+          const { write } = peers.connectionTo(nodeId).call.peer;
+          return unpackOutcomes(await write.mutate(input, forwardedFor(caller)));
+        },
+      }),
+
+    readKeys: (questions, level, caller) =>
+      coordinator.readKeys(questions, level, { caller, bytesMax: KEYS_BYTES_MAX }),
+
+    read: (partition, ids, level, caller) => ranges.read(partition, ids.map(rangeOfId), level, caller),
+
+    async scan(partition, { time, ...range }, level, caller) {
+      const isTimed = time?.fromMs !== undefined || time?.toMs !== undefined;
+      const window = { fromMs: time?.fromMs ?? 0, toMs: time?.toMs ?? Number.MAX_SAFE_INTEGER };
+      const [outcome] = isTimed
+        ? [await scanTime({ ranges, survey }, partition, { range, window, level, caller })]
+        : await ranges.read(partition, [range], level, caller);
+      if (outcome === undefined) throw new MendlogError('INTERNAL', 'a scan had no outcome');
+      return { ...outcome, isKnown: outcome.isKnown || catalog.exists(partition) };
+    },
+
+    ...createTails({ runtime: options.runtime, store, placement, self: peers.self }),
+  };
+}
+
+function rangeOfId(id: RecordId): VersionRange {
+  const { counter, origin } = id;
+  return {
+    from: { counter, origin: origin ?? ORIGIN_LOWEST },
+    to: { counter, origin: origin ?? ORIGIN_HIGHEST },
+    limit: SAME_COUNTER_MAX,
+  };
+}

@@ -1,0 +1,171 @@
+/**
+ * The tokens that this process knows, and how they reach the others: what changes is told to all nodes at once, and counts
+ * when a majority has it on the disk. Heartbeats carry a digest, so that whoever was away asks for the rest.
+ *
+ *   create, revoke --> here --> all nodes --majority--> answered
+ *   heartbeat with another digest --> fetch from that node
+ */
+import { createHash } from 'node:crypto';
+import {
+  LIMITS,
+  MendlogError,
+  majorityOf,
+  type TokenEntry,
+  TokenSet,
+  type TokenState,
+  toMendlogError,
+} from '@mendlog/core';
+import type { Log } from '../../common/log.js';
+import type { Peers } from '../membership/peer-liveness.js';
+import { isSameHash, readToken } from './token-text.js';
+
+export interface TokenStoreOptions {
+  readonly peers: Peers;
+  readonly log: Log;
+  /** Of the cluster, as far as this process can tell. */
+  readonly nowMs: () => number;
+  /** Absent at a gateway, which asks the nodes at each start. */
+  readonly kept?:
+    | { readonly tokens: readonly TokenEntry[]; readonly keep: (tokens: readonly TokenEntry[]) => void }
+    | undefined;
+}
+
+const TELL_TIMEOUT_MS = 2000;
+
+export class TokenStore {
+  readonly #options: TokenStoreOptions;
+  readonly #tokens: TokenSet;
+  #digest = '';
+  /** Whether the disk has what is known: a write may have failed. */
+  #isKept = true;
+  /** What each node had when its tokens were last fetched. */
+  readonly #fetched = new Map<string, string>();
+  readonly #fetching = new Map<string, Promise<void>>();
+
+  constructor(options: TokenStoreOptions) {
+    this.#options = options;
+    this.#tokens = new TokenSet(options.kept?.tokens);
+    this.#digest = this.#newDigest();
+    options.peers.onHeartbeat((nodeId, { tokens }) => {
+      if (tokens === undefined || tokens === this.#digest || tokens === this.#fetched.get(nodeId)) return;
+      this.#fetch(nodeId, tokens);
+    });
+  }
+
+  /** Another one for other tokens. */
+  get digest(): string {
+    return this.#digest;
+  }
+
+  get tokens(): TokenEntry[] {
+    return this.#tokens.tokens;
+  }
+
+  find(id: string): TokenEntry | undefined {
+    return this.#tokens.find(id);
+  }
+
+  stateOf(token: TokenEntry): TokenState {
+    return this.#tokens.stateOf(token, this.#options.nowMs());
+  }
+
+  /** The token of a text, in whatever state; undefined where this process knows none of it. */
+  recognize(text: string): TokenEntry | undefined {
+    const read = readToken(text);
+    const token = read && this.#tokens.find(read.id);
+    return token !== undefined && isSameHash(token.hash, read?.hash ?? '') ? token : undefined;
+  }
+
+  /** Rejects with UNAVAILABLE, and nobody knows it then, with OVERLOADED, or with WRITE_TIMEOUT. */
+  async add(token: TokenEntry): Promise<void> {
+    const { peers } = this.#options;
+    if (this.#tokens.size >= LIMITS.tokensMax)
+      throw new MendlogError(
+        'OVERLOADED',
+        `there are ${LIMITS.tokensMax} tokens: each goes a day after its end`,
+      );
+    const missing = peers.nodeIds.filter((nodeId) => !peers.isAlive(nodeId));
+    if (peers.nodeIds.length - missing.length < majorityOf(peers.nodeIds.length))
+      throw new MendlogError('UNAVAILABLE', 'too few nodes are alive to keep a token', {
+        details: { missing },
+      });
+    await this.#change(token);
+  }
+
+  /** It is refused here from now on, and everywhere soon. Rejects with WRITE_TIMEOUT where too few nodes have said so. */
+  async revoke(token: TokenEntry): Promise<void> {
+    await this.#change({ ...token, revoked: true });
+  }
+
+  /** What another process knows. Returns when it is on the disk. */
+  learn(tokens: readonly TokenEntry[]): void {
+    const { kept, nowMs } = this.#options;
+    if (this.#tokens.learn(tokens, nowMs())) this.#isKept = false;
+    if (this.#isKept) return;
+    kept?.keep(this.#tokens.tokens);
+    this.#isKept = true;
+    this.#digest = this.#newDigest();
+  }
+
+  /** Resolves when nothing is being fetched. */
+  async settled(): Promise<void> {
+    await Promise.all(this.#fetching.values());
+  }
+
+  async #change(token: TokenEntry): Promise<void> {
+    const { peers, kept } = this.#options;
+    this.learn([token]);
+    const others = peers.nodeIds.filter((nodeId) => nodeId !== peers.self);
+    const needed = majorityOf(peers.nodeIds.length) - (kept === undefined ? 0 : 1);
+    const told = others.map(async (nodeId) => {
+      const { learnTokens } = peers.connectionTo(nodeId).call.peer;
+      await learnTokens.mutate({ tokens: [token] }, { timeoutMs: TELL_TIMEOUT_MS });
+    });
+    if (await isReached(needed, told)) return;
+    throw new MendlogError(
+      'WRITE_TIMEOUT',
+      `fewer than ${majorityOf(peers.nodeIds.length)} nodes have it on the disk so far: it spreads when they are back`,
+    );
+  }
+
+  #fetch(nodeId: string, digest: string): void {
+    if (this.#fetching.has(nodeId)) return;
+    const { peers, log } = this.#options;
+    const fetching = (async () => {
+      try {
+        const { tokens } = await peers.connectionTo(nodeId).call.peer.tokens.query(undefined);
+        this.learn(tokens);
+        this.#fetched.set(nodeId, digest);
+      } catch (thrown) {
+        log.warn('tokens could not be fetched', { peer: nodeId, error: toMendlogError(thrown).message });
+      } finally {
+        this.#fetching.delete(nodeId);
+      }
+    })();
+    this.#fetching.set(nodeId, fetching);
+  }
+
+  #newDigest(): string {
+    return createHash('sha256').update(this.#tokens.summary).digest('hex').slice(0, 32);
+  }
+}
+
+/** Resolves as soon as so many of these have resolved, or can no longer. */
+async function isReached(needed: number, told: readonly Promise<void>[]): Promise<boolean> {
+  if (needed <= 0) return true;
+  return await new Promise((resolve) => {
+    let [done, open] = [0, told.length];
+    const ended = (succeeded: boolean) => {
+      open--;
+      if (succeeded) done++;
+      if (done >= needed) resolve(true);
+      else if (done + open < needed) resolve(false);
+    };
+    if (open < needed) resolve(false);
+    for (const one of told)
+      one.then(
+        () => ended(true),
+        () => ended(false),
+      );
+  });
+}

@@ -1,0 +1,39 @@
+/**
+ * A token as text: `mendlog_<id>_<secret>`, hexadecimal digits. Nobody keeps the secret: a hash of it is enough to know it by,
+ * and it has too many bits to be found by trying.
+ */
+
+import { createHash, timingSafeEqual } from 'node:crypto';
+import type { Runtime } from '@mendlog/transport/runtime';
+
+const ID_BYTES = 6;
+const SECRET_BYTES = 20;
+const TOKEN = /^mendlog_([0-9a-f]{12})_([0-9a-f]{40})$/;
+
+interface NewToken {
+  readonly id: string;
+  readonly hash: string;
+  /** To be shown once. */
+  readonly text: string;
+}
+
+export function newToken(runtime: Runtime): NewToken {
+  const id = runtime.randomBytes(ID_BYTES).toString('hex');
+  const secret = runtime.randomBytes(SECRET_BYTES).toString('hex');
+  return { id, hash: hashOf(secret), text: `mendlog_${id}_${secret}` };
+}
+
+/** Undefined for a text that is no token. */
+export function readToken(text: string): { readonly id: string; readonly hash: string } | undefined {
+  const [, id, secret] = TOKEN.exec(text) ?? [];
+  return id === undefined || secret === undefined ? undefined : { id, hash: hashOf(secret) };
+}
+
+/** Takes the same time wherever they differ. */
+export function isSameHash(a: string, b: string): boolean {
+  return a.length === b.length && timingSafeEqual(Buffer.from(a), Buffer.from(b));
+}
+
+function hashOf(secret: string): string {
+  return createHash('sha256').update(secret).digest('hex');
+}

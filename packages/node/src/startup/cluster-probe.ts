@@ -1,0 +1,61 @@
+import { clusterRelation, majorityOf } from '@mendlog/core';
+import type { ConnectionKey } from '@mendlog/transport/connection';
+import { Connection } from '@mendlog/transport/connection';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import type { NodeCalls } from '../calls/all-calls.js';
+import type { Heartbeat } from '../replication/protocol/heartbeat.js';
+import { clusterMismatch, storeHash } from '../replication/recovery/cluster-guard.js';
+import { readMeta, type StoreMeta } from '../storage/data-folder/meta.js';
+
+/** A peer that is slower is asked again with the first heartbeat. */
+const PROBE_MS = 500;
+
+/** Rejects with BAD_CONFIG if a majority of the nodes has another history. Only reads meta.json. */
+export async function expectSameCluster(
+  dataDir: string,
+  peerUrls: readonly string[],
+  key: ConnectionKey,
+): Promise<void> {
+  const meta = metaIfAny(dataDir);
+  if (meta?.cluster === undefined || meta.hasData !== true) return;
+  const own = {
+    identity: meta.cluster,
+    store: storeHash(meta.storeId),
+    stateMs: meta.restoredFrom?.madeAtMs,
+  };
+  const heartbeats = await Promise.all(peerUrls.map((url) => probe(url, key)));
+  const refusals = heartbeats.flatMap((heartbeat) => {
+    if (heartbeat?.cluster === undefined) return [];
+    const relation = clusterRelation(own, heartbeat.cluster);
+    return relation === 'foreign' || relation === 'undone'
+      ? clusterMismatch(meta.nodeId, heartbeat.node, relation)
+      : [];
+  });
+  if (refusals.length >= majorityOf(peerUrls.length + 1)) throw refusals[0];
+}
+
+function metaIfAny(dataDir: string): StoreMeta | undefined {
+  try {
+    return readMeta(dataDir);
+  } catch {
+    // Opening the store reports what is wrong.
+    return undefined;
+  }
+}
+
+function probe(url: string, key: ConnectionKey): Promise<Heartbeat | undefined> {
+  return new Promise((resolve) => {
+    const end = (heartbeat?: Heartbeat): void => {
+      resolve(heartbeat);
+      systemRuntime.clearTimeout(timer);
+      connection.close();
+    };
+    const timer = systemRuntime.setTimeout(end, PROBE_MS);
+    const connection: Connection<NodeCalls> = new Connection({
+      url,
+      ...key,
+      onOpen: () => void connection.call.peer.heartbeat.query({}).then(end, () => end()),
+      onClose: () => systemRuntime.queueMicrotask(end),
+    });
+  });
+}

@@ -1,0 +1,41 @@
+/** Converts the data directory of a stopped node to store format 8, which earlier releases open. */
+
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { MendlogError } from '@mendlog/core';
+import { lockDataDir } from './data-folder/data-dir-lock.js';
+import { flushFolder } from './data-folder/durable-file.js';
+import { dataDirError } from './data-folder/make-data-dir.js';
+import { LEGACY_FORMAT } from './data-folder/meta.js';
+import { keepLegacyTokens, tokensInFolder } from './data-folder/tokens-file.js';
+import type { ArrivalLog } from './log/arrival-log.js';
+import { openLog } from './open-log.js';
+import type { LmdbStoreOptions } from './store-options.js';
+
+/** Safe to interrupt: meta.json changes last, and until then this release opens the directory and converts it back. */
+export async function downgradeStore(options: LmdbStoreOptions): Promise<void> {
+  const { dataDir, nodeId, onDamage = () => {} } = options;
+  const lock = lockDataDir(dataDir, { node: nodeId });
+  let opened: ArrivalLog | undefined;
+  try {
+    const { log, meta } = openLog(options, (log) => {
+      opened = log;
+    });
+    if (existsSync(join(dataDir, 'log', 'journal')))
+      throw new MendlogError(
+        'DISK_FAILED',
+        `the journal in ${dataDir} could not be removed; check the disk and try again`,
+      );
+    // The earlier release rebuilds the index. Removing it first makes room for the converted entries.
+    rmSync(join(dataDir, 'index', log.id), { recursive: true, force: true });
+    if (existsSync(join(dataDir, 'index'))) flushFolder(join(dataDir, 'index'));
+    await log.downgrade();
+    keepLegacyTokens(dataDir, tokensInFolder(dataDir, onDamage));
+    meta.update({ format: LEGACY_FORMAT });
+  } catch (cause) {
+    throw dataDirError(dataDir, cause);
+  } finally {
+    await opened?.close();
+    lock.release();
+  }
+}

@@ -1,0 +1,158 @@
+// Hints wait while there is more to do than can be done, here or at their target, and lose nothing by that. One that is
+// damaged or refused, or dropped by hand, takes no other one with it.
+
+import {
+  decodePacked,
+  HINT_POLICY_DEFAULT,
+  itemsOf,
+  MemoryStore,
+  MendlogError,
+  readCounter,
+} from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { fakeTimersOf } from '../../transport/test/fake-timers.js';
+import { silentLog } from '../src/common/log.js';
+import { HintedHandoff, type HintedHandoffOptions } from '../src/replication/hints/hinted-handoff.js';
+import { counters, frame, groupOf, hintFor } from './records.js';
+import { kernel, tagKeyOf } from './test-store.js';
+
+const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
+
+/** Hints of a record each for n2, which seems to be alive; `give` is asked with the counters that are brought. */
+async function setUp({
+  hints = 1,
+  give = async () => {},
+  ...options
+}: { hints?: number; give?: (counters: readonly number[]) => Promise<void> } & Partial<
+  Omit<HintedHandoffOptions, 'give'>
+> = {}) {
+  const store = new MemoryStore({ storeId: 'in memory', kernel, tagKeyOf });
+  const write = (counter: number) => {
+    const group = groupOf('p', [frame(counter)]);
+    return store.apply([group], [hintFor('n2', group)]);
+  };
+  for (const counter of counters(1, hints)) await write(counter);
+  const asked: number[][] = [];
+  const lost: string[] = [];
+  const keeper = new HintedHandoff({
+    runtime: systemRuntime,
+    store,
+    isBusy: () => false,
+    policy: HINT_POLICY_DEFAULT,
+    log: silentLog,
+    nowMs: () => Date.now(),
+    onLost: (target, partitions) => lost.push(`${target} ${partitions.join()}`),
+    onUnreadable: (target) => lost.push(target),
+    peers: { self: 'n1', isAlive: () => true, onAlive() {} },
+    async give(_, packed) {
+      const brought = decodePacked(packed)
+        .flatMap((group) => [...itemsOf(group)])
+        .map((item) => readCounter(new DataView(item.buffer, item.byteOffset), 2));
+      asked.push(brought);
+      await give(brought);
+      return { fenced: [] };
+    },
+    ...options,
+  });
+  const attempts = () => store.hints({ limit: 100 }).map((hint) => hint.attempts);
+  return { store, write, keeper, asked, lost, attempts };
+}
+
+const refusing = (code: 'OVERLOADED' | 'DISK_FULL') => async () => {
+  throw new MendlogError(code, `it says ${code}`);
+};
+
+describe('hint keeper', () => {
+  beforeEach(() => {
+    useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'Date'] });
+  });
+  afterEach(() => {
+    useRealTimers();
+  });
+
+  test('hint keeper: a busy node replays nothing until it is no more', async () => {
+    let isBusy = true;
+    const { keeper, asked } = await setUp({ isBusy: () => isBusy, give: refusing('DISK_FULL') });
+    await vi.advanceTimersByTimeAsync(5000);
+    expect(asked).toEqual([]);
+    isBusy = false;
+    await vi.advanceTimersByTimeAsync(500);
+    expect(asked).toEqual([[1]]);
+    await keeper.close();
+  });
+
+  test('hint keeper: a busy target costs a hint no attempt, another refusal does', async () => {
+    const busy = await setUp({ give: refusing('OVERLOADED') });
+    await vi.advanceTimersByTimeAsync(1500);
+    expect([busy.asked.length, busy.attempts()]).toEqual([3, [0]]);
+    const full = await setUp({ give: refusing('DISK_FULL') });
+    await vi.advanceTimersByTimeAsync(500);
+    expect(full.attempts()).toEqual([1]);
+    await Promise.all([busy.keeper.close(), full.keeper.close()]);
+  });
+
+  test('hint keeper: one that its target refuses for good is given up, and all others arrive (hints=20)', async () => {
+    const arrived = new Set<number>();
+    const { keeper, lost, store } = await setUp({
+      hints: 20,
+      give: async (brought) => {
+        if (brought.includes(5)) throw new MendlogError('CLOCK_JUMP', 'too far ahead');
+        for (const counter of brought) arrived.add(counter);
+      },
+    });
+    await vi.advanceTimersByTimeAsync(30_000);
+    expect([...arrived].sort((a, b) => a - b)).toEqual(counters(1, 20).filter((counter) => counter !== 5));
+    expect([store.hints({ limit: 1 }), lost]).toEqual([[], ['n2 p']]);
+    expect(keeper.stats()).toMatchObject({ pending: 0, replayed: 19, failed: 1 });
+    await keeper.close();
+  });
+
+  test('hint keeper: damaged ones are told once, given up, and keep nobody waiting', async () => {
+    const told: string[] = [];
+    const log = { ...silentLog, warn: (message: string) => told.push(message) };
+    const { keeper, store, asked, lost } = await setUp({ hints: 3, log });
+    const [first, second] = store.hints({ limit: 2 });
+    if (first === undefined || second === undefined) throw new Error('there are no hints');
+    await store.putHint({ ...first, groups: [], isDamaged: true });
+    await store.putHint({ ...second, isDamaged: true });
+    await vi.advanceTimersByTimeAsync(2000);
+    expect(asked).toEqual([[3]]);
+    expect(lost).toEqual(['n2', 'n2 p']);
+    expect(told).toEqual([
+      expect.stringContaining('a hint beyond reading'),
+      expect.stringContaining('records in a hint'),
+    ]);
+    expect(store.hintTargets()).toEqual([]);
+    await keeper.close();
+  });
+
+  test('hint keeper: what is dropped while hints are replayed is what is left then, and later ones go (hints=40)', async () => {
+    let proceed = () => {};
+    const held = new Promise<void>((resolve) => {
+      proceed = resolve;
+    });
+    const { keeper, asked, write, store } = await setUp({ hints: 40, give: () => held });
+    await vi.advanceTimersByTimeAsync(500);
+    expect(asked).toEqual([counters(1, 16)]);
+    const dropped = keeper.drop('n2', 1);
+    proceed();
+    expect(await dropped).toBe(24);
+    expect(keeper.stats()).toMatchObject({ pending: 0, replayed: 16, dropped: 24 });
+    await write(41);
+    await vi.advanceTimersByTimeAsync(500);
+    expect([asked.at(-1), store.hintTargets()]).toEqual([[41], []]);
+    await keeper.close();
+  });
+
+  test('hint keeper: hints for a node that is no more expire', async () => {
+    const isAlive = () => false;
+    const { keeper, store } = await setUp({ hints: 100, peers: { self: 'n1', isAlive, onAlive() {} } });
+    await vi.advanceTimersByTimeAsync(1000);
+    expect(store.hintTargets()).toEqual(['n2']);
+    vi.setSystemTime(Date.now() + HINT_POLICY_DEFAULT.expiryMs);
+    await vi.advanceTimersByTimeAsync(1000);
+    expect([store.hintTargets(), keeper.stats().expired]).toEqual([[], 100]);
+    await keeper.close();
+  });
+});

@@ -1,0 +1,117 @@
+/**
+ * The connections that a process serves. Peers have a limit of their own, which clients cannot use up. Connections are pinged,
+ * so that one whose other end is gone, or stalls within a message, is closed.
+ */
+
+import { type ErrorShape, LIMITS } from '@mendlog/core';
+import type { ConnectionFaults, Refusal } from './connection-faults.js';
+import { GRANT_DEFAULT, type Grant } from './grant.js';
+import type { Runtime, Timer } from './runtime.js';
+import { type CallHandler, ServedConnection } from './served-connection.js';
+import type { MessageSocket } from './socket.js';
+
+/** `Request` is the handshake of a connection. */
+export interface ServedConnectionsOptions<Request> {
+  /** Returns the handler of a connection's calls. */
+  readonly handlerFor: (request: Request) => CallHandler;
+  /** Returns the reason to reject a handshake, before anything is spent on it. */
+  readonly admit?: (request: Request) => Refusal | undefined;
+  /** By default all are clients. */
+  readonly isPeer?: (request: Request) => boolean;
+  /** Whether a client's token has expired or was revoked since the handshake. */
+  readonly isRevoked?: (request: Request) => boolean;
+  readonly faults: ConnectionFaults;
+  /** The limit for clients. */
+  readonly connectionsMax?: number;
+  /** Client connections on other endpoints that count toward that limit. */
+  readonly otherClients?: () => number;
+  readonly peerConnectionsMax?: number;
+  /** What each connection may have in flight. */
+  readonly grant?: Grant;
+  /** A connection is closed after two to three of these intervals without a message. */
+  readonly pingMs?: number;
+  /** Converts what a handler throws to the error that the caller receives. */
+  readonly toErrorShape: (thrown: unknown) => ErrorShape;
+}
+
+const PING_MS = 10_000;
+/** How long a connection can outlive its token. */
+const REVOCATION_MS = 500;
+
+export class ServedConnections<Request> {
+  readonly grant: Grant;
+  readonly #runtime: Runtime;
+  readonly #options: ServedConnectionsOptions<Request>;
+  readonly #clients = new Map<ServedConnection, Request>();
+  readonly #peers = new Map<ServedConnection, Request>();
+  readonly #timers: readonly Timer[];
+
+  constructor(runtime: Runtime, options: ServedConnectionsOptions<Request>) {
+    this.#runtime = runtime;
+    this.#options = options;
+    this.grant = options.grant ?? GRANT_DEFAULT;
+    // Messages that arrived while this process was busy are read before a connection counts as silent.
+    const ping = () =>
+      runtime.setImmediate(() => {
+        for (const connection of this.#all) connection.checkAlive();
+      });
+    this.#timers = [
+      runtime.setInterval(ping, options.pingMs ?? PING_MS).unref(),
+      runtime.setInterval(() => this.#closeRevoked(), REVOCATION_MS).unref(),
+    ];
+  }
+
+  get size(): number {
+    return this.#clients.size + this.#peers.size;
+  }
+
+  get clients(): number {
+    return this.#clients.size;
+  }
+
+  /** Undefined if the handshake may be accepted. */
+  refusalOf(request: Request): Refusal | undefined {
+    const { admit, isPeer, otherClients, connectionsMax, peerConnectionsMax } = this.#options;
+    const refusal = admit?.(request);
+    if (refusal !== undefined) return refusal;
+    const [open, max] = isPeer?.(request)
+      ? [this.#peers.size, peerConnectionsMax ?? LIMITS.peerConnectionsMax]
+      : [this.#clients.size + (otherClients?.() ?? 0), connectionsMax ?? LIMITS.connectionsMax];
+    if (open < max) return undefined;
+    return {
+      reason: 'too-many-connections',
+      status: '503 Service Unavailable',
+      why: `there are ${max} connections already`,
+    };
+  }
+
+  /** The caller forwards the socket's events to the result. */
+  accept(request: Request, socket: MessageSocket, address: string | undefined): ServedConnection {
+    const { handlerFor, isPeer, toErrorShape, faults } = this.#options;
+    const group = isPeer?.(request) ? this.#peers : this.#clients;
+    const connection: ServedConnection = new ServedConnection(socket, {
+      runtime: this.#runtime,
+      toErrorShape,
+      grant: this.grant,
+      answer: handlerFor(request),
+      onFault: (reason) => faults.record(reason, address),
+      onClose: () => group.delete(connection),
+    });
+    group.set(connection, request);
+    return connection;
+  }
+
+  close(): void {
+    for (const timer of this.#timers) this.#runtime.clearInterval(timer);
+    for (const connection of this.#all) connection.terminate();
+  }
+
+  get #all(): ServedConnection[] {
+    return [...this.#clients.keys(), ...this.#peers.keys()];
+  }
+
+  #closeRevoked(): void {
+    for (const [connection, request] of this.#clients)
+      if (this.#options.isRevoked?.(request)) connection.refuse('no-token', 1008, 'the token has ended');
+  }
+}

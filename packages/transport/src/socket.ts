@@ -1,0 +1,53 @@
+/** The network port: sockets that deliver whole messages in order. Production uses WebSockets (websocket.ts). */
+
+import type { Duplex } from 'node:stream';
+import type { MendlogError } from '@mendlog/core';
+import type { Grant } from './grant.js';
+import type { Runtime } from './runtime.js';
+
+export interface MessageSocket {
+  readonly isOpen: boolean;
+  /** Bytes that were sent and have not left this process. */
+  readonly bufferedBytes: number;
+  send(bytes: Uint8Array): void;
+  ping(): void;
+  /** Closes after the messages that were sent, with a WebSocket close code. */
+  close(code: number, reason: string): void;
+  terminate(): void;
+}
+
+export interface SocketEvents {
+  onMessage(bytes: Uint8Array): void;
+  onPong(): void;
+  /** The last event, also of a socket that never opened. */
+  onClose(code: number, reason: string): void;
+}
+
+export interface DialEvents extends SocketEvents {
+  onOpen(socket: MessageSocket, handshake: { readonly grant: Grant; readonly protocol: string }): void;
+  /** The server rejected the handshake. */
+  onRefused(refusal: MendlogError): void;
+  onUnreachable(error: MendlogError): void;
+}
+
+/** Starts connecting. No event fires before it returns. */
+export type Dial = (target: SocketTarget, events: DialEvents) => Pick<MessageSocket, 'terminate'>;
+
+/** All that a connection needs of the outside world. */
+export interface NetworkPorts {
+  readonly runtime: Runtime;
+  readonly dial: Dial;
+}
+
+export interface SocketTarget {
+  readonly url: string;
+  readonly path: string;
+  readonly token: string | undefined;
+  /** With it a node that is not on loopback is reached by TLS. */
+  readonly psk: Uint8Array | undefined;
+  readonly tls: 'off-loopback' | 'always';
+  /** Those that are offered, the latest first: all that this build speaks, unless told. */
+  readonly protocols?: readonly string[] | undefined;
+  /** To the node, in place of the network. */
+  readonly stream?: Duplex | undefined;
+}

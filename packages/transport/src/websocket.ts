@@ -1,0 +1,122 @@
+/** The network port on WebSockets. */
+
+import type { IncomingMessage } from 'node:http';
+import type { Writable } from 'node:stream';
+import { LIMITS, MendlogError } from '@mendlog/core';
+import { WebSocket } from 'ws';
+import { CorkedWriter } from './corked-writer.js';
+import { GRANT_HEADER, parseGrant } from './grant.js';
+import { PROTOCOLS } from './protocol.js';
+import { isLoopback, pskClientOptions } from './psk.js';
+import type { DialEvents, MessageSocket, NetworkPorts, SocketTarget } from './socket.js';
+import { systemRuntime } from './system-runtime.js';
+
+const HANDSHAKE_TIMEOUT_MS = 2000;
+const REASON_CHARS_MAX = 200;
+
+export const systemNetwork: NetworkPorts = { runtime: systemRuntime, dial };
+
+/** `stream` is the connection under the WebSocket. */
+export function messageSocketOf(webSocket: WebSocket, stream: Writable): MessageSocket {
+  const writer = new CorkedWriter(webSocket, stream);
+  return {
+    get isOpen() {
+      return webSocket.readyState === webSocket.OPEN;
+    },
+    get bufferedBytes() {
+      return webSocket.bufferedAmount;
+    },
+    send: (bytes) => writer.send(bytes),
+    ping: () => webSocket.ping(),
+    close: (code, reason) => webSocket.close(code, reason),
+    terminate: () => webSocket.terminate(),
+  };
+}
+
+function dial(target: SocketTarget, events: DialEvents): WebSocket {
+  const socket = openSocket(target, events);
+  socket.on('upgrade', ({ headers, socket: stream }) => {
+    const grant = parseGrant(headers[GRANT_HEADER]);
+    if (grant === undefined) {
+      events.onRefused(
+        new MendlogError('UNREACHABLE', `${target.url} does not say how much may be under way`),
+      );
+      socket.terminate();
+    } else
+      socket.on('open', () =>
+        events.onOpen(messageSocketOf(socket, stream), { grant, protocol: socket.protocol }),
+      );
+  });
+  socket.on('pong', events.onPong);
+  socket.on('message', events.onMessage);
+  socket.on('close', (code, reason) => events.onClose(code, String(reason)));
+  return socket;
+}
+
+function openSocket(target: SocketTarget, { onRefused, onUnreachable }: DialEvents): WebSocket {
+  const url = new URL(target.url);
+  url.pathname = url.pathname.replace(/\/+$/, '') + target.path;
+  const { stream } = target;
+  const isPlain = url.protocol === 'http:' || stream !== undefined;
+  const psk =
+    isPlain && stream === undefined && (target.tls === 'always' || !isLoopback(url.hostname))
+      ? target.psk
+      : undefined;
+  url.protocol = isPlain && psk === undefined ? 'ws:' : 'wss:';
+  const socket = new WebSocket(url, [...(target.protocols ?? PROTOCOLS)], {
+    perMessageDeflate: false,
+    // Masks protect proxies from what a browser's page sends. Nobody but a node reads this, and the mask of
+    // zeros saves a pass over each message at both ends.
+    generateMask() {},
+    maxPayload: LIMITS.messageBytesMax,
+    headers: target.token === undefined ? {} : { authorization: `Bearer ${target.token}` },
+    ...(stream === undefined
+      ? { handshakeTimeout: HANDSHAKE_TIMEOUT_MS }
+      : { createConnection: () => stream }),
+    ...(psk === undefined ? {} : pskClientOptions(psk)),
+  });
+  socket.binaryType = 'nodebuffer';
+  // The close event follows every error and carries on from there.
+  socket.on('error', (error) => {
+    const refusal = psk === undefined ? undefined : refusalOf(error, target.url);
+    if (refusal === undefined) onUnreachable(unreachable(error, target.url));
+    else onRefused(refusal);
+  });
+  socket.on('unexpected-response', (_request, response: IncomingMessage) => {
+    const end = (why: string) => {
+      const { statusCode } = response;
+      const words = `${target.url} refuses the connection: ${statusCode} ${printable(why)}`.trim();
+      onRefused(new MendlogError(statusCode === 401 ? 'UNAUTHORIZED' : 'UNREACHABLE', words));
+      socket.terminate();
+    };
+    response.once('data', (chunk: Buffer) => end(chunk.toString('utf8')));
+    response.once('end', () => {
+      if (socket.readyState === socket.CONNECTING) end('');
+    });
+    response.on('error', () => {});
+  });
+  return socket;
+}
+
+function printable(why: string): string {
+  return why
+    .slice(0, REASON_CHARS_MAX)
+    .replaceAll(/[^ -~]+/g, ' ')
+    .trim();
+}
+
+function unreachable(cause: Error, url: string): MendlogError {
+  const why = 'code' in cause ? String(cause.code) : cause.message;
+  return new MendlogError('UNREACHABLE', `${url} cannot be reached (${why})`, { cause });
+}
+
+/** What a failed handshake of TLS means. Undefined for what is the network's fault. */
+function refusalOf(error: Error, url: string): MendlogError | undefined {
+  const code = 'code' in error ? String(error.code) : '';
+  // A request that waits for the handshake fails as EPROTO, and only its message names the alert.
+  if (/bad.record.mac|decrypt|psk.identity/i.test(`${code} ${error.message}`))
+    return new MendlogError('UNAUTHORIZED', `${url} has another cluster secret`);
+  if (!/^(ERR_SSL_|EPROTO)/.test(code)) return undefined;
+  const why = `${url} does not speak TLS with a cluster secret (${code})`;
+  return new MendlogError('UNREACHABLE', why);
+}

@@ -5,6 +5,7 @@ import type { Retention } from '../src/catalog/retention.js';
 import { RetentionPass, type RetentionStep } from '../src/catalog/retention-pass.js';
 import { counters, frame, groupOf, keyedFrame, version } from '../src/conformance/test-records.js';
 import { LIMITS } from '../src/limits.js';
+import { frameVersion } from '../src/record.js';
 import { MemoryStore } from '../src/storage/memory-store.js';
 import { MEMORY_OPTIONS } from './memory-engine.js';
 
@@ -16,6 +17,8 @@ interface Made {
   readonly voters?: readonly string[];
   /** What the sessions before a trim bring. */
   readonly brought?: readonly Uint8Array[] | 'not all';
+  /** What is written during each trim. */
+  readonly written?: readonly Uint8Array[];
 }
 
 function storeWith(frames: readonly Uint8Array[]): MemoryStore {
@@ -27,7 +30,7 @@ function storeWith(frames: readonly Uint8Array[]): MemoryStore {
 /** Does what the steps need, and tells which they were. */
 async function steps(
   store: MemoryStore,
-  { retention, voters = ['a', 'b', 'c'], brought = [] }: Made,
+  { retention, voters = ['a', 'b', 'c'], brought = [], written = [] }: Made,
 ): Promise<RetentionStep[]> {
   const turn = new RetentionPass({
     self: 'a',
@@ -53,6 +56,7 @@ async function steps(
       }
       case 'trim':
         await store.trim(P, step.counter);
+        store.applyNow([groupOf(P, written)], []);
         return turn.trimmed();
     }
   };
@@ -109,4 +113,30 @@ test('retention turn: page after page goes in one turn', async () => {
     LIMITS.trimStepRecords - 1,
     LIMITS.trimStepRecords + 6,
   ]);
+});
+
+test.each([
+  { corrupt: [2, 3], retention: { maxRecords: 4 } },
+  { corrupt: [6], retention: { maxRecords: 4 } },
+  { corrupt: [7], retention: { maxRecords: 4 } },
+  { corrupt: [1, 5], retention: { maxBytes: 4 * frame(1).length } },
+])('retention pass: no record is trimmed in place of a corrupt one (%j)', async ({ corrupt, retention }) => {
+  const store = storeWith(tenRecords);
+  const readRange = store.readRange.bind(store);
+  store.readRange = (...range) => {
+    const page = readRange(...range);
+    return { ...page, frames: page.frames.filter((one) => !corrupt.includes(frameVersion(one).counter)) };
+  };
+  await steps(store, { retention });
+  expect(store.trimmedTo(P)).toBe(6);
+});
+
+test('retention pass: tombstones that arrive between two pages push no live record out', async () => {
+  const total = LIMITS.trimStepRecords + 10;
+  const store = storeWith(counters(1, total).map((counter) => frame(counter)));
+  const written = counters(1, 3).map((i) =>
+    keyedFrame(version(total + i), '', { key: `key ${i}`, tombstone: true }),
+  );
+  await steps(store, { retention: { maxRecords: 4 }, written });
+  expect(store.trimmedTo(P)).toBe(total - 4);
 });

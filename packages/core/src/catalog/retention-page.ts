@@ -2,8 +2,9 @@
 import { majorityOf } from '../consistency.js';
 import { LIMITS } from '../limits.js';
 import type { Store } from '../ports/store.js';
+import { versionsOfEntries } from '../protocol/listing.js';
 import { decodeFrame, frameIsTombstone } from '../record.js';
-import { VERSION_HIGHEST, VERSION_LOWEST } from '../version.js';
+import { compareVersions, VERSION_HIGHEST, VERSION_LOWEST } from '../version.js';
 import { type HeldTotals, type Retention, retentionCut } from './retention.js';
 
 /** A trim removes so many in its first step: then the next page can be judged at once. */
@@ -38,7 +39,7 @@ export interface RetentionPage {
  * living ones would go in their place.
  */
 export function retentionPage(
-  store: Pick<Store, 'summary' | 'readRange'>,
+  store: Pick<Store, 'summary' | 'readRange' | 'list'>,
   partition: string,
   {
     retention,
@@ -59,17 +60,25 @@ export function retentionPage(
   const oldest = frames.map((frame) => {
     const { timeMs, version } = decodeFrame(frame);
     const isTombstone = frameIsTombstone(frame);
-    return { counter: version.counter, timeMs, bytes: frame.length, isTombstone };
+    return { version, counter: version.counter, timeMs, bytes: frame.length, isTombstone };
   });
+  // A corrupt record is counted and listed, but not read. Its size is unknown, so the page ends with it.
+  const listed = versionsOfEntries([store.list(partition, range).entries]);
+  const gap = oldest.findIndex(({ version }, i) => compareVersions(version, listed[i] ?? version) !== 0);
+  const [corrupt, next] = [listed[gap], oldest[gap]];
+  if (corrupt !== undefined && next !== undefined)
+    oldest.splice(gap, 0, { ...next, counter: corrupt.counter, bytes: 0, isTombstone: false });
+  const last = corrupt?.counter ?? oldest.at(-1)?.counter;
   const { records, bytes } = held;
   const totals = { records, bytes, ...(tombstones === undefined ? {} : { tombstones }) };
-  const cut = retentionCut(oldest, totals, retention, nowMs);
-  if (cut === undefined) return undefined;
+  const expiredTo = retentionCut(oldest, totals, retention, nowMs);
+  if (expiredTo === undefined || last === undefined) return undefined;
+  const cut = Math.min(expiredTo, last);
   const gone = oldest.filter((record) => record.isTombstone && record.counter <= cut);
   const goneBytes = gone.reduce((sum, record) => sum + record.bytes, 0);
   return {
     cut,
-    isWhole: cut === oldest.at(-1)?.counter,
+    isWhole: cut === last,
     tombstones: { records: gone.length, bytes: goneBytes },
   };
 }

@@ -8,6 +8,7 @@
  * in what other primaries hold, so many that with it they are a majority: then it has all that was acknowledged.
  */
 import type { Store } from '../ports/store.js';
+import { countTombstones } from './count-tombstones.js';
 import type { HeldTotals, Retention } from './retention.js';
 import { type RetentionPage, retentionPage, syncedWith } from './retention-page.js';
 
@@ -15,7 +16,7 @@ export interface RetentionPassPorts {
   readonly self: string;
   readonly partition: string;
   readonly primaries: readonly string[];
-  readonly store: Pick<Store, 'summary' | 'readRange'>;
+  readonly store: Pick<Store, 'summary' | 'readRange' | 'list' | 'head' | 'tombstones' | 'purgedTo'>;
   /** By the options that are in force here. */
   retention(): Retention | undefined;
   /** Whether a node is alive and has a vote on the partition. */
@@ -38,11 +39,16 @@ export type RetentionStep =
 /** Of one partition in one turn, so that none keeps the others waiting for long. */
 const PAGES_MAX = 100;
 
+/** If more has arrived during one trim, the next pass counts it. */
+const RECOUNT_PIECES_MAX = 16;
+
 const NOTHING: RetentionStep = { need: 'nothing' };
 
 export class RetentionPass {
   readonly #ports: RetentionPassPorts;
   #tombstones: HeldTotals['tombstones'];
+  /** The head when the tombstones were last counted. */
+  #countedTo = 0;
   #page: RetentionPage | undefined;
   #pages = 0;
 
@@ -55,7 +61,8 @@ export class RetentionPass {
   }
 
   cleaned(): RetentionStep {
-    if (this.#page !== undefined) return this.#page.isWhole ? this.#trim() : NOTHING;
+    if (this.#page !== undefined)
+      return this.#page.isWhole && this.#countNewTombstones() ? this.#trim() : NOTHING;
     // As if nothing were deleted: where nothing goes by that, nobody needs to be asked.
     if (this.#oldest() === undefined) return NOTHING;
     const { primaries, self } = this.#ports;
@@ -70,11 +77,27 @@ export class RetentionPass {
 
   counted(tombstones: NonNullable<HeldTotals['tombstones']>): RetentionStep {
     this.#tombstones = tombstones;
+    this.#countedTo = this.#ports.store.head(this.#ports.partition);
     return this.#trim();
   }
 
   trimmed(): RetentionStep {
     return { need: 'cleaned' };
+  }
+
+  /** Tombstones that arrived during a trim would pass for live records, and push those out. False if it gives up. */
+  #countNewTombstones(): boolean {
+    const { store, partition } = this.#ports;
+    const counting = countTombstones(store, partition, this.#countedTo);
+    for (let pieces = 0; pieces < RECOUNT_PIECES_MAX; pieces++) {
+      const { done, value } = counting.next();
+      if (done !== true) continue;
+      const { records = 0, bytes = 0 } = this.#tombstones ?? {};
+      this.#tombstones = { records: records + value.records, bytes: bytes + value.bytes };
+      this.#countedTo = store.head(partition);
+      return true;
+    }
+    return false;
   }
 
   #trim(): RetentionStep {

@@ -61,3 +61,26 @@ test(
   },
   TIMEOUT_MS,
 );
+
+test(
+  'silent peer: a tail moves to another replica (SIGSTOP of the one that serves it)',
+  async () => {
+    using folder = temporaryFolder();
+    await using nodes = new Nodes(folder.path, await freeBasePort());
+    await nodes.start();
+    await using client = createClient({ nodes: Object.values(nodes.urls), timeoutMs: 2500 });
+    const partition = client.partition(partitionOf('node1'));
+    await partition.append('before', { consistency: 'ALL' });
+    const tail = partition.tail({ from: 'start' });
+    expect((await tail.next()).value).toMatchObject({ value: 'before', cursor: { node: 'node1' } });
+    nodes.signal('node1', 'SIGSTOP');
+    await expect
+      .poll(() => partition.append('after').catch(() => undefined), { timeout: 30_000 })
+      .toBeDefined();
+    const values: unknown[] = [];
+    for await (const { value } of tail) if (values.push(value) && value === 'after') break;
+    expect(values).toContain('after');
+    nodes.signal('node1', 'SIGCONT');
+  },
+  TIMEOUT_MS,
+);

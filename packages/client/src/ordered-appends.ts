@@ -74,12 +74,13 @@ export class OrderedAppends {
     // The first retry of a record completes what it finds, which might lie below what goes anew: it is left out. Later ones
     // write anew what was not trimmed.
     for (let attempt = 0; open.length > 0; attempt = Math.max(2, attempt + 1)) {
-      const outcomes = await Promise.allSettled(
+      const settled = await Promise.allSettled(
         open.map((append) => {
           const how = attempt === 0 ? append.how : { ...append.how, isRetry: true };
           return this.#batcher.write(partition, draftFor(append, attempt), how);
         }),
       );
+      const outcomes = rejectOutOfOrder(settled);
       const goesAgain =
         attempt >= SENDS_MAX ? -1 : outcomes.findIndex((outcome, i) => isOpen(outcome, open[i]));
       const ended = goesAgain === -1 ? open.length : goesAgain;
@@ -106,6 +107,22 @@ function takeBatch(queue: PendingAppend[]): PendingAppend[] {
   return queue.splice(0, count);
 }
 
+/** A batch can be split between two nodes, as when a circuit breaker lets one write through, and then be reordered. */
+function rejectOutOfOrder(outcomes: readonly Outcome[]): Outcome[] {
+  let lastId = 0;
+  return outcomes.map((outcome) => {
+    if (outcome.status === 'rejected') return outcome;
+    if (outcome.value.id <= lastId) return { status: 'rejected', reason: outOfOrder() };
+    lastId = outcome.value.id;
+    return outcome;
+  });
+}
+
+function outOfOrder(): MendlogError {
+  const message = 'outcome unknown: the record is stored, but possibly before one that was appended earlier';
+  return new MendlogError('WRITE_TIMEOUT', message);
+}
+
 function draftFor({ value, id }: Pick<PendingAppend, 'value' | 'id'>, attempt: number): Draft {
   return draftOf({ value, append: { id, attempt } });
 }
@@ -128,9 +145,7 @@ function settle({ resolve, reject, unknown }: PendingAppend, outcome: Outcome): 
 /** What was stored behind an append that goes again has too low a version by then: it goes again too. */
 function noteUnknown(append: PendingAppend, outcome: Outcome): void {
   if (outcome.status === 'fulfilled') {
-    const why =
-      'the record is stored, but perhaps before one that was appended first: the outcome is unknown';
-    append.unknown = new MendlogError('WRITE_TIMEOUT', why);
+    append.unknown = outOfOrder();
     return;
   }
   const error = toMendlogError(outcome.reason);

@@ -125,12 +125,16 @@ export class Tail {
   /** The one that served, if it can be had; soon after it was lost no other one. */
   #choose(): PoolNode | undefined {
     const candidates = this.#replicas.candidates();
-    const open = candidates.filter(({ connection }) => connection.isOpen);
-    const serving = candidates.find(({ id }) => id === this.#places.serving);
+    const at = candidates.findIndex(({ id }) => id === this.#places.serving);
+    const serving = candidates[at];
+    // Round-robin, or the tail could alternate between two silent replicas.
+    const open = [...candidates.slice(at + 1), ...candidates.slice(0, at + 1)].filter(
+      ({ connection }) => connection.isOpen,
+    );
     // One that can be connected to and does not serve is as good as gone after a while.
     const isLate = this.#troubleMs() >= STAY_MS;
     if (serving !== undefined && !isLate) return open.includes(serving) ? serving : undefined;
-    return open.find((node) => node !== serving) ?? open[0];
+    return open.find(({ connection }) => connection.isResponsive) ?? open[0];
   }
 
   /** Ends when the replica serves no more. Throws what is no passing trouble. */
@@ -162,7 +166,9 @@ export class Tail {
     } catch (thrown) {
       stopped?.throwIfAborted();
       const error = toMendlogError(thrown);
-      if (this.#pool.runtime.now() - beganMs >= STEADY_MS) this.#troubleSinceMs = undefined;
+      // A subscription to a silent replica lasts too, until a check fails.
+      if (!lost.signal.aborted && this.#pool.runtime.now() - beganMs >= STEADY_MS)
+        this.#troubleSinceMs = undefined;
       await this.#failed(node, error);
     } finally {
       endChecks();
@@ -224,6 +230,7 @@ export class Tail {
     let compared: unknown;
     const check = async () => {
       const place = this.#places.of(node.id);
+      const sentMs = this.#pool.runtime.now();
       try {
         if (place !== undefined && place !== compared) {
           const { storeId, arrival, ordinal } = place;
@@ -232,7 +239,9 @@ export class Tail {
           // Once all hold the same there is nothing to compare until something arrives.
           if (!lost.signal.aborted && this.#places.advance(ends) === this.#replicas.count) compared = place;
         } else await this.#replicas.end(node, undefined);
+        if (!lost.signal.aborted) this.#troubleSinceMs = undefined;
       } catch (thrown) {
+        if (!lost.signal.aborted) this.#troubleSinceMs ??= sentMs;
         lost.abort(toMendlogError(thrown));
       }
       if (!lost.signal.aborted) wait();

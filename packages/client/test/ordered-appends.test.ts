@@ -152,3 +152,16 @@ test('ordered appends: waiting bytes are bounded, and what was called before is 
   await Promise.all(waiting);
   await appends.append('p', value, HOW);
 });
+
+test('ordered appends: a batch that two nodes have reordered is sent again from the first misplaced append', async () => {
+  const ids = [2, 1, 3, 4, 5];
+  const write = async () => {
+    const id = ids.shift() ?? 0;
+    return { version: `${id}-0000000000001`, id, acks: 2 };
+  };
+  const appends = new OrderedAppends(systemRuntime, { write }, ready);
+  const results = await Promise.all(
+    ['a', 'b', 'c'].map((value) => appends.append('p', Buffer.from(value), HOW)),
+  );
+  expect(results.map(({ id }) => id)).toEqual([2, 4, 5]);
+});

@@ -4,7 +4,7 @@
 //   core <- transport <- client <- cli         (client -> node: types only)
 //   core <- console, browser                   (both -> node: types only)
 //   node, client <- embedded
-//   core, merkle <- sim
+//   core, merkle, transport, node, client <- sim
 //   core, transport, node, client <- testing
 //   core, node, client, sim, testing <- chaos
 //
@@ -81,7 +81,7 @@ module.exports = {
     mayImport('core', []),
     mayImport('merkle', ['core', 'node:*']),
     mayImport('transport', ['core', 'npm', 'node:*']),
-    mayImport('sim', ['core', 'merkle', 'node:*']),
+    mayImport('sim', ['core', 'merkle', 'transport', 'node', 'client', 'node:*']),
     mayImport('node', ['core', 'merkle', 'transport', 'npm', 'node:*']),
     mayImport('client', ['core', 'transport', 'node', 'npm', 'node:*']),
     mayImport('cli', ['core', 'merkle', 'node', 'client', 'npm', 'node:*']),

@@ -358,12 +358,21 @@ importers:
 
   packages/sim:
     dependencies:
+      '@mendlog/client':
+        specifier: workspace:*
+        version: link:../client
       '@mendlog/core':
         specifier: workspace:*
         version: link:../core
       '@mendlog/merkle':
         specifier: workspace:*
         version: link:../merkle
+      '@mendlog/node':
+        specifier: workspace:*
+        version: link:../node
+      '@mendlog/transport':
+        specifier: workspace:*
+        version: link:../transport
     devDependencies:
       vitest:
         specifier: 'catalog:'

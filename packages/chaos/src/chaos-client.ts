@@ -7,7 +7,7 @@ import { type Client, MendlogError, type Partition, textCodec } from '@mendlog/c
 import { parseRecordId, toMendlogError, type Version } from '@mendlog/core';
 import type { Seeded } from '@mendlog/core/conformance';
 import type { Operation, OperationKind, ScanJudge, ScannedRecord } from '@mendlog/sim';
-import { type CalledKind, isExpected, outcomeOf } from './outcome.js';
+import { type CalledKind, isExpected, outcomeOf } from '@mendlog/sim';
 import type { Recorder } from './recorder.js';
 
 export const PARTITIONS = ['p1', 'p2'] as const;

@@ -8,8 +8,8 @@ import { type Client, textCodec } from '@mendlog/client';
 import { toMendlogError, type Version } from '@mendlog/core';
 import type { Seeded } from '@mendlog/core/conformance';
 import type { Outcome } from '@mendlog/sim';
+import { outcomeOf } from '@mendlog/sim';
 import { type Tally, versionOf } from './chaos-client.js';
-import { outcomeOf } from './outcome.js';
 import type { PartitionCalls, PartitionState } from './partition-calls.js';
 import type { Recorder } from './recorder.js';
 

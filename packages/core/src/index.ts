@@ -399,7 +399,7 @@ export {
 } from './recovery/store-history.js';
 export { RetryBudget } from './retry-budget.js';
 export { type SecretReadings, secretReadings } from './secret-readings.js';
-export { MemoryStore, type MemoryStoreOptions } from './storage/memory-store.js';
+export { MemoryDisk, MemoryStore, type MemoryStoreOptions } from './storage/memory-store.js';
 export { codeOf, messageOf } from './thrown.js';
 export {
   compareVersionAt,

@@ -17,6 +17,7 @@ export {
   checkWriteOrder,
 } from './checkers/versions.js';
 export { encodeLine } from './history/encode-line.js';
+export { type CalledKind, isExpected, outcomeOf } from './history/error-outcome.js';
 export { type History, HistoryCollector, historyOf } from './history/history.js';
 export {
   type FinalRead,

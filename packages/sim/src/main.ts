@@ -1,25 +1,25 @@
-/** The command: runs seeds, and tells what they did and what was wrong. */
+/** The simulator's command line: runs seeds, and reports their counts and violations. */
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { runSeed } from './run.js';
 import { SIMULATIONS, type Simulation } from './scenario.js';
 import { runOnThreads, type SeedResult } from './seed-threads.js';
-import { addRun, describeTotals, noTotals } from './totals.js';
 import { formatTraceLine } from './world/trace.js';
+import type { Counts } from './world/world.js';
 
 const TRACE_LINES = 60;
-/** One broken rule breaks in most seeds: a few are enough to look into. */
-const SEEDS_SHOWN_MAX = 3;
+/** One bug usually fails many seeds. */
+const TRACES_MAX = 3;
 
 const USAGE = `usage: npm run sim -- [options]
 
   --simulation NAME   ${SIMULATIONS.join(', ')} (default: records)
   --seeds NUMBER      how many seeds to run (default: 100)
   --first-seed SEED   default: 1
-  --threads NUMBER    default: one a processor
-  --stop-at-first     end at the first violation
-  --no-trace          show violations without what led to them
-  --trace             show everything that happens; with --seeds 1
+  --threads NUMBER    default: one per CPU
+  --stop-at-first     stop at the first violation
+  --no-trace          show violations without the events before them
+  --trace             print every event; needs --seeds 1
 `;
 
 const { values } = parseArgs({
@@ -28,7 +28,6 @@ const { values } = parseArgs({
     'first-seed': { type: 'string', default: '1' },
     trace: { type: 'boolean', default: false },
     'stop-at-first': { type: 'boolean', default: false },
-    /** Violations alone, without what led to them. */
     'no-trace': { type: 'boolean', default: false },
     simulation: { type: 'string', default: 'records' },
     threads: { type: 'string', default: String(availableParallelism()) },
@@ -44,42 +43,48 @@ const firstSeed = wholeNumber('--first-seed', values['first-seed']);
 const threads = wholeNumber('--threads', values.threads);
 const simulation = simulationOf(values.simulation);
 
-const totals = noTotals();
-const take = (result: SeedResult) => {
-  addRun(totals, result);
-  if (result.violations.length > 0 && totals.violatedSeeds <= SEEDS_SHOWN_MAX) show(result);
+const totals: Counts = {};
+const failed: SeedResult[] = [];
+let runs = 0;
+const take = (result: SeedResult): void => {
+  runs++;
+  for (const [name, count] of Object.entries(result.counts)) totals[name] = (totals[name] ?? 0) + count;
+  if (result.violations.length > 0) failed.push(result);
 };
-// A trace is of one seed, and the first seed that fails is known only where they run in their order.
+// Only a single thread runs the seeds in order.
 if (threads > 1 && !values.trace && !values['stop-at-first'])
   await runOnThreads(numbersFrom(firstSeed, seeds), { threads: Math.min(threads, seeds), simulation }, take);
 else {
   for (const seed of numbersFrom(firstSeed, seeds)) {
-    const result = runSeed(seed, { trace: values.trace && seeds === 1, simulation });
+    const result = await runSeed(seed, { trace: values.trace && seeds === 1, simulation });
     take(result);
-    if (values.trace && seeds === 1)
-      for (const line of result.trace.last(Number.MAX_SAFE_INTEGER, Number.POSITIVE_INFINITY))
-        console.log(formatTraceLine(line));
-    if (result.violations.length > 0 && values['stop-at-first']) break;
+    for (const line of result.trace.lines) console.log(formatTraceLine(line));
+    if (failed.length > 0 && values['stop-at-first']) break;
   }
 }
-console.log(describeTotals(totals));
-if (totals.violations > 0) process.exitCode = 1;
+failed.sort((a, b) => a.seed - b.seed);
+for (const [i, result] of failed.entries())
+  await show(result, i < TRACES_MAX && !values['no-trace'] && !values.trace);
+const counted = Object.keys(totals)
+  .sort()
+  .map((name) => `${name} ${totals[name]}`);
+console.log(`${runs} runs, ${failed.length} with violations; ${counted.join(', ')}`);
+if (failed.length > 0) process.exitCode = 1;
 
-/** The seed is run once more, with a trace, which does the same again. */
-function show({ seed, violations }: SeedResult): void {
+async function show({ seed, violations }: SeedResult, withTrace: boolean): Promise<void> {
   console.log(`seed ${seed}: ${violations.length} violations`);
-  // The first of each invariant: what breaks one often breaks it many times.
-  const firsts = violations.filter(
-    (one, i) => violations.findIndex(({ invariant }) => invariant === one.invariant) === i,
-  );
-  for (const { invariant, message } of firsts) console.log(`  ${invariant}  ${message}`);
-  const asked = simulation === 'records' ? '' : `--simulation ${simulation} `;
-  console.log(`  again: node packages/sim/dist/main.js ${asked}--first-seed ${seed} --seeds 1`);
-  if (values['no-trace']) return;
-  const { trace, violations: again } = runSeed(seed, { trace: true, simulation });
-  const [first] = again;
-  if (first === undefined) throw new Error(`seed ${seed} did something else the second time`);
-  for (const line of trace.last(TRACE_LINES, first.atUs, first.words))
+  // A bug usually breaks an invariant many times, so only the first of each is shown.
+  for (const [i, { invariant, message }] of violations.entries())
+    if (violations.findIndex((one) => one.invariant === invariant) === i)
+      console.log(`  ${invariant}  ${message}`);
+  console.log(`  replay: npm run sim -- --simulation ${simulation} --first-seed ${seed} --seeds 1 --trace`);
+  if (!withTrace) return;
+  const {
+    trace,
+    violations: [first],
+  } = await runSeed(seed, { trace: true, simulation });
+  if (first === undefined) throw new Error(`seed ${seed} is not deterministic`);
+  for (const line of trace.leadingTo(first.atMs, first.subject).slice(-TRACE_LINES))
     console.log(`  ${formatTraceLine(line)}`);
 }
 
@@ -90,11 +95,11 @@ function* numbersFrom(first: number, count: number): Generator<number> {
 function simulationOf(text: string): Simulation {
   const simulation = SIMULATIONS.find((one) => one === text);
   if (simulation !== undefined) return simulation;
-  throw new TypeError(`--simulation is one of ${SIMULATIONS.join(', ')}, not ${text}`);
+  throw new TypeError(`--simulation must be one of ${SIMULATIONS.join(', ')}, not ${text}`);
 }
 
 function wholeNumber(name: string, text: string): number {
   const number = Number(text);
   if (Number.isSafeInteger(number) && number >= 0) return number;
-  throw new TypeError(`${name} is a whole number, not ${text}`);
+  throw new TypeError(`${name} must be a whole number, not ${text}`);
 }

@@ -1,82 +1,65 @@
-/** What a seed decides before anything runs: the cluster, its clients and what may go wrong. Times are in microseconds. */
-import { type HintPolicy, preferenceList } from '@mendlog/core';
-import { FAULT_KINDS, type FaultKind } from './world/fault-kinds.js';
+/** What a seed decides before anything runs: the cluster, its clients, and what may go wrong. */
+import { type HintPolicy, type LIMITS, preferenceList } from '@mendlog/core';
+import type { NodeOptions } from '@mendlog/node';
+import {
+  DATA_LOSS_FAULTS,
+  DELAYING_FAULTS,
+  FAULT_KINDS,
+  type FaultKind,
+  TRANSIENT_FAULTS,
+} from './faults/fault-kinds.js';
+import type { Latency } from './world/network.js';
 import type { Random } from './world/random.js';
 
-/** What clients do with a partition, and so what may be asked of its history. */
+/** How clients use a partition, and so what its history must satisfy. */
 export type PartitionKind =
-  /** Everything at a majority and in real-time order: all invariants hold. */
+  /** Majorities and real-time order only: all invariants hold. */
   | 'strict'
-  /** Any level, any order and any repair: no linearizable registers. */
+  /** Any level and any order: keys are not linearizable. */
   | 'loose'
-  /** Records are trimmed away, by users or by retention, or dropped with their partition. */
+  /** Users or retention trim it, or it is dropped. */
   | 'trimmed';
 
-/** What brings replicas what they lack. With hints alone nothing may happen that takes a hint or its payload. */
-export const HEALINGS = ['hints and sessions', 'hints alone', 'sessions alone'] as const;
-export type Healing = (typeof HEALINGS)[number];
+/** How replicas get what they lack. With hints alone, no fault may lose a hint. */
+export const HEALINGS = ['hints and anti-entropy', 'hints alone', 'anti-entropy alone'] as const;
 
-/**
- * What clients do: write and read records; create, configure and drop partitions with records in them; or write to partitions
- * that keep no more than so many records, or none of so long ago.
- */
 export const SIMULATIONS = ['records', 'partitions', 'retention'] as const;
 export type Simulation = (typeof SIMULATIONS)[number];
 
 export interface Scenario {
+  readonly simulation: Simulation;
   readonly nodeIds: readonly string[];
-  /** From one to as many as there are nodes. */
-  readonly replicationFactor: number;
+  readonly node: Partial<NodeOptions> & { readonly replicationFactor: number };
+  /** Limits that are lowered, so that they are reached. */
+  readonly limits: Partial<Record<keyof typeof LIMITS, number>>;
+  readonly callsMax: number;
+  /** Nodes cut the pages of a scan to so many records, as they do with large records. */
+  readonly pageRecordsMax: number | undefined;
+  readonly healing: (typeof HEALINGS)[number];
+
   readonly clients: number;
   readonly partitions: readonly string[];
-  /** Clients create, configure and drop them. */
-  readonly changesPartitions: boolean;
-  /** Between two looks of a leader at what its partitions no longer keep; 0 for never. */
-  readonly retentionEveryUs: number;
-  /** Nodes whose clocks are wrong by days: fewer than half of them. */
-  readonly wrongClocks: readonly string[];
-  /** How far from true time the other clocks are, at most. */
-  readonly clocksApartMs: number;
-  /** Between two looks of a node at what others have in force of the catalog. */
-  readonly catalogEveryUs: number;
-  /** From beginning to end the others take it for dead: it goes by what was in force before until it looks. */
-  readonly unheard: string | undefined;
   readonly keys: readonly string[];
-  readonly healing: Healing;
-  /** From beginning to end one node does not hear another one, so that two coordinate the same partitions. */
-  readonly isSplit: boolean;
+  readonly durationMs: number;
+  readonly thinkMsMax: number;
+  readonly clientTimeoutMs: number;
+  /** Scans repair what they read. Without them, replicas stay behind for longer. */
+  readonly hasScans: boolean;
+  /** No fault can lose a hint, so a write that was acknowledged at ANY must arrive. */
+  readonly areHintsSafe: boolean;
+
   readonly faultKinds: readonly FaultKind[];
   readonly faults: number;
-  readonly durationUs: number;
-  readonly thinkUsMax: number;
-  /** Scans mend what they read: without them, replicas stay behind until gets meet what they lack. */
-  readonly hasScans: boolean;
-  readonly heartbeatUs: number;
-  readonly deadAfterUs: number;
-  readonly slowAfterUs: number;
-  readonly writeTimeoutUs: number;
-  readonly readTimeoutUs: number;
-  readonly clientTimeoutUs: number;
-  /** How likely a client gives a call up long before that, and waits to be told so. */
-  readonly givenUpChance: number;
-  readonly sessionEveryUs: number;
-  /** Replicas compare all their partitions at once before a session does one. */
-  readonly hasExchanges: boolean;
-  /** Nothing happens that takes a hint before it is replayed: what was acknowledged at ANY has to come. */
-  readonly isHintKept: boolean;
-  /** Between two looks for tombstones to purge; 0 for never. */
-  readonly purgeEveryUs: number;
-  /** How long ago the head was seen that a fence is raised to: 0 refuses many writes, and is as safe. */
-  readonly fenceAgeUs: number;
-  readonly hintPolicy: HintPolicy;
-  readonly diskBatchesMax: number;
-  readonly callsMax: number;
-  /** Of core's limits, what is made small enough to be reached. */
-  readonly readQueueMax: number;
-  readonly rangeReadsMax: number;
-  readonly writeQueueBytesMax: number;
-  readonly queueWaitMsMax: number;
-  readonly readRoundsMax: number;
+  /** For the whole run, the first node of each pair cannot connect to the second. */
+  readonly blocked: readonly (readonly [string, string])[];
+  /** For the whole run. */
+  readonly latency: Partial<Latency> | undefined;
+  /** A minority of nodes whose clocks are wrong by days. */
+  readonly wrongClocks: readonly string[];
+  /** How far the other clocks are from true time, at most. */
+  readonly clockSkewMs: number;
+  /** A last experiment on the healed cluster. */
+  readonly epilogue: 'none' | 'minority down' | 'second cluster';
 }
 
 export function kindOfPartition(partition: string): PartitionKind {
@@ -84,160 +67,149 @@ export function kindOfPartition(partition: string): PartitionKind {
   return partition.startsWith('strict') ? 'strict' : 'trimmed';
 }
 
-const MS = 1000;
+export function losesData({ faultKinds }: Pick<Scenario, 'faultKinds'>): boolean {
+  return DATA_LOSS_FAULTS.some((kind) => faultKinds.includes(kind));
+}
 
-const HINTS_KEPT: HintPolicy = { expiryMs: 3_600_000, attemptsMax: 1000, backoffMs: 50, backoffMaxMs: 200 };
-/** So late that a fence may have come before. */
-const HINTS_LATE: HintPolicy = { expiryMs: 3_600_000, attemptsMax: 1000, backoffMs: 600, backoffMaxMs: 1500 };
-/** What sessions must then bring. */
-const HINTS_DROPPED_SOON: HintPolicy = { expiryMs: 600, attemptsMax: 2, backoffMs: 20, backoffMaxMs: 100 };
+const HINTS_KEPT: HintPolicy = { expiryMs: 3_600_000, attemptsMax: 1000, backoffMs: 200, backoffMaxMs: 800 };
+/** So late that a fence may come first. */
+const HINTS_LATE: HintPolicy = { ...HINTS_KEPT, backoffMs: 2400, backoffMaxMs: 6000 };
+const HINTS_DROPPED: HintPolicy = { expiryMs: 1, attemptsMax: 1, backoffMs: 80, backoffMaxMs: 400 };
 
 const NODE_IDS = ['a', 'b', 'c', 'd', 'e'] as const;
-const NODES_MAX = NODE_IDS.length;
 
-export function scenarioOf(random: Random): Scenario {
-  // Mostly three, as most clusters have.
-  const replicationFactor = random.chance(0.7) ? 3 : random.of([1, 2, 4, 5]);
-  const nodes = random.chance(0.65) ? replicationFactor : random.between(replicationFactor, NODES_MAX);
-  const nodeIds = NODE_IDS.slice(0, nodes);
-  const healing = random.chance(0.5)
-    ? 'hints and sessions'
-    : random.of(['hints alone', 'sessions alone'] as const);
-  const writeTimeoutUs = random.between(80, 400) * MS;
-  const isTight = healing !== 'hints alone' && random.chance(0.3);
-  const isSplit = replicationFactor > 1 && random.chance(0.2);
-  const kinds = healing === 'hints alone' ? HARMLESS_TO_HINTS : STARTED;
-  const faultKinds = random.chance(0.4) ? kinds : someOf(random, kinds);
-  const hintPolicy =
-    healing === 'hints alone' ? HINTS_KEPT : random.of([HINTS_KEPT, HINTS_LATE, HINTS_DROPPED_SOON]);
-  const purgeEveryUs = healing === 'hints alone' ? 0 : random.of([0, 30, 30, 100]) * MS;
+export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
+  records: recordsScenario,
+
+  partitions(random) {
+    const base = recordsScenario(random, 'hints and anti-entropy');
+    const hasDataLoss = random.chance(0.3);
+    const nodeIds = NODE_IDS.slice(0, random.of(hasDataLoss ? [3, 3, 4] : [2, 3, 3, 4, 5]));
+    const partitions = ['changed-1', 'changed-2'].slice(0, random.between(1, 2));
+    const [first = '', second = '', ...rest] = preferenceList(
+      random.of(partitions),
+      nodeIds,
+      nodeIds.length,
+    ).primaries;
+    // The node that holds the partition least often cannot reach the others, so it learns late who the replicas are.
+    const unheard = random.chance(0.5) ? (rest.at(-1) ?? second) : undefined;
+    return {
+      ...base,
+      simulation: 'partitions',
+      nodeIds,
+      node: {
+        ...base.node,
+        replicationFactor:
+          !hasDataLoss && random.chance(0.3) ? 1 : random.between(hasDataLoss ? 2 : 1, nodeIds.length),
+        tombstones: { purgeIntervalMs: 0 },
+        readRepair: random.of(['blocking', 'async', 'off'] as const),
+      },
+      partitions,
+      thinkMsMax: random.of([10, 40, 160]),
+      areHintsSafe: false,
+      faultKinds: [...someOf(random, TRANSIENT_FAULTS), ...(hasDataLoss ? DATA_LOSS_FAULTS : [])],
+      blocked: [
+        ...(random.chance(0.3) && !hasDataLoss ? [[second, first] as const] : []),
+        ...nodeIds.flatMap((id) =>
+          unheard === undefined || id === unheard || hasDataLoss ? [] : [[id, unheard] as const],
+        ),
+      ],
+      epilogue: 'none',
+    };
+  },
+
+  retention(random) {
+    const base = recordsScenario(random, 'hints and anti-entropy');
+    const { nodeIds } = base;
+    const first = random.below(nodeIds.length);
+    return {
+      ...base,
+      simulation: 'retention',
+      node: { ...base.node, retention: { intervalMs: random.of([80, 400, 1200]) } },
+      partitions: ['kept-1', 'kept-2'].slice(0, random.between(1, 2)),
+      keys: ['u', 'v', 'w', 'x', 'y', 'z'],
+      areHintsSafe: false,
+      wrongClocks: [...nodeIds, ...nodeIds].slice(first, first + random.below(Math.ceil(nodeIds.length / 2))),
+      clockSkewMs: 20,
+      epilogue: 'none',
+    };
+  },
+};
+
+function recordsScenario(random: Random, healing = random.of([HEALINGS[0], ...HEALINGS])): Scenario {
+  const replicationFactor = random.chance(0.75) ? 3 : random.of([1, 2, 4, 5]);
+  const nodeIds = NODE_IDS.slice(
+    0,
+    random.chance(0.75) ? replicationFactor : random.between(replicationFactor, NODE_IDS.length),
+  );
+  const isHintsAlone = healing === 'hints alone';
+  const kinds = isHintsAlone ? DELAYING_FAULTS : replicationFactor > 1 ? FAULT_KINDS : TRANSIENT_FAULTS;
+  const faultKinds = someOf(random, kinds);
+  const timeoutMs = random.between(320, 1600);
+  const hints = {
+    'hints alone': HINTS_KEPT,
+    'anti-entropy alone': HINTS_DROPPED,
+    'hints and anti-entropy': random.of([HINTS_KEPT, HINTS_LATE]),
+  }[healing];
+  const purgeIntervalMs = isHintsAlone ? 0 : random.of([0, 150, 150, 400]);
+  const isTight = !isHintsAlone && random.chance(0.25);
+  // Two nodes coordinate the same partition, and late responses make what they know stale.
+  const [first = '', second] = preferenceList('strict-1', nodeIds, replicationFactor).primaries;
+  const isSplit = second !== undefined && random.chance(0.2);
+  const lateRate = isSplit ? 0.2 : random.of([0, 0, 0.02]);
   return {
+    simulation: 'records',
     nodeIds,
-    replicationFactor,
-    clients: random.between(3, 6),
+    node: {
+      replicationFactor,
+      writeTimeoutMs: timeoutMs,
+      readTimeoutMs: timeoutMs,
+      hints,
+      reconciliation: { intervalMs: isHintsAlone ? 0 : random.of([3000, 60_000]) },
+      tombstones: { purgeIntervalMs },
+      scrub: faultKinds.includes('corrupt records') ? { pauseMs: 3000 } : { bytesPerSecondMax: 0 },
+      access: random.chance(0.2) ? 'tokens' : 'open',
+    },
+    limits: isTight
+      ? {
+          readQueueMax: random.between(2, 6),
+          rangeReadsMax: random.between(1, 3),
+          writeQueueBytesMax: random.between(240, 900),
+          queueWaitMsMax: random.between(4, 200),
+          readRoundsMax: random.between(1, 3),
+        }
+      : {},
+    callsMax: isTight ? random.between(6, 16) : 1000,
+    pageRecordsMax: random.chance(0.5) ? undefined : random.of([4, 12]),
+    healing,
+    clients: random.between(3, 5),
     partitions: isSplit
       ? ['strict-1']
-      : ['strict-1', 'strict-2', 'loose-1', ...(healing === 'hints alone' ? [] : ['trimmed-1'])],
-    changesPartitions: false,
-    retentionEveryUs: 0,
-    wrongClocks: [],
-    clocksApartMs: 5000,
-    catalogEveryUs: 0,
-    unheard: undefined,
+      : ['strict-1', 'strict-2', 'loose-1', ...(isHintsAlone ? [] : ['trimmed-1'])],
     keys: ['x', 'y', 'z'].slice(0, random.between(1, 3)),
-    healing,
-    isSplit,
-    faultKinds,
-    faults: random.between(2, 12),
-    durationUs: random.between(500, 2000) * MS,
-    thinkUsMax: random.of(isSplit ? [1, 4] : [2, 10, 40, 100]) * MS,
+    durationMs: random.between(2000, 6000),
+    thinkMsMax: random.of(isSplit ? [4, 16] : [20, 80, 200, 400]),
+    clientTimeoutMs: Math.ceil(timeoutMs * random.of([0.3, 1, 2])),
     hasScans: random.chance(0.6),
-    heartbeatUs: 60 * MS,
-    deadAfterUs: random.between(180, 400) * MS,
-    // Where answers come late on purpose, they are waited for.
-    slowAfterUs: (isSplit ? 100 : random.between(5, 60)) * MS,
-    writeTimeoutUs,
-    readTimeoutUs: writeTimeoutUs,
-    clientTimeoutUs: writeTimeoutUs * random.of([0.3, 1, 2]),
-    givenUpChance: random.of([0, 0, 0.1, 0.5]),
-    sessionEveryUs: random.between(200, 900) * MS,
-    hasExchanges: false,
-    purgeEveryUs,
-    fenceAgeUs: random.of([0, 0, 2 * writeTimeoutUs]),
-    isHintKept:
-      purgeEveryUs === 0 &&
-      healing !== 'sessions alone' &&
-      hintPolicy === HINTS_KEPT &&
-      !faultKinds.includes('disk lost'),
-    hintPolicy,
-    diskBatchesMax: isTight ? random.between(2, 6) : 1000,
-    callsMax: isTight ? random.between(4, 12) : 1000,
-    readQueueMax: isTight ? random.between(2, 6) : 1000,
-    rangeReadsMax: isTight ? random.between(1, 3) : 1000,
-    writeQueueBytesMax: isTight ? random.between(120, 600) : 100_000,
-    queueWaitMsMax: isTight ? random.between(1, 50) : 1000,
-    readRoundsMax: isTight ? random.between(1, 3) : 16,
+    areHintsSafe: purgeIntervalMs === 0 && hints === HINTS_KEPT && !losesData({ faultKinds }),
+    faultKinds,
+    faults: random.between(2, 10),
+    blocked: isSplit ? [[second, first]] : [],
+    latency:
+      lateRate === 0
+        ? undefined
+        : { lateRate, lateMsMax: random.of(isSplit ? [40, 80, 200] : [20, 200, 2000]) },
+    wrongClocks: [],
+    clockSkewMs: 5000,
+    epilogue: random.weighted({
+      none: 6,
+      'minority down': replicationFactor < 3 ? 0 : 2,
+      'second cluster': replicationFactor === 3 && nodeIds.length === 3 ? 1 : 0,
+    }),
   };
 }
 
-/** The same world, in which partitions themselves are changed. */
-export function partitionsScenarioOf(random: Random): Scenario {
-  const scenario = scenarioOf(random);
-  const nodes = random.of([2, 3, 3, 4, 5]);
-  const nodeIds = NODE_IDS.slice(0, nodes);
-  const partitions = ['changed-1', 'changed-2'].slice(0, random.between(1, 2));
-  // One that holds the partition rarely: as a coordinator of reads alone it has no need to know who does.
-  const last = preferenceList(random.of(partitions), nodeIds, nodes).primaries.at(-1);
-  return {
-    ...scenario,
-    nodeIds,
-    replicationFactor: random.chance(0.3) ? 1 : random.between(1, nodes),
-    partitions,
-    changesPartitions: true,
-    catalogEveryUs: random.of([60, 1500]) * MS,
-    unheard: random.chance(0.5) ? last : undefined,
-    healing: 'hints and sessions',
-    isSplit: nodes > 1 && random.chance(0.3),
-    faultKinds: random.chance(0.4) ? HARMLESS_TO_DISKS : someOf(random, HARMLESS_TO_DISKS),
-    thinkUsMax: random.of([2, 10, 40]) * MS,
-    purgeEveryUs: 0,
-    isHintKept: false,
-  };
-}
-
-/** The same world, with partitions that keep little. */
-export function retentionScenarioOf(random: Random): Scenario {
-  const scenario = scenarioOf(random);
-  const { nodeIds, faultKinds } = scenario;
-  const wrong = random.below(Math.ceil(nodeIds.length / 2));
-  const first = random.below(nodeIds.length);
-  return {
-    ...scenario,
-    partitions: ['kept-1', 'kept-2'].slice(0, random.between(1, 2)),
-    keys: ['u', 'v', 'w', 'x', 'y', 'z'],
-    healing: 'hints and sessions',
-    // With the disk of an only node its catalog is lost.
-    faultKinds: nodeIds.length > 1 ? faultKinds : HARMLESS_TO_DISKS,
-    retentionEveryUs: random.of([20, 100, 300]) * MS,
-    wrongClocks: [...nodeIds, ...nodeIds].slice(first, first + wrong),
-    clocksApartMs: 20,
-    catalogEveryUs: scenario.heartbeatUs,
-    isHintKept: false,
-  };
-}
-
-/** Those that are begun and ended; the others happen as messages are sent. */
-const STARTED: readonly FaultKind[] = FAULT_KINDS.filter(
-  (kind) =>
-    ![
-      'message lost',
-      'message twice',
-      'message after heal',
-      'connection lost',
-      'queue full',
-      'clock apart',
-    ].includes(kind),
-);
-
-/** What was flushed stays, and can be read. */
-const HARMLESS_TO_DISKS: readonly FaultKind[] = STARTED.filter(
-  (kind) => !['disk lost', 'record damaged'].includes(kind),
-);
-
-const HARMLESS_TO_HINTS: readonly FaultKind[] = STARTED.filter(
-  (kind) =>
-    ![
-      'crash, tail lost',
-      'crash, tail kept',
-      'closed',
-      'power cut',
-      'disk lost',
-      'disk full',
-      'record damaged',
-    ].includes(kind),
-);
-
-/** A few kinds, each then more often and together with itself: swarm testing (Groce et al., ISSTA 2012). */
-function someOf(random: Random, kinds: readonly FaultKind[]): FaultKind[] {
-  return Array.from({ length: random.between(1, 4) }, () => random.of(kinds));
+/** Often only a few kinds, which then overlap with themselves: swarm testing (Groce et al., ISSTA 2012). */
+function someOf(random: Random, kinds: readonly FaultKind[]): readonly FaultKind[] {
+  return random.chance(0.4) ? kinds : Array.from({ length: random.between(1, 4) }, () => random.of(kinds));
 }

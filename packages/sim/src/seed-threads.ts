@@ -1,12 +1,12 @@
-/** Runs seeds on several threads: a run is one thread's from start to end, so that it is the same on any of them. */
+/** Runs seeds on several threads. Each run stays on one thread, so its result does not depend on their number. */
 import { Worker } from 'node:worker_threads';
 import type { RunResult } from './run.js';
 import type { Simulation } from './scenario.js';
 
-/** What a run did, without its trace. */
+/** A result without its trace. */
 export type SeedResult = Omit<RunResult, 'trace'>;
 
-/** Calls back with each result, in the order in which runs end. Rejects with what a thread has thrown. */
+/** Calls back with each result, in the order in which runs end. Rejects if a thread throws. */
 export async function runOnThreads(
   seeds: Iterable<number>,
   { threads, simulation }: { readonly threads: number; readonly simulation: Simulation },

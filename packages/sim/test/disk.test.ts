@@ -1,85 +1,100 @@
-// What a crash takes, and what it leaves.
-import { encodeFrame, type PackedGroup, packItems, putKey } from '@mendlog/core';
-import { loadKernel } from '@mendlog/merkle';
+// The simulated disk: what a crash takes, and what it leaves.
+import { encodeFrame, packItems, putKey } from '@mendlog/core';
 import { describe, expect, test } from 'vitest';
-import { Disk } from '../src/world/disk.js';
-import { Random } from '../src/world/random.js';
-import { Scheduler } from '../src/world/scheduler.js';
+import { Disk, recordName } from '../src/cluster/disk.js';
+import { SimStore } from '../src/cluster/store.js';
+import { SimProcess } from '../src/world/process.js';
+import { World } from '../src/world/world.js';
 
-const ORIGIN = '0000000000001';
-const KEY = putKey('k');
+const versionOf = (counter: number) => ({ counter, origin: '0000000000001' });
+const UNOBSERVED = { stored() {}, removing: () => () => {}, catalogStored() {}, inSyncStored() {} };
 
-function madeDisk(options: { batchesMax?: number } = {}) {
-  const scheduler = new Scheduler();
-  const kernel = loadKernel();
-  const disk = new Disk({
-    scheduler,
-    random: new Random(1),
-    store: { storeId: ORIGIN, kernel, tagKeyOf: () => new Uint8Array(32) },
-    batchesMax: options.batchesMax ?? 10,
-    onFlushed: () => {},
-  });
-  const answers: string[] = [];
-  const store = (counter: number) =>
-    disk.apply([group(counter)], [], (answer) => answers.push(answer.ok ? `${counter}` : answer.error.code));
-  return { scheduler, disk, answers, store };
-}
-
-function group(counter: number): PackedGroup {
-  const version = { counter, origin: ORIGIN };
-  return packItems('p', [encodeFrame({ version, timeMs: 1, key: 'k', value: Uint8Array.of(counter) })]);
+function open() {
+  const world = new World(1, false);
+  const disk = new Disk(world);
+  const process = new SimProcess(world, 'a');
+  const store = new SimStore(disk, process, UNOBSERVED);
+  const outcomes: string[] = [];
+  const put = (counter: number) => {
+    const frame = encodeFrame({
+      version: versionOf(counter),
+      timeMs: 1,
+      key: 'k',
+      value: Uint8Array.of(counter),
+    });
+    store.apply([packItems('p', [frame])], []).then(
+      () => outcomes.push(`${counter}`),
+      ({ code }) => outcomes.push(code),
+    );
+  };
+  const pass = (ms: number) => world.scheduler.drive(world.scheduler.sleep(ms), 100);
+  const holder = () => store.keyStates('p', [putKey('k')])[0];
+  return { world, disk, process, store, outcomes, put, pass, holder };
 }
 
 describe('disk', () => {
-  test('disk: nothing is seen or acknowledged before its flush (batches=1)', () => {
-    const { scheduler, disk, answers, store } = madeDisk();
-    store(1);
-    expect(disk.keyState('p', KEY)).toBe('absent');
-    scheduler.runUntil(50, 10);
-    expect([disk.keyState('p', KEY), answers]).toEqual(['absent', []]);
-    scheduler.runUntil(10_000, 10);
-    expect(disk.keyState('p', KEY)).toMatchObject({ version: { counter: 1 } });
-    expect(answers).toEqual(['1']);
+  test('disk: nothing is visible or acknowledged before its flush', async () => {
+    const { outcomes, put, pass, holder } = open();
+    put(1);
+    await pass(0.05);
+    expect([holder(), outcomes]).toEqual(['absent', []]);
+    await pass(20);
+    expect(holder()).toMatchObject({ version: { counter: 1 } });
+    expect(outcomes).toEqual(['1']);
   });
 
-  test('disk: a crash takes what was not flushed, or spares the first of it (batches=3, kept=0 and 1)', () => {
-    for (const kept of [0, 1]) {
-      const { scheduler, disk, answers, store } = madeDisk();
-      store(1);
-      scheduler.runUntil(10_000, 10);
-      store(2);
-      store(3);
+  test.each([0, 1])(
+    'disk: a crash loses what is not flushed, or keeps the first of it (kept=%i)',
+    async (kept) => {
+      const { disk, process, outcomes, put, pass, holder } = open();
+      put(1);
+      await pass(20);
+      put(2);
+      put(3);
+      process.exit();
       disk.crash(kept);
-      disk.reopen();
-      scheduler.runUntil(20_000, 10);
-      expect(disk.keyState('p', KEY)).toMatchObject({ version: { counter: 1 + kept } });
-      expect(answers).toEqual(['1']);
-    }
-  });
+      await pass(40);
+      expect(holder()).toMatchObject({ version: { counter: 1 + kept } });
+      expect(outcomes).toEqual(['1']);
+    },
+  );
 
-  test('disk: a full disk and a full queue refuse, and store nothing (batchesMax=1)', () => {
-    const { scheduler, disk, answers, store } = madeDisk({ batchesMax: 1 });
+  test('disk: a full disk refuses writes', async () => {
+    const { disk, store, outcomes, put, pass } = open();
     disk.isFull = true;
-    store(1);
+    put(2);
     disk.isFull = false;
-    store(2);
-    store(3);
-    scheduler.runUntil(10_000, 10);
-    expect(answers.sort()).toEqual(['2', 'DISK_FULL', 'OVERLOADED']);
-    expect(disk.store.head('p')).toBe(2);
+    put(1);
+    await pass(20);
+    expect([outcomes, store.head('p')]).toEqual([['DISK_FULL', '1'], 1]);
   });
 
-  test('disk: a damaged holder is unknown until it comes again (damaged=1)', () => {
-    const { scheduler, disk, store } = madeDisk();
-    store(1);
-    scheduler.runUntil(10_000, 10);
-    disk.damage('p', { counter: 1, origin: ORIGIN });
-    expect(disk.keyState('p', KEY)).toBe('unknown');
-    expect(disk.readKey('p', KEY)).toBeUndefined();
-    expect(disk.damaged).toHaveLength(1);
-    store(1);
-    scheduler.runUntil(20_000, 10);
-    expect(disk.keyState('p', KEY)).toMatchObject({ version: { counter: 1 } });
-    expect(disk.damaged).toHaveLength(0);
+  test('disk: a corrupt record is unknown and reported, until it is stored again', async () => {
+    const { disk, store, put, pass, holder } = open();
+    put(1);
+    await pass(20);
+    const record = { partition: 'p', version: versionOf(1) };
+    disk.corrupt.set(recordName(record), record);
+    expect([holder(), store.readKeys('p', [putKey('k')], 100)]).toEqual(['unknown', []]);
+    expect(store.integrity.damaged()).toEqual([{ partition: 'p', versions: [record.version] }]);
+    put(1);
+    await pass(20);
+    expect(holder()).toMatchObject({ version: { counter: 1 } });
+    expect(store.integrity.damaged()).toEqual([]);
+  });
+
+  test('disk: later writes do not reach a snapshot', async () => {
+    const { world, disk, put, pass } = open();
+    put(1);
+    await pass(20);
+    const snapshot = new Disk(world, disk);
+    put(2);
+    await pass(20);
+    expect(
+      [snapshot, disk].map((one) => [one.holds({ partition: 'p', version: versionOf(1) }), one.meta.changes]),
+    ).toEqual([
+      [true, 1],
+      [false, 2],
+    ]);
   });
 });

@@ -74,7 +74,7 @@ interface MemoryPartition {
 const NO_TAG = new Uint8Array(TAG_BYTES);
 
 /** What outlives a store that is closed, as a disk does. */
-class MemoryDisk {
+export class MemoryDisk {
   readonly partitions = new Map<string, MemoryPartition>();
   readonly jobs = new Map<string, Job>();
   readonly catalog = new Map<string, CatalogSlot>();
@@ -83,10 +83,24 @@ class MemoryDisk {
   nextHint = 1;
   /** What came in, in this order; what is gone since stays here. */
   readonly arrivals: { readonly partition: string; readonly record: MemoryRecord }[] = [];
+
+  /** A snapshot, which later changes do not affect. */
+  copy(): MemoryDisk {
+    const partitions = [...this.partitions].map(([name, known]): [string, MemoryPartition] => [
+      name,
+      { ...known, records: new Map(known.records), trimmedAppends: known.trimmedAppends.copy() },
+    ]);
+    return Object.assign(new MemoryDisk(), this, {
+      partitions: new Map(partitions),
+      jobs: new Map(this.jobs),
+      catalog: new Map(this.catalog),
+      hints: [...this.hints],
+      arrivals: [...this.arrivals],
+    });
+  }
 }
 
 export class MemoryStore implements Store {
-  readonly storeId: string;
   readonly #options: MemoryStoreOptions;
   readonly #disk: MemoryDisk;
   readonly #listeners = new ArrivalListeners();
@@ -95,9 +109,12 @@ export class MemoryStore implements Store {
   #closed = false;
 
   constructor(options: MemoryStoreOptions, disk = new MemoryDisk()) {
-    this.storeId = options.storeId;
     this.#options = options;
     this.#disk = disk;
+  }
+
+  get storeId(): string {
+    return this.#options.storeId;
   }
 
   /** A store that finds what this one has acknowledged. */

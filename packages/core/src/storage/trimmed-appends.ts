@@ -40,6 +40,14 @@ export class TrimmedAppends {
     return known === undefined || (retried && compareClaims(retried, known) > 0) ? retried : known;
   }
 
+  copy(): TrimmedAppends {
+    const copy = new TrimmedAppends();
+    for (const [key, claim] of this.#claims) copy.#claims.set(key, claim);
+    copy.#forgottenTo = this.#forgottenTo;
+    copy.retried = this.retried;
+    return copy;
+  }
+
   #forgetLowest(): void {
     const keys = [...this.#claims.keys()].sort();
     for (const key of keys.slice(0, keys.length - LIMITS.trimmedAppendsMax)) {

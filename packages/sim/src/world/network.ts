@@ -1,196 +1,148 @@
-/**
- * The network between nodes and clients: calls that are answered, fail or time out.
- *
- * A message takes its time, is overtaken by later ones, or is lost. The production transport is TCP, which loses
- * nothing and keeps the order of one connection; a caller sees a loss as a time-out, all the same, when a
- * connection breaks, and several connections and a fallback overtake each other. TCP never delivers twice either: that
- * is for requests that somebody sends again, as storing may be. What is sent into a cut is lost, or comes when the
- * cut has healed, as TCP sends again: long after everybody has given it up.
- */
+/** The network port of all processes: who listens where, which links are cut, and how long messages take. */
+import { createHash } from 'node:crypto';
+import { inspect } from 'node:util';
 import { MendlogError } from '@mendlog/core';
-import type { Endpoint } from './endpoint.js';
-import type { FaultCounts } from './fault-kinds.js';
-import type { Random } from './random.js';
-import type { Scheduler } from './scheduler.js';
+import { decodeRequest, decodeResponse } from '@mendlog/transport/messages';
+import type { Dial, DialEvents, NetworkPorts } from '@mendlog/transport/socket';
+import type { SimProcess } from './process.js';
+import { SimSocket } from './socket.js';
+import type { World } from './world.js';
 
-export type Answer<Value> =
-  | { readonly ok: true; readonly value: Value }
-  | { readonly ok: false; readonly error: MendlogError };
-
-export interface Call<Server extends Endpoint, Value> {
-  readonly from: Endpoint;
-  readonly to: Server;
-  readonly timeoutUs: number;
-  /** It may be delivered twice. */
-  readonly isIdempotent?: boolean;
-  /** Runs at the other end. */
-  readonly serve: (server: Server, answer: (answer: Answer<Value>) => void) => void;
-  /** Runs at this end, once. */
-  readonly done: (answer: Answer<Value>) => void;
+export interface Listener {
+  readonly process: SimProcess;
+  /** Takes the server's end of a connection, and returns the handshake response or the refusal. */
+  accept(socket: SimSocket, token: string | undefined): Parameters<DialEvents['onOpen']>[1] | MendlogError;
 }
 
-export interface NetworkOptions {
-  readonly scheduler: Scheduler;
-  readonly random: Random;
-  readonly faults: FaultCounts;
-  /** Calls of one node to another that are not answered, at most. */
-  readonly callsMax: number;
+export interface Latency {
+  readonly delayMsMax: number;
+  /** The share of messages that take up to `lateMsMax` longer, and hold up those behind them. */
+  readonly lateRate: number;
+  readonly lateMsMax: number;
 }
 
-export interface Weather {
-  lossRate: number;
-  lateRate: number;
-  twiceRate: number;
-  /** Of a message that is not late. */
-  delayUsMax: number;
-  lateUsMax: number;
-}
+/** `a>b` drops all packets from a to b. `a=>b` drops those of the connections that a has opened to b. */
+export type Link = `${string}>${string}`;
 
-export const CALM: Readonly<Weather> = {
-  lossRate: 0,
-  lateRate: 0,
-  twiceRate: 0,
-  delayUsMax: 1500,
-  lateUsMax: 0,
-};
-
-const DELAY_US_MIN = 50;
-const RETRANSMIT_US = 200_000;
-const RETRANSMITS_MAX = 12;
-
-interface PendingCall {
-  readonly from: string;
-  lose(): void;
-}
+const NORMAL: Latency = { delayMsMax: 3, lateRate: 0, lateMsMax: 0 };
+const DELAY_MS_MIN = 0.05;
+const HANDSHAKE_TIMEOUT_MS = 2000;
 
 export class Network {
-  readonly #options: NetworkOptions;
-  readonly weather: Weather = { ...CALM };
-  /** `from>to` of links that carry nothing, with how many faults cut each. */
-  readonly #cuts = new Map<string, number>();
-  readonly #pending = new Map<string, Set<PendingCall>>();
-  readonly #calls = new Map<string, number>();
-  /** The most calls of one node to another that were under way at a time. */
-  callsSeenMax = 0;
+  /** By host. */
+  readonly listeners = new Map<string, Listener>();
+  readonly #world: World;
+  readonly #hostOfUrl: (url: string) => string;
+  /** A link appears once for each fault that cuts it. */
+  readonly #cuts: Link[] = [];
+  readonly #degradations: Partial<Latency>[] = [];
+  #latency = NORMAL;
+  #sockets: SimSocket[] = [];
 
-  constructor(options: NetworkOptions) {
-    this.#options = options;
+  constructor(world: World, hostOfUrl: (url: string) => string) {
+    this.#world = world;
+    this.#hostOfUrl = hostOfUrl;
   }
 
-  cut(from: string, to: string): void {
-    this.#cuts.set(`${from}>${to}`, (this.#cuts.get(`${from}>${to}`) ?? 0) + 1);
+  get isHealthy(): boolean {
+    return this.#cuts.length === 0 && this.#degradations.length === 0;
   }
 
-  mend(from: string, to: string): void {
-    const left = (this.#cuts.get(`${from}>${to}`) ?? 0) - 1;
-    if (left > 0) this.#cuts.set(`${from}>${to}`, left);
-    else this.#cuts.delete(`${from}>${to}`);
+  portsOf(process: SimProcess): NetworkPorts {
+    return { runtime: process, dial: (target, events) => this.#dial(process, target, events) };
   }
 
-  isCut(from: string, to: string): boolean {
-    return this.#cuts.has(`${from}>${to}`);
-  }
-
-  call<Server extends Endpoint, Value>(call: Call<Server, Value>): void {
-    const { scheduler, callsMax, faults, random } = this.#options;
-    const { from, to } = call;
-    const link = `${from.id}>${to.id}`;
-    const fromEpoch = from.epoch;
-    const toEpoch = to.epoch;
-    const inFlight = this.#calls.get(link) ?? 0;
-    const refuse = (error: MendlogError) =>
-      scheduler.after(random.between(1, 20), () =>
-        from.run(fromEpoch, () => call.done({ ok: false, error })),
-      );
-    if (inFlight >= callsMax) {
-      faults['queue full'] += 1;
-      refuse(new MendlogError('OVERLOADED', `too many calls of ${to.id} are under way`));
-      return;
-    }
-    if (!to.isUp) {
-      refuse(new MendlogError('UNREACHABLE', `${to.id} refuses connections`));
-      return;
-    }
-    this.#calls.set(link, inFlight + 1);
-    this.callsSeenMax = Math.max(this.callsSeenMax, inFlight + 1);
-    const pendingOfServer = this.#pendingOf(to.id);
-    let isOver = false;
-    const end = (answer: Answer<Value>) => {
-      if (isOver) return;
-      isOver = true;
-      timer.cancel();
-      pendingOfServer.delete(pending);
-      this.#calls.set(link, (this.#calls.get(link) ?? 1) - 1);
-      call.done(answer);
+  /** Returns a function that restores the links. */
+  cut(links: readonly Link[]): () => void {
+    this.#world.trace.note('fault', `cut ${links.join(' ')}`);
+    this.#cuts.push(...links);
+    return () => {
+      for (const link of links) this.#cuts.splice(this.#cuts.indexOf(link), 1);
     };
-    const fail = (error: MendlogError, isTimer: boolean) =>
-      from.run(fromEpoch, () => end({ ok: false, error }), { isTimer });
-    const timer = scheduler.after(call.timeoutUs, () =>
-      fail(new MendlogError('CONNECTION_LOST', `${to.id} did not answer in time`), true),
-    );
-    const pending: PendingCall = {
-      from: from.id,
-      lose: () => fail(new MendlogError('CONNECTION_LOST', `the connection to ${to.id} ended`), false),
+  }
+
+  /** Returns a function that undoes it. */
+  degrade(latency: Partial<Latency>): () => void {
+    this.#degradations.push(latency);
+    this.#latency = { ...this.#latency, ...latency };
+    return () => {
+      this.#degradations.splice(this.#degradations.indexOf(latency), 1);
+      this.#latency = Object.assign({}, NORMAL, ...this.#degradations);
     };
-    pendingOfServer.add(pending);
-    let deliveries = 0;
-    let isRefused = false;
-    const serve = () =>
-      to.run(toEpoch, () => {
-        // Whoever was refused does not send again, and nobody waits for the answer to the second request.
-        if (isRefused) return;
-        const isFirst = ++deliveries === 1;
-        call.serve(to, (answer) => {
-          if (!isFirst) return;
-          isRefused = !answer.ok;
-          this.#transmit(to.id, from.id, () => from.run(fromEpoch, () => end(answer)));
-        });
+  }
+
+  /** Resets a random connection, as a proxy or a NAT does. */
+  resetConnection(): void {
+    this.#sockets = this.#sockets.filter(({ isOpen }) => isOpen);
+    if (this.#sockets.length > 0) this.#world.random.of(this.#sockets).terminate();
+  }
+
+  #dial(process: SimProcess, ...[{ url, token }, events]: Parameters<Dial>): ReturnType<Dial> {
+    const host = this.#hostOfUrl(url);
+    const near = this.#socketOf(process, host, 'client');
+    near.events = events;
+    const fail = (why: string): void => {
+      if (near.isOpen)
+        events.onUnreachable(new MendlogError('UNREACHABLE', `${url} cannot be reached (${why})`));
+      near.terminate();
+    };
+    const listener = this.listeners.get(host);
+    if (listener === undefined) {
+      const isSilent = this.#isCut(`${process.host}>${host}`, `${process.host}=>${host}`);
+      process.setTimeout(() => fail('no listener'), isSilent ? HANDSHAKE_TIMEOUT_MS : this.#delayMs());
+      return near;
+    }
+    const far = this.#socketOf(listener.process, process.host, 'server');
+    [near.peer, far.peer] = [far, near];
+    const timeout = process.setTimeout(() => fail('timeout'), HANDSHAKE_TIMEOUT_MS);
+    near.transmit(() => {
+      if (this.listeners.get(host) !== listener) return far.terminate();
+      const handshake = listener.accept(far, token);
+      far.transmit(() => {
+        process.clearTimeout(timeout);
+        if (!(handshake instanceof MendlogError)) return events.onOpen(near, handshake);
+        events.onRefused(handshake);
+        near.terminate();
       });
-    this.#transmit(from.id, to.id, serve);
-    if (call.isIdempotent === true && random.chance(this.weather.twiceRate)) {
-      faults['message twice'] += 1;
-      this.#transmit(from.id, to.id, serve);
-    }
+    });
+    return near;
   }
 
-  /** A process has died: whoever waits for it learns so soon, or never; what it waited for is forgotten. */
-  processDied(id: string): void {
-    const { scheduler, random, faults } = this.#options;
-    for (const pending of this.#pendingOf(id)) {
-      if (random.chance(0.3)) continue;
-      faults['connection lost'] += 1;
-      scheduler.after(random.between(100, 5000), () => pending.lose());
-    }
-    for (const link of this.#calls.keys()) if (link.startsWith(`${id}>`)) this.#calls.delete(link);
+  #socketOf(process: SimProcess, to: string, role: 'client' | 'server'): SimSocket {
+    const { trace } = this.#world;
+    const link: Link = `${process.host}>${to}`;
+    const connection: Link = role === 'client' ? `${process.host}=>${to}` : `${to}=>${process.host}`;
+    const socket = new SimSocket(this.#world, process, {
+      delayMs: () => this.#delayMs(),
+      isCut: () => this.#isCut(link, connection),
+      onMessage(bytes) {
+        if (trace.isOn) trace.note(process.host, `to ${to}: ${describeMessage(bytes, role)}`);
+      },
+    });
+    this.#sockets.push(socket);
+    return socket;
   }
 
-  #pendingOf(id: string): Set<PendingCall> {
-    const pending = this.#pending.get(id) ?? new Set<PendingCall>();
-    this.#pending.set(id, pending);
-    return pending;
+  #isCut(link: Link, connection: Link): boolean {
+    return this.#cuts.includes(link) || this.#cuts.includes(connection);
   }
 
-  #transmit(from: string, to: string, arrive: () => void): void {
-    const { scheduler, random, faults } = this.#options;
-    const { lossRate, lateRate, delayUsMax, lateUsMax } = this.weather;
-    if (lossRate > 0 && random.chance(lossRate)) {
-      faults['message lost'] += 1;
-      return;
-    }
-    let delayUs = random.between(DELAY_US_MIN, delayUsMax);
-    if (lateRate > 0 && random.chance(lateRate)) {
-      faults['message late'] += 1;
-      delayUs += random.below(lateUsMax);
-    }
-    let tries = 0;
-    const attempt = () => {
-      if (!this.isCut(from, to)) {
-        if (tries > 0) faults['message after heal'] += 1;
-        arrive();
-      } else if (++tries > RETRANSMITS_MAX || (tries === 1 && random.chance(0.6)))
-        faults['message lost'] += 1;
-      else scheduler.after(RETRANSMIT_US * random.unit() * tries, attempt);
-    };
-    scheduler.after(delayUs, attempt);
+  #delayMs(): number {
+    const { random } = this.#world;
+    const { delayMsMax, lateRate, lateMsMax } = this.#latency;
+    const lateMs = lateRate > 0 && random.chance(lateRate) ? random.unit() * lateMsMax : 0;
+    return DELAY_MS_MIN + random.unit() * delayMsMax + lateMs;
   }
+}
+
+/** It ends with a hash, so that equal traces prove equal messages. */
+function describeMessage(bytes: Uint8Array, sender: 'client' | 'server'): string {
+  const message = sender === 'client' ? decodeRequest(bytes) : decodeResponse(bytes);
+  const text = inspect(message, { depth: 4, compact: true, breakLength: Number.POSITIVE_INFINITY });
+  const readable = text.replaceAll(/<Buffer ([0-9a-f ]*)[^>]*>/g, (_, hex: string) =>
+    Buffer.from(hex.replaceAll(' ', ''), 'hex')
+      .toString('latin1')
+      .replaceAll(/[^ -~]+/g, '.'),
+  );
+  return `${readable.slice(0, 400)} #${createHash('sha256').update(bytes).digest('hex').slice(0, 8)}`;
 }

@@ -1,4 +1,4 @@
-/** Random numbers of one seed (sfc32, Doty-Humphrey's PractRand): the only source of chance in a simulation. */
+/** Random numbers of one seed (sfc32, Doty-Humphrey's PractRand): the only source of randomness in a simulation. */
 
 export class Random {
   #a: number;
@@ -10,7 +10,7 @@ export class Random {
     this.#a = 0x9e37_79b9;
     this.#b = Math.floor(seed / 2 ** 32) | 0;
     this.#c = seed | 0;
-    // Seeds that are near each other begin alike; a dozen steps part them.
+    // Nearby seeds give similar first values, so the first dozen are discarded.
     for (let i = 0; i < 12; i++) this.bits();
   }
 
@@ -50,7 +50,7 @@ export class Random {
     return item;
   }
 
-  /** One of the names, each as often as its weight says. */
+  /** A name, chosen in proportion to its weight. */
   weighted<Name extends string>(weights: Readonly<Record<Name, number>>): Name {
     const names = Object.keys(weights) as Name[];
     let left = this.unit() * names.reduce((sum, name) => sum + weights[name], 0);
@@ -61,11 +61,16 @@ export class Random {
     return this.of(names);
   }
 
-  bytes(length: number): Uint8Array {
-    return Uint8Array.from({ length }, () => this.bits() & 0xff);
+  bytes(length: number): Buffer {
+    const bytes = Buffer.alloc(length);
+    for (let i = 0; i < length; i++) bytes[i] = this.bits();
+    return bytes;
   }
 
-  bits64(): bigint {
-    return (BigInt(this.bits()) << 32n) | BigInt(this.bits());
+  /** A value with the layout of a UUID. */
+  uuid(): string {
+    return this.bytes(16)
+      .toString('hex')
+      .replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
   }
 }

@@ -1,10 +1,16 @@
-/** Virtual time: what is due next runs next, and the clock jumps there. Microseconds; ties run in the order of asking. */
+/**
+ * Virtual time: the next event runs, and the clock jumps to it. Ties run in the order in which they were scheduled.
+ * All microtasks of an event run before the next event, as in the event loop of Node.js.
+ */
 
-export interface Timer {
+export interface ScheduledEvent {
   cancel(): void;
 }
 
-class Entry implements Timer {
+/** Node.js runs the microtasks after each immediate, so one iteration of its event loop can run many events. */
+const EVENTS_PER_ITERATION = 256;
+
+class Entry implements ScheduledEvent {
   readonly at: number;
   readonly order: number;
   run: (() => void) | undefined;
@@ -29,29 +35,62 @@ export class Scheduler {
   readonly #heap: Entry[] = [];
   #order = 0;
   nowUs = 0;
-  /** Events that have run. */
+  /** How many events have run. */
   events = 0;
 
-  after(delayUs: number, run: () => void): Timer {
-    const entry = new Entry(this.nowUs + Math.max(0, Math.round(delayUs)), this.#order++, run);
+  get nowMs(): number {
+    return this.nowUs / 1000;
+  }
+
+  after(delayMs: number, run: () => void): ScheduledEvent {
+    return this.at(this.nowUs + Math.ceil(delayMs * 1000), run);
+  }
+
+  at(timeUs: number, run: () => void): ScheduledEvent {
+    const entry = new Entry(Math.max(timeUs, this.nowUs), this.#order++, run);
     this.#heap.push(entry);
     this.#rise(this.#heap.length - 1);
     return entry;
   }
 
-  /** Runs what is due until this time. Throws where that takes more than so many events: something goes in circles. */
-  runUntil(timeUs: number, eventsMax: number): void {
-    let left = eventsMax;
-    for (let first = this.#heap[0]; first !== undefined && first.at <= timeUs; first = this.#heap[0]) {
+  sleep(delayMs: number): Promise<void> {
+    return new Promise((resolve) => void this.after(delayMs, resolve));
+  }
+
+  /** Runs events until `task` settles. Rejects if an event throws, and on a deadlock or a livelock. */
+  drive<Result>(task: Promise<Result>, eventsMax: number): Promise<Result> {
+    let isDone = false;
+    return new Promise<Result>((resolve, reject) => {
+      const step = (): void => {
+        try {
+          if (!isDone) this.#runNext(eventsMax);
+        } catch (error) {
+          isDone = true;
+          reject(error);
+        }
+      };
+      const iterate = (): void => {
+        if (isDone) return;
+        for (let i = 0; i < EVENTS_PER_ITERATION; i++) setImmediate(step);
+        setImmediate(iterate);
+      };
+      void task.then(resolve, reject).finally(() => {
+        isDone = true;
+      });
+      iterate();
+    });
+  }
+
+  #runNext(eventsMax: number): void {
+    for (let first = this.#heap[0]; first !== undefined; first = this.#heap[0]) {
       this.#removeFirst();
-      const { run } = first;
-      if (run === undefined) continue;
-      if (left-- === 0) throw new Error(`more than ${eventsMax} events until ${timeUs} us`);
+      if (first.run === undefined) continue;
+      if (++this.events > eventsMax) throw new Error(`more than ${eventsMax} events in ${this.nowMs} ms`);
       this.nowUs = first.at;
-      this.events += 1;
-      run();
+      first.run();
+      return;
     }
-    this.nowUs = timeUs;
+    throw new Error(`no event is left at ${this.nowMs} ms`);
   }
 
   #removeFirst(): void {

@@ -1,45 +1,39 @@
-/**
- * What happened in a run, to be read by whoever looks into a violation. Nothing is kept unless somebody asks: a seed
- * that fails is run again with a trace, and does the same again.
- */
+/** The log of a run. It is off by default: a failing seed is run again with the trace on. */
+import type { Scheduler } from './scheduler.js';
 
 export interface TraceLine {
-  readonly atUs: number;
-  readonly who: string;
+  readonly atMs: number;
+  readonly source: string;
   readonly text: string;
 }
 
-/** The oldest lines are forgotten beyond this. */
 const LINES_MAX = 200_000;
 
 export class Trace {
   readonly isOn: boolean;
-  readonly #now: () => number;
-  readonly #lines: TraceLine[] = [];
+  readonly lines: TraceLine[] = [];
+  readonly #scheduler: Scheduler;
 
-  constructor(isOn: boolean, now: () => number) {
+  constructor(isOn: boolean, scheduler: Scheduler) {
     this.isOn = isOn;
-    this.#now = now;
+    this.#scheduler = scheduler;
   }
 
-  /** Callers ask `isOn` first where the text costs something. */
-  note(who: string, text: string): void {
+  /** Check `isOn` first if the text is expensive to build. */
+  note(source: string, text: string): void {
     if (!this.isOn) return;
-    this.#lines.push({ atUs: this.#now(), who, text });
-    if (this.#lines.length > LINES_MAX) this.#lines.splice(0, LINES_MAX / 2);
+    this.lines.push({ atMs: this.#scheduler.nowMs, source, text });
+    if (this.lines.length > LINES_MAX) this.lines.splice(0, LINES_MAX / 2);
   }
 
-  /** The last lines up to a time, of those that mention one of these words; all where there are none. */
-  last(count: number, untilUs: number, words: readonly string[] = []): TraceLine[] {
-    return this.#lines
-      .filter(({ atUs }) => atUs <= untilUs)
-      .filter(
-        ({ text }) => words.length === 0 || text.startsWith('*') || words.some((word) => text.includes(word)),
-      )
-      .slice(-count);
+  /** The faults, and the lines that mention `subject`, up to a time. */
+  leadingTo(untilMs: number, subject: string): TraceLine[] {
+    return this.lines.filter(
+      ({ atMs, source, text }) => atMs <= untilMs && (source === 'fault' || text.includes(subject)),
+    );
   }
 }
 
-export function formatTraceLine({ atUs, who, text }: TraceLine): string {
-  return `${(atUs / 1000).toFixed(3).padStart(10)} ms  ${who.padEnd(8)} ${text}`;
+export function formatTraceLine({ atMs, source, text }: TraceLine): string {
+  return `${atMs.toFixed(3).padStart(10)} ms  ${source.padEnd(8)} ${text}`;
 }

@@ -1,0 +1,152 @@
+/**
+ * A node's data directory. Writes are atomic and flushed in order, in group commits. They are visible and acknowledged
+ * only then. A crash loses the writes that are not flushed, or keeps the first of them unacknowledged.
+ */
+import {
+  type ClusterIdentity,
+  formatVersion,
+  type KnownLayout,
+  MemoryDisk,
+  MemoryStore,
+  type MemoryStoreOptions,
+  MendlogError,
+  type SeenPositions,
+  type StoreRun,
+  type TokenEntry,
+  type Version,
+} from '@mendlog/core';
+import { loadKernel } from '@mendlog/merkle';
+import type { SimProcess } from '../world/process.js';
+import type { World } from '../world/world.js';
+
+/** What a data directory holds beside the store. */
+export interface Metadata {
+  storeId: string;
+  /** How many writes were flushed. */
+  changes: number;
+  runs: readonly StoreRun[];
+  seen?: SeenPositions | undefined;
+  cluster?: ClusterIdentity | undefined;
+  isRenewed?: boolean;
+  hasData?: boolean;
+  partitionChangedMs?: number;
+  backupMs?: number | undefined;
+  recoveryOrigins?: readonly string[];
+  layout?: KnownLayout;
+  trustedMs?: number | undefined;
+  tokens?: readonly TokenEntry[];
+}
+
+export interface StoredRecord {
+  readonly partition: string;
+  readonly version: Version;
+}
+
+interface PendingWrite {
+  readonly apply: (store: MemoryStore) => Promise<unknown>;
+  readonly acknowledge: () => void;
+}
+
+export const kernel = loadKernel();
+const TAG_KEY = kernel.deriveKey('mendlog simulator', new Uint8Array(32));
+const FLUSH_MS_MAX = 8;
+
+export class Disk {
+  readonly meta: Metadata;
+  readonly contents: MemoryDisk;
+  readonly storeOptions: MemoryStoreOptions;
+  /** The flushed state, including corrupt records. Checks read it; nodes do not. */
+  readonly flushed: MemoryStore;
+  /** By `recordName`. */
+  readonly corrupt = new Map<string, StoredRecord>();
+  /** It was rolled back, and its node has not noticed yet. */
+  isStale = false;
+  isFull = false;
+  /** What a slow disk adds to a flush, at most. */
+  slowMsMax = 0;
+  readonly #world: World;
+  #pending: PendingWrite[] = [];
+  #isFlushing = false;
+  #waiters: (() => void)[] = [];
+
+  constructor(world: World, source?: Disk) {
+    const meta =
+      source === undefined ? { storeId: world.random.uuid(), changes: 0, runs: [] } : { ...source.meta };
+    this.#world = world;
+    this.meta = meta;
+    this.contents = source?.contents.copy() ?? new MemoryDisk();
+    this.storeOptions = {
+      get storeId() {
+        return meta.storeId;
+      },
+      kernel,
+      tagKeyOf: () => TAG_KEY,
+    };
+    this.flushed = new MemoryStore(this.storeOptions, this.contents);
+    for (const [name, record] of source?.corrupt ?? []) this.corrupt.set(name, record);
+  }
+
+  get isInSync(): boolean {
+    return !this.isStale && this.flushed.voteNote()?.storeId === this.meta.storeId;
+  }
+
+  holds({ partition, version }: StoredRecord): boolean {
+    return this.contents.partitions.get(partition)?.records.has(formatVersion(version)) === true;
+  }
+
+  isCorrupt(record: StoredRecord): boolean {
+    return this.corrupt.size > 0 && this.corrupt.has(recordName(record)) && this.holds(record);
+  }
+
+  /** Takes a new store id and lowers the fences, as the real store does when it may have lost something. */
+  renew(): void {
+    this.isStale = false;
+    Object.assign(this.meta, { storeId: this.#world.random.uuid(), isRenewed: true, recoveryOrigins: [] });
+    for (const partition of this.contents.partitions.values()) partition.fencedTo = partition.purgedTo;
+  }
+
+  expectSpace(): void {
+    if (this.isFull) throw new MendlogError('DISK_FULL', 'the disk is full: nothing was written');
+  }
+
+  /** Applies a write to `store` when it is flushed, and settles then. */
+  write<Result>(
+    { process, store }: { readonly process: SimProcess; readonly store: MemoryStore },
+    apply: (store: MemoryStore) => Promise<Result>,
+  ): Promise<Result> {
+    return new Promise((resolve) => {
+      this.#pending.push({ apply, acknowledge: () => resolve(apply(store)) });
+      this.#flush(process);
+      for (const waiter of this.#waiters.splice(0)) waiter();
+    });
+  }
+
+  /** Resolves when a write begins to wait for its flush. */
+  nextWrite(): Promise<void> {
+    return new Promise((resolve) => void this.#waiters.push(resolve));
+  }
+
+  /** The process has died. The first `kept` pending writes turn out to be on disk. */
+  crash(kept: number): void {
+    for (const { apply } of this.#pending.splice(0).slice(0, kept)) apply(this.flushed).catch(() => {});
+    this.#isFlushing = false;
+  }
+
+  #flush(process: SimProcess): void {
+    if (this.#isFlushing || this.#pending.length === 0) return;
+    const { scheduler, random } = this.#world;
+    const count = this.#pending.length;
+    this.#isFlushing = true;
+    scheduler.after(0.1 + random.unit() * FLUSH_MS_MAX + random.unit() * this.slowMsMax, () =>
+      process.run(() => {
+        for (const { acknowledge } of this.#pending.splice(0, count)) acknowledge();
+        this.#isFlushing = false;
+        this.#flush(process);
+      }),
+    );
+  }
+}
+
+export function recordName({ partition, version }: StoredRecord): string {
+  return `${partition}/${formatVersion(version)}`;
+}

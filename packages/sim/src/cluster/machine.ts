@@ -1,0 +1,148 @@
+/** A machine that runs the production node on fake ports. It keeps its disk and its clock when the process ends. */
+import { inspect } from 'node:util';
+import { toMendlogError } from '@mendlog/core';
+import type { Log, NodeOptions } from '@mendlog/node';
+import {
+  NO_DISK,
+  type NodeHandlers,
+  type ReplicationObserver,
+  type RunningNode,
+  startNode,
+} from '@mendlog/node/internal';
+import type { Network } from '../world/network.js';
+import { type ClockError, SimProcess } from '../world/process.js';
+import type { World } from '../world/world.js';
+import { Disk, kernel } from './disk.js';
+import { lineageOf, notesOf } from './metadata.js';
+import { createServer } from './server.js';
+import { SimStore, type StoreObserver } from './store.js';
+
+/** How checks watch a node. */
+export interface NodeObserver extends StoreObserver, ReplicationObserver {
+  /** May wrap the handlers in place. */
+  serving(machine: Machine, handlers: NodeHandlers): void;
+}
+
+export interface MachineOptions {
+  readonly world: World;
+  readonly network: Network;
+  readonly node: NodeOptions;
+  /** Calls in flight on one connection. */
+  readonly callsMax: number;
+}
+
+const SHUTDOWN_MS_MAX = 60_000;
+
+export class Machine {
+  readonly id: string;
+  readonly clock: ClockError = { offsetMs: 0, driftRate: 0 };
+  disk: Disk;
+  /** The disks that it has lost, as they were then. */
+  readonly lostDisks: Disk[] = [];
+  observer: NodeObserver | undefined;
+  process: SimProcess | undefined;
+  /** Set once the process has started. */
+  node: RunningNode | undefined;
+  readonly #options: MachineOptions;
+
+  constructor(options: MachineOptions) {
+    this.id = options.node.id;
+    this.disk = new Disk(options.world);
+    this.#options = options;
+  }
+
+  get isRunning(): boolean {
+    return this.node !== undefined && this.process?.isRunning === true;
+  }
+
+  /** Resolves when the node has started, failed to start, or crashed meanwhile. A failure is a violation by default. */
+  start(onFailure?: (error: unknown) => void): Promise<void> {
+    const { world, network, node, callsMax } = this.#options;
+    if (this.process !== undefined) return Promise.resolve();
+    const { disk, observer } = this;
+    if (observer === undefined) throw new TypeError('a machine needs an observer before it starts');
+    const process = new SimProcess(world, this.id, this.clock);
+    this.process = process;
+    const store = new SimStore(disk, process, observer);
+    const storage = {
+      store,
+      notes: notesOf(disk, store),
+      lineage: lineageOf(disk, store, world.random.uuid()),
+      disk: NO_DISK,
+      place: this.id,
+      close: () => store.writeMetadata({}).catch(() => {}),
+    };
+    const starting = startNode(
+      { ...node, log: this.#log() },
+      {
+        ...network.portsOf(process),
+        kernel,
+        observer,
+        openStorage: async ({ secrets }) => ({ ...storage, secret: secrets.meant }),
+        createServer: (options) => {
+          if ('peer' in options.answers) observer.serving(this, options.answers);
+          return createServer(options, { network, process, grant: { calls: callsMax, bytes: 2 ** 26 } });
+        },
+      },
+    );
+    return this.#whileAlive(
+      starting.then(
+        (started) => {
+          this.node = started;
+        },
+        (error: unknown) => {
+          this.crash();
+          if (onFailure !== undefined) onFailure(error);
+          else world.violated('I16', `${this.id} does not start: ${toMendlogError(error).message}`);
+        },
+      ),
+    );
+  }
+
+  /** SIGKILL. The first `kept` writes that wait for their flush reach the disk. */
+  crash(kept = 0): void {
+    const { process } = this;
+    if (process === undefined) return;
+    this.#options.world.trace.note('fault', `${this.id} exits`);
+    this.process = undefined;
+    this.node = undefined;
+    process.exit();
+    this.disk.crash(kept);
+  }
+
+  /** SIGTERM. */
+  async shutDown(): Promise<void> {
+    const { node, process } = this;
+    if (node === undefined || process === undefined) return;
+    const { world } = this.#options;
+    this.node = undefined;
+    process.setTimeout(() => {
+      world.violated('I16', `${this.id} has not shut down after ${SHUTDOWN_MS_MAX} ms`);
+      this.crash();
+    }, SHUTDOWN_MS_MAX);
+    await this.#whileAlive(node.close().then(() => this.crash()));
+  }
+
+  /** Crashes, and will start with another data directory. */
+  replaceDisk(disk: Disk): void {
+    this.crash();
+    this.lostDisks.push(this.disk);
+    this.disk = disk;
+  }
+
+  /** The promises of a process that has exited never settle. */
+  #whileAlive(work: Promise<void>): Promise<void> {
+    return Promise.race([work, new Promise<void>((resolve) => this.process?.onExit(resolve))]);
+  }
+
+  #log(): Log {
+    const { world } = this.#options;
+    const note: Log['info'] = (message, fields = {}) => {
+      if (world.trace.isOn)
+        world.trace.note(this.id, `${message} ${inspect(fields, { breakLength: 1000, compact: true })}`);
+      if (fields.error instanceof TypeError || fields.error instanceof RangeError)
+        world.violated('I8', `${this.id}: ${message}: ${fields.error}`);
+    };
+    return { debug: note, info: note, warn: note };
+  }
+}

@@ -1,0 +1,54 @@
+/** The server port: the node's own admission and dispatch, on simulated sockets instead of HTTP and WebSockets. */
+import { MendlogError } from '@mendlog/core';
+import type { ApiServerOptions } from '@mendlog/node';
+import { binaryEndpoint, type GuardedRequest, type NodeServer, RequestGuard } from '@mendlog/node/internal';
+import { ConnectionFaults } from '@mendlog/transport/connection-faults';
+import { ServedConnections, type ServedConnectionsOptions } from '@mendlog/transport/served-connections';
+import type { Listener, Network } from '../world/network.js';
+import type { SimProcess } from '../world/process.js';
+
+interface ServerPorts extends Pick<ServedConnectionsOptions<GuardedRequest>, 'grant'> {
+  readonly network: Network;
+  readonly process: SimProcess;
+}
+
+export function createServer(
+  options: ApiServerOptions,
+  { network, process, ...limits }: ServerPorts,
+): NodeServer {
+  const { gate, log } = options;
+  const faults = new ConnectionFaults({ warn: log.warn, nowMs: () => process.now() });
+  const endpoint = binaryEndpoint(new RequestGuard(options, process), { clock: process, gate, log });
+  const served = new ServedConnections(process, { ...endpoint, ...limits, faults });
+  const listener: Listener = {
+    process,
+    accept(socket, token) {
+      const request: GuardedRequest = {
+        headers: token === undefined ? {} : { authorization: `Bearer ${token}` },
+        socket: { remoteAddress: '127.0.0.1', bytesRead: 0, once() {} },
+        once() {},
+      };
+      const refusal = served.refusalOf(request);
+      if (refusal !== undefined)
+        return new MendlogError(
+          refusal.status.startsWith('401') ? 'UNAUTHORIZED' : 'UNREACHABLE',
+          refusal.why,
+        );
+      socket.events = served.accept(request, socket, undefined);
+      return { grant: served.grant, protocol: '' };
+    },
+  };
+  const stopListening = (): void => void network.listeners.delete(process.host);
+  process.onExit(stopListening);
+  return {
+    faults,
+    async listen({ host, port }) {
+      network.listeners.set(process.host, listener);
+      return `http://${host}:${port}`;
+    },
+    async close() {
+      stopListening();
+      served.close();
+    },
+  };
+}

@@ -1,0 +1,186 @@
+/**
+ * Slow, full, corrupt and lost disks, restores and rollbacks. They stay within what Mendlog promises to survive: a node
+ * loses data only while all others are in sync, and every record keeps an intact copy.
+ */
+import { hasPassed, majorityOf } from '@mendlog/core';
+import type { Cluster } from '../cluster/cluster.js';
+import { Disk, recordName, type StoredRecord } from '../cluster/disk.js';
+import type { Machine } from '../cluster/machine.js';
+import { canTakeOut, type Fault, type FaultContext, isolate, lasting, type Snapshot } from './fault.js';
+import type { DATA_LOSS_FAULTS } from './fault-kinds.js';
+
+type DiskFaultKind = 'slow disk' | 'disk full' | 'corrupt records' | (typeof DATA_LOSS_FAULTS)[number];
+
+export const diskFaults: Record<DiskFaultKind, Fault> = {
+  'slow disk'(context) {
+    const { disk } = context.machine;
+    return lasting(context, () => {
+      disk.slowMsMax = context.cluster.world.random.of([80, 400, 2000]);
+      return () => void Object.assign(disk, { slowMsMax: 0 });
+    });
+  },
+
+  'disk full'(context) {
+    const { disk } = context.machine;
+    return lasting(context, () => {
+      disk.isFull = true;
+      return () => void Object.assign(disk, { isFull: false });
+    });
+  },
+
+  /** It prefers records that some replica lacks: there a wrong response does harm. */
+  async 'corrupt records'({ cluster, when, begin }) {
+    const { random, trace } = cluster.world;
+    for (let left = random.between(2, 6); left > 0; left--) {
+      const isScarce = random.chance(0.7);
+      const corruptOne = (): boolean => {
+        const machine = random.of(cluster.machines);
+        const candidates = recordsOf(machine.disk).filter((record) => {
+          const { intact, others } = copiesOf(cluster, machine, record);
+          return intact > 0 && others - intact < majorityOf(others + 1) && (!isScarce || intact < others);
+        });
+        if (candidates.length === 0 || !cluster.machines.every(({ disk }) => disk.isInSync)) return false;
+        const record = random.of(candidates);
+        machine.disk.corrupt.set(recordName(record), record);
+        trace.note('fault', `${recordName(record)} is corrupt on ${machine.id}`);
+        return true;
+      };
+      if (!(await when(corruptOne))) return;
+      begin();
+    }
+  },
+
+  'disk lost': (context) => loseData(context, () => new Disk(context.cluster.world)),
+
+  restore: (context) =>
+    loseData(context, () => {
+      const { disk, takenMs } = copyOfSnapshot(context);
+      disk.renew();
+      Object.assign(disk.meta, { isRenewed: false, backupMs: takenMs, tokens: [], trustedMs: undefined });
+      return disk;
+    }),
+
+  /** Peers have to notice it. If none has seen the node further on, the operator passes `--recover`. */
+  rollback: (context) =>
+    context.exclusively(async () => {
+      const { cluster, machine, begin } = context;
+      if (!cluster.machines.every(({ isRunning }) => isRunning) || !canLoseData(cluster, machine)) return;
+      begin();
+      const { disk } = copyOfSnapshot(context);
+      const { storeId, runs, changes } = disk.meta;
+      const isNoticed = cluster.othersThan(machine).some((other) => {
+        const seen = other.disk.meta.seen?.peers[machine.id];
+        return seen !== undefined && (seen.storeId !== storeId || !hasPassed(runs, changes, seen));
+      });
+      disk.isStale = true;
+      if (!isNoticed || !cluster.network.isHealthy) disk.renew();
+      else cluster.world.count('rollback without --recover');
+      machine.replaceDisk(disk);
+      await machine.start();
+    }),
+
+  /** Checksums fail at the next start, and the store discards what they cover. */
+  'corrupt metadata': (context) =>
+    loseData(context, () => {
+      const { world } = context.cluster;
+      const disk = new Disk(world, context.machine.disk);
+      const { meta, contents } = disk;
+      const table = world.random.of([
+        'catalog',
+        'recovery marker',
+        'runs',
+        'peers',
+        'jobs',
+        'tokens',
+        'clock',
+      ]);
+      world.trace.note('fault', `the ${table} metadata is corrupt`);
+      if (table === 'catalog') contents.catalog.clear();
+      if (table === 'recovery marker') contents.voteNote = undefined;
+      if (table === 'runs') meta.runs = [];
+      if (table === 'peers') meta.seen = undefined;
+      if (table === 'jobs') contents.jobs.clear();
+      if (table === 'tokens') meta.tokens = [];
+      if (table === 'clock') meta.trustedMs = undefined;
+      if (['catalog', 'recovery marker', 'runs'].includes(table)) disk.renew();
+      return disk;
+    }),
+};
+
+/**
+ * It prefers a moment when the node shares a record with a bare majority, and often isolates the other holder: the node
+ * and those that lack the record would then be a majority. Or the others flush slowly, so that the node is back while
+ * what it acknowledged is still on its way to their disks.
+ */
+async function loseData(context: FaultContext, replacement: () => Disk): Promise<void> {
+  const { cluster, machine, when, begin, over } = context;
+  const { random, scheduler } = cluster.world;
+  const others = cluster.othersThan(machine);
+  const slowed = random.chance(0.3) ? others.filter(() => random.chance(0.7)).map(({ disk }) => disk) : [];
+  const patientUntilMs = scheduler.nowMs + random.of([0, 500, 3000]);
+  for (const disk of slowed) disk.slowMsMax = 1000;
+  let holder: Machine | undefined;
+  const isPossible = (): boolean => {
+    if (!canTakeOut(cluster, machine) || !canLoseData(cluster, machine)) return false;
+    const scarce = recordsOf(machine.disk).find((record) => {
+      const { intact, others } = copiesOf(cluster, machine, record);
+      return intact > 0 && intact < majorityOf(others + 1);
+    });
+    holder = others.find(({ disk }) => scarce !== undefined && disk.holds(scarce));
+    if (holder === undefined && scheduler.nowMs < patientUntilMs) return false;
+    begin();
+    machine.replaceDisk(replacement());
+    return true;
+  };
+  if (await when(isPossible)) {
+    await scheduler.sleep(random.below(random.of([20, 120, 1000])));
+    const starting = machine.start();
+    await scheduler.sleep(random.below(random.of([1, 30, 300])));
+    const reconnect = random.chance(0.6) ? isolate(cluster, holder ?? random.of(others)) : undefined;
+    await over;
+    reconnect?.();
+    await starting;
+  }
+  for (const disk of slowed) disk.slowMsMax = 0;
+}
+
+function canLoseData(cluster: Cluster, machine: Machine): boolean {
+  const others = cluster.othersThan(machine).map(({ disk }) => disk);
+  const isSafeElsewhere = (record: StoredRecord): boolean =>
+    others.some((disk) => disk.holds(record) && !disk.isCorrupt(record));
+  const tokens = others.flatMap(({ meta }) => meta.tokens ?? []);
+  return (
+    others.every(
+      (disk) =>
+        disk.isInSync && [...disk.corrupt.values()].every((one) => !disk.holds(one) || isSafeElsewhere(one)),
+    ) &&
+    (machine.disk.meta.tokens ?? []).every(({ id, revoked }) =>
+      tokens.some((one) => one.id === id && one.revoked === revoked),
+    )
+  );
+}
+
+function copyOfSnapshot({ cluster: { world }, machine, snapshots }: FaultContext): Snapshot {
+  const { disk, takenMs } = world.random.of(snapshots.get(machine) ?? []);
+  const copy = new Disk(world, disk);
+  // Snapshots come from a healthy medium.
+  copy.corrupt.clear();
+  return { disk: copy, takenMs };
+}
+
+function recordsOf({ contents }: Disk): StoredRecord[] {
+  return [...contents.partitions].flatMap(([partition, { records }]) =>
+    [...records.values()].map(({ version }) => ({ partition, version })),
+  );
+}
+
+/** How many other replicas there are, and how many of them have an intact copy. */
+function copiesOf(
+  cluster: Cluster,
+  machine: Machine,
+  record: StoredRecord,
+): { others: number; intact: number } {
+  const others = cluster.currentReplicasOf(record.partition).filter((one) => one !== machine);
+  const intact = others.filter(({ disk }) => disk.holds(record) && !disk.isCorrupt(record));
+  return { others: others.length, intact: intact.length };
+}

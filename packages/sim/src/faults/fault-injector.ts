@@ -1,0 +1,128 @@
+/** Begins faults at random times and ends each after a while, or when the run heals. */
+import type { Cluster } from '../cluster/cluster.js';
+import { Disk } from '../cluster/disk.js';
+import type { Machine } from '../cluster/machine.js';
+import type { Link } from '../world/network.js';
+import { diskFaults } from './disk-faults.js';
+import type { Fault, Snapshot } from './fault.js';
+import type { FaultKind } from './fault-kinds.js';
+import { networkFaults } from './network-faults.js';
+import { processFaults } from './process-faults.js';
+
+const FAULTS: Record<FaultKind, Fault> = { ...networkFaults, ...processFaults, ...diskFaults };
+const TWO_DAYS_MS = 172_800_000;
+const POLL_MS = 20;
+const SNAPSHOT_MS = 400;
+
+export class FaultInjector {
+  readonly #cluster: Cluster;
+  readonly #snapshots = new Map<Machine, Snapshot[]>();
+  /** Each ends a fault that is active. */
+  readonly #ends = new Set<() => void>();
+  #active = 0;
+  #isExclusive = false;
+  #isHealed = false;
+
+  /** Sets the clocks, so it comes before the nodes start. */
+  constructor(cluster: Cluster) {
+    const { world, scenario, machines } = cluster;
+    const { random } = world;
+    this.#cluster = cluster;
+    for (const { id, clock } of machines) {
+      const isWrong = scenario.wrongClocks.includes(id);
+      if (!isWrong && random.chance(0.5)) continue;
+      clock.offsetMs = isWrong
+        ? random.of([-TWO_DAYS_MS, TWO_DAYS_MS])
+        : random.between(-scenario.clockSkewMs, scenario.clockSkewMs);
+      clock.driftRate = (random.unit() - 0.5) / 400;
+    }
+  }
+
+  start(): void {
+    const { world, scenario, network } = this.#cluster;
+    const { random } = world;
+    if (scenario.blocked.length > 0)
+      this.#ends.add(network.cut(scenario.blocked.map(([a, b]): Link => `${a}=>${b}`)));
+    if (scenario.latency !== undefined) this.#ends.add(network.degrade(scenario.latency));
+    if (scenario.faultKinds.some((kind) => kind === 'restore' || kind === 'rollback'))
+      void this.#takeSnapshots();
+    for (let i = 0; i < scenario.faults; i++)
+      void this.#inject(random.of(scenario.faultKinds), random.below(scenario.durationMs * 0.9));
+  }
+
+  get isQuiet(): boolean {
+    return this.#active === 0;
+  }
+
+  /** Ends all faults, and begins no more. */
+  heal(): void {
+    this.#isHealed = true;
+    for (const end of this.#ends) end();
+    this.#cluster.world.trace.note('fault', 'all faults end');
+  }
+
+  async #inject(kind: FaultKind, delayMs: number): Promise<void> {
+    const { world, machines } = this.#cluster;
+    const { scheduler, random, trace } = world;
+    const machine = random.of(machines);
+    let end = (): void => {};
+    const over = new Promise<void>((resolve) => {
+      end = resolve;
+    });
+    await scheduler.sleep(delayMs);
+    if (!(await this.#when(() => !this.#isExclusive))) return;
+    this.#ends.add(end);
+    this.#active++;
+    await FAULTS[kind]({
+      cluster: this.#cluster,
+      machine,
+      snapshots: this.#snapshots,
+      over,
+      when: (isPossible) => this.#when(isPossible),
+      exclusively: (task) => this.#exclusively(task),
+      begin() {
+        world.count(kind);
+        trace.note('fault', `${kind} begins (${machine.id})`);
+        scheduler.after(random.of([80, 400, 1600, 3600]) * (0.5 + random.unit()), end);
+      },
+    });
+    this.#active--;
+    trace.note('fault', `${kind} ends (${machine.id})`);
+  }
+
+  async #exclusively(task: () => Promise<void>): Promise<void> {
+    this.#active--;
+    const tryToLock = (): boolean => {
+      if (this.#active > 0) return false;
+      this.#active++;
+      this.#isExclusive = true;
+      return true;
+    };
+    if (await this.#when(tryToLock)) await task();
+    else this.#active++;
+    this.#isExclusive = false;
+  }
+
+  async #when(isPossible: () => boolean): Promise<boolean> {
+    while (!this.#isHealed) {
+      if (isPossible()) return true;
+      await this.#cluster.world.scheduler.sleep(POLL_MS);
+    }
+    return false;
+  }
+
+  /** They are taken at any moment, also during a recovery or a purge. */
+  async #takeSnapshots(): Promise<void> {
+    const { world, machines } = this.#cluster;
+    while (!this.#isHealed) {
+      for (const machine of machines) {
+        const snapshot = {
+          disk: new Disk(world, machine.disk),
+          takenMs: Math.floor(world.trueMs + machine.clock.offsetMs),
+        };
+        this.#snapshots.set(machine, [...(this.#snapshots.get(machine) ?? []), snapshot]);
+      }
+      await world.scheduler.sleep(world.random.below(2 * SNAPSHOT_MS));
+    }
+  }
+}

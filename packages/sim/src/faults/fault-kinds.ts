@@ -1,0 +1,23 @@
+/** The kinds of fault, grouped by what they can destroy. */
+
+export const NETWORK_FAULTS = [
+  'partition',
+  'one-way partition',
+  'connections blocked',
+  'client cut off',
+  'connections reset',
+  'late messages',
+  'slow network',
+] as const;
+
+/** These lose nothing that is in memory, such as a hint that is not flushed. */
+export const DELAYING_FAULTS = [...NETWORK_FAULTS, 'pause', 'slow disk'] as const;
+
+/** These lose nothing that is flushed. */
+export const TRANSIENT_FAULTS = [...DELAYING_FAULTS, 'crash', 'shutdown', 'power cut', 'disk full'] as const;
+
+/** After these, a node has to recover from the other replicas. */
+export const DATA_LOSS_FAULTS = ['disk lost', 'restore', 'rollback', 'corrupt metadata'] as const;
+
+export const FAULT_KINDS = [...TRANSIENT_FAULTS, ...DATA_LOSS_FAULTS, 'corrupt records'] as const;
+export type FaultKind = (typeof FAULT_KINDS)[number];

@@ -1,0 +1,53 @@
+import type { Cluster } from '../cluster/cluster.js';
+import type { Disk } from '../cluster/disk.js';
+import type { Machine } from '../cluster/machine.js';
+import type { Link } from '../world/network.js';
+
+export interface FaultContext {
+  readonly cluster: Cluster;
+  /** A random one. */
+  readonly machine: Machine;
+  /** Earlier states of each machine's disk, the oldest first. */
+  readonly snapshots: ReadonlyMap<Machine, readonly Snapshot[]>;
+  /** Resolves when the fault is to end. */
+  readonly over: Promise<void>;
+  /** Waits for a moment at which the fault can begin. Resolves with false if the run heals first. */
+  when(isPossible: () => boolean): Promise<boolean>;
+  /** Counts and traces the fault, and starts its time. */
+  begin(): void;
+  /** Runs a task during which no other fault is active. */
+  exclusively(task: () => Promise<void>): Promise<void>;
+}
+
+export interface Snapshot {
+  readonly disk: Disk;
+  readonly takenMs: number;
+}
+
+/** Resolves when the fault has ended. */
+export type Fault = (context: FaultContext) => Promise<void>;
+
+/** Applies a change, and undoes it when the fault ends. */
+export async function lasting({ begin, over }: FaultContext, apply: () => () => void): Promise<void> {
+  begin();
+  const undo = apply();
+  await over;
+  undo();
+}
+
+/** Both directions between two sets of hosts. */
+export function linksBetween(here: readonly string[], there: readonly string[]): Link[] {
+  return here.flatMap((a) => there.flatMap((b): Link[] => [`${a}>${b}`, `${b}>${a}`]));
+}
+
+/** Cuts a machine off from all nodes and clients. Returns a function that reconnects it. */
+export function isolate({ network, scenario, clientHosts }: Cluster, { id }: Machine): () => void {
+  return network.cut(
+    linksBetween([id], [...scenario.nodeIds.filter((other) => other !== id), ...clientHosts]),
+  );
+}
+
+/** With more than two nodes out, hardly anything would be acknowledged. */
+export function canTakeOut({ machines }: Cluster, machine: Machine): boolean {
+  return machine.isRunning && machines.filter(({ isRunning }) => !isRunning).length < 2;
+}

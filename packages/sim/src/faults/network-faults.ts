@@ -1,0 +1,63 @@
+/** Partitions, firewalls, resets and delays. */
+import type { Link } from '../world/network.js';
+import { type Fault, type FaultContext, lasting, linksBetween } from './fault.js';
+import type { NETWORK_FAULTS } from './fault-kinds.js';
+
+export const networkFaults: Record<(typeof NETWORK_FAULTS)[number], Fault> = {
+  partition: (context) => cut(context, linksBetween(...sidesOf(context))),
+
+  'one-way partition'(context) {
+    const [here, there] = sidesOf(context);
+    const targets = there.filter((_, i) => i === 0 || context.cluster.world.random.chance(0.5));
+    return cut(
+      context,
+      here.flatMap((from) => targets.map((to): Link => `${from}>${to}`)),
+    );
+  },
+
+  /** Some nodes take this one for down, while it still reaches them. */
+  'connections blocked'(context) {
+    const { cluster, machine } = context;
+    const blocked = cluster.othersThan(machine).filter(() => cluster.world.random.chance(0.7));
+    return cut(
+      context,
+      blocked.map(({ id }): Link => `${id}=>${machine.id}`),
+    );
+  },
+
+  'client cut off'(context) {
+    const { clientHosts, world } = context.cluster;
+    const clients = clientHosts.filter(() => world.random.chance(0.5));
+    return cut(context, linksBetween([context.machine.id], clients));
+  },
+
+  async 'connections reset'({ cluster: { network, world }, begin }) {
+    begin();
+    for (let left = world.random.between(3, 20); left > 0; left--) {
+      network.resetConnection();
+      await world.scheduler.sleep(world.random.below(40));
+    }
+  },
+
+  'late messages'(context) {
+    const { network, world } = context.cluster;
+    return lasting(context, () =>
+      network.degrade({ lateRate: 0.1, lateMsMax: world.random.of([20, 80, 200, 1200, 3000]) }),
+    );
+  },
+
+  'slow network'(context) {
+    const { network, world } = context.cluster;
+    return lasting(context, () => network.degrade({ delayMsMax: world.random.of([40, 160]) }));
+  },
+};
+
+function cut(context: FaultContext, links: readonly Link[]): Promise<void> {
+  return links.length === 0 ? Promise.resolve() : lasting(context, () => context.cluster.network.cut(links));
+}
+
+function sidesOf({ cluster: { scenario, world }, machine }: FaultContext): [string[], string[]] {
+  const { nodeIds } = scenario;
+  const here = nodeIds.filter((id) => id === machine.id || (nodeIds.length > 3 && world.random.chance(0.3)));
+  return [here, nodeIds.filter((id) => !here.includes(id))];
+}

@@ -1,0 +1,80 @@
+/** Connects the monitors to the nodes: to their stores, their request handlers, and their decisions. */
+import { decodeItems, decodePacked, itemsOf, type PackedGroup } from '@mendlog/core';
+import { type CatalogChangeObserver, type NodeHandlers, unpackOutcomes } from '@mendlog/node/internal';
+import type { Cluster } from '../cluster/cluster.js';
+import type { Disk } from '../cluster/disk.js';
+import type { Machine, NodeObserver } from '../cluster/machine.js';
+import { CatalogMonitor } from './catalog-monitor.js';
+import { RecordLedger } from './record-ledger.js';
+import { ReplicaMonitor } from './replica-monitor.js';
+import { RetentionMonitor } from './retention-monitor.js';
+
+type WriteHandler = NodeHandlers['batches']['write'];
+
+export class Monitors implements NodeObserver {
+  readonly ledger: RecordLedger;
+  readonly catalog: CatalogMonitor;
+  readonly retention: RetentionMonitor;
+  readonly #cluster: Cluster;
+  readonly #replicas: ReplicaMonitor;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+    this.ledger = new RecordLedger(cluster.world);
+    this.#replicas = new ReplicaMonitor(cluster, this.ledger);
+    this.catalog = new CatalogMonitor(cluster, this.ledger);
+    this.retention = new RetentionMonitor(cluster, this.ledger, this.catalog);
+  }
+
+  stored(disk: Disk, groups: readonly PackedGroup[]): void {
+    for (const group of groups)
+      for (const frame of itemsOf(group))
+        this.#replicas.stored(disk, this.ledger.stored(group.partition, frame));
+  }
+
+  removing(disk: Disk, partition: string): () => void {
+    this.#cluster.world.count('purge');
+    return this.#replicas.removing(disk, partition);
+  }
+
+  catalogStored(disk: Disk): void {
+    this.catalog.stored(disk);
+  }
+
+  inSyncStored(disk: Disk): void {
+    this.catalog.inSync(disk);
+  }
+
+  catalogChange(partition: string): CatalogChangeObserver {
+    return this.catalog.changing(partition);
+  }
+
+  retentionPass(partition: string): (counter: number) => void {
+    return this.retention.passing(partition);
+  }
+
+  serving(machine: Machine, { batches, peer }: NodeHandlers): void {
+    const { scan } = batches;
+    const { pageRecordsMax = Number.POSITIVE_INFINITY } = this.#cluster.scenario;
+    const watchedScan: typeof scan = async (input, caller) => {
+      const onPage = this.#replicas.scanning(machine, input.partition, input.consistency ?? 'QUORUM');
+      const range = { ...input.range, limit: Math.min(input.range.limit, pageRecordsMax) };
+      const page = await scan({ ...input, range }, caller);
+      onPage(decodeItems(page.packed));
+      return page;
+    };
+    Object.assign(batches, { write: this.#watched(machine, batches.write), scan: watchedScan });
+    Object.assign(peer, { write: this.#watched(machine, peer.write) });
+  }
+
+  #watched(machine: Machine, write: WriteHandler): WriteHandler {
+    return async (input, caller) => {
+      const groups = decodePacked(input.packed);
+      const onOutcomes = groups.map((group) => this.#replicas.writing(machine, group, input.order));
+      const packed = await write(input, caller);
+      for (const [i, outcome] of unpackOutcomes(packed).entries()) onOutcomes[i]?.(outcome);
+      for (const { partition } of groups) this.catalog.checkPlacement(partition);
+      return packed;
+    };
+  }
+}

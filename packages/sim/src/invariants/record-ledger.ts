@@ -1,0 +1,78 @@
+/** Every record that any disk has flushed, and when it was acknowledged. It checks I6: no version has two records. */
+import {
+  compareClaims,
+  decodeFrame,
+  formatVersion,
+  frameKey,
+  frameVersion,
+  type KeyClaim,
+  type Version,
+} from '@mendlog/core';
+import type { StoredRecord } from '../cluster/disk.js';
+import type { World } from '../world/world.js';
+
+export interface LedgerRecord extends KeyClaim, StoredRecord {
+  readonly frame: Uint8Array;
+  readonly isTombstone: boolean;
+  /** All records of its key, itself included. */
+  readonly rivals: readonly LedgerRecord[];
+  /** True time of its write, as near as anybody knows. */
+  readonly writtenMs: number;
+  /** Virtual time. Infinity until it is acknowledged. */
+  acknowledgedMs: number;
+  /** When the request that was acknowledged reached its node. */
+  requestedMs: number;
+}
+
+/** No record takes longer from its timestamp to its first flush. */
+const UNFLUSHED_MS_MAX = 20_000;
+
+export class RecordLedger {
+  readonly #world: World;
+  readonly #partitions = new Map<string, Map<string, LedgerRecord>>();
+  readonly #rivals = new Map<string, LedgerRecord[]>();
+
+  constructor(world: World) {
+    this.#world = world;
+  }
+
+  stored(partition: string, frame: Uint8Array): LedgerRecord {
+    const version = frameVersion(frame);
+    const name = formatVersion(version);
+    const known = this.find(partition, version);
+    if (known !== undefined) {
+      if (Buffer.compare(known.frame, frame) !== 0)
+        this.#world.violated('I6', `${partition}/${name} is the version of two different records`, partition);
+      return known;
+    }
+    const { key, attempt = 0, isTombstone = false } = frameKey(frame) ?? {};
+    const unit = `${partition}/${key === undefined ? name : key.join()}`;
+    const rivals = this.#rivals.get(unit) ?? [];
+    const writtenMs = Math.max(decodeFrame(frame).timeMs, this.#world.trueMs - UNFLUSHED_MS_MAX);
+    const times = { writtenMs, acknowledgedMs: Number.POSITIVE_INFINITY, requestedMs: 0 };
+    const record = { partition, version, attempt, frame, isTombstone, rivals, ...times };
+    rivals.push(record);
+    this.#rivals.set(unit, rivals);
+    this.#partitions.set(partition, (this.#partitions.get(partition) ?? new Map()).set(name, record));
+    return record;
+  }
+
+  find(partition: string, version: Version): LedgerRecord | undefined {
+    return this.#partitions.get(partition)?.get(formatVersion(version));
+  }
+
+  all(partition: string): LedgerRecord[] {
+    return [...(this.#partitions.get(partition)?.values() ?? [])];
+  }
+
+  /** The acknowledged records above a watermark that nothing has replaced, or may have replaced. */
+  live(partition: string, trimmedTo: number): LedgerRecord[] {
+    return this.all(partition).filter(
+      (record) =>
+        record.acknowledgedMs < Number.POSITIVE_INFINITY &&
+        !record.isTombstone &&
+        record.version.counter > trimmedTo &&
+        record.rivals.every((rival) => compareClaims(rival, record) <= 0),
+    );
+  }
+}

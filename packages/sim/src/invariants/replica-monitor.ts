@@ -1,0 +1,208 @@
+/**
+ * Looks at the disks while nodes respond, as no client can.
+ *
+ *   I1   when a write is acknowledged, enough replicas have flushed it, or what replaced it
+ *   I4   when a scan with blocking repair responds, enough replicas have what it returns
+ *   I5   a key never goes back to an older record, and no scan returns what was trimmed before it began
+ *   I10  a coordinator gives ascending versions to the writes that reach it one after another
+ *   I13  a purge removes no live record, and its watermark rises only when it is true
+ */
+import {
+  acknowledgementsNeeded,
+  compareClaims,
+  compareVersions,
+  decodePacked,
+  formatVersion,
+  frameKey,
+  frameVersion,
+  itemsOf,
+  type Level,
+  type PackedGroup,
+  responsesNeeded,
+  type WriteOutcome,
+} from '@mendlog/core';
+import type { Cluster } from '../cluster/cluster.js';
+import { type Disk, recordName, type StoredRecord } from '../cluster/disk.js';
+import type { Machine } from '../cluster/machine.js';
+import type { LedgerRecord, RecordLedger } from './record-ledger.js';
+
+export class ReplicaMonitor {
+  readonly #cluster: Cluster;
+  readonly #ledger: RecordLedger;
+  /** The record that last held each key on each disk. A key is identified by its `rivals`. */
+  readonly #holders = new WeakMap<Disk, Map<unknown, LedgerRecord>>();
+  /** Acknowledged writes by coordinator, partition and level. */
+  readonly #pipelines = new Map<string, { readonly arrival: number; readonly counter: number }[]>();
+  #arrivals = 0;
+
+  constructor(cluster: Cluster, ledger: RecordLedger) {
+    this.#cluster = cluster;
+    this.#ledger = ledger;
+  }
+
+  stored(disk: Disk, record: LedgerRecord): void {
+    const { partition, rivals } = record;
+    const holders = this.#holders.get(disk) ?? new Map<unknown, LedgerRecord>();
+    this.#holders.set(disk, holders);
+    const [before, now] = [holders.get(rivals), rivals.find((rival) => disk.holds(rival))];
+    if (now !== undefined) holders.set(rivals, now);
+    if (before === undefined || now === undefined || compareClaims(before, now) <= 0) return;
+    if (before.version.counter > disk.flushed.trimmedTo(partition))
+      this.#violated(
+        'I5',
+        `a replica held ${recordName(before)} and then ${recordName(now)}, of the same key`,
+        partition,
+      );
+  }
+
+  /** A group of drafts reaches a node. The result takes its outcome. */
+  writing(machine: Machine, group: PackedGroup, order: string | undefined): (outcome: WriteOutcome) => void {
+    const { partition } = group;
+    const arrival = this.#arrivals++;
+    const replicasBefore = this.#fewestReplicas(partition);
+    const requestedMs = this.#cluster.world.scheduler.nowMs;
+    const isRetry = [...itemsOf(group)].some((draft) => (frameKey(draft)?.attempt ?? 0) > 0);
+    return (outcome) => {
+      if (!outcome.ok) return;
+      const { firstCounter, origin, level } = outcome;
+      const needed = acknowledgementsNeeded(level, Math.min(replicasBefore, this.#fewestReplicas(partition)));
+      for (let i = 0; i < group.ends.length; i++)
+        this.#acknowledged(
+          { partition, version: { counter: firstCounter + i, origin } },
+          { needed, requestedMs, isCarried: level === 'ANY' },
+        );
+      // A retry may be acknowledged at the version of an earlier attempt.
+      if (isRetry || origin !== machine.node?.replica.incarnation) return;
+      const name = JSON.stringify([origin, partition, level, order]);
+      const pipeline = this.#pipelines.get(name) ?? [];
+      if (pipeline.some((other) => other.arrival < arrival !== other.counter < firstCounter))
+        this.#violated(
+          'I10',
+          `${machine.id} gave ${partition}/${firstCounter} out of the order of arrival`,
+          partition,
+        );
+      this.#pipelines.set(name, [...pipeline.slice(-20), { arrival, counter: firstCounter }]);
+    };
+  }
+
+  /** A scan reaches a node. The result takes the page that it returns. */
+  scanning(machine: Machine, partition: string, level: Level): (frames: readonly Uint8Array[]) => void {
+    const replicas = this.#cluster.currentReplicasOf(partition, machine);
+    const needed = responsesNeeded(level, replicas.length);
+    // Whichever replicas it asks, one of them has trimmed this far.
+    const watermarks = replicas.map(({ disk }) => (disk.isInSync ? disk.flushed.trimmedTo(partition) : 0));
+    const trimmedTo = watermarks.sort((a, b) => a - b)[needed - 1] ?? 0;
+    const isBlocking = (this.#cluster.scenario.node.readRepair ?? 'blocking') === 'blocking';
+    return (frames) => {
+      const isMoved = this.#cluster.currentReplicasOf(partition, machine).length !== replicas.length;
+      for (const version of frames.map(frameVersion)) {
+        const name = recordName({ partition, version });
+        const holders = this.#holdersOf({ partition, version });
+        if (version.counter <= trimmedTo && !isMoved)
+          this.#violated('I5', `a scan returns ${name}, trimmed to ${trimmedTo} before it began`, partition);
+        if (isBlocking && !isMoved && holders.length < needed)
+          this.#violated(
+            'I4',
+            `a scan returns ${name}, which ${needed} must have, and [${holders}] have`,
+            partition,
+          );
+      }
+    };
+  }
+
+  /** A purge or a discard begins. The result is called when it is done. */
+  removing(disk: Disk, partition: string): () => void {
+    const trimmedTo = Math.max(...this.#allDisks().map(({ flushed }) => flushed.trimmedTo(partition)));
+    const live = this.#ledger.live(partition, trimmedTo);
+    const held = new Set(live.filter((record) => disk.holds(record)));
+    const purgedBefore = disk.flushed.purgedTo(partition);
+    return () => {
+      const purgedTo = disk.flushed.purgedTo(partition);
+      const isClaimed = ({ version }: StoredRecord): boolean =>
+        purgedTo > purgedBefore && version.counter <= purgedTo;
+      for (const record of live) {
+        if (disk.holds(record) || !(held.has(record) || isClaimed(record))) continue;
+        const what = held.has(record) ? 'discards' : `raises its purge watermark to ${purgedTo} without`;
+        this.#violated('I13', `a replica ${what} ${recordName(record)}, which is live`, partition);
+      }
+      for (const tombstone of this.#ledger.all(partition)) {
+        if (
+          !tombstone.isTombstone ||
+          tombstone.acknowledgedMs === Number.POSITIVE_INFINITY ||
+          !isClaimed(tombstone)
+        )
+          continue;
+        const deleted = tombstone.rivals.find(
+          (rival) => disk.holds(rival) && compareClaims(rival, tombstone) < 0,
+        );
+        if (deleted !== undefined && tombstone.version.counter > trimmedTo)
+          this.#violated(
+            'I13',
+            `a replica has purged to ${purgedTo}, and keeps the deleted ${recordName(deleted)}`,
+            partition,
+          );
+      }
+    };
+  }
+
+  #acknowledged(
+    stored: StoredRecord,
+    { needed, requestedMs, isCarried }: { needed: number; requestedMs: number; isCarried: boolean },
+  ): void {
+    const { partition, version } = stored;
+    const record = this.#ledger.find(partition, version);
+    if (record !== undefined && record.acknowledgedMs === Number.POSITIVE_INFINITY)
+      Object.assign(record, { requestedMs, acknowledgedMs: this.#cluster.world.scheduler.nowMs });
+    const holders = this.#holdersOf(stored);
+    if (holders.length >= needed || (isCarried && this.#allDisks().some((disk) => carries(disk, stored))))
+      return;
+    this.#violated(
+      'I1',
+      `${partition}/${formatVersion(version)} is acknowledged, needs ${needed}, and [${holders}] have flushed it`,
+      partition,
+    );
+  }
+
+  /** The nodes that have flushed a record, or have let it go for good, also on a disk that they have lost since. */
+  #holdersOf(stored: StoredRecord): string[] {
+    const { partition, version } = stored;
+    const record = this.#ledger.find(partition, version);
+    const has = (disk: Disk): boolean => {
+      if (disk.holds(stored)) return true;
+      if (version.counter <= Math.max(disk.flushed.trimmedTo(partition), disk.flushed.purgedTo(partition)))
+        return true;
+      if (record === undefined) return false;
+      const holder =
+        record.rivals.find((rival) => disk.holds(rival)) ?? this.#holders.get(disk)?.get(record.rivals);
+      return holder !== undefined && compareClaims(holder, record) > 0;
+    };
+    return this.#cluster.machines
+      .filter(({ disk, lostDisks }) => has(disk) || lostDisks.some(has))
+      .map(({ id }) => id);
+  }
+
+  /** While a partition changes, nodes disagree on its replicas. */
+  #fewestReplicas(partition: string): number {
+    return Math.min(
+      ...this.#cluster.machines.map((machine) => this.#cluster.currentReplicasOf(partition, machine).length),
+    );
+  }
+
+  #allDisks(): Disk[] {
+    return this.#cluster.machines.flatMap(({ disk, lostDisks }) => [disk, ...lostDisks]);
+  }
+
+  #violated(invariant: string, message: string, partition: string): void {
+    this.#cluster.world.violated(invariant, message, partition);
+  }
+}
+
+/** Whether the record is in one of the disk's hints. */
+function carries({ contents }: Disk, { partition, version }: StoredRecord): boolean {
+  return contents.hints
+    .flatMap(({ payload }) => (payload === undefined ? [] : decodePacked(payload)))
+    .filter((group) => group.partition === partition)
+    .some((group) =>
+      [...itemsOf(group)].some((frame) => compareVersions(frameVersion(frame), version) === 0),
+    );
+}

@@ -1,0 +1,79 @@
+/**
+ * I12: retention removes a live, acknowledged record only if enough newer ones are live, or if it is old enough by true
+ * time, whatever the clocks of some nodes say.
+ *
+ * A leader decides while others write, delete and configure. So every record that was live at some time since its pass
+ * began counts in its favour, and so does every setting that was current since then.
+ */
+import { compareClaims, compareVersions, type Retention } from '@mendlog/core';
+import type { Cluster } from '../cluster/cluster.js';
+import { recordName } from '../cluster/disk.js';
+import type { CatalogMonitor } from './catalog-monitor.js';
+import type { LedgerRecord, RecordLedger } from './record-ledger.js';
+
+/** How far correct clocks, and what nodes report of them, may be from true time. */
+const SKEW_MS_MAX = 1600;
+
+export class RetentionMonitor {
+  readonly #cluster: Cluster;
+  readonly #ledger: RecordLedger;
+  readonly #catalog: CatalogMonitor;
+  readonly #trimmedTo = new Map<string, number>();
+
+  constructor(cluster: Cluster, ledger: RecordLedger, catalog: CatalogMonitor) {
+    this.#cluster = cluster;
+    this.#ledger = ledger;
+    this.#catalog = catalog;
+  }
+
+  /** A pass begins. The result is called before each of its trims. */
+  passing(partition: string): (counter: number) => void {
+    const { world } = this.#cluster;
+    const beganMs = world.scheduler.nowMs;
+    const entries = this.#catalog.entriesFromNow(partition);
+    return (counter) => {
+      world.count('retention trim');
+      const limits = entries().flatMap(({ options }) => options.retention ?? []);
+      for (const record of this.#live(partition).filter(({ version }) => version.counter <= counter)) {
+        const newer = this.#countNewer(record, beganMs);
+        const ageMs = Math.round(world.trueMs - record.writtenMs);
+        const isExceeded = ({
+          maxRecords = Number.POSITIVE_INFINITY,
+          maxAgeMs = Number.POSITIVE_INFINITY,
+        }: Retention): boolean => newer >= maxRecords || ageMs >= maxAgeMs - SKEW_MS_MAX;
+        if (limits.some(isExceeded)) continue;
+        const why = `${newer} newer records are live, and it is ${ageMs} ms old, under ${JSON.stringify(limits)}`;
+        world.violated('I12', `${recordName(record)} is trimmed: ${why}`, partition);
+      }
+      this.#trimmedTo.set(partition, Math.max(counter, this.#trimmedTo.get(partition) ?? 0));
+    };
+  }
+
+  /** After healing, all replicas have what retention was to keep. */
+  checkEnd(): void {
+    const { scenario, world } = this.#cluster;
+    if (scenario.simulation !== 'retention') return;
+    for (const partition of scenario.partitions)
+      for (const record of this.#live(partition))
+        if (!this.#cluster.replicasOf(partition).every(({ disk }) => disk.holds(record)))
+          world.violated('I12', `${recordName(record)} is lost, and retention has not trimmed it`, partition);
+  }
+
+  #live(partition: string): LedgerRecord[] {
+    return this.#ledger.live(partition, this.#trimmedTo.get(partition) ?? 0);
+  }
+
+  /** How many keys and appends may have had a newer live record at some time since then. */
+  #countNewer({ partition, version }: LedgerRecord, sinceMs: number): number {
+    const mayBeLive = (record: LedgerRecord): boolean =>
+      !record.isTombstone &&
+      compareVersions(record.version, version) > 0 &&
+      !record.rivals.some((rival) => rival.acknowledgedMs < sinceMs && compareClaims(rival, record) > 0);
+    return new Set(
+      this.#ledger
+        .all(partition)
+        .filter(mayBeLive)
+        .map(({ rivals }) => rivals),
+    ).size;
+  }
+}

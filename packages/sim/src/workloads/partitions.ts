@@ -1,0 +1,128 @@
+/**
+ * Creates, configures and drops partitions, writes to them and reads them. I3: whichever node coordinates a read, and
+ * whatever it knows of the partition, the read finds what was acknowledged before, unless the partition was dropped since.
+ */
+import { type Client, type Partition, textCodec } from '@mendlog/client';
+import { decodeFrame, formatVersion, type PartitionSettings } from '@mendlog/core';
+import { recordName } from '../cluster/disk.js';
+import type { LedgerRecord } from '../invariants/record-ledger.js';
+import { losesData } from '../scenario.js';
+import type { Workload, WorkloadContext } from './workload.js';
+
+/** Each client has a range of its own. */
+const VALUES_PER_CLIENT = 100_000;
+
+export class PartitionsWorkload implements Workload {
+  readonly #number: number;
+  readonly #context: WorkloadContext;
+  readonly #client: Client;
+  #values = 0;
+
+  constructor(number: number, context: WorkloadContext) {
+    this.#number = number;
+    this.#context = context;
+    this.#client = context.cluster.connect(`client${number}`);
+  }
+
+  async step(): Promise<void> {
+    const { recorder, cluster } = this.#context;
+    const { scenario, world } = cluster;
+    const { random, scheduler } = world;
+    await scheduler.sleep(random.unit() * scenario.thinkMsMax);
+    const partition = random.of(this.#partitions());
+    const replicationFactor = random.chance(0.2)
+      ? undefined
+      : random.between(losesData(scenario) ? 2 : 1, scenario.nodeIds.length);
+    const change = (perform: () => Promise<unknown>) => (): Promise<unknown> =>
+      recorder.attempt('change', perform);
+    const operations = {
+      write: () => this.#write(partition),
+      get: () => this.#get(partition),
+      scan: () => this.#scan(partition),
+      create: change(() =>
+        this.#client.createPartition(partition.name, { replicationFactor, ...this.#settings() }),
+      ),
+      configure: change(() => partition.configure(this.#settings())),
+      drop: change(() => partition.drop()),
+    };
+    await operations[
+      random.weighted({ write: 30, get: 20, scan: 15, create: 25, configure: 15, drop: 15 })
+    ]();
+  }
+
+  async write(): Promise<boolean> {
+    for (const partition of this.#partitions()) if (!(await this.#write(partition))) return false;
+    return true;
+  }
+
+  async read(): Promise<boolean> {
+    for (const partition of this.#partitions()) if (!(await this.#scan(partition))) return false;
+    return true;
+  }
+
+  close(): Promise<void> {
+    return this.#client.close();
+  }
+
+  /** They are unique, and so large that nothing is trimmed. */
+  #settings(): PartitionSettings {
+    return { retention: { maxRecords: VALUES_PER_CLIENT * this.#number + this.#values++ } };
+  }
+
+  /** Half of the records have a key, which no other record has. */
+  async #write(partition: Partition<string>): Promise<boolean> {
+    const { recorder, cluster } = this.#context;
+    const value = `${this.#number}.${this.#values++}`;
+    const key = cluster.world.random.chance(0.5) ? value : null;
+    const { outcome } = await recorder.record(
+      { client: this.#number, op: key === null ? 'append' : 'put', partition: partition.name, key, value },
+      () => (key === null ? partition.append(value, { idempotent: false }) : partition.put(key, value)),
+    );
+    return outcome === 'ok';
+  }
+
+  async #get(partition: Partition<string>): Promise<void> {
+    const { recorder, monitors, cluster } = this.#context;
+    const keyed = monitors.catalog.recordsOf(partition.name).flatMap((record) => {
+      const { key } = decodeFrame(record.frame);
+      return key === undefined ? [] : { record, key };
+    });
+    if (keyed.length === 0) return;
+    const { record, key } = cluster.world.random.of(keyed);
+    const { outcome, result } = await recorder.attempt('get', () => partition.get(key));
+    if (outcome === 'ok') this.#expectFound([record], result === undefined ? [] : [result.version]);
+  }
+
+  async #scan(partition: Partition<string>): Promise<boolean> {
+    const { recorder, monitors, cluster } = this.#context;
+    const before = monitors.catalog.recordsOf(partition.name);
+    const found: string[] = [];
+    const { outcome } = await recorder.attempt('scan', async () => {
+      for await (const { version } of partition.scan({ reverse: cluster.world.random.chance(0.5) }))
+        found.push(version);
+    });
+    if (outcome === 'ok') this.#expectFound(before, found);
+    return outcome === 'ok';
+  }
+
+  #expectFound(expected: readonly LedgerRecord[], found: readonly string[]): void {
+    const { monitors, cluster } = this.#context;
+    const missed = expected.find(
+      (record) =>
+        !found.includes(formatVersion(record.version)) &&
+        monitors.catalog.recordsOf(record.partition).includes(record),
+    );
+    if (missed !== undefined)
+      cluster.world.violated(
+        'I3',
+        `${recordName(missed)} was acknowledged, and a later quorum read misses it`,
+        missed.partition,
+      );
+  }
+
+  #partitions(): Partition<string>[] {
+    return this.#context.cluster.scenario.partitions.map((name) =>
+      this.#client.partition(name, { codec: textCodec }),
+    );
+  }
+}

@@ -1,0 +1,90 @@
+/** Records what clients call and what they get back, in one history for each kind of partition. */
+import { formatVersion, parseRecordId, toMendlogError, type Version } from '@mendlog/core';
+import { ScanJudge } from '../checkers/scan-judge.js';
+import { type CalledKind, isExpected, outcomeOf } from '../history/error-outcome.js';
+import { HistoryCollector } from '../history/history.js';
+import type { Operation, Outcome } from '../history/history-line.js';
+import { kindOfPartition, type PartitionKind } from '../scenario.js';
+import type { World } from '../world/world.js';
+
+export interface Call extends Pick<Operation, 'client' | 'op' | 'partition' | 'key' | 'value'> {
+  /** The client may send it again until it is acknowledged. */
+  readonly isRetried?: boolean;
+}
+
+/** What a write or a get returns. */
+type Result = { readonly version: string; readonly value?: string } | undefined;
+
+const BACKOFF_MS_MAX = 200;
+
+export class Recorder {
+  readonly histories: Record<PartitionKind, HistoryCollector> = {
+    strict: new HistoryCollector(),
+    loose: new HistoryCollector(),
+    trimmed: new HistoryCollector(),
+  };
+  /** Judges the scans of strict partitions. */
+  readonly scans = new ScanJudge();
+  readonly #world: World;
+  #lastNs = 0;
+
+  constructor(world: World) {
+    this.#world = world;
+  }
+
+  /** Never rejects. */
+  async record({ isRetried = false, ...call }: Call, perform: () => Promise<Result>): Promise<Operation> {
+    const { op, partition, key, value } = call;
+    const kind = kindOfPartition(partition);
+    const isJudged = op !== 'get' && kind === 'strict';
+    const start = this.instantNs();
+    const note = (text: string): void =>
+      this.#world.trace.note(
+        `client${call.client}`,
+        `${op} ${partition}/${key ?? ''} ${value ?? ''}: ${text}`,
+      );
+    note('begins');
+    if (isJudged) this.scans.issue(partition, { key, value, isRetried });
+    const { outcome, result } = await this.attempt(op, perform);
+    const version = result === undefined ? null : versionOf(result.version);
+    note(`${outcome} ${result?.value ?? ''} ${version === null ? '' : formatVersion(version)}`);
+    if (isJudged && version !== null) this.scans.acknowledge(partition, { key, value, version });
+    else if (isJudged) this.scans.end(partition, { key, value }, outcome === 'fail' ? 'fail' : 'unknown');
+    const found = op === 'get' ? (result?.value ?? null) : value;
+    const operation = { ...call, value: found, version, start, end: this.instantNs(), outcome };
+    this.histories[kind].add(operation);
+    return operation;
+  }
+
+  /** Counts a call by its outcome. An error that faults do not explain is a violation. Never rejects. */
+  async attempt<Value>(
+    kind: CalledKind,
+    perform: () => Promise<Value>,
+  ): Promise<{ outcome: Outcome; result?: Value }> {
+    try {
+      const result = await perform();
+      this.#world.count(`${kind} ok`);
+      return { outcome: 'ok', result };
+    } catch (thrown) {
+      const { code, message } = toMendlogError(thrown);
+      const outcome = outcomeOf(kind, code);
+      this.#world.count(`${kind} ${outcome}`);
+      if (!isExpected(kind, code)) this.#world.violated('I8', `a ${kind} fails with ${code}: ${message}`);
+      // Calls that fail at once would otherwise make up most of a run.
+      if (outcome === 'fail' || kind === 'change')
+        await this.#world.scheduler.sleep(this.#world.random.below(BACKOFF_MS_MAX));
+      return { outcome };
+    }
+  }
+
+  /** Virtual time stands still during an event, but each step within it gets an instant of its own. */
+  instantNs(): number {
+    this.#lastNs = Math.max(this.#world.scheduler.nowUs * 1000, this.#lastNs + 1);
+    return this.#lastNs;
+  }
+}
+
+export function versionOf(text: string): Version {
+  const { counter, origin = '' } = parseRecordId(text);
+  return { counter, origin };
+}

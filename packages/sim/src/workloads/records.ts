@@ -1,0 +1,202 @@
+/** Puts, gets, deletes, appends, scans and trims, one at a time or in bursts. */
+import { type Client, type Level, type Partition, textCodec, type WriteOptions } from '@mendlog/client';
+import { compareVersions, formatVersion, MendlogError } from '@mendlog/core';
+import type { ScannedRecord } from '../checkers/scan-judge.js';
+import type { Operation } from '../history/history-line.js';
+import { kindOfPartition, losesData } from '../scenario.js';
+import { type Call, versionOf } from './recorder.js';
+import type { Workload, WorkloadContext } from './workload.js';
+
+export class RecordsWorkload implements Workload {
+  readonly #number: number;
+  readonly #context: WorkloadContext;
+  readonly #client: Client;
+  /** Readers do not wait for writes, so they see states that writers miss. */
+  readonly #isReader: boolean;
+  #values = 0;
+  #lastCounter = 1;
+
+  constructor(number: number, context: WorkloadContext) {
+    this.#number = number;
+    this.#context = context;
+    this.#client = context.cluster.connect(`client${number}`);
+    this.#isReader = number > 1 && context.cluster.world.random.chance(0.4);
+  }
+
+  async step(): Promise<void> {
+    const { world, scenario } = this.#context.cluster;
+    const { random, scheduler } = world;
+    await scheduler.sleep(random.unit() * scenario.thinkMsMax);
+    await Promise.all(
+      Array.from({ length: random.chance(0.15) ? random.between(2, 3) : 1 }, () => this.#operate()),
+    );
+  }
+
+  async write(): Promise<boolean> {
+    const [name = ''] = this.#context.cluster.scenario.partitions;
+    return (await this.#append(this.#partition(name), {})).outcome === 'ok';
+  }
+
+  async read(): Promise<boolean> {
+    const { partitions, keys } = this.#context.cluster.scenario;
+    if (this.#number > 1) return true;
+    for (const partition of partitions.map((name) => this.#partition(name))) {
+      for (const key of keys) if ((await this.#get(partition, key)).outcome !== 'ok') return false;
+      if (!(await this.#scan(partition))) return false;
+    }
+    return true;
+  }
+
+  close(): Promise<void> {
+    return this.#client.close();
+  }
+
+  #operate(): Promise<unknown> {
+    const { world, scenario } = this.#context.cluster;
+    const { random } = world;
+    const partition = this.#partition(random.of(scenario.partitions));
+    const key = random.of(scenario.keys);
+    const several = (count: number, one: () => Promise<Operation>): Promise<Operation[]> =>
+      Promise.all(Array.from({ length: count }, one));
+    const options = this.#writeOptions(partition);
+    const operations = {
+      get: () =>
+        Promise.all((random.chance(0.2) ? scenario.keys : [key]).map((one) => this.#get(partition, one))),
+      put: () =>
+        this.#record({ op: 'put', partition: partition.name, key }, (value) =>
+          partition.put(key, value, options),
+        ),
+      delete: () =>
+        this.#record({ op: 'delete', partition: partition.name, key }, () => partition.delete(key, options)),
+      append: () => this.#append(partition, options),
+      bulk: () =>
+        several(random.between(1, 3), () => this.#append(partition, { ...options, idempotent: false })),
+      ordered: async () =>
+        this.#checkOrder(
+          await several(random.between(2, 4), () => this.#append(partition, { pipeline: 'ordered' })),
+        ),
+      scan: () => this.#scan(partition),
+      trim: () =>
+        this.#context.recorder.attempt('change', () =>
+          partition.trim(Math.max(1, this.#lastCounter + random.between(-8, 3))),
+        ),
+    };
+    const chosen = random.weighted({
+      get: this.#isReader ? 500 : 30,
+      put: 25,
+      delete: scenario.node.tombstones?.purgeIntervalMs === 0 ? 8 : 30,
+      append: 20,
+      bulk: scenario.blocked.length > 0 ? 40 : 12,
+      ordered: 5,
+      scan: !scenario.hasScans ? 0 : this.#isReader ? 60 : 6,
+      trim: partition.name.startsWith('trimmed') ? 12 : 0,
+    });
+    return operations[chosen]();
+  }
+
+  #get(partition: Partition<string>, key: string): Promise<Operation> {
+    const consistency = this.#level(partition);
+    return this.#record({ op: 'get', partition: partition.name, key }, () =>
+      partition.get(key, { consistency }),
+    );
+  }
+
+  #append(
+    partition: Partition<string>,
+    options: NonNullable<Parameters<Partition<string>['append']>[1]>,
+  ): Promise<Operation> {
+    const call = {
+      op: 'append',
+      partition: partition.name,
+      key: null,
+      isRetried: options.idempotent !== false,
+    } as const;
+    return this.#record(call, (value) => partition.append(value, options));
+  }
+
+  /** Resolves with whether it succeeded. */
+  async #scan(partition: Partition<string>): Promise<boolean> {
+    const { recorder, cluster } = this.#context;
+    const { random } = cluster.world;
+    const from = random.chance(0.5)
+      ? undefined
+      : recorder.scans.recent(partition.name, random.between(1, 30));
+    const reverse = random.chance(0.5);
+    const options = {
+      reverse,
+      from: from && formatVersion(from.version),
+      consistency: this.#level(partition),
+    };
+    const start = recorder.scans.begin(partition.name, from);
+    const records: ScannedRecord[] = [];
+    const { outcome } = await recorder.attempt('scan', async () => {
+      for await (const { version, key = null, value } of partition.scan(options))
+        records.push({ version: versionOf(version), key, value });
+    });
+    const isOnePage = cluster.scenario.pageRecordsMax === undefined;
+    if (outcome === 'ok' && kindOfPartition(partition.name) === 'strict')
+      recorder.scans.judge(start, reverse ? records.reverse() : records, { isWhole: true, isOnePage });
+    return outcome === 'ok';
+  }
+
+  #checkOrder(appends: readonly Operation[]): void {
+    const versions = appends.flatMap(({ version }) => version ?? []);
+    if (versions.every((version, i) => i === 0 || compareVersions(versions[i - 1] ?? version, version) < 0))
+      return;
+    this.#context.cluster.world.violated(
+      'I10',
+      `ordered appends got ${versions.map(formatVersion).join(', ')}`,
+      appends[0]?.partition,
+    );
+  }
+
+  /** Values are unique, so a value identifies its write. */
+  async #record(
+    call: Omit<Call, 'client' | 'value'>,
+    perform: (value: string) => Promise<{ version: string } | undefined>,
+  ): Promise<Operation> {
+    const value = call.op === 'put' || call.op === 'append' ? `${this.#number}.${++this.#values}` : null;
+    const operation = await this.#context.recorder.record({ ...call, client: this.#number, value }, () =>
+      perform(value ?? ''),
+    );
+    if (call.partition.startsWith('trimmed'))
+      this.#lastCounter = operation.version?.counter ?? this.#lastCounter;
+    return operation;
+  }
+
+  #writeOptions(partition: Partition<string>): WriteOptions {
+    const { world, scenario } = this.#context.cluster;
+    const { random, scheduler } = world;
+    const isLoose = kindOfPartition(partition.name) === 'loose';
+    const impatient = random.chance(0.05) ? new AbortController() : undefined;
+    if (impatient !== undefined)
+      scheduler.after(random.below(20), () =>
+        impatient.abort(new MendlogError('CONNECTION_LOST', 'the caller has given up')),
+      );
+    return {
+      consistency: isLoose && scenario.areHintsSafe && random.chance(0.4) ? 'ANY' : this.#level(partition),
+      order: isLoose && random.chance(0.5) ? 'causal' : undefined,
+      signal: impatient?.signal,
+    };
+  }
+
+  #level({ name }: Partition<string>): Level | undefined {
+    const { world, scenario } = this.#context.cluster;
+    const all = scenario.node.replicationFactor;
+    const majority = Math.floor(all / 2) + 1;
+    if (kindOfPartition(name) !== 'loose')
+      return world.random.chance(0.85)
+        ? undefined
+        : world.random.of(['ALL', { r: majority, w: all }, { r: all, w: majority }] as const);
+    // What only one replica has acknowledged is lost with its disk.
+    return world.random.of<Level>([
+      'QUORUM',
+      ...(all > 1 ? (['TWO'] as const) : []),
+      ...(losesData(scenario) ? [] : (['ONE'] as const)),
+    ]);
+  }
+
+  #partition(name: string): Partition<string> {
+    return this.#client.partition(name, { codec: textCodec });
+  }
+}

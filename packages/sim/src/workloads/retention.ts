@@ -1,0 +1,26 @@
+/** An operator who changes the retention of partitions now and then. */
+import type { Workload, WorkloadContext } from './workload.js';
+
+/** Some records get as old as the first age in a run, and none as old as the second. */
+const AGES_MS = [3000, 3_600_000] as const;
+
+export function retentionWorkload({ cluster, recorder }: WorkloadContext): Workload {
+  const { random, scheduler } = cluster.world;
+  const client = cluster.connect('operator');
+  // It is never reached, and makes each setting unique.
+  let maxBytes = 1_000_000_000;
+  return {
+    async step() {
+      await scheduler.sleep(random.below(1200));
+      const retention = {
+        maxRecords: random.chance(0.7) ? random.of([2, 4, 8, 16]) : undefined,
+        maxAgeMs: random.chance(0.7) ? random.of(AGES_MS) : undefined,
+        maxBytes: maxBytes++,
+      };
+      await recorder.attempt('change', () =>
+        client.partition(random.of(cluster.scenario.partitions)).configure({ retention }),
+      );
+    },
+    close: client.close,
+  };
+}

@@ -1,0 +1,81 @@
+/**
+ * A consumer that follows a partition, and now and then restarts from its saved cursor. I14: across failovers, restores
+ * and rollbacks, it gets every append that began after it did and was acknowledged.
+ */
+import { type Client, type TailCursor, textCodec } from '@mendlog/client';
+import { toMendlogError } from '@mendlog/core';
+import type { Workload, WorkloadContext } from './workload.js';
+
+const PARTITION = 'strict-1';
+
+export class TailWorkload implements Workload {
+  readonly #context: WorkloadContext;
+  readonly #client: Client;
+  readonly #delivered = new Set<string>();
+  #from: 'start' | 'now' | TailCursor;
+  /** It is owed the appends that began later. */
+  #beganNs = 0;
+  #running: AbortController | undefined;
+
+  constructor(context: WorkloadContext) {
+    this.#context = context;
+    this.#client = context.cluster.connect('consumer');
+    this.#from = context.cluster.world.random.of(['start', 'now'] as const);
+  }
+
+  async step(): Promise<void> {
+    const { random, scheduler } = this.#context.cluster.world;
+    this.#restart();
+    await scheduler.sleep(random.below(4000));
+  }
+
+  /** The appends that it still waits for. */
+  missing(): string[] {
+    if (this.#running === undefined) this.#restart();
+    return this.#context.recorder.histories.strict
+      .history()
+      .operations.filter(
+        ({ op, partition, outcome, start }) =>
+          op === 'append' && partition === PARTITION && outcome === 'ok' && start > this.#beganNs,
+      )
+      .flatMap(({ value }) => (value === null || this.#delivered.has(value) ? [] : value));
+  }
+
+  close(): Promise<void> {
+    this.#running?.abort();
+    return this.#client.close();
+  }
+
+  #restart(): void {
+    this.#running?.abort();
+    this.#running = new AbortController();
+    void this.#follow(this.#running.signal);
+  }
+
+  async #follow(signal: AbortSignal): Promise<void> {
+    const { recorder, cluster } = this.#context;
+    const { world } = cluster;
+    if (this.#from === 'now') this.#beganNs = Number.POSITIVE_INFINITY;
+    const onBegin = (): void => {
+      if (!signal.aborted) this.#beganNs = recorder.instantNs();
+    };
+    try {
+      const partition = this.#client.partition(PARTITION, { codec: textCodec });
+      for await (const { value, version, cursor } of partition.tail({ from: this.#from, signal, onBegin })) {
+        if (signal.aborted) return;
+        if (value !== undefined) this.#delivered.add(value);
+        this.#from = cursor;
+        world.count('tailed');
+        world.trace.note('consumer', `gets ${PARTITION}/${version} ${value} from ${cursor.node}`);
+      }
+    } catch (thrown) {
+      if (signal.aborted) return;
+      const { code, message, details } = toMendlogError(thrown);
+      // All stores that it has read were replaced.
+      if (details.wiped !== undefined) this.#from = 'start';
+      else if (code !== 'UNREACHABLE')
+        world.violated('I14', `a tail ends with ${code}: ${message}`, PARTITION);
+      this.#running = undefined;
+    }
+  }
+}

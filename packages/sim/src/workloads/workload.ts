@@ -1,0 +1,20 @@
+import type { Cluster } from '../cluster/cluster.js';
+import type { Monitors } from '../invariants/monitors.js';
+import type { Recorder } from './recorder.js';
+
+export interface WorkloadContext {
+  readonly cluster: Cluster;
+  readonly monitors: Monitors;
+  readonly recorder: Recorder;
+}
+
+/** One production client, and what it does. */
+export interface Workload {
+  /** Performs the next operation. It is called again and again while faults happen. Never rejects. */
+  step(): Promise<void>;
+  /** Tries the writes that must work while a majority is connected. Resolves with whether they did. */
+  write?(): Promise<boolean>;
+  /** The same for reads, once the replicas have converged. */
+  read?(): Promise<boolean>;
+  close(): Promise<void>;
+}

@@ -1,0 +1,46 @@
+/** What all parts of a run share: virtual time, the seed's randomness, the trace, and the results. */
+import { Random } from './random.js';
+import { Scheduler } from './scheduler.js';
+import { Trace } from './trace.js';
+
+export interface Violation {
+  readonly invariant: string;
+  readonly message: string;
+  readonly atMs: number;
+  /** What to look for in the trace, usually a partition. */
+  readonly subject: string;
+}
+
+/** How often each kind of fault, operation and decision happened. */
+export type Counts = Record<string, number>;
+
+/** True time when a run begins. */
+const START_MS = 1_800_000_000_000;
+const VIOLATIONS_PER_INVARIANT_MAX = 10;
+
+export class World {
+  readonly scheduler = new Scheduler();
+  readonly random: Random;
+  readonly trace: Trace;
+  readonly counts: Counts = {};
+  readonly violations: Violation[] = [];
+
+  constructor(seed: number, isTraced: boolean) {
+    this.random = new Random(seed);
+    this.trace = new Trace(isTraced, this.scheduler);
+  }
+
+  /** Milliseconds since 1970 on a perfect clock. */
+  get trueMs(): number {
+    return START_MS + this.scheduler.nowMs;
+  }
+
+  count(name: string): void {
+    this.counts[name] = (this.counts[name] ?? 0) + 1;
+  }
+
+  violated(invariant: string, message: string, subject = '', atMs = this.scheduler.nowMs): void {
+    if (this.violations.filter((one) => one.invariant === invariant).length < VIOLATIONS_PER_INVARIANT_MAX)
+      this.violations.push({ invariant, message, atMs, subject });
+  }
+}

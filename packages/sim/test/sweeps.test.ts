@@ -1,0 +1,45 @@
+// No invariant breaks in any simulation. A run could pass by doing nothing, so what was to be tested must have happened.
+import { describe, expect, test } from 'vitest';
+import { FAULT_KINDS } from '../src/faults/fault-kinds.js';
+import { HEALINGS } from '../src/scenario.js';
+import { runSeeds } from './run-seeds.js';
+
+const of = (outcome: string) => ['append', 'put', 'delete', 'get'].map((op) => `${op} ${outcome}`);
+
+describe('simulator', { timeout: 1_200_000 }, () => {
+  test('simulator: records, tails and tokens under all faults (SPEC I1 I2 I3 I4 I5 I6 I8 I9 I10 I13 I14 I15 I16 I17)', async () => {
+    const perRun = await runSeeds('records', 200);
+    expect(perRun(...of('ok'))).toBeGreaterThan(200);
+    expect(perRun(...of('ok')) / perRun(...of('ok'), ...of('fail'), ...of('unknown'))).toBeGreaterThan(0.6);
+    expect(perRun(...of('unknown'))).toBeGreaterThan(1);
+    expect(perRun('scan ok')).toBeGreaterThan(10);
+    expect(perRun('scan ok') / perRun('scan ok', 'scan fail')).toBeGreaterThan(0.6);
+    expect(perRun('tailed')).toBeGreaterThan(10);
+    for (const name of [...FAULT_KINDS, ...HEALINGS, 'purge', 'token revoked', 'minority down'])
+      expect(perRun(name), name).toBeGreaterThan(0.1);
+    for (const name of [
+      'rollback without --recover',
+      'second cluster',
+      ...[1, 2, 3, 4, 5].map((n) => `${n} replicas`),
+    ])
+      expect(perRun(name), name).toBeGreaterThan(0.02);
+  });
+
+  test('simulator: partitions change one step after another (SPEC I1 I2 I3 I5 I6 I8 I11)', async () => {
+    const perRun = await runSeeds('partitions', 200);
+    expect(perRun('change changed')).toBeGreaterThan(10);
+    expect(perRun('change unknown')).toBeGreaterThan(0.1);
+    expect(perRun('change completed by another')).toBeGreaterThan(0.1);
+    expect(perRun(...of('ok'))).toBeGreaterThan(15);
+    expect(perRun('scan ok')).toBeGreaterThan(10);
+    for (const kind of FAULT_KINDS.filter((one) => one !== 'corrupt records'))
+      expect(perRun(kind), kind).toBeGreaterThan(0.05);
+  });
+
+  test('simulator: retention removes no record that it is to keep (SPEC I1 I2 I5 I6 I8 I11 I12)', async () => {
+    const perRun = await runSeeds('retention', 30);
+    expect(perRun('retention trim')).toBeGreaterThan(2);
+    expect(perRun('change changed')).toBeGreaterThan(1);
+    expect(perRun(...of('ok'))).toBeGreaterThan(100);
+  });
+});

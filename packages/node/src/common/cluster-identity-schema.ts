@@ -1,4 +1,4 @@
-/** A cluster's identity, as it is stored and sent. */
+/** The stored and wire format of a cluster's identity. */
 import { FOUNDERS_MAX, UNDONE_MAX } from '@mendlog/core';
 import { z } from 'zod';
 

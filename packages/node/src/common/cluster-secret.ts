@@ -1,14 +1,12 @@
 /**
- * The cluster secret: keys every digest, proves a peer to its peers, and encrypts connections off loopback.
- *
- * Without one a development key is used that everybody knows, so a node that has it listens on
- * loopback only.
+ * The cluster secret keys every digest, authenticates peers, and encrypts non-loopback connections. Without
+ * one, a node uses a publicly known development key and listens on loopback only.
  */
 import { timingSafeEqual } from 'node:crypto';
 import { type DigestKernel, MendlogError, type SecretReadings, secretReadings } from '@mendlog/core';
 import { isLoopback, pskOf } from '@mendlog/transport/psk';
 
-/** From where the binary endpoint takes connections without TLS. */
+/** The addresses from which the binary endpoint accepts connections without TLS. */
 export type PlaintextFrom = 'loopback' | 'anywhere';
 
 export const DEVELOPMENT_SECRET = 'mendlog development secret, for loopback only';
@@ -18,14 +16,14 @@ const TOKEN_CONTEXT = 'mendlog 2026-11 peer token v1';
 /** A secret as text, or as the bytes of its file. */
 type GivenSecret = string | Uint8Array | undefined;
 
-/** Throws BAD_CONFIG for a secret that is too short, and for none off loopback. */
+/** Throws BAD_CONFIG if the secret is too short, or is missing on a non-loopback address. */
 export function clusterSecret(secret: GivenSecret, listenHost: string): Uint8Array {
   return longEnough(clusterSecrets(secret, listenHost).meant);
 }
 
 /**
- * The same with what earlier versions made of it. Throws BAD_CONFIG for none off loopback, and where it is too short however it
- * is read.
+ * Like `clusterSecret`, but also returns the secret as earlier releases parsed it. Throws BAD_CONFIG if it is
+ * missing on a non-loopback address, or too short under every interpretation.
  */
 export function clusterSecrets(secret: GivenSecret, listenHost: string): SecretReadings {
   if (secret === undefined && !isLoopback(listenHost)) {
@@ -44,7 +42,7 @@ export function isLongEnough({ length }: Uint8Array): boolean {
   return length >= SECRET_BYTES_MIN;
 }
 
-/** Throws BAD_CONFIG for a secret that is not. */
+/** Throws BAD_CONFIG if the secret is too short. */
 export function longEnough(secret: Uint8Array): Uint8Array {
   if (isLongEnough(secret)) return secret;
   throw new MendlogError(
@@ -53,17 +51,17 @@ export function longEnough(secret: Uint8Array): Uint8Array {
   );
 }
 
-/** What a process of the cluster connects with. */
+/** The credentials with which a node or gateway connects to nodes. */
 export function connectionKey(kernel: DigestKernel, secret: Uint8Array): { token: string; psk: Uint8Array } {
   return { token: peerToken(kernel, secret), psk: pskOf(secret) };
 }
 
-/** What a peer shows in place of the secret itself. */
+/** The token that a peer presents instead of the secret itself. */
 export function peerToken(kernel: DigestKernel, secret: Uint8Array): string {
   return Buffer.from(kernel.deriveKey(TOKEN_CONTEXT, secret)).toString('hex');
 }
 
-/** Whether an Authorization header carries the token; takes the same time wherever they differ. */
+/** Whether an Authorization header carries the token. Compares in constant time. */
 export function carriesToken(authorization: string | undefined, token: string): boolean {
   const expected = Buffer.from(`Bearer ${token}`);
   const shown = Buffer.from(authorization ?? '');

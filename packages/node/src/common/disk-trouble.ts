@@ -1,4 +1,4 @@
-/** The gravest first. */
+/** Ordered by severity, most severe first. */
 export const DISK_TROUBLES = ['failing', 'quota', 'full'] as const;
 
 export type DiskTrouble = (typeof DISK_TROUBLES)[number];

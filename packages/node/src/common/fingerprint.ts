@@ -13,7 +13,7 @@ export class RecentFingerprints {
     this.#ring[this.#added++ % RECENT_MAX] = fingerprint;
   }
 
-  /** Returns those of the fingerprints that were not added recently. */
+  /** Returns the fingerprints that were not added recently. */
   unknown(fingerprints: Iterable<number>): Set<number> {
     const unknown = new Set(fingerprints);
     const oldest = Math.max(0, this.#added - RECENT_MAX);
@@ -23,7 +23,7 @@ export class RecentFingerprints {
   }
 }
 
-/** Tags are keyed by their partition, so without watermarks the name is not needed. */
+/** Record hashes are keyed by partition, so the name is only hashed if there are watermarks. */
 export function watermarkHash({
   name,
   trimmedTo,

@@ -1,15 +1,15 @@
-/** JSON.parse keeps the last of two keys with one name and says nothing: what the first one said would be lost. */
+/** Detects duplicate keys in JSON. JSON.parse silently keeps the last one and loses the first value. */
 
 interface OpenPart {
-  /** Of the object; undefined in a list. */
+  /** The keys seen so far in an object; undefined for an array. */
   readonly keys: Set<string> | undefined;
   key: string;
 }
 
-/** A text, with the colon that makes it a key; or a bracket. */
+/** Matches a string (with the colon that makes it a key) or a bracket. */
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"(\s*:)?|[{}[\]]/g;
 
-/** The first key that stands twice in one object, with the keys that lead there; `text` is JSON. */
+/** Returns the dotted path of the first key that occurs twice in one object. `text` must be valid JSON. */
 export function duplicateKeyOf(text: string): string | undefined {
   const open: OpenPart[] = [];
   // Not matchAll(), which copies the pattern for each text.

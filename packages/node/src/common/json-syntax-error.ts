@@ -1,25 +1,22 @@
-/**
- * Where a text that should be JSON is not, and why, in words for whoever typed it: JSON.parse names no line, and in some
- * versions no place at all.
- */
+/** Explains JSON syntax errors to a person. JSON.parse reports no line, and in some versions no position. */
 const TOKEN =
   /\s+|"(?:[^"\\\t\n\r]|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))*"|-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?(?![\w.])|(?:true|false|null)\b|[{}[\],:]/y;
 
-export const BACKSLASH = 'a backslash in a text is written twice: \\\\';
+export const BACKSLASH = 'a backslash in a string must be doubled: \\\\';
 
-/** What people write that JSON does not have, by how it begins. */
+/** Common mistakes, recognized by how the invalid text begins. */
 const WORDS: readonly (readonly [begin: RegExp, why: string])[] = [
   [/^(?:\/\/|\/\*|#)/, 'JSON has no comments'],
-  [/^['\u2018-\u201f\u00ab\u00bb]/, 'texts stand in straight double quotes: "like this"'],
+  [/^['\u2018-\u201f\u00ab\u00bb]/, 'strings must use straight double quotes: "like this"'],
   [/^"(?:[^"\\\n]|\\["\\/bfnrt])*\\(?:[^"\\/bfnrtu]|u(?![0-9a-fA-F]{4}))/, BACKSLASH],
-  [/^"/, 'a text does not end in its line'],
-  [/^[A-Za-z_$][\w$]*\s*:/, 'keys stand in double quotes: "like this"'],
+  [/^"/, 'unterminated string'],
+  [/^[A-Za-z_$][\w$]*\s*:/, 'keys must use double quotes: "like this"'],
 ];
 
-/** Whoever types a text types no more, and what a program has sent by the megabyte is not worth the time. */
+/** Longer input is machine-generated rather than typed, and not worth the time to diagnose. */
 export const TYPED_CHARACTERS_MAX = 100_000;
 
-/** `line 3: JSON has no comments`; undefined for a fault that needs other words. */
+/** Returns a message such as `line 3: JSON has no comments`, or undefined if it cannot diagnose the error. */
 export function jsonSyntaxError(text: string): string | undefined {
   if (text.length > TYPED_CHARACTERS_MAX) return undefined;
   const told = (at: number, why: string) => `line ${text.slice(0, at).split('\n').length}: ${why}`;
@@ -30,11 +27,10 @@ export function jsonSyntaxError(text: string): string | undefined {
     if (token === undefined) {
       const rest = text.slice(at, at + 1000);
       const why = WORDS.find(([begin]) => begin.test(rest))?.[1];
-      return told(at, why ?? `nothing in JSON begins with ${JSON.stringify(rest.slice(0, 10))}`);
+      return told(at, why ?? `unexpected token at ${JSON.stringify(rest.slice(0, 10))}`);
     }
     if (token.trim() === '') continue;
-    if (before === ',' && /^[}\]]/.test(token))
-      return told(at, `there is a comma before ${token}, and nothing behind it`);
+    if (before === ',' && /^[}\]]/.test(token)) return told(at, `trailing comma before ${token}`);
     if (/["}\]\w]$/.test(before) && /^["{[\w-]/.test(token))
       return told(at, `a comma or a colon is missing before ${token.slice(0, 40)}`);
     before = token;

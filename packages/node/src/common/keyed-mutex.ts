@@ -1,9 +1,9 @@
-/** Work under one name is done one after another, in the order in which it was asked for. */
+/** Runs tasks with the same name one at a time, in submission order. */
 export class KeyedMutex {
   readonly #last = new Map<string, Promise<void>>();
   readonly #counts = new Map<string, number>();
 
-  /** How many works under a name have not ended, the one that is under way included. */
+  /** The number of unfinished tasks with this name, including the running one. */
   count(name: string): number {
     return this.#counts.get(name) ?? 0;
   }
@@ -19,7 +19,7 @@ export class KeyedMutex {
     return await result;
   }
 
-  /** Resolves when all that was asked for has ended. */
+  /** Resolves when all submitted tasks have finished. */
   async settled(): Promise<void> {
     await Promise.all(this.#last.values());
   }

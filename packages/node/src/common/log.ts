@@ -1,4 +1,4 @@
-/** What a node tells its operator. An embedding service hands in its own logger; pino fits as it is. */
+/** The logger that a node writes to. An embedding application supplies its own; pino works as is. */
 
 export interface Log {
   debug(message: string, facts?: Readonly<Record<string, unknown>>): void;
@@ -6,7 +6,7 @@ export interface Log {
   warn(message: string, facts?: Readonly<Record<string, unknown>>): void;
 }
 
-/** Pino wants the facts of a line before its message, and drops those that come behind it. */
+/** Pino expects the fields before the message, and drops fields that follow it. */
 interface PinoLike {
   bindings(): object;
   debug(facts: object, message: string): void;
@@ -18,7 +18,7 @@ function isPino(log: Log | (Log & PinoLike)): log is Log & PinoLike {
   return 'bindings' in log && typeof log.bindings === 'function';
 }
 
-/** The logger that an app hands in, whichever order its calls have; silence where there is none. */
+/** Adapts an application's logger to the argument order of `Log`. Defaults to a silent logger. */
 export function logOf(given: Log | undefined): Log {
   if (!given || !isPino(given)) return given ?? silentLog;
   const pino: PinoLike = given;

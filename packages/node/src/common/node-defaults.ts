@@ -1,4 +1,4 @@
-/** What a node does where its options say nothing: createNode and the settings of the command line share it. */
+/** Default node options, shared by createNode and the command line. */
 
 export const NODE_DEFAULTS = {
   replicationFactor: 3,

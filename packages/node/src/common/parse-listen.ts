@@ -1,4 +1,4 @@
-/** The addresses that nodes and gateways listen on. */
+/** The address that a node or gateway listens on. */
 import { MendlogError } from '@mendlog/core';
 
 export interface ListenAddress {
@@ -6,7 +6,7 @@ export interface ListenAddress {
   readonly port: number;
 }
 
-/** Reads `host:port`. Throws BAD_CONFIG. */
+/** Parses `host:port`. Throws BAD_CONFIG. */
 export function parseListen(listen: string): ListenAddress {
   const match = /^(?:\[([0-9a-fA-F:]+)\]|([^:]+)):([0-9]{1,5})$/.exec(listen);
   const port = Number(match?.[3]);

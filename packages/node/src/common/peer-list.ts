@@ -1,6 +1,6 @@
 /**
- * The nodes of a cluster as people write them. Each has an id and an address of its own: a list that says less, or says
- * something twice, is refused with its place, and never taken in part.
+ * Parses and validates peer lists. Each node needs a unique ID and address. An incomplete or duplicate entry
+ * rejects the whole list, and the error names the setting it came from.
  */
 import { MendlogError } from '@mendlog/core';
 
@@ -13,7 +13,7 @@ export function checkNodeId(id: unknown, what: string): void {
   throw new MendlogError('BAD_CONFIG', `${what} is "${id}": expected 1 to 100 of A-Z a-z 0-9 . _ -`);
 }
 
-/** Reads `node1=http://127.0.0.1:8081, node2=...`, with blanks or without. Throws BAD_CONFIG. */
+/** Parses `node1=http://127.0.0.1:8081, node2=...`; spaces are optional. Throws BAD_CONFIG. */
 export function peersFromText(text: string, where: string): Record<string, string> {
   const urls = new Map<string, string>();
   for (const part of text.split(',')) {
@@ -31,13 +31,13 @@ export function peersFromText(text: string, where: string): Record<string, strin
   return Object.fromEntries(urls);
 }
 
-/** Checks what should be URLs by node id. Throws BAD_CONFIG. */
+/** Validates an object that maps node IDs to URLs. Throws BAD_CONFIG. */
 export function checkPeers(peers: unknown, where: string): void {
   const entries = entriesOf(peers);
   if (entries === undefined)
     throw new MendlogError(
       'BAD_CONFIG',
-      `${where} is no object of URLs by node id: it looks like { node1: '${EXAMPLE}' }`,
+      `${where} must be an object that maps node IDs to URLs, such as { node1: '${EXAMPLE}' }`,
     );
   const idOf = new Map<string, string>();
   for (const [id, url] of entries) {
@@ -45,17 +45,20 @@ export function checkPeers(peers: unknown, where: string): void {
     if (!isUrl(url))
       throw new MendlogError(
         'BAD_CONFIG',
-        `the URL of ${id} in ${where} is ${url}: it looks like ${EXAMPLE}`,
+        `the URL of ${id} in ${where} is ${url}: expected a URL such as ${EXAMPLE}`,
       );
     const address = addressOf(new URL(url));
     const other = idOf.get(address);
     if (other !== undefined)
-      throw new MendlogError('BAD_CONFIG', `${where} has one address for ${other} and ${id}: ${address}`);
+      throw new MendlogError(
+        'BAD_CONFIG',
+        `${where} has the same address for ${other} and ${id}: ${address}`,
+      );
     idOf.set(address, id);
   }
 }
 
-/** Host and port: two URLs that lead to one place have the same. */
+/** The normalized `host:port`, so that two URLs for the same endpoint compare equal. */
 export function addressOf({ protocol, hostname, port }: URL): string {
   const host = hostname === 'localhost' ? '127.0.0.1' : hostname;
   return `${host}:${port || (protocol === 'https:' ? 443 : 80)}`;
@@ -65,7 +68,7 @@ function isUrl(url: unknown): url is string {
   return typeof url === 'string' && /^https?:\/\//.test(url) && URL.canParse(url);
 }
 
-/** Undefined for a list, a Map and everything else whose keys are no ids. */
+/** Returns undefined for an array, a Map or a non-object. */
 function entriesOf(peers: unknown): [string, unknown][] | undefined {
   if (typeof peers !== 'object' || peers === null || Array.isArray(peers) || peers instanceof Map)
     return undefined;

@@ -1,4 +1,4 @@
-/** Work in turns: one begins each interval, and none while another is under way. */
+/** Runs a task at a fixed interval, skipping a run while the previous one is still in progress. */
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 
 export class PeriodicTask {
@@ -7,7 +7,7 @@ export class PeriodicTask {
   #running: Promise<void> | undefined;
   #isClosed = false;
 
-  /** The interval is 0 for never. */
+  /** An interval of 0 disables the task. */
   constructor(runtime: Runtime, intervalMs: number, turn: () => Promise<void>) {
     this.#runtime = runtime;
     if (intervalMs === 0) return;
@@ -18,12 +18,12 @@ export class PeriodicTask {
     }, intervalMs);
   }
 
-  /** The turn that is under way is to end soon. */
+  /** A running task should check this and stop early. */
   get isClosed(): boolean {
     return this.#isClosed;
   }
 
-  /** Resolves when no turn is under way any more. */
+  /** Resolves when the current run, if any, has finished. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#runtime.clearInterval(this.#timer);

@@ -1,9 +1,9 @@
-/** Long work that is written as a generator: where it pauses, whatever else waits in this process has its turn. */
+/** Runs a long task written as a generator, and returns to the event loop at each `yield`. */
 
 import { type Caller, callerGone, PATIENT } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 
-/** Throws REQUEST_TIMEOUT where it is to go on and nobody waits for it any more. */
+/** Throws REQUEST_TIMEOUT if the caller has cancelled before the task is finished. */
 export async function runCooperatively<Result>(
   runtime: Runtime,
   work: Generator<void, Result>,

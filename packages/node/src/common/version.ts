@@ -1,2 +1,2 @@
-/** Of this build, as its package.json has it. */
+/** The version of this build, as in its package.json. */
 export const VERSION = '0.1.0';

@@ -1,4 +1,4 @@
-/** Defaults under what is given: an option that is there and undefined is one that is not there. */
+/** Merges options over defaults. An option set to undefined counts as omitted. */
 export function withDefaults<Options extends object>(
   defaults: Options,
   given: { readonly [Name in keyof Options]?: Options[Name] | undefined } = {},

@@ -1,4 +1,4 @@
-/** What this node does for its peers: it answers from the local store, and coordinates what they forward. */
+/** Handles RPCs from peers: serves them from the local store, and coordinates the requests they forward. */
 
 import {
   type ApplyResult,
@@ -140,7 +140,7 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
 
     sides: ({ partitions, from }) => ({
       sides: partitions.map((partition) => replicaSummary(store, partition)),
-      // While it is paused it brings nothing.
+      // This node fetches nothing while anti-entropy is paused.
       brought:
         from === undefined || antiEntropy.isPaused
           ? []

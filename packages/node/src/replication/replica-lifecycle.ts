@@ -29,7 +29,7 @@ export async function startReplica<Calls extends PeerCalls>(
   return { ...repair, ...startServingParts(repair) };
 }
 
-/** Fetches the catalog, watermarks and tokens of the peers that are up. Call it before serving. Rejects with BAD_CONFIG. */
+/** Fetches catalog, watermarks and tokens from live peers before serving. Rejects with BAD_CONFIG. */
 export async function syncMetadata(replica: Replica): Promise<void> {
   const { runtime, catalog, peers, catalogSync, watermarkSync, tokens, corruptRecords } = replica;
   await catalog.applyFloors();
@@ -43,7 +43,7 @@ export async function syncMetadata(replica: Replica): Promise<void> {
   ]);
 }
 
-/** Announces that the node listens, and waits briefly for a majority, so that the first write succeeds. Rejects with BAD_CONFIG. */
+/** Announces the node and waits briefly for a majority, so the first write works. Rejects with BAD_CONFIG. */
 export async function joinCluster({ runtime, peers, recovery, log }: Replica): Promise<void> {
   const majority = majorityOf(peers.nodeIds.length);
   peers.announce();
@@ -51,7 +51,7 @@ export async function joinCluster({ runtime, peers, recovery, log }: Replica): P
   await awaitAdmission(runtime, peers);
   await recovery.untilInSync(majority, IN_SYNC_TIMEOUT_MS);
   const absent = peers.nodeIds.filter((nodeId) => !peers.isAlive(nodeId));
-  if (absent.length > 0) log.info('some peers are not there yet', { absent });
+  if (absent.length > 0) log.info('some peers are not up yet', { absent });
 }
 
 /** Rejects new writes, and waits for those in flight. */

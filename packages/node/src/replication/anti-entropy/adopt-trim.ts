@@ -1,7 +1,7 @@
-/** Takes over a trim watermark from another replica. */
+/** Adopts a trim watermark from another replica. */
 import { LIMITS, type Store } from '@mendlog/core';
 
-/** A store limits how far one trim may be ahead of its head, and a replica can be any distance behind: it gets there in steps. */
+/** Trims in steps: a store limits how far a trim may exceed its head, and a replica can be far behind. */
 export async function adoptTrim(
   store: Pick<Store, 'head' | 'trim'>,
   { partition, counter, retried }: { partition: string; counter: number; retried?: Uint8Array | undefined },

@@ -1,13 +1,13 @@
 /**
- * Compares the partitions of many jobs at once with the nodes that are left to each. A node is visited again for the
- * partitions of which anything was moved, so that what one held and another lacked reaches all.
+ * Compares the partitions of many jobs in one batch with each job's remaining nodes. Partitions in which
+ * records were transferred are compared again, so that those records reach every replica.
  */
 import type { Job, JobProgress } from '@mendlog/core';
 import type { ExchangeReport } from './run-exchange.js';
 
 export interface ComparedJob {
   readonly progress: JobProgress;
-  /** The partition needs a session of its own, with one of the nodes at least. */
+  /** The partition needs its own session with at least one of the nodes. */
   readonly isLeft: boolean;
 }
 
@@ -20,16 +20,16 @@ interface Compared {
 
 export const VISITS_MAX = 3;
 
-/** By partition, of which no two jobs have the same one. */
+/** Returns the results by partition. No two jobs may have the same partition. */
 export async function compareTogether(
   jobs: readonly Job[],
   {
     nodes,
     exchange,
   }: {
-    /** Those to compare with now. */
+    /** The nodes to compare with. */
     readonly nodes: ReadonlySet<string>;
-    /** Undefined where it came to nothing. */
+    /** Resolves to undefined if the exchange failed or the peer does not support it. */
     readonly exchange: (nodeId: string, partitions: readonly string[]) => Promise<ExchangeReport | undefined>;
   },
 ): Promise<ReadonlyMap<string, ComparedJob>> {

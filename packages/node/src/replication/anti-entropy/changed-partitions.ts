@@ -1,32 +1,32 @@
 /**
- * Which partitions have changed since somebody last looked, and the totals of all: whoever looks every second pays for what has
- * changed, not for what there is.
+ * Tracks which partitions changed since a given revision, and the totals over all partitions. A poll reads
+ * only the changed partitions from the store.
  */
 import type { Store } from '@mendlog/core';
 
 export class ChangedPartitions {
   readonly #store: Pick<Store, 'summary'>;
   readonly #takeChanged: () => Iterable<string>;
-  /** Of each partition the last change. */
+  /** The revision of each partition's last change. */
   readonly #revisions = new Map<string, number>();
   #revision = 0;
-  /** Records of the partitions that have any, as of a revision. */
+  /** The record count of each non-empty partition, as of revision `#countedTo`. */
   readonly #counted = new Map<string, number>();
   #countedTo = 0;
   #records = 0;
 
-  /** Of a store that cannot tell what has changed, all partitions have, each time. */
+  /** Without `takeChanged`, every partition counts as changed on every call. */
   constructor(store: Pick<Store, 'partitions' | 'summary'>, takeChanged?: () => Iterable<string>) {
     this.#store = store;
     this.#takeChanged = takeChanged ?? (() => store.partitions().map(({ partition }) => partition));
   }
 
-  /** For changes that the store does not see, such as other replicas. */
+  /** Marks changes that the store does not see, such as a new replica set. */
   touch(partitions: Iterable<string>): void {
     for (const partition of partitions) this.#revisions.set(partition, ++this.#revision);
   }
 
-  /** All of them since 0. `revision` is what to ask with next. */
+  /** Pass 0 for all partitions, and the returned `revision` on the next call. */
   changedSince(since: number): { readonly revision: number; readonly partitions: readonly string[] } {
     this.touch(this.#takeChanged());
     const partitions: string[] = [];
@@ -37,7 +37,7 @@ export class ChangedPartitions {
     return { revision: this.#revision, partitions };
   }
 
-  /** Without the partitions that are empty. */
+  /** Empty partitions are not counted. */
   totals(): { readonly partitions: number; readonly records: number } {
     const { revision, partitions } = this.changedSince(this.#countedTo);
     for (const partition of partitions) {

@@ -1,6 +1,6 @@
 /**
- * Comparisons of this replica with a peer: many partitions in an exchange, one in a session, or all by their roots. Peers of an
- * earlier release know no exchanges.
+ * Compares this replica with a peer: many partitions in an exchange, one in a session, or all by their roots.
+ * Peers of an earlier release do not support exchanges.
  */
 
 import {
@@ -40,7 +40,7 @@ export interface ComparisonsOptions {
   readonly corruptRecords: CorruptRecords;
   readonly metrics: ReplicationMetrics;
   readonly log: Log;
-  /** Called when a session begins; what it returns is called when that ends well. */
+  /** Called when a session begins. The returned function is called if it succeeds. */
   readonly sessionBegins: () => (
     partition: string,
     nodeId: string,
@@ -48,14 +48,14 @@ export interface ComparisonsOptions {
   ) => void;
   /** Whether this node runs the jobs of a partition. */
   readonly leads: (partition: string) => boolean;
-  /** Whether this node is new and about to bring here what a peer holds of a partition. */
+  /** Whether this node is recovering and about to fetch the partition from that peer. */
   readonly brings: (partition: string, nodeId: string) => boolean;
 }
 
 export class Comparisons {
   readonly #options: ComparisonsOptions;
   readonly #isClosed: () => boolean;
-  /** Peers that take part in exchanges. */
+  /** Peers that support exchanges. */
   readonly #exchangers = new Set<string>();
 
   constructor(options: ComparisonsOptions, isClosed: () => boolean) {
@@ -67,7 +67,7 @@ export class Comparisons {
     });
   }
 
-  /** Rejects as runSession(). */
+  /** Rejects like runSession(). */
   async session(
     partition: string,
     peerId: string,
@@ -91,7 +91,7 @@ export class Comparisons {
     return report;
   }
 
-  /** Undefined where the peer takes part in none, or something went wrong: sessions find out what. */
+  /** Returns undefined if the peer does not support exchanges, or on an error, which sessions then report. */
   async exchange(peerId: string, partitions: readonly string[]): Promise<ExchangeReport | undefined> {
     const { log, metrics, peers, purges, sessionBegins, store } = this.#options;
     if (!this.#exchangers.has(peerId)) return undefined;
@@ -103,14 +103,15 @@ export class Comparisons {
       for (const partition of report.equal.keys()) ended(partition, peerId, { isWhole: true });
       return report;
     } catch (thrown) {
-      log.debug('an exchange failed', { peer: peerId, error: toMendlogError(thrown).message });
+      log.debug('a batch comparison failed', { peer: peerId, error: toMendlogError(thrown).message });
       return undefined;
     }
   }
 
   /**
-   * Fetches long ranges first, then a session finds the rest. Reports progress as it goes, and returns whether the peers need
-   * another visit: this replica has gained records, or has more to give. Rejects as runSession().
+   * Streams long missing ranges, then runs a session for the rest, reporting progress as it goes. Returns
+   * whether the peers need another visit: this replica gained records, or has more to send. Rejects like
+   * runSession().
    */
   async reconcile(
     { partition, reason }: Job,
@@ -135,8 +136,8 @@ export class Comparisons {
   }
 
   /**
-   * Partitions of which the roots differ, of those that this node leads: all roots of the peer come in one message, or a few. What
-   * a new store is about to bring itself would only be sent twice.
+   * Returns the partitions that this node leads and whose roots differ from the peer's, which arrive in a few
+   * messages. Skips partitions that a recovering replica is about to fetch, to avoid sending them twice.
    */
   async differingFrom(peerId: string): Promise<string[]> {
     const { brings, leads, metrics, peers, placement, store } = this.#options;
@@ -179,7 +180,7 @@ export class Comparisons {
     });
     const here = replicaSummary(store, partition);
     const equal = summariesAreEqual(here, there);
-    // Only the leader asks, or two replicas could pass the job back and forth.
+    // Only the leader requests a repair, or two replicas could pass the job back and forth.
     if (!equal && this.#options.leads(partition))
       await peer.call.peer.repair.mutate({ partition, reason: 'divergence' });
     return {
@@ -195,13 +196,13 @@ export class Comparisons {
     };
   }
 
-  /** Throws CLOSED: a node that ends waits for what runs. */
+  /** Throws CLOSED, so that long comparisons do not delay shutdown. */
   #checkOpen(): void {
     if (this.#isClosed()) throw new MendlogError('CLOSED', 'the node is closing');
   }
 }
 
-/** A session fails on a corrupt record, and on counters so sparse that their digest rows do not fit a message. */
+/** Sessions fail on a corrupt record, and on counters so sparse that the digest rows exceed a message. */
 function needsListing(thrown: unknown): boolean {
   const { code } = toMendlogError(thrown);
   return code === 'NOT_FOUND' || code === 'TOO_LARGE';

@@ -1,4 +1,4 @@
-/** Replaces corrupt records with intact copies from other replicas, and keeps track of those that have none. */
+/** Replaces corrupt records with intact copies from other replicas, and tracks those that have none. */
 
 import {
   formatVersion,
@@ -68,7 +68,7 @@ export class CorruptRecords {
     return this.#repairing;
   }
 
-  /** Stores records that a peer holds and cannot read: from another replica, or else as placeholders. */
+  /** Stores records that are corrupt on a peer: intact copies from another replica, or else placeholders. */
   async salvage(
     { partition, peer, purgedTo }: { partition: string; peer: PeerConnection; purgedTo: number },
     versions: readonly Version[],
@@ -123,7 +123,7 @@ export class CorruptRecords {
     if ((this.lost?.count ?? 0) > lostBefore)
       await integrity
         .rememberDamaged()
-        .catch((error: unknown) => log.debug('lost records could not be noted', { error }));
+        .catch((error: unknown) => log.debug('could not persist the list of lost records', { error }));
   }
 
   async #fetchIntact(

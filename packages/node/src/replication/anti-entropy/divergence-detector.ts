@@ -1,9 +1,10 @@
 /**
- * Finds replicas that differ although no hint says so, within seconds and under load.
+ * Detects divergence that no hint accounts for, within seconds and under load.
  *
- * A partition's leader sends its fingerprint to the other replicas after each change, at most once a second. The request
- * follows the leader's writes on their connection, so a healthy replica has passed through that fingerprint. Followers
- * compare with the leader in turn. A node that is recovering, or has hints waiting for it, is known to differ: it is left out.
+ * A partition's leader sends its fingerprint to the other replicas after each change, at most once a second.
+ * The request follows the leader's writes on their connection, so a healthy replica has passed through that
+ * fingerprint. Followers also compare with the leader. A node that is recovering or has pending hints is
+ * known to differ, and is skipped.
  */
 
 import {
@@ -52,7 +53,7 @@ export class DivergenceDetector {
   #comparable: ReadonlySet<string> = new Set();
   /** The comparable nodes and their processes. When they change, all partitions are compared. */
   #view = '';
-  /** Since when some node has been left out. */
+  /** The time since which at least one node has been skipped. */
   #incompleteSinceMs: number | undefined;
   /** The fingerprints that the previous round could not verify. */
   readonly #previous = new Map<string, number>();
@@ -71,7 +72,7 @@ export class DivergenceDetector {
     return nowMs - Math.min(this.#unverified.oldestMs ?? nowMs, this.#incompleteSinceMs ?? nowMs);
   }
 
-  /** Whether the detector compares with this peer and keeps up, so that the schedule would find nothing more. */
+  /** Whether the detector keeps up with this peer, so that a scheduled comparison would find nothing more. */
   isVerified(nodeId: string): boolean {
     const lagMs = this.#runtime.now() - (this.#unverified.oldestMs ?? Number.POSITIVE_INFINITY);
     return (
@@ -150,7 +151,7 @@ export class DivergenceDetector {
     return verdicts;
   }
 
-  /** No verdicts if the peer does not respond. */
+  /** Returns no verdicts if the peer does not respond. */
   async #ask(nodeId: string, samples: readonly Sample[]): Promise<ReplicaVerdict[]> {
     if (samples.length === 0) return [];
     try {

@@ -9,7 +9,7 @@ import {
 } from '@mendlog/core';
 import type { PeerConnection } from '../membership/peer-liveness.js';
 
-/** `unread` are those that the peer holds and cannot read. */
+/** `unread` lists the versions that the peer holds but cannot read. */
 export async function* framePages(
   peer: PeerConnection,
   partition: string,

@@ -1,13 +1,13 @@
 /**
- * The anti-entropy coordinator of a node: keeps jobs, runs them, and answers for them.
+ * Queues, runs and reports the anti-entropy jobs of a node.
  *
- *   waiting jobs --many at once--> compared together (batch-comparison.ts) --equal now--> done
- *                                                                          \--> a session each
+ *   pending jobs --batch--> compared together (batch-comparison.ts) --equal now--> done
+ *                                                                   \--> a session each
  *
- * A job compares one partition between this node and each live peer that holds it. Peers are visited
- * again while a visit changed anything, so that what one peer lacked and another held reaches all. A
- * peer that is down keeps nobody from the others: the job then waits for it alone, or fails, where it
- * was asked for by hand. Jobs are stored before they run and survive a restart.
+ * A job compares one partition between this node and each live replica. Peers are revisited while a visit
+ * changes anything, so that every record reaches every replica. A peer that is down does not block the
+ * others: the job then waits for that peer only, or fails if it was started manually. Jobs are persisted
+ * before they run and survive a restart.
  */
 
 import {
@@ -35,17 +35,17 @@ import type { JobOptions } from './job-options.js';
 import { RepairScheduler } from './repair-scheduler.js';
 
 export interface AntiEntropyOptions extends Omit<ComparisonsOptions, 'leads'> {
-  /** This node has more to do than it can: jobs wait. */
+  /** Jobs wait while this node is overloaded. */
   readonly isBusy: () => boolean;
-  /** Between two scheduled comparisons of all partitions; 0 for never. */
+  /** The interval between scheduled comparisons of all partitions; 0 disables them. */
   readonly intervalMs: number;
-  /** Whether the divergence detector keeps up with a peer: the schedule leaves it out. */
+  /** Whether the divergence detector keeps up with a peer. Scheduled comparisons skip such peers. */
   readonly isVerified: (nodeId: string) => boolean;
-  /** Whether there is such a partition anywhere. */
+  /** Whether the partition exists anywhere in the cluster. */
   readonly isKnown: (partition: string) => Promise<boolean>;
 }
 
-/** What each of two nodes lacks of a partition that the other holds. */
+/** How many records of a partition each of two nodes is missing compared with the other. */
 export interface MissingRecords {
   readonly partition: string;
   readonly node: string;
@@ -55,11 +55,11 @@ export interface MissingRecords {
 }
 
 const FINISHED_JOBS_KEPT_MAX = 1000;
-/** So many more may be there until some are forgotten: to find the oldest takes a look at all. */
+/** Slack above the limit before old jobs are deleted, because finding the oldest scans all jobs. */
 const FINISHED_JOBS_SPARE = 100;
 const UNRECORDED_PAUSE_MS = 5000;
 const PENDING_JOBS_MAX = 10_000;
-/** Sessions for divergences move little and mostly wait for round trips, so they run beside the other jobs. */
+/** Divergence sessions move little data and mostly wait for round trips, so they run concurrently. */
 const DIVERGENCES_MAX = 128;
 const TICK_MS = 500;
 
@@ -90,7 +90,7 @@ export class AntiEntropy {
       () => this.#closed,
     );
     this.#timer = this.#runtime.setInterval(() => {
-      // A pause of a job may be over, or a node back.
+      // A job's backoff may have ended, or a node may be back.
       this.#turns.changed();
       this.#pump();
     }, TICK_MS);
@@ -110,7 +110,7 @@ export class AntiEntropy {
     this.#pump();
   }
 
-  /** Takes a waiting job back. Throws NOT_FOUND, and JOB_NOT_WAITING. */
+  /** Cancels a pending job. Throws NOT_FOUND or JOB_NOT_WAITING. */
   async cancel(jobId: string): Promise<void> {
     const job = this.#jobs.get(jobId);
     if (job === undefined) throw new MendlogError('NOT_FOUND', `there is no job ${jobId}`);
@@ -127,7 +127,7 @@ export class AntiEntropy {
     return { ...this.#jobs.counts };
   }
 
-  /** How long the longest waiting job has waited; 0 where none waits. */
+  /** The age of the oldest pending job; 0 if there is none. */
   oldestPendingMs(): number {
     const nowMs = this.#runtime.wallMs();
     let oldestAtMs = nowMs;
@@ -158,15 +158,12 @@ export class AntiEntropy {
     const { peers, placement } = this.#options;
     const leader = peers.firstAlive(placement.replicaSet(partition));
     if (leader === undefined || leader === peers.self) return await this.queue(partition, reason, options);
-    // The leader queues it whatever it thinks who leads: two views must not pass a job to and fro.
+    // The leader queues it without checking leadership, so nodes that disagree cannot bounce a job.
     const { repair } = peers.connectionTo(leader).call.peer;
     return (await repair.mutate({ partition, reason, ...options })).jobId;
   }
 
-  /**
-   * Queues a job for each partition of which this node is the first live primary, or for the one that
-   * is asked for, at the node that leads it.
-   */
+  /** Queues a job for one partition at its leader or, by default, for each partition that this node leads. */
   async trigger(asked: string | undefined, { nodes, priority }: JobOptions): Promise<string[]> {
     const { peers } = this.#options;
     const unknown = nodes?.find((nodeId) => !peers.nodeIds.includes(nodeId));
@@ -181,35 +178,35 @@ export class AntiEntropy {
       (partition) =>
         nodes === undefined || this.#othersOf(partition).some((nodeId) => nodes.includes(nodeId)),
     );
-    // Together, so that one flush keeps many.
+    // Queued concurrently, so that one flush persists many jobs.
     return await Promise.all(
       concerned.map((partition) => this.queue(partition, 'manual', { nodes, priority })),
     );
   }
 
-  /** A partition that already waits with the same reason is not queued twice. */
+  /** A partition that already has a pending job with the same reason is not queued twice. */
   async queue(partition: string, reason: JobReason, options: JobOptions = {}): Promise<string> {
     const self = this.#options.peers.self;
     const chosen = this.#othersOf(partition).filter((nodeId) => options.nodes?.includes(nodeId) ?? true);
     if (chosen.length === 0 && options.nodes !== undefined) {
       throw new MendlogError(
         'BAD_REQUEST',
-        `${options.nodes.join(', ')}: name a replica of ${partition} beside ${self}, which compares them`,
+        `${options.nodes.join(', ')}: name a replica of ${partition} other than ${self}, which runs the comparison`,
       );
     }
     const open = this.#jobs.openOf(partition).filter((job) => job.reason === reason);
-    // A new store asks again and again until it has everything.
+    // A recovering store repeats its request until it has everything.
     const running = open.find(({ status }) => status === 'RUNNING');
     if (running !== undefined && reason === 'new-store') return running.id;
     const alike = open.filter(({ status }) => status === 'PENDING');
-    // One that waits already does as well, unless it would do less, or later.
+    // Reuse a pending job, unless it covers fewer nodes or has a lower priority.
     const same = alike.find(
       ({ left, priority }) =>
         priority >= (options.priority ?? 0) && chosen.every((nodeId) => left.includes(nodeId)),
     );
     if (same !== undefined) return same.id;
-    // What nobody asked for by its id is one job a partition and reason: it may wait for a dead node for
-    // days, and is to compare with the others again meanwhile.
+    // Automatic jobs are merged, one per partition and reason: such a job may wait days for a dead node, and
+    // must compare with the other nodes again in the meantime.
     const [narrower] = alike;
     if (narrower !== undefined && reason !== 'manual') {
       const left = [...new Set([...narrower.left, ...chosen])];
@@ -231,7 +228,7 @@ export class AntiEntropy {
     return job.id;
   }
 
-  /** Replicas were seen to differ: a job, unless there is one that will compare all that are alive. */
+  /** Queues a job for a divergence, unless an open job already covers all live replicas. */
   async diverged(partition: string): Promise<void> {
     const alive = this.#othersOf(partition).filter((nodeId) => this.#options.peers.isAlive(nodeId));
     const isCovered = this.#jobs
@@ -240,19 +237,19 @@ export class AntiEntropy {
     if (!isCovered) await this.queueAtLeader(partition, 'divergence');
   }
 
-  /** All jobs, newest first, and what keeps those that wait. */
+  /** All jobs, newest first, with what each pending job is waiting for. */
   list(): { readonly job: Job; readonly waitingFor: string | null }[] {
     return this.#newestFirst().map((job) => ({ job, waitingFor: this.#waitingFor(job) }));
   }
 
-  /** What sessions between this node and each live peer would move, without moving it. */
+  /** Dry run: reports what sessions between this node and each live peer would transfer. */
   async preview(partition: string | undefined): Promise<MissingRecords[]> {
     const { peers, placement, store } = this.#options;
     const partitions =
       partition === undefined ? store.partitions().map((summary) => summary.partition) : [partition];
     const pairs: MissingRecords[] = [];
     for (const name of partitions) {
-      // A watermark is kept of partitions that are not placed here.
+      // The store also keeps watermarks of partitions that are not placed here.
       if (!placement.replicaSet(name).includes(peers.self)) continue;
       for (const peerId of this.#othersOf(name)) {
         if (!peers.isAlive(peerId)) continue;
@@ -269,7 +266,7 @@ export class AntiEntropy {
     return pairs;
   }
 
-  /** One session now, beside the jobs. Rejects as runSession(), and with OVERLOADED while sessions are paused. */
+  /** Runs a session now, outside the queue. Rejects like runSession(), or with OVERLOADED while paused. */
   async compareNow(partition: string, peerId: string): Promise<boolean> {
     if (this.#paused) throw new MendlogError('OVERLOADED', 'anti-entropy is paused');
     const { recordsCompared: _, ...report } = await this.#comparisons.session(partition, peerId);
@@ -287,7 +284,7 @@ export class AntiEntropy {
     await Promise.all([this.#running, ...this.#divergences]);
   }
 
-  /** The first live primary runs a partition's jobs. */
+  /** The first live replica runs a partition's jobs. */
   leads(partition: string): boolean {
     const { peers, placement } = this.#options;
     return peers.firstAlive(placement.replicaSet(partition)) === peers.self;
@@ -314,7 +311,7 @@ export class AntiEntropy {
     const running: Promise<void> = (isAlone ? this.#run(first) : this.#runTogether(jobs))
       .catch((error: unknown) => {
         this.#options.log.warn('anti-entropy jobs could not be recorded', { jobs: jobs.length, error });
-        // A full disk, most likely: it is tried again, but not at once.
+        // Most likely the disk is full: retry after a pause.
         const notBeforeMs = this.#runtime.wallMs() + UNRECORDED_PAUSE_MS;
         for (const { id } of jobs) {
           const job = this.#jobs.get(id);
@@ -332,7 +329,7 @@ export class AntiEntropy {
     } else this.#running = running;
   }
 
-  /** That they run is not stored: where the node stops meanwhile they begin anew, and have done no harm. */
+  /** The RUNNING state is not persisted: if the node stops, the jobs safely start over. */
   async #runTogether(waiting: readonly Job[]): Promise<void> {
     const { metrics, peers } = this.#options;
     const startedMs = this.#runtime.now();
@@ -380,7 +377,7 @@ export class AntiEntropy {
       await this.#save(ended);
       if (dead.length === 0) metrics.jobEnded('completed', (this.#runtime.now() - startedMs) / 1000);
     } catch (thrown) {
-      // It is stored as one that runs, and begins anew at the next start.
+      // The job is stored as RUNNING, and starts over after a restart.
       if (this.#closed) return;
       const { message } = toMendlogError(thrown);
       log.warn('an anti-entropy job failed', { job: job.id, partition: job.partition, error: message });
@@ -391,7 +388,7 @@ export class AntiEntropy {
     await this.#forgetOldest();
   }
 
-  /** Counts it in the job at once, so that whoever looks sees how far it is. */
+  /** Updates the job's progress immediately, so that it is visible while the job runs. */
   #moved(job: Job, progress: Writable<JobProgress>, more: Partial<JobProgress>): void {
     const { recordsCompared = 0, recordsRepaired = 0, bytesSent = 0, bytesReceived = 0 } = more;
     progress.recordsCompared += recordsCompared;
@@ -402,7 +399,7 @@ export class AntiEntropy {
     this.#jobs.put(jobMoved(job, progress));
   }
 
-  /** Compares with those that are alive; what is done counts in `progress`, also where it ends early. Returns the dead. */
+  /** Compares with the live nodes and returns the dead ones. Updates `progress` even if it fails. */
   async #reconcile(job: Job, progress: Writable<JobProgress>): Promise<string[]> {
     const { peers } = this.#options;
     const dead = job.left.filter((nodeId) => !peers.isAlive(nodeId));
@@ -421,12 +418,12 @@ export class AntiEntropy {
       }
       if (!needsVisit) break;
     }
-    // After the others, which it keeps from nothing.
+    // Thrown last, so that one failing peer does not block the others.
     for (const failure of failures.values()) throw failure;
     return dead;
   }
 
-  /** At hand first, so that whoever looks meanwhile decides by it; then flushed, or as it was before. */
+  /** Updates memory first, so that concurrent callers see the job. Rolls back if the flush fails. */
   async #save(job: Job): Promise<void> {
     const before = this.#jobs.get(job.id);
     this.#jobs.put(job);
@@ -450,8 +447,9 @@ export class AntiEntropy {
   }
 
   /**
-   * The scheduled comparison: all roots of a live peer in one message (or a few), and a job for each partition
-   * that this node leads and whose roots differ. Equal partitions cost nothing more. Never rejects.
+   * The scheduled comparison: fetches all roots of each live peer in a few messages, and queues a job for
+   * each partition that this node leads and whose roots differ. Equal partitions cost nothing more. Never
+   * rejects.
    */
   async compareAll(isVerified: (nodeId: string) => boolean = () => false): Promise<void> {
     const { log, peers } = this.#options;
@@ -464,7 +462,7 @@ export class AntiEntropy {
       }
       try {
         const differing = await this.#comparisons.differingFrom(peerId);
-        // Together, so that one flush keeps many.
+        // Queued concurrently, so that one flush persists many jobs.
         await Promise.all(differing.map((partition) => this.queue(partition, 'scheduled')));
       } catch (thrown) {
         log.warn('a scheduled comparison failed', { peer: peerId, error: toMendlogError(thrown).message });

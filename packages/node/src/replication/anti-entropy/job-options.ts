@@ -1,6 +1,5 @@
-/** What may be said of an anti-entropy job beside its partition. */
 export interface JobOptions {
-  /** Only these replicas, beside the executing one. */
+  /** Compare only with these replicas, in addition to the one that runs the job. */
   readonly nodes?: string[] | undefined;
   readonly priority?: number | undefined;
 }

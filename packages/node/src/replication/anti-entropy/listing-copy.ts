@@ -1,6 +1,6 @@
 /**
- * Copies a partition from a peer by comparing listings, page by page in the order of versions. It is slower than a session,
- * and needs neither equal watermarks, nor digests, nor intact records.
+ * Copies a partition from a peer by comparing listings, page by page in version order. It is slower than a
+ * session, but needs no equal watermarks, digests or intact records.
  */
 import {
   LIMITS,
@@ -25,14 +25,14 @@ export interface CopySource {
   readonly store: Store;
   readonly partition: string;
   readonly peer: PeerConnection;
-  /** The peer must keep at least this purge watermark. If it does not, it has lost its disk, and its listings prove nothing. */
+  /** The peer's purge watermark. If it falls, the peer has lost its disk, and its listings prove nothing. */
   readonly purgedTo: number;
   readonly corruptRecords: Pick<CorruptRecords, 'salvage'>;
   /** Called before each page; throws to stop. */
   readonly checkOpen: () => void;
 }
 
-/** A record that is replaced during the copy moves to the end. The copy follows it there this often. */
+/** A record that is replaced during the copy moves to the end. The copy follows it this many times. */
 const EXTRA_PAGES_MAX = 4;
 
 /**
@@ -96,7 +96,7 @@ async function remoteListing(
   return listing;
 }
 
-/** Returns how many of them the peer still had. */
+/** Returns how many of the versions the peer still had. */
 async function fetchVersions(source: CopySource, versions: readonly Version[]): Promise<number> {
   const { store, partition, peer, purgedTo, corruptRecords } = source;
   let found = 0;

@@ -1,10 +1,10 @@
 /**
- * Raises purge watermarks. A watermark says "what I lack at or below it was deleted or replaced", so a replica that had no
- * part in the proof of a purge must make that true first:
+ * Raises purge watermarks. A watermark asserts that any record missing at or below it was deleted or
+ * replaced, so a replica that took no part in proving a purge must first make that true:
  *
- *   fetch all that a peer with the watermark holds --> discard the keys that the peer lacks --> raise the watermark
+ *   fetch all records of a peer with the watermark --> discard the keys it lacks --> raise the watermark
  *
- * Whenever it is interrupted or backed up, it has lost no live record, and claims nothing that it does not hold.
+ * If interrupted or backed up at any point, the replica has lost no live record and claims none it lacks.
  */
 
 import { APPEND_NAMESPACE, frameKey, MendlogError, type Store, type Version } from '@mendlog/core';
@@ -18,7 +18,7 @@ export interface PurgeAdoptionOptions {
   readonly peers: Peers;
   readonly placement: Pick<Placement, 'replicaSet'>;
   readonly corruptRecords: CorruptRecords;
-  /** What this node has coordinated during its recovery may have low counters, and is newer than the purge all the same. */
+  /** Writes coordinated here during recovery may have low counters, but are newer than the purge. */
   readonly recoveryOrigins: () => readonly string[];
 }
 
@@ -40,7 +40,7 @@ export class PurgeAdoption {
   /** Returns how many records it had to fetch. Rejects with UNAVAILABLE if no live replica vouches for the watermark. */
   async raise(partition: string, counter: number): Promise<number> {
     const { store } = this.#options;
-    // Behind the fence it had a part in the proof, and below the trim watermark it has nothing to lose.
+    // Up to its fence, this replica took part in the proof. Up to the trim watermark, it has nothing to lose.
     const isSafe = () =>
       counter <= Math.max(store.summary(partition)?.fencedTo ?? 0, store.trimmedTo(partition));
     let fetched = 0;
@@ -74,7 +74,7 @@ export class PurgeAdoption {
       fetched += await copyByListing(source, async () => {
         hasStale = true;
       });
-      // A second pass, so that what has replaced a record is here before that record goes.
+      // A second pass, so that a record's replacement is stored before the record is discarded.
       if (hasStale)
         fetched += await copyByListing(source, (versions) =>
           discard(
@@ -104,7 +104,7 @@ export class PurgeAdoption {
   }
 }
 
-/** Only keys can be deleted: an append that the peer lacks stays. So does a tombstone, until the purge itself. */
+/** Only keys can be deleted: an append that the peer lacks stays, as does a tombstone until the purge. */
 function isDeletable({ store, partition }: CopySource, version: Version): boolean {
   const [frame] = store.readVersions(partition, [version], 1);
   if (frame === undefined) return true;

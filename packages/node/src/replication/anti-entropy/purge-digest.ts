@@ -1,7 +1,7 @@
-/** What a replica tells of itself to whoever purges the tombstones of a partition. */
+/** The state that a replica reports to the leader of a tombstone purge. */
 import { type DigestKernel, type PurgeDigest, prefixDigest, type Store } from '@mendlog/core';
 
-/** Without `upTo` the watermarks alone. */
+/** Without `upTo`, returns only the watermarks. */
 export function purgeDigest(
   store: Store,
   kernel: DigestKernel,

@@ -1,14 +1,11 @@
-/**
- * Brings what this replica lacks in long stretches, before a session finds the rest: the next page is on its way while one
- * is stored.
- */
+/** Streams long missing ranges before a session finds the rest. Prefetches a page while storing the last. */
 
 import { decodePacked, type IndexRange, MendlogError, missingRanges, RANGE_ROWS } from '@mendlog/core';
 import type { PackedRange } from '../protocol/packed-snapshots.js';
 import { adoptTrim } from './adopt-trim.js';
 import type { SessionPeers } from './run-session.js';
 
-/** Is told of what has moved. Throws where the node ends meanwhile: a partition may take hours. */
+/** Progress callback. Throws if the node is closing, since one partition may take hours. */
 type Moved = (records: number, bytes: number) => void;
 
 export async function streamRanges(
@@ -19,7 +16,7 @@ export async function streamRanges(
   const { store } = sides;
   const { sides: there } = await sides.peer.call.peer.sides.query({ partitions: [partition] });
   const { trimmedTo = 0, purgedTo = 0 } = there[0] ?? {};
-  // What the peer is to throw away first, a session tells it.
+  // If the peer must trim or purge first, leave that to a session.
   if (trimmedTo < store.trimmedTo(partition) || purgedTo < store.purgedTo(partition)) return;
   if (trimmedTo > store.trimmedTo(partition)) await adoptTrim(store, { partition, counter: trimmedTo });
   const { level, ranges } = RANGE_ROWS;
@@ -36,14 +33,17 @@ async function streamRange(
   const ask = async (first: number): Promise<PackedRange> => {
     const page = await call.peer.stretch.query({ partition, from: first, to });
     if (page.next !== undefined && (page.next <= first || page.next > to))
-      throw new MendlogError('MALFORMED', 'a stretch does not go on');
+      throw new MendlogError(
+        'MALFORMED',
+        'range streaming made no progress: the peer returned an invalid next counter',
+      );
     return page;
   };
   let coming: Promise<PackedRange> | undefined = ask(from);
   while (coming !== undefined) {
     const { packed, purgedTo, next }: PackedRange = await coming;
     coming = next === undefined ? undefined : ask(next);
-    // Where storing fails, nobody waits for it.
+    // Avoids an unhandled rejection if storing fails and the prefetched page is never awaited.
     coming?.catch(() => undefined);
     const groups = decodePacked(packed).filter((group) => group.partition === partition);
     const { added } = await store.apply(groups, [], { purgedTo });

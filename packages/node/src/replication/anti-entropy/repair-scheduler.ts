@@ -1,19 +1,19 @@
-/** Which jobs are next: many whose partitions are compared together, or one that needs sessions. */
+/** Picks the next jobs: a batch that is compared together, or a single job that needs sessions. */
 import { type Job, type JobList, nextJobs } from '@mendlog/core';
 
-/** Jobs whose partitions are compared together. */
+/** The maximum number of jobs in a batch. */
 const TOGETHER_MAX = 256;
 
 export interface JobBatch {
   readonly jobs: readonly Job[];
-  /** There is one, and its partition needs a session with each node. */
+  /** The batch is a single job whose partition needs a session with each node. */
   readonly isAlone: boolean;
 }
 
 export class RepairScheduler {
   readonly #jobs: JobList;
   readonly #isAlive: (nodeId: string) => boolean;
-  /** The ids of the next ones, in order: to find them takes a look at all. */
+  /** The IDs of the next jobs, in order. Cached, because finding them scans all jobs. */
   #next: string[] = [];
   /** Jobs whose partitions need a session each. */
   readonly #alone = new Set<string>();
@@ -23,12 +23,12 @@ export class RepairScheduler {
     this.#isAlive = isAlive;
   }
 
-  /** A job has come, or what one waits for may have: the order is another one. */
+  /** Invalidates the cached order: a job was added, or may have become runnable. */
   changed(): void {
     this.#next = [];
   }
 
-  /** The partition of this job is not compared together with others any more. */
+  /** Excludes this job from batches. */
   leaveAlone(id: string): void {
     this.#alone.add(id);
   }
@@ -37,7 +37,7 @@ export class RepairScheduler {
     this.#alone.delete(id);
   }
 
-  /** No job where none is due. */
+  /** Returns an empty batch if no job is due. */
   take(nowMs: number): JobBatch {
     if (this.#waiting().length === 0)
       this.#next = nextJobs(this.#runnable(), nowMs, TOGETHER_MAX).map(({ id }) => id);
@@ -54,7 +54,7 @@ export class RepairScheduler {
     return { jobs: [...byPartition.values()], isAlone: false };
   }
 
-  /** As they are now: one that waits may have been given more nodes. */
+  /** Reads the current state of the jobs: a pending job may have gained nodes. */
   #waiting(): Job[] {
     return this.#next.flatMap((id) => {
       const job = this.#jobs.get(id);
@@ -62,7 +62,7 @@ export class RepairScheduler {
     });
   }
 
-  /** What was asked for by hand is tried, and says why it fails; everything else waits for a node of its. */
+  /** Manual jobs always run, so that they report failures. Other jobs wait until one of their nodes is up. */
   *#runnable(): Generator<Job> {
     for (const job of this.#jobs.all()) {
       const { left, reason } = job;

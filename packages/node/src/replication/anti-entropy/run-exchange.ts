@@ -1,6 +1,6 @@
 /**
- * Performs an exchange between this replica and one peer: core's state machine compares many partitions at once, and names
- * those that are to be moved whole.
+ * Runs an exchange with one peer: core's state machine compares many partitions at once, and selects those to
+ * transfer as snapshots.
  */
 
 import {
@@ -19,9 +19,9 @@ import { adoptTrim } from './adopt-trim.js';
 import type { SessionPeers } from './run-session.js';
 
 export interface ExchangeReport {
-  /** Partitions that both sides hold alike now. */
+  /** Partitions that are now equal on both replicas. */
   readonly equal: ReadonlyMap<string, ExchangedPartition>;
-  /** Need a session each. */
+  /** Partitions that need their own session. */
   readonly left: readonly string[];
   /** Bytes of records. */
   readonly bytesSent: ReadonlyMap<string, number>;
@@ -31,7 +31,7 @@ export interface ExchangeReport {
 export async function runExchange(
   { store, purges, peer: connection }: Required<Omit<SessionPeers, 'kernel' | 'runtime'>>,
   partitions: readonly string[],
-  /** Throws where the node ends meanwhile. */
+  /** Throws if the node is closing. */
   checkOpen: () => void = () => {},
 ): Promise<ExchangeReport> {
   const { peer } = connection.call;

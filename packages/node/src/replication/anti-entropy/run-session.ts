@@ -1,6 +1,6 @@
 /**
- * Performs an anti-entropy session between this replica and one peer: fetches what core's state
- * machine asks for from both sides, hands it in, and moves the records it names.
+ * Runs an anti-entropy session with one peer: feeds core's state machine the data it requests from both
+ * replicas, and transfers the records it selects.
  */
 
 import {
@@ -42,7 +42,7 @@ export interface SessionPeers {
   readonly kernel: DigestKernel;
   readonly store: Store;
   readonly peer: PeerConnection;
-  /** A preview raises no watermark, and needs none. */
+  /** Omitted for a preview, which raises no watermark. */
   readonly purges?: Pick<PurgeAdoption, 'raise'>;
 }
 
@@ -117,7 +117,7 @@ export async function runSession(
         bytes.received += pulled.received + pushed.received;
         bytes.sent += pulled.sent + pushed.sent;
         unread += pulled.unread + pushed.unread;
-        // All others go where they belong first.
+        // Unreadable records fail the session only at the end, after all others are transferred.
         step = session.transferred(pulled.vanished + pulled.unread);
         break;
       }
@@ -125,7 +125,7 @@ export async function runSession(
         if (unread > 0)
           throw new MendlogError(
             'NOT_FOUND',
-            `${unread} times a record could not be read where it is listed`,
+            `${unread} reads of listed records failed: the records are corrupt`,
           );
         return {
           ...step.outcome,
@@ -137,24 +137,24 @@ export async function runSession(
   }
 }
 
-/** What a transfer cost, and how many of its records were not there to be moved. */
+/** The bytes that a transfer used, and how many of its records could not be transferred. */
 interface Transfer {
   readonly sent: number;
   readonly received: number;
-  /** Listed where they are, and damaged. */
+  /** Records that are listed but corrupt. */
   readonly unread: number;
-  /** Gone since they were found. */
+  /** Records that were removed after they were listed. */
   readonly vanished: number;
 }
 
-/** Records that are to be moved, from a side that has purged up to there. */
+/** The records to transfer, and the purge watermark of their source. */
 interface Moved {
   readonly partition: string;
   readonly items: readonly RecordItem[];
   readonly purgedTo: number;
 }
 
-/** Brings the records here. */
+/** Fetches the records from the peer. */
 async function pull(sides: SessionPeers, { partition, items, purgedTo }: Moved): Promise<Transfer> {
   const total = { sent: 0, received: 0, unread: 0, vanished: 0 };
   for (let at = 0; at < items.length; ) {
@@ -166,7 +166,7 @@ async function pull(sides: SessionPeers, { partition, items, purgedTo }: Moved):
     const unread = unreadItems(asked.length, { frames, answered, vanished });
     if (frames.length > 0) {
       const { trimmed, purged } = await sides.store.apply([packItems(partition, frames)], [], { purgedTo });
-      // A watermark has risen since: what lies at or below it is not taken.
+      // A watermark has risen in the meantime, and records at or below it were rejected.
       if (trimmed.length + purged.length > 0) total.vanished++;
     }
     total.sent += packedItems.length;
@@ -178,7 +178,7 @@ async function pull(sides: SessionPeers, { partition, items, purgedTo }: Moved):
   return total;
 }
 
-/** What was not asked for is not taken, and nothing twice: one record does not stand for another. */
+/** Drops unrequested and duplicate frames, so that one record cannot be counted in place of another. */
 function framesAsked(partition: string, asked: readonly RecordItem[], packed: Uint8Array): Uint8Array[] {
   const wanted = new Set(asked.map(({ counter }) => counter));
   const frames = new Map<string, Uint8Array>();
@@ -192,7 +192,7 @@ function framesAsked(partition: string, asked: readonly RecordItem[], packed: Ui
   return [...frames.values()];
 }
 
-/** Gives the records to the peer. */
+/** Sends the records to the peer. */
 async function push(sides: SessionPeers, { partition, items, purgedTo }: Moved): Promise<Transfer> {
   const total = { sent: 0, received: 0, unread: 0, vanished: 0 };
   for (let at = 0; at < items.length; ) {

@@ -1,6 +1,6 @@
 /**
- * Purges tombstones in the background: now and then, of each partition that this node leads, it has core's state machine
- * carry out one round, and asks all primaries for what that needs. docs/consistency.md says what is purged when.
+ * Purges tombstones in the background. Periodically runs one round of core's purge state machine, with all
+ * replicas, for each partition that this node leads. See docs/consistency.md for what is purged when.
  */
 
 import {
@@ -30,19 +30,18 @@ export interface TombstonePurgerOptions {
   readonly purges: Pick<PurgeAdoption, 'raise'>;
   readonly placement: Pick<Placement, 'replicaSet'>;
   readonly log: Log;
-  /** Between two turns; 0 for never. */
+  /** The interval between passes; 0 disables purging. */
   readonly intervalMs: number;
   readonly writeTimeoutMs: number;
-  /** One session now. */
+  /** Runs an anti-entropy session immediately. */
   readonly compare: (partition: string, nodeId: string) => Promise<void>;
-  /** How a round ended. */
+  /** Called with the outcome of each round. */
   readonly ended: (outcome: PurgeOutcome | 'failed') => void;
 }
 
 export class TombstonePurger {
   readonly #options: TombstonePurgerOptions;
   readonly #turns: PeriodicTask;
-  /** Of the partitions that are placed here. */
   readonly #heads: SettledHeads;
 
   constructor(options: TombstonePurgerOptions) {
@@ -64,7 +63,7 @@ export class TombstonePurger {
       if (!primaries.includes(peers.self)) continue;
       placedHere.add(partition);
       const settledHead = this.#heads.settled(partition, head, this.#options.runtime.now());
-      // All of them are needed: while one is away nothing is purged.
+      // A purge needs every replica: nothing is purged while one is down.
       const isWhole = primaries.every((nodeId) => peers.isAlive(nodeId));
       if (settledHead !== undefined && isWhole && peers.firstAlive(primaries) === peers.self)
         due.push({ partition, settledHead });
@@ -85,7 +84,7 @@ export class TombstonePurger {
       while (step.need !== 'nothing') step = await this.#perform(partition, purge, step);
       ended(step.outcome);
       if (step.outcome === 'unproven')
-        log.info('tombstones stay: the replicas do not hold the same yet', { partition });
+        log.info('tombstone purge postponed: the replicas still differ', { partition });
     } catch (thrown) {
       ended('failed');
       const { code, message } = toMendlogError(thrown);
@@ -144,7 +143,7 @@ export class TombstonePurger {
     else await peers.connectionTo(nodeId).call.peer.purge.mutate(to);
   }
 
-  /** Rejects where one fails, when all have ended. */
+  /** Calls all nodes and waits for all of them. Rejects if any call failed. */
   async #ofAll<Answer>(
     nodeIds: readonly string[],
     ask: (nodeId: string) => Promise<Answer>,

@@ -1,8 +1,8 @@
 /**
- * Takes over the trim watermarks of a peer that has become alive: this node, or the peer, may have been
- * away while a partition was trimmed. Until it knows, it would serve what is gone, and give out counters
- * below the watermark to writes that ask for no quorum. So it would with early attempts of appends whose last one was
- * trimmed: the peer tells of these too.
+ * Adopts the trim watermarks of a peer that has come up, since either node may have missed a trim. Until then
+ * this node would serve trimmed records, and assign counters below the watermark to writes that need no
+ * quorum. It would also serve earlier attempts of appends whose last attempt was trimmed, so it fetches the
+ * peer's list of those too.
  */
 
 import {
@@ -32,14 +32,14 @@ export class WatermarkSync {
       const run = this.#takeOver(peerId)
         .catch((thrown: unknown) => {
           const error = toMendlogError(thrown).message;
-          this.#log.warn('trim watermarks could not be taken over', { peer: peerId, error });
+          this.#log.warn('could not adopt the trim watermarks of a peer', { peer: peerId, error });
         })
         .finally(() => this.#inFlight.delete(run));
       this.#inFlight.add(run);
     });
   }
 
-  /** Resolves when what is being taken over is flushed. */
+  /** Resolves when the watermarks being adopted are flushed. */
   async settled(): Promise<void> {
     await Promise.all(this.#inFlight);
   }
@@ -56,7 +56,7 @@ export class WatermarkSync {
   }
 }
 
-/** What a live peer holds of each partition: root and watermark, fetched page by page. */
+/** Yields the root and watermarks of each partition on a live peer, fetched page by page. */
 export async function* summariesOf(
   peers: Peers,
   peerId: string,
@@ -65,7 +65,7 @@ export async function* summariesOf(
     const { roots } = await peers.connectionTo(peerId).call.peer.roots.query({ after, limit: PAGE });
     for (const { partition, ...side } of roots) yield [partition, side];
     const last = roots.at(-1)?.partition;
-    // Names ascend, so that the pages of a peer that repeats itself end as well.
+    // Names must ascend, so the loop also ends if a peer repeats a page.
     if (last === undefined || last <= after || roots.length < PAGE) return;
     after = last;
   }

@@ -1,4 +1,4 @@
-/** The first stage of a replica: what it knows of its cluster, and whether it is in sync. Heartbeats drive all of it. */
+/** The first stage of a replica: cluster membership and recovery state, all driven by heartbeats. */
 
 import { type Level, originFromBits, type WriteLevel } from '@mendlog/core';
 import { connectionKey } from '../../common/cluster-secret.js';

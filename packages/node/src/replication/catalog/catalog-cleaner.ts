@@ -1,9 +1,10 @@
 /**
- * Lets the names of dropped partitions go from the catalog, so that partitions may come and go for ever.
+ * Removes dropped partitions from the catalog, so that it does not grow without bound.
  *
- * One node asks all to seal their catalogs, which takes that none is away. Where all have the same entries then, and nothing is
- * under way, no node that is late can bring an old entry back, and the names that were dropped are forgotten: here first,
- * and by the others when they compare (catalog-sync.ts). The stores' trim watermarks stay.
+ * One node asks all nodes to seal their catalogs, so every node must be up. If they then have the same
+ * entries and no change is in flight, no lagging node can bring an old entry back. The dropped names are then
+ * removed: here first, and on the other nodes when they sync (catalog-sync.ts). The stores keep their trim
+ * watermarks.
  */
 
 import { toMendlogError } from '@mendlog/core';
@@ -14,7 +15,7 @@ import type { Peers } from '../membership/peer-liveness.js';
 import type { Catalog } from './catalog.js';
 
 const TURN_MS = 2_000;
-/** Fewer are not worth it; nor is less than this share of all, since the other nodes fetch all entries afterwards. */
+/** Thresholds for a cleanup, which makes the other nodes refetch all entries. */
 const DROPPED_MIN = 64;
 const DROPPED_SHARE_MIN = 1 / 8;
 
@@ -37,7 +38,7 @@ export class CatalogCleaner {
         await this.#turn();
       } catch (thrown) {
         const { message } = toMendlogError(thrown);
-        options.log.info('names of dropped partitions are kept for now', { error: message });
+        options.log.info('catalog cleanup of dropped partitions postponed', { error: message });
       }
     });
   }
@@ -52,13 +53,13 @@ export class CatalogCleaner {
     if (!isFirst || !peers.nodeIds.every((nodeId) => peers.isAlive(nodeId))) return;
     const dropped = catalog.dropped().length;
     if (dropped < DROPPED_MIN || dropped < DROPPED_SHARE_MIN * catalog.size) return;
-    // A seal makes changes that are under way begin again, so it waits for a moment without any.
+    // A seal restarts changes that are in flight, so wait until there are none.
     if (!(await this.#areEqualSealedTo(0))) return;
     const { counter } = catalog.nextVersion(incarnation);
     if (await this.#areEqualSealedTo(counter)) await catalog.forgetDropped(counter);
   }
 
-  /** Whether all nodes have the same entries then, and nothing is under way. */
+  /** Seals all nodes, and returns whether they have the same entries and no change in flight. */
   async #areEqualSealedTo(counter: number): Promise<boolean> {
     const { catalog, peers } = this.#options;
     const question = { entries: [], seal: counter };

@@ -1,4 +1,4 @@
-/** Changes entries of the catalog by core's state machine: asks all nodes that can be reached for what a step needs. */
+/** Changes catalog entries by running core's Paxos state machine against all reachable nodes. */
 
 import {
   type CatalogAcceptance,
@@ -33,7 +33,7 @@ export interface CatalogProposerOptions {
   readonly observer?: ReplicationObserver | undefined;
 }
 
-/** What an entry becomes; undefined where it is to stay as it is. */
+/** Returns the new content of an entry, or undefined to leave it unchanged. */
 export type Decide = (before: CatalogEntry | undefined) => Promise<EntryContent | undefined>;
 
 interface ChangeInFlight {
@@ -43,9 +43,7 @@ interface ChangeInFlight {
   readonly observer: CatalogChangeObserver | undefined;
 }
 
-/**
- * Later nothing is decided any more: whoever asked for it may have given up, and written again what a drop would then take.
- */
+/** After this, the caller may have given up and written new records, which a late drop would delete. */
 const DECIDED_WITHIN_MS = 3000;
 
 export class CatalogProposer {
@@ -57,8 +55,8 @@ export class CatalogProposer {
   }
 
   /**
-   * Rejects with UNAVAILABLE, OVERLOADED or PARTITION_EXISTS, or as `decide` does, where nothing was changed; with
-   * WRITE_TIMEOUT where the outcome is unknown.
+   * Rejects with UNAVAILABLE, OVERLOADED, PARTITION_EXISTS or the error of `decide` if nothing was changed,
+   * and with WRITE_TIMEOUT if the outcome is unknown.
    */
   async change(partition: string, decide: Decide): Promise<void> {
     const { catalog, incarnation, peers } = this.#options;
@@ -96,7 +94,7 @@ export class CatalogProposer {
     for (const change of this.#inFlight) change.storeReplaced(nodeId);
   }
 
-  /** Ends what is undecided about an entry: what a majority may have accepted comes into force, and nothing else. */
+  /** Resolves an undecided entry: commits what a majority may have accepted, and nothing else. */
   async settle(partition: string, isDisputed: boolean): Promise<void> {
     const { catalog } = this.#options;
     await this.change(partition, async (before) => {
@@ -105,7 +103,7 @@ export class CatalogProposer {
     });
   }
 
-  /** Of a dropped partition, where nothing was written since: it would be found by the options. */
+  /** Clears a dropped partition's options, unless it has new records, which are located by those options. */
   async forgetOptions(partition: string): Promise<void> {
     try {
       await this.change(partition, async (before) => forgottenEntry(before));
@@ -115,7 +113,7 @@ export class CatalogProposer {
     }
   }
 
-  /** Whether a majority of the nodes has no later entry of the partition than this node; what they have is known here then. */
+  /** Whether a majority of the nodes has no newer entry for the partition. Merges their entries here. */
   async isCurrent(partition: string): Promise<boolean> {
     const { catalog, peers } = this.#options;
     const entry = catalog.entry(partition);
@@ -182,25 +180,25 @@ export class CatalogProposer {
     switch (outcome) {
       case 'unreached': {
         const who = missing.length === 0 ? 'a majority of the nodes' : missing.join(', ');
-        const why = `${who} cannot be reached, or has no vote yet: ${partition} was not changed`;
+        const why = `${who} cannot be reached or is still recovering: ${partition} was not changed`;
         return new MendlogError('UNAVAILABLE', why, { details: { missing } });
       }
       case 'contested': {
-        const why = `${partition} is being changed by others, and was not changed; try again later`;
+        const why = `${partition} was not changed because of a concurrent change; try again later`;
         return new MendlogError('OVERLOADED', why);
       }
       case 'in-use': {
-        const why = `there are records of ${partition} already, placed by another replication factor: it was not changed`;
+        const why = `${partition} already has records placed under a different replication factor: it was not changed`;
         return new MendlogError('PARTITION_EXISTS', why);
       }
       case 'unknown': {
-        const why = `outcome unknown: some nodes have accepted the change of ${partition}. It is in force in some seconds, or never`;
+        const why = `outcome unknown: some nodes have accepted the change of ${partition}. It takes effect within seconds or not at all`;
         return new MendlogError('WRITE_TIMEOUT', why, { details: { missing }, cause });
       }
     }
   }
 
-  /** The answers of those that gave one; those that are not alive are not asked. */
+  /** Calls the live nodes, and returns the responses of those that succeeded. */
   async #ofLive<Answer>(
     nodeIds: readonly string[],
     ask: (merge: (question: CatalogRequest) => Promise<CatalogResponse>) => Promise<Answer>,
@@ -219,7 +217,7 @@ export class CatalogProposer {
   }
 }
 
-/** As the schema has it. */
+/** Converts a request to the mutable arrays that the schema expects. */
 function sent({ entries, accept, ...rest }: CatalogRequest) {
   const lists = accept?.lists?.map((list) => [...list]);
   return { entries: [...entries], ...(accept && { accept: { ...accept, lists } }), ...rest };

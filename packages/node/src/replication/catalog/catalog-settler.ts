@@ -1,6 +1,6 @@
 /**
- * Ends changes of the catalog whose coordinator did not: entries that this node has accepted, and has heard no more of, and
- * those of an older build that contradict the records here.
+ * Finishes catalog changes that their coordinator abandoned: entries that this node accepted but never saw
+ * committed, and entries from an earlier release that contradict the local records.
  */
 
 import { toMendlogError } from '@mendlog/core';
@@ -12,7 +12,7 @@ import type { Catalog } from './catalog.js';
 import type { PartitionChanges } from './partition-changes.js';
 
 const TURN_MS = 500;
-/** Turns that a change has for itself: whoever completes it while it is under way leaves its caller in doubt. */
+/** Passes to wait before stepping in: finishing a change that is in flight leaves its caller in doubt. */
 const OWN_TURNS = 5;
 
 export interface CatalogSettlerOptions {
@@ -26,14 +26,14 @@ export interface CatalogSettlerOptions {
 export class CatalogSettler {
   readonly #options: CatalogSettlerOptions;
   readonly #turns: PeriodicTask;
-  /** Since the last turn. */
+  /** Partitions reported as disputed since the last pass. */
   readonly #disputed = new Set<string>();
-  /** In how many turns a partition was found in doubt. */
+  /** The number of passes in which each partition was found in doubt. */
   readonly #waited = new Map<string, number>();
 
   constructor(options: CatalogSettlerOptions) {
     this.#options = options;
-    // As long as it is not settled, the others tell of it again.
+    // Until a dispute is settled, each catalog sync reports it again.
     options.catalog.onLearned(({ disputed }) => {
       for (const partition of disputed) this.#disputed.add(partition);
     });
@@ -50,7 +50,7 @@ export class CatalogSettler {
     this.#disputed.clear();
     const inDoubt = new Set([...disputed, ...catalog.undecided]);
     for (const partition of this.#waited.keys()) if (!inDoubt.has(partition)) this.#waited.delete(partition);
-    // One node after another, so that they do not get into each other's way.
+    // Nodes step in one after another, so that they do not compete.
     const rank = peers.nodeIds.filter((nodeId) => peers.isAlive(nodeId) && nodeId < peers.self).length;
     for (const partition of inDoubt) {
       if (this.#turns.isClosed) return;
@@ -61,7 +61,7 @@ export class CatalogSettler {
         await changes.settle(partition, disputed.has(partition));
       } catch (thrown) {
         const { code, message } = toMendlogError(thrown);
-        log.info('a change of a partition could not be settled yet', { partition, code, error: message });
+        log.info('could not resolve a pending partition change yet', { partition, code, error: message });
       }
     }
   }

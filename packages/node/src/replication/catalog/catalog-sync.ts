@@ -1,7 +1,7 @@
 /**
- * Brings the catalogs of two nodes together: a heartbeat whose answer carries another digest than this
- * node's makes it fetch the peer's entries. Both sides do so, and the later entries win on both. Names that the peer has
- * forgotten are forgotten here.
+ * Syncs catalogs between nodes. When a heartbeat response carries a different catalog digest, this node
+ * fetches the peer's entries. Both nodes do so, and the newer entries win. Names that the peer has removed
+ * are removed here too.
  */
 import { LIMITS, toMendlogError } from '@mendlog/core';
 import type { Log } from '../../common/log.js';
@@ -41,7 +41,7 @@ export class CatalogSync {
     await Promise.allSettled(this.#fetching.values());
   }
 
-  /** Resolves when all is known here that the peer knows. */
+  /** Resolves when the peer's entries have been merged here. */
   fetch(peerId: string): Promise<void> {
     const running = this.#fetching.get(peerId);
     if (running !== undefined) return running;
@@ -50,7 +50,7 @@ export class CatalogSync {
     return run;
   }
 
-  /** For a recovering store: copies a peer's promises and accepted entries, then those that were committed meanwhile. */
+  /** For recovery: copies a peer's promises and accepted entries, then the entries committed meanwhile. */
   async inherit(peerId: string): Promise<void> {
     for (let page = 0, after = ''; page < PAGES_MAX && !this.#older.has(peerId); page++) {
       const ballots = await this.#peers
@@ -75,7 +75,7 @@ export class CatalogSync {
         .call.peer.catalog.query(input);
       await this.#catalog.merge(entries);
       for (const { partition } of entries) names.add(partition);
-      // What it forgets while the pages come is found missing the next time.
+      // Names that the peer removes during paging are detected by the next fetch.
       forgotten ??= forgottenTo;
       const last = entries.at(-1);
       if (last === undefined || entries.length < PAGE_ENTRIES) {

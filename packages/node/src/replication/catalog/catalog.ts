@@ -1,6 +1,6 @@
 /**
- * This node's catalog: core's state of it, kept in the store. One call after another, since each is decided by what those
- * before it have left, and answered when that is flushed.
+ * This node's catalog: core's state, persisted in the store. Calls are serialized, because each depends on
+ * the result of the previous one, and resolve after their changes are flushed.
  */
 
 import {
@@ -44,7 +44,7 @@ export class Catalog {
   readonly #store: Store;
   readonly #isInSync: () => boolean;
   readonly #state: CatalogState;
-  /** What coordinators have this node store goes through it. */
+  /** All writes from coordinators go through this. */
   readonly writes: PlacedWrites;
   readonly #listeners: ((learned: Pick<Learned, 'disputed' | 'moved'>) => void)[] = [];
   #last: Promise<unknown> = Promise.resolve();
@@ -73,7 +73,7 @@ export class Catalog {
     return this.#state.optionsOf(partition);
   }
 
-  /** It was created, and not dropped since. */
+  /** Whether the partition was created and has not been dropped since. */
   exists(partition: string): boolean {
     return this.#state.exists(partition);
   }
@@ -91,12 +91,12 @@ export class Catalog {
     return this.#state.undecided;
   }
 
-  /** The sum of all entries' tags, one row of 24 bytes. */
+  /** The sum of the hashes of all entries, as one 24-byte digest row. */
   get digest(): Uint8Array {
     return this.#state.digest;
   }
 
-  /** Throws OVERLOADED where there are too many entries for another one. */
+  /** Throws OVERLOADED if the catalog is full. */
   expectRoom(partition: string): void {
     this.#state.expectRoom(partition);
   }
@@ -105,12 +105,12 @@ export class Catalog {
     return this.#state.size;
   }
 
-  /** Names that were dropped, or never came to be, and could be forgotten. */
+  /** Names that were dropped or never created, and can be removed. */
   dropped(counter = Number.MAX_SAFE_INTEGER): string[] {
     return this.#state.dropped(counter);
   }
 
-  /** Entries of names that were forgotten have no counter above this one; 0 where there are none. */
+  /** The upper bound on the counters of removed entries; 0 if none were removed. */
   get forgottenTo(): number {
     return this.#state.forgottenTo;
   }
@@ -123,17 +123,17 @@ export class Catalog {
     this.#state.raise(counter);
   }
 
-  /** Calls back when entries are in force here that move partitions, or would take them from their records. */
+  /** Calls back when committed entries move partitions, or would separate them from their records. */
   onLearned(listener: (learned: Pick<Learned, 'disputed' | 'moved'>) => void): void {
     this.#listeners.push(listener);
   }
 
-  /** Trims what the entries say is dropped: a stop may have come between an entry and its trim. */
+  /** Trims dropped partitions to their floors, in case the node stopped between a commit and its trim. */
   async applyFloors(): Promise<void> {
     await this.#trimTo(this.#state.entries);
   }
 
-  /** Entries in order of name, after one. */
+  /** Entries in name order, starting after the given name. */
   page(after: string, limit: number): CatalogEntry[] {
     return this.#state.entries
       .filter(({ partition }) => partition > after)
@@ -141,7 +141,7 @@ export class Catalog {
       .slice(0, limit);
   }
 
-  /** What a node asks that changes entries. */
+  /** Handles a request from a proposer. */
   async answer({ entries, promise, accept, seal }: CatalogRequest): Promise<CatalogResponse> {
     return {
       entries: entries.length === 0 ? [] : await this.merge(entries),
@@ -151,7 +151,7 @@ export class Catalog {
     };
   }
 
-  /** After the requests that arrived before. */
+  /** Runs after the requests that arrived earlier. */
   ballots(after: string, limit: number): Promise<CatalogBallots> {
     return this.#inTurn(async () => this.#state.ballots(after, limit));
   }
@@ -169,7 +169,7 @@ export class Catalog {
     });
   }
 
-  /** Rejects with NO_VOTE, as `accept` does: a store that is new does not know what the one before has accepted. */
+  /** Rejects with NO_VOTE, like `#accept`: a recovering store does not know what its predecessor accepted. */
   #promise({ partition, version }: Pick<CatalogEntry, 'partition' | 'version'>): Promise<CatalogPromise> {
     return this.#inTurn(async () => {
       this.#expectInSync();
@@ -184,7 +184,7 @@ export class Catalog {
       this.#expectInSync();
       this.#state.close(entry);
       try {
-        // What was taken before is seen by who decides now.
+        // Wait for the writes already admitted, so that the decision sees them.
         await this.writes.settled();
         const { answer, slots } = this.#state.accept(entry);
         await this.#keep(slots);
@@ -196,8 +196,8 @@ export class Catalog {
   }
 
   /**
-   * Puts entries in force that are so elsewhere, and trims what they say is dropped: both are flushed when it resolves.
-   * Returns what this node has of their partitions now. Rejects with OVERLOADED where there would be too many.
+   * Commits entries that are committed elsewhere, trims dropped partitions, and flushes both. Returns this
+   * node's current entries for those partitions. Rejects with OVERLOADED if the catalog would overflow.
    */
   merge(entries: readonly CatalogEntry[]): Promise<CatalogEntry[]> {
     return this.#inTurn(async () => {
@@ -212,14 +212,14 @@ export class Catalog {
     });
   }
 
-  /** All nodes are sealed up to this counter, and have the same entries. */
+  /** Requires that all nodes are sealed up to this counter and have the same entries. */
   forgetDropped(counter: number): Promise<void> {
     return this.#inTurn(() => this.#forget(this.#state.dropped(counter), counter));
   }
 
   /**
-   * Another node has only these names, and knew all entries up to this counter: the others were dropped, though this node may
-   * not know it, whose store comes from a backup.
+   * Removes the names that are missing on a peer that knew all entries up to `counter`. They were dropped,
+   * although this node may not know it if it was restored from a backup.
    */
   async forgetMissing(present: ReadonlySet<string>, counter: number): Promise<void> {
     const isMissing = (partition: string) => !present.has(partition);
@@ -243,7 +243,10 @@ export class Catalog {
 
   #expectInSync(): void {
     if (!this.#isInSync())
-      throw new MendlogError('NO_VOTE', 'the store of this node is new: it decides nothing yet');
+      throw new MendlogError(
+        'NO_VOTE',
+        'this node is recovering and cannot take part in catalog changes yet',
+      );
   }
 
   #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {

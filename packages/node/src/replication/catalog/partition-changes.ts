@@ -1,12 +1,11 @@
 /**
- * Changes of whole partitions: create, configure, trim and drop. The first live primary carries them
- * out, one after another for each partition; any other node forwards to it.
+ * Creates, configures, trims and drops partitions. The first live replica executes these changes, one at a
+ * time per partition; other nodes forward to it.
  *
- * Options and floors are entries of the catalog, which are in force once a majority has accepted them
- * (core/catalog/catalog-paxos.ts). A trim goes to every live primary and must be flushed on a majority of
- * them: every quorum then knows the watermark, and each later version is above it. To drop is an entry whose
- * floor is the head: the next write begins the partition anew, above the counters that were used, on
- * whichever replicas it then has.
+ * Options and floors are catalog entries, committed once a majority has accepted them
+ * (core/catalog/catalog-paxos.ts). A trim goes to every live replica and must be flushed on a majority: every
+ * quorum then knows the watermark, and each later version is above it. A drop is an entry whose floor is the
+ * head: the next write recreates the partition above the used counters, on the replicas it then has.
  */
 
 import {
@@ -63,13 +62,13 @@ export class PartitionChanges {
     }
   }
 
-  /** Rejects with PARTITION_EXISTS where it was created already, or has records. */
+  /** Rejects with PARTITION_EXISTS if the partition was already created or has records. */
   async create(partition: string, options: PartitionOptions): Promise<PartitionDetails> {
     checkPartitionOptions(options, this.#cluster());
     return await this.#mutex.run(partition, async () => {
       await this.#options.entries.change(partition, async (before) => {
         if (await this.isKnown(partition))
-          throw new MendlogError('PARTITION_EXISTS', `there is a partition ${partition} already`);
+          throw new MendlogError('PARTITION_EXISTS', `partition ${partition} already exists`);
         const floor = before?.floor ?? (await this.#forgottenFloor(partition));
         return { ...createdEntry(before, options), floor };
       });
@@ -77,7 +76,7 @@ export class PartitionChanges {
     });
   }
 
-  /** Sets all settings: one that is not named follows the cluster's default again. */
+  /** Replaces all settings: an omitted one reverts to the cluster's default. */
   async configure(partition: string, settings: PartitionSettings): Promise<PartitionDetails> {
     return await this.#mutex.run(partition, async () => {
       await this.#expectKnown(partition);
@@ -95,13 +94,13 @@ export class PartitionChanges {
     return this.#details(partition);
   }
 
-  /** Removes every record with a counter at or below `to`. Later records are above the head, so it goes no further. */
+  /** Removes every record with a counter at or below `to`, capped at the head so later writes survive. */
   async trim(partition: string, to: number): Promise<PartitionDetails> {
     return await this.#mutex.run(partition, async () => {
       await this.#expectKnown(partition);
       const primaries = this.#options.placement.replicaSet(partition);
       const head = await this.#head(partition, primaries);
-      // One that begins with its first write would be gone with its last record: it is to stay.
+      // An implicitly created partition would vanish with its last record, so give it a catalog entry.
       if (to >= head && !this.#options.catalog.exists(partition)) {
         await this.#options.entries.change(partition, async (before) =>
           createdEntry(before, before?.options ?? {}),
@@ -114,8 +113,8 @@ export class PartitionChanges {
   }
 
   /**
-   * Writes that are under way at the same time may come after it: they then begin the partition anew, where it was. It has
-   * the default number of replicas again once nothing was written since.
+   * Concurrent writes may be ordered after the drop, and then recreate the partition on the same replicas.
+   * The replication factor reverts to the default only if nothing has been written since.
    */
   async drop(partition: string): Promise<PartitionDetails> {
     const { catalog, entries, placement } = this.#options;
@@ -133,25 +132,25 @@ export class PartitionChanges {
     });
   }
 
-  /** Ends what is undecided about the partition's entry. */
+  /** Resolves the partition's undecided catalog entry. */
   async settle(partition: string, isDisputed: boolean): Promise<void> {
     await this.#mutex.run(partition, () => this.#options.entries.settle(partition, isDisputed));
   }
 
-  /** It was created, or holds records on a quorum's replicas. */
+  /** Whether the partition was created, or a quorum read finds records. */
   async isKnown(partition: string): Promise<boolean> {
     return this.#options.catalog.exists(partition) || (await this.#options.survey.isKnown(partition));
   }
 
-  /** Rejects with OVERLOADED if the options have changed and this node did not know, as after it was cut off. */
+  /** Rejects with OVERLOADED if this node missed a change of the options, for example while isolated. */
   async expectCurrentOptions(partition: string): Promise<void> {
     if (!(await this.#options.entries.isCurrent(partition)))
       throw new MendlogError('OVERLOADED', `the options of ${partition} have changed: nothing was trimmed`);
   }
 
   /**
-   * Raises the watermark on the live primaries; a majority of them must have done it. This node does it when that makes the
-   * majority: else nothing would be gone now, and all of it when the others can be reached again.
+   * Raises the watermark on the live replicas; a majority must succeed. This node trims last, and only if
+   * that completes a majority: otherwise a failed trim would take effect when the others are reachable again.
    */
   async trimReplicas(partition: string, counter: number): Promise<void> {
     const { peers, placement, store } = this.#options;
@@ -168,7 +167,7 @@ export class PartitionChanges {
     this.#expectDone(primaries, done, `the trim of ${partition}`);
   }
 
-  /** Replicas that it did not have before have to know which counters are used up. */
+  /** New replicas of a recreated partition must know which counters are already used. */
   async #forgottenFloor(partition: string): Promise<number> {
     const { catalog, placement } = this.#options;
     return catalog.forgottenTo === 0 ? 0 : await this.#head(partition, placement.replicaSet(partition));
@@ -184,7 +183,7 @@ export class PartitionChanges {
       throw new MendlogError('NOT_FOUND', `there is no partition ${partition}`);
   }
 
-  /** The highest counter that a majority of the primaries knows of. */
+  /** The highest counter known to a majority of the replicas. */
   async #head(partition: string, primaries: readonly string[]): Promise<number> {
     const { reportHead, peers } = this.#options;
     this.#expectMajority(primaries, partition);
@@ -196,17 +195,14 @@ export class PartitionChanges {
     };
     const done = await this.#onLive(primaries, async (nodeId) => {
       const told = await headAt(nodeId);
-      if (told === NO_VOTE) throw new MendlogError('NO_VOTE', `${nodeId} has no vote on ${partition}`);
+      if (told === NO_VOTE) throw new MendlogError('NO_VOTE', `${nodeId} is not in sync on ${partition}`);
       head = Math.max(head, told);
     });
     this.#expectDone(primaries, done, `the head of ${partition}`);
     return head;
   }
 
-  /**
-   * What is acknowledged from now on lies above the counter: whatever becomes of the drop, and whenever, it does not take that
-   * with it.
-   */
+  /** Forces later acknowledged writes above the counter, so that the drop can never delete them. */
   async #fence(partition: string, counter: number, primaries: readonly string[]): Promise<void> {
     const { peers, store } = this.#options;
     if (counter === 0) return;
@@ -218,10 +214,10 @@ export class PartitionChanges {
       const { fence, purgeDigest } = peers.connectionTo(nodeId).call.peer;
       const { purgedTo } = await purgeDigest.query({ partition });
       const { raised } = await fence.mutate({ partition, counter, purgedTo });
-      if (!raised) throw new MendlogError('OVERLOADED', `${nodeId} purges ${partition} at the same time`);
+      if (!raised) throw new MendlogError('OVERLOADED', `${nodeId} is purging ${partition} concurrently`);
     });
     if (done.size < majorityOf(primaries.length))
-      throw new MendlogError('UNAVAILABLE', `too few replicas of ${partition} answered: it was not dropped`);
+      throw new MendlogError('UNAVAILABLE', `too few replicas of ${partition} responded: it was not dropped`);
   }
 
   #details(partition: string): PartitionDetails {
@@ -230,7 +226,7 @@ export class PartitionChanges {
     return { ...totals, replicationFactor: totals.primaries.length, consistency, retention };
   }
 
-  /** Which of the nodes did it; those that are not alive are not asked. */
+  /** Runs `act` for each live node, and returns the nodes for which it succeeded. */
   async #onLive(nodeIds: readonly string[], act: (nodeId: string) => Promise<void>): Promise<Set<string>> {
     const done = new Set<string>();
     const live = nodeIds.filter((nodeId) => this.#options.peers.isAlive(nodeId));
@@ -254,7 +250,7 @@ export class PartitionChanges {
     if (acks >= needed) return;
     throw new MendlogError(
       'WRITE_TIMEOUT',
-      `outcome unknown: ${acks} of ${needed} nodes answered for ${what}`,
+      `outcome unknown: ${acks} of ${needed} nodes responded for ${what}`,
       {
         details: { acks, needed },
       },

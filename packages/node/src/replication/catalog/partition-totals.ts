@@ -1,4 +1,4 @@
-/** A partition as this replica holds it, for lists and details; one that it does not hold is empty. */
+/** The local totals of a partition, for lists and details. They are zero if this node does not hold it. */
 import type { Store } from '@mendlog/core';
 import type { Placement } from '../membership/placement.js';
 import type { PartitionTotals } from '../protocol/partition-details.js';

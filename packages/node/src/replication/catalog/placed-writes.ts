@@ -1,4 +1,4 @@
-/** Stores what coordinators write, of the partitions that are placed here, and knows when all of it is flushed. */
+/** Stores coordinators' writes to the partitions placed here, and tracks when they are flushed. */
 import {
   type ApplyResult,
   type CatalogState,
@@ -8,7 +8,7 @@ import {
   type Store,
 } from '@mendlog/core';
 
-/** Writes that were begun between two looks at them. */
+/** The writes started between two calls of `settled`. */
 interface Turn {
   open: number;
   end: () => void;
@@ -25,7 +25,7 @@ export class PlacedWrites {
     this.#catalog = catalog;
   }
 
-  /** `replicas`: how many another node that coordinates them counts on. */
+  /** `replicas` is the replica count that a remote coordinator assumes for each group. */
   async apply(
     groups: readonly PackedGroup[],
     hints: readonly HintBatch[],
@@ -42,7 +42,7 @@ export class PlacedWrites {
     }
   }
 
-  /** Resolves when no write is under way any more that has begun by now. */
+  /** Resolves when all writes started so far have finished. */
   async settled(): Promise<void> {
     const turn = this.#turn;
     if (turn.open > 0) {

@@ -1,6 +1,6 @@
 /**
- * Keeps partitions within their retention: now and then core's state machine looks at the oldest records of each partition
- * that this node leads and that has limits, and has what is over them trimmed, page by page, on all replicas.
+ * Enforces retention. Periodically, core's state machine examines the oldest records of each partition that
+ * this node leads and that has limits, and the excess is trimmed page by page on all replicas.
  */
 
 import {
@@ -31,14 +31,14 @@ export interface RetentionWorkerOptions {
   readonly clocks: Pick<Clocks, 'sureMs'>;
   readonly placement: Placement;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;
-  /** Levels a partition with a peer; resolves with whether everything is here that the peer held when it began. */
+  /** Syncs a partition with a peer. Resolves to true if this node has all that the peer had at the start. */
   readonly compare: (partition: string, nodeId: string) => Promise<boolean>;
   readonly log: Log;
   readonly observer?: ReplicationObserver | undefined;
   readonly intervalMs: number;
 }
 
-/** What is left then goes on by itself, and is looked at in the next turn. */
+/** Any remaining cleanup continues in the background, and is checked in the next pass. */
 const TRIM_STEPS_MAX = 16;
 
 export class RetentionWorker {
@@ -111,7 +111,7 @@ export class RetentionWorker {
     }
   }
 
-  /** On a disk that is short it takes many small steps, of which a call waits for one. */
+  /** When disk space is low, a trim takes many small steps, and each call waits for only one. */
   async #clean(partition: string): Promise<void> {
     for (let step = 0; step < TRIM_STEPS_MAX; step++) {
       const { trimmedTo = 0, cleanedTo = 0 } = this.#options.store.summary(partition) ?? {};

@@ -1,9 +1,8 @@
-/** Who coordinates a partition: the first live primary, this node included. */
 import { MendlogError } from '@mendlog/core';
 import type { Peers } from '../membership/peer-liveness.js';
 import type { Placement } from '../membership/placement.js';
 
-/** Throws UNAVAILABLE. */
+/** Returns the first live replica, which may be this node. Throws UNAVAILABLE if there is none. */
 export function coordinatorOf(
   { peers, placement }: { readonly peers: Peers; readonly placement: Placement },
   partition: string,

@@ -1,4 +1,4 @@
-/** What became of the parts of a request, added up: it has many, and most of them alike. */
+/** Aggregates the outcomes of a request's parts for metrics. */
 
 import {
   type KeyOutcome,
@@ -36,7 +36,7 @@ export function countWrites(
   return counts.all();
 }
 
-/** Keys beyond the bytes that an answer may have are not counted: they are asked for again. */
+/** Keys that exceed the response size limit are not counted, because they are requested again. */
 export function countReads(
   questions: readonly KeyQuery[],
   outcomes: readonly KeyOutcome[],
@@ -51,7 +51,7 @@ export function countReads(
   return counts.all();
 }
 
-/** One count for each result and level: as a rule that of the part before, which no text is made for. */
+/** One count per result and level. Caches the last one, which usually matches, to avoid building a key. */
 class Counts<Count extends { readonly result: string }> {
   readonly #begin: (result: Count['result'], level: string) => Count;
   readonly #counts = new Map<string, Count>();

@@ -1,4 +1,4 @@
-/** How busy clients keep this node. Background work starts before the coordinator, and yields to it through this. */
+/** Client load on this node. Background work starts before the coordinator, and yields to it through this. */
 export class ForegroundLoad {
   #source = { isBusy: false, isIdle: true };
 

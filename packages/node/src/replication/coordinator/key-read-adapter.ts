@@ -1,4 +1,4 @@
-/** Performs what the coordination of reads of keys decides: asks replicas, repairs them, keeps time. */
+/** The I/O ports of core's key reads: requests to replicas, read repair and timers. */
 
 import {
   type Coordinator,
@@ -32,12 +32,12 @@ export interface KeyReadAdapterOptions {
   readonly traced: TracedWork;
 }
 
-/** What is late is looked at again after that. */
+/** The interval at which a slow read is checked again. */
 const AGAIN_MS = 50;
 
 type Reads = Coordinator['reads'];
 
-/** `reads` is what these ports are for; it is asked for when it is there. */
+/** `reads` is a getter, because the state machine is created after its ports. */
 export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads): KeyReadPorts {
   const { store, peers, runtime, placement, recovery, metrics, log, readTimeoutMs, traced } = options;
   const running = new Map<number, Timer>();
@@ -60,7 +60,7 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
     return unpackKeyResponses(questions, await keys.query(input, { timeoutMs, traceparent }));
   };
   const failed = (ask: number, node: string, error: unknown) => {
-    log.debug('a replica did not take part in a read of keys', { node, error });
+    log.debug('a replica failed during a key read', { node, error });
     reads().failed(ask);
   };
 

@@ -1,4 +1,4 @@
-/** Coordinates writes and reads of keys for this node: core decides, this measures and waits. */
+/** Coordinates writes and key reads. Core makes the decisions; this class adds promises and metrics. */
 
 import {
   Coordinator,
@@ -27,7 +27,7 @@ export interface NodeCoordinatorOptions
   readonly metrics: Pick<ReplicationMetrics, 'wrote' | 'read' | 'readRepair'>;
   readonly levelOf: <Asked extends WriteLevel>(partition: string, level: Asked | undefined) => Asked | Level;
   readonly readRepair: ReadRepairMode;
-  /** How likely a read also compares the live replicas beyond those its level asks, in the background. */
+  /** The probability that a read also compares all other live replicas in the background. */
   readonly readRepairChance: number;
 }
 
@@ -51,7 +51,7 @@ export class NodeCoordinator {
     });
   }
 
-  /** Who looks keys up: reads of ranges ask too. */
+  /** The key read coordinator, which range reads also use. */
   get keyReads(): Coordinator['reads'] {
     return this.#core.reads;
   }
@@ -73,40 +73,40 @@ export class NodeCoordinator {
     return this.#core.writes.isIdle;
   }
 
-  /** More comes than goes: what can wait is to wait. */
+  /** Requests arrive faster than they complete, so background work should wait. */
   get isBusy(): boolean {
     return this.#core.writes.isOverloaded || this.#core.reads.isOverloaded;
   }
 
-  /** The highest counter this node knows of: stored, or given to a write that is under way. */
+  /** The highest counter this node knows of: stored, or assigned to a write in flight. */
   head(partition: string): number {
     return this.#core.writes.head(partition);
   }
 
-  /** What this node tells counter rounds: its highest counters, or NO_VOTE. */
+  /** This node's response in a counter round: its highest counter for each partition, or NO_VOTE. */
   reportHeads(partitions: readonly string[]): number[] {
     return this.#core.writes.reportHeads(partitions);
   }
 
-  /** Whether this node has a vote on all these partitions, and knows no counter as high: then a proposal is stored. */
+  /** Whether a fast-path write may be stored: this node is in sync, and knows only lower counters. */
   accepts(groups: readonly PackedGroup[]): boolean {
     return this.#core.writes.accepts(groups);
   }
 
-  /** A peer has another store than before: what the one before has told counts no more. */
+  /** A peer's store was replaced, so responses from the old store no longer count. */
   storeReplaced(nodeId: string): void {
     this.#core.writes.storeReplaced(nodeId);
     this.#core.reads.storeReplaced(nodeId);
     this.#checkIdle();
   }
 
-  /** The partition has other primaries now: writes that are under way to those before are ended. */
+  /** The partition's replica set has changed: ends the writes in flight to the old replicas. */
   moved(partition: string): void {
     this.#core.writes.moved(partition);
     this.#checkIdle();
   }
 
-  /** Drafts; one outcome for each group, in order. Never rejects: what goes wrong is the group's outcome. */
+  /** Writes groups of drafts. Returns one outcome per group, in order. Never rejects: errors are outcomes. */
   write(
     groups: readonly PackedGroup[],
     { level, order }: WriteOptions,
@@ -130,7 +130,7 @@ export class NodeCoordinator {
     });
   }
 
-  /** One outcome for each key, in order; TOO_LARGE for those behind so many bytes of records. Never rejects. */
+  /** Returns one outcome per key, in order; TOO_LARGE for keys beyond `bytesMax`. Never rejects. */
   readKeys(
     questions: readonly KeyQuery[],
     level: Level | undefined,
@@ -155,7 +155,7 @@ export class NodeCoordinator {
     });
   }
 
-  /** Refuses what waits and what comes; resolves when what is under way has ended and its hints are kept. */
+  /** Rejects queued and new writes. Resolves when writes in flight have ended and their hints are stored. */
   async close(): Promise<void> {
     this.#core.writes.close();
     await new Promise<void>((resolve) => {
@@ -168,14 +168,14 @@ export class NodeCoordinator {
     if (this.#core.writes.isIdle) this.#idle?.();
   }
 
-  /** Compares all live replicas behind the answer, and repairs what differs. */
+  /** Compares all live replicas in the background, and repairs any differences. */
   #repairAll(questions: readonly KeyQuery[]): void {
     const { placement, peers } = this.#options;
     const levelOf = (partition: string): Level => {
       const alive = placement.replicaSet(partition).filter((node) => peers.isAlive(node)).length;
       return { r: Math.max(1, alive), w: 1 };
     };
-    // What goes wrong behind an answer is anti-entropy's to mend.
+    // Failures here are left to anti-entropy.
     this.#core.readKeys({ questions, levelOf, repair: 'blocking' }, () => {});
   }
 }

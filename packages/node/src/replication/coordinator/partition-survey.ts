@@ -1,4 +1,4 @@
-/** What replicas together know of a partition without reading its records. Repairs nothing. */
+/** Queries a partition's replicas for metadata, without reading or repairing records. */
 
 import {
   callerGone,
@@ -40,7 +40,7 @@ interface CallOptions {
 interface Question<Answer> {
   readonly here: () => Answer;
   readonly there: (call: PeerConnection['call'], how: CallOptions) => Promise<Answer>;
-  /** How many answers, where so many replicas can be asked. */
+  /** The number of responses needed, given the number of usable replicas. */
   readonly needed: (usable: number) => number;
   readonly caller?: RequestCaller;
 }
@@ -55,8 +55,8 @@ export class PartitionSurvey {
   }
 
   /**
-   * Ranges of counters in which all records of a time lie that as many replicas as the level asks for hold.
-   * Rejects with UNAVAILABLE or READ_TIMEOUT.
+   * Returns counter ranges that cover all records in a time window, on as many replicas as the level
+   * requires. Rejects with UNAVAILABLE or READ_TIMEOUT.
    */
   async timeRanges(
     partition: string,
@@ -77,10 +77,7 @@ export class PartitionSurvey {
     return mergeTimeRanges(answers);
   }
 
-  /**
-   * Whether any live replica, of a quorum at least, knows of records of the partition. Rejects with UNAVAILABLE or
-   * READ_TIMEOUT.
-   */
+  /** Whether any live replica has records (needs a quorum). Rejects with UNAVAILABLE or READ_TIMEOUT. */
   async isKnown(partition: string): Promise<boolean> {
     const { store, placement } = this.#options;
     const replicas = placement.replicasCounted(partition);
@@ -96,7 +93,7 @@ export class PartitionSurvey {
     return Math.max(...heads) > Math.max(...answers.map((listing) => listing?.trimmedTo ?? 0));
   }
 
-  /** Asks anew without those that failed. Each turn excludes one more at least, so it ends. */
+  /** Retries without the replicas that failed. Each round excludes at least one more, so it terminates. */
   async #ask<Answer>(
     partition: string,
     { here, there, needed, caller = LOCAL_CALLER }: Question<Answer>,
@@ -110,7 +107,7 @@ export class PartitionSurvey {
       const how = { timeoutMs: timeLeftMs(this.#options.runtime, caller.deadlineMs, readTimeoutMs) };
       answers.set(nodeId, nodeId === peers.self ? here() : await there(peers.connectionTo(nodeId).call, how));
     };
-    // Those that may have no vote last; they say so themselves.
+    // Replicas that may be recovering come last; they reject with NO_VOTE if they are.
     const rank = (nodeId: string) =>
       answers.has(nodeId) ? 0 : nodeId === peers.self ? 1 : recovery.isInSyncOn(partition, nodeId) ? 2 : 3;
     for (;;) {
@@ -142,7 +139,7 @@ function tooFew(
   const withoutVote = missing.filter((nodeId) => failed.get(nodeId) === 'NO_VOTE');
   const details = { needed, missing, withoutVote };
   if ([...failed.values()].some((code) => code !== 'NO_VOTE'))
-    return new MendlogError('READ_TIMEOUT', `${missing.join(', ')} did not answer in time`, { details });
-  const message = `${needed} replicas are needed and ${missing.join(', ')} cannot be reached, or have no vote`;
+    return new MendlogError('READ_TIMEOUT', `${missing.join(', ')} did not respond in time`, { details });
+  const message = `${needed} replicas are needed and ${missing.join(', ')} cannot be reached or are still recovering`;
   return new MendlogError('UNAVAILABLE', message, { details });
 }

@@ -1,4 +1,4 @@
-/** Coordinates reads of ranges for this node: core decides, this measures and waits. */
+/** Coordinates range reads. Core makes the decisions; this class adds promises and metrics. */
 
 import {
   type Level,
@@ -15,7 +15,7 @@ import { LOCAL_CALLER, type RequestCaller } from '../protocol/request-caller.js'
 import { type RangeReadAdapterOptions, rangeReadPorts } from './range-read-adapter.js';
 
 export interface RangeCoordinatorOptions extends RangeReadAdapterOptions {
-  /** Who looks keys up. */
+  /** The key read coordinator. */
   readonly keys: ConstructorParameters<typeof RangeReads>[1];
   readonly metrics: Pick<ReplicationMetrics, 'read' | 'readRepair'>;
   readonly levelOf: (partition: string, level: RequestedLevel) => Level;
@@ -34,14 +34,14 @@ export class RangeCoordinator {
     );
   }
 
-  /** A peer has another store than before: what the one before has told counts no more. */
+  /** A peer's store was replaced, so responses from the old store no longer count. */
   storeReplaced(nodeId: string): void {
     this.#core.storeReplaced(nodeId);
   }
 
   /**
-   * One outcome for each range, in order. All ranges are of one partition. Rejects with UNAVAILABLE, READ_TIMEOUT,
-   * OVERLOADED or TOO_LARGE, and with REQUEST_TIMEOUT where the caller has gone.
+   * Returns one outcome per range, in order. Rejects with UNAVAILABLE, READ_TIMEOUT, OVERLOADED or TOO_LARGE,
+   * and with REQUEST_TIMEOUT if the caller has cancelled.
    */
   async read(
     partition: string,
@@ -55,7 +55,7 @@ export class RangeCoordinator {
     const counted = { level: levelText(consistency), reads: ranges.length };
     const result = await this.#result({ partition, ranges, level: consistency, repair }, caller);
     if (!result.ok) {
-      // Those that were too much for one answer are asked for again, and counted then.
+      // Ranges that were too large for one response are requested again, and counted then.
       if (result.error.code !== 'TOO_LARGE') metrics.read([{ result: 'failed', ...counted }], 0);
       throw MendlogError.fromShape(result.error);
     }
@@ -71,7 +71,7 @@ export class RangeCoordinator {
         signal?.removeEventListener('abort', cancel);
         resolve(result);
       });
-      // One that is over by now has no need of it.
+      // A read that has already finished needs no abort listener.
       if (!this.#core.isInFlight(read)) return;
       signal = caller.signal;
       signal?.addEventListener('abort', cancel);

@@ -1,4 +1,4 @@
-/** Performs what the coordination of reads of ranges decides: asks replicas, repairs them, keeps time. */
+/** The I/O ports of core's range reads: requests to replicas, read repair and timers. */
 
 import {
   type DigestKernel,
@@ -31,16 +31,16 @@ export interface RangeReadAdapterOptions {
   readonly metrics: Pick<ReplicationMetrics, 'readRepair'>;
   readonly log: Log;
   readonly readTimeoutMs: number;
-  /** How likely a read also compares the live replicas beyond those its level asks, in the background. */
+  /** The probability that a read also compares all other live replicas in the background. */
   readonly readRepairChance: number;
-  /** This node has more to do than it can: it compares no more than it has to. */
+  /** Optional comparisons are skipped while this node is overloaded. */
   readonly isBusy: () => boolean;
 }
 
-/** One more replica is asked whenever those asked have not answered for so long. */
+/** Each time this passes without enough responses, the read is also sent to one more replica. */
 const SLOW_MS = 50;
 
-/** `reads` is what these ports are for; it is asked for when it is there. */
+/** `reads` is a getter, because the state machine is created after its ports. */
 export function rangeReadPorts(options: RangeReadAdapterOptions, reads: () => RangeReads): RangeReadPorts {
   const {
     store,
@@ -89,7 +89,7 @@ export function rangeReadPorts(options: RangeReadAdapterOptions, reads: () => Ra
       }
     }
   };
-  /** Until it has ended, the call can be dropped. */
+  /** Starts a call that `drop` can abort until it ends. */
   const call = <Value>(
     ask: number,
     node: string,
@@ -100,7 +100,7 @@ export function rangeReadPorts(options: RangeReadAdapterOptions, reads: () => Ra
     start(controller.signal)
       .finally(() => calls.delete(ask))
       .then(done, (error: unknown) => {
-        log.debug('a replica did not take part in a read of ranges', { node, error });
+        log.debug('a replica failed during a range read', { node, error });
         reads().failed(ask, toMendlogError(error).code === 'NO_VOTE' ? 'no vote' : 'failed');
       });
   };

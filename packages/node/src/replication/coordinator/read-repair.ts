@@ -1,4 +1,4 @@
-/** Has a replica, perhaps this node, store records that it was found to lack: the read repair of keys and of ranges. */
+/** Read repair for keys and ranges: stores missing records on a replica, which may be this node. */
 import { encodePacked, type PackedGroup, type Store } from '@mendlog/core';
 import type { Peers } from '../membership/peer-liveness.js';
 
@@ -7,7 +7,7 @@ interface Givers {
   readonly peers: Pick<Peers, 'self' | 'connectionTo'>;
 }
 
-/** Rejects with what the replica says, or with CONNECTION_LOST. */
+/** Rejects with the replica's error, or with CONNECTION_LOST. */
 export async function sendReadRepair(
   { store, peers }: Givers,
   { node, groups }: { readonly node: string; readonly groups: readonly PackedGroup[] },

@@ -1,4 +1,4 @@
-/** Splits a read of keys by the node to ask. */
+/** Splits a key read by target node. */
 import {
   type KeyOutcome,
   type KeyQuery,
@@ -10,7 +10,7 @@ import {
 import { splitByNode } from './split-by-node.js';
 
 export interface KeyReadRoutes {
-  /** Throws where no node can be asked. */
+  /** Throws if no node is available. */
   nodeOf(partition: string): string;
   /** One outcome for each key of the groups, in order. */
   ask(nodeId: string, groups: PackedGroup[]): Promise<KeyOutcome[]>;
@@ -28,7 +28,7 @@ export function readKeysByNode(questions: readonly KeyQuery[], routes: KeyReadRo
 
 const NO_OUTCOME: KeyOutcome = {
   ok: false,
-  error: new MendlogError('INTERNAL', 'the node answered without an outcome for this key').toShape(),
+  error: new MendlogError('INTERNAL', 'the response has no outcome for this key').toShape(),
 };
 
 function failureOf(thrown: unknown): KeyOutcome {

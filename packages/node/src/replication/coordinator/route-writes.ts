@@ -9,7 +9,7 @@ import {
 import { splitByNode } from './split-by-node.js';
 
 export interface WriteRoutes {
-  /** Throws where no replica can coordinate. */
+  /** Throws if no replica can coordinate. */
   coordinatorOf(partition: string): string;
   /** One outcome for each group, in order. */
   send(nodeId: string, groups: PackedGroup[]): Promise<WriteOutcome[]>;
@@ -27,10 +27,10 @@ export function routeWrites(groups: readonly PackedGroup[], routes: WriteRoutes)
 
 const NO_OUTCOME: WriteOutcome = {
   ok: false,
-  error: { code: 'INTERNAL', message: 'the coordinator answered without an outcome for this group' },
+  error: { code: 'INTERNAL', message: 'the response of the coordinator has no outcome for this group' },
 };
 
-/** CLOSED: the connection was closed here, perhaps while the coordinator wrote. */
+/** CLOSED means that the connection was closed locally, possibly while the coordinator was writing. */
 function unansweredOf(thrown: unknown): WriteOutcome {
   const { code, message } = toMendlogError(thrown);
   if (code !== 'CLOSED') return refusalOf(thrown);

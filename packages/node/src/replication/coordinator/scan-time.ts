@@ -1,7 +1,6 @@
 /**
- * A scan of what was written at a time: replicas say where such records lie, and only that is read.
- *
- * A page may end early, even without a record: then `next` says where to go on.
+ * Scans by time window: the replicas report which counter ranges hold such records, and only those are read.
+ * A page may end early, even with no records; `next` then gives the position to resume from.
  */
 import {
   decodeFrame,
@@ -23,9 +22,9 @@ import type { RangeCoordinator } from './range-coordinator.js';
 import { clipped } from './time-ranges.js';
 
 const READ_RECORDS = 1000;
-/** Reads that one page makes, however few of their records are of the time. */
+/** The maximum number of reads per page, however few of their records match. */
 const READS_MAX = 16;
-/** How often replicas are asked where records of a time lie, before a scan begins at the end of its range. */
+/** The maximum number of requests for time ranges before a reverse scan can start. */
 const ASKS_MAX = 16;
 
 interface TimedScan {
@@ -40,7 +39,7 @@ interface ScanTimeParts {
   readonly survey: Pick<PartitionSurvey, 'timeRanges'>;
 }
 
-/** Rejects as a read of a range does, and with TOO_LARGE in reverse, where what is to be read has too many parts. */
+/** Rejects like a range read, and with TOO_LARGE if a reverse scan covers too many separate ranges. */
 export async function scanTime(
   { ranges: reads, survey }: ScanTimeParts,
   partition: string,
@@ -81,7 +80,7 @@ export async function scanTime(
   return page(isBeyond ? undefined : { counter: later, origin: ORIGIN_LOWEST });
 }
 
-/** Whoever begins at the end has to know where it is. */
+/** A reverse scan starts at the last range, so it needs all ranges up front. */
 async function allRanges(
   first: TimeRanges,
   end: number,
@@ -91,7 +90,10 @@ async function allRanges(
   let { next } = first;
   for (let asks = 1; next !== undefined && next <= end; asks++) {
     if (asks >= ASKS_MAX)
-      throw new MendlogError('TOO_LARGE', 'the records of this time are too scattered: name a shorter range');
+      throw new MendlogError(
+        'TOO_LARGE',
+        'the records in this time window are too scattered for a reverse scan; use a shorter range',
+      );
     const told = await ask(next);
     ranges.push(...told.ranges);
     next = told.next;
@@ -99,7 +101,7 @@ async function allRanges(
   return { ranges, next: undefined };
 }
 
-/** What of a range lies in these counters, to be read in its order. */
+/** The part of `range` within the given counters, in the same direction. */
 function partOf(range: VersionRange, given: IndexRange): VersionRange | undefined {
   const counters = clipped(given, { from: range.from.counter, to: range.to.counter });
   if (counters === undefined) return undefined;
@@ -111,7 +113,7 @@ function partOf(range: VersionRange, given: IndexRange): VersionRange | undefine
   };
 }
 
-/** By the clock of the coordinator that wrote the record. */
+/** Uses the timestamp from the coordinator that wrote the record. */
 function isWithin(frame: Uint8Array, { fromMs, toMs }: TimeWindow): boolean {
   const { timeMs } = decodeFrame(frame);
   return timeMs >= fromMs && timeMs <= toMs;

@@ -1,15 +1,15 @@
-/** Splits what a call asks for by the node to ask, asks all of them at once, and puts the answers back in order. */
+/** Splits a request's items by node, calls the nodes in parallel, and returns the results in order. */
 
 export interface NodeRoutes<Item, Answer> {
-  /** Throws where no node can be asked. */
+  /** Throws if no node is available. */
   nodeOf(item: Item): string;
-  /** One answer for each item, in order. */
+  /** Returns one result per item, in order. */
   ask(nodeId: string, items: Item[]): Promise<Answer[]>;
-  /** What becomes of an item for which no node was asked. */
+  /** The result for an item that could not be routed. */
   notAsked(thrown: unknown): Answer;
-  /** What becomes of the items of a node that did not answer. */
+  /** The result for the items of a node whose call failed. */
   unanswered(thrown: unknown): Answer;
-  /** What becomes of an item that a node left out of its answer. */
+  /** The result for an item that is missing from a node's response. */
   readonly leftOut: Answer;
 }
 

@@ -1,11 +1,9 @@
-/**
- * Where records of a time lie, as several replicas say: each may lack some, so all that any of them names is read.
- */
+/** Locates the records of a time window. Any replica may lack some, so the union of their ranges is read. */
 import { type IndexRange, joinedRanges, type Store, type TimeRanges, type TimeWindow } from '@mendlog/core';
 
-/** What one replica answers. */
+/** One replica's response. */
 export interface ReplicaTimeRanges extends TimeRanges {
-  /** It holds records of the partition, whatever their time. */
+  /** The replica holds records of the partition, in any time window. */
   readonly isKnown: boolean;
 }
 
@@ -18,7 +16,7 @@ export function timeRangesOf(
   return { ...store.timeRanges(partition, time, { from, limit }), isKnown: head > trimmedTo };
 }
 
-/** All answers together: up to where the first of them left something out. */
+/** Returns the union of the responses, up to the first point at which one of them was truncated. */
 export function mergeTimeRanges(answers: readonly ReplicaTimeRanges[]): ReplicaTimeRanges {
   const nexts = answers.flatMap(({ next }) => next ?? []);
   const next = nexts.length === 0 ? undefined : Math.min(...nexts);
@@ -29,7 +27,7 @@ export function mergeTimeRanges(answers: readonly ReplicaTimeRanges[]): ReplicaT
   return { ranges, next, isKnown: answers.some(({ isKnown }) => isKnown) };
 }
 
-/** What of a range of counters lies in another one; undefined where nothing does. */
+/** The intersection of two counter ranges; undefined if it is empty. */
 export function clipped(range: IndexRange, { from, to }: IndexRange): IndexRange | undefined {
   const [start, end] = [Math.max(range.from, from), Math.min(range.to, to)];
   return start <= end ? { from: start, to: end } : undefined;

@@ -1,13 +1,13 @@
 /**
- * Which trace a write or a read belongs to, while core has it: core gives back the same bytes and questions, and knows nothing
- * of traces. Of those that go together the first one's trace has the spans of all.
+ * Maps writes and reads to their traces while they pass through core, which knows nothing of tracing but
+ * returns the same buffers and query objects. The spans of a batch go to the trace of its first traced part.
  */
 
 import { toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { startSpan } from '@mendlog/transport/tracing';
 
-/** What was noted longer ago is done, or given up. */
+/** Work that was registered longer ago has finished or been abandoned. */
 const TRACED_MS = 60_000;
 
 export class TracedWork {
@@ -19,14 +19,14 @@ export class TracedWork {
     this.#runtime = runtime;
   }
 
-  /** Costs nothing where nobody traces. */
+  /** Costs nothing when tracing is off. */
   note(parts: Iterable<object>, traceparent: string | undefined): void {
     if (traceparent === undefined) return;
     this.#notedMs = this.#runtime.now();
     for (const part of parts) this.#traces.set(part, traceparent);
   }
 
-  /** Does the work in a span of the trace that one of its parts belongs to; `traceparent` is for whoever does it elsewhere. */
+  /** Runs the work in a span of its parts' trace. `work` receives the `traceparent` for remote calls. */
   async run<Result>(
     name: string,
     { node, parts }: { readonly node: string; readonly parts: () => Iterable<object> },

@@ -1,4 +1,4 @@
-/** Performs what the coordination of writes decides: asks peers, stores, keeps time. */
+/** The I/O ports of core's write coordination: requests to peers, the local store and timers. */
 
 import {
   type ApplyResult,
@@ -24,7 +24,7 @@ import type { TracedWork } from './traced-work.js';
 export interface WriteAdapterOptions {
   readonly runtime: Runtime;
   readonly store: Store;
-  /** Stores what is coordinated here. */
+  /** Stores the writes coordinated by this node. */
   readonly placedWrites: {
     apply(groups: readonly PackedGroup[], hints: readonly HintBatch[]): Promise<ApplyResult>;
   };
@@ -34,23 +34,23 @@ export interface WriteAdapterOptions {
   readonly hints: Pick<HintedHandoff, 'keep' | 'noteStored' | 'reserve' | 'release'>;
   readonly log: Log;
   readonly incarnation: string;
-  /** What records are stamped with. */
+  /** The clock for record timestamps. */
   readonly nowMs: () => number;
   readonly writeTimeoutMs: number;
-  /** Has the replicas of these partitions compared. */
+  /** Schedules a comparison of these partitions' replicas. */
   readonly mayDiffer: (partitions: readonly string[]) => void;
   readonly traced: TracedWork;
   /** Receives the position that a peer reports with an acknowledgement. */
   readonly onAcknowledged?: (nodeId: string, position: RunPosition | undefined) => void;
 }
 
-/** After this long everybody is asked for their counters, and the next group commit may begin. */
+/** After this long, counters are requested from all replicas, and the next group commit may begin. */
 const SLOW_MS = 100;
 
 type Writes = Coordinator['writes'];
 type PeerCalls = ReturnType<WriteAdapterOptions['peers']['connectionTo']>['call']['peer'];
 
-/** `writes` is what these ports are for; it is asked for when it is there. After each event `answered` is called. */
+/** `writes` is a getter, because the state machine is created after its ports. */
 export function writePorts(
   options: WriteAdapterOptions,
   writes: () => Writes,
@@ -74,8 +74,8 @@ export function writePorts(
   const running = new Map<number, Timer[]>();
 
   /**
-   * As a rule all peers are sent the same groups, one after another: they are encoded once. Not in a WeakMap, whose values
-   * outlive a collection of what is young, and would be old garbage.
+   * All peers usually get the same groups in a row, so they are encoded once. Not a WeakMap, whose values
+   * would survive minor collections and become old-generation garbage.
    */
   let last:
     | { readonly groups: readonly PackedGroup[]; readonly input: { packed: Uint8Array; replicas: number[] } }
@@ -91,7 +91,7 @@ export function writePorts(
     return input;
   };
   const buffersOf = (groups: readonly PackedGroup[]) => groups.map(({ bytes }) => bytes.buffer);
-  /** Has a peer store, by the procedure that `send` calls; undefined is its refusal of a proposal. */
+  /** Stores groups on a peer. `send` resolves to undefined if the peer refuses a fast-path write. */
   const sendTo = async (
     node: string,
     commit: number,
@@ -113,7 +113,7 @@ export function writePorts(
     }
     answered();
   };
-  /** Refuses no earlier than in the next turn: an answer never comes before the question has been asked to its end. */
+  /** Always rejects asynchronously, so core never gets a response while it is still making the request. */
   const applyWith = async (groups: readonly PackedGroup[], kept: readonly HintBatch[]) => {
     hints.reserve(kept);
     try {
@@ -125,7 +125,7 @@ export function writePorts(
   };
   const storeHere = async (commit: number, groups: readonly PackedGroup[], kept: readonly HintBatch[]) => {
     try {
-      // What peers are sent goes out at the end of this turn: they begin while this node works.
+      // Requests to peers are sent at the end of this iteration. Yield first, so they work in parallel.
       await runtime.nextIteration();
       const work = { node: peers.self, parts: () => buffersOf(groups) };
       const refused = await traced.run('store', work, () => applyWith(groups, kept));
@@ -169,7 +169,7 @@ export function writePorts(
         const input = { partitions: [...question.partitions] };
         return (await heads.query(input, { timeoutMs })).heads;
       };
-      // A round without a majority ends its commit: then nothing is under way any more.
+      // A round without a majority ends its commit, which may leave the coordinator idle.
       ask()
         .then(
           (heads) => writes().headsReceived(commit, question, heads),
@@ -189,7 +189,7 @@ export function writePorts(
     keepHint: (hint) => void hints.keep(hint),
     takeOverTrim({ partition, trimmedTo }) {
       adoptTrim(store, { partition, counter: trimmedTo }).catch((error: unknown) => {
-        log.warn('a trim watermark could not be taken over', { partition, error });
+        log.warn('could not adopt a trim watermark', { partition, error });
       });
     },
   };

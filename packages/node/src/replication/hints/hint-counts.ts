@@ -1,9 +1,9 @@
-/** How many records wait in hints and for whom, what became of the others, and how much room those take that hints carry. */
+/** Hint accounting: pending records per target, outcome totals, and the bytes of payloads held in hints. */
 import { carriedBytes, type HintBatch, hintedRecords, LIMITS, MendlogError } from '@mendlog/core';
 
 export type HintEnding = 'replayed' | 'expired' | 'dropped' | 'failed';
 
-/** The hints of a node: those that wait, and since its start what became of the others. */
+/** A node's pending hints, and the outcomes of its other hints since it started. */
 export interface HintSummary extends Readonly<Record<HintEnding | 'stored', number>> {
   readonly pending: number;
   readonly byTarget: Record<string, number>;
@@ -13,15 +13,15 @@ export interface HintSummary extends Readonly<Record<HintEnding | 'stored', numb
 export class HintCounts {
   readonly #pending = new Map<string, number>();
   readonly #totals = { stored: 0, replayed: 0, expired: 0, dropped: 0, failed: 0 };
-  /** Bytes of records that lie in hints, those on their way to the disk included. */
+  /** Payload bytes in hints, including hints that are not flushed yet. */
   #carriedBytes = 0;
 
-  /** Since the start of this process. */
+  /** Totals since this process started. */
   get totals(): Readonly<Record<HintEnding | 'stored', number>> {
     return this.#totals;
   }
 
-  /** Those for which records wait. */
+  /** The nodes that have pending hints. */
   get targets(): string[] {
     return [...this.#pending.keys()].filter((target) => this.pendingFor(target) > 0);
   }
@@ -30,23 +30,23 @@ export class HintCounts {
     return this.#pending.get(target) ?? 0;
   }
 
-  /** Takes the room that these need, before they are stored. Throws OVERLOADED where there is none. */
+  /** Reserves capacity for hints before they are stored. Throws OVERLOADED if there is not enough. */
   reserve(hints: readonly HintBatch[]): void {
     const bytes = carriedBytes(hints);
     if (bytes > 0 && this.#carriedBytes + bytes > LIMITS.carriedBytesMax)
       throw new MendlogError(
         'OVERLOADED',
-        'this node carries as much for others as it may: nothing was written',
+        'hint storage for writes at consistency ANY is full on this node: nothing was written',
       );
     this.#carriedBytes += bytes;
   }
 
-  /** They were not stored. */
+  /** Releases the capacity reserved for these hints. */
   release(hints: readonly HintBatch[]): void {
     this.#carriedBytes -= carriedBytes(hints);
   }
 
-  /** They have room, and are flushed. */
+  /** Counts reserved hints once they are flushed. */
   stored(hints: readonly HintBatch[]): void {
     for (const hint of hints) {
       this.#totals.stored += hintedRecords(hint);
@@ -54,7 +54,7 @@ export class HintCounts {
     }
   }
 
-  /** One that an earlier process has left. */
+  /** Counts a hint left by an earlier process. */
   found(hint: HintBatch): void {
     this.#carriedBytes += carriedBytes([hint]);
     this.#count(hint, 1);
@@ -66,7 +66,7 @@ export class HintCounts {
     this.#count(hint, -1);
   }
 
-  /** Some of its records were dropped: `rest` are the others. */
+  /** Some of the hint's records were dropped, and `rest` holds the others. */
   shrunk(hint: HintBatch, rest: HintBatch): void {
     this.ended(hint, 'dropped');
     this.found(rest);

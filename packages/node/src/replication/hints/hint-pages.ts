@@ -1,4 +1,4 @@
-/** Pending hints as the store has them, some at a time. */
+/** Reads pending hints from the store in pages. */
 import type { Store, StoredHintBatch } from '@mendlog/core';
 
 const BATCHES_PER_READ = 16;
@@ -8,7 +8,7 @@ export interface HintPlace {
   readonly sequence: number;
 }
 
-/** The hints of a target behind a sequence number, some at a time, as they are when each page is read. */
+/** Yields pages of a target's hints after a sequence number. Each page is read when it is requested. */
 export function* hintPages(
   store: Pick<Store, 'hints'>,
   target: string,
@@ -23,12 +23,11 @@ export function* hintPages(
   }
 }
 
-/** The same, one by one. */
 export function* hintsOf(store: Pick<Store, 'hints'>, target: string, after = 0): Generator<StoredHintBatch> {
   for (const page of hintPages(store, target, after)) yield* page;
 }
 
-/** Those of all targets, in order of target and writing, from a place on. */
+/** Yields the hints of all targets from a position, ordered by target and sequence number. */
 export function* pendingHints(
   store: Pick<Store, 'hintTargets' | 'hints'>,
   from: HintPlace | undefined,

@@ -1,6 +1,6 @@
 /**
- * Replays the hints of one target, as core plans it. What becomes of each is decided there; hints that end without their
- * record at the target are reported, so that anti-entropy brings it. A replay never makes hints itself.
+ * Replays one target's hints according to core's plan. Hints that end without being delivered are reported,
+ * so that anti-entropy repairs the target. A replay never creates hints.
  */
 
 import {
@@ -31,21 +31,21 @@ export interface HintReplayOptions {
   readonly runtime: Runtime;
   readonly store: Store;
   readonly peers: Pick<Peers, 'isAlive'>;
-  /** Has a live target store packed records. */
+  /** Stores packed records on a live target. */
   readonly give: (target: string, packed: Uint8Array) => Promise<Pick<ApplyResult, 'fenced'>>;
   readonly policy: HintPolicy;
   readonly log: Log;
-  /** By which hints grow old: a clock that jumps ahead is not to end them. */
+  /** The clock for hint expiry. It must not jump ahead with the wall clock. */
   readonly nowMs: () => number;
-  /** This node has more to do than it can: hints wait. */
+  /** Replay waits while this node is overloaded. */
   readonly isBusy: () => boolean;
-  /** Partitions whose hints ended without replay, with the target that lacks records. */
+  /** Called with the target and partitions of hints that ended without being delivered. */
   readonly onLost: (target: string, partitions: readonly string[]) => void;
-  /** The same of a hint that cannot be read: nobody knows of which partitions it was. */
+  /** Like `onLost`, for a hint so corrupt that its partitions are unknown. */
   readonly onUnreadable: (target: string) => void;
 }
 
-/** A hint with the records that it brings, as far as this node still holds them. */
+/** A hint, and those of its records that this node still holds. */
 interface DueHint {
   readonly hint: StoredHintBatch;
   readonly groups: readonly PackedGroup[];
@@ -63,7 +63,7 @@ export class HintReplay {
     this.#counts = counts;
   }
 
-  /** Goes on until nothing is due, the target takes no more, or others wait for their turn. */
+  /** Runs until no hint is due, the target accepts no more, this node is busy, or `isOver` is true. */
   async run(target: string, isOver: () => boolean): Promise<void> {
     const { store, peers, policy, nowMs, isBusy, onLost } = this.#options;
     while (!isOver() && !isBusy()) {
@@ -99,19 +99,19 @@ export class HintReplay {
       const { fenced } = await give(target, encodePacked(due.flatMap(({ groups }) => groups)));
       await this.#end(hints, 'replayed');
       if (fenced.length > 0) {
-        // What other replicas have of them sessions bring; what was kept at ANY nobody else has.
+        // Sessions restore records that other replicas have, but a write at ANY may exist only here.
         const partitions = fenced.map(({ partition }) => partition);
         const keptAtAny = hints.some(({ payload }) => payload !== undefined);
-        log.warn('hints came too late for a fence', { target, partitions, keptAtAny });
+        log.warn('hinted records were rejected by a fence on the target', { target, partitions, keptAtAny });
         onLost(target, partitions);
       }
-      // What was trimmed is not missed. What could not be read here is for anti-entropy to find elsewhere.
+      // Trimmed records are not missed. Anti-entropy must find unreadable ones on another replica.
       const unread = due.flatMap((one) => this.#unreadOf(one));
       if (unread.length > 0) onLost(target, unread);
       return true;
     } catch (thrown) {
       const { code, message } = toMendlogError(thrown);
-      // A target that is down, or busy, costs no attempt: its hints wait as they are.
+      // A target that is down or overloaded does not use up an attempt: its hints stay unchanged.
       if (!peers.isAlive(target) || code === 'OVERLOADED') return false;
       log.warn('a hint batch failed', { target, error: message });
       for (const hint of hints)
@@ -123,7 +123,7 @@ export class HintReplay {
     }
   }
 
-  /** The frames of the hint's records, as far as this node still holds them. */
+  /** The frames of the hint's records that this node still holds. */
   #recordsOf({ groups, payload }: HintBatch): PackedGroup[] {
     if (payload !== undefined) return decodePacked(payload);
     const { store } = this.#options;
@@ -132,7 +132,7 @@ export class HintReplay {
     );
   }
 
-  /** Partitions of which this node holds records of the hint that it could not read. */
+  /** The partitions in which this node could not read some of the hint's records. */
   #unreadOf({ hint, groups }: DueHint): string[] {
     const { store } = this.#options;
     const sent = groups.reduce((sum, { ends }) => sum + ends.length, 0);
@@ -150,15 +150,18 @@ export class HintReplay {
     for (const hint of hints) this.#counts.ended(hint, as);
   }
 
-  /** Told once: it is gone then. */
+  /** Deletes a corrupt hint, so it is logged only once. */
   async #endDamaged(hint: StoredHintBatch): Promise<void> {
     const { log, onLost, onUnreadable } = this.#options;
     const { target, groups } = hint;
     await this.#end([hint], 'failed');
     if (groups.length === 0) {
-      log.warn('the disk has changed a hint beyond reading: what it alone carried, written at ANY, is lost', {
-        target,
-      });
+      log.warn(
+        'discarded a corrupt hint; writes at consistency ANY that were stored only in this hint are lost',
+        {
+          target,
+        },
+      );
       onUnreadable(target);
       return;
     }
@@ -166,7 +169,7 @@ export class HintReplay {
       hintedVersions(group.versions).map((version) => `${group.partition} ${formatVersion(version)}`),
     );
     log.warn(
-      'the disk has changed records in a hint: written at ANY, they are lost unless another hint has them',
+      'discarded corrupt records in a hint; they were written at consistency ANY and are lost unless another hint has them',
       {
         target,
         records: versions.length,

@@ -1,9 +1,8 @@
 /**
- * Keeps the hints of this coordinator, and has them replayed when their target is alive.
+ * Stores this coordinator's hints, and replays them when their target is up.
  *
- * A hint is a target and versions; the payload is in this node's own log, or in the hint where this node is no
- * replica and carries the records for those that are. What is done with the hints of one target, replaying and dropping
- * alike, is done one after another.
+ * A hint is a target and a list of versions. The payload is in this node's log or, if this node is not a
+ * replica, in the hint itself. Replays and drops are serialized per target.
  */
 
 import {
@@ -30,7 +29,7 @@ export class HintedHandoff {
   readonly #options: HintedHandoffOptions;
   readonly #counts = new HintCounts();
   readonly #replay: HintReplay;
-  /** By target. */
+  /** Keyed by target. */
   readonly #work = new KeyedMutex();
   readonly #keeping = new Set<Promise<void>>();
   readonly #timer: Timer;
@@ -46,22 +45,22 @@ export class HintedHandoff {
     peers.onAlive((target) => this.#replaySoon(target));
   }
 
-  /** Takes the room that the payloads of these hints need, before they are stored. Throws OVERLOADED where there is none. */
+  /** Reserves capacity for the payloads of hints before they are stored. Throws OVERLOADED if it is full. */
   reserve(hints: readonly HintBatch[]): void {
     this.#counts.reserve(hints);
   }
 
-  /** They were not stored. */
+  /** Releases the reservation of hints that were not stored. */
   release(hints: readonly HintBatch[]): void {
     this.#counts.release(hints);
   }
 
-  /** Hints that were stored together with their records. */
+  /** Counts hints that were stored together with their records. */
   noteStored(hints: readonly HintBatch[]): void {
     this.#counts.stored(hints);
   }
 
-  /** Stores a hint by itself: its target was believed alive and did not acknowledge. Never rejects. */
+  /** Stores a hint on its own, for a target that seemed alive but did not acknowledge. Never rejects. */
   async keep(hint: HintBatch): Promise<void> {
     const kept = this.#kept(hint).finally(() => this.#keeping.delete(kept));
     this.#keeping.add(kept);
@@ -82,7 +81,7 @@ export class HintedHandoff {
     }
   }
 
-  /** The nodes that hints are waiting for. */
+  /** The nodes that have pending hints. */
   get targets(): readonly string[] {
     return this.#counts.targets;
   }
@@ -112,7 +111,7 @@ export class HintedHandoff {
     return ages;
   }
 
-  /** In order of target and writing, from a place on. */
+  /** Yields hints from a position, ordered by target and sequence number. */
   pending(from: HintPlace | undefined): Generator<StoredHintBatch> {
     return pendingHints(this.#options.store, from);
   }
@@ -121,7 +120,7 @@ export class HintedHandoff {
     return this.#options.policy.expiryMs;
   }
 
-  /** Throws away a share of the pending hints, spread evenly. Returns how many records they stood for. */
+  /** Discards an evenly spread fraction of the pending hints. Returns the number of records affected. */
   async drop(target: string | undefined, fraction: number): Promise<number> {
     let owed = 0;
     const isDropped = () => {
@@ -147,7 +146,7 @@ export class HintedHandoff {
     let dropped = 0;
     for (const page of hintPages(this.#options.store, target)) {
       const lost = new Set<string>();
-      // Together they take one flush, which is less than writes need to add as many.
+      // One flush per page, so that drops outpace the writes that add hints.
       const ended = await Promise.allSettled(
         page.map(async (hint) => {
           const count = await this.#dropOf(hint, isDropped);
@@ -173,7 +172,7 @@ export class HintedHandoff {
     return count;
   }
 
-  /** While the disk fails the hints cannot be read: the next tick looks again. */
+  /** Hints cannot be read while the disk is failing; the next tick retries. */
   #tick(): void {
     const { log, store } = this.#options;
     try {

@@ -1,6 +1,6 @@
 /**
- * This node's clock beside those of its peers, which tell theirs with each heartbeat. Core decides what follows; this reads
- * the clocks, says once whose is off, and keeps the time for the next start.
+ * Compares this node's clock with those that peers report in heartbeats. Core derives the trusted time; this
+ * class reads the clocks, logs skew once, and persists the trusted time for the next start.
  */
 
 import {
@@ -18,16 +18,16 @@ export interface ClocksOptions {
   readonly runtime: Runtime;
   readonly peers: Pick<Peers, 'self' | 'nodeIds' | 'onHeartbeat'>;
   readonly log: Log;
-  /** The last time of which this node was sure, where anybody knows. */
+  /** The last trusted time of this node, if known. */
   readonly sureMs?: number | undefined;
-  /** Keeps the time of which this node is sure. */
+  /** Persists the trusted time. */
   readonly keep?: (sureMs: number) => Promise<void>;
 }
 
 const BEAT_MS = 250;
 const KEEP_MS = 60_000;
 const ROUND_TRIP_MAX_MS = 2000;
-/** So far behind its clock the sure time is worth a word. */
+/** A warning is logged when the trusted time is this far behind the wall clock. */
 const BEHIND_SAID_MS = 3_600_000;
 
 export class Clocks {
@@ -37,7 +37,7 @@ export class Clocks {
   readonly #timer: Timer;
   #keptAtMs: number;
   #keeping: Promise<void> = Promise.resolve();
-  /** What was last said, so that it is said once. */
+  /** The last skew that was logged, to avoid repeating it. */
   #saidOff = '';
   #hasSaidBehind = false;
 
@@ -49,41 +49,41 @@ export class Clocks {
     this.#clock = new ClusterClock({ self: peers.self, nodes: peers.nodeIds, sureMs }, this.#reading());
     peers.onHeartbeat((nodeId, { clock }, askedMs) => {
       const answeredMs = this.#runtime.now();
-      // It was told in the middle, give or take half of the way: a process that stood still meanwhile knows nothing of it.
+      // Assume the peer read its clock halfway. A long round trip, as in a process pause, is too imprecise.
       const isKnown = answeredMs - askedMs <= ROUND_TRIP_MAX_MS;
       if (clock !== undefined && isKnown) this.#clock.told(nodeId, clock, (askedMs + answeredMs) / 2);
     });
     this.#timer = this.#runtime.setInterval(() => this.#beat(), BEAT_MS);
   }
 
-  /** What peers are told. */
+  /** The clock readings sent to peers. `sureMs` is the trusted time. */
   get note(): ClockNote {
     const now = this.#reading();
     return { timeMs: now.wallMs, sureMs: Math.floor(this.#clock.ownTrustedMs(now)) };
   }
 
-  /** What records are stamped with. */
+  /** The time for record timestamps. */
   stampMs(): number {
     return this.#clock.stampMs(this.#reading());
   }
 
-  /** The time that has come by the word of a majority of the nodes; undefined while fewer are heard. */
+  /** The trusted time: one that a majority of the nodes has reached. Undefined without a majority. */
   sureMs(): number | undefined {
     return this.#clock.sureMs(this.#reading());
   }
 
-  /** The same as far as this node knows, also while it is alone. */
+  /** This node's own trusted time, which is available even while it is isolated. */
   ownTrustedMs(): number {
     return Math.floor(this.#clock.ownTrustedMs(this.#reading()));
   }
 
-  /** How far the sure time is behind this node's clock. */
+  /** How far the trusted time is behind this node's clock. */
   get behindMs(): number {
     const now = this.#reading();
     return Math.max(0, now.wallMs - (this.#clock.sureMs(now) ?? this.#clock.ownTrustedMs(now)));
   }
 
-  /** How far the clock of a node is ahead of the others'; 0 where it is not off, or nobody knows. */
+  /** How far a node's clock is ahead of the others; 0 if it is not skewed, or if that is unknown. */
   aheadMs(nodeId: string): number {
     return Math.round(this.#clock.apart?.aheadMs.get(nodeId) ?? 0);
   }
@@ -114,24 +114,24 @@ export class Clocks {
     );
     if (nodes.length === 0) log.info('the clocks of the nodes agree again');
     else if (isDecided)
-      log.warn('the clock of a node is wrong: the time of the others counts', { aheadSeconds });
+      log.warn('the clock of a node is wrong; using the time of the other nodes', { aheadSeconds });
     else
       log.warn(
-        'the clocks of the nodes are apart, and too few are there to tell whose is wrong: the earlier time counts',
+        'node clocks disagree and too few nodes are up to tell which is wrong; using the earlier time',
         {
           aheadSeconds,
         },
       );
   }
 
-  /** Where the clocks agree, or there is but one: else that is said. */
+  /** Only logs if the clocks agree or there is a single node; otherwise the skew warning covers it. */
   #sayBehind({ aheadMs }: ClocksApart): void {
     const { behindMs } = this;
     if (behindMs < BEHIND_SAID_MS / 2) this.#hasSaidBehind = false;
     if (behindMs < BEHIND_SAID_MS || aheadMs.size > 0 || this.#hasSaidBehind) return;
     this.#hasSaidBehind = true;
     this.#options.log.warn(
-      'the clock is further ahead than time has passed here: the node was stopped, or the clock is wrong; retention by age follows slowly',
+      'the clock is ahead of trusted time (the node was stopped, or the clock is wrong); retention by age catches up gradually',
       { seconds: Math.round(behindMs / 1000) },
     );
   }
@@ -143,8 +143,8 @@ export class Clocks {
     this.#keeping = this.#keeping
       .then(() => keep?.(sureMs))
       .catch((thrown: unknown) => {
-        // The one that is there still does: it keeps records longer.
-        log.debug('the time could not be kept', { error: toMendlogError(thrown).message });
+        // The previously stored time is still safe: it only retains records longer.
+        log.debug('could not persist the trusted time', { error: toMendlogError(thrown).message });
       });
     return this.#keeping;
   }

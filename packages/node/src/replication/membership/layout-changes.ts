@@ -1,9 +1,9 @@
 /**
- * A store remembers what its records were placed by: the ids of the nodes, and the replication factor. It is opened under
- * another layout only where every acknowledged record is found all the same.
+ * A store remembers the layout that placed its records: the node IDs and the replication factor. It opens
+ * under a different layout only if every acknowledged record can still be found.
  *
- *   safe:    one node exchanged or added, while every node holds everything --> remembered once all of them vote
- *   unsafe:  refused with records; without any, the store votes when it has compared itself with all others
+ *   safe:    one node replaced or added, while every node holds everything --> recorded once all are in sync
+ *   unsafe:  rejected if the store has records; an empty store recovers from all other nodes first
  */
 
 import {
@@ -22,7 +22,7 @@ import type { NodeNotes } from '../ports/node-metadata.js';
 import type { StoragePorts } from '../ports/ports.js';
 import type { Peers } from './peer-liveness.js';
 
-/** Rejects with BAD_CONFIG where acknowledged records would not be found. */
+/** Rejects with BAD_CONFIG if acknowledged records would not be found. */
 export async function checkLayout(
   { store, notes, place, lineage }: StoragePorts,
   layout: ClusterLayout,
@@ -30,7 +30,7 @@ export async function checkLayout(
   const before = notes.layout();
   // Restoring is a way to change the layout. A rollback or a repair is not.
   const isNew = store.voteNote()?.storeId !== store.storeId && lineage?.isRenewed !== true;
-  // Whatever was done under a layout that was accepted, the node starts with it again.
+  // A node can always restart with a layout that was accepted before.
   if (before !== undefined && layoutText(before.running ?? before) === layoutText(layout)) return;
   let known: KnownLayout = layout;
   if (before !== undefined) {
@@ -42,19 +42,19 @@ export async function checkLayout(
     const isUnsafeForNewer =
       ofOlder !== 'unsafe' && running !== undefined && layoutChange(running, layout, facts) === 'unsafe';
     const change = isUnsafeForNewer ? 'unsafe' : ofOlder;
-    // A new store compares itself with others before it votes, and needs no other caution.
+    // A new store recovers from its peers before it counts towards quorums, so it needs no other guard.
     if (change === 'safe' && !isNew) known = { ...before, running: layout };
     if (change === 'none') known = { ...before, ...layout, running: undefined };
     if (change === 'unsafe') {
       if (store.partitions().some(({ records }) => records > 0))
         throw refusal(place, [isUnsafeForNewer ? running : before, layout], facts);
-      // Others may have records of partitions that this store is a new replica of.
+      // Peers may hold records of partitions for which this store is a new replica.
       if (!isNew) await store.putVoteNote({ storeId: '', known: {} });
     }
   }
 
   await notes.putLayout(known).catch((cause: unknown) => {
-    // On a full disk a node serves what it has, and remembers this another time.
+    // With a full disk the node still serves what it has, and records the layout at a later start.
     if (toMendlogError(cause).code !== 'DISK_FULL') throw cause;
   });
 }
@@ -69,22 +69,22 @@ function refusal(
   if (returned !== undefined)
     return new MendlogError(
       'BAD_CONFIG',
-      `${returned} was exchanged for another node, and its folder misses what was written since: give the node in its ` +
-        'place a new id and an empty folder',
+      `${returned} was replaced by another node, and its data directory lacks the writes made since: start it with ` +
+        'a new ID and an empty data directory',
     );
   const isSafe = (changed: readonly string[]) =>
     layoutChange(before, { ...before, nodes: changed }, facts) === 'safe';
   const newNode = `not ${nodes.join(' ')}`;
   const ways = [
     'addresses may change',
-    'a lost node may come back with an empty folder',
-    ...(isSafe([...nodes.slice(1), newNode]) ? ['one node may be exchanged for a new one'] : []),
+    'a lost node may rejoin with an empty data directory',
+    ...(isSafe([...nodes.slice(1), newNode]) ? ['one node may be replaced by a new one'] : []),
     ...(isSafe([...nodes, newNode]) ? ['one may be added'] : []),
   ];
   return new MendlogError(
     'BAD_CONFIG',
     `the records in ${place} were placed on ${layoutText(before)}, and acknowledged ones would not be found on ` +
-      `${layoutText(after)}: start the node with the former (${ways.join(', ')})`,
+      `${layoutText(after)}: start the node with the previous layout (${ways.join(', ')})`,
   );
 }
 
@@ -96,9 +96,9 @@ export interface LayoutRecorderOptions {
   readonly log: Log;
 }
 
-/** Has a store remember its new layout as soon as records are as safe under that as they were before. */
+/** Records a store's new layout as soon as records are as safe under it as under the old one. */
 export class LayoutRecorder {
-  /** The nodes that vote and have the same layout. */
+  /** The peers that are in sync and have the same layout. */
   readonly #settled = new Set<string>();
   #remembering: Promise<void> | undefined;
 
@@ -112,10 +112,10 @@ export class LayoutRecorder {
       else this.#settled.delete(nodeId);
       if (!isInSync() || this.#settled.size < layout.nodes.length - 1) return;
       this.#remembering = notes.putLayout(layoutAfter(before, layout)).then(
-        () => log.info('the records of this store are placed by a new list of nodes', { ...layout }),
+        () => log.info('the store has adopted the new node list', { ...layout }),
         (thrown: unknown) => {
           this.#remembering = undefined;
-          log.debug('the new list of nodes could not be remembered', {
+          log.debug('could not persist the new node list', {
             error: toMendlogError(thrown).message,
           });
         },

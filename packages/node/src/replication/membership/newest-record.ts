@@ -1,4 +1,4 @@
-/** Undefined for a store without records. */
+/** The latest timestamp among the last records of all partitions; undefined for an empty store. */
 import { decodeFrame, type Store, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
 export function newestRecordMs(store: Store): number | undefined {
   let newestMs: number | undefined;

@@ -1,10 +1,10 @@
 /**
- * Who greets this node with a heartbeat, and may be its peer: a node that it was given, in the only process of that id, under
- * a layout that goes with its own. Whoever is refused does not count this node as alive, and so gets no quorum with it.
+ * Decides whether the sender of a heartbeat may be a peer: it must be in the peer list, be the only process
+ * with its ID, and have a compatible layout. A rejected node sees this one as down, so they form no quorum.
  *
- * Two processes with one id, by a mistyped id or a copied folder, look like one whose store changes with each heartbeat.
- * The one that answers at the address that this node was given is the right one. It is asked anew when another process
- * greets: one that has ended, and is started again or replaced, does not answer, and the new one is let in at once.
+ * Two processes with one ID (a typo or a copied data directory) look like one node whose store changes with
+ * each heartbeat. The one at the configured address wins. That address is probed when a different process
+ * sends a heartbeat: after a restart or replacement the old one is gone, so the new one is admitted at once.
  */
 import { type ClusterLayout, layoutChange, layoutText, MendlogError } from '@mendlog/core';
 import type { Log } from '../../common/log.js';
@@ -13,21 +13,21 @@ import type { Peers } from './peer-liveness.js';
 
 export interface AdmissionOptions {
   readonly peers: Peers;
-  /** Of this node, as it tells it others. */
+  /** The process ID that this node reports in heartbeats. */
   readonly process: string;
   readonly layout: ClusterLayout;
   readonly log: Log;
 }
 
-/** A process that does not answer within this time is taken for one that has ended. */
+/** A process that does not respond within this time is assumed to have exited. */
 const ANSWER_MS = 250;
 const LINES_MAX = 100;
 
 export class Admission {
   readonly #options: AdmissionOptions;
-  /** The process that last answered at each peer's address. */
+  /** The process that last responded at each peer's address. */
   readonly #processes = new Map<string, string | undefined>();
-  /** What was said, so that it is said once. */
+  /** Warnings already logged, to avoid repeating them. */
   readonly #said = new Set<string>();
 
   constructor(options: AdmissionOptions) {
@@ -35,20 +35,20 @@ export class Admission {
     options.peers.onHeartbeat((nodeId, { process }) => this.#processes.set(nodeId, process));
   }
 
-  /** Rejects with BAD_CONFIG, whose `details.refused` says for what. */
+  /** Rejects with BAD_CONFIG; `details.refused` gives the reason. */
   async expectPeer(greeting: HeartbeatRequest): Promise<void> {
     const { peers, process } = this.#options;
     const { node } = greeting;
     if (node === peers.self) {
-      // The address of a peer may lead a node to itself: the answer tells it.
+      // A peer's address may point to this node itself. The sender detects that from the response.
       if (greeting.process === undefined || greeting.process === process) return;
       throw this.#twin(greeting);
     }
-    // One that is alone serves a second node without knowing it: what it acknowledges is read by both.
+    // A single-node cluster serves an unlisted second node: both read what it acknowledges.
     if (!peers.nodeIds.includes(node) && peers.nodeIds.length > 1)
       throw this.#refusal(
         'stranger',
-        `${node} is none of the nodes that ${peers.self} was started with: start ${peers.self} with it, or stop it`,
+        `${node} is not in the peer list of ${peers.self}: add it to that list, or stop ${node}`,
       );
     this.#compareLayouts(greeting);
     await this.#expectOnlyOne(greeting);
@@ -62,7 +62,7 @@ export class Admission {
     const what = `${node} was started with ${layoutText(layout)}, and ${self} with ${layoutText(own)}`;
     if (change === 'unsafe')
       throw this.#refusal('layout', `${what}: they would look for records in different places`);
-    this.#say(`${what}: give all nodes the same`);
+    this.#say(`${what}: use the same settings on all nodes`);
   }
 
   async #expectOnlyOne(greeting: HeartbeatRequest): Promise<void> {
@@ -77,8 +77,8 @@ export class Admission {
   #twin({ node, at = 'an unknown address' }: HeartbeatRequest): MendlogError {
     const { peers } = this.#options;
     const message =
-      `${node} is there twice: at ${peers.urlOf(node)}, and at ${at}, which ${peers.self} refuses: ` +
-      'stop one of them, or give it an id and a folder of its own';
+      `duplicate node ID ${node}: it runs at ${peers.urlOf(node)} and at ${at}, and ${peers.self} rejects the latter; ` +
+      'stop one of them, or give it its own ID and data directory';
     return this.#refusal('twin', message);
   }
 
@@ -103,5 +103,5 @@ export class Admission {
   }
 }
 
-/** What a node is refused for as a peer. */
+/** Why a peer is rejected: it is not in the peer list, or has an incompatible layout or a duplicate ID. */
 export type RefusedFor = 'stranger' | 'layout' | 'twin';

@@ -1,9 +1,9 @@
 /**
- * The other nodes of the cluster: a connection to each, and whether it is alive.
+ * Maintains a connection to each other node of the cluster, and tracks which nodes are alive.
  *
- * A peer is alive while its connection is open and a heartbeat was answered lately. A heartbeat tells
- * who answers: a peer whose address leads to another node is never alive. It also tells who asks, once
- * that node listens: whoever waits to connect to it then does so at once.
+ * A peer is alive while its connection is open and it has recently responded to a heartbeat. The response
+ * names the responder, so a peer whose address leads to another node is never alive. The request names the
+ * sender once it is listening, so a peer that is waiting to reconnect does so immediately.
  */
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
@@ -20,12 +20,12 @@ export interface PeersOptions extends NetworkPorts {
   /** URL by node id, this node's own included. */
   readonly nodes: ReadonlyMap<string, string>;
   readonly token: string;
-  /** Of connections to peers that are not on loopback. */
+  /** The pre-shared key for connections to non-loopback peers. */
   readonly psk: Uint8Array;
-  /** Of a process that cannot know yet how the nodes read the secret. */
+  /** Fallback keys, for a process that does not know yet how the nodes parse the secret. */
   readonly otherKeys?: readonly ConnectionKey[];
   readonly log: Log;
-  /** What peers are told of this node; a gateway is none. */
+  /** Builds the handshake request for a peer. A gateway sends none. */
   readonly greeting?: (nodeId: string) => HeartbeatRequest;
   /** Checks a response before its peer counts as alive. Throws to refuse the peer. */
   readonly admit?: (heartbeat: Heartbeat) => void;
@@ -33,27 +33,27 @@ export interface PeersOptions extends NetworkPorts {
   readonly deadAfterMs?: number;
 }
 
-const SECRETS_DIFFER = 'a peer refuses this node: their secrets differ';
+const SECRETS_DIFFER = 'a peer rejected this node: their cluster secrets differ';
 
 export type PeerCalls = CallsOf<{ peer: typeof peerProcedures }>;
 export type PeerConnection = Connection<PeerCalls>;
 
-/** `askedMs` is when the peer was asked, in the time of `performance.now()`. */
+/** `sentMs` is when the request was sent, on the monotonic clock. */
 type HeartbeatListener = (nodeId: string, heartbeat: Heartbeat, askedMs: number) => void;
 
 interface Peer<Calls extends PeerCalls = PeerCalls> {
   readonly id: string;
   readonly connection: Connection<Calls>;
-  /** Resolves when the first attempt to reach it has ended, well or not. */
+  /** Resolves when the first connection attempt has succeeded or failed. */
   readonly firstAttempt: Promise<void>;
   readonly endFirstAttempt: () => void;
-  /** Ticks since it was last heard of. */
+  /** Ticks since the peer last responded. */
   silentTicks: number;
   beating: boolean;
   alive: boolean;
-  /** Why it takes this node for no peer of its own. */
+  /** The error with which the peer rejects this node. */
   refusal: MendlogError | undefined;
-  /** What was last said of it, so that it is said once and not with every heartbeat. */
+  /** The last warning logged about the peer, to avoid repeating it with every heartbeat. */
   lastComplaint: string;
 }
 
@@ -93,7 +93,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     return nodeId === this.self || (this.#peers.get(nodeId)?.alive ?? false);
   }
 
-  /** Of the primaries of a partition the first live one coordinates and leads it. */
+  /** For a replica set, this is the node that coordinates and leads the partition. */
   firstAlive(nodeIds: readonly string[]): string | undefined {
     return nodeIds.find((nodeId) => this.isAlive(nodeId));
   }
@@ -110,17 +110,17 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     this.#aliveListeners.push(listener);
   }
 
-  /** Calls back with each answer to a heartbeat. */
+  /** Calls back with each heartbeat response. */
   onHeartbeat(listener: HeartbeatListener): void {
     this.#heartbeatListeners.push(listener);
   }
 
-  /** Resolves when each peer has answered a heartbeat, or could not be reached at the first attempt. */
+  /** Resolves when each peer has responded to a heartbeat, or was unreachable at the first attempt. */
   async firstContact(): Promise<void> {
     await Promise.all([...this.#peers.values()].map(({ firstAttempt }) => firstAttempt));
   }
 
-  /** Resolves when so many nodes are alive, this one included, or when time is up. */
+  /** Resolves when `count` nodes are alive, including this one, or on timeout. */
   async untilAlive(count: number, timeoutMs: number): Promise<void> {
     const isEnough = () => this.nodeIds.filter((nodeId) => this.isAlive(nodeId)).length >= count;
     if (isEnough()) return;
@@ -134,28 +134,28 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     });
   }
 
-  /** This node listens: its heartbeats say so from now on. */
+  /** Announces in all further heartbeats that this node is listening. */
   announce(): void {
     this.#announced = true;
     this.beatAll();
   }
 
-  /** Peers are told at once what the next heartbeat would tell them. */
+  /** Sends a heartbeat to all connected peers immediately. */
   beatAll(): void {
     for (const peer of this.#peers.values()) if (peer.connection.isOpen) void this.#beat(peer);
   }
 
-  /** A peer has said that it listens. */
+  /** Reconnects immediately to a peer that has announced that it is listening. */
   heardFrom(nodeId: string): void {
     this.#peers.get(nodeId)?.connection.connectNow();
   }
 
-  /** What peers refuse this node for; `details.refused` says it in a word (peer-admission.ts). */
+  /** The errors with which peers reject this node. `details.refused` gives the reason (peer-admission.ts). */
   get refusals(): readonly MendlogError[] {
     return [...this.#peers.values()].flatMap(({ refusal }) => refusal ?? []);
   }
 
-  /** A peer says that another process has the id of this one: then nobody counts as alive here. */
+  /** A peer reports another process with this node's ID. No peer counts as alive while that lasts. */
   get #isTwin(): boolean {
     return this.refusals.some(({ details }) => details.refused === 'twin');
   }
@@ -201,8 +201,8 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   }
 
   /**
-   * Silence is a number of ticks, not a time: where this process itself stood still, one tick follows, and then what
-   * came meanwhile is read.
+   * Silence is counted in ticks rather than time: after this process was paused, only one tick fires before
+   * the responses that arrived in the meantime are read.
    */
   #tick(): void {
     for (const peer of this.#peers.values()) {
@@ -238,16 +238,16 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
         for (const listener of this.#heartbeatListeners) listener(peer.id, heartbeat, askedMs);
       } else {
         const what =
-          heartbeat.node === this.self ? 'a node with the id of this one' : `node ${heartbeat.node}`;
+          heartbeat.node === this.self ? 'a node with the same ID as this one' : `node ${heartbeat.node}`;
         this.#complain(peer, `the address of a peer leads to ${what}`);
       }
     } catch (error) {
-      // A peer that refuses must be heard of; silence is what deadAfterMs is for.
+      // Rejections must be logged. Timeouts are handled by deadAfterMs.
       const refusal = toMendlogError(error);
       const { code, message } = refusal;
       if (code === 'UNAUTHORIZED') this.#complain(peer, SECRETS_DIFFER);
       else if (code === 'BAD_CONFIG') this.#refused(peer, refusal);
-      else this.#options.log.debug('a heartbeat was not answered', { peer: peer.id, code, message });
+      else this.#options.log.debug('a heartbeat failed', { peer: peer.id, code, message });
     } finally {
       peer.beating = false;
       peer.endFirstAttempt();

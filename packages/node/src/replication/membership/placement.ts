@@ -1,18 +1,18 @@
 /**
- * The preference lists of partitions under the configured nodes, remembered within a bound. A partition
- * may have its own number of replicas; its primaries are then a prefix of the same list, or go on in it.
+ * Computes the replica sets of partitions, with a bounded cache. A partition may have its own replication
+ * factor; its replica set is then a shorter or longer prefix of the same preference list.
  */
 import { preferenceList } from '@mendlog/core';
 
 const REMEMBERED_MAX = 65_536;
 
 export class Placement {
-  /** For partitions that were not given another one. */
+  /** The default, for partitions without their own. */
   readonly replicationFactor: number;
   readonly #nodeIds: readonly string[];
   readonly #factorOf: (partition: string) => number | undefined;
   readonly #remembered = new Map<string, readonly string[]>();
-  /** Each list once: many partitions have the same, and who has looked at one knows it again. */
+  /** Interned replica sets: many partitions share one, and callers can compare them by identity. */
   readonly #lists = new Map<string, readonly string[]>();
 
   constructor(
@@ -39,14 +39,14 @@ export class Placement {
   }
 
   /**
-   * How many replicas this node counts on, for others to compare with what they know. 0 stands for all nodes: then none can be
-   * missing, and while one node after another gets a longer list their numbers differ.
+   * The replica count that this node assumes, for peers to check against their own. 0 means all nodes: none
+   * can be missing then, and the actual numbers differ while a longer peer list is rolled out.
    */
   replicasCounted(partition: string): number {
     return this.counted(this.replicaSet(partition).length);
   }
 
-  /** So many replicas, as above. */
+  /** Encodes a replica count as `replicasCounted` does. */
   counted(replicas: number): number {
     return replicas === this.#nodeIds.length ? 0 : replicas;
   }
@@ -59,12 +59,12 @@ export class Placement {
     return list;
   }
 
-  /** How many replicas a partition has with this replication factor; undefined: the default one. */
+  /** The number of replicas under this replication factor, or under the default if undefined. */
   replicasWith(replicationFactor: number | undefined): number {
     return Math.min(replicationFactor ?? this.replicationFactor, this.#nodeIds.length);
   }
 
-  /** The primaries that the partition would have with this number of replicas; undefined: the default one. */
+  /** The partition's replica set under this replication factor, or under the default if undefined. */
   replicaSetWith(partition: string, replicationFactor: number | undefined): readonly string[] {
     return preferenceList(partition, this.#nodeIds, this.replicasWith(replicationFactor)).primaries;
   }

@@ -5,7 +5,7 @@ import { runSession, type SessionPeers } from '../anti-entropy/run-session.js';
 import type { MerkleComparison, TreeView } from '../protocol/merkle-messages.js';
 import type { MerkleTrees } from './merkle-trees.js';
 
-/** The root of this replica's tree; a partition that is not here is an empty one. */
+/** The root of this replica's tree. A missing partition counts as empty. */
 export function treeView(
   trees: MerkleTrees,
   sides: Pick<SessionPeers, 'store'>,

@@ -1,4 +1,4 @@
-/** Which records two replicas of a partition do not both have, in the ranges that their trees have found to differ. */
+/** Lists the records on which two replicas differ, within the ranges where their Merkle trees differ. */
 import {
   compareTags,
   compareVersions,
@@ -13,7 +13,7 @@ import {
 
 export interface DifferingRecord {
   readonly version: string;
-  /** The node that lacks it; absent where both have another one of this version, as after damage. */
+  /** The node that lacks the record. Absent if both have this version with different content (corruption). */
   readonly missingOn?: string;
 }
 
@@ -22,7 +22,7 @@ interface Side {
   readonly list: (range: VersionRange) => Promise<Listing>;
 }
 
-/** So many at most, in order of version. */
+/** Returns at most `most` records, in version order. */
 export async function differingRecords(
   ranges: readonly { readonly from: number; readonly to: number }[],
   [first, second]: readonly [Side, Side],
@@ -51,7 +51,7 @@ function* difference(
   [first, second]: readonly [string, string],
 ): Generator<DifferingRecord> {
   const [ours, theirs] = [listingEntries(here, range), listingEntries(there, range)];
-  // Of what lies behind the end of a cut listing nothing is known.
+  // Nothing is known beyond the end of a truncated listing.
   const ends = [...(here.truncated ? ours.slice(-1) : []), ...(there.truncated ? theirs.slice(-1) : [])].map(
     ({ version }) => version,
   );

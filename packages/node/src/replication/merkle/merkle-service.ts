@@ -1,4 +1,4 @@
-/** The Merkle trees of a node, alone and beside a peer's. */
+/** Builds a node's Merkle trees, and compares them with a peer's. */
 
 import type { DigestKernel, Store } from '@mendlog/core';
 import { MendlogError } from '@mendlog/core';
@@ -16,14 +16,14 @@ export interface MerkleServiceParts {
   readonly peers: Peers;
   readonly trees: MerkleTrees;
   readonly metrics: ReplicationMetrics;
-  /** Created, whether or not it holds records. */
+  /** Whether the partition was created, even if it holds no records. */
   readonly exists: (partition: string) => boolean;
 }
 
 export interface MerkleService {
-  /** Of this node. Throws NOT_FOUND. */
+  /** Builds the tree of the local replica. Throws NOT_FOUND. */
   build(partition: string): MerkleBuild;
-  /** This replica against one peer. */
+  /** Compares the local replica with one peer. */
   compare(partition: string, other: string): Promise<MerkleComparison>;
   readonly state: {
     readonly kernel: string;

@@ -1,8 +1,7 @@
 /**
- * The Merkle trees of this replica, built from the digest rows and kept until their partition changes.
- *
- * The root row of a partition is the sum of all its tags: a tree whose root row is still the
- * partition's is still its tree, and no write has to invalidate anything.
+ * The Merkle trees of this replica, built from the digest rows and cached until their partition changes. A
+ * partition's root row is the sum of all its record hashes, so a cached tree is valid while that row matches,
+ * and writes never have to invalidate the cache.
  */
 import {
   DIGEST_LAYOUT,
@@ -19,7 +18,7 @@ export interface MerkleTree {
   readonly rootHash: Uint8Array;
   readonly leafCount: number;
   readonly recordCount: number;
-  /** It was still there from an earlier call. */
+  /** The tree came from the cache. */
   readonly cached: boolean;
 }
 
@@ -31,7 +30,6 @@ interface CachedTree {
 
 const EMPTY_ROW = new Uint8Array(ROW_BYTES);
 const CACHED_TREES_MAX = 1024;
-/** Rows that are read at a time. */
 const ROWS_PER_READ = 16_384;
 
 export class MerkleTrees {
@@ -39,7 +37,7 @@ export class MerkleTrees {
   readonly #store: Store;
   readonly #kernel: DigestKernel;
   readonly #secret: Uint8Array;
-  /** In order of use: the first is the one that goes. */
+  /** An LRU cache: the first entry is evicted next. */
   readonly #cache = new Map<string, CachedTree>();
 
   constructor(parts: { store: Store; kernel: DigestKernel; secret: Uint8Array; options: MerkleOptions }) {
@@ -54,8 +52,8 @@ export class MerkleTrees {
   }
 
   /**
-   * The tree of a partition, built to reach `reach` where that is beyond its own head, so that it can
-   * be compared with another replica's. A partition that is not here is an empty one.
+   * Builds a partition's tree, extended to counter `reach` if that is beyond its head, so that it can be
+   * compared with another replica's. A missing partition counts as empty.
    */
   build(partition: string, reach = 0): MerkleTree {
     const summary = this.#store.summary(partition) ?? { head: 0, records: 0, root: EMPTY_ROW };

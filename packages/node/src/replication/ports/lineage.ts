@@ -1,4 +1,4 @@
-/** Where a store comes from and how far it has got. With it, a node detects rollbacks and foreign clusters. */
+/** A store's origin and position, with which a node detects rollbacks and foreign clusters. */
 import type { ClusterIdentity, SeenPositions, StorePosition } from '@mendlog/core';
 
 export interface Lineage {
@@ -19,7 +19,7 @@ export interface Lineage {
   putCluster(cluster: ClusterIdentity): void;
   /** The time of the backup that the store was restored from, until it has recovered. */
   readonly backupMs: number | undefined;
-  /** What these processes wrote is newer than any purge that the store has missed. */
+  /** Records written by these processes are newer than any purge that the store has missed. */
   readonly recoveryOrigins: readonly string[];
   addRecoveryOrigin(origin: string): void;
   endRecovery(): void;

@@ -1,11 +1,11 @@
 /** The events that replication reports for metrics. */
 
-/** Refused: nothing was written. Unknown: the records may be stored or not. */
+/** `refused`: nothing was written. `unknown`: the records may or may not be stored. */
 export const WRITE_OUTCOMES = ['acknowledged', 'refused', 'unknown'] as const;
 
 export const READ_OUTCOMES = ['answered', 'failed'] as const;
 
-/** Idle: nothing was old enough. Unproven: the replicas went on differing. */
+/** `idle`: nothing was old enough. `unproven`: the replicas still differed. */
 export const PURGE_OUTCOMES = ['purged', 'idle', 'unproven', 'failed'] as const;
 
 /** Groups of one request with the same result and level. */

@@ -1,20 +1,20 @@
-/** What a node notes for itself beside its records: it concerns no other replica, and is not in the port of stores. */
+/** Metadata that a node persists for itself. It is not replicated, and not part of the Store interface. */
 import type { KnownLayout, TokenEntry } from '@mendlog/core';
 
 export interface NodeNotes {
-  /** What the records were placed by; undefined where nobody has noted it. */
+  /** The layout under which the records were placed; undefined if none was recorded. */
   layout(): KnownLayout | undefined;
   putLayout(layout: KnownLayout): Promise<void>;
-  /** The last time of which the node was sure, in milliseconds since 1970. An older one, and none, keep records longer. */
+  /** The last trusted time, in Unix milliseconds. An older or missing value only retains records longer. */
   sureMs(): number | undefined;
   putSureMs(sureMs: number): Promise<void>;
-  /** The tokens of the cluster; a node that forgets them takes them from its peers. */
+  /** The cluster's access tokens. A node that does not persist them fetches them from its peers. */
   tokens?(): readonly TokenEntry[];
-  /** Returns when they are on the disk. */
+  /** Returns when the tokens are flushed. */
   putTokens?(tokens: readonly TokenEntry[]): void;
 }
 
-/** Those of a node that forgets them. */
+/** For a node that persists no metadata. */
 export const NO_NOTES: NodeNotes = {
   layout: () => undefined,
   putLayout: async () => {},

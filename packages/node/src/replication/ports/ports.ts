@@ -1,4 +1,4 @@
-/** Everything that replication needs of the outside world. `createNode` supplies the real ports, the simulator fake ones. */
+/** Replication's interfaces to the outside world. `createNode` supplies real ports, the simulator fakes. */
 
 import type { DigestKernel, Store } from '@mendlog/core';
 import type { NetworkPorts } from '@mendlog/transport/socket';

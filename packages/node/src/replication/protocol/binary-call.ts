@@ -1,6 +1,6 @@
 /**
- * A call of a binary connection, declared once: what it takes, and the type of what it answers, which nobody checks. What
- * answers it stands in a table of the same shape (Handlers).
+ * Declares an RPC of the binary protocol: its input schema and its response type, which is not validated at
+ * run time. The handlers are in a table of the same shape (Handlers).
  */
 import type { z } from 'zod';
 import type { Needs } from './identity.js';
@@ -9,9 +9,9 @@ export interface BinaryCall<Type extends string, Input extends z.ZodType, Output
   readonly declared: {
     readonly type: Type;
     readonly input: Input;
-    /** What a token must allow for it: what says nothing is for those who may do everything, as peers may. */
+    /** The permission that a token needs. Defaults to `operate`. */
     readonly needs: Needs;
-    /** There is no such value: its type says what is answered, or what each item of a subscription is. */
+    /** Never set: it only carries the type of the response, or of each item of a subscription. */
     readonly answers?: Output;
   };
 }

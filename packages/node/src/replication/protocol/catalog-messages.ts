@@ -1,4 +1,4 @@
-/** What nodes ask each other about the catalog, and answer. */
+/** Catalog messages between nodes. */
 import type {
   CatalogAcceptance,
   CatalogEntry,
@@ -7,17 +7,17 @@ import type {
   ProposedEntry,
 } from '@mendlog/core';
 
-/** Entries that are in force, or a node's part in the choice of one. */
+/** Carries committed entries, and optionally a Paxos prepare (`promise`) or accept request. */
 export interface CatalogRequest {
   readonly entries: readonly CatalogEntry[];
   readonly promise?: Pick<CatalogEntry, 'partition' | 'version'> | undefined;
   readonly accept?: ProposedEntry | undefined;
-  /** To accept nothing any more with a counter up to this one. */
+  /** Tells the node to accept no more entries with a counter up to this one. */
   readonly seal?: number | undefined;
 }
 
 export interface CatalogResponse {
-  /** What this node has now of the partitions of the entries. */
+  /** The responder's current entries for the partitions in the request. */
   readonly entries: readonly CatalogEntry[];
   readonly promise?: CatalogPromise;
   readonly acceptance?: CatalogAcceptance;

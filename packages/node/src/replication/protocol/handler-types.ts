@@ -1,4 +1,4 @@
-/** What follows from a table of declared calls: the type of what answers them, and of what asks them. */
+/** Derives handler and client types from a table of declared RPCs. */
 import type { Mutation, Query, Subscription } from '@mendlog/transport/calls';
 import type { z } from 'zod';
 import type { BinaryCall } from './binary-call.js';
@@ -8,7 +8,7 @@ interface Json<Type extends string, Input extends z.ZodType, Output extends z.Zo
   readonly declared: { readonly type: Type; readonly input: Input; readonly output: Output };
 }
 
-/** A function for each call of a subject, by its name. */
+/** A handler for each RPC in a group, by name. */
 export type Handlers<Subject> = { readonly [Name in keyof Subject]: Answer<Subject[Name]> };
 
 type Answer<Call> =
@@ -22,7 +22,7 @@ type Answer<Call> =
 
 type Given<Output> = Output | Promise<Output>;
 
-/** What a connection's `call` offers of a table of subjects. */
+/** The type of a connection's `call` for a table of RPC groups. */
 export type CallsOf<Subjects> = {
   readonly [Subject in keyof Subjects]: {
     readonly [Name in keyof Subjects[Subject]]: Asked<Subjects[Subject][Name]>;

@@ -1,4 +1,4 @@
-/** What nodes tell each other with each heartbeat. */
+/** Heartbeat messages. In both directions, `votes` means that the sender is in sync on all partitions. */
 
 import type {
   ApplyResult,
@@ -25,34 +25,34 @@ export interface Acknowledgement extends ApplyResult {
   readonly position?: RunPosition | undefined;
 }
 
-/** Of itself. Those of earlier releases leave out what is optional. */
+/** Describes the sender. Earlier releases omit the optional fields. */
 export interface HeartbeatRequest extends HandshakeRequest, HistoryFields {
   readonly node: string;
-  /** Random, and another one after each start. */
+  /** A random process ID, different after each start. */
   readonly process?: string | undefined;
-  /** Where it listens, for people to read. */
+  /** The sender's listen address, for error messages. */
   readonly at?: string | undefined;
   readonly layout?: ClusterLayout | undefined;
 }
 
-/** What a node answers to a heartbeat. */
+/** The response to a heartbeat. */
 export interface Heartbeat extends HandshakeResponse, HistoryFields {
   readonly node: string;
-  /** The digest of its catalog, one row of 24 bytes. */
+  /** The digest of the responder's catalog, one row of 24 bytes. */
   readonly catalog: Uint8Array;
-  /** Nodes of earlier releases do not tell. */
+  /** The responder's wall clock and trusted time (`sureMs`). Missing from earlier releases. */
   readonly clock?: ClockNote;
-  /** The digest of the tokens that it knows. */
+  /** The digest of the responder's access tokens. */
   readonly tokens?: string;
-  /** As in a greeting. */
+  /** As in HeartbeatRequest. */
   readonly process?: string;
   readonly layout?: ClusterLayout;
-  /** It answers `sides`, `wholes`, `fill` and `stretch`; a node of an earlier release does not. */
+  /** The responder supports `sides`, `wholes`, `fill` and `stretch`. Earlier releases do not. */
   readonly exchanges?: true;
-  /** It responds to `ballots` and `placeholders`, and raises a purge watermark only when it holds all below it. */
+  /** The responder supports `ballots` and `placeholders`, and fetches before it raises a purge watermark. */
   readonly hasSafeRecovery?: true;
-  /** It runs the divergence detector, and responds to `verify`. */
+  /** The responder runs the divergence detector and supports `verify`. */
   readonly hasFingerprints?: boolean;
-  /** The nodes that its hints are waiting for. */
+  /** The nodes for which the responder has pending hints. */
   readonly hintsFor?: readonly string[];
 }

@@ -1,4 +1,4 @@
-/** Who asks, and what that one may do. */
+/** A caller's identity and permissions. */
 import {
   ALL_GRANTS,
   allowsCluster,
@@ -12,28 +12,28 @@ import {
 } from '@mendlog/core';
 
 export interface Identity {
-  /** For people. */
+  /** The display name. */
   readonly name: string;
-  /** Another node, or a gateway. */
+  /** The caller is another node or a gateway. */
   readonly isPeer: boolean;
   readonly grants: Grants;
-  /** What the cluster has before the names of partitions that it gives. */
+  /** Prepended to the partition names that the caller uses. */
   readonly prefix: string;
-  /** Absent where none was shown. */
+  /** Absent if the caller presented no token. */
   readonly token?: TokenEntry | undefined;
-  /** What it may write, by partition, as far as it was asked for. */
+  /** A cache of the caller's write permissions, by partition. */
   readonly writes: Map<string, number>;
 }
 
-/** What a call asks of whoever makes it: an operation, any token, or nothing. */
+/** What an RPC requires of its caller: a permission, any valid token, or nothing. */
 export type Needs = PartitionOperation | ClusterOperation | 'token' | 'nothing';
 
 const EVERYTHING = { grants: ALL_GRANTS, prefix: '', writes: new Map<string, number>() };
 export const PEER: Identity = { name: 'a node', isPeer: true, ...EVERYTHING };
 export const OWNER: Identity = { name: 'the cluster secret', isPeer: false, ...EVERYTHING };
-/** Who shows nothing, where nothing is asked for. */
+/** An anonymous caller when tokens are not required. */
 export const ANYONE: Identity = { name: 'anyone', isPeer: false, ...EVERYTHING };
-/** The same where tokens are. */
+/** An anonymous caller when tokens are required. */
 export const NOBODY: Identity = { name: 'nobody', isPeer: false, grants: {}, prefix: '', writes: new Map() };
 
 export function identityOf(token: TokenEntry): Identity {
@@ -41,7 +41,7 @@ export function identityOf(token: TokenEntry): Identity {
   return { name, isPeer: false, grants, prefix, token, writes: new Map() };
 }
 
-/** Throws UNAUTHORIZED, and FORBIDDEN for a token that may do so nowhere. */
+/** Throws UNAUTHORIZED without a token, and FORBIDDEN if the token does not grant the operation at all. */
 export function expectAllowed(identity: Identity, needs: Needs): void {
   if (needs === 'nothing' || identity.grants === ALL_GRANTS) return;
   if (identity.token === undefined)
@@ -52,7 +52,7 @@ export function expectAllowed(identity: Identity, needs: Needs): void {
   if (!isAllowed) throw forbidden(identity, needs);
 }
 
-/** Throws FORBIDDEN. The name is the one that the token gives the partition. */
+/** Throws FORBIDDEN. `partition` is the name without the token's prefix. */
 export function expectPartition(identity: Identity, operation: PartitionOperation, partition: string): void {
   if (!allowsPartition(identity.grants, operation, partition))
     throw forbidden(identity, operation, partition);

@@ -1,4 +1,4 @@
-/** What this node's store says of keys, and the form in which questions and answers travel. */
+/** Looks up keys in the local store, and defines the wire format of the responses. */
 import {
   KEY_CLAIM_BYTES,
   type KeyQuery,
@@ -12,7 +12,7 @@ import {
   unpackKeyStates,
 } from '@mendlog/core';
 
-/** As it travels: watermarks a group, an empty frame where there is none. */
+/** Watermarks are per group. A missing record is an empty frame. */
 export interface PackedKeyResponses {
   readonly states: Uint8Array;
   readonly trimmedTo: readonly number[];
@@ -20,7 +20,7 @@ export interface PackedKeyResponses {
   readonly frames: readonly Uint8Array[];
 }
 
-/** What this store holds of these keys, which are in groups as above. */
+/** Looks up keys that are grouped by partition. */
 export function lookUpKeys(
   {
     store,
@@ -58,10 +58,10 @@ export function lookUpKeys(
 }
 
 const NO_FRAME = new Uint8Array(0);
-/** What is left out is asked for once more. */
+/** Frames beyond this limit are omitted and requested again. */
 const FRAMES_BYTES_MAX = LIMITS.messageBytesMax / 4;
 
-/** Throws MALFORMED where these are no answers to the questions. */
+/** Throws MALFORMED if the responses do not match the queries. */
 export function unpackKeyResponses(questions: readonly KeyQuery[], packed: PackedKeyResponses): KeyResponses {
   const states = unpackKeyStates(packed.states, questions.length);
   let group = -1;

@@ -1,4 +1,4 @@
-/** What the Merkle trees of a partition say, alone and side by side. */
+/** The results of building and comparing a partition's Merkle trees. */
 
 export interface MerkleBuild {
   readonly partitionId: string;
@@ -25,7 +25,7 @@ export interface MerkleComparison {
   readonly durationMs: number;
 }
 
-/** The root of a replica's tree; a partition that is not there is an empty one. */
+/** The root of a replica's tree. A missing partition counts as empty. */
 export interface TreeView {
   readonly rootHash: string;
   readonly head: number;

@@ -1,13 +1,13 @@
-/** What a node says of itself where the state of the cluster is asked for. */
+/** The status that a node reports in cluster status requests. */
 import type { DiskTrouble } from '../../common/disk-trouble.js';
 
-/** A new store's part in quorums: none on some partitions, until it has caught up. */
+/** The progress of a recovering store, which counts towards a partition's quorums once it has caught up. */
 export interface RecoveryStatus {
-  /** Partitions that it holds, or is to hold, and does not vote on yet. */
+  /** The number of partitions placed on this node that are not in sync yet. */
   readonly partitions: number;
-  /** Some of their names. */
+  /** The names of the first few. */
   readonly first: string[];
-  /** Nodes that it has still to hear of, or to catch up with. */
+  /** The nodes that it has yet to hear from or catch up with. */
   readonly waitsFor: string[];
 }
 
@@ -20,14 +20,14 @@ export interface LostRecords {
 export interface NodeTotals {
   readonly partitions: number;
   readonly records: number;
-  /** Its store is new, and does not vote on all partitions yet. */
+  /** Set while the node is recovering: it is not in sync on all partitions yet. */
   readonly withoutVote?: RecoveryStatus | undefined;
   /** Why its disk refuses writes. */
   readonly disk?: DiskTrouble | undefined;
   readonly lostRecords?: LostRecords | undefined;
   /** A restart rebuilds the index. */
   readonly isIndexCorrupt?: true | undefined;
-  /** Other machines reach it, and nobody there needs a token. */
+  /** The node is reachable from other machines, and requires no token from them. */
   readonly isOpen?: true | undefined;
 }
 
@@ -37,7 +37,7 @@ export interface Held {
   readonly root: string;
 }
 
-/** Revisions count from each start of a node. */
+/** Revisions restart with each process. */
 export interface HeldCursor {
   readonly process: string;
   readonly revision: number;
@@ -45,7 +45,7 @@ export interface HeldCursor {
 
 export interface HeldChanges {
   readonly cursor: HeldCursor | undefined;
-  /** These are all partitions, and take the place of what was told before. */
+  /** The list is complete, and replaces what was reported before. */
   readonly isAll: boolean;
   readonly partitions: readonly Held[];
 }
@@ -57,16 +57,16 @@ export interface HistoryPoint {
   readonly reads: number;
   /** Writes and reads that failed. */
   readonly failed: number;
-  /** Reads that found a replica lacking a record. */
+  /** Reads that found a replica missing a record. */
   readonly readRepairs: number;
-  /** 0 where there was none. */
+  /** 0 if the step had no writes. */
   readonly writeP99Ms: number;
   readonly readP99Ms: number;
 }
 
 export interface History {
   readonly stepMs: number;
-  /** The oldest first; the last one ended less than a step ago. */
+  /** Oldest first. The last point ended less than one step ago. */
   readonly points: readonly HistoryPoint[];
 }
 

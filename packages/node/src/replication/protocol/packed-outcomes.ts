@@ -1,6 +1,6 @@
 /**
- * Outcomes of writes as they travel: a column each, since a request has hundreds of groups of one or a few
- * records, and nearly all were acknowledged by one coordinator.
+ * The wire format of write outcomes. It is columnar, because a request has hundreds of small groups, nearly
+ * all acknowledged by the same coordinator.
  */
 import {
   type ErrorShape,
@@ -12,15 +12,15 @@ import {
 } from '@mendlog/core';
 
 export interface PackedOutcomes {
-  /** Of each group the first counter; 0 where it was refused. */
+  /** The first counter of each group; 0 if the group was refused. */
   readonly counters: number[];
   readonly acks: number[];
-  /** The distinct ones, and of each group which it is. */
+  /** The distinct origins. `originOf` holds each group's index into them, as `levelOf` does for `levels`. */
   readonly origins: readonly string[];
   readonly originOf: number[];
   readonly levels: readonly WriteLevel[];
   readonly levelOf: number[];
-  /** Those that were refused, by their place. */
+  /** The refused groups, by index. */
   readonly refused: readonly (readonly [index: number, error: ErrorShape])[];
 }
 
@@ -62,22 +62,22 @@ export function unpackOutcomes(packed: PackedOutcomes): WriteOutcome[] {
 }
 
 export interface PackedKeyOutcomes {
-  /** Of each key the frame of the record that holds it; an empty one where nothing does, or it failed. */
+  /** The frame of each key's current record; empty if there is none or the read failed. */
   readonly frames: readonly Uint8Array[];
-  /** Keys that a replica lacked and has been given, by their place. */
+  /** The indexes of the keys that were read-repaired. */
   readonly repaired: readonly number[];
   readonly failed: readonly (readonly [index: number, error: ErrorShape])[];
 }
 
 const NO_FRAME = new Uint8Array(0);
-/** Bytes of records that one read of keys is answered with, the last of them perhaps beyond; a message has room for them. */
+/** The record bytes in one key read response. The last record may exceed this, and still fits a message. */
 export const KEYS_BYTES_MAX = LIMITS.messageBytesMax / 4;
 const NO_ROOM = new MendlogError(
   'TOO_LARGE',
-  'one answer has no room for this key too: read it again',
+  'the response is too large to include this key; read it again',
 ).toShape();
 
-/** Records behind so many bytes are refused as TOO_LARGE, to be read again. */
+/** Records beyond KEYS_BYTES_MAX fail with TOO_LARGE, and must be read again. */
 export function packKeyOutcomes(outcomes: readonly KeyOutcome[]): PackedKeyOutcomes {
   const repaired: number[] = [];
   const failed: [number, ErrorShape][] = [];

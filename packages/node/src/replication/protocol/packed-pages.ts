@@ -1,4 +1,4 @@
-/** Pages of ranges as they travel: one group a page. */
+/** The wire format of range pages: one group per page. */
 import {
   decodePacked,
   encodePacked,
@@ -23,7 +23,7 @@ export function packPages(partition: string, pages: readonly RangePage[]): Packe
   };
 }
 
-/** Throws MALFORMED where a page is not whole. */
+/** Throws MALFORMED if a page is incomplete. */
 export function unpackPages({ packed, truncated, digests }: PackedPages): RangePage[] {
   return decodePacked(packed).map((group, i) => {
     const digest = digests[i];

@@ -1,4 +1,4 @@
-/** Whole partitions, and long stretches of one, as they travel, and as a replica takes them. */
+/** The wire format of partition snapshots and streamed ranges, and how a replica stores snapshots. */
 import {
   decodePacked,
   encodePacked,
@@ -15,7 +15,7 @@ export type PackedRange = Omit<StreamedPage, 'records'> & { readonly packed: Uin
 /** Many partitions in one message. */
 export interface PackedSnapshots {
   readonly packed: Uint8Array;
-  /** In the order of the groups. */
+  /** The sender's summary of each partition, in the order of the groups. */
   readonly sides: readonly ReplicaSummary[];
 }
 
@@ -26,7 +26,7 @@ export function packSnapshots(wholes: readonly PartitionSnapshot[]): PackedSnaps
   };
 }
 
-/** A group without what stands for it is left out. */
+/** Skips any group that has no summary. */
 export function unpackSnapshots({ packed, sides }: PackedSnapshots): PartitionSnapshot[] {
   return decodePacked(packed).flatMap((records, i) => {
     const side = sides[i];
@@ -34,7 +34,7 @@ export function unpackSnapshots({ packed, sides }: PackedSnapshots): PartitionSn
   });
 }
 
-/** Says of each whether this replica took everything: a watermark may have risen since. */
+/** Returns whether each snapshot was stored completely: a watermark may have risen in the meantime. */
 export async function storeSnapshots(store: Store, wholes: readonly PartitionSnapshot[]): Promise<boolean[]> {
   const byMark = new Map<number, PackedGroup[]>();
   for (const { records, side } of wholes) {
@@ -49,7 +49,7 @@ export async function storeSnapshots(store: Store, wholes: readonly PartitionSna
       const { trimmed, purged } = await store.apply(groups, [], { purgedTo });
       for (const { partition } of [...trimmed, ...purged]) refused.add(partition);
     } catch {
-      // One that cannot be taken keeps none of the others away. A session of its own says why.
+      // One failing partition must not block the others. Its own session will report the error.
       if (groups.length > 1) await Promise.all(groups.map((group) => take([group], purgedTo)));
       else for (const { partition } of groups) refused.add(partition);
     }

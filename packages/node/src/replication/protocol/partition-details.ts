@@ -1,4 +1,4 @@
-/** A partition as it is shown, and what may be changed of it. */
+/** The partition details that the API returns, and the changes it accepts. */
 import type { PartitionOptions } from '@mendlog/core';
 
 export interface PartitionTotals {

@@ -1,4 +1,4 @@
-/** What nodes ask each other: it needs the cluster secret, and a replica. */
+/** The RPCs between nodes. They require the cluster secret, and are served by nodes, not gateways. */
 
 import type { Placeholder, TokenEntry } from '@mendlog/core';
 import {
@@ -88,14 +88,14 @@ const HandshakeRequest = z.object({
     .optional(),
 });
 
-/** Where the records come from; a write or a hint unless told. */
+/** Where the records come from. If omitted, they are a write or a hint. */
 const Source = z.union([z.literal('repair'), z.object({ purgedTo: Counter })]);
 /**
- * How many replicas whoever asks counts on: 0 for all nodes. Where there are others, no answer counts, and writes are FENCED.
- * One of an older build does not say so.
+ * The replica count that the caller assumes; 0 for all nodes. If this node disagrees, its responses do not
+ * count and writes are FENCED. Earlier releases omit it.
  */
 const ReplicaCount = z.int().min(0);
-/** Of each group. */
+/** One count per group. */
 const ReplicaCounts = z.array(ReplicaCount).max(LIMITS.batchGroupsMax).optional();
 const RecordsToStore = z.object({ packed: Bytes, source: Source.optional(), replicas: ReplicaCounts });
 
@@ -117,7 +117,7 @@ const CatalogEntryShape = z.object({
   floor: Counter,
   chosen: z.boolean().optional(),
 });
-/** The replicas that a partition has, and those that it will have. */
+/** A partition's current and future replica sets. */
 const CATALOG_LISTS_MAX = 2;
 
 const SideShape = z.object({
@@ -133,58 +133,58 @@ const Segment = z.int().min(0).max(allRows(0).to);
 type Packed<Answered> = Omit<Answered, 'frames'> & { readonly packed: Uint8Array };
 
 export const peer = {
-  /** `from` is a peer that listens. Rejects with BAD_CONFIG where whoever greets is no peer of this node. */
+  /** `from` names a sender that is listening. Rejects with BAD_CONFIG if the sender is not a valid peer. */
   heartbeat: query(
     z.object({ from: NodeId.optional(), store: HandshakeRequest.optional() }),
   ).answers<Heartbeat>(),
   totals: query(NoInput).answers<NodeTotals>(),
   history: query(NoInput).answers<NodeHistory>(),
 
-  /** Counters, or NO_VOTE. */
+  /** The highest counter of each partition, or NO_VOTE if this replica is not in sync on it. */
   heads: query(Partitions).answers<{
     readonly heads: number[];
   }>(),
-  /** Writes that this node is to coordinate. */
+  /** Forwarded writes for this node to coordinate. */
   write: mutation(BatchWriteInput).answers<PackedOutcomes>(),
-  /** Who holds the keys of these groups, and their records where they are asked for. */
+  /** Looks up the current version of each key and, if requested, its record. */
   keys: query(
     z.object({ packed: Bytes, withRecords: z.boolean(), replicas: ReplicaCounts }),
   ).answers<PackedKeyResponses>(),
-  /** Writes of a partition whose place is being decided, or is elsewhere, are FENCED. */
+  /** Writes are FENCED if the partition is placed elsewhere, or its placement is being decided. */
   store: mutation(RecordsToStore).answers<Acknowledgement>(),
-  /** As `store`, where this replica knows no counter as high; else nothing is stored. */
+  /** A fast-path write: like `store`, but stores nothing unless this replica knows only lower counters. */
   propose: mutation(z.object({ packed: Bytes, replicas: ReplicaCounts })).answers<{
     readonly stored: Acknowledgement | undefined;
   }>(),
   /**
-   * What hints have kept for this replica: a busy one has it wait. What was acknowledged, or may have been, is taken in any
-   * case.
+   * Hint replay. A busy replica defers it, but always accepts records that were or may have been
+   * acknowledged.
    */
   replay: mutation(RecordsToStore).answers<ApplyResult>(),
 
-  /** As those of Store. */
+  /** These four correspond to the methods of Store. */
   trim: mutation(PartitionAndCounter.extend({ retried: Bytes.optional() })).answers<void>(),
   retriedAppends: query(PartitionOnly).answers<{ readonly packed: Uint8Array }>(),
   fence: mutation(PartitionAndCounter.extend({ purgedTo: Counter })).answers<{ readonly raised: boolean }>(),
   purge: mutation(PartitionAndCounter).answers<void>(),
-  /** What this replica holds at or below a counter; without one, its fence and its purge watermark alone. */
+  /** A digest of this replica's records up to `upTo`. Without it, only the fence and the purge watermark. */
   purgeDigest: query(z.object({ partition: PartitionId, upTo: Counter.optional() })).answers<PurgeDigest>(),
 
   list: query(
     z.object({
       ranges: z.array(z.object({ partition: PartitionId, range: RangeShape })).max(LIMITS.rangesMax),
-      /** It is asked for to count as an answer: NO_VOTE where it cannot. */
+      /** The response is to count towards a quorum: rejects with NO_VOTE if this replica is not in sync. */
       asVote: z.boolean().optional(),
       replicas: ReplicaCount.optional(),
     }),
   ).answers<{ readonly listings: Listing[] }>(),
-  /** As many pages as fit one answer, one at least. Throws NO_VOTE, as `digests` and `timeRanges` do. */
+  /** As many pages as fit in a response, at least one. Throws NO_VOTE, as do `digests` and `timeRanges`. */
   pages: query(Ranges).answers<PackedPages>(),
   digests: query(Ranges).answers<{ readonly digests: readonly RangeDigest[] }>(),
   frames: query(Versions).answers<Packed<FramesResponse>>(),
   /** For records of which no replica has an intact copy. */
   placeholders: query(Versions).answers<{ readonly placeholders: readonly Placeholder[] }>(),
-  /** Where this replica holds records of a time, and whether it holds any of the partition. */
+  /** The counter ranges that hold records of a time window, and whether the partition has any records. */
   timeRanges: query(
     z.object({
       partition: PartitionId,
@@ -196,14 +196,14 @@ export const peer = {
     }),
   ).answers<TimeRanges & { readonly isKnown: boolean }>(),
 
-  /** What stands for each of these partitions, and which of them this node is about to bring itself from whoever asks. */
+  /** Partition summaries (`sides`), and the partitions this node will soon fetch from `from` (`brought`). */
   sides: query(Partitions.extend({ from: NodeId.optional() })).answers<{
     readonly sides: readonly ReplicaSummary[];
     readonly brought: readonly string[];
   }>(),
-  /** All records of the first of these partitions, one at least. */
+  /** Snapshots of as many of these partitions as fit in a response, at least one. */
   wholes: query(Partitions).answers<PackedSnapshots>(),
-  /** Stores all records of partitions, and says of each what is here then, and whether everything was taken. */
+  /** Stores snapshots. Returns each partition's new summary (`sides`), and whether all of it was stored. */
   fill: mutation(
     z.object({ packed: Bytes, sides: z.array(SideShape).max(LIMITS.batchGroupsMax).readonly() }),
   ).answers<{
@@ -211,12 +211,12 @@ export const peer = {
     readonly taken: readonly boolean[];
   }>(),
 
-  /** The first records of these counters, and where to go on. */
+  /** Range streaming: the first page of records in a counter range, and the counter to resume from. */
   stretch: query(PartitionOnly.extend({ from: Counter, to: Counter })).answers<PackedRange>(),
 
-  /** The records behind items of a session, as many as fit one answer. */
+  /** The records for the items of a session, as many as fit in a response. */
   items: query(z.object({ partition: PartitionId, items: Bytes })).answers<Packed<ItemsResponse>>(),
-  /** No answer where the segments hold too much for a sketch. */
+  /** `answer` holds the sketch symbols; it is undefined if the segments hold too much for a sketch. */
   symbols: query(
     z
       .object({
@@ -237,7 +237,7 @@ export const peer = {
     }),
   ).answers<{ readonly rows: Uint8Array }>(),
   root: query(PartitionOnly).answers<ReplicaSummary>(),
-  /** Of the partitions that this replica holds, in order of name, after one. */
+  /** The summaries of this replica's partitions in name order, starting after the given name. */
   roots: query(PageOfNames).answers<{
     readonly roots: (ReplicaSummary & { readonly partition: string })[];
   }>(),
@@ -252,9 +252,9 @@ export const peer = {
     z.object({ after: z.object({ process: z.string().max(100), revision: Counter }).optional() }),
   ).answers<HeldChanges>(),
   tree: query(z.object({ partition: PartitionId, reach: Counter })).answers<TreeView>(),
-  /** This replica against another node's. */
+  /** Compares this replica with another node's. */
   compare: query(z.object({ partition: PartitionId, other: NodeId })).answers<MerkleComparison>(),
-  /** Queues a job here: another node knows that a replica lacks records, or was asked to have it compared. */
+  /** Queues a repair job here, for a node that found missing records or received a repair request. */
   repair: mutation(
     z.object({
       partition: PartitionId,
@@ -264,14 +264,14 @@ export const peer = {
     }),
   ).answers<{ readonly jobId: string }>(),
 
-  /** Entries in order of name, after one; names that are missing were dropped, up to a counter. */
+  /** A page of entries in name order. Missing names with counters up to `forgottenTo` were dropped. */
   catalog: query(PageOfNames).answers<{ readonly entries: CatalogEntry[]; readonly forgottenTo: number }>(),
-  /** For a recovering node: accepted entries in order of name, after one. */
+  /** For a recovering node: a page of accepted entries in name order. */
   ballots: query(PageOfNames).answers<CatalogBallots>(),
-  /** A node of an older build answers with its entries alone. */
+  /** A node of an earlier release responds with its entries only. */
   mergeCatalog: mutation(
     z.object({
-      /** In force already. */
+      /** Entries that are already committed. */
       entries: z.array(CatalogEntryShape).max(LIMITS.batchRecordsMax),
       promise: z.object({ partition: PartitionId, version: VersionShape }).optional(),
       accept: CatalogEntryShape.extend({
@@ -280,12 +280,12 @@ export const peer = {
       seal: Counter.optional(),
     }),
   ).answers<CatalogResponse>(),
-  /** All that the node knows; one of an older build knows none. */
+  /** All access tokens that the node knows. An earlier release has none. */
   tokens: query(NoInput).answers<{ readonly tokens: readonly TokenEntry[] }>(),
-  /** Answered when they are on the disk. */
+  /** Responds when the tokens are flushed. */
   learnTokens: mutation(z.object({ tokens: z.array(TokenEntryShape).max(LIMITS.tokensMax) })).answers<void>(),
   partition: query(PartitionOnly).answers<PartitionDetails>(),
-  /** Carries a change out here, whatever this node thinks who leads. */
+  /** Executes a change on this node, whether or not it considers itself the leader. */
   changePartition: mutation(
     z.discriminatedUnion('change', [
       PartitionOnly.extend({ change: z.literal('create'), options: PartitionOptionsShape }),

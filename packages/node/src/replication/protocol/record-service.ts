@@ -1,4 +1,4 @@
-/** Records as a process serves them: a node by coordinating, a gateway by asking nodes. */
+/** The record operations of a process. A node coordinates them; a gateway forwards them to nodes. */
 import type {
   ArrivalCursor,
   KeyOutcome,
@@ -18,28 +18,28 @@ import type { TailEnd } from './tail-end.js';
 /** The records of one range, in its order. */
 export interface ReadOutcome {
   readonly frames: readonly Uint8Array[];
-  /** Where the rest of the range begins; absent where this is all of it. */
+  /** Where the rest of the range begins; absent if the range is complete. */
   readonly next?: Version | undefined;
-  /** Some asked replica holds records of the partition, or it has options. */
+  /** A queried replica holds records of the partition, or the partition has a catalog entry. */
   readonly isKnown: boolean;
-  /** A replica lacked a record of the answer and has been given it. */
+  /** A replica was missing one of the records and has been repaired. */
   readonly repaired: boolean;
 }
 
-/** Records by the wall clock of their coordinators, both ends included. */
+/** A window of coordinator timestamps, both ends included. */
 interface TimeRange {
   readonly fromMs?: number | undefined;
   readonly toMs?: number | undefined;
 }
 
-/** A call without a level takes that of its partition, else that of the node that coordinates. */
+/** Defaults to the partition's level, then to that of the coordinating node. */
 export type RequestedLevel = Level | undefined;
 
 interface TailQuery {
   readonly partition: string;
-  /** From the first arrival on where it is left out. */
+  /** Defaults to the first arrival. */
   readonly after?: ArrivalCursor | undefined;
-  /** Without the records of lower versions. */
+  /** Skips records with lower versions. */
   readonly fromVersion?: Version | undefined;
 }
 
@@ -56,7 +56,7 @@ export interface RecordService {
     level: RequestedLevel,
     caller?: RequestCaller,
   ): Promise<KeyOutcome[]>;
-  /** One outcome for each id, in order; no frame where there is no such record. */
+  /** One outcome for each id, in order; it has no frame if the record does not exist. */
   read(
     partition: string,
     ids: readonly RecordId[],
@@ -71,8 +71,8 @@ export interface RecordService {
   ): Promise<ReadOutcome>;
 
   /**
-   * Records in the order in which they arrive at this node, a page whenever there are some. Ends with the signal.
-   * Throws NOT_REPLICA, OVERLOADED, and BAD_REQUEST for a cursor of another store.
+   * Yields pages of records in their order of arrival at this node, until the signal aborts. Throws
+   * NOT_REPLICA, OVERLOADED, or BAD_REQUEST for a cursor from another store.
    */
   tail(query: TailQuery, signal: AbortSignal | undefined): AsyncGenerator<TailPage, void, undefined>;
   /** Rejects with NOT_REPLICA. */

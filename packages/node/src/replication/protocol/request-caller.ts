@@ -1,14 +1,14 @@
-/** Who waits for the answer to a request, and what is left of that time for the calls that it makes of other nodes. */
+/** The caller of a request: its identity, its cancellation, and the deadline for calls made on its behalf. */
 
 import { setMaxListeners } from 'node:events';
 import { type Caller, callerGone } from '@mendlog/core';
 import type { Clock } from '@mendlog/transport/runtime';
 import { type Identity, OWNER } from './identity.js';
 
-/** What the way that a request came by can tell of who waits. */
+/** How a transport reports that the caller has stopped waiting. */
 export interface CallerAbandonment {
   readonly isAbandoned: boolean;
-  /** Aborts when nobody waits any more, where anybody can say so. It may be made when it is asked for. */
+  /** Aborts when the caller stops waiting, if the transport can detect that. May be created lazily. */
   readonly signal: AbortSignal | undefined;
 }
 
@@ -17,14 +17,14 @@ export class RequestCaller implements Caller {
   readonly clock: Clock;
   readonly abandonment: CallerAbandonment | undefined;
   readonly deadlineMs: number;
-  /** Who asks: this process itself unless told. */
+  /** Defaults to this process itself. */
   readonly identity: Identity;
-  /** The span that what it asks for is a part of. */
+  /** The parent span of the request. */
   readonly traceparent: string | undefined;
 
   /**
-   * Undefined: nobody can say that nobody waits any more. The deadline is one of `performance.now()`; Infinity where
-   * the caller waits as long as the node lets it.
+   * `abandonment` is undefined if cancellation cannot be detected. The deadline is a time on `clock`, or
+   * Infinity if the caller waits as long as the node allows.
    */
   constructor(
     abandonment: CallerAbandonment | undefined,
@@ -42,7 +42,7 @@ export class RequestCaller implements Caller {
     this.traceparent = traceparent;
   }
 
-  /** Aborts when nobody waits any more; undefined where nobody can say so. To be asked for where it is used only. */
+  /** Aborts when the caller stops waiting, if detectable. May be created lazily: read it only if needed. */
   get signal(): AbortSignal | undefined {
     return this.abandonment?.signal;
   }
@@ -52,7 +52,7 @@ export class RequestCaller implements Caller {
   }
 }
 
-/** Of a request whose signal is there anyway. */
+/** For a request that already has an abort signal. */
 export function abandonmentOf(signal: AbortSignal): CallerAbandonment {
   return {
     signal,
@@ -67,7 +67,7 @@ export const LOCAL_CALLER = new RequestCaller(undefined, Number.POSITIVE_INFINIT
   clock: { now: () => 0 },
 });
 
-/** Milliseconds until the deadline, `mostMs` where it is further away. Throws REQUEST_TIMEOUT where it has passed. */
+/** The time until the deadline, capped at `mostMs`. Throws REQUEST_TIMEOUT if the deadline has passed. */
 export function timeLeftMs(clock: Clock, deadlineMs: number, mostMs: number): number {
   const leftMs = deadlineMs - clock.now();
   if (leftMs <= 0) throw callerGone();
@@ -76,16 +76,16 @@ export function timeLeftMs(clock: Clock, deadlineMs: number, mostMs: number): nu
 
 interface ForwardOptions {
   readonly signal?: AbortSignal;
-  /** The connection has a time-out of its own. */
+  /** If omitted, the connection's own timeout applies. */
   readonly timeoutMs?: number;
   readonly traceparent?: string | undefined;
 }
 
-/** What makes a call to another node end with the caller that it is made for. Throws REQUEST_TIMEOUT where it has gone. */
+/** Propagates a caller's deadline, signal and trace to an RPC. Throws REQUEST_TIMEOUT if it has cancelled. */
 export function forwardedFor(caller: RequestCaller): ForwardOptions {
   if (caller.isCancelled) throw callerGone();
   const { signal, deadlineMs, traceparent } = caller;
-  // A listener for each call that is forwarded: they are bounded, and Node.js takes many for a leak.
+  // Each forwarded call adds a listener. Their number is bounded, but Node.js would warn of a leak.
   if (signal !== undefined) setMaxListeners(0, signal);
   return {
     traceparent,

@@ -1,4 +1,4 @@
-/** The shapes that calls of several subjects share. */
+/** Schemas shared by several groups of RPCs. */
 import {
   CONSISTENCY_LEVELS,
   LIMITS,
@@ -9,7 +9,7 @@ import {
 } from '@mendlog/core';
 import { z } from 'zod';
 
-/** Of a call that needs none: whatever comes is left unread. */
+/** For RPCs without input: any value is ignored. */
 export const NoInput = z.custom<void>();
 
 export const PartitionId = z
@@ -22,20 +22,20 @@ export const PartitionId = z
 export const PartitionInput = z.strictObject({ partitionId: PartitionId });
 export const Level = z.enum(CONSISTENCY_LEVELS);
 export const WriteLevel = z.enum(WRITE_LEVELS);
-/** A counter or a version; core reads it. Counters of 16 digits are refused above 2^53 - 1, which no pattern says. */
+/** A counter or version, parsed by core, which also accepts 16 digits up to 2^53 - 1, unlike the pattern. */
 export const RecordIdText = z
   .string()
   .max(40)
   .meta({ pattern: '^(0|[1-9][0-9]{0,14})(-[0-9a-f][0-9a-hjkmnp-tv-z]{12})?$', examples: ['1'] });
 export const NodeId = z.string().min(1).max(100);
-/** Nodes that could not be asked: what they hold is not in the answer. */
+/** Nodes that could not be reached, so their data is missing from the response. */
 export const Unreachable = z.array(NodeId).optional();
 export const Counter = z.int().min(0);
 export const VersionText = z.string();
 export const ReplicationFactor = z.int().min(1).max(100);
 
 const LIMIT_WANTED = 'expected a whole number from 1 to 1000';
-/** In a query it comes as text: decimal digits alone, since '' is no 0 and '0x10' no 16 that anyone meant. */
+/** A query string must give decimal digits only, so that '' is not read as 0, nor '0x10' as 16. */
 export const PageLimit = z.preprocess(
   (value) => (typeof value === 'string' && /^[1-9][0-9]{0,3}$/.test(value) ? Number(value) : value),
   z.int(LIMIT_WANTED).min(1, LIMIT_WANTED).max(1000, LIMIT_WANTED),
@@ -45,9 +45,9 @@ export const PageInput = z.strictObject({
   cursor: z.string().max(500).optional(),
 });
 
-/** Those of binary calls: packed groups, listings and rows as core encodes them. */
+/** For binary RPCs: packed groups, listings and rows as core encodes them. */
 export const Bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array, {
-  error: 'bytes are needed here: this procedure is for binary connections',
+  error: 'expected bytes: this procedure requires a binary connection',
 });
 export const VersionShape = z.object({ counter: Counter, origin: z.string().regex(ORIGIN_PATTERN) });
 export const RangeShape = z.object({
@@ -59,7 +59,7 @@ export const RangeShape = z.object({
 
 const Replicas = z.int().min(1).max(100);
 
-/** By name, or how many replicas must answer a read and have flushed a write. */
+/** A named level, or how many replicas must respond to a read (`r`) and flush a write (`w`). */
 export const AnyLevel = z.union([Level, z.strictObject({ r: Replicas, w: Replicas })], {
   error: `expected one of ${CONSISTENCY_LEVELS.join(', ')}, or { r, w } with numbers of replicas`,
 });
@@ -77,13 +77,13 @@ export const BatchWriteInput = z.object({
 
 export const RetentionShape = z
   .strictObject({
-    /** Records older than this go, by the clock of the coordinator that wrote them. */
+    /** Records older than this are trimmed, by the timestamp of the coordinator that wrote them. */
     maxAgeMs: z.int().min(1).optional(),
     maxRecords: z.int().min(0).optional(),
     maxBytes: z.int().min(0).optional(),
   })
-  .refine((limits) => Object.keys(limits).length > 0, { error: 'name at least one limit' })
+  .refine((limits) => Object.keys(limits).length > 0, { error: 'specify at least one limit' })
   .meta({ minProperties: 1 });
 
-/** What is not named follows the cluster's default. */
+/** Omitted settings use the cluster's default. */
 export const partitionSettings = { consistency: Level.optional(), retention: RetentionShape.optional() };

@@ -1,4 +1,4 @@
-/** Tokens as they are asked for, told and kept. */
+/** Schemas of access tokens in requests, responses and storage. */
 import { isPartitionPattern, LIMITS, type TokenEntry } from '@mendlog/core';
 import { z } from 'zod';
 
@@ -9,7 +9,7 @@ export const PREFIX_CHARS_MAX = LIMITS.partitionNameMax;
 const Patterns = z
   .array(
     z.string().refine(isPartitionPattern, {
-      error: 'expected the name of a partition, or how names begin and a *, such as orders*',
+      error: 'expected a partition name, or a prefix followed by *, such as orders*',
     }),
   )
   .max(PATTERNS_MAX)
@@ -17,7 +17,7 @@ const Patterns = z
   .optional()
   .meta({ examples: [['orders*']] });
 
-/** Of partitions, names or how they begin; of the cluster, whether it may. */
+/** Partition operations list names or prefix patterns. Cluster operations are booleans. */
 export const grantShape = {
   read: Patterns,
   append: Patterns,
@@ -42,7 +42,7 @@ export const TokenEntryShape: z.ZodType<TokenEntry> = z.object({
   name: TokenName,
   hash: z.string().regex(/^[0-9a-f]{64}$/),
   grants: z.object(grantShape),
-  // Those of its issuers are in it.
+  // Includes the prefixes of its issuers.
   prefix: z.string().max(PREFIX_CHARS_MAX),
   issuers: z.array(TokenId).max(ISSUERS_MAX).readonly(),
   createdMs: z.number(),

@@ -1,4 +1,4 @@
-/** Keeps the identity of this node's cluster (core/votes/cluster-identity.ts), and refuses peers with another history. */
+/** Stores the cluster identity (core/recovery/cluster-identity.ts) and rejects foreign peers. */
 
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
@@ -26,7 +26,7 @@ export interface ClusterGuardOptions {
   readonly lineage: Lineage;
   readonly peers: Pick<Peers, 'self' | 'nodeIds' | 'isAlive' | 'beatAll'>;
   readonly log: Log;
-  /** The origin of the versions that this process gives. */
+  /** The origin of the versions that this process assigns. */
   readonly incarnation: string;
   readonly isInSync: () => boolean;
   /** The catalog is empty and no write is in flight. */
@@ -86,7 +86,7 @@ export class ClusterGuard {
     };
   }
 
-  /** Throws BAD_CONFIG. A peer that is to give way is let through only so that it can read this node's claim. */
+  /** Throws BAD_CONFIG. A peer that must give way is let through only so it can read this node's claim. */
   admit(peer: PeerClaim, as: 'request' | 'response'): void {
     const { lineage, peers, log, recover } = this.#options;
     const relation = peer.cluster === undefined ? 'same' : clusterRelation(this.claim, peer.cluster);
@@ -128,7 +128,7 @@ export class ClusterGuard {
     return lineage.backupMs ?? Math.max(lineage.partitionChangedMs, newestRecordMs(store) ?? 0);
   }
 
-  /** If all nodes are recovering at once, whatever happened after the newest of their states is undone. */
+  /** If all nodes are recovering at once, everything after the newest of their states is undone. */
   #noteFullRestore(admitted: string): void {
     const {
       lineage: { cluster },

@@ -1,4 +1,4 @@
-/** What heartbeats check of a store's history: that it is the cluster's, and that it was not rolled back. */
+/** Heartbeat checks that a store belongs to this cluster and was not rolled back. */
 
 import type { Lineage } from '../ports/lineage.js';
 import type { Heartbeat, HeartbeatRequest, HistoryFields, RunPosition } from '../protocol/heartbeat.js';

@@ -1,6 +1,6 @@
 /**
- * Has core decide whether this node's store votes, and does what that takes: keeps the note, compares partitions with
- * peers, queues the sessions that are needed, and says what it waits for.
+ * Drives core's recovery state machine, which decides whether this store is in sync. Persists the recovery
+ * marker, compares partitions with peers, queues the needed sessions, and logs which nodes it is waiting for.
  */
 
 import {
@@ -32,12 +32,12 @@ export interface ReplicaRecoveryOptions {
   readonly peers: Peers;
   readonly placement: Placement;
   readonly log: Log;
-  /** Brings here what a peer knows of who holds what. */
+  /** Fetches a peer's catalog, which determines placement. */
   readonly fetchCatalog: (nodeId: string) => Promise<void>;
   /** Copies a peer's promises and accepted entries. */
   readonly inheritCatalog: (nodeId: string) => Promise<void>;
   readonly cluster: Pick<ClusterGuard, 'hasJoined' | 'inSync'> | undefined;
-  /** Whether this node holds the partition, also for who counts on so many replicas of it. */
+  /** Whether the partition is placed here, and its replica count matches the one that a caller assumes. */
   readonly isPlacedHere: (partition: string, counted?: number) => boolean;
 }
 
@@ -45,7 +45,7 @@ export interface ReplicaRecoveryOptions {
 type QueueSession = (partition: string, nodes: string[]) => Promise<unknown>;
 
 const BEAT_MS = 250;
-/** Sessions that are asked for at a time. */
+/** The maximum number of sessions queued at a time. */
 const SESSIONS_MAX = 2048;
 const NAMES_SHOWN_MAX = 10;
 
@@ -61,7 +61,7 @@ export class ReplicaRecovery {
   #restartedMs = 0;
   #isQueueing = false;
   #isClosed = false;
-  /** What was last said, so that it is said once. */
+  /** The last state that was logged, to avoid repeating it. */
   #lastSaid = '';
 
   constructor(options: ReplicaRecoveryOptions) {
@@ -77,7 +77,7 @@ export class ReplicaRecovery {
     this.#votes.beat();
   }
 
-  /** The store has taken a new id, and recovers from the beginning. Work in flight still reports to the old state. */
+  /** Restarts recovery after the store took a new ID. Work in flight still reports to the old state. */
   restart(): void {
     this.#restartedMs = this.#runtime.now();
     const { peers } = this.#options;
@@ -93,7 +93,7 @@ export class ReplicaRecovery {
         self: peers.self,
         storeId: store.storeId,
         others: peers.nodeIds.filter((nodeId) => nodeId !== peers.self),
-        // A note of any store says that there was a cluster, which may have records that are not here.
+        // Any recovery marker means that a cluster existed, which may have records that are not here.
         wasEmpty:
           store.voteNote() === undefined &&
           cluster?.hasJoined !== true &&
@@ -104,7 +104,10 @@ export class ReplicaRecovery {
         learn: (nodeId) => this.#track(this.#learn(votes, nodeId)),
         compare: (nodeId, work) => this.#track(this.#compare(votes, nodeId, work)),
         storeReplaced: (nodeId) => {
-          log.warn('a peer has another store than before: it votes when it has caught up', { peer: nodeId });
+          log.warn(
+            'a peer now runs on another store; the new store counts towards quorums once it has caught up',
+            { peer: nodeId },
+          );
           for (const listener of this.#onStoreReplaced) listener(nodeId);
         },
       },
@@ -118,12 +121,12 @@ export class ReplicaRecovery {
     this.#queueSession = queueSession;
   }
 
-  /** Calls back when a peer has another store than before. */
+  /** Calls back when a peer's store is replaced. */
   onStoreReplaced(listener: (nodeId: string) => void): void {
     this.#onStoreReplaced.push(listener);
   }
 
-  /** What this node tells its peers. */
+  /** This node's handshake request. `votes` means that it is in sync on all partitions. */
   get greeting(): HandshakeRequest {
     return { storeId: this.#options.store.storeId, votes: this.#votes.isInSync };
   }
@@ -134,40 +137,40 @@ export class ReplicaRecovery {
     return welcome;
   }
 
-  /** `replicas`: how many another node that asks counts on. */
+  /** `replicas` is the replica count that a remote caller assumes. */
   isInSyncHere(partition: string, replicas?: number): boolean {
     return this.#votes.isInSyncOn(partition) && this.#options.isPlacedHere(partition, replicas);
   }
 
-  /** Exact of this node. Of a peer: whether it has said that it votes on all partitions. */
+  /** Exact for this node. For a peer, whether it has reported being in sync on all partitions. */
   isInSyncOn(partition: string, nodeId: string): boolean {
     return nodeId === this.#options.peers.self
       ? this.isInSyncHere(partition)
       : this.#votes.isNodeInSync(nodeId);
   }
 
-  /** Whether this node is about to bring here what another one holds of the partition. */
+  /** Whether this node is about to fetch the partition from that node. */
   brings(partition: string, nodeId: string): boolean {
     return this.#votes.brings(partition, nodeId);
   }
 
-  /** Throws NO_VOTE where this node has none on the partition, or not for who counts on another number of replicas. */
+  /** Throws NO_VOTE if this node is not in sync on the partition, or the caller's replica count differs. */
   expectInSync(partition: string, replicas?: number): void {
     const { peers, isPlacedHere } = this.#options;
     if (!isPlacedHere(partition, replicas)) {
-      const why = `${partition} is not placed on ${peers.self}, or it is being decided which nodes hold it`;
+      const why = `${partition} is not placed on ${peers.self}, or its placement is still being decided`;
       throw new MendlogError('NO_VOTE', why);
     }
     const missing = this.#votes.waitsFor(partition);
     if (missing.length === 0) return;
     throw new MendlogError(
       'NO_VOTE',
-      `the store of ${peers.self} is new and waits for ${missing.join(', ')} to vote on ${partition}`,
+      `${peers.self} is recovering ${partition} and is waiting for ${missing.join(', ')}`,
       { details: { missing } },
     );
   }
 
-  /** Undefined where it votes on all partitions. */
+  /** The progress of recovery; undefined if this node is in sync on all partitions. */
   withoutVote(): RecoveryStatus | undefined {
     if (this.#votes.isInSync) return undefined;
     const { store, placement, peers } = this.#options;
@@ -184,7 +187,7 @@ export class ReplicaRecovery {
     };
   }
 
-  /** What is to be called with the end of a session that begins now. */
+  /** Call when a session begins, and call the returned function when it ends. */
   sessionBegins(): (partition: string, nodeId: string, report: Pick<SessionOutcome, 'isWhole'>) => void {
     const votes = this.#votes;
     const { tick } = votes;
@@ -195,7 +198,7 @@ export class ReplicaRecovery {
     };
   }
 
-  /** Resolves when so many nodes vote, this one included; at once where not so many are alive, or when time is up. */
+  /** Waits until `count` nodes, including this one, are in sync. Returns on timeout, or if too few are up. */
   async untilInSync(count: number, timeoutMs: number): Promise<void> {
     const { peers } = this.#options;
     const isEnough = () =>
@@ -237,8 +240,7 @@ export class ReplicaRecovery {
 
   async #queueOpen(): Promise<void> {
     if (this.#isClosed) return;
-    // Together, so that one flush keeps many. One that is refused, since the partition has just been dropped, keeps no other
-    // waiting.
+    // Concurrently, so one flush persists many jobs, and a rejected one (a dropped partition) blocks none.
     await Promise.all(
       this.#votes
         .nextSessions(SESSIONS_MAX)
@@ -309,7 +311,7 @@ export class ReplicaRecovery {
 
   readonly #notDone = (thrown: unknown): void => {
     const { code, message } = toMendlogError(thrown);
-    this.#options.log.debug('what a new store needs was not done', { code, message });
+    this.#options.log.debug('a recovery step was not done and will be retried', { code, message });
   };
 
   #tell(): void {
@@ -320,14 +322,14 @@ export class ReplicaRecovery {
     const { missing } = this.#votes;
     const said = this.#votes.isInSync ? 'votes' : `waits for ${missing.join(', ')}`;
     if (said === this.#lastSaid) return;
-    // That it votes is worth a word where it has not, for a while.
+    // Being in sync is only logged after a recovery.
     const isUsual = this.#lastSaid === '' && this.#votes.isInSync;
     this.#lastSaid = said;
     if (isUsual) return;
     const { log } = this.#options;
-    if (this.#votes.isInSync) log.info('this store votes on all partitions');
+    if (this.#votes.isInSync) log.info('recovery finished: the new store is in sync on all partitions');
     else
-      log.info('this store is new: it votes on a partition when it has caught up', {
+      log.info('recovering a new store; it counts towards the quorums of a partition once it has caught up', {
         waitsFor: [...missing],
       });
   }

@@ -1,8 +1,8 @@
 /**
- * Remembers how far each peer's store has got, and checks what peers remember of this one (core/votes/store-history.ts).
- *
- * A heartbeat carries what its sender remembers of the receiver, who checks it before responding. Only that response replaces
- * the memory, so a rolled-back store cannot erase the evidence. A peer is not counted as alive before either check.
+ * Tracks each peer's store position, and checks the position that peers remember for this store
+ * (core/recovery/store-history.ts). A heartbeat carries the sender's memory of the receiver, which checks it
+ * before responding. Only that response replaces the memory, so a rolled-back store cannot erase the
+ * evidence. A peer does not count as alive before either check.
  */
 
 import type { StorePosition } from '@mendlog/core';
@@ -69,7 +69,7 @@ export class RollbackDetector {
     this.#saveNow();
   }
 
-  /** A peer has got further within the run that is known. */
+  /** Records a peer's progress within its known run. */
   advance(nodeId: string, position: RunPosition | undefined): void {
     const known = this.#seen.get(nodeId);
     if (known === undefined || known.run !== position?.run || position.number <= known.number) return;
@@ -87,7 +87,7 @@ export class RollbackDetector {
     if (seen === undefined) return;
     const isOwn = seen.storeId === lineage.storeId;
     if (isOwn ? lineage.hasPassed(seen) : seen.generation < this.#generation) return;
-    // A store passes its predecessors before it is in sync. After that, a store that it has not passed is a successor.
+    // A store passes its predecessors before it is in sync, so any store it has not passed is a successor.
     if (isOwn || isInSync()) {
       log.warn('the data directory was rolled back or copied; recovering from the other replicas', { peer });
       recover();

@@ -1,4 +1,4 @@
-/** Records as a node serves them: it coordinates what it leads, and forwards the rest. */
+/** A node's record service: coordinates writes to the partitions it leads, and forwards the rest. */
 
 import {
   encodePacked,
@@ -35,7 +35,7 @@ export interface NodeRecordsOptions {
   readonly survey: PartitionSurvey;
 }
 
-/** Records with one counter: as many as coordinators that issued it at the same time. */
+/** Several records share a counter if several coordinators assigned it concurrently. */
 const SAME_COUNTER_MAX = 64;
 
 export function nodeRecords(options: NodeRecordsOptions): RecordService {
@@ -43,7 +43,7 @@ export function nodeRecords(options: NodeRecordsOptions): RecordService {
   return {
     write: (groups, how, caller = LOCAL_CALLER) =>
       routeWrites(groups, {
-        // At ANY this node carries it, where no primary is alive.
+        // At ANY, this node stores the write as a hint if no replica is alive.
         coordinatorOf: (partition) =>
           how.level === 'ANY'
             ? (peers.firstAlive(placement.replicaSet(partition)) ?? peers.self)

@@ -1,4 +1,4 @@
-/** What a node holds of the partitions that have changed, for whoever keeps a table of all replicas. */
+/** Reports the local state of changed partitions, for a caller that maintains a table of all replicas. */
 
 import type { Store } from '@mendlog/core';
 import type { ChangedPartitions } from '../anti-entropy/changed-partitions.js';

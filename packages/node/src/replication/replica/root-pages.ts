@@ -1,6 +1,6 @@
 /**
- * Pages of what stands for each partition, in order of name. The names are put in order once, for the first page: whoever
- * goes on behind it gets all that were there when it began.
+ * Pages of partition summaries in name order. The names are sorted once, for the first page, so the following
+ * pages cover every partition that existed at that time.
  */
 import { type ReplicaSummary, replicaSummary, type Store } from '@mendlog/core';
 

@@ -1,8 +1,6 @@
 /**
- * Walks the store at low priority, again and again, and checks what lies on disk. The store marks what is
- * corrupt, and anti-entropy/corruption-repair.ts repairs it.
- *
- *   every TICK_MS: steps, until the tick's share of bytes or time is used up
+ * Repeatedly scans the store at low priority and verifies the data on disk, within a byte and time budget per
+ * tick. The store marks corrupt records, and anti-entropy/corruption-repair.ts repairs them.
  */
 
 import type { IntegrityFinding, IntegrityStep } from '@mendlog/core';
@@ -13,9 +11,9 @@ import type { Log } from '../../common/log.js';
 type ScrubbedStore = Pick<StoreIntegrity, 'checkSteps' | 'damaged'>;
 
 export interface ScrubOptions {
-  /** 0: the store is not scrubbed. */
+  /** 0 disables scrubbing. */
   readonly bytesPerSecondMax: number;
-  /** From the end of one walk to the beginning of the next. */
+  /** The pause between the end of one scan and the start of the next. */
   readonly pauseMs: number;
 }
 
@@ -27,17 +25,17 @@ interface ScrubberOptions extends ScrubOptions {
 }
 
 export interface ScrubCounts {
-  /** Walks that reached the end. */
+  /** Completed scans. */
   readonly walks: number;
   readonly records: number;
-  /** What was found, once a walk, by kind. */
+  /** Findings by kind, counted once per scan. */
   readonly found: Readonly<Record<IntegrityFinding['kind'], number>>;
-  /** Damaged records that wait to come again. */
+  /** Corrupt records that are awaiting repair. */
   readonly damaged: number;
 }
 
 const TICK_MS = 100;
-/** A tick ends then, whatever is left of its bytes: others have the thread. One step takes well below a millisecond. */
+/** The time budget of a tick, so that other work gets the thread. One step takes well under 1 ms. */
 const TICK_WORK_MS = 5;
 
 const ERROR_PAUSE_MS = 10_000;
@@ -75,7 +73,7 @@ export class Scrubber {
     } catch (thrown) {
       this.#steps = undefined;
       this.#beginsAtMs = this.#runtime.now() + Math.max(this.#options.pauseMs, ERROR_PAUSE_MS);
-      this.#options.log.warn('the scrub met an error', { error: toMendlogError(thrown).message });
+      this.#options.log.warn('scrub failed', { error: toMendlogError(thrown).message });
     }
   }
 
@@ -104,10 +102,10 @@ export class Scrubber {
     if (finding.kind === 'record') {
       const { partition, version } = finding;
 
-      log.warn('the disk has changed a record', { partition, version: formatVersion(version) });
+      log.warn('scrub found a corrupt record', { partition, version: formatVersion(version) });
     } else if (finding.kind === 'entry') {
-      log.warn('the disk has changed an entry of the log', { arrival: finding.arrival });
-    } else log.warn('the index is wrong and is made anew at the next start', { what: finding.what });
+      log.warn('scrub found a corrupt log entry', { arrival: finding.arrival });
+    } else log.warn('the index is corrupt and will be rebuilt at the next start', { what: finding.what });
   }
 }
 

@@ -1,8 +1,8 @@
 /**
- * Where a reader of one partition stands among a store's arrivals, and whether something waits there.
+ * Tracks a reader's position among a store's arrivals, for one partition, and wakes it on new records.
  *
- * A reader who is at the end is carried along over commits without a record of the partition, and reads none of
- * them: a quiet partition on a busy store costs a look at the partitions of each commit.
+ * A reader at the end skips commits that have no record of its partition without reading them, so a quiet
+ * partition on a busy store costs one set lookup per commit.
  */
 import type { ArrivalCursor, Arrived, Store, TailPage } from '@mendlog/core';
 
@@ -21,7 +21,7 @@ export class ArrivalWatch implements Disposable {
     this.#stop = store.onArrival((arrived) => this.#onArrival(partition, arrived));
   }
 
-  /** The next page; it may have no records though more follow. */
+  /** The next page. It may be empty even though more records follow. */
   next(limits: { recordsMax: number; bytesMax: number }): TailPage {
     const from = this.#after === undefined ? {} : { after: this.#after };
     const page = this.#store.tail({ ...limits, partitions: this.#partitions, ...from });
@@ -30,7 +30,7 @@ export class ArrivalWatch implements Disposable {
     return page;
   }
 
-  /** Resolves when something may have arrived behind the last page, or when the signal aborts. One may wait. */
+  /** Resolves when records may have arrived after the last page, or on abort. Allows one waiter at a time. */
   async arrival(signal: AbortSignal | undefined): Promise<void> {
     if (!this.#isAtEnd || signal?.aborted === true) return;
     await new Promise<void>((resolve) => {

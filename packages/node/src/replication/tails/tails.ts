@@ -1,6 +1,6 @@
 /**
- * Follows the records of a partition as they arrive at this replica. A page is read only when one is asked for, so a
- * consumer who is slow, or gone, holds nothing here but a cursor and a listener.
+ * Follows a partition's records as they arrive at this replica. Pages are read on demand, so a slow or
+ * disconnected consumer holds only a cursor and a listener here.
  */
 
 import {
@@ -23,7 +23,7 @@ export interface TailsOptions {
   readonly self: string;
 }
 
-/** What one item of a subscription holds: well below its window, so that several are under way. */
+/** The size of one subscription item: well below the flow-control window, so that several are in flight. */
 const PAGE_LIMITS = { recordsMax: 1000, bytesMax: 128 * 1024 };
 const NOTHING = new Uint8Array(ROW_BYTES);
 
@@ -50,7 +50,7 @@ export function createTails({
             ? page.records
             : page.records.filter(({ frame }) => compareVersions(frameVersion(frame), fromVersion) >= 0);
         if (records.length > 0) yield { ...page, records };
-        // Whoever looks through many arrivals of others lets everyone else have a turn.
+        // Yield to the event loop while skipping the arrivals of other partitions.
         else if (!page.atEnd) await runtime.nextIteration();
         await watch.arrival(signal);
       }
@@ -76,7 +76,7 @@ export function createTails({
 export function notReplica(who: string, partition: string, primaries: readonly string[]): MendlogError {
   return new MendlogError(
     'NOT_REPLICA',
-    `${who} holds no replica of ${partition}: ask ${primaries.join(', ')}`,
+    `${who} holds no replica of ${partition}: use one of ${primaries.join(', ')}`,
     {
       details: { primaries },
     },

@@ -1,9 +1,9 @@
 /**
- * The tokens that this process knows, and how they reach the others: what changes is told to all nodes at once, and counts
- * when a majority has it on the disk. Heartbeats carry a digest, so that whoever was away asks for the rest.
+ * Stores and replicates access tokens. A change is sent to all nodes at once, and is acknowledged when a
+ * majority has flushed it. Heartbeats carry a digest, so a node that was down fetches what it missed.
  *
- *   create, revoke --> here --> all nodes --majority--> answered
- *   heartbeat with another digest --> fetch from that node
+ *   create, revoke --> here --> all nodes --majority--> acknowledged
+ *   heartbeat with a different digest --> fetch from that node
  */
 import { createHash } from 'node:crypto';
 import {
@@ -22,9 +22,9 @@ import { isSameHash, readToken } from './token-text.js';
 export interface TokenStoreOptions {
   readonly peers: Peers;
   readonly log: Log;
-  /** Of the cluster, as far as this process can tell. */
+  /** This process's best estimate of the cluster time. */
   readonly nowMs: () => number;
-  /** Absent at a gateway, which asks the nodes at each start. */
+  /** Absent on a gateway, which fetches the tokens from the nodes at each start. */
   readonly kept?:
     | { readonly tokens: readonly TokenEntry[]; readonly keep: (tokens: readonly TokenEntry[]) => void }
     | undefined;
@@ -36,9 +36,9 @@ export class TokenStore {
   readonly #options: TokenStoreOptions;
   readonly #tokens: TokenSet;
   #digest = '';
-  /** Whether the disk has what is known: a write may have failed. */
+  /** Whether the tokens in memory are on disk: a write may have failed. */
   #isKept = true;
-  /** What each node had when its tokens were last fetched. */
+  /** Each node's digest when its tokens were last fetched. */
   readonly #fetched = new Map<string, string>();
   readonly #fetching = new Map<string, Promise<void>>();
 
@@ -52,7 +52,7 @@ export class TokenStore {
     });
   }
 
-  /** Another one for other tokens. */
+  /** Changes whenever the tokens change. */
   get digest(): string {
     return this.#digest;
   }
@@ -69,35 +69,35 @@ export class TokenStore {
     return this.#tokens.stateOf(token, this.#options.nowMs());
   }
 
-  /** The token of a text, in whatever state; undefined where this process knows none of it. */
+  /** Finds the entry for a token string, even if it is expired or revoked. Undefined if it is unknown. */
   recognize(text: string): TokenEntry | undefined {
     const read = readToken(text);
     const token = read && this.#tokens.find(read.id);
     return token !== undefined && isSameHash(token.hash, read?.hash ?? '') ? token : undefined;
   }
 
-  /** Rejects with UNAVAILABLE, and nobody knows it then, with OVERLOADED, or with WRITE_TIMEOUT. */
+  /** Rejects with UNAVAILABLE (the token was stored nowhere), OVERLOADED or WRITE_TIMEOUT. */
   async add(token: TokenEntry): Promise<void> {
     const { peers } = this.#options;
     if (this.#tokens.size >= LIMITS.tokensMax)
       throw new MendlogError(
         'OVERLOADED',
-        `there are ${LIMITS.tokensMax} tokens: each goes a day after its end`,
+        `the limit of ${LIMITS.tokensMax} tokens is reached; a token is removed one day after it expires`,
       );
     const missing = peers.nodeIds.filter((nodeId) => !peers.isAlive(nodeId));
     if (peers.nodeIds.length - missing.length < majorityOf(peers.nodeIds.length))
-      throw new MendlogError('UNAVAILABLE', 'too few nodes are alive to keep a token', {
+      throw new MendlogError('UNAVAILABLE', 'too few nodes are up to store a token', {
         details: { missing },
       });
     await this.#change(token);
   }
 
-  /** It is refused here from now on, and everywhere soon. Rejects with WRITE_TIMEOUT where too few nodes have said so. */
+  /** Takes effect here at once, and elsewhere soon. Rejects with WRITE_TIMEOUT if too few nodes confirm. */
   async revoke(token: TokenEntry): Promise<void> {
     await this.#change({ ...token, revoked: true });
   }
 
-  /** What another process knows. Returns when it is on the disk. */
+  /** Merges tokens from another process, and returns when they are flushed. */
   learn(tokens: readonly TokenEntry[]): void {
     const { kept, nowMs } = this.#options;
     if (this.#tokens.learn(tokens, nowMs())) this.#isKept = false;
@@ -124,7 +124,7 @@ export class TokenStore {
     if (await isReached(needed, told)) return;
     throw new MendlogError(
       'WRITE_TIMEOUT',
-      `fewer than ${majorityOf(peers.nodeIds.length)} nodes have it on the disk so far: it spreads when they are back`,
+      `fewer than ${majorityOf(peers.nodeIds.length)} nodes have stored the token change so far; it reaches the others when they are back`,
     );
   }
 
@@ -150,7 +150,7 @@ export class TokenStore {
   }
 }
 
-/** Resolves as soon as so many of these have resolved, or can no longer. */
+/** Resolves to true once `needed` of the promises have resolved, or to false once that is impossible. */
 async function isReached(needed: number, told: readonly Promise<void>[]): Promise<boolean> {
   if (needed <= 0) return true;
   return await new Promise((resolve) => {

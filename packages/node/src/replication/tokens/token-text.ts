@@ -1,6 +1,6 @@
 /**
- * A token as text: `mendlog_<id>_<secret>`, hexadecimal digits. Nobody keeps the secret: a hash of it is enough to know it by,
- * and it has too many bits to be found by trying.
+ * The token string is `mendlog_<id>_<secret>`, in hexadecimal. Only a hash of the secret is stored: that is
+ * enough to verify it, and the secret is too long to find by brute force.
  */
 
 import { createHash, timingSafeEqual } from 'node:crypto';
@@ -13,7 +13,7 @@ const TOKEN = /^mendlog_([0-9a-f]{12})_([0-9a-f]{40})$/;
 interface NewToken {
   readonly id: string;
   readonly hash: string;
-  /** To be shown once. */
+  /** The token string, shown only once. */
   readonly text: string;
 }
 
@@ -23,13 +23,13 @@ export function newToken(runtime: Runtime): NewToken {
   return { id, hash: hashOf(secret), text: `mendlog_${id}_${secret}` };
 }
 
-/** Undefined for a text that is no token. */
+/** Returns undefined if the text is not a token. */
 export function readToken(text: string): { readonly id: string; readonly hash: string } | undefined {
   const [, id, secret] = TOKEN.exec(text) ?? [];
   return id === undefined || secret === undefined ? undefined : { id, hash: hashOf(secret) };
 }
 
-/** Takes the same time wherever they differ. */
+/** Compares in constant time. */
 export function isSameHash(a: string, b: string): boolean {
   return a.length === b.length && timingSafeEqual(Buffer.from(a), Buffer.from(b));
 }

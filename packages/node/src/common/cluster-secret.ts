@@ -64,6 +64,6 @@ export function peerToken(kernel: DigestKernel, secret: Uint8Array): string {
 /** Whether an Authorization header carries the token. Compares in constant time. */
 export function carriesToken(authorization: string | undefined, token: string): boolean {
   const expected = Buffer.from(`Bearer ${token}`);
-  const shown = Buffer.from(authorization ?? '');
-  return shown.length === expected.length && timingSafeEqual(shown, expected);
+  const presented = Buffer.from(authorization ?? '');
+  return presented.length === expected.length && timingSafeEqual(presented, expected);
 }

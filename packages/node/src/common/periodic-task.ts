@@ -8,11 +8,11 @@ export class PeriodicTask {
   #isClosed = false;
 
   /** An interval of 0 disables the task. */
-  constructor(runtime: Runtime, intervalMs: number, turn: () => Promise<void>) {
+  constructor(runtime: Runtime, intervalMs: number, task: () => Promise<void>) {
     this.#runtime = runtime;
     if (intervalMs === 0) return;
     this.#timer = this.#runtime.setInterval(() => {
-      this.#running ??= turn().finally(() => {
+      this.#running ??= task().finally(() => {
         this.#running = undefined;
       });
     }, intervalMs);

@@ -10,8 +10,8 @@ export async function runCooperatively<Result>(
   caller: Pick<Caller, 'isCancelled'> = PATIENT,
 ): Promise<Result> {
   for (;;) {
-    const piece = work.next();
-    if (piece.done === true) return piece.value;
+    const step = work.next();
+    if (step.done === true) return step.value;
     await runtime.nextIteration();
     if (caller.isCancelled) throw callerGone();
   }

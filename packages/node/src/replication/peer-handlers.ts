@@ -62,14 +62,14 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
   const roots = new RootPages(store);
 
   return {
-    async heartbeat({ from, store: greeting }) {
-      if (greeting !== undefined) await admission.expectPeer(greeting);
+    async heartbeat({ from, store: request }) {
+      if (request !== undefined) await admission.expectPeer(request);
       if (from !== undefined) peers.heardFrom(from);
-      if (greeting !== undefined) historyChecks?.onRequest(greeting);
-      const welcome =
-        greeting === undefined
+      if (request !== undefined) historyChecks?.onRequest(request);
+      const response =
+        request === undefined
           ? { ...recovery.greeting, knows: 'another' as const }
-          : recovery.greeted(greeting.node, greeting);
+          : recovery.greeted(request.node, request);
       return {
         node: nodeId,
         catalog: catalog.digest,
@@ -81,8 +81,8 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
         hasSafeRecovery: true,
         hasFingerprints: fingerprints !== undefined,
         hintsFor: hints.targets,
-        ...historyChecks?.fieldsFor(greeting?.node),
-        ...welcome,
+        ...historyChecks?.fieldsFor(request?.node),
+        ...response,
       };
     },
     totals,
@@ -113,7 +113,7 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
       raised: await store.fence(partition, counter, purgedTo),
     }),
     purge: async ({ partition, counter }) => void (await purges.raise(partition, counter)),
-    purgeDigest: (asked) => purgeDigest(store, kernel, asked),
+    purgeDigest: (request) => purgeDigest(store, kernel, request),
 
     list: ({ ranges, asVote, replicas }) => ({
       listings: ranges.map(({ partition, range }) => {
@@ -147,14 +147,14 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
           : partitions.filter((partition) => recovery.brings(partition, from)),
     }),
     wholes: ({ partitions }) => packSnapshots(partitionSnapshots(store, partitions)),
-    async fill(given) {
-      const wholes = unpackSnapshots(given);
-      const taken = await storeSnapshots(store, wholes);
-      return { sides: wholes.map(({ records }) => replicaSummary(store, records.partition)), taken };
+    async fill(input) {
+      const snapshots = unpackSnapshots(input);
+      const taken = await storeSnapshots(store, snapshots);
+      return { sides: snapshots.map(({ records }) => replicaSummary(store, records.partition)), taken };
     },
 
-    stretch({ partition, ...stretch }) {
-      const { records, ...rest } = streamedPage(store, partition, stretch);
+    stretch({ partition, ...range }) {
+      const { records, ...rest } = streamedPage(store, partition, range);
       return { packed: encodePacked([records]), ...rest };
     },
 
@@ -162,8 +162,8 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
       const { frames, ...rest } = serveItems(store, partition, unpackRecordItems(items));
       return { packed: encodeItems(partition, frames), ...rest };
     },
-    symbols: async (question, caller) => ({
-      answer: await runCooperatively(runtime, serveSymbols(store, kernel, question), caller),
+    symbols: async (request, caller) => ({
+      answer: await runCooperatively(runtime, serveSymbols(store, kernel, request), caller),
     }),
     rows: ({ partition, level, ranges }) => ({ rows: store.rows(partition, level, ranges) }),
     root: ({ partition }) => replicaSummary(store, partition),
@@ -189,9 +189,9 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
       forgottenTo: catalog.forgottenTo,
     }),
     ballots: ({ after, limit }) => catalog.ballots(after, limit),
-    mergeCatalog: (question) => catalog.answer(question),
+    mergeCatalog: (request) => catalog.answer(request),
     tokens: () => ({ tokens: tokens.tokens }),
-    learnTokens: ({ tokens: told }) => tokens.learn(told),
+    learnTokens: ({ tokens: received }) => tokens.learn(received),
     partition: ({ partition }) => changes.details(partition),
     changePartition: (change) => changes.carryOut(change),
   };

@@ -1,4 +1,4 @@
-/** Starts a replica, joins it to its cluster, and shuts it down. Each stage uses only the stages before it. */
+/** Starts a replica, joins it to its cluster, and shuts it down. Each stage uses only earlier stages. */
 
 import { majorityOf } from '@mendlog/core';
 import { type ClusterParts, startClusterParts } from './assembly/cluster-parts.js';

@@ -56,14 +56,14 @@ export class Comparisons {
   readonly #options: ComparisonsOptions;
   readonly #isClosed: () => boolean;
   /** Peers that support exchanges. */
-  readonly #exchangers = new Set<string>();
+  readonly #exchangePeers = new Set<string>();
 
   constructor(options: ComparisonsOptions, isClosed: () => boolean) {
     this.#options = options;
     this.#isClosed = isClosed;
     options.peers.onHeartbeat((nodeId, { exchanges }) => {
-      if (exchanges === true) this.#exchangers.add(nodeId);
-      else this.#exchangers.delete(nodeId);
+      if (exchanges === true) this.#exchangePeers.add(nodeId);
+      else this.#exchangePeers.delete(nodeId);
     });
   }
 
@@ -94,11 +94,11 @@ export class Comparisons {
   /** Returns undefined if the peer does not support exchanges, or on an error, which sessions then report. */
   async exchange(peerId: string, partitions: readonly string[]): Promise<ExchangeReport | undefined> {
     const { log, metrics, peers, purges, sessionBegins, store } = this.#options;
-    if (!this.#exchangers.has(peerId)) return undefined;
+    if (!this.#exchangePeers.has(peerId)) return undefined;
     const ended = sessionBegins();
     try {
-      const sides = { store, purges, peer: peers.connectionTo(peerId) };
-      const report = await runExchange(sides, partitions, () => this.#checkOpen());
+      const replicas = { store, purges, peer: peers.connectionTo(peerId) };
+      const report = await runExchange(replicas, partitions, () => this.#checkOpen());
       metrics.compared(report.equal.size);
       for (const partition of report.equal.keys()) ended(partition, peerId, { isWhole: true });
       return report;
@@ -120,7 +120,7 @@ export class Comparisons {
   ): Promise<boolean> {
     const { peers, store } = this.#options;
     let fetched = 0;
-    if (this.#exchangers.has(peerId))
+    if (this.#exchangePeers.has(peerId))
       await streamRanges({ store, peer: peers.connectionTo(peerId) }, partition, (records, bytes) => {
         fetched += records;
         moved({ recordsCompared: records, recordsRepaired: records, bytesReceived: bytes });
@@ -142,7 +142,7 @@ export class Comparisons {
   async differingFrom(peerId: string): Promise<string[]> {
     const { brings, leads, metrics, peers, placement, store } = this.#options;
     const theirs = new Map<string, ReplicaSummary>();
-    for await (const [partition, side] of summariesOf(peers, peerId)) theirs.set(partition, side);
+    for await (const [partition, summary] of summariesOf(peers, peerId)) theirs.set(partition, summary);
     const names = new Set([...theirs.keys(), ...store.partitions().map(({ partition }) => partition)]);
     const shared = [...names].filter(
       (partition) => leads(partition) && placement.replicaSet(partition).includes(peerId),
@@ -153,7 +153,7 @@ export class Comparisons {
         !summariesAreEqual(replicaSummary(store, partition), theirs.get(partition) ?? EMPTY_REPLICA) &&
         !brings(partition, peerId),
     );
-    if (!this.#exchangers.has(peerId)) return differing;
+    if (!this.#exchangePeers.has(peerId)) return differing;
     const { sides } = peers.connectionTo(peerId).call.peer;
     const left: string[] = [];
     for (let at = 0; at < differing.length; at += LIMITS.batchGroupsMax) {

@@ -141,7 +141,7 @@ export class DivergenceDetector {
     this.#previous.clear();
     await Promise.all(
       [...byPeer].map(async ([nodeId, samples]) => {
-        const found = await this.#ask(nodeId, samples);
+        const found = await this.#verifyWith(nodeId, samples);
         for (const [i, { partition, fingerprint }] of samples.entries()) {
           verdicts.get(partition)?.push(found[i] ?? UNKNOWN);
           if (found[i]?.is !== 'equal') this.#previous.set(partition, fingerprint);
@@ -152,7 +152,7 @@ export class DivergenceDetector {
   }
 
   /** Returns no verdicts if the peer does not respond. */
-  async #ask(nodeId: string, samples: readonly Sample[]): Promise<ReplicaVerdict[]> {
+  async #verifyWith(nodeId: string, samples: readonly Sample[]): Promise<ReplicaVerdict[]> {
     if (samples.length === 0) return [];
     try {
       const { verify } = this.#options.peers.connectionTo(nodeId).call.peer;

@@ -16,8 +16,8 @@ export async function* framePages(
   versions: readonly Version[],
 ): AsyncGenerator<Pick<FramesResponse, 'frames' | 'unread'>> {
   for (let at = 0; at < versions.length; ) {
-    const asked = versions.slice(at, at + LIMITS.fillPageRecords);
-    const { packed, unread, reached } = await peer.call.peer.frames.query({ partition, versions: asked });
+    const batch = versions.slice(at, at + LIMITS.fillPageRecords);
+    const { packed, unread, reached } = await peer.call.peer.frames.query({ partition, versions: batch });
     if (!(reached >= 1))
       throw new MendlogError('MALFORMED', 'a response covers none of the requested records');
     yield { frames: decodePacked(packed).flatMap((group) => [...itemsOf(group)]), unread };

@@ -71,7 +71,7 @@ export class AntiEntropy {
   readonly #runtime: Runtime;
   readonly #options: AntiEntropyOptions;
   readonly #jobs = new JobList();
-  readonly #turns: RepairScheduler;
+  readonly #scheduler: RepairScheduler;
   readonly #comparisons: Comparisons;
   readonly #timer: Timer;
   readonly #schedule: Timer | undefined;
@@ -83,7 +83,7 @@ export class AntiEntropy {
   constructor(options: AntiEntropyOptions) {
     this.#options = options;
     this.#runtime = options.runtime;
-    this.#turns = new RepairScheduler(this.#jobs, (nodeId) => options.peers.isAlive(nodeId));
+    this.#scheduler = new RepairScheduler(this.#jobs, (nodeId) => options.peers.isAlive(nodeId));
     for (const job of options.store.jobs()) this.#jobs.put(jobAfterRestart(job));
     this.#comparisons = new Comparisons(
       { ...options, leads: (partition) => this.leads(partition) },
@@ -91,7 +91,7 @@ export class AntiEntropy {
     );
     this.#timer = this.#runtime.setInterval(() => {
       // A job's backoff may have ended, or a node may be back.
-      this.#turns.changed();
+      this.#scheduler.changed();
       this.#pump();
     }, TICK_MS);
     if (options.intervalMs > 0)
@@ -119,7 +119,7 @@ export class AntiEntropy {
         'JOB_NOT_WAITING',
         `job ${jobId} is ${job.status}: only a waiting job can be cancelled`,
       );
-    this.#turns.cancelled(jobId);
+    this.#scheduler.cancelled(jobId);
     await this.#save(jobCancelled(job, this.#runtime.wallMs()));
   }
 
@@ -164,15 +164,15 @@ export class AntiEntropy {
   }
 
   /** Queues a job for one partition at its leader or, by default, for each partition that this node leads. */
-  async trigger(asked: string | undefined, { nodes, priority }: JobOptions): Promise<string[]> {
+  async trigger(requested: string | undefined, { nodes, priority }: JobOptions): Promise<string[]> {
     const { peers } = this.#options;
     const unknown = nodes?.find((nodeId) => !peers.nodeIds.includes(nodeId));
     if (unknown !== undefined) throw new MendlogError('NOT_FOUND', `there is no node ${unknown}`);
-    if (asked !== undefined) {
-      const records = this.#options.store.summary(asked)?.records ?? 0;
-      if (records === 0 && !(await this.#options.isKnown(asked)))
-        throw new MendlogError('NOT_FOUND', `there is no partition ${asked}`);
-      return [await this.queueAtLeader(asked, 'manual', { nodes, priority })];
+    if (requested !== undefined) {
+      const records = this.#options.store.summary(requested)?.records ?? 0;
+      if (records === 0 && !(await this.#options.isKnown(requested)))
+        throw new MendlogError('NOT_FOUND', `there is no partition ${requested}`);
+      return [await this.queueAtLeader(requested, 'manual', { nodes, priority })];
     }
     const concerned = this.#ownPartitions().filter(
       (partition) =>
@@ -198,19 +198,19 @@ export class AntiEntropy {
     // A recovering store repeats its request until it has everything.
     const running = open.find(({ status }) => status === 'RUNNING');
     if (running !== undefined && reason === 'new-store') return running.id;
-    const alike = open.filter(({ status }) => status === 'PENDING');
+    const pending = open.filter(({ status }) => status === 'PENDING');
     // Reuse a pending job, unless it covers fewer nodes or has a lower priority.
-    const same = alike.find(
+    const same = pending.find(
       ({ left, priority }) =>
         priority >= (options.priority ?? 0) && chosen.every((nodeId) => left.includes(nodeId)),
     );
     if (same !== undefined) return same.id;
     // Automatic jobs are merged, one per partition and reason: such a job may wait days for a dead node, and
     // must compare with the other nodes again in the meantime.
-    const [narrower] = alike;
+    const [narrower] = pending;
     if (narrower !== undefined && reason !== 'manual') {
       const left = [...new Set([...narrower.left, ...chosen])];
-      this.#turns.changed();
+      this.#scheduler.changed();
       await this.#save({ ...narrower, left, priority: Math.max(narrower.priority, options.priority ?? 0) });
       this.#pump();
       return narrower.id;
@@ -222,7 +222,7 @@ export class AntiEntropy {
       { id: this.#runtime.randomUUID(), partition, nodes, reason, priority: options.priority },
       this.#runtime.wallMs(),
     );
-    this.#turns.changed();
+    this.#scheduler.changed();
     await this.#save(job);
     this.#pump();
     return job.id;
@@ -305,7 +305,7 @@ export class AntiEntropy {
 
   #pump(): void {
     if (this.#closed || this.#paused || this.#running !== undefined || this.#options.isBusy()) return;
-    const { jobs, isAlone } = this.#turns.take(this.#runtime.wallMs());
+    const { jobs, isAlone } = this.#scheduler.take(this.#runtime.wallMs());
     const [first] = jobs;
     if (first === undefined) return;
     const running: Promise<void> = (isAlone ? this.#run(first) : this.#runTogether(jobs))
@@ -349,7 +349,7 @@ export class AntiEntropy {
       sum.received += progress.bytesReceived;
       const dead = job.left.filter((nodeId) => !nodes.has(nodeId));
       if (isLeft || (dead.length > 0 && job.reason === 'manual')) {
-        this.#turns.leaveAlone(job.id);
+        this.#scheduler.leaveAlone(job.id);
         this.#jobs.put(jobLeft(job, progress, job.left));
       } else if (dead.length > 0) ended.push(jobLeft(job, progress, dead));
       else {
@@ -359,7 +359,7 @@ export class AntiEntropy {
     }
     metrics.repaired(sum.recordsRepaired, sum);
     await Promise.all(ended.map((job) => this.#save(job)));
-    await this.#forgetOldest();
+    await this.#pruneFinished();
   }
 
   async #run(waiting: Job): Promise<void> {
@@ -385,7 +385,7 @@ export class AntiEntropy {
       const failure = { error: message, jitter: this.#runtime.random(), progress };
       await this.#save(jobFailed(job, failure, this.#runtime.wallMs()));
     }
-    await this.#forgetOldest();
+    await this.#pruneFinished();
   }
 
   /** Updates the job's progress immediately, so that it is visible while the job runs. */
@@ -436,7 +436,7 @@ export class AntiEntropy {
     }
   }
 
-  async #forgetOldest(): Promise<void> {
+  async #pruneFinished(): Promise<void> {
     const { COMPLETED, FAILED, CANCELLED } = this.#jobs.counts;
     if (COMPLETED + FAILED + CANCELLED < FINISHED_JOBS_KEPT_MAX + FINISHED_JOBS_SPARE) return;
     const finished = this.#newestFirst().filter(({ finishedAtMs }) => finishedAtMs !== undefined);

@@ -36,8 +36,8 @@ export interface CopySource {
 const EXTRA_PAGES_MAX = 4;
 
 /**
- * Fetches what the peer has, and reports the versions at or below its purge watermark that it lacks. Returns how many
- * records were fetched.
+ * Fetches the peer's records, and reports the versions at or below its purge watermark that it lacks.
+ * Returns how many records were fetched.
  */
 export async function copyByListing(
   source: CopySource,

@@ -37,7 +37,7 @@ export class PurgeAdoption {
     });
   }
 
-  /** Returns how many records it had to fetch. Rejects with UNAVAILABLE if no live replica vouches for the watermark. */
+  /** Returns the number of records fetched. Rejects with UNAVAILABLE if no live peer has the watermark. */
   async raise(partition: string, counter: number): Promise<number> {
     const { store } = this.#options;
     // Up to its fence, this replica took part in the proof. Up to the trim watermark, it has nothing to lose.

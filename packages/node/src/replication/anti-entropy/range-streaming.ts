@@ -9,20 +9,20 @@ import type { SessionPeers } from './run-session.js';
 type Moved = (records: number, bytes: number) => void;
 
 export async function streamRanges(
-  sides: Pick<SessionPeers, 'store' | 'peer'>,
+  replicas: Pick<SessionPeers, 'store' | 'peer'>,
   partition: string,
   moved: Moved,
 ): Promise<void> {
-  const { store } = sides;
-  const { sides: there } = await sides.peer.call.peer.sides.query({ partitions: [partition] });
+  const { store } = replicas;
+  const { sides: there } = await replicas.peer.call.peer.sides.query({ partitions: [partition] });
   const { trimmedTo = 0, purgedTo = 0 } = there[0] ?? {};
   // If the peer must trim or purge first, leave that to a session.
   if (trimmedTo < store.trimmedTo(partition) || purgedTo < store.purgedTo(partition)) return;
   if (trimmedTo > store.trimmedTo(partition)) await adoptTrim(store, { partition, counter: trimmedTo });
   const { level, ranges } = RANGE_ROWS;
-  const { rows } = await sides.peer.call.peer.rows.query({ partition, level, ranges: [...ranges] });
-  for (const stretch of missingRanges(store.rows(partition, level, ranges), rows))
-    await streamRange(sides, { partition, ...stretch }, moved);
+  const { rows } = await replicas.peer.call.peer.rows.query({ partition, level, ranges: [...ranges] });
+  for (const range of missingRanges(store.rows(partition, level, ranges), rows))
+    await streamRange(replicas, { partition, ...range }, moved);
 }
 
 async function streamRange(
@@ -30,7 +30,7 @@ async function streamRange(
   { partition, from, to }: IndexRange & { readonly partition: string },
   moved: Moved,
 ): Promise<void> {
-  const ask = async (first: number): Promise<PackedRange> => {
+  const fetchPage = async (first: number): Promise<PackedRange> => {
     const page = await call.peer.stretch.query({ partition, from: first, to });
     if (page.next !== undefined && (page.next <= first || page.next > to))
       throw new MendlogError(
@@ -39,12 +39,12 @@ async function streamRange(
       );
     return page;
   };
-  let coming: Promise<PackedRange> | undefined = ask(from);
-  while (coming !== undefined) {
-    const { packed, purgedTo, next }: PackedRange = await coming;
-    coming = next === undefined ? undefined : ask(next);
+  let prefetched: Promise<PackedRange> | undefined = fetchPage(from);
+  while (prefetched !== undefined) {
+    const { packed, purgedTo, next }: PackedRange = await prefetched;
+    prefetched = next === undefined ? undefined : fetchPage(next);
     // Avoids an unhandled rejection if storing fails and the prefetched page is never awaited.
-    coming?.catch(() => undefined);
+    prefetched?.catch(() => undefined);
     const groups = decodePacked(packed).filter((group) => group.partition === partition);
     const { added } = await store.apply(groups, [], { purgedTo });
     moved(added, packed.length);

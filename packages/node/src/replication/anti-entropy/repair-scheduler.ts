@@ -2,7 +2,7 @@
 import { type Job, type JobList, nextJobs } from '@mendlog/core';
 
 /** The maximum number of jobs in a batch. */
-const TOGETHER_MAX = 256;
+const BATCH_JOBS_MAX = 256;
 
 export interface JobBatch {
   readonly jobs: readonly Job[];
@@ -40,7 +40,7 @@ export class RepairScheduler {
   /** Returns an empty batch if no job is due. */
   take(nowMs: number): JobBatch {
     if (this.#waiting().length === 0)
-      this.#next = nextJobs(this.#runnable(), nowMs, TOGETHER_MAX).map(({ id }) => id);
+      this.#next = nextJobs(this.#runnable(), nowMs, BATCH_JOBS_MAX).map(({ id }) => id);
     const [first, ...others] = this.#waiting();
     if (first === undefined) return { jobs: [], isAlone: false };
     if (this.#alone.delete(first.id)) {

@@ -38,14 +38,15 @@ export async function runExchange(
   const exchange = new Exchange(partitions);
   const bytesSent = new Map<string, number>();
   const bytesReceived = new Map<string, number>();
-  const sidesHere = (names: readonly string[]) => names.map((partition) => replicaSummary(store, partition));
+  const localSummaries = (names: readonly string[]) =>
+    names.map((partition) => replicaSummary(store, partition));
   let step: ExchangeStep = exchange.start();
   for (;;) {
     checkOpen();
     switch (step.need) {
       case 'sides': {
         const { sides } = await peer.sides.query({ partitions: [...step.partitions] });
-        step = exchange.sides(sidesHere(step.partitions), sides);
+        step = exchange.sides(localSummaries(step.partitions), sides);
         break;
       }
       case 'raise':
@@ -59,26 +60,26 @@ export async function runExchange(
         step = exchange.raised();
         break;
       case 'pull': {
-        const wholes = unpackSnapshots(await peer.wholes.query({ partitions: [...step.partitions] }));
-        checkSnapshots(step.partitions, wholes);
-        const taken = await storeSnapshots(store, wholes);
-        count(bytesReceived, wholes);
+        const snapshots = unpackSnapshots(await peer.wholes.query({ partitions: [...step.partitions] }));
+        checkSnapshots(step.partitions, snapshots);
+        const taken = await storeSnapshots(store, snapshots);
+        count(bytesReceived, snapshots);
         step = exchange.pulled(
-          wholes.map((whole, i): MovedPartition => {
-            const here = replicaSummary(store, whole.records.partition);
-            return { here, there: whole.side, isWhole: isWhole(whole) && taken[i] === true };
+          snapshots.map((snapshot, i): MovedPartition => {
+            const here = replicaSummary(store, snapshot.records.partition);
+            return { here, there: snapshot.side, isWhole: isWhole(snapshot) && taken[i] === true };
           }),
         );
         break;
       }
       case 'push': {
-        const wholes = partitionSnapshots(store, step.partitions);
-        const { sides, taken } = await peer.fill.mutate(packSnapshots(wholes));
-        count(bytesSent, wholes);
+        const snapshots = partitionSnapshots(store, step.partitions);
+        const { sides, taken } = await peer.fill.mutate(packSnapshots(snapshots));
+        count(bytesSent, snapshots);
         step = exchange.pushed(
-          wholes.map((whole, i): MovedPartition => {
-            const there = sides[i] ?? whole.side;
-            return { here: whole.side, there, isWhole: isWhole(whole) && taken[i] === true };
+          snapshots.map((snapshot, i): MovedPartition => {
+            const there = sides[i] ?? snapshot.side;
+            return { here: snapshot.side, there, isWhole: isWhole(snapshot) && taken[i] === true };
           }),
         );
         break;
@@ -89,7 +90,7 @@ export async function runExchange(
   }
 }
 
-function count(bytes: Map<string, number>, wholes: readonly PartitionSnapshot[]): void {
-  for (const { records } of wholes)
+function count(bytes: Map<string, number>, snapshots: readonly PartitionSnapshot[]): void {
+  for (const { records } of snapshots)
     bytes.set(records.partition, (bytes.get(records.partition) ?? 0) + records.bytes.length);
 }

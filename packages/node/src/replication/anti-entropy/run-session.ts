@@ -47,12 +47,12 @@ export interface SessionPeers {
 }
 
 export async function runSession(
-  sides: SessionPeers,
+  replicas: SessionPeers,
   partition: string,
   options: SessionOptions,
 ): Promise<SessionReport> {
-  const { runtime, kernel, store } = sides;
-  const { peer } = sides.peer.call;
+  const { runtime, kernel, store } = replicas;
+  const { peer } = replicas.peer.call;
   const session = new AntiEntropySession(kernel, options);
   const bytes = { sent: 0, received: 0 };
   let unread = 0;
@@ -76,7 +76,7 @@ export async function runSession(
         break;
       }
       case 'purge': {
-        adopted += (await sides.purges?.raise(partition, step.purgeTo)) ?? 0;
+        adopted += (await replicas.purges?.raise(partition, step.purgeTo)) ?? 0;
         await peer.purge.mutate({ partition, counter: step.purgeTo });
         step = session.raised();
         break;
@@ -112,8 +112,8 @@ export async function runSession(
       }
       case 'transfer': {
         const { purgedTo } = step;
-        const pulled = await pull(sides, { partition, items: step.pull, purgedTo });
-        const pushed = await push(sides, { partition, items: step.push, purgedTo });
+        const pulled = await pull(replicas, { partition, items: step.pull, purgedTo });
+        const pushed = await push(replicas, { partition, items: step.push, purgedTo });
         bytes.received += pulled.received + pushed.received;
         bytes.sent += pulled.sent + pushed.sent;
         unread += pulled.unread + pushed.unread;
@@ -155,22 +155,23 @@ interface Moved {
 }
 
 /** Fetches the records from the peer. */
-async function pull(sides: SessionPeers, { partition, items, purgedTo }: Moved): Promise<Transfer> {
+async function pull(replicas: SessionPeers, { partition, items, purgedTo }: Moved): Promise<Transfer> {
   const total = { sent: 0, received: 0, unread: 0, vanished: 0 };
   for (let at = 0; at < items.length; ) {
-    const asked = items.slice(at, at + LIMITS.recordItemsMax);
-    const packedItems = packRecordItems(asked);
-    const answer = await sides.peer.call.peer.items.query({ partition, items: packedItems });
-    const { answered, vanished } = answer;
-    const frames = framesAsked(partition, asked, answer.packed);
-    const unread = unreadItems(asked.length, { frames, answered, vanished });
+    const requested = items.slice(at, at + LIMITS.recordItemsMax);
+    const packedItems = packRecordItems(requested);
+    const response = await replicas.peer.call.peer.items.query({ partition, items: packedItems });
+    const { answered, vanished } = response;
+    const frames = requestedFrames(partition, requested, response.packed);
+    const unread = unreadItems(requested.length, { frames, answered, vanished });
     if (frames.length > 0) {
-      const { trimmed, purged } = await sides.store.apply([packItems(partition, frames)], [], { purgedTo });
+      const groups = [packItems(partition, frames)];
+      const { trimmed, purged } = await replicas.store.apply(groups, [], { purgedTo });
       // A watermark has risen in the meantime, and records at or below it were rejected.
       if (trimmed.length + purged.length > 0) total.vanished++;
     }
     total.sent += packedItems.length;
-    total.received += answer.packed.length;
+    total.received += response.packed.length;
     total.unread += unread;
     total.vanished += vanished;
     at += answered;
@@ -179,8 +180,12 @@ async function pull(sides: SessionPeers, { partition, items, purgedTo }: Moved):
 }
 
 /** Drops unrequested and duplicate frames, so that one record cannot be counted in place of another. */
-function framesAsked(partition: string, asked: readonly RecordItem[], packed: Uint8Array): Uint8Array[] {
-  const wanted = new Set(asked.map(({ counter }) => counter));
+function requestedFrames(
+  partition: string,
+  requested: readonly RecordItem[],
+  packed: Uint8Array,
+): Uint8Array[] {
+  const wanted = new Set(requested.map(({ counter }) => counter));
   const frames = new Map<string, Uint8Array>();
   for (const group of decodePacked(packed)) {
     if (group.partition !== partition) continue;
@@ -193,16 +198,17 @@ function framesAsked(partition: string, asked: readonly RecordItem[], packed: Ui
 }
 
 /** Sends the records to the peer. */
-async function push(sides: SessionPeers, { partition, items, purgedTo }: Moved): Promise<Transfer> {
+async function push(replicas: SessionPeers, { partition, items, purgedTo }: Moved): Promise<Transfer> {
   const total = { sent: 0, received: 0, unread: 0, vanished: 0 };
   for (let at = 0; at < items.length; ) {
-    const given = serveItems(sides.store, partition, items.slice(at, at + LIMITS.recordItemsMax));
-    const packed = encodePacked([packItems(partition, given.frames)]);
-    if (given.frames.length > 0) await sides.peer.call.peer.store.mutate({ packed, source: { purgedTo } });
+    const served = serveItems(replicas.store, partition, items.slice(at, at + LIMITS.recordItemsMax));
+    const packed = encodePacked([packItems(partition, served.frames)]);
+    if (served.frames.length > 0)
+      await replicas.peer.call.peer.store.mutate({ packed, source: { purgedTo } });
     total.sent += packed.length;
-    total.unread += given.answered - given.vanished - given.frames.length;
-    total.vanished += given.vanished;
-    at += given.answered;
+    total.unread += served.answered - served.vanished - served.frames.length;
+    total.vanished += served.vanished;
+    at += served.answered;
   }
   return total;
 }

@@ -41,44 +41,44 @@ export interface TombstonePurgerOptions {
 
 export class TombstonePurger {
   readonly #options: TombstonePurgerOptions;
-  readonly #turns: PeriodicTask;
+  readonly #task: PeriodicTask;
   readonly #heads: SettledHeads;
 
   constructor(options: TombstonePurgerOptions) {
     this.#options = options;
     this.#heads = new SettledHeads(2 * options.writeTimeoutMs);
-    this.#turns = new PeriodicTask(options.runtime, options.intervalMs, () => this.#turn());
+    this.#task = new PeriodicTask(options.runtime, options.intervalMs, () => this.#runPass());
   }
 
   async close(): Promise<void> {
-    await this.#turns.close();
+    await this.#task.close();
   }
 
-  async #turn(): Promise<void> {
+  async #runPass(): Promise<void> {
     const { store, peers, placement } = this.#options;
     const placedHere = new Set<string>();
     const due: { partition: string; settledHead: number }[] = [];
     for (const { partition, head } of store.partitions()) {
-      const primaries = placement.replicaSet(partition);
-      if (!primaries.includes(peers.self)) continue;
+      const replicas = placement.replicaSet(partition);
+      if (!replicas.includes(peers.self)) continue;
       placedHere.add(partition);
       const settledHead = this.#heads.settled(partition, head, this.#options.runtime.now());
       // A purge needs every replica: nothing is purged while one is down.
-      const isWhole = primaries.every((nodeId) => peers.isAlive(nodeId));
-      if (settledHead !== undefined && isWhole && peers.firstAlive(primaries) === peers.self)
+      const areAllUp = replicas.every((nodeId) => peers.isAlive(nodeId));
+      if (settledHead !== undefined && areAllUp && peers.firstAlive(replicas) === peers.self)
         due.push({ partition, settledHead });
     }
     this.#heads.keep(placedHere);
     for (const { partition, settledHead } of due) {
-      if (this.#turns.isClosed) return;
+      if (this.#task.isClosed) return;
       await this.#round(partition, settledHead);
     }
   }
 
   async #round(partition: string, settledHead: number): Promise<void> {
     const { peers, placement, log, ended } = this.#options;
-    const primaries = placement.replicaSet(partition);
-    const purge = new TombstonePurge({ self: peers.self, primaries, settledHead });
+    const replicas = placement.replicaSet(partition);
+    const purge = new TombstonePurge({ self: peers.self, primaries: replicas, settledHead });
     try {
       let step = purge.start();
       while (step.need !== 'nothing') step = await this.#perform(partition, purge, step);
@@ -98,13 +98,13 @@ export class TombstonePurger {
     step: Exclude<PurgeStep, { need: 'nothing' }>,
   ): Promise<PurgeStep> {
     const { compare, placement } = this.#options;
-    const primaries = placement.replicaSet(partition);
+    const replicas = placement.replicaSet(partition);
     switch (step.need) {
       case 'states':
         return purge.states(await this.#digests(partition, undefined));
       case 'fence': {
         const { counter, purgedTo } = step;
-        const raised = await this.#ofAll(primaries, (nodeId) =>
+        const raised = await this.#callAll(replicas, (nodeId) =>
           this.#fence(nodeId, { partition, counter, purgedTo }),
         );
         return purge.fenced(raised);
@@ -115,14 +115,16 @@ export class TombstonePurger {
         for (const nodeId of step.nodes) await compare(partition, nodeId);
         return purge.compared();
       case 'purge':
-        await this.#ofAll(step.nodes, (nodeId) => this.#purge(nodeId, { partition, counter: step.counter }));
+        await this.#callAll(step.nodes, (nodeId) =>
+          this.#purge(nodeId, { partition, counter: step.counter }),
+        );
         return purge.purged();
     }
   }
 
   #digests(partition: string, upTo: number | undefined): Promise<Map<string, PurgeDigest>> {
     const { store, kernel, peers, placement } = this.#options;
-    return this.#ofAll(placement.replicaSet(partition), async (nodeId) => {
+    return this.#callAll(placement.replicaSet(partition), async (nodeId) => {
       if (nodeId === peers.self) return purgeDigest(store, kernel, { partition, upTo });
       return await peers.connectionTo(nodeId).call.peer.purgeDigest.query({ partition, upTo });
     });
@@ -144,17 +146,17 @@ export class TombstonePurger {
   }
 
   /** Calls all nodes and waits for all of them. Rejects if any call failed. */
-  async #ofAll<Answer>(
+  async #callAll<Result>(
     nodeIds: readonly string[],
-    ask: (nodeId: string) => Promise<Answer>,
-  ): Promise<Map<string, Answer>> {
-    const answers = await Promise.allSettled(nodeIds.map(ask));
+    call: (nodeId: string) => Promise<Result>,
+  ): Promise<Map<string, Result>> {
+    const results = await Promise.allSettled(nodeIds.map(call));
     return new Map(
-      nodeIds.map((nodeId, i): [string, Answer] => {
-        const answer = answers[i];
-        if (answer?.status === 'fulfilled') return [nodeId, answer.value];
-        const { code, message, details } = toMendlogError(answer?.reason);
-        throw new MendlogError(code, `${nodeId}: ${message}`, { details, cause: answer?.reason });
+      nodeIds.map((nodeId, i): [string, Result] => {
+        const result = results[i];
+        if (result?.status === 'fulfilled') return [nodeId, result.value];
+        const { code, message, details } = toMendlogError(result?.reason);
+        throw new MendlogError(code, `${nodeId}: ${message}`, { details, cause: result?.reason });
       }),
     );
   }

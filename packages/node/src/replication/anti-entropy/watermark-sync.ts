@@ -29,7 +29,7 @@ export class WatermarkSync {
     this.#peers = parts.peers;
     this.#log = parts.log;
     parts.peers.onAlive((peerId) => {
-      const run = this.#takeOver(peerId)
+      const run = this.#adoptFrom(peerId)
         .catch((thrown: unknown) => {
           const error = toMendlogError(thrown).message;
           this.#log.warn('could not adopt the trim watermarks of a peer', { peer: peerId, error });
@@ -44,13 +44,13 @@ export class WatermarkSync {
     await Promise.all(this.#inFlight);
   }
 
-  async #takeOver(peerId: string): Promise<void> {
+  async #adoptFrom(peerId: string): Promise<void> {
     for await (const [partition, there] of summariesOf(this.#peers, peerId)) {
       const here = replicaSummary(this.#store, partition);
-      const isTold = (there.retried?.length ?? 0) > 0 && !rememberTheSame(here, there);
-      if (there.trimmedTo <= here.trimmedTo && !isTold) continue;
+      const hasOtherRetries = (there.retried?.length ?? 0) > 0 && !rememberTheSame(here, there);
+      if (there.trimmedTo <= here.trimmedTo && !hasOtherRetries) continue;
       const { peer } = this.#peers.connectionTo(peerId).call;
-      const retried = isTold ? (await peer.retriedAppends.query({ partition })).packed : undefined;
+      const retried = hasOtherRetries ? (await peer.retriedAppends.query({ partition })).packed : undefined;
       await adoptTrim(this.#store, { partition, counter: there.trimmedTo, retried });
     }
   }
@@ -60,10 +60,10 @@ export class WatermarkSync {
 export async function* summariesOf(
   peers: Peers,
   peerId: string,
-): AsyncGenerator<[partition: string, side: ReplicaSummary], void, undefined> {
+): AsyncGenerator<[partition: string, summary: ReplicaSummary], void, undefined> {
   for (let after = ''; ; ) {
     const { roots } = await peers.connectionTo(peerId).call.peer.roots.query({ after, limit: PAGE });
-    for (const { partition, ...side } of roots) yield [partition, side];
+    for (const { partition, ...summary } of roots) yield [partition, summary];
     const last = roots.at(-1)?.partition;
     // Names must ascend, so the loop also ends if a peer repeats a page.
     if (last === undefined || last <= after || roots.length < PAGE) return;

@@ -14,7 +14,7 @@ import { PeriodicTask } from '../../common/periodic-task.js';
 import type { Peers } from '../membership/peer-liveness.js';
 import type { Catalog } from './catalog.js';
 
-const TURN_MS = 2_000;
+const INTERVAL_MS = 2_000;
 /** Thresholds for a cleanup, which makes the other nodes refetch all entries. */
 const DROPPED_MIN = 64;
 const DROPPED_SHARE_MIN = 1 / 8;
@@ -29,13 +29,13 @@ export interface CatalogCleanerOptions {
 
 export class CatalogCleaner {
   readonly #options: CatalogCleanerOptions;
-  readonly #turns: PeriodicTask;
+  readonly #task: PeriodicTask;
 
   constructor(options: CatalogCleanerOptions) {
     this.#options = options;
-    this.#turns = new PeriodicTask(options.runtime, TURN_MS, async () => {
+    this.#task = new PeriodicTask(options.runtime, INTERVAL_MS, async () => {
       try {
-        await this.#turn();
+        await this.#runPass();
       } catch (thrown) {
         const { message } = toMendlogError(thrown);
         options.log.info('catalog cleanup of dropped partitions postponed', { error: message });
@@ -44,10 +44,10 @@ export class CatalogCleaner {
   }
 
   async close(): Promise<void> {
-    await this.#turns.close();
+    await this.#task.close();
   }
 
-  async #turn(): Promise<void> {
+  async #runPass(): Promise<void> {
     const { catalog, incarnation, peers } = this.#options;
     const isFirst = peers.nodeIds.every((nodeId) => peers.self <= nodeId);
     if (!isFirst || !peers.nodeIds.every((nodeId) => peers.isAlive(nodeId))) return;
@@ -62,16 +62,16 @@ export class CatalogCleaner {
   /** Seals all nodes, and returns whether they have the same entries and no change in flight. */
   async #areEqualSealedTo(counter: number): Promise<boolean> {
     const { catalog, peers } = this.#options;
-    const question = { entries: [], seal: counter };
-    const answers = await Promise.all(
+    const request = { entries: [], seal: counter };
+    const responses = await Promise.all(
       peers.nodeIds.map((nodeId) =>
         nodeId === peers.self
-          ? catalog.answer(question)
-          : peers.connectionTo(nodeId).call.peer.mergeCatalog.mutate(question),
+          ? catalog.answer(request)
+          : peers.connectionTo(nodeId).call.peer.mergeCatalog.mutate(request),
       ),
     );
     const { digest } = catalog;
-    return answers.every(
+    return responses.every(
       ({ sealed }) => sealed?.isSettled === true && Buffer.compare(sealed.digest, digest) === 0,
     );
   }

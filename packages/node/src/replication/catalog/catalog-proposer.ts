@@ -119,9 +119,12 @@ export class CatalogProposer {
     const entry = catalog.entry(partition);
     if (entry === undefined) return true;
     const others = peers.nodeIds.filter((nodeId) => nodeId !== peers.self);
-    const told = await this.#ofLive(others, async (merge) => (await merge({ entries: [entry] })).entries);
-    await catalog.merge([...told.values()].flat());
-    const isMajority = told.size + 1 >= majorityOf(peers.nodeIds.length);
+    const responses = await this.#callLive(
+      others,
+      async (merge) => (await merge({ entries: [entry] })).entries,
+    );
+    await catalog.merge([...responses.values()].flat());
+    const isMajority = responses.size + 1 >= majorityOf(peers.nodeIds.length);
     return isMajority && catalog.entry(partition)?.version.counter === entry.version.counter;
   }
 
@@ -140,10 +143,10 @@ export class CatalogProposer {
     const { catalog, peers } = this.#options;
     switch (step.need) {
       case 'promises': {
-        const asked = { partition, version: step.version };
-        const promises = await this.#ofLive<CatalogPromise | 'older'>(
+        const ballot = { partition, version: step.version };
+        const promises = await this.#callLive<CatalogPromise | 'older'>(
           peers.nodeIds,
-          async (merge) => (await merge({ entries: [], promise: asked })).promise ?? 'older',
+          async (merge) => (await merge({ entries: [], promise: ballot })).promise ?? 'older',
         );
         observer?.promised(promises.values());
         return change.promised(promises);
@@ -160,7 +163,7 @@ export class CatalogProposer {
         const committed = catalog.entry(partition);
         const entries = committed === undefined ? [] : [committed];
         return change.accepted(
-          await this.#ofLive<CatalogAcceptance>(
+          await this.#callLive<CatalogAcceptance>(
             step.nodes,
             async (merge) => (await merge({ entries, accept: entry })).acceptance ?? 'outdated',
           ),
@@ -168,8 +171,8 @@ export class CatalogProposer {
       }
       case 'telling': {
         const entries = [step.entry];
-        const told = await this.#ofLive(peers.nodeIds, (merge) => merge({ entries }));
-        return change.told(new Set(told.keys()));
+        const responses = await this.#callLive(peers.nodeIds, (merge) => merge({ entries }));
+        return change.told(new Set(responses.keys()));
       }
     }
   }
@@ -199,26 +202,26 @@ export class CatalogProposer {
   }
 
   /** Calls the live nodes, and returns the responses of those that succeeded. */
-  async #ofLive<Answer>(
+  async #callLive<Result>(
     nodeIds: readonly string[],
-    ask: (merge: (question: CatalogRequest) => Promise<CatalogResponse>) => Promise<Answer>,
-  ): Promise<Map<string, Answer>> {
+    call: (merge: (request: CatalogRequest) => Promise<CatalogResponse>) => Promise<Result>,
+  ): Promise<Map<string, Result>> {
     const { catalog, peers } = this.#options;
-    const answers = new Map<string, Answer>();
-    const askOne = (nodeId: string) =>
-      ask((question) =>
+    const results = new Map<string, Result>();
+    const callOne = (nodeId: string) =>
+      call((request) =>
         nodeId === peers.self
-          ? catalog.answer(question)
-          : peers.connectionTo(nodeId).call.peer.mergeCatalog.mutate(sent(question)),
+          ? catalog.answer(request)
+          : peers.connectionTo(nodeId).call.peer.mergeCatalog.mutate(toWire(request)),
       );
     const live = nodeIds.filter((nodeId) => peers.isAlive(nodeId));
-    await Promise.allSettled(live.map(async (nodeId) => answers.set(nodeId, await askOne(nodeId))));
-    return answers;
+    await Promise.allSettled(live.map(async (nodeId) => results.set(nodeId, await callOne(nodeId))));
+    return results;
   }
 }
 
 /** Converts a request to the mutable arrays that the schema expects. */
-function sent({ entries, accept, ...rest }: CatalogRequest) {
+function toWire({ entries, accept, ...rest }: CatalogRequest) {
   const lists = accept?.lists?.map((list) => [...list]);
   return { entries: [...entries], ...(accept && { accept: { ...accept, lists } }), ...rest };
 }

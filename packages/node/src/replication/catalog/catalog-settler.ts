@@ -11,9 +11,9 @@ import type { Peers } from '../membership/peer-liveness.js';
 import type { Catalog } from './catalog.js';
 import type { PartitionChanges } from './partition-changes.js';
 
-const TURN_MS = 500;
+const INTERVAL_MS = 500;
 /** Passes to wait before stepping in: finishing a change that is in flight leaves its caller in doubt. */
-const OWN_TURNS = 5;
+const GRACE_PASSES = 5;
 
 export interface CatalogSettlerOptions {
   readonly runtime: Runtime;
@@ -25,7 +25,7 @@ export interface CatalogSettlerOptions {
 
 export class CatalogSettler {
   readonly #options: CatalogSettlerOptions;
-  readonly #turns: PeriodicTask;
+  readonly #task: PeriodicTask;
   /** Partitions reported as disputed since the last pass. */
   readonly #disputed = new Set<string>();
   /** The number of passes in which each partition was found in doubt. */
@@ -37,14 +37,14 @@ export class CatalogSettler {
     options.catalog.onLearned(({ disputed }) => {
       for (const partition of disputed) this.#disputed.add(partition);
     });
-    this.#turns = new PeriodicTask(options.runtime, TURN_MS, () => this.#turn());
+    this.#task = new PeriodicTask(options.runtime, INTERVAL_MS, () => this.#runPass());
   }
 
   async close(): Promise<void> {
-    await this.#turns.close();
+    await this.#task.close();
   }
 
-  async #turn(): Promise<void> {
+  async #runPass(): Promise<void> {
     const { catalog, changes, log, peers } = this.#options;
     const disputed = new Set(this.#disputed);
     this.#disputed.clear();
@@ -53,10 +53,10 @@ export class CatalogSettler {
     // Nodes step in one after another, so that they do not compete.
     const rank = peers.nodeIds.filter((nodeId) => peers.isAlive(nodeId) && nodeId < peers.self).length;
     for (const partition of inDoubt) {
-      if (this.#turns.isClosed) return;
+      if (this.#task.isClosed) return;
       const waited = this.#waited.get(partition) ?? 0;
       this.#waited.set(partition, waited + 1);
-      if (waited < OWN_TURNS + rank) continue;
+      if (waited < GRACE_PASSES + rank) continue;
       try {
         await changes.settle(partition, disputed.has(partition));
       } catch (thrown) {

@@ -153,41 +153,41 @@ export class Catalog {
 
   /** Runs after the requests that arrived earlier. */
   ballots(after: string, limit: number): Promise<CatalogBallots> {
-    return this.#inTurn(async () => this.#state.ballots(after, limit));
+    return this.#serialized(async () => this.#state.ballots(after, limit));
   }
 
   inherit(ballots: CatalogBallots): Promise<void> {
-    return this.#inTurn(() => this.#keep(this.#state.inherit(ballots)));
+    return this.#serialized(() => this.#persist(this.#state.inherit(ballots)));
   }
 
   #seal(counter: number): Promise<CatalogSeal> {
-    return this.#inTurn(async () => {
+    return this.#serialized(async () => {
       this.#expectInSync();
       const { answer, slots } = this.#state.seal(counter);
-      await this.#keep(slots);
+      await this.#persist(slots);
       return answer;
     });
   }
 
   /** Rejects with NO_VOTE, like `#accept`: a recovering store does not know what its predecessor accepted. */
   #promise({ partition, version }: Pick<CatalogEntry, 'partition' | 'version'>): Promise<CatalogPromise> {
-    return this.#inTurn(async () => {
+    return this.#serialized(async () => {
       this.#expectInSync();
       const { answer, slots } = this.#state.promise(partition, version);
-      await this.#keep(slots);
+      await this.#persist(slots);
       return answer;
     });
   }
 
   #accept(entry: ProposedEntry): Promise<CatalogAcceptance> {
-    return this.#inTurn(async () => {
+    return this.#serialized(async () => {
       this.#expectInSync();
       this.#state.close(entry);
       try {
         // Wait for the writes already admitted, so that the decision sees them.
         await this.writes.settled();
         const { answer, slots } = this.#state.accept(entry);
-        await this.#keep(slots);
+        await this.#persist(slots);
         return answer;
       } finally {
         this.#state.reopen(entry.partition);
@@ -200,7 +200,7 @@ export class Catalog {
    * node's current entries for those partitions. Rejects with OVERLOADED if the catalog would overflow.
    */
   merge(entries: readonly CatalogEntry[]): Promise<CatalogEntry[]> {
-    return this.#inTurn(async () => {
+    return this.#serialized(async () => {
       const { slots, disputed, moved } = this.#state.learn(entries);
       if (slots.length > 0) await this.#store.putCatalogEntries(slots);
       await this.#trimTo(slots);
@@ -214,7 +214,7 @@ export class Catalog {
 
   /** Requires that all nodes are sealed up to this counter and have the same entries. */
   forgetDropped(counter: number): Promise<void> {
-    return this.#inTurn(() => this.#forget(this.#state.dropped(counter), counter));
+    return this.#serialized(() => this.#forget(this.#state.dropped(counter), counter));
   }
 
   /**
@@ -230,13 +230,13 @@ export class Catalog {
       .filter((entry) => entry.version.counter <= counter)
       .map(({ partition }) => ({ partition, version, exists: false, options: {}, floor: 0, chosen: true }));
     if (entries.length > 0) await this.merge(entries);
-    await this.#inTurn(() => this.#forget(this.#state.dropped(counter).filter(isMissing), counter));
+    await this.#serialized(() => this.#forget(this.#state.dropped(counter).filter(isMissing), counter));
   }
 
   async #forget(partitions: readonly string[], counter: number): Promise<void> {
     if (partitions.length === 0 && counter <= this.forgottenTo) return;
     const { slots, gone } = this.#state.past(partitions, counter);
-    await this.#keep(slots);
+    await this.#persist(slots);
     await this.#store.deleteCatalogEntries?.(gone);
     this.#state.forget(gone);
   }
@@ -249,13 +249,13 @@ export class Catalog {
       );
   }
 
-  #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+  #serialized<Result>(work: () => Promise<Result>): Promise<Result> {
     const result = this.#last.then(work);
     this.#last = result.catch(() => undefined);
     return result;
   }
 
-  async #keep(slots: readonly CatalogSlot[]): Promise<void> {
+  async #persist(slots: readonly CatalogSlot[]): Promise<void> {
     if (slots.length > 0) await this.#store.putCatalogEntries(slots);
     this.#state.keep(slots);
   }

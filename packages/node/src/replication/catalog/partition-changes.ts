@@ -98,8 +98,8 @@ export class PartitionChanges {
   async trim(partition: string, to: number): Promise<PartitionDetails> {
     return await this.#mutex.run(partition, async () => {
       await this.#expectKnown(partition);
-      const primaries = this.#options.placement.replicaSet(partition);
-      const head = await this.#head(partition, primaries);
+      const replicas = this.#options.placement.replicaSet(partition);
+      const head = await this.#head(partition, replicas);
       // An implicitly created partition would vanish with its last record, so give it a catalog entry.
       if (to >= head && !this.#options.catalog.exists(partition)) {
         await this.#options.entries.change(partition, async (before) =>
@@ -121,9 +121,9 @@ export class PartitionChanges {
     return await this.#mutex.run(partition, async () => {
       await this.#expectKnown(partition);
       await entries.change(partition, async (before) => {
-        const primaries = placement.replicaSet(partition);
-        const head = await this.#head(partition, primaries);
-        await this.#fence(partition, head, primaries);
+        const replicas = placement.replicaSet(partition);
+        const head = await this.#head(partition, replicas);
+        await this.#fence(partition, head, replicas);
         return droppedEntry(before, head);
       });
       if (catalog.optionsOf(partition).replicationFactor !== undefined)
@@ -154,17 +154,17 @@ export class PartitionChanges {
    */
   async trimReplicas(partition: string, counter: number): Promise<void> {
     const { peers, placement, store } = this.#options;
-    const primaries = placement.replicaSet(partition);
-    this.#expectMajority(primaries, partition);
-    const others = primaries.filter((nodeId) => nodeId !== peers.self);
+    const replicas = placement.replicaSet(partition);
+    this.#expectMajority(replicas, partition);
+    const others = replicas.filter((nodeId) => nodeId !== peers.self);
     const done = await this.#onLive(others, async (nodeId) => {
       await peers.connectionTo(nodeId).call.peer.trim.mutate({ partition, counter });
     });
-    if (primaries.includes(peers.self) && done.size + 1 >= majorityOf(primaries.length)) {
+    if (replicas.includes(peers.self) && done.size + 1 >= majorityOf(replicas.length)) {
       await store.trim(partition, counter);
       done.add(peers.self);
     }
-    this.#expectDone(primaries, done, `the trim of ${partition}`);
+    this.#expectDone(replicas, done, `the trim of ${partition}`);
   }
 
   /** New replicas of a recreated partition must know which counters are already used. */
@@ -184,29 +184,29 @@ export class PartitionChanges {
   }
 
   /** The highest counter known to a majority of the replicas. */
-  async #head(partition: string, primaries: readonly string[]): Promise<number> {
+  async #head(partition: string, replicas: readonly string[]): Promise<number> {
     const { reportHead, peers } = this.#options;
-    this.#expectMajority(primaries, partition);
+    this.#expectMajority(replicas, partition);
     let head = 0;
     const headAt = async (nodeId: string): Promise<number> => {
       if (nodeId === peers.self) return reportHead(partition);
       const { heads } = await peers.connectionTo(nodeId).call.peer.heads.query({ partitions: [partition] });
       return heads[0] ?? NO_VOTE;
     };
-    const done = await this.#onLive(primaries, async (nodeId) => {
-      const told = await headAt(nodeId);
-      if (told === NO_VOTE) throw new MendlogError('NO_VOTE', `${nodeId} is not in sync on ${partition}`);
-      head = Math.max(head, told);
+    const done = await this.#onLive(replicas, async (nodeId) => {
+      const reported = await headAt(nodeId);
+      if (reported === NO_VOTE) throw new MendlogError('NO_VOTE', `${nodeId} is not in sync on ${partition}`);
+      head = Math.max(head, reported);
     });
-    this.#expectDone(primaries, done, `the head of ${partition}`);
+    this.#expectDone(replicas, done, `the head of ${partition}`);
     return head;
   }
 
   /** Forces later acknowledged writes above the counter, so that the drop can never delete them. */
-  async #fence(partition: string, counter: number, primaries: readonly string[]): Promise<void> {
+  async #fence(partition: string, counter: number, replicas: readonly string[]): Promise<void> {
     const { peers, store } = this.#options;
     if (counter === 0) return;
-    const done = await this.#onLive(primaries, async (nodeId) => {
+    const done = await this.#onLive(replicas, async (nodeId) => {
       if (nodeId === peers.self) {
         await store.fence(partition, counter, store.summary(partition)?.purgedTo ?? 0);
         return;
@@ -216,7 +216,7 @@ export class PartitionChanges {
       const { raised } = await fence.mutate({ partition, counter, purgedTo });
       if (!raised) throw new MendlogError('OVERLOADED', `${nodeId} is purging ${partition} concurrently`);
     });
-    if (done.size < majorityOf(primaries.length))
+    if (done.size < majorityOf(replicas.length))
       throw new MendlogError('UNAVAILABLE', `too few replicas of ${partition} responded: it was not dropped`);
   }
 

@@ -9,7 +9,7 @@ import {
 } from '@mendlog/core';
 
 /** The writes started between two calls of `settled`. */
-interface Turn {
+interface Epoch {
   open: number;
   end: () => void;
 }
@@ -17,7 +17,7 @@ interface Turn {
 export class PlacedWrites {
   readonly #store: Pick<Store, 'apply'>;
   readonly #catalog: Pick<CatalogState, 'isPlacedHere'>;
-  #turn: Turn = { open: 0, end: () => {} };
+  #epoch: Epoch = { open: 0, end: () => {} };
   #ended: Promise<unknown> = Promise.resolve();
 
   constructor(store: Pick<Store, 'apply'>, catalog: Pick<CatalogState, 'isPlacedHere'>) {
@@ -32,23 +32,23 @@ export class PlacedWrites {
     replicas?: readonly number[],
   ): Promise<ApplyResult> {
     const { taken, fenced } = placedGroups(groups, this.#catalog, replicas);
-    const turn = this.#turn;
-    turn.open++;
+    const epoch = this.#epoch;
+    epoch.open++;
     try {
       const result = await this.#store.apply(taken, hints);
       return fenced.length === 0 ? result : { ...result, fenced: [...result.fenced, ...fenced] };
     } finally {
-      if (--turn.open === 0) turn.end();
+      if (--epoch.open === 0) epoch.end();
     }
   }
 
   /** Resolves when all writes started so far have finished. */
   async settled(): Promise<void> {
-    const turn = this.#turn;
-    if (turn.open > 0) {
-      this.#turn = { open: 0, end: () => {} };
+    const epoch = this.#epoch;
+    if (epoch.open > 0) {
+      this.#epoch = { open: 0, end: () => {} };
       const ended = new Promise<void>((resolve) => {
-        turn.end = resolve;
+        epoch.end = resolve;
       });
       this.#ended = Promise.all([this.#ended, ended]);
     }

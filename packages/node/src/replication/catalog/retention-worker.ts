@@ -43,18 +43,18 @@ const TRIM_STEPS_MAX = 16;
 
 export class RetentionWorker {
   readonly #options: RetentionWorkerOptions;
-  readonly #turns: PeriodicTask;
+  readonly #task: PeriodicTask;
 
   constructor(options: RetentionWorkerOptions) {
     this.#options = options;
-    this.#turns = new PeriodicTask(options.runtime, options.intervalMs, () => this.#turn());
+    this.#task = new PeriodicTask(options.runtime, options.intervalMs, () => this.#trimAll());
   }
 
   async close(): Promise<void> {
-    await this.#turns.close();
+    await this.#task.close();
   }
 
-  async #turn(): Promise<void> {
+  async #trimAll(): Promise<void> {
     const { catalog, log, peers, placement } = this.#options;
     for (const { partition, options } of catalog.existing()) {
       const leader = peers.firstAlive(placement.replicaSet(partition));
@@ -69,7 +69,7 @@ export class RetentionWorker {
 
   async #trim(partition: string): Promise<void> {
     const { store, catalog, clocks, peers, placement, recovery } = this.#options;
-    const turn = new RetentionPass({
+    const pass = new RetentionPass({
       self: peers.self,
       partition,
       get primaries() {
@@ -81,33 +81,33 @@ export class RetentionWorker {
       nowMs: () => clocks.sureMs(),
     });
     const onTrim = this.#options.observer?.retentionPass(partition);
-    let step = turn.start();
-    while (step.need !== 'nothing' && !this.#turns.isClosed) {
+    let step = pass.start();
+    while (step.need !== 'nothing' && !this.#task.isClosed) {
       if (step.need === 'trim') {
         await this.#options.changes.expectCurrentOptions(partition);
         onTrim?.(step.counter);
       }
-      step = await this.#perform(partition, turn, step);
+      step = await this.#perform(partition, pass, step);
     }
   }
 
   async #perform(
     partition: string,
-    turn: RetentionPass,
+    pass: RetentionPass,
     step: Exclude<RetentionStep, { need: 'nothing' }>,
   ): Promise<RetentionStep> {
     const { store, changes } = this.#options;
     switch (step.need) {
       case 'cleaned':
         await this.#clean(partition);
-        return turn.cleaned();
+        return pass.cleaned();
       case 'level':
-        return turn.synced(await this.#level(partition, step.nodes));
+        return pass.synced(await this.#syncWith(partition, step.nodes));
       case 'tombstones':
-        return turn.counted(await runCooperatively(this.#options.runtime, countTombstones(store, partition)));
+        return pass.counted(await runCooperatively(this.#options.runtime, countTombstones(store, partition)));
       case 'trim':
         await changes.trimReplicas(partition, step.counter);
-        return turn.trimmed();
+        return pass.trimmed();
     }
   }
 
@@ -120,7 +120,7 @@ export class RetentionWorker {
     }
   }
 
-  async #level(partition: string, nodeIds: readonly string[]): Promise<boolean> {
+  async #syncWith(partition: string, nodeIds: readonly string[]): Promise<boolean> {
     for (const nodeId of nodeIds) if (!(await this.#options.compare(partition, nodeId))) return false;
     return true;
   }

@@ -7,10 +7,10 @@ export function coordinatorOf(
   { peers, placement }: { readonly peers: Peers; readonly placement: Placement },
   partition: string,
 ): string {
-  const primaries = placement.replicaSet(partition);
-  const coordinator = peers.firstAlive(primaries);
+  const replicas = placement.replicaSet(partition);
+  const coordinator = peers.firstAlive(replicas);
   if (coordinator !== undefined) return coordinator;
   throw new MendlogError('UNAVAILABLE', `no replica of ${partition} can be reached: nothing was written`, {
-    details: { missing: primaries },
+    details: { missing: replicas },
   });
 }

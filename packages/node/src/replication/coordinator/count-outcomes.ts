@@ -38,12 +38,12 @@ export function countWrites(
 
 /** Keys that exceed the response size limit are not counted, because they are requested again. */
 export function countReads(
-  questions: readonly KeyQuery[],
+  queries: readonly KeyQuery[],
   outcomes: readonly KeyOutcome[],
   levelOf: (partition: string) => Level,
 ): CountedReads[] {
   const counts = new Counts<CountedReads>((result, level) => ({ result, level, reads: 0 }));
-  for (const [i, { partition }] of questions.entries()) {
+  for (const [i, { partition }] of queries.entries()) {
     const outcome = outcomes[i];
     if (outcome?.ok === false && outcome.error.code === 'TOO_LARGE') continue;
     counts.of(outcome?.ok === true ? 'answered' : 'failed', levelOf(partition)).reads++;

@@ -33,7 +33,7 @@ export interface KeyReadAdapterOptions {
 }
 
 /** The interval at which a slow read is checked again. */
-const AGAIN_MS = 50;
+const RECHECK_MS = 50;
 
 type Reads = Coordinator['reads'];
 
@@ -41,9 +41,9 @@ type Reads = Coordinator['reads'];
 export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads): KeyReadPorts {
   const { store, peers, runtime, placement, recovery, metrics, log, readTimeoutMs, traced } = options;
   const running = new Map<number, Timer>();
-  const how = { timeoutMs: readTimeoutMs };
+  const opts = { timeoutMs: readTimeoutMs };
 
-  const answersOf = async (
+  const fetchKeys = async (
     node: string,
     { questions, withRecords, replicas, deadlineMs }: KeyAsk,
     traceparent: string | undefined,
@@ -79,7 +79,7 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
         if (leftMs <= lateMs) set(leftMs, () => reads().timeUp(round));
         else
           set(lateMs, () => {
-            wait(AGAIN_MS);
+            wait(RECHECK_MS);
             reads().isSlow(round);
           });
       };
@@ -92,9 +92,9 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
     ask(ask, node, what) {
       const work = { node, parts: () => what.questions };
       traced
-        .run('read', work, (traceparent) => answersOf(node, what, traceparent))
+        .run('read', work, (traceparent) => fetchKeys(node, what, traceparent))
         .then(
-          (answers) => reads().answered(ask, answers),
+          (responses) => reads().answered(ask, responses),
           (error: unknown) => failed(ask, node, error),
         );
     },
@@ -102,7 +102,7 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
       metrics.readRepair();
       const work = { node, parts: () => found.map(({ question }) => question) };
       traced
-        .run('repair', work, () => sendReadRepair(options, { node, groups }, how))
+        .run('repair', work, () => sendReadRepair(options, { node, groups }, opts))
         .then(
           () => reads().given(ask),
           (error: unknown) => failed(ask, node, error),

@@ -25,7 +25,10 @@ export interface NodeCoordinatorOptions
   readonly placement: WriteAdapterOptions['placement'] & KeyReadAdapterOptions['placement'];
   readonly recovery: WriteAdapterOptions['recovery'] & KeyReadAdapterOptions['recovery'];
   readonly metrics: Pick<ReplicationMetrics, 'wrote' | 'read' | 'readRepair'>;
-  readonly levelOf: <Asked extends WriteLevel>(partition: string, level: Asked | undefined) => Asked | Level;
+  readonly levelOf: <Requested extends WriteLevel>(
+    partition: string,
+    level: Requested | undefined,
+  ) => Requested | Level;
   readonly readRepair: ReadRepairMode;
   /** The probability that a read also compares all other live replicas in the background. */
   readonly readRepairChance: number;

@@ -37,9 +37,9 @@ interface CallOptions {
   readonly timeoutMs: number;
 }
 
-interface Question<Answer> {
-  readonly here: () => Answer;
-  readonly there: (call: PeerConnection['call'], how: CallOptions) => Promise<Answer>;
+interface SurveyRequest<Result> {
+  readonly here: () => Result;
+  readonly there: (call: PeerConnection['call'], opts: CallOptions) => Promise<Result>;
   /** The number of responses needed, given the number of usable replicas. */
   readonly needed: (usable: number) => number;
   readonly caller?: RequestCaller;
@@ -68,13 +68,13 @@ export class PartitionSurvey {
     const replicas = placement.replicasCounted(partition);
     const needed = responsesNeeded(levelOf(partition, level), placement.replicaSet(partition).length);
     const limit = LIMITS.rangesMax;
-    const answers = await this.#ask<ReplicaTimeRanges>(partition, {
+    const responses = await this.#collect<ReplicaTimeRanges>(partition, {
       here: () => timeRangesOf(store, partition, { time, from, limit }),
-      there: ({ peer }, how) => peer.timeRanges.query({ partition, replicas, ...time, from, limit }, how),
+      there: ({ peer }, opts) => peer.timeRanges.query({ partition, replicas, ...time, from, limit }, opts),
       needed: () => needed,
       caller,
     });
-    return mergeTimeRanges(answers);
+    return mergeTimeRanges(responses);
   }
 
   /** Whether any live replica has records (needs a quorum). Rejects with UNAVAILABLE or READ_TIMEOUT. */
@@ -82,60 +82,63 @@ export class PartitionSurvey {
     const { store, placement } = this.#options;
     const replicas = placement.replicasCounted(partition);
     const quorum = responsesNeeded('QUORUM', placement.replicaSet(partition).length);
-    const answers = await this.#ask<Listing | undefined>(partition, {
+    const responses = await this.#collect<Listing | undefined>(partition, {
       here: () => store.list(partition, ANY_RECORD),
-      there: async ({ peer }, how) =>
-        (await peer.list.query({ ranges: [{ partition, range: ANY_RECORD }], asVote: true, replicas }, how))
+      there: async ({ peer }, opts) =>
+        (await peer.list.query({ ranges: [{ partition, range: ANY_RECORD }], asVote: true, replicas }, opts))
           .listings[0],
       needed: (usable) => Math.max(quorum, usable),
     });
-    const heads = answers.map((listing) => listing?.head ?? 0);
-    return Math.max(...heads) > Math.max(...answers.map((listing) => listing?.trimmedTo ?? 0));
+    const heads = responses.map((listing) => listing?.head ?? 0);
+    return Math.max(...heads) > Math.max(...responses.map((listing) => listing?.trimmedTo ?? 0));
   }
 
   /** Retries without the replicas that failed. Each round excludes at least one more, so it terminates. */
-  async #ask<Answer>(
+  async #collect<Result>(
     partition: string,
-    { here, there, needed, caller = LOCAL_CALLER }: Question<Answer>,
-  ): Promise<Answer[]> {
+    { here, there, needed, caller = LOCAL_CALLER }: SurveyRequest<Result>,
+  ): Promise<Result[]> {
     const { peers, placement, recovery, readTimeoutMs } = this.#options;
-    const primaries = placement.replicaSet(partition);
+    const replicaSet = placement.replicaSet(partition);
     const failed = new Map<string, ErrorCode>();
     if (!recovery.isInSyncOn(partition, peers.self)) failed.set(peers.self, 'NO_VOTE');
-    const answers = new Map<string, Answer>();
-    const askOne = async (nodeId: string): Promise<void> => {
-      const how = { timeoutMs: timeLeftMs(this.#options.runtime, caller.deadlineMs, readTimeoutMs) };
-      answers.set(nodeId, nodeId === peers.self ? here() : await there(peers.connectionTo(nodeId).call, how));
+    const responses = new Map<string, Result>();
+    const callOne = async (nodeId: string): Promise<void> => {
+      const opts = { timeoutMs: timeLeftMs(this.#options.runtime, caller.deadlineMs, readTimeoutMs) };
+      responses.set(
+        nodeId,
+        nodeId === peers.self ? here() : await there(peers.connectionTo(nodeId).call, opts),
+      );
     };
     // Replicas that may be recovering come last; they reject with NO_VOTE if they are.
     const rank = (nodeId: string) =>
-      answers.has(nodeId) ? 0 : nodeId === peers.self ? 1 : recovery.isInSyncOn(partition, nodeId) ? 2 : 3;
+      responses.has(nodeId) ? 0 : nodeId === peers.self ? 1 : recovery.isInSyncOn(partition, nodeId) ? 2 : 3;
     for (;;) {
       if (caller.isCancelled) throw callerGone();
-      const usable = primaries.filter((nodeId) => peers.isAlive(nodeId) && !failed.has(nodeId));
-      const asked = needed(usable.length);
-      if (usable.length < asked) throw tooFew(primaries, { usable, needed: asked, failed });
+      const usable = replicaSet.filter((nodeId) => peers.isAlive(nodeId) && !failed.has(nodeId));
+      const required = needed(usable.length);
+      if (usable.length < required) throw tooFew(replicaSet, { usable, needed: required, failed });
       const left = usable
         .sort((a, b) => rank(a) - rank(b))
-        .slice(0, asked)
-        .filter((nodeId) => !answers.has(nodeId));
-      if (left.length === 0) return [...answers.values()];
-      const askOrFail = (nodeId: string) =>
-        askOne(nodeId).catch((thrown: unknown) => void failed.set(nodeId, toMendlogError(thrown).code));
-      await Promise.all(left.map(askOrFail));
+        .slice(0, required)
+        .filter((nodeId) => !responses.has(nodeId));
+      if (left.length === 0) return [...responses.values()];
+      const callOrFail = (nodeId: string) =>
+        callOne(nodeId).catch((thrown: unknown) => void failed.set(nodeId, toMendlogError(thrown).code));
+      await Promise.all(left.map(callOrFail));
     }
   }
 }
 
 function tooFew(
-  primaries: readonly string[],
+  replicaSet: readonly string[],
   {
     usable,
     needed,
     failed,
   }: { usable: readonly string[]; needed: number; failed: ReadonlyMap<string, ErrorCode> },
 ): MendlogError {
-  const missing = primaries.filter((nodeId) => !usable.includes(nodeId));
+  const missing = replicaSet.filter((nodeId) => !usable.includes(nodeId));
   const withoutVote = missing.filter((nodeId) => failed.get(nodeId) === 'NO_VOTE');
   const details = { needed, missing, withoutVote };
   if ([...failed.values()].some((code) => code !== 'NO_VOTE'))

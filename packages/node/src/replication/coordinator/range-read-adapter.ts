@@ -58,33 +58,33 @@ export function rangeReadPorts(options: RangeReadAdapterOptions, reads: () => Ra
   const running = new Map<number, { readonly slow: Timer; readonly end: Timer }>();
   const calls = new Map<number, AbortController>();
 
-  const answerOf = async (
+  const fetchRanges = async (
     node: string,
-    { question, deadlineMs, ...asked }: RangeAsk,
+    { question, deadlineMs, ...request }: RangeAsk,
     signal: AbortSignal,
   ): Promise<RangeResponse> => {
     const { ask, partition } = question;
-    const replicas = placement.counted(asked.replicas);
+    const replicas = placement.counted(request.replicas);
     if (node === peers.self) {
       if (ask !== 'frames') recovery.expectInSync(partition, replicas);
       return serveRangeRequest(store, kernel, question);
     }
     const { pages, digests, list, frames } = peers.connectionTo(node).call.peer;
-    const how = { signal, timeoutMs: timeLeftMs(runtime, deadlineMs, readTimeoutMs) };
+    const opts = { signal, timeoutMs: timeLeftMs(runtime, deadlineMs, readTimeoutMs) };
     switch (ask) {
       case 'pages': {
         const input = { partition, replicas, ranges: [...question.ranges] };
-        return { ask, pages: unpackPages(await pages.query(input, how)) };
+        return { ask, pages: unpackPages(await pages.query(input, opts)) };
       }
       case 'digests':
-        return { ask, ...(await digests.query({ partition, replicas, ranges: [...question.ranges] }, how)) };
+        return { ask, ...(await digests.query({ partition, replicas, ranges: [...question.ranges] }, opts)) };
       case 'listings': {
         const ranges = question.ranges.map((range) => ({ partition, range }));
-        return { ask, ...(await list.query({ ranges, asVote: true, replicas }, how)) };
+        return { ask, ...(await list.query({ ranges, asVote: true, replicas }, opts)) };
       }
       case 'frames': {
         const input = { partition, versions: [...question.versions] };
-        const { packed, ...rest } = await frames.query(input, how);
+        const { packed, ...rest } = await frames.query(input, opts);
         return { ask, frames: decodeItems(packed), ...rest };
       }
     }
@@ -124,8 +124,8 @@ export function rangeReadPorts(options: RangeReadAdapterOptions, reads: () => Ra
     },
     ask: (ask, node, what) =>
       call(ask, node, {
-        start: (signal) => answerOf(node, what, signal),
-        done: (answer) => reads().answered(ask, answer),
+        start: (signal) => fetchRanges(node, what, signal),
+        done: (response) => reads().answered(ask, response),
       }),
     give: (ask, node, groups) =>
       call(ask, node, {

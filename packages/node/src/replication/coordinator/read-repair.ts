@@ -2,21 +2,21 @@
 import { encodePacked, type PackedGroup, type Store } from '@mendlog/core';
 import type { Peers } from '../membership/peer-liveness.js';
 
-interface Givers {
+interface ReadRepairParts {
   readonly store: Store;
   readonly peers: Pick<Peers, 'self' | 'connectionTo'>;
 }
 
 /** Rejects with the replica's error, or with CONNECTION_LOST. */
 export async function sendReadRepair(
-  { store, peers }: Givers,
+  { store, peers }: ReadRepairParts,
   { node, groups }: { readonly node: string; readonly groups: readonly PackedGroup[] },
-  how: { readonly signal?: AbortSignal; readonly timeoutMs: number },
+  opts: { readonly signal?: AbortSignal; readonly timeoutMs: number },
 ): Promise<void> {
   if (node === peers.self) {
     await store.apply(groups, [], 'repair');
     return;
   }
   const { store: storeThere } = peers.connectionTo(node).call.peer;
-  await storeThere.mutate({ packed: encodePacked(groups), source: 'repair' }, how);
+  await storeThere.mutate({ packed: encodePacked(groups), source: 'repair' }, opts);
 }

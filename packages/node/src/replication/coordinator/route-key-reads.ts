@@ -16,12 +16,12 @@ export interface KeyReadRoutes {
   ask(nodeId: string, groups: PackedGroup[]): Promise<KeyOutcome[]>;
 }
 
-export function readKeysByNode(questions: readonly KeyQuery[], routes: KeyReadRoutes): Promise<KeyOutcome[]> {
-  return splitByNode(questions, {
+export function readKeysByNode(queries: readonly KeyQuery[], routes: KeyReadRoutes): Promise<KeyOutcome[]> {
+  return splitByNode(queries, {
     nodeOf: ({ partition }) => routes.nodeOf(partition),
-    ask: (nodeId, part) => routes.ask(nodeId, packKeyQueries(part)),
-    notAsked: failureOf,
-    unanswered: failureOf,
+    send: (nodeId, part) => routes.ask(nodeId, packKeyQueries(part)),
+    unrouted: failureOf,
+    failed: failureOf,
     leftOut: NO_OUTCOME,
   });
 }

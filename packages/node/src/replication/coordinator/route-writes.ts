@@ -18,9 +18,9 @@ export interface WriteRoutes {
 export function routeWrites(groups: readonly PackedGroup[], routes: WriteRoutes): Promise<WriteOutcome[]> {
   return splitByNode(groups, {
     nodeOf: ({ partition }) => routes.coordinatorOf(partition),
-    ask: (nodeId, part) => routes.send(nodeId, part),
-    notAsked: refusalOf,
-    unanswered: unansweredOf,
+    send: (nodeId, part) => routes.send(nodeId, part),
+    unrouted: refusalOf,
+    failed: failureOf,
     leftOut: NO_OUTCOME,
   });
 }
@@ -31,7 +31,7 @@ const NO_OUTCOME: WriteOutcome = {
 };
 
 /** CLOSED means that the connection was closed locally, possibly while the coordinator was writing. */
-function unansweredOf(thrown: unknown): WriteOutcome {
+function failureOf(thrown: unknown): WriteOutcome {
   const { code, message } = toMendlogError(thrown);
   if (code !== 'CLOSED') return refusalOf(thrown);
   return refusedWrite(new MendlogError('CONNECTION_LOST', `${message}: the outcome is unknown`));

@@ -25,7 +25,7 @@ const READ_RECORDS = 1000;
 /** The maximum number of reads per page, however few of their records match. */
 const READS_MAX = 16;
 /** The maximum number of requests for time ranges before a reverse scan can start. */
-const ASKS_MAX = 16;
+const SURVEYS_MAX = 16;
 
 interface TimedScan {
   readonly range: VersionRange;
@@ -46,13 +46,13 @@ export async function scanTime(
   { range, window, level, caller }: TimedScan,
 ): Promise<ReadOutcome> {
   const { descending = false } = range;
-  const ask = (from: number) => survey.timeRanges(partition, { time: window, from }, level, caller);
-  const told = await ask(range.from.counter);
-  const { isKnown } = told;
-  const { ranges, next: later } = descending ? await allRanges(told, range.to.counter, ask) : told;
+  const locate = (from: number) => survey.timeRanges(partition, { time: window, from }, level, caller);
+  const located = await locate(range.from.counter);
+  const { isKnown } = located;
+  const { ranges, next: later } = descending ? await allRanges(located, range.to.counter, locate) : located;
   const found: Uint8Array[] = [];
   let isRepaired = false;
-  let readsMade = 0;
+  let readCount = 0;
   const page = (next: Version | undefined): ReadOutcome => {
     const left = found[range.limit];
     return {
@@ -65,9 +65,9 @@ export async function scanTime(
   for (const given of descending ? ranges.toReversed() : ranges) {
     let part = partOf(range, given);
     while (part !== undefined) {
-      if (found.length >= range.limit || readsMade >= READS_MAX)
+      if (found.length >= range.limit || readCount >= READS_MAX)
         return page(descending ? part.to : part.from);
-      readsMade++;
+      readCount++;
       const [outcome]: ReadOutcome[] = await reads.read(partition, [part], level, caller);
       if (outcome === undefined) break;
       for (const frame of outcome.frames) if (isWithin(frame, window)) found.push(frame);
@@ -84,19 +84,19 @@ export async function scanTime(
 async function allRanges(
   first: TimeRanges,
   end: number,
-  ask: (from: number) => Promise<TimeRanges>,
+  locate: (from: number) => Promise<TimeRanges>,
 ): Promise<TimeRanges> {
   const ranges = [...first.ranges];
   let { next } = first;
-  for (let asks = 1; next !== undefined && next <= end; asks++) {
-    if (asks >= ASKS_MAX)
+  for (let surveys = 1; next !== undefined && next <= end; surveys++) {
+    if (surveys >= SURVEYS_MAX)
       throw new MendlogError(
         'TOO_LARGE',
         'the records in this time window are too scattered for a reverse scan; use a shorter range',
       );
-    const told = await ask(next);
-    ranges.push(...told.ranges);
-    next = told.next;
+    const located = await locate(next);
+    ranges.push(...located.ranges);
+    next = located.next;
   }
   return { ranges, next: undefined };
 }

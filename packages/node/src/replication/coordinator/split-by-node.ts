@@ -1,47 +1,47 @@
 /** Splits a request's items by node, calls the nodes in parallel, and returns the results in order. */
 
-export interface NodeRoutes<Item, Answer> {
+export interface NodeRoutes<Item, Result> {
   /** Throws if no node is available. */
   nodeOf(item: Item): string;
   /** Returns one result per item, in order. */
-  ask(nodeId: string, items: Item[]): Promise<Answer[]>;
+  send(nodeId: string, items: Item[]): Promise<Result[]>;
   /** The result for an item that could not be routed. */
-  notAsked(thrown: unknown): Answer;
+  unrouted(thrown: unknown): Result;
   /** The result for the items of a node whose call failed. */
-  unanswered(thrown: unknown): Answer;
+  failed(thrown: unknown): Result;
   /** The result for an item that is missing from a node's response. */
-  readonly leftOut: Answer;
+  readonly leftOut: Result;
 }
 
-export async function splitByNode<Item, Answer>(
+export async function splitByNode<Item, Result>(
   items: readonly Item[],
-  routes: NodeRoutes<Item, Answer>,
-): Promise<Answer[]> {
-  const answers = new Array<Answer>(items.length).fill(routes.leftOut);
-  const byNode = new Map<string, { items: Item[]; places: number[] }>();
-  for (let place = 0; place < items.length; place++) {
-    const item = items[place] as Item;
+  routes: NodeRoutes<Item, Result>,
+): Promise<Result[]> {
+  const results = new Array<Result>(items.length).fill(routes.leftOut);
+  const byNode = new Map<string, { items: Item[]; indexes: number[] }>();
+  for (let index = 0; index < items.length; index++) {
+    const item = items[index] as Item;
     try {
       const node = routes.nodeOf(item);
       const part = byNode.get(node);
-      if (part === undefined) byNode.set(node, { items: [item], places: [place] });
+      if (part === undefined) byNode.set(node, { items: [item], indexes: [index] });
       else {
         part.items.push(item);
-        part.places.push(place);
+        part.indexes.push(index);
       }
     } catch (thrown) {
-      answers[place] = routes.notAsked(thrown);
+      results[index] = routes.unrouted(thrown);
     }
   }
   await Promise.all(
     [...byNode].map(async ([node, part]) => {
-      const given = await routes.ask(node, part.items).catch((thrown: unknown) => {
-        const answer = routes.unanswered(thrown);
-        return part.items.map(() => answer);
+      const received = await routes.send(node, part.items).catch((thrown: unknown) => {
+        const result = routes.failed(thrown);
+        return part.items.map(() => result);
       });
-      const { places } = part;
-      for (let i = 0; i < places.length; i++) answers[places[i] as number] = given[i] ?? routes.leftOut;
+      const { indexes } = part;
+      for (let i = 0; i < indexes.length; i++) results[indexes[i] as number] = received[i] ?? routes.leftOut;
     }),
   );
-  return answers;
+  return results;
 }

@@ -17,14 +17,14 @@ export function timeRangesOf(
 }
 
 /** Returns the union of the responses, up to the first point at which one of them was truncated. */
-export function mergeTimeRanges(answers: readonly ReplicaTimeRanges[]): ReplicaTimeRanges {
-  const nexts = answers.flatMap(({ next }) => next ?? []);
+export function mergeTimeRanges(responses: readonly ReplicaTimeRanges[]): ReplicaTimeRanges {
+  const nexts = responses.flatMap(({ next }) => next ?? []);
   const next = nexts.length === 0 ? undefined : Math.min(...nexts);
   const proven = { from: 0, to: (next ?? Number.POSITIVE_INFINITY) - 1 };
-  const named = answers.flatMap(({ ranges }) => ranges.flatMap((range) => clipped(range, proven) ?? []));
+  const named = responses.flatMap(({ ranges }) => ranges.flatMap((range) => clipped(range, proven) ?? []));
   named.sort((a, b) => a.from - b.from);
   const ranges = joinedRanges(named, (range) => range);
-  return { ranges, next, isKnown: answers.some(({ isKnown }) => isKnown) };
+  return { ranges, next, isKnown: responses.some(({ isKnown }) => isKnown) };
 }
 
 /** The intersection of two counter ranges; undefined if it is empty. */

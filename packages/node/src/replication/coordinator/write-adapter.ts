@@ -54,7 +54,7 @@ type PeerCalls = ReturnType<WriteAdapterOptions['peers']['connectionTo']>['call'
 export function writePorts(
   options: WriteAdapterOptions,
   writes: () => Writes,
-  answered: () => void,
+  afterEvent: () => void,
 ): WritePorts {
   const {
     store,
@@ -98,7 +98,7 @@ export function writePorts(
     groups: readonly PackedGroup[],
     send: (
       peer: PeerCalls,
-      how: { readonly timeoutMs: number; readonly traceparent: string | undefined },
+      opts: { readonly timeoutMs: number; readonly traceparent: string | undefined },
     ) => Promise<Acknowledgement | undefined>,
   ) => {
     try {
@@ -111,7 +111,7 @@ export function writePorts(
     } catch (thrown) {
       writes().notStored(commit, node, toMendlogError(thrown));
     }
-    answered();
+    afterEvent();
   };
   /** Always rejects asynchronously, so core never gets a response while it is still making the request. */
   const applyWith = async (groups: readonly PackedGroup[], kept: readonly HintBatch[]) => {
@@ -134,7 +134,7 @@ export function writePorts(
     } catch (thrown) {
       writes().notStored(commit, peers.self, toMendlogError(thrown));
     }
-    answered();
+    afterEvent();
   };
 
   return {
@@ -151,7 +151,7 @@ export function writePorts(
       const end = () => {
         if (what === 'slow') writes().isSlow(commit);
         else writes().timeUp(commit);
-        answered();
+        afterEvent();
       };
       const timer = runtime.setTimeout(end, what === 'slow' ? SLOW_MS : writeTimeoutMs);
       const ofCommit = running.get(commit);
@@ -162,27 +162,27 @@ export function writePorts(
       for (const timer of running.get(commit) ?? []) runtime.clearTimeout(timer);
       running.delete(commit);
     },
-    askHeads(commit, question, deadlineMs) {
-      const ask = async () => {
-        const { heads } = peers.connectionTo(question.node).call.peer;
+    askHeads(commit, request, deadlineMs) {
+      const fetchHeads = async () => {
+        const { heads } = peers.connectionTo(request.node).call.peer;
         const timeoutMs = timeLeftMs(runtime, deadlineMs, writeTimeoutMs);
-        const input = { partitions: [...question.partitions] };
+        const input = { partitions: [...request.partitions] };
         return (await heads.query(input, { timeoutMs })).heads;
       };
       // A round without a majority ends its commit, which may leave the coordinator idle.
-      ask()
+      fetchHeads()
         .then(
-          (heads) => writes().headsReceived(commit, question, heads),
-          () => writes().headsFailed(commit, question),
+          (heads) => writes().headsReceived(commit, request, heads),
+          () => writes().headsFailed(commit, request),
         )
-        .then(answered);
+        .then(afterEvent);
     },
     storeHere: (commit, groups, kept) => void storeHere(commit, groups, kept),
     storeAt: (commit, node, groups) =>
-      void sendTo(node, commit, groups, ({ store }, how) => store.mutate(packedOnce(groups), how)),
+      void sendTo(node, commit, groups, ({ store }, opts) => store.mutate(packedOnce(groups), opts)),
     proposeAt: (commit, node, groups) =>
-      void sendTo(node, commit, groups, async ({ propose }, how) => {
-        const { stored } = await propose.mutate(packedOnce(groups), how);
+      void sendTo(node, commit, groups, async ({ propose }, opts) => {
+        const { stored } = await propose.mutate(packedOnce(groups), opts);
         return stored;
       }),
     mayDiffer,

@@ -52,7 +52,7 @@ interface DueHint {
 }
 
 const BATCHES_PER_READ = 16;
-const VERSIONS_TOLD_MAX = 10;
+const VERSIONS_LOGGED_MAX = 10;
 
 export class HintReplay {
   readonly #options: HintReplayOptions;
@@ -173,7 +173,7 @@ export class HintReplay {
       {
         target,
         records: versions.length,
-        first: versions.slice(0, VERSIONS_TOLD_MAX),
+        first: versions.slice(0, VERSIONS_LOGGED_MAX),
       },
     );
     onLost(target, hintedPartitions([hint]));

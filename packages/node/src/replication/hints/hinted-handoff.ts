@@ -31,7 +31,7 @@ export class HintedHandoff {
   readonly #replay: HintReplay;
   /** Keyed by target. */
   readonly #work = new KeyedMutex();
-  readonly #keeping = new Set<Promise<void>>();
+  readonly #storing = new Set<Promise<void>>();
   readonly #timer: Timer;
   #isClosed = false;
 
@@ -62,12 +62,12 @@ export class HintedHandoff {
 
   /** Stores a hint on its own, for a target that seemed alive but did not acknowledge. Never rejects. */
   async keep(hint: HintBatch): Promise<void> {
-    const kept = this.#kept(hint).finally(() => this.#keeping.delete(kept));
-    this.#keeping.add(kept);
-    await kept;
+    const storing = this.#persist(hint).finally(() => this.#storing.delete(storing));
+    this.#storing.add(storing);
+    await storing;
   }
 
-  async #kept(hint: HintBatch): Promise<void> {
+  async #persist(hint: HintBatch): Promise<void> {
     try {
       this.reserve([hint]);
       await this.#options.store.apply([], [hint]).catch((error: unknown) => {
@@ -139,7 +139,7 @@ export class HintedHandoff {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#options.runtime.clearInterval(this.#timer);
-    await Promise.all([this.#work.settled(), ...this.#keeping]);
+    await Promise.all([this.#work.settled(), ...this.#storing]);
   }
 
   async #dropFor(target: string, isDropped: () => boolean): Promise<number> {

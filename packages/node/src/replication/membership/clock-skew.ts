@@ -25,33 +25,33 @@ export interface ClocksOptions {
 }
 
 const BEAT_MS = 250;
-const KEEP_MS = 60_000;
+const PERSIST_MS = 60_000;
 const ROUND_TRIP_MAX_MS = 2000;
 /** A warning is logged when the trusted time is this far behind the wall clock. */
-const BEHIND_SAID_MS = 3_600_000;
+const BEHIND_WARN_MS = 3_600_000;
 
 export class Clocks {
   readonly #runtime: Runtime;
   readonly #options: ClocksOptions;
   readonly #clock: ClusterClock;
   readonly #timer: Timer;
-  #keptAtMs: number;
-  #keeping: Promise<void> = Promise.resolve();
+  #persistedAtMs: number;
+  #persisting: Promise<void> = Promise.resolve();
   /** The last skew that was logged, to avoid repeating it. */
-  #saidOff = '';
-  #hasSaidBehind = false;
+  #loggedSkew = '';
+  #hasLoggedBehind = false;
 
   constructor(options: ClocksOptions) {
     const { peers, sureMs } = options;
     this.#options = options;
     this.#runtime = options.runtime;
-    this.#keptAtMs = this.#runtime.now();
+    this.#persistedAtMs = this.#runtime.now();
     this.#clock = new ClusterClock({ self: peers.self, nodes: peers.nodeIds, sureMs }, this.#reading());
-    peers.onHeartbeat((nodeId, { clock }, askedMs) => {
-      const answeredMs = this.#runtime.now();
+    peers.onHeartbeat((nodeId, { clock }, sentMs) => {
+      const receivedMs = this.#runtime.now();
       // Assume the peer read its clock halfway. A long round trip, as in a process pause, is too imprecise.
-      const isKnown = answeredMs - askedMs <= ROUND_TRIP_MAX_MS;
-      if (clock !== undefined && isKnown) this.#clock.told(nodeId, clock, (askedMs + answeredMs) / 2);
+      const isKnown = receivedMs - sentMs <= ROUND_TRIP_MAX_MS;
+      if (clock !== undefined && isKnown) this.#clock.told(nodeId, clock, (sentMs + receivedMs) / 2);
     });
     this.#timer = this.#runtime.setInterval(() => this.#beat(), BEAT_MS);
   }
@@ -90,24 +90,24 @@ export class Clocks {
 
   async close(): Promise<void> {
     this.#runtime.clearInterval(this.#timer);
-    await this.#keep();
+    await this.#persist();
   }
 
   #beat(): void {
     this.#clock.beat(this.#reading());
     const { apart } = this.#clock;
     if (apart !== undefined) {
-      this.#sayOff(apart);
-      this.#sayBehind(apart);
+      this.#logSkew(apart);
+      this.#logBehind(apart);
     }
-    if (this.#runtime.now() - this.#keptAtMs >= KEEP_MS) void this.#keep();
+    if (this.#runtime.now() - this.#persistedAtMs >= PERSIST_MS) void this.#persist();
   }
 
-  #sayOff({ aheadMs, isDecided }: ClocksApart): void {
+  #logSkew({ aheadMs, isDecided }: ClocksApart): void {
     const nodes = [...aheadMs.keys()].sort();
-    const said = `${nodes.join(' ')}${isDecided ? '' : '?'}`;
-    if (said === this.#saidOff || (nodes.length === 0 && this.#saidOff === '')) return;
-    this.#saidOff = nodes.length === 0 ? '' : said;
+    const skew = `${nodes.join(' ')}${isDecided ? '' : '?'}`;
+    if (skew === this.#loggedSkew || (nodes.length === 0 && this.#loggedSkew === '')) return;
+    this.#loggedSkew = nodes.length === 0 ? '' : skew;
     const { log } = this.#options;
     const aheadSeconds = Object.fromEntries(
       nodes.map((node) => [node, Math.round(this.aheadMs(node) / 1000)]),
@@ -125,28 +125,28 @@ export class Clocks {
   }
 
   /** Only logs if the clocks agree or there is a single node; otherwise the skew warning covers it. */
-  #sayBehind({ aheadMs }: ClocksApart): void {
+  #logBehind({ aheadMs }: ClocksApart): void {
     const { behindMs } = this;
-    if (behindMs < BEHIND_SAID_MS / 2) this.#hasSaidBehind = false;
-    if (behindMs < BEHIND_SAID_MS || aheadMs.size > 0 || this.#hasSaidBehind) return;
-    this.#hasSaidBehind = true;
+    if (behindMs < BEHIND_WARN_MS / 2) this.#hasLoggedBehind = false;
+    if (behindMs < BEHIND_WARN_MS || aheadMs.size > 0 || this.#hasLoggedBehind) return;
+    this.#hasLoggedBehind = true;
     this.#options.log.warn(
       'the clock is ahead of trusted time (the node was stopped, or the clock is wrong); retention by age catches up gradually',
       { seconds: Math.round(behindMs / 1000) },
     );
   }
 
-  #keep(): Promise<void> {
+  #persist(): Promise<void> {
     const { keep, log } = this.#options;
-    this.#keptAtMs = this.#runtime.now();
+    this.#persistedAtMs = this.#runtime.now();
     const sureMs = this.ownTrustedMs();
-    this.#keeping = this.#keeping
+    this.#persisting = this.#persisting
       .then(() => keep?.(sureMs))
       .catch((thrown: unknown) => {
         // The previously stored time is still safe: it only retains records longer.
         log.debug('could not persist the trusted time', { error: toMendlogError(thrown).message });
       });
-    return this.#keeping;
+    return this.#persisting;
   }
 
   #reading(): ClockReading {

@@ -38,10 +38,10 @@ export async function checkLayout(
     const ownFactors = own.flatMap(({ options }) => options.replicationFactor ?? []);
     const facts = { ownFactors, isNew };
     const { running } = before;
-    const ofOlder = layoutChange(before, layout, facts);
+    const fromOlder = layoutChange(before, layout, facts);
     const isUnsafeForNewer =
-      ofOlder !== 'unsafe' && running !== undefined && layoutChange(running, layout, facts) === 'unsafe';
-    const change = isUnsafeForNewer ? 'unsafe' : ofOlder;
+      fromOlder !== 'unsafe' && running !== undefined && layoutChange(running, layout, facts) === 'unsafe';
+    const change = isUnsafeForNewer ? 'unsafe' : fromOlder;
     // A new store recovers from its peers before it counts towards quorums, so it needs no other guard.
     if (change === 'safe' && !isNew) known = { ...before, running: layout };
     if (change === 'none') known = { ...before, ...layout, running: undefined };
@@ -75,7 +75,7 @@ function refusal(
   const isSafe = (changed: readonly string[]) =>
     layoutChange(before, { ...before, nodes: changed }, facts) === 'safe';
   const newNode = `not ${nodes.join(' ')}`;
-  const ways = [
+  const allowed = [
     'addresses may change',
     'a lost node may rejoin with an empty data directory',
     ...(isSafe([...nodes.slice(1), newNode]) ? ['one node may be replaced by a new one'] : []),
@@ -84,7 +84,7 @@ function refusal(
   return new MendlogError(
     'BAD_CONFIG',
     `the records in ${place} were placed on ${layoutText(before)}, and acknowledged ones would not be found on ` +
-      `${layoutText(after)}: start the node with the previous layout (${ways.join(', ')})`,
+      `${layoutText(after)}: start the node with the previous layout (${allowed.join(', ')})`,
   );
 }
 
@@ -100,21 +100,21 @@ export interface LayoutRecorderOptions {
 export class LayoutRecorder {
   /** The peers that are in sync and have the same layout. */
   readonly #settled = new Set<string>();
-  #remembering: Promise<void> | undefined;
+  #persisting: Promise<void> | undefined;
 
   constructor({ notes, layout, peers, isInSync, log }: LayoutRecorderOptions) {
     const before = notes.layout();
     if (before === undefined || layoutChange(before, layout) === 'none' || !isMadeGood(before, layout))
       return;
     peers.onHeartbeat((nodeId, { votes, layout: theirs }) => {
-      if (this.#remembering !== undefined) return;
+      if (this.#persisting !== undefined) return;
       if (votes && theirs !== undefined && layoutChange(theirs, layout) === 'none') this.#settled.add(nodeId);
       else this.#settled.delete(nodeId);
       if (!isInSync() || this.#settled.size < layout.nodes.length - 1) return;
-      this.#remembering = notes.putLayout(layoutAfter(before, layout)).then(
+      this.#persisting = notes.putLayout(layoutAfter(before, layout)).then(
         () => log.info('the store has adopted the new node list', { ...layout }),
         (thrown: unknown) => {
-          this.#remembering = undefined;
+          this.#persisting = undefined;
           log.debug('could not persist the new node list', {
             error: toMendlogError(thrown).message,
           });
@@ -125,6 +125,6 @@ export class LayoutRecorder {
 
   /** Resolves when nothing is being written. */
   async settled(): Promise<void> {
-    await this.#remembering;
+    await this.#persisting;
   }
 }

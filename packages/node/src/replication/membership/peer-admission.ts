@@ -20,7 +20,7 @@ export interface AdmissionOptions {
 }
 
 /** A process that does not respond within this time is assumed to have exited. */
-const ANSWER_MS = 250;
+const PROBE_TIMEOUT_MS = 250;
 const LINES_MAX = 100;
 
 export class Admission {
@@ -28,7 +28,7 @@ export class Admission {
   /** The process that last responded at each peer's address. */
   readonly #processes = new Map<string, string | undefined>();
   /** Warnings already logged, to avoid repeating them. */
-  readonly #said = new Set<string>();
+  readonly #logged = new Set<string>();
 
   constructor(options: AdmissionOptions) {
     this.#options = options;
@@ -36,13 +36,13 @@ export class Admission {
   }
 
   /** Rejects with BAD_CONFIG; `details.refused` gives the reason. */
-  async expectPeer(greeting: HeartbeatRequest): Promise<void> {
+  async expectPeer(request: HeartbeatRequest): Promise<void> {
     const { peers, process } = this.#options;
-    const { node } = greeting;
+    const { node } = request;
     if (node === peers.self) {
       // A peer's address may point to this node itself. The sender detects that from the response.
-      if (greeting.process === undefined || greeting.process === process) return;
-      throw this.#twin(greeting);
+      if (request.process === undefined || request.process === process) return;
+      throw this.#duplicateId(request);
     }
     // A single-node cluster serves an unlisted second node: both read what it acknowledges.
     if (!peers.nodeIds.includes(node) && peers.nodeIds.length > 1)
@@ -50,8 +50,8 @@ export class Admission {
         'stranger',
         `${node} is not in the peer list of ${peers.self}: add it to that list, or stop ${node}`,
       );
-    this.#compareLayouts(greeting);
-    await this.#expectOnlyOne(greeting);
+    this.#compareLayouts(request);
+    await this.#expectOnlyOne(request);
   }
 
   #compareLayouts({ node, layout }: HeartbeatRequest): void {
@@ -62,19 +62,19 @@ export class Admission {
     const what = `${node} was started with ${layoutText(layout)}, and ${self} with ${layoutText(own)}`;
     if (change === 'unsafe')
       throw this.#refusal('layout', `${what}: they would look for records in different places`);
-    this.#say(`${what}: use the same settings on all nodes`);
+    this.#warnOnce(`${what}: use the same settings on all nodes`);
   }
 
-  async #expectOnlyOne(greeting: HeartbeatRequest): Promise<void> {
+  async #expectOnlyOne(request: HeartbeatRequest): Promise<void> {
     const { peers } = this.#options;
-    const { node, process } = greeting;
+    const { node, process } = request;
     const known = this.#processes.get(node);
     if (process === undefined || known === undefined || known === process || !peers.isAlive(node)) return;
     const other = await this.#processAt(node);
-    if (other !== undefined && other !== process) throw this.#twin(greeting);
+    if (other !== undefined && other !== process) throw this.#duplicateId(request);
   }
 
-  #twin({ node, at = 'an unknown address' }: HeartbeatRequest): MendlogError {
+  #duplicateId({ node, at = 'an unknown address' }: HeartbeatRequest): MendlogError {
     const { peers } = this.#options;
     const message =
       `duplicate node ID ${node}: it runs at ${peers.urlOf(node)} and at ${at}, and ${peers.self} rejects the latter; ` +
@@ -85,20 +85,20 @@ export class Admission {
   async #processAt(nodeId: string): Promise<string | undefined> {
     try {
       const { heartbeat } = this.#options.peers.connectionTo(nodeId).call.peer;
-      return (await heartbeat.query({}, { timeoutMs: ANSWER_MS })).process;
+      return (await heartbeat.query({}, { timeoutMs: PROBE_TIMEOUT_MS })).process;
     } catch {
       return undefined;
     }
   }
 
   #refusal(refused: RefusedFor, message: string): MendlogError {
-    this.#say(message);
+    this.#warnOnce(message);
     return new MendlogError('BAD_CONFIG', message, { details: { refused } });
   }
 
-  #say(line: string): void {
-    if (this.#said.has(line) || this.#said.size >= LINES_MAX) return;
-    this.#said.add(line);
+  #warnOnce(line: string): void {
+    if (this.#logged.has(line) || this.#logged.size >= LINES_MAX) return;
+    this.#logged.add(line);
     this.#options.log.warn(line);
   }
 }

@@ -39,7 +39,7 @@ export type PeerCalls = CallsOf<{ peer: typeof peerProcedures }>;
 export type PeerConnection = Connection<PeerCalls>;
 
 /** `sentMs` is when the request was sent, on the monotonic clock. */
-type HeartbeatListener = (nodeId: string, heartbeat: Heartbeat, askedMs: number) => void;
+type HeartbeatListener = (nodeId: string, heartbeat: Heartbeat, sentMs: number) => void;
 
 interface Peer<Calls extends PeerCalls = PeerCalls> {
   readonly id: string;
@@ -54,7 +54,7 @@ interface Peer<Calls extends PeerCalls = PeerCalls> {
   /** The error with which the peer rejects this node. */
   refusal: MendlogError | undefined;
   /** The last warning logged about the peer, to avoid repeating it with every heartbeat. */
-  lastComplaint: string;
+  lastWarning: string;
 }
 
 /** Replication makes peer calls only. The API layer names a wider type, to forward requests. */
@@ -156,7 +156,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   }
 
   /** A peer reports another process with this node's ID. No peer counts as alive while that lasts. */
-  get #isTwin(): boolean {
+  get #hasDuplicateId(): boolean {
     return this.refusals.some(({ details }) => details.refused === 'twin');
   }
 
@@ -186,7 +186,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
             peer.refusal = undefined;
             this.#setAlive(peer, false);
             const { refusal } = peer.connection;
-            if (refusal !== undefined) this.#complain(peer, complaintOf(refusal));
+            if (refusal !== undefined) this.#warnOnce(peer, warningOf(refusal));
           },
         },
         this.#options,
@@ -195,7 +195,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       beating: false,
       alive: false,
       refusal: undefined,
-      lastComplaint: '',
+      lastWarning: '',
     };
     return peer;
   }
@@ -221,12 +221,12 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     if (peer.beating) return;
     peer.beating = true;
     try {
-      const greeting = this.#options.greeting?.(peer.id);
+      const handshake = this.#options.greeting?.(peer.id);
       const input = {
         ...(this.#announced ? { from: this.self } : {}),
-        ...(greeting === undefined ? {} : { store: greeting }),
+        ...(handshake === undefined ? {} : { store: handshake }),
       };
-      const askedMs = this.#options.runtime.now();
+      const sentMs = this.#options.runtime.now();
       const heartbeat = await peer.connection.call.peer.heartbeat.query(input, {
         timeoutMs: this.#deadAfterMs,
       });
@@ -234,18 +234,18 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       if (heartbeat.node === peer.id) {
         this.#options.admit?.(heartbeat);
         peer.silentTicks = 0;
-        this.#setAlive(peer, peer.connection.isOpen && !this.#isTwin);
-        for (const listener of this.#heartbeatListeners) listener(peer.id, heartbeat, askedMs);
+        this.#setAlive(peer, peer.connection.isOpen && !this.#hasDuplicateId);
+        for (const listener of this.#heartbeatListeners) listener(peer.id, heartbeat, sentMs);
       } else {
         const what =
           heartbeat.node === this.self ? 'a node with the same ID as this one' : `node ${heartbeat.node}`;
-        this.#complain(peer, `the address of a peer leads to ${what}`);
+        this.#warnOnce(peer, `the address of a peer leads to ${what}`);
       }
     } catch (error) {
       // Rejections must be logged. Timeouts are handled by deadAfterMs.
       const refusal = toMendlogError(error);
       const { code, message } = refusal;
-      if (code === 'UNAUTHORIZED') this.#complain(peer, SECRETS_DIFFER);
+      if (code === 'UNAUTHORIZED') this.#warnOnce(peer, SECRETS_DIFFER);
       else if (code === 'BAD_CONFIG') this.#refused(peer, refusal);
       else this.#options.log.debug('a heartbeat failed', { peer: peer.id, code, message });
     } finally {
@@ -256,18 +256,18 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
 
   #refused(peer: Peer, refusal: MendlogError): void {
     peer.refusal = refusal;
-    this.#complain(peer, refusal.message);
-    for (const other of this.#isTwin ? this.#peers.values() : [peer]) this.#setAlive(other, false);
+    this.#warnOnce(peer, refusal.message);
+    for (const other of this.#hasDuplicateId ? this.#peers.values() : [peer]) this.#setAlive(other, false);
   }
 
-  #complain(peer: Peer, complaint: string): void {
-    if (peer.lastComplaint === complaint) return;
-    peer.lastComplaint = complaint;
-    this.#options.log.warn(complaint, { peer: peer.id });
+  #warnOnce(peer: Peer, warning: string): void {
+    if (peer.lastWarning === warning) return;
+    peer.lastWarning = warning;
+    this.#options.log.warn(warning, { peer: peer.id });
   }
 
   #setAlive(peer: Peer, alive: boolean): void {
-    if (alive) peer.lastComplaint = '';
+    if (alive) peer.lastWarning = '';
     if (peer.alive === alive) return;
     peer.alive = alive;
     this.#options.log.info(alive ? 'peer is up' : 'peer is down', { peer: peer.id });
@@ -275,6 +275,6 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   }
 }
 
-function complaintOf(refusal: MendlogError): string {
+function warningOf(refusal: MendlogError): string {
   return refusal.code === 'UNAUTHORIZED' ? SECRETS_DIFFER : refusal.message;
 }

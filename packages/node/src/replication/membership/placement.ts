@@ -4,14 +4,14 @@
  */
 import { preferenceList } from '@mendlog/core';
 
-const REMEMBERED_MAX = 65_536;
+const CACHED_MAX = 65_536;
 
 export class Placement {
   /** The default, for partitions without their own. */
   readonly replicationFactor: number;
   readonly #nodeIds: readonly string[];
   readonly #factorOf: (partition: string) => number | undefined;
-  readonly #remembered = new Map<string, readonly string[]>();
+  readonly #cache = new Map<string, readonly string[]>();
   /** Interned replica sets: many partitions share one, and callers can compare them by identity. */
   readonly #lists = new Map<string, readonly string[]>();
 
@@ -27,15 +27,15 @@ export class Placement {
 
   replicaSet(partition: string): readonly string[] {
     const replicas = this.replicasWith(this.#factorOf(partition));
-    const remembered = this.#remembered.get(partition);
-    if (remembered?.length === replicas) return remembered;
-    if (this.#remembered.size >= REMEMBERED_MAX) {
-      this.#remembered.clear();
+    const cached = this.#cache.get(partition);
+    if (cached?.length === replicas) return cached;
+    if (this.#cache.size >= CACHED_MAX) {
+      this.#cache.clear();
       this.#lists.clear();
     }
-    const primaries = this.#theOne(this.replicaSetWith(partition, replicas));
-    this.#remembered.set(partition, primaries);
-    return primaries;
+    const replicaSet = this.#intern(this.replicaSetWith(partition, replicas));
+    this.#cache.set(partition, replicaSet);
+    return replicaSet;
   }
 
   /**
@@ -51,7 +51,7 @@ export class Placement {
     return replicas === this.#nodeIds.length ? 0 : replicas;
   }
 
-  #theOne(list: readonly string[]): readonly string[] {
+  #intern(list: readonly string[]): readonly string[] {
     const name = list.join('\n');
     const known = this.#lists.get(name);
     if (known !== undefined) return known;

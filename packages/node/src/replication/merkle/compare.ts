@@ -8,11 +8,11 @@ import type { MerkleTrees } from './merkle-trees.js';
 /** The root of this replica's tree. A missing partition counts as empty. */
 export function treeView(
   trees: MerkleTrees,
-  sides: Pick<SessionPeers, 'store'>,
+  replicas: Pick<SessionPeers, 'store'>,
   partition: string,
   reach: number,
 ): TreeView {
-  const summary = sides.store.summary(partition);
+  const summary = replicas.store.summary(partition);
   const { rootHash } = trees.build(partition, reach);
   return {
     rootHash: Buffer.from(rootHash).toString('hex'),
@@ -23,17 +23,17 @@ export function treeView(
 
 export async function compareWithPeer(
   trees: MerkleTrees,
-  sides: SessionPeers & { readonly exists: (partition: string) => boolean },
+  replicas: SessionPeers & { readonly exists: (partition: string) => boolean },
   partition: string,
 ): Promise<MerkleComparison> {
-  const startedMs = sides.runtime.now();
-  const ownHead = sides.store.summary(partition)?.head ?? 0;
-  const there = await sides.peer.call.peer.tree.query({ partition, reach: ownHead });
+  const startedMs = replicas.runtime.now();
+  const ownHead = replicas.store.summary(partition)?.head ?? 0;
+  const there = await replicas.peer.call.peer.tree.query({ partition, reach: ownHead });
   // Both trees reach the higher of the two heads, else their leaves would cover different counters.
-  const here = treeView(trees, sides, partition, there.head);
-  if (!here.known && !there.known && !sides.exists(partition))
+  const here = treeView(trees, replicas, partition, there.head);
+  if (!here.known && !there.known && !replicas.exists(partition))
     throw new MendlogError('NOT_FOUND', `neither node has a partition ${partition}`);
-  const report = await runSession(sides, partition, { preview: true });
+  const report = await runSession(replicas, partition, { preview: true });
   return {
     partitionId: partition,
     consistent: here.rootHash === there.rootHash,
@@ -43,6 +43,6 @@ export async function compareWithPeer(
     missingOnNode1: report.missingHere,
     missingOnNode2: report.missingThere,
     bytesExchanged: here.rootHash.length + report.bytesSent + report.bytesReceived,
-    durationMs: Math.round((sides.runtime.now() - startedMs) * 1000) / 1000,
+    durationMs: Math.round((replicas.runtime.now() - startedMs) * 1000) / 1000,
   };
 }

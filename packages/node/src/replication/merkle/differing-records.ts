@@ -17,7 +17,7 @@ export interface DifferingRecord {
   readonly missingOn?: string;
 }
 
-interface Side {
+interface ListedReplica {
   readonly node: string;
   readonly list: (range: VersionRange) => Promise<Listing>;
 }
@@ -25,7 +25,7 @@ interface Side {
 /** Returns at most `most` records, in version order. */
 export async function differingRecords(
   ranges: readonly { readonly from: number; readonly to: number }[],
-  [first, second]: readonly [Side, Side],
+  [first, second]: readonly [ListedReplica, ListedReplica],
   most: number,
 ): Promise<DifferingRecord[]> {
   const found: DifferingRecord[] = [];

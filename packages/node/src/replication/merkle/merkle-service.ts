@@ -39,8 +39,8 @@ export function createMerkleService(parts: MerkleServiceParts): MerkleService {
     build: (partition) => buildHere(parts, partition),
     async compare(partition, other) {
       metrics.compared(1);
-      const sides = { runtime, exists, store, kernel, peer: peers.connectionTo(other) };
-      return await compareWithPeer(trees, sides, partition);
+      const replicas = { runtime, exists, store, kernel, peer: peers.connectionTo(other) };
+      return await compareWithPeer(trees, replicas, partition);
     },
     get state() {
       return { kernel: kernel.kind, cachedTrees: trees.cachedTrees, ...trees.options };

@@ -9,34 +9,34 @@ interface Json<Type extends string, Input extends z.ZodType, Output extends z.Zo
 }
 
 /** A handler for each RPC in a group, by name. */
-export type Handlers<Subject> = { readonly [Name in keyof Subject]: Answer<Subject[Name]> };
+export type Handlers<Subject> = { readonly [Name in keyof Subject]: HandlerOf<Subject[Name]> };
 
-type Answer<Call> =
+type HandlerOf<Call> =
   Call extends Json<string, infer Input, infer Output>
-    ? (input: z.output<Input>, caller: RequestCaller) => Given<z.input<Output>>
+    ? (input: z.output<Input>, caller: RequestCaller) => MaybePromise<z.input<Output>>
     : Call extends BinaryCall<'subscription', infer Input, infer Item>
       ? (input: z.output<Input>, caller: RequestCaller) => AsyncIterable<Item>
       : Call extends BinaryCall<string, infer Input, infer Output>
-        ? (input: z.output<Input>, caller: RequestCaller) => Given<Output>
+        ? (input: z.output<Input>, caller: RequestCaller) => MaybePromise<Output>
         : never;
 
-type Given<Output> = Output | Promise<Output>;
+type MaybePromise<Output> = Output | Promise<Output>;
 
 /** The type of a connection's `call` for a table of RPC groups. */
 export type CallsOf<Subjects> = {
   readonly [Subject in keyof Subjects]: {
-    readonly [Name in keyof Subjects[Subject]]: Asked<Subjects[Subject][Name]>;
+    readonly [Name in keyof Subjects[Subject]]: ClientCall<Subjects[Subject][Name]>;
   };
 };
 
-type Asked<Call> =
+type ClientCall<Call> =
   Call extends Json<infer Type, infer Input, infer Output>
-    ? AskedAs<Type, z.input<Input>, z.output<Output>>
+    ? CallOfType<Type, z.input<Input>, z.output<Output>>
     : Call extends BinaryCall<infer Type, infer Input, infer Output>
-      ? AskedAs<Type, z.input<Input>, Output>
+      ? CallOfType<Type, z.input<Input>, Output>
       : never;
 
-type AskedAs<Type, Input, Output> = Type extends 'query'
+type CallOfType<Type, Input, Output> = Type extends 'query'
   ? Query<Input, Output>
   : Type extends 'mutation'
     ? Mutation<Input, Output>

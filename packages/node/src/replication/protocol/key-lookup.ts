@@ -29,30 +29,30 @@ export function lookUpKeys(
   groups: readonly PackedGroup[],
   withRecords: boolean,
 ): PackedKeyResponses {
-  const asked = groups.reduce((sum, { ends }) => sum + ends.length, 0);
-  if (asked > LIMITS.rangesMax)
-    throw new MendlogError('TOO_LARGE', `${asked} keys are over the limit of ${LIMITS.rangesMax}`);
+  const keyCount = groups.reduce((sum, { ends }) => sum + ends.length, 0);
+  if (keyCount > LIMITS.rangesMax)
+    throw new MendlogError('TOO_LARGE', `${keyCount} keys are over the limit of ${LIMITS.rangesMax}`);
   const trimmedTo = groups.map(({ partition }) => store.trimmedTo(partition));
   const purgedTo = groups.map(({ partition }) => store.purgedTo(partition));
   const bytesMax = withRecords ? FRAMES_BYTES_MAX : 0;
-  const voting = groups.map(({ partition }, g) => isInSyncOn(partition, g));
-  if (voting.every(Boolean)) {
+  const inSync = groups.map(({ partition }, g) => isInSyncOn(partition, g));
+  if (inSync.every(Boolean)) {
     const { states, frames } = store.keyHoldings(groups, bytesMax);
     return { states, trimmedTo, purgedTo, frames: frames.map((frame) => frame ?? NO_FRAME) };
   }
   const held = store.keyHoldings(
-    groups.filter((_, g) => voting[g]),
+    groups.filter((_, g) => inSync[g]),
     bytesMax,
   );
   const states: Uint8Array[] = [];
   const frames: Uint8Array[] = [];
   let at = 0;
   for (const [g, { ends }] of groups.entries()) {
-    if (voting[g] !== true) states.push(packKeyStates(Array.from(ends, (): KeyState => 'no vote')));
+    if (inSync[g] !== true) states.push(packKeyStates(Array.from(ends, (): KeyState => 'no vote')));
     else states.push(held.states.subarray(at * KEY_CLAIM_BYTES, (at + ends.length) * KEY_CLAIM_BYTES));
     for (let i = 0; withRecords && i < ends.length; i++)
-      frames.push((voting[g] === true ? held.frames[at + i] : undefined) ?? NO_FRAME);
-    if (voting[g] === true) at += ends.length;
+      frames.push((inSync[g] === true ? held.frames[at + i] : undefined) ?? NO_FRAME);
+    if (inSync[g] === true) at += ends.length;
   }
   return { states: Buffer.concat(states), trimmedTo, purgedTo, frames };
 }
@@ -62,16 +62,16 @@ const NO_FRAME = new Uint8Array(0);
 const FRAMES_BYTES_MAX = LIMITS.messageBytesMax / 4;
 
 /** Throws MALFORMED if the responses do not match the queries. */
-export function unpackKeyResponses(questions: readonly KeyQuery[], packed: PackedKeyResponses): KeyResponses {
-  const states = unpackKeyStates(packed.states, questions.length);
+export function unpackKeyResponses(queries: readonly KeyQuery[], packed: PackedKeyResponses): KeyResponses {
+  const states = unpackKeyStates(packed.states, queries.length);
   let group = -1;
-  const groupOf = questions.map(({ partition }, i) => {
-    if (i === 0 || questions[i - 1]?.partition !== partition) group++;
+  const groupOf = queries.map(({ partition }, i) => {
+    if (i === 0 || queries[i - 1]?.partition !== partition) group++;
     return group;
   });
   const trimmedTo = groupOf.map((of) => packed.trimmedTo[of] ?? 0);
   const purgedTo = groupOf.map((of) => packed.purgedTo[of] ?? 0);
-  const frames = questions.map((_, i) => {
+  const frames = queries.map((_, i) => {
     const frame = packed.frames[i];
     return frame === undefined || frame.length === 0 ? undefined : frame;
   });

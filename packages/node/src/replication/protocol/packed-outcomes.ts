@@ -72,7 +72,7 @@ export interface PackedKeyOutcomes {
 const NO_FRAME = new Uint8Array(0);
 /** The record bytes in one key read response. The last record may exceed this, and still fits a message. */
 export const KEYS_BYTES_MAX = LIMITS.messageBytesMax / 4;
-const NO_ROOM = new MendlogError(
+const RESPONSE_FULL = new MendlogError(
   'TOO_LARGE',
   'the response is too large to include this key; read it again',
 ).toShape();
@@ -86,7 +86,7 @@ export function packKeyOutcomes(outcomes: readonly KeyOutcome[]): PackedKeyOutco
     const { frame = NO_FRAME } = outcome.ok ? outcome : {};
     if (!outcome.ok) failed.push([i, outcome.error]);
     else if (frame.length > 0 && bytes >= KEYS_BYTES_MAX) {
-      failed.push([i, NO_ROOM]);
+      failed.push([i, RESPONSE_FULL]);
       return NO_FRAME;
     } else if (outcome.repaired) repaired.push(i);
     bytes += frame.length;

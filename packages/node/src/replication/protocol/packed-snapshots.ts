@@ -19,10 +19,10 @@ export interface PackedSnapshots {
   readonly sides: readonly ReplicaSummary[];
 }
 
-export function packSnapshots(wholes: readonly PartitionSnapshot[]): PackedSnapshots {
+export function packSnapshots(snapshots: readonly PartitionSnapshot[]): PackedSnapshots {
   return {
-    packed: encodePacked(wholes.map(({ records }) => records)),
-    sides: wholes.map(({ side }) => side),
+    packed: encodePacked(snapshots.map(({ records }) => records)),
+    sides: snapshots.map(({ side }) => side),
   };
 }
 
@@ -35,9 +35,12 @@ export function unpackSnapshots({ packed, sides }: PackedSnapshots): PartitionSn
 }
 
 /** Returns whether each snapshot was stored completely: a watermark may have risen in the meantime. */
-export async function storeSnapshots(store: Store, wholes: readonly PartitionSnapshot[]): Promise<boolean[]> {
+export async function storeSnapshots(
+  store: Store,
+  snapshots: readonly PartitionSnapshot[],
+): Promise<boolean[]> {
   const byMark = new Map<number, PackedGroup[]>();
-  for (const { records, side } of wholes) {
+  for (const { records, side } of snapshots) {
     if (records.ends.length === 0) continue;
     const alike = byMark.get(side.purgedTo);
     if (alike === undefined) byMark.set(side.purgedTo, [records]);
@@ -55,5 +58,5 @@ export async function storeSnapshots(store: Store, wholes: readonly PartitionSna
     }
   };
   await Promise.all([...byMark].map(([purgedTo, groups]) => take(groups, purgedTo)));
-  return wholes.map(({ records }) => !refused.has(records.partition));
+  return snapshots.map(({ records }) => !refused.has(records.partition));
 }

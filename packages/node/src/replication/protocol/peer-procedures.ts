@@ -120,7 +120,7 @@ const CatalogEntryShape = z.object({
 /** A partition's current and future replica sets. */
 const CATALOG_LISTS_MAX = 2;
 
-const SideShape = z.object({
+const ReplicaSummaryShape = z.object({
   root: Bytes,
   trimmedTo: Counter,
   purgedTo: Counter,
@@ -130,7 +130,7 @@ const SideShape = z.object({
 const Segment = z.int().min(0).max(allRows(0).to);
 
 /** Frames, packed as one group. */
-type Packed<Answered> = Omit<Answered, 'frames'> & { readonly packed: Uint8Array };
+type Packed<Result> = Omit<Result, 'frames'> & { readonly packed: Uint8Array };
 
 export const peer = {
   /** `from` names a sender that is listening. Rejects with BAD_CONFIG if the sender is not a valid peer. */
@@ -157,8 +157,8 @@ export const peer = {
     readonly stored: Acknowledgement | undefined;
   }>(),
   /**
-   * Hint replay. A busy replica defers it, but always accepts records that were or may have been
-   * acknowledged.
+   * Hint replay, which a busy replica defers. Unlike `store`, it does not check placement, because the
+   * records may have been acknowledged.
    */
   replay: mutation(RecordsToStore).answers<ApplyResult>(),
 
@@ -205,7 +205,7 @@ export const peer = {
   wholes: query(Partitions).answers<PackedSnapshots>(),
   /** Stores snapshots. Returns each partition's new summary (`sides`), and whether all of it was stored. */
   fill: mutation(
-    z.object({ packed: Bytes, sides: z.array(SideShape).max(LIMITS.batchGroupsMax).readonly() }),
+    z.object({ packed: Bytes, sides: z.array(ReplicaSummaryShape).max(LIMITS.batchGroupsMax).readonly() }),
   ).answers<{
     readonly sides: readonly ReplicaSummary[];
     readonly taken: readonly boolean[];

@@ -52,7 +52,7 @@ export interface RecordService {
   ): Promise<WriteOutcome[]>;
   /** One outcome for each key, in order. */
   readKeys(
-    questions: readonly KeyQuery[],
+    queries: readonly KeyQuery[],
     level: RequestedLevel,
     caller?: RequestCaller,
   ): Promise<KeyOutcome[]>;

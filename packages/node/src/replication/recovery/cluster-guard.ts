@@ -55,12 +55,12 @@ export class ClusterGuard {
         options.peers.beatAll();
       });
     }
-    const note = store.voteNote();
-    const isInSync = note?.storeId === store.storeId;
+    const marker = store.voteNote();
+    const isInSync = marker?.storeId === store.storeId;
     if (isInSync) this.#stateMs = this.#timeOfState();
     else this.beginRecovery();
-    if (lineage.cluster === undefined && note !== undefined && note.storeId !== '')
-      this.#keep(identityOf(note, isInSync ? 'upgraded' : 'unknown'));
+    if (lineage.cluster === undefined && marker !== undefined && marker.storeId !== '')
+      this.#persist(identityOf(marker, isInSync ? 'upgraded' : 'unknown'));
   }
 
   beginRecovery(): void {
@@ -97,24 +97,24 @@ export class ClusterGuard {
         peer: peer.node,
       });
       recover();
-      this.#keep(identity);
+      this.#persist(identity);
     } else if (relation !== 'same') {
       this.#claims.delete(peer.node);
       throw as === 'request'
         ? clusterMismatch(peer.node, peers.self, relation)
         : clusterMismatch(peers.self, peer.node, relation);
-    } else if (identity !== undefined) this.#keep(mergeIdentities(lineage.cluster ?? identity, identity));
+    } else if (identity !== undefined) this.#persist(mergeIdentities(lineage.cluster ?? identity, identity));
     if (peers.nodeIds.includes(peer.node)) this.#claims.set(peer.node, peer);
     if (peer.votes && peer.cluster?.isBlank !== true) lineage.markHasData();
     this.#noteFullRestore(peer.node);
   }
 
   /** The store is about to be in sync for the first time: it has founded a cluster, or recovered. */
-  inSync(note: VoteNote): void {
+  inSync(marker: VoteNote): void {
     this.#noteFullRestore(this.#options.peers.self);
     const { lineage } = this.#options;
-    const { cluster = identityOf(note, this.#hasOlderPeer ? 'upgraded' : 'founded') } = lineage;
-    this.#keep(cluster.origin === 'unknown' ? { ...cluster, origin: 'upgraded' } : cluster);
+    const { cluster = identityOf(marker, this.#hasOlderPeer ? 'upgraded' : 'founded') } = lineage;
+    this.#persist(cluster.origin === 'unknown' ? { ...cluster, origin: 'upgraded' } : cluster);
     lineage.endRecovery();
     this.#stateMs = undefined;
   }
@@ -141,13 +141,13 @@ export class ClusterGuard {
     const times = [this.#stateMs, ...recovering.flatMap((peer) => peer.cluster?.stateMs ?? [])];
     const fromMs = Math.max(...times);
     if (times.length < peers.nodeIds.length || fromMs === 0 || this.#options.isInSync()) return;
-    this.#keep(
+    this.#persist(
       mergeIdentities(cluster, { ...cluster, undone: [{ fromMs, toMs: this.#options.runtime.wallMs() }] }),
     );
     this.#hasUndone = true;
   }
 
-  #keep(identity: ClusterIdentity): void {
+  #persist(identity: ClusterIdentity): void {
     const { lineage, log } = this.#options;
     if (isDeepStrictEqual(identity, lineage.cluster)) return;
     try {

@@ -42,9 +42,9 @@ export class HistoryChecks {
   }
 
   /** Throws BAD_CONFIG. */
-  onRequest(greeting: HeartbeatRequest): void {
-    this.cluster.admit(greeting, 'request');
-    this.rollback.onRequest(greeting.node, greeting);
+  onRequest(request: HeartbeatRequest): void {
+    this.cluster.admit(request, 'request');
+    this.rollback.onRequest(request.node, request);
   }
 
   /** Throws BAD_CONFIG. */

@@ -52,7 +52,7 @@ const NAMES_SHOWN_MAX = 10;
 export class ReplicaRecovery {
   readonly #runtime: Runtime;
   readonly #options: ReplicaRecoveryOptions;
-  #votes: RecoveryState;
+  #state: RecoveryState;
   readonly #timer: Timer;
   readonly #listeners = new Set<() => void>();
   readonly #onStoreReplaced: ((nodeId: string) => void)[] = [];
@@ -62,33 +62,33 @@ export class ReplicaRecovery {
   #isQueueing = false;
   #isClosed = false;
   /** The last state that was logged, to avoid repeating it. */
-  #lastSaid = '';
+  #lastLogged = '';
 
   constructor(options: ReplicaRecoveryOptions) {
     this.#options = options;
     this.#runtime = options.runtime;
-    this.#votes = this.#newVotes();
-    options.peers.onHeartbeat((nodeId, welcome, askedMs) => {
+    this.#state = this.#newState();
+    options.peers.onHeartbeat((nodeId, response, sentMs) => {
       // An earlier heartbeat announced the previous store id.
-      if (askedMs >= this.#restartedMs) this.#votes.welcomed(nodeId, welcome);
-      this.#tell();
+      if (sentMs >= this.#restartedMs) this.#state.welcomed(nodeId, response);
+      this.#notify();
     });
     this.#timer = this.#runtime.setInterval(() => this.#beat(), BEAT_MS);
-    this.#votes.beat();
+    this.#state.beat();
   }
 
   /** Restarts recovery after the store took a new ID. Work in flight still reports to the old state. */
   restart(): void {
     this.#restartedMs = this.#runtime.now();
     const { peers } = this.#options;
-    this.#votes = this.#newVotes();
+    this.#state = this.#newState();
     for (const listener of this.#onStoreReplaced) listener(peers.self);
     this.#runtime.queueMicrotask(() => peers.beatAll());
   }
 
-  #newVotes(): RecoveryState {
+  #newState(): RecoveryState {
     const { store, peers, placement, cluster, log } = this.#options;
-    const votes: RecoveryState = new RecoveryState(
+    const state: RecoveryState = new RecoveryState(
       {
         self: peers.self,
         storeId: store.storeId,
@@ -100,9 +100,9 @@ export class ReplicaRecovery {
           store.partitions().every(({ records }) => records === 0),
         replicaSet: (partition) => placement.replicaSet(partition),
         isAlive: (nodeId) => peers.isAlive(nodeId),
-        keep: (note, occasion) => this.#track(this.#keep(votes, note, occasion)),
-        learn: (nodeId) => this.#track(this.#learn(votes, nodeId)),
-        compare: (nodeId, work) => this.#track(this.#compare(votes, nodeId, work)),
+        keep: (marker, occasion) => this.#track(this.#persistMarker(state, marker, occasion)),
+        learn: (nodeId) => this.#track(this.#learn(state, nodeId)),
+        compare: (nodeId, work) => this.#track(this.#compare(state, nodeId, work)),
         storeReplaced: (nodeId) => {
           log.warn(
             'a peer now runs on another store; the new store counts towards quorums once it has caught up',
@@ -113,7 +113,7 @@ export class ReplicaRecovery {
       },
       store.voteNote(),
     );
-    return votes;
+    return state;
   }
 
   /** Anti-entropy registers here: it starts after recovery, whose state it needs. */
@@ -128,30 +128,30 @@ export class ReplicaRecovery {
 
   /** This node's handshake request. `votes` means that it is in sync on all partitions. */
   get greeting(): HandshakeRequest {
-    return { storeId: this.#options.store.storeId, votes: this.#votes.isInSync };
+    return { storeId: this.#options.store.storeId, votes: this.#state.isInSync };
   }
 
-  greeted(nodeId: string, greeting: HandshakeRequest): HandshakeResponse {
-    const welcome = this.#votes.greeted(nodeId, greeting);
-    this.#tell();
-    return welcome;
+  greeted(nodeId: string, request: HandshakeRequest): HandshakeResponse {
+    const response = this.#state.greeted(nodeId, request);
+    this.#notify();
+    return response;
   }
 
   /** `replicas` is the replica count that a remote caller assumes. */
   isInSyncHere(partition: string, replicas?: number): boolean {
-    return this.#votes.isInSyncOn(partition) && this.#options.isPlacedHere(partition, replicas);
+    return this.#state.isInSyncOn(partition) && this.#options.isPlacedHere(partition, replicas);
   }
 
   /** Exact for this node. For a peer, whether it has reported being in sync on all partitions. */
   isInSyncOn(partition: string, nodeId: string): boolean {
     return nodeId === this.#options.peers.self
       ? this.isInSyncHere(partition)
-      : this.#votes.isNodeInSync(nodeId);
+      : this.#state.isNodeInSync(nodeId);
   }
 
   /** Whether this node is about to fetch the partition from that node. */
   brings(partition: string, nodeId: string): boolean {
-    return this.#votes.brings(partition, nodeId);
+    return this.#state.brings(partition, nodeId);
   }
 
   /** Throws NO_VOTE if this node is not in sync on the partition, or the caller's replica count differs. */
@@ -161,7 +161,7 @@ export class ReplicaRecovery {
       const why = `${partition} is not placed on ${peers.self}, or its placement is still being decided`;
       throw new MendlogError('NO_VOTE', why);
     }
-    const missing = this.#votes.waitsFor(partition);
+    const missing = this.#state.waitsFor(partition);
     if (missing.length === 0) return;
     throw new MendlogError(
       'NO_VOTE',
@@ -172,29 +172,29 @@ export class ReplicaRecovery {
 
   /** The progress of recovery; undefined if this node is in sync on all partitions. */
   withoutVote(): RecoveryStatus | undefined {
-    if (this.#votes.isInSync) return undefined;
+    if (this.#state.isInSync) return undefined;
     const { store, placement, peers } = this.#options;
     const known = new Set(store.partitions().map(({ partition }) => partition));
-    for (const partition of this.#votes.open) known.add(partition);
+    for (const partition of this.#state.open) known.add(partition);
     const names = [...known]
       .filter((partition) => placement.replicaSet(partition).includes(peers.self))
-      .filter((partition) => !this.#votes.isInSyncOn(partition))
+      .filter((partition) => !this.#state.isInSyncOn(partition))
       .sort();
     return {
       partitions: names.length,
       first: names.slice(0, NAMES_SHOWN_MAX),
-      waitsFor: [...this.#votes.missing],
+      waitsFor: [...this.#state.missing],
     };
   }
 
   /** Call when a session begins, and call the returned function when it ends. */
   sessionBegins(): (partition: string, nodeId: string, report: Pick<SessionOutcome, 'isWhole'>) => void {
-    const votes = this.#votes;
-    const { tick } = votes;
+    const state = this.#state;
+    const { tick } = state;
     return (partition, nodeId, { isWhole }) => {
       if (!isWhole) return;
-      votes.brought(partition, nodeId, tick);
-      this.#tell();
+      state.brought(partition, nodeId, tick);
+      this.#notify();
     };
   }
 
@@ -202,8 +202,8 @@ export class ReplicaRecovery {
   async untilInSync(count: number, timeoutMs: number): Promise<void> {
     const { peers } = this.#options;
     const isEnough = () =>
-      this.#votes.isInSync &&
-      peers.nodeIds.filter((nodeId) => this.#votes.isNodeInSync(nodeId)).length >= count;
+      this.#state.isInSync &&
+      peers.nodeIds.filter((nodeId) => this.#state.isNodeInSync(nodeId)).length >= count;
     const alive = peers.nodeIds.filter((nodeId) => peers.isAlive(nodeId)).length;
     if (alive < count || isEnough()) return;
     await new Promise<void>((resolve) => {
@@ -227,9 +227,9 @@ export class ReplicaRecovery {
   }
 
   #beat(): void {
-    this.#votes.beat();
-    this.#say();
-    if (this.#votes.isInSync || this.#isQueueing) return;
+    this.#state.beat();
+    this.#logState();
+    if (this.#state.isInSync || this.#isQueueing) return;
     this.#isQueueing = true;
     this.#track(
       this.#queueOpen().finally(() => {
@@ -242,47 +242,47 @@ export class ReplicaRecovery {
     if (this.#isClosed) return;
     // Concurrently, so one flush persists many jobs, and a rejected one (a dropped partition) blocks none.
     await Promise.all(
-      this.#votes
+      this.#state
         .nextSessions(SESSIONS_MAX)
-        .map(({ partition, nodes }) => this.#queueSession?.(partition, [...nodes]).catch(this.#notDone)),
+        .map(({ partition, nodes }) => this.#queueSession?.(partition, [...nodes]).catch(this.#logFailure)),
     );
   }
 
-  async #keep(votes: RecoveryState, note: VoteNote, occasion: NoteOccasion): Promise<void> {
+  async #persistMarker(state: RecoveryState, marker: VoteNote, occasion: NoteOccasion): Promise<void> {
     const { store, peers, cluster, inheritCatalog } = this.#options;
     try {
       if (occasion === 'recovered')
         await Promise.all(peers.nodeIds.filter((nodeId) => nodeId !== peers.self).map(inheritCatalog));
-      if (note.storeId !== store.storeId) return;
-      if (occasion !== 'peer changed') cluster?.inSync(note);
-      await store.putVoteNote(note);
+      if (marker.storeId !== store.storeId) return;
+      if (occasion !== 'peer changed') cluster?.inSync(marker);
+      await store.putVoteNote(marker);
     } catch (thrown) {
-      votes.notKept();
+      state.notKept();
       throw thrown;
     }
-    const isNews = !votes.isInSync;
-    votes.kept(note);
-    if (isNews) peers.beatAll();
-    this.#say();
-    this.#tell();
+    const becomesInSync = !state.isInSync;
+    state.kept(marker);
+    if (becomesInSync) peers.beatAll();
+    this.#logState();
+    this.#notify();
   }
 
-  async #learn(votes: RecoveryState, nodeId: string): Promise<void> {
+  async #learn(state: RecoveryState, nodeId: string): Promise<void> {
     try {
       await this.#options.fetchCatalog(nodeId);
-      votes.learned(nodeId);
+      state.learned(nodeId);
     } catch (thrown) {
-      votes.notLearned(nodeId);
+      state.notLearned(nodeId);
       throw thrown;
     }
   }
 
-  async #compare(votes: RecoveryState, nodeId: string, { tick, after }: CompareWork): Promise<void> {
+  async #compare(state: RecoveryState, nodeId: string, { tick, after }: CompareWork): Promise<void> {
     try {
-      votes.compared(nodeId, tick, await this.#pageOf(nodeId, after));
-      this.#tell();
+      state.compared(nodeId, tick, await this.#pageOf(nodeId, after));
+      this.#notify();
     } catch (thrown) {
-      votes.notCompared(nodeId, tick);
+      state.notCompared(nodeId, tick);
       throw thrown;
     }
     if (!this.#isClosed) this.#beat();
@@ -297,37 +297,37 @@ export class ReplicaRecovery {
     if (!isLast && last <= after) throw new MendlogError('MALFORMED', `${nodeId} repeats its partitions`);
     const differing = roots
       .filter(({ partition }) => {
-        const primaries = placement.replicaSet(partition);
-        return primaries.includes(nodeId) && primaries.includes(peers.self);
+        const replicas = placement.replicaSet(partition);
+        return replicas.includes(nodeId) && replicas.includes(peers.self);
       })
       .filter((there) => !summariesAreEqual(replicaSummary(store, there.partition), there));
     return { differing: differing.map(({ partition }) => partition), last, isLast };
   }
 
   #track(work: Promise<void>): void {
-    const tracked = work.catch(this.#notDone).finally(() => this.#inFlight.delete(tracked));
+    const tracked = work.catch(this.#logFailure).finally(() => this.#inFlight.delete(tracked));
     this.#inFlight.add(tracked);
   }
 
-  readonly #notDone = (thrown: unknown): void => {
+  readonly #logFailure = (thrown: unknown): void => {
     const { code, message } = toMendlogError(thrown);
     this.#options.log.debug('a recovery step was not done and will be retried', { code, message });
   };
 
-  #tell(): void {
+  #notify(): void {
     for (const listener of this.#listeners) listener();
   }
 
-  #say(): void {
-    const { missing } = this.#votes;
-    const said = this.#votes.isInSync ? 'votes' : `waits for ${missing.join(', ')}`;
-    if (said === this.#lastSaid) return;
+  #logState(): void {
+    const { missing } = this.#state;
+    const summary = this.#state.isInSync ? 'in sync' : `waits for ${missing.join(', ')}`;
+    if (summary === this.#lastLogged) return;
     // Being in sync is only logged after a recovery.
-    const isUsual = this.#lastSaid === '' && this.#votes.isInSync;
-    this.#lastSaid = said;
+    const isUsual = this.#lastLogged === '' && this.#state.isInSync;
+    this.#lastLogged = summary;
     if (isUsual) return;
     const { log } = this.#options;
-    if (this.#votes.isInSync) log.info('recovery finished: the new store is in sync on all partitions');
+    if (this.#state.isInSync) log.info('recovery finished: the new store is in sync on all partitions');
     else
       log.info('recovering a new store; it counts towards the quorums of a partition once it has caught up', {
         waitsFor: [...missing],

@@ -56,8 +56,8 @@ export function nodeRecords(options: NodeRecordsOptions): RecordService {
         },
       }),
 
-    readKeys: (questions, level, caller) =>
-      coordinator.readKeys(questions, level, { caller, bytesMax: KEYS_BYTES_MAX }),
+    readKeys: (queries, level, caller) =>
+      coordinator.readKeys(queries, level, { caller, bytesMax: KEYS_BYTES_MAX }),
 
     read: (partition, ids, level, caller) => ranges.read(partition, ids.map(rangeOfId), level, caller),
 

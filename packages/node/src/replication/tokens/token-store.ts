@@ -30,14 +30,14 @@ export interface TokenStoreOptions {
     | undefined;
 }
 
-const TELL_TIMEOUT_MS = 2000;
+const REPLICATE_TIMEOUT_MS = 2000;
 
 export class TokenStore {
   readonly #options: TokenStoreOptions;
   readonly #tokens: TokenSet;
   #digest = '';
   /** Whether the tokens in memory are on disk: a write may have failed. */
-  #isKept = true;
+  #isPersisted = true;
   /** Each node's digest when its tokens were last fetched. */
   readonly #fetched = new Map<string, string>();
   readonly #fetching = new Map<string, Promise<void>>();
@@ -100,10 +100,10 @@ export class TokenStore {
   /** Merges tokens from another process, and returns when they are flushed. */
   learn(tokens: readonly TokenEntry[]): void {
     const { kept, nowMs } = this.#options;
-    if (this.#tokens.learn(tokens, nowMs())) this.#isKept = false;
-    if (this.#isKept) return;
+    if (this.#tokens.learn(tokens, nowMs())) this.#isPersisted = false;
+    if (this.#isPersisted) return;
     kept?.keep(this.#tokens.tokens);
-    this.#isKept = true;
+    this.#isPersisted = true;
     this.#digest = this.#newDigest();
   }
 
@@ -117,11 +117,11 @@ export class TokenStore {
     this.learn([token]);
     const others = peers.nodeIds.filter((nodeId) => nodeId !== peers.self);
     const needed = majorityOf(peers.nodeIds.length) - (kept === undefined ? 0 : 1);
-    const told = others.map(async (nodeId) => {
+    const writes = others.map(async (nodeId) => {
       const { learnTokens } = peers.connectionTo(nodeId).call.peer;
-      await learnTokens.mutate({ tokens: [token] }, { timeoutMs: TELL_TIMEOUT_MS });
+      await learnTokens.mutate({ tokens: [token] }, { timeoutMs: REPLICATE_TIMEOUT_MS });
     });
-    if (await isReached(needed, told)) return;
+    if (await isReached(needed, writes)) return;
     throw new MendlogError(
       'WRITE_TIMEOUT',
       `fewer than ${majorityOf(peers.nodeIds.length)} nodes have stored the token change so far; it reaches the others when they are back`,
@@ -151,10 +151,10 @@ export class TokenStore {
 }
 
 /** Resolves to true once `needed` of the promises have resolved, or to false once that is impossible. */
-async function isReached(needed: number, told: readonly Promise<void>[]): Promise<boolean> {
+async function isReached(needed: number, writes: readonly Promise<void>[]): Promise<boolean> {
   if (needed <= 0) return true;
   return await new Promise((resolve) => {
-    let [done, open] = [0, told.length];
+    let [done, open] = [0, writes.length];
     const ended = (succeeded: boolean) => {
       open--;
       if (succeeded) done++;
@@ -162,7 +162,7 @@ async function isReached(needed: number, told: readonly Promise<void>[]): Promis
       else if (done + open < needed) resolve(false);
     };
     if (open < needed) resolve(false);
-    for (const one of told)
+    for (const one of writes)
       one.then(
         () => ended(true),
         () => ended(false),

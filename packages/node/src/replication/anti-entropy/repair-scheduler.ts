@@ -1,7 +1,6 @@
 /** Picks the next jobs: a batch that is compared together, or a single job that needs sessions. */
 import { type Job, type JobList, nextJobs } from '@mendlog/core';
 
-/** The maximum number of jobs in a batch. */
 const BATCH_JOBS_MAX = 256;
 
 export interface JobBatch {

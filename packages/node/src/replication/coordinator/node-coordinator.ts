@@ -71,7 +71,6 @@ export class NodeCoordinator {
     return this.#core.reads.queued;
   }
 
-  /** No write is queued or in flight. */
   get isIdle(): boolean {
     return this.#core.writes.isIdle;
   }

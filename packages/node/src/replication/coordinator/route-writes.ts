@@ -1,4 +1,3 @@
-/** Splits a write by coordinator. */
 import {
   MendlogError,
   type PackedGroup,

@@ -41,7 +41,6 @@ export class HintCounts {
     this.#carriedBytes += bytes;
   }
 
-  /** Releases the capacity reserved for these hints. */
   release(hints: readonly HintBatch[]): void {
     this.#carriedBytes -= carriedBytes(hints);
   }

@@ -1,4 +1,3 @@
-/** Reads pending hints from the store in pages. */
 import type { Store, StoredHintBatch } from '@mendlog/core';
 
 const BATCHES_PER_READ = 16;

@@ -81,7 +81,6 @@ export class HintedHandoff {
     }
   }
 
-  /** The nodes that have pending hints. */
   get targets(): readonly string[] {
     return this.#counts.targets;
   }

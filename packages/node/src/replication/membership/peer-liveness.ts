@@ -110,7 +110,6 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     this.#aliveListeners.push(listener);
   }
 
-  /** Calls back with each heartbeat response. */
   onHeartbeat(listener: HeartbeatListener): void {
     this.#heartbeatListeners.push(listener);
   }

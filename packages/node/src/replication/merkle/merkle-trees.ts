@@ -18,7 +18,6 @@ export interface MerkleTree {
   readonly rootHash: Uint8Array;
   readonly leafCount: number;
   readonly recordCount: number;
-  /** The tree came from the cache. */
   readonly cached: boolean;
 }
 

@@ -1,4 +1,3 @@
-/** Catalog messages between nodes. */
 import type {
   CatalogAcceptance,
   CatalogEntry,

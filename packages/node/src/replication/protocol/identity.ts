@@ -12,7 +12,6 @@ import {
 } from '@mendlog/core';
 
 export interface Identity {
-  /** The display name. */
   readonly name: string;
   /** The caller is another node or a gateway. */
   readonly isPeer: boolean;

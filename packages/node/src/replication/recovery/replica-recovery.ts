@@ -121,7 +121,6 @@ export class ReplicaRecovery {
     this.#queueSession = queueSession;
   }
 
-  /** Calls back when a peer's store is replaced. */
   onStoreReplaced(listener: (nodeId: string) => void): void {
     this.#onStoreReplaced.push(listener);
   }

@@ -1,11 +1,11 @@
-/** How long to wait before another attempt: twice as long after each failure, and half of it drawn, so that many do not return at once. */
+/** Exponential backoff: the delay doubles with each failure, and half of it is random jitter. */
 
 export interface Backoff {
   readonly firstMs: number;
   readonly maxMs: number;
 }
 
-/** After so many failures, one at least. `random` is a number from 0 up to 1. */
+/** The delay after `failures` failures (at least 1). `random` is in [0, 1). */
 export function backoffMs({ firstMs, maxMs }: Backoff, failures: number, random: number): number {
   return Math.min(firstMs * 2 ** (failures - 1), maxMs) * (0.5 + random / 2);
 }

@@ -1,22 +1,23 @@
 /**
- * What waits for its turn, in the order in which it came: bounded in number, in bytes and in time. A line that stands,
- * since more comes than goes, would make everybody wait until nobody waits any more, and all work be done for nobody.
- * So what comes is refused while the oldest has waited too long, and what was let in goes through in time. As in CoDel
- * (Nichols and Jacobson, ACM Queue 2012) time is the measure and not length, which says nothing without the rate; and
- * it is looked at after each turn of taking, so that a burst, or a process that was paused, is not taken for a line
- * that stands. Order is kept: records of one client get their versions as it sent them, so the newest are not served
- * first, as Facebook does ("Fail at Scale", ACM Queue 2015).
+ * A FIFO queue bounded by count, bytes and waiting time, for backpressure.
+ *
+ * Under sustained overload a standing queue would delay every request until its caller had given up, wasting
+ * all the work. So new items are rejected while the oldest has waited too long, and admitted items finish in
+ * time. As in CoDel (Nichols and Jacobson, ACM Queue 2012), the signal is delay rather than length. It is
+ * checked after each drain, so a burst or a process pause is not mistaken for overload. Unlike Facebook's
+ * adaptive LIFO ("Fail at Scale", ACM Queue 2015), order is preserved, because a client's records must get
+ * versions in the order it sent them.
  */
 import { MendlogError } from './errors.js';
 
 export interface QueueBounds {
   readonly itemsMax: number;
   readonly bytesMax: number;
-  /** How long the oldest may have waited after a turn. */
+  /** How long the oldest item may have waited after a drain. */
   readonly waitMsMax: number;
-  /** A line of so few items is long by their size, not because more come than go: it may stand for so long. */
+  /** A separate wait limit for a short queue, whose delay comes from large items rather than overload. */
   readonly short?: { readonly itemsMax: number; readonly waitMsMax: number };
-  /** What becomes of what is not let in, from how long the oldest has waited. */
+  /** Creates the error for rejected items, given how long the oldest item has waited. */
   readonly refusal: (waitMs: number) => MendlogError;
 }
 
@@ -27,13 +28,13 @@ interface Entry<Item> {
 }
 
 const RETRY_MS_MIN = 50;
-/** Places at the front that are given back together: one by one, each would cost a look at all others. */
+/** Consumed slots are released in batches of this size, because each release copies the array. */
 const TAKEN_MAX = 1024;
 
 export class BoundedQueue<Item> {
   readonly #bounds: QueueBounds;
   #entries: Entry<Item>[] = [];
-  /** Places at the front that are empty. */
+  /** Number of consumed slots at the front. */
   #taken = 0;
   #bytes = 0;
   #isStalled = false;
@@ -51,12 +52,12 @@ export class BoundedQueue<Item> {
     return this.#bytes;
   }
 
-  /** The oldest has waited too long. */
+  /** True if the oldest item has waited too long. */
   get isStalled(): boolean {
     return this.#isStalled;
   }
 
-  /** In the order in which they came. */
+  /** Oldest first. */
   get items(): Item[] {
     return this.#entries.slice(this.#taken).map(({ item }) => item);
   }
@@ -65,28 +66,28 @@ export class BoundedQueue<Item> {
     return this.#entries[this.#taken]?.item;
   }
 
-  /** How long the oldest has waited, in milliseconds; 0 where nothing waits. */
+  /** How long the oldest item has waited; 0 if the queue is empty. */
   waitMs(nowMs: number): number {
     const oldest = this.#entries[this.#taken];
     return oldest === undefined ? 0 : Math.max(0, nowMs - oldest.sinceMs);
   }
 
-  /** Whether something of so many bytes is let in. What was taken and takes room still is `inFlight`. */
+  /** Whether an item of this size is admitted. `inFlight` counts dequeued items that still use capacity. */
   hasRoom(bytes: number, inFlight = 0): boolean {
     const { itemsMax, bytesMax } = this.#bounds;
     return !this.#isStalled && this.length + inFlight < itemsMax && this.#bytes + bytes <= bytesMax;
   }
 
   /**
-   * What is not let in is refused with this: the same error until the next turn, since making one, with its stack, costs
-   * more than all else that is done for what is refused, and under overload most is.
+   * The error for rejected items. It is cached until the next drain: creating an error with its stack trace
+   * is the main cost of a rejection, and under overload most items are rejected.
    */
   refusal(nowMs: number): MendlogError {
     this.#refusal ??= this.#bounds.refusal(this.waitMs(nowMs));
     return this.#refusal;
   }
 
-  /** Whoever has not asked whether there is room is let in. */
+  /** Enqueues unconditionally. Call `hasRoom` first to enforce the bounds. */
   add(item: Item, bytes: number, nowMs: number): void {
     this.#entries.push({ item, bytes, sinceMs: nowMs });
     this.#bytes += bytes;
@@ -114,7 +115,7 @@ export class BoundedQueue<Item> {
     return items;
   }
 
-  /** All was taken that could be: whether the line stands is told by what is left. */
+  /** Call after each drain. Decides from the remaining items whether the queue is stalled. */
   turned(nowMs: number): void {
     const { short } = this.#bounds;
     const { waitMsMax } = short !== undefined && this.length <= short.itemsMax ? short : this.#bounds;
@@ -123,7 +124,7 @@ export class BoundedQueue<Item> {
   }
 }
 
-/** OVERLOADED with `retryAfterMs`: what comes now would wait about as long as the oldest has. */
+/** Creates OVERLOADED errors whose `retryAfterMs` is the oldest item's waiting time. */
 export function tooMany(what: string): (waitMs: number) => MendlogError {
   return (waitMs) => {
     const retryAfterMs = Math.max(RETRY_MS_MIN, Math.ceil(waitMs));

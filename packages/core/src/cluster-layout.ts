@@ -1,32 +1,32 @@
 /**
- * What partitions are placed by, and which change of it leaves every acknowledged record where reads look for it.
+ * The inputs to partition placement, and which changes to them keep acknowledged records readable.
  *
- * Nothing moves records when the list of nodes or the factor changes: nodes cannot join and leave properly yet. One node may
- * go and one may come all the same, as long as every node holds every partition, before and after:
+ * There is no membership change protocol yet: nothing moves records when the node list or replication factor
+ * changes. One node may still be removed and one added, if every node holds every partition before and after:
  *
- *   - What a majority has acknowledged is still on one of those that stay, and a new node has compared itself with all
- *     of them before it votes.
- *   - While some nodes have the old list and others the new one, any majority of the one shares a node with any of the
- *     other, since the node that went is not there.
+ *   - Anything a majority acknowledged is still on a remaining node, and a new node syncs with all of them
+ *     before it counts toward quorums.
+ *   - While nodes disagree about the list, any old majority intersects any new majority, because the removed
+ *     node is down.
  *
- * Where nodes hold some of the partitions only, a change makes one a replica that has been voting all along and has none
- * of the partition's records. Stores that are all new, as those that a backup was restored to, are without this trouble: it
- * is enough that of each majority one node is still a replica.
+ * If nodes hold only some partitions, a change can make an in-sync node the replica of a partition for which
+ * it has no records. This cannot happen when all stores are new, as after a restore from backup: then it is
+ * enough that one node of every old majority is still a replica.
  */
 import { majorityOf } from './consistency.js';
 
 export interface ClusterLayout {
-  /** Ids, in any order. */
+  /** Node IDs, in any order. */
   readonly nodes: readonly string[];
-  /** Of partitions that were not given another one. */
+  /** The default for partitions without their own factor. */
   readonly replicationFactor: number;
 }
 
-/** What a store remembers of its layout. */
+/** The layout as recorded in a store. */
 export interface KnownLayout extends ClusterLayout {
-  /** Nodes that were exchanged for others. Their folders miss what was written since, and would vote all the same. */
+  /** Replaced nodes. Their data directories lack later writes but would still count as in sync. */
   readonly former?: readonly string[];
-  /** The layout that the node was last started with, if it is another one. Newer partitions were placed by it. */
+  /** The layout the node last started with, if different. Newer partitions were placed by it. */
   readonly running?: ClusterLayout | undefined;
 }
 
@@ -34,13 +34,13 @@ export interface KnownLayout extends ClusterLayout {
 export type LayoutChange = 'none' | 'safe' | 'unsafe';
 
 export interface LayoutFacts {
-  /** The factors of partitions that were given one. */
+  /** The replication factors of partitions that have their own. */
   readonly ownFactors?: Iterable<number>;
-  /** The store does not vote yet: it compares itself with the other replicas first. */
+  /** The store is still recovering, so it syncs with the other replicas before it counts. */
   readonly isNew?: boolean;
 }
 
-/** Where it is `unsafe`, acknowledged records may not be found. */
+/** After an `unsafe` change, reads may miss acknowledged records. */
 export function layoutChange(
   before: KnownLayout,
   after: ClusterLayout,
@@ -59,7 +59,7 @@ export function layoutChange(
     const replicas = Math.min(factorAfter, after.nodes.length);
     if (gone + fresh === 0 && replicas === replicasBefore) continue;
     const allHoldAll = replicasBefore === before.nodes.length && replicas === after.nodes.length;
-    // So many of a partition's replicas are none any more, at most.
+    // The most replicas that a partition can lose.
     const lost = Math.max(
       Math.min(gone, replicasBefore),
       replicasBefore - replicas + Math.min(fresh, replicas),
@@ -72,8 +72,8 @@ export function layoutChange(
 }
 
 /**
- * Whether the former layout can be forgotten once all nodes of the new one vote: then a majority of them holds each record
- * again. Where a node has only gone, fewer may.
+ * Whether the previous layout can be forgotten once all nodes of the new one are in sync, because a majority
+ * holds each record again. That is not guaranteed if a node was only removed.
  */
 export function isMadeGood(before: ClusterLayout, after: ClusterLayout): boolean {
   return after.nodes.length >= before.nodes.length;
@@ -81,7 +81,7 @@ export function isMadeGood(before: ClusterLayout, after: ClusterLayout): boolean
 
 const FORMER_MAX = 1000;
 
-/** What is to be remembered once the former layout can be forgotten. */
+/** The layout to record once the previous one can be forgotten. */
 export function layoutAfter(before: KnownLayout, after: ClusterLayout): KnownLayout {
   const gone = before.nodes.filter((id) => !after.nodes.includes(id));
   return { ...after, former: [...(before.former ?? []), ...gone].slice(-FORMER_MAX) };

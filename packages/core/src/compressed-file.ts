@@ -1,4 +1,4 @@
-/** Packed files that hold no text until somebody unpacks them. gzip is not among them: who reads files unpacks it. */
+/** Magic bytes of unsupported compression formats. gzip is absent because file readers decompress it. */
 const BEGINNINGS: readonly (readonly [packing: string, begin: readonly number[]])[] = [
   ['xz', [0xfd, 0x37, 0x7a, 0x58]],
   ['zstd', [0x28, 0xb5, 0x2f, 0xfd]],
@@ -7,7 +7,7 @@ const BEGINNINGS: readonly (readonly [packing: string, begin: readonly number[]]
   ['7-Zip', [0x37, 0x7a, 0xbc, 0xaf]],
 ];
 
-/** By what a file is packed, from its first four bytes; undefined where it is not. */
+/** Detects the compression format from the first four bytes; undefined if there is none. */
 export function packingOf(bytes: Uint8Array): string | undefined {
   return BEGINNINGS.find(([, begin]) => begin.every((byte, i) => bytes[i] === byte))?.[0];
 }

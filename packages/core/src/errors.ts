@@ -1,94 +1,93 @@
 /**
- * One error class for everything that Mendlog refuses or fails to do.
+ * The error codes of MendlogError, the one error class that Mendlog throws.
  *
- * The `code` is stable: programs branch on it, and docs/errors.md lists every one.
- * The table below holds, per code, the HTTP status of its problem document and
- * whether the same call may succeed when it is made again.
+ * Codes are stable: programs branch on them, and docs/errors.md lists them all. The table gives each code's
+ * HTTP status and whether a retry may succeed.
  */
 import { causeOf, messageOf } from './thrown.js';
 
 export const ERROR_CODES = {
   /** Input does not have the documented shape. */
   BAD_REQUEST: { httpStatus: 400, retryable: false },
-  /** A token is missing, unknown or has ended, or a proof of the cluster secret is none. */
+  /** The token is missing, unknown, expired or revoked, or the proof of the cluster secret is invalid. */
   UNAUTHORIZED: { httpStatus: 401, retryable: false },
-  /** The token may not do this, or a page of another site asks, or somebody by a name that the process does not have. */
+  /** The token lacks permission, the request is cross-origin, or its host name is not allowed. */
   FORBIDDEN: { httpStatus: 403, retryable: false },
   /** No such record, partition, node, job or path. */
   NOT_FOUND: { httpStatus: 404, retryable: false },
-  /** The path exists, the method does not. */
+  /** The path exists but does not support this method. */
   METHOD_NOT_ALLOWED: { httpStatus: 405, retryable: false },
-  /** Several records carry this counter: name one by its full version. */
+  /** Several records share this counter; use the full version. */
   AMBIGUOUS_ID: { httpStatus: 409, retryable: false },
-  /** The partition is there already: change it, or drop it first. */
+  /** The partition already exists; reconfigure it or drop it first. */
   PARTITION_EXISTS: { httpStatus: 409, retryable: false },
-  /** The level, or the replication factor, needs more replicas than there can be. */
+  /** The consistency level or replication factor needs more replicas than are configured. */
   TOO_FEW_NODES: { httpStatus: 409, retryable: false },
-  /** The job has begun or ended: only a waiting one can be cancelled. */
+  /** The job has already started or finished; only a waiting job can be cancelled. */
   JOB_NOT_WAITING: { httpStatus: 409, retryable: false },
   /** A value, message or body is over its limit. */
   TOO_LARGE: { httpStatus: 413, retryable: false },
-  /** A body is not JSON in UTF-8, or is encoded. */
+  /** The body is not UTF-8 JSON, or has a content encoding. */
   UNSUPPORTED_MEDIA_TYPE: { httpStatus: 415, retryable: false },
-  /** A request took too long to arrive, or waited until its caller had gone: nothing of it was done. */
+  /** The request arrived too slowly, or its caller gave up while it was queued. It had no effect. */
   REQUEST_TIMEOUT: { httpStatus: 408, retryable: true },
-  /** The token, or the address, has asked for more than it may in a second: nothing was done. */
+  /** The token or IP address exceeded its rate limit. The request had no effect. */
   RATE_LIMITED: { httpStatus: 429, retryable: true },
-  /** A queue is full: nothing was written, try again later. */
+  /** A queue is full. Nothing was written; retry later. */
   OVERLOADED: { httpStatus: 503, retryable: true },
-  /** Stored or received bytes do not have the documented format. */
+  /** Stored or received bytes are not in the documented format. */
   MALFORMED: { httpStatus: 400, retryable: false },
-  /** A counter is further ahead than the configured step. */
+  /** A counter is further ahead than the allowed maximum. */
   CLOCK_JUMP: { httpStatus: 409, retryable: false },
-  /** The write came too late: its partition was trimmed past its counter. Nothing was written; another try lies above. */
+  /** The partition was trimmed past the write's counter. Nothing was written; a retry gets a higher one. */
   TRIMMED: { httpStatus: 409, retryable: true },
   /**
-   * The write came too late: all replicas agree already on what lies at or below its counter. Nothing was written;
-   * another try lies above.
+   * The write's counter is at or below the fence, up to which the replicas have agreed on their contents.
+   * Nothing was written; a retry gets a higher counter.
    */
   FENCED: { httpStatus: 409, retryable: true },
-  /** Too few live replicas for the level: nothing was written. */
+  /** Too few replicas are up for the consistency level. Nothing was written. */
   UNAVAILABLE: { httpStatus: 503, retryable: true },
-  /** The replica has a new store that has not caught up: its answers count as none. */
+  /** The replica is recovering and does not count toward quorums until it has caught up. */
   NO_VOTE: { httpStatus: 503, retryable: true },
-  /** Too few acknowledgements in time: the outcome is unknown. */
+  /** Too few replicas acknowledged in time. The outcome is unknown. */
   WRITE_TIMEOUT: { httpStatus: 504, retryable: false },
-  /** Too few answers in time. */
+  /** Too few replicas responded in time. */
   READ_TIMEOUT: { httpStatus: 504, retryable: true },
-  /** The connection ended before the answer came: the outcome of a write is unknown. */
+  /** The connection closed before the response arrived. The outcome of a write is unknown. */
   CONNECTION_LOST: { httpStatus: 504, retryable: false },
-  /** The node is no replica of the partition: ask one of those that it names. */
+  /** The node is not a replica of the partition; use one of the replicas named in the error. */
   NOT_REPLICA: { httpStatus: 421, retryable: false },
-  /** No connection to any node that could answer. */
+  /** No node that could serve the request is reachable. */
   UNREACHABLE: { httpStatus: 503, retryable: true },
-  /** The disk has no space left, or no quota: nothing was written. */
+  /** The disk is full or over quota. Nothing was written. */
   DISK_FULL: { httpStatus: 507, retryable: true },
-  /** The disk refuses writes with an error: nothing was written. */
+  /** The disk returns I/O errors on writes. Nothing was written. */
   DISK_FAILED: { httpStatus: 503, retryable: true },
-  /** Another process has this data folder open. */
+  /** Another process has this data directory open. */
   DATA_DIR_LOCKED: { httpStatus: 500, retryable: false },
-  /** The data folder was written by a format that this version does not know. */
+  /** The data directory is in a format that this version does not support. */
   FORMAT_UNKNOWN: { httpStatus: 500, retryable: false },
-  /** The disk has changed the log of a data folder so that what it acknowledged is unknown. */
+  /** The log in the data directory is corrupt, so the set of acknowledged writes is unknown. */
   LOG_DAMAGED: { httpStatus: 500, retryable: false },
-  /** A backup is not whole, or not as it was made. */
+  /** The backup is incomplete or corrupt. */
   BACKUP_INVALID: { httpStatus: 500, retryable: false },
-  /** Configuration that cannot work. */
+  /** The configuration is invalid. */
   BAD_CONFIG: { httpStatus: 500, retryable: false },
   /** The requested digest kernel is not built for this platform. */
   KERNEL_UNAVAILABLE: { httpStatus: 500, retryable: false },
   /** The node, client or session was closed. */
   CLOSED: { httpStatus: 503, retryable: true },
-  /** A fault of Mendlog itself. */
+  /** A bug in Mendlog. */
   INTERNAL: { httpStatus: 500, retryable: false },
 } as const satisfies Record<string, { httpStatus: number; retryable: boolean }>;
 
 export type ErrorCode = keyof typeof ERROR_CODES;
 
-/** JSON-safe facts about an error: who was missing, how many acknowledged, which limit. */
+/** JSON-safe context for an error, such as the missing replicas or the limit that was exceeded. */
 export type ErrorDetails = Readonly<Record<string, string | number | boolean | readonly string[]>>;
 
-/** The form in which an error crosses a connection. */
+/** The wire form of an error. */
 export interface ErrorShape {
   readonly code: ErrorCode;
   readonly message: string;
@@ -118,7 +117,7 @@ export class MendlogError extends Error {
     return { code: this.code, message: this.message, details: this.details };
   }
 
-  /** As JSON an error would lose its message, which a log needs most. */
+  /** Includes the message, which JSON.stringify omits for a plain Error. */
   toJSON(): ErrorShape & { readonly name: string } {
     return { name: this.name, ...this.toShape() };
   }
@@ -133,8 +132,8 @@ export function isErrorCode(code: unknown): code is ErrorCode {
 }
 
 /**
- * Anything thrown, as a MendlogError: one that a library wrapped is unwrapped, a stranger becomes
- * INTERNAL and keeps itself as the cause.
+ * Converts any thrown value to a MendlogError. One that a library wrapped is unwrapped; anything else becomes
+ * INTERNAL, with the original as its cause.
  */
 export function toMendlogError(thrown: unknown): MendlogError {
   if (thrown instanceof MendlogError) return thrown;
@@ -143,7 +142,7 @@ export function toMendlogError(thrown: unknown): MendlogError {
   return new MendlogError('INTERNAL', messageOf(thrown), { cause: thrown });
 }
 
-/** A node that dies on the way is one that cannot be asked; any other error is the caller's. */
+/** Catch handler that ignores UNREACHABLE and CONNECTION_LOST and rethrows every other error. */
 export function unlessUnreachable(thrown: unknown): undefined {
   const error = toMendlogError(thrown);
   if (error.code !== 'UNREACHABLE' && error.code !== 'CONNECTION_LOST') throw error;

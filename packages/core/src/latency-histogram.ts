@@ -1,6 +1,6 @@
 /**
- * Latencies in a fixed number of buckets that grow by 2.2 %: 32 to each doubling, from a microsecond to
- * more than an hour. A quantile is thus at most that much too high, and never too low.
+ * A latency histogram with fixed buckets that grow by 2.2% (32 per doubling), from a microsecond to over an
+ * hour. Quantiles are at most 2.2% too high and never too low.
  */
 
 const BUCKETS_PER_DOUBLING = 32;
@@ -31,7 +31,7 @@ export class LatencyHistogram {
     this.#maxMs = Math.max(this.#maxMs, latencyMs);
   }
 
-  /** Milliseconds below which this share of the latencies is; 0 where there is none. */
+  /** The latency at quantile `share` (0 to 1); 0 if the histogram is empty. */
   quantileMs(share: number): number {
     const rank = Math.max(1, Math.ceil(this.#count * share));
     let passed = 0;
@@ -42,7 +42,7 @@ export class LatencyHistogram {
     return this.#maxMs;
   }
 
-  /** Milliseconds, to the microsecond. */
+  /** In milliseconds, rounded to the microsecond. */
   summary(): LatencySummary {
     const rounded = (latencyMs: number) => Math.round(latencyMs * 1000) / 1000;
     return {

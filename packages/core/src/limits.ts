@@ -1,7 +1,4 @@
-/**
- * The bounds of the protocol: what a node accepts from anyone, at most.
- * Each is checked where bytes enter, and reaching it is an error with a code.
- */
+/** Protocol limits. Each is checked where input enters, and exceeding one is an error with a code. */
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
@@ -11,13 +8,13 @@ export const LIMITS = {
   valueBytesMax: MIB,
   /** Bytes of a put key, in UTF-8. */
   keyBytesMax: KIB,
-  /** Characters of a partition's name; ASCII, so bytes too. */
+  /** Characters in a partition name. Names are ASCII, so this is also bytes. */
   partitionNameMax: 200,
-  /** Records of one request or one page. */
+  /** Records per request or page. */
   batchRecordsMax: 4096,
-  /** Groups (one partition each) of one request. */
+  /** Groups (one partition each) per request. */
   batchGroupsMax: 4096,
-  /** Bytes at which a sender closes a batch; one larger value may still make it longer. */
+  /** Size at which a sender closes a batch. A single large value may exceed it. */
   batchBytesTarget: 256 * KIB,
   /** Bytes of one message on a connection. */
   messageBytesMax: 8 * MIB,
@@ -25,76 +22,76 @@ export const LIMITS = {
   jsonBodyBytesMax: 2 * MIB,
   /** Bytes waiting in a node's or a client's write queue. */
   writeQueueBytesMax: 64 * MIB,
-  /** Calls that wait in a client for one node, of records and of keys each. */
+  /** Calls queued in a client per node, counted separately for record and key calls. */
   clientQueueMax: 262_144,
   /** Groups waiting in a node's write queue, however small. */
   writeQueueGroupsMax: 65_536,
-  /** How long the oldest of a node's queue may have waited before what comes is refused. */
+  /** A node's queue rejects new requests while its oldest entry has waited longer than this. */
   queueWaitMsMax: 500,
-  /** Reads of keys that a node, or a client, has not answered yet. */
+  /** Outstanding key reads in a node or client. */
   readQueueMax: 65_536,
-  /** Bytes of the keys, and the names of their partitions, that wait in a node's queue of reads. */
+  /** Bytes of keys and partition names in a node's read queue. */
   readQueueBytesMax: 16 * MIB,
-  /** Turns of reads of keys that are under way together. */
+  /** Concurrent key read rounds. */
   readRoundsMax: 16,
-  /** Of those that wait for a slow replica too. */
+  /** Concurrent key read rounds, including those waiting for a slow replica. */
   unansweredReadRoundsMax: 256,
-  /** Reads of ranges that a node has not answered yet. */
+  /** Outstanding range reads in a node. */
   rangeReadsMax: 4096,
-  /** Binary connections of clients to one node. */
+  /** Binary client connections per node. */
   connectionsMax: 1024,
-  /** Those of other nodes and gateways, which clients cannot take. */
+  /** Connections from other nodes and gateways. Clients cannot use these slots. */
   peerConnectionsMax: 1024,
-  /** Requests without an answer on one connection. */
+  /** Outstanding requests per connection. */
   connectionRequestsMax: 4096,
-  /** Calls that one process works on, over all connections. */
+  /** Concurrent calls per process, across all connections. */
   nodeCallsMax: 16_384,
-  /** Bytes of their requests. */
+  /** Total request bytes of those calls. */
   nodeCallBytesMax: 256 * MIB,
-  /** Bytes sent and not yet answered on one connection. */
+  /** Bytes of outstanding requests per connection. */
   connectionBytesMax: 64 * MIB,
-  /** Bytes of a subscription's items that are sent and not yet consumed; one larger item may make it more. */
+  /** Bytes sent but not yet consumed per subscription. A single large item may exceed it. */
   subscriptionBytesMax: MIB,
-  /** Group commits of one coordinator that are under way together. */
+  /** Concurrent group commits per coordinator. */
   groupCommitsMax: 2,
-  /** Of those that have waited for a slow replica for a while, and of those that it has still to answer. */
+  /** Concurrent group commits, including those still waiting for a slow replica's response. */
   unansweredCommitsMax: 256,
-  /** Bytes of records that a node keeps in hints for replicas, being none of theirs: a copy for each. */
+  /** Bytes of records kept in hints for partitions the node does not replicate; one copy per target. */
   carriedBytesMax: 256 * MIB,
-  /** Partitions that were given options. */
+  /** Partitions with explicit options. */
   catalogEntriesMax: 65_536,
-  /** Tokens that a cluster knows, those of the last day included that have ended. */
+  /** Tokens per cluster, including those that expired within the last day. */
   tokensMax: 4096,
-  /** Those that come from one token: it leaves room for others. */
+  /** Tokens derived from one token, so that it cannot use up the cluster's limit. */
   tokensOfOneMax: 100,
-  /** Bytes of records that are flushed and not yet in a store's index; then writes wait. */
+  /** Bytes of records flushed but not yet indexed. Above this, writes wait. */
   overlayBytesMax: 64 * MIB,
-  /** Whoever follows a store's arrivals: a listener is called for each commit. */
+  /** Arrival listeners per store. Each is called on every commit. */
   arrivalListenersMax: 1024,
-  /** Appends of one partition that a store remembers once they are trimmed, for those who make them again. */
+  /** Trimmed append keys remembered per partition, to deduplicate retries. */
   trimmedAppendsMax: 65_536,
-  /** Of those that had been made again: what earlier attempts have left on a replica that is away stays superseded. */
+  /** Trimmed retries remembered per partition, so earlier attempts on a down replica stay superseded. */
   retriedAppendsMax: 8192,
-  /** Records that one step of a trim removes. */
+  /** Records removed per trim step. */
   trimStepRecords: 1000,
-  /** Records of one page that fills a replica: whoever writes meanwhile waits while it is read, and while it is stored. */
+  /** Records per page when streaming a range to a replica. Writes wait while a page is read or stored. */
   fillPageRecords: 512,
-  /** Ranges of one read. */
+  /** Ranges per read. */
   rangesMax: 1024,
-  /** Digest rows of one message. */
+  /** Digest rows per message. */
   rowsMax: 65_536,
-  /** Differing segments that one round of a session resolves. */
+  /** Differing segments resolved per session round. */
   sessionSegmentsMax: 4096,
-  /** Rounds of compare and transfer before a session ends and leaves the rest to the next. */
+  /** Compare-and-transfer rounds per session. The remainder is left to the next session. */
   sessionRoundsMax: 4,
-  /** Records that one call names by counter and tag prefix. */
+  /** Records identified by counter and hash prefix per call. */
   recordItemsMax: 1024,
-  /** Symbols of one sketch: more differences are listed. */
+  /** Symbols per sketch. Larger differences fall back to listing. */
   sketchSymbolsMax: 4096,
-  /** Records that one sketch is made of, on either side: more are listed. */
+  /** Records per sketch on either replica. Larger ranges fall back to listing. */
   sketchRecordsMax: 32_768,
-  /** How far ahead of what a replica has seen a counter may be. */
+  /** How far a counter may be ahead of the highest one a replica has seen. */
   counterJumpMax: 2 ** 40,
-  /** How far ahead of that the counter may be that a client says it has seen. */
+  /** The same limit for the counter that a client claims to have seen. */
   floorJumpMax: 2 ** 32,
 } as const;

@@ -1,9 +1,9 @@
-/** Which known name somebody meant: the one that the fewest edits lead to (Levenshtein's distance). */
+/** "Did you mean" suggestions: finds the known name with the smallest Levenshtein distance. */
 
-/** Letters of either case are the same; of equally near names the first. Throws where there is none. */
+/** Case-insensitive; the first name wins a tie. Throws if `known` is empty. */
 export function nearestName(name: string, known: readonly string[]): string {
   const [first, ...others] = known;
-  if (first === undefined) throw new TypeError('known is empty: there must be a name to choose');
+  if (first === undefined) throw new TypeError('known is empty: pass at least one name');
   let nearest = first;
   let least = distance(name, first);
   for (const other of others) {
@@ -15,7 +15,7 @@ export function nearestName(name: string, known: readonly string[]): string {
   return nearest;
 }
 
-/** A name from outside may be of any length: more characters than this say nothing more. */
+/** Input may be arbitrarily long, so only this many characters are compared. */
 const CHARACTERS_MAX = 100;
 
 function distance(one: string, other: string): number {

@@ -1,7 +1,7 @@
 /**
  * Rendezvous hashing (Thaler and Ravishankar, "Using name-based mappings to increase hit
  * rates", 1998): every node scores every partition, and the partition's preference list is
- * the nodes by descending score: N primaries, then fallbacks. Adding or removing a node moves
+ * the nodes by descending score: N replicas, then fallbacks. Adding or removing a node moves
  * only the partitions that it gains or loses.
  */
 

@@ -1,6 +1,4 @@
-/**
- * Text as editors and shells save it: UTF-8, or UTF-16 as PowerShell redirects output, with a byte-order mark or without.
- */
+/** Decodes text as editors and shells save it: UTF-8, or UTF-16 (PowerShell), with or without a BOM. */
 declare const TextDecoder: new (
   encoding: TextEncoding,
   options: { fatal: boolean },
@@ -10,7 +8,7 @@ type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
 const UTF8 = new TextDecoder('utf-8', { fatal: true });
 
-/** Without its mark; undefined where the bytes are no such text. */
+/** Returns the text without its BOM; undefined if the bytes are not valid text. */
 export function textOf(bytes: Uint8Array): string | undefined {
   try {
     const encoding = encodingOf(bytes);
@@ -20,12 +18,12 @@ export function textOf(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** Whether the bytes begin as UTF-16 does: they may be something else all the same, which `textOf` tells. */
+/** Whether the bytes start like UTF-16. Only `textOf` checks that they are valid. */
 export function isUtf16(bytes: Uint8Array): boolean {
   return encodingOf(bytes) !== 'utf-8';
 }
 
-/** What a text begins with: without a mark, two letters of ASCII tell UTF-16 by the zeros beside them. */
+/** Without a BOM, UTF-16 is recognised by the zero bytes next to two leading ASCII characters. */
 function encodingOf([a, b, c, d]: Uint8Array): TextEncoding {
   if (a === 0xff && b === 0xfe) return 'utf-16le';
   if (a === 0xfe && b === 0xff) return 'utf-16be';

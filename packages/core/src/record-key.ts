@@ -1,11 +1,11 @@
 /**
- * Record keys: of the records of a partition that carry one key, one stays.
+ * Record keys. A partition keeps only one record per key.
  *
- *   put key     text of 1 to 1,024 bytes; the highest version stays
- *   append key  16 bytes, made by whoever appends; the highest attempt stays, then the highest version
+ *   put key     text of 1 to 1,024 bytes; the highest version wins
+ *   append key  16 bytes, chosen by the client; the highest attempt wins, then the highest version
  *
- * The two have namespaces of their own: a put never meets an append. As bytes a key is its namespace,
- * then what it is, so that keys sort as their bytes do.
+ * The two kinds have separate namespaces, so a put never conflicts with an append. An encoded key is a
+ * namespace byte followed by the key's bytes, so keys sort bytewise.
  */
 import { MendlogError } from './errors.js';
 import { LIMITS } from './limits.js';
@@ -17,7 +17,7 @@ export const PUT_NAMESPACE = 1;
 export const APPEND_NAMESPACE = 2;
 export const APPEND_KEY_BYTES = 16;
 
-// Of Node.js and of browsers alike, and of no library of TypeScript that has nothing else.
+// Global in Node.js and browsers, but TypeScript only declares them along with a whole platform's types.
 declare const TextEncoder: new () => { encode(text: string): Uint8Array };
 declare const TextDecoder: new (
   encoding: 'utf-8',
@@ -25,15 +25,15 @@ declare const TextDecoder: new (
 ) => { decode(bytes: Uint8Array): string };
 
 const encoder = new TextEncoder();
-// With its default a byte order mark would be dropped, and two keys be one.
+// By default a byte order mark is dropped, which would make two different keys equal.
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Throws BAD_REQUEST for a text that is no key. */
+/** Throws BAD_REQUEST for an invalid key. */
 export function putKey(text: string): RecordKey {
   return asciiKey(text) ?? encodedKey(text);
 }
 
-/** As a rule a key is ASCII, which costs no encoder; undefined for another one, or one that is none. */
+/** Fast path for ASCII keys. Returns undefined for non-ASCII or invalid keys. */
 function asciiKey(text: string): RecordKey | undefined {
   const { length } = text;
   if (length === 0 || length > LIMITS.keyBytesMax) return undefined;
@@ -49,30 +49,33 @@ function asciiKey(text: string): RecordKey | undefined {
 
 function encodedKey(text: string): RecordKey {
   const bytes = encoder.encode(text);
-  // A half of a surrogate pair is encoded as a replacement character: two keys would be one.
+  // A lone surrogate is encoded as a replacement character, which would make different keys equal.
   if (bytes.length === 0 || bytes.length > LIMITS.keyBytesMax || /\p{Surrogate}/u.test(text)) {
-    throw new MendlogError('BAD_REQUEST', `a key is text of 1 to ${LIMITS.keyBytesMax} bytes in UTF-8`);
+    throw new MendlogError('BAD_REQUEST', `a key must be 1 to ${LIMITS.keyBytesMax} bytes of valid UTF-8`);
   }
   return inNamespace(PUT_NAMESPACE, bytes);
 }
 
-/** Throws BAD_REQUEST where it is not of 16 bytes. */
+/** Throws BAD_REQUEST unless `id` is 16 bytes long. */
 export function appendKey(id: Uint8Array): RecordKey {
   if (id.length !== APPEND_KEY_BYTES)
-    throw new MendlogError('BAD_REQUEST', `an append key has ${APPEND_KEY_BYTES} bytes, not ${id.length}`);
+    throw new MendlogError(
+      'BAD_REQUEST',
+      `an append key must be ${APPEND_KEY_BYTES} bytes, not ${id.length}`,
+    );
   return inNamespace(APPEND_NAMESPACE, id);
 }
 
-/** Throws BAD_REQUEST for bytes that are no key: a store may be unable to look them up. */
+/** Throws BAD_REQUEST for an invalid encoded key, which a store may be unable to look up. */
 export function checkRecordKey(key: RecordKey): void {
   const bytes = key.length - 1;
   const isKey =
     (key[0] === PUT_NAMESPACE && bytes >= 1 && bytes <= LIMITS.keyBytesMax) ||
     (key[0] === APPEND_NAMESPACE && bytes === APPEND_KEY_BYTES);
-  if (!isKey) throw new MendlogError('BAD_REQUEST', 'these bytes are neither a put key nor an append key');
+  if (!isKey) throw new MendlogError('BAD_REQUEST', 'invalid key: not a put key or an append key');
 }
 
-/** The text of a put key's bytes, the namespace left out. Throws MALFORMED. */
+/** Decodes a put key's bytes, given without the namespace. Throws MALFORMED. */
 export function keyText(bytes: Uint8Array): string {
   try {
     return decoder.decode(bytes);
@@ -88,14 +91,14 @@ export function inNamespace(namespace: number, bytes: Uint8Array): RecordKey {
   return key;
 }
 
-/** What decides which of the records of one key stays. */
+/** Decides which of a key's records wins. */
 export interface KeyClaim {
-  /** Of the attempt that made the record; 0 for a put. */
+  /** The number of the attempt that wrote the record; 0 for a put. */
   readonly attempt: number;
   readonly version: Version;
 }
 
-/** Above 0 where `a` stays. */
+/** Positive if `a` wins. */
 export function compareClaims(a: KeyClaim, b: KeyClaim): number {
   return a.attempt === b.attempt ? compareVersions(a.version, b.version) : a.attempt - b.attempt;
 }

@@ -10,9 +10,8 @@
  *   flag 2  it is a tombstone:            with a put key, and without a value
  *   flag 4  it has an append key:         attempt u8 | key 16
  *
- * Numbers are big-endian. One record has exactly one frame: replicas hash frames, so two
- * encodings of one record would look like a divergence for ever. A decoder refuses a flag that it
- * does not know instead of dropping what it stands for.
+ * Numbers are big-endian. A record has exactly one encoding: replicas hash frames, so two encodings would
+ * look like a permanent divergence. Decoders reject unknown flags rather than drop their data.
  */
 import { MendlogError } from './errors.js';
 import { LIMITS } from './limits.js';
@@ -36,7 +35,7 @@ export interface LogRecord {
   readonly value: Uint8Array;
   /** The put key. */
   readonly key?: string;
-  /** The key was deleted with this record, which has no value. */
+  /** Set if this record deletes its key. A tombstone has no value. */
   readonly tombstone?: true;
   /** The append key, and the number of the attempt, from 0 to 255. */
   readonly append?: { readonly id: Uint8Array; readonly attempt: number };
@@ -47,29 +46,28 @@ const FLAG_PUT_KEY = 1;
 const FLAG_TOMBSTONE = 2;
 const FLAG_APPEND_KEY = 4;
 const FLAGS_KNOWN: readonly number[] = [0, FLAG_PUT_KEY, FLAG_PUT_KEY | FLAG_TOMBSTONE, FLAG_APPEND_KEY];
-/** Where the version lies in a frame, encoded as everywhere. */
+/** Offset of the version in a frame. */
 export const FRAME_VERSION_AT = 2;
-/** Where the time lies, eight bytes. */
+/** Offset of the 8-byte timestamp. */
 export const FRAME_TIME_AT = FRAME_VERSION_AT + VERSION_BYTES;
-/** Of a record without a key. */
+/** Header size, excluding any key. */
 export const FRAME_HEADER_BYTES = FRAME_TIME_AT + 8;
 const KEY_LENGTH_BYTES = 2;
-/** What an append key takes in a frame. */
 const FRAME_APPEND_KEY_BYTES = 1 + APPEND_KEY_BYTES;
 export const FRAME_BYTES_MAX =
   FRAME_HEADER_BYTES + KEY_LENGTH_BYTES + LIMITS.keyBytesMax + LIMITS.valueBytesMax;
-/** Of a draft the origin and the time. */
+/** Offset of the origin and timestamp, which are zero in a draft. */
 const DRAFT_ZEROS_AT = FRAME_VERSION_AT + 8;
 const UINT32 = 2 ** 32;
 const NO_KEY = new Uint8Array(0);
-/** Frames are mostly read one after another, out of one message. */
+/** Cached, because consecutive frames usually come from the same message. */
 const views = new BufferViews();
 
-/** Writes the frame of a record without a key at `offset` and returns where it ends. The caller provides the room. */
+/** Writes a keyless record's frame at `offset` and returns its end. `out` must be large enough. */
 export function writeFrame(out: Uint8Array, offset: number, record: LogRecord): number {
   const { key, tombstone, append } = record;
   if (key !== undefined || append !== undefined || tombstone !== undefined)
-    throw new TypeError('a record with a key is encoded by encodeFrame');
+    throw new TypeError('a record with a key must be encoded with encodeFrame');
   const at = writeHeader(out, offset, { record, flags: 0 });
   out.set(record.value, at);
   return at + record.value.length;
@@ -86,9 +84,8 @@ export function encodeFrame(record: LogRecord): Uint8Array {
 }
 
 /**
- * A record that has no version yet. As bytes it is a frame with zeros for version and time: whoever writes makes
- * it, and the coordinator puts both into it where it lies. In place of the counter there may be one that the version
- * is to be above.
+ * A record without a version yet. The writer encodes it as a frame with zero version and time, and the
+ * coordinator fills in both in place. The counter field may hold a floor that the version must exceed.
  */
 export interface Draft {
   readonly flags: number;
@@ -96,14 +93,14 @@ export interface Draft {
   readonly value: Uint8Array;
 }
 
-/** Throws BAD_REQUEST for a key that is none, and TOO_LARGE for a value over the limit. */
+/** Throws BAD_REQUEST for an invalid key and TOO_LARGE for a value over the limit. */
 export function draftOf(record: Omit<LogRecord, 'version' | 'timeMs'>): Draft {
   const { value } = record;
   checkValueBytes(value.length);
   return { flags: flagsOf(record), keyPart: keyPart(record), value };
 }
 
-/** Writes a draft at `offset` of zeros, and returns where it ends. */
+/** Writes a draft at `offset` of a zeroed buffer and returns its end. */
 export function writeDraft(out: Uint8Array, offset: number, { flags, keyPart, value }: Draft): number {
   out[offset] = FRAME_FORMAT;
   out[offset + 1] = flags;
@@ -128,15 +125,16 @@ export function encodeDraft(record: Omit<LogRecord, 'version' | 'timeMs'>): Uint
 export function checkDraft(view: DataView, start: number, end: number): void {
   checkValueBytes(checkShape(view, start, end));
   draftFloor(view, start);
-  if (isStamped(view, start)) throw new MendlogError('MALFORMED', 'a draft has no origin and no time');
+  if (isStamped(view, start))
+    throw new MendlogError('MALFORMED', 'a draft must not have an origin or a timestamp');
 }
 
-/** The counter that the version of a draft is to be above. Throws MALFORMED. */
+/** The counter that the draft's version must exceed. Throws MALFORMED. */
 export function draftFloor(view: DataView, start: number): number {
   return readCounter(view, start + FRAME_VERSION_AT);
 }
 
-/** Says of the draft at `offset` which counter its version is to be above. */
+/** Sets the counter that the version of the draft at `offset` must exceed. */
 export function writeDraftFloor(out: Uint8Array, offset: number, counter: number): void {
   const view = new DataView(out.buffer, out.byteOffset, out.byteLength);
   view.setUint32(offset + FRAME_VERSION_AT, Math.floor(counter / UINT32));
@@ -150,12 +148,12 @@ export function stampDraft(view: DataView, start: number, version: Version, time
   view.setUint32(start + FRAME_TIME_AT + 4, timeMs % UINT32);
 }
 
-/** Makes a draft again of one that has been given a version. */
+/** Clears the version and time, turning a frame back into a draft. */
 export function unstampDraft(bytes: Uint8Array, start: number): void {
   bytes.fill(0, start + FRAME_VERSION_AT, start + FRAME_HEADER_BYTES);
 }
 
-/** Whether the draft at `start` has been given a version: then it has an origin, or a time. */
+/** Whether the draft at `start` has been given a version, judging by a nonzero origin or time. */
 export function isStamped(view: DataView, start: number): boolean {
   for (let at = start + DRAFT_ZEROS_AT; at < start + FRAME_HEADER_BYTES; at += 4)
     if (view.getUint32(at) !== 0) return true;
@@ -171,19 +169,19 @@ export function frameVersion(frame: Uint8Array): Version {
 }
 
 /**
- * Checks the frame from `start` up to `end`, and returns its counter. Throws MALFORMED: what is stored must
- * decode later, or it would spoil every page that it is on.
+ * Validates the frame from `start` to `end` and returns its counter. Throws MALFORMED: a stored frame that
+ * cannot be decoded would break every page that contains it.
  */
 export function checkFrame(view: DataView, start: number, end: number): number {
   if (checkShape(view, start, end) > LIMITS.valueBytesMax)
-    throw new MendlogError('MALFORMED', 'a frame is longer than any record');
+    throw new MendlogError('MALFORMED', 'a frame exceeds the maximum record size');
   const counter = readCounter(view, start + FRAME_VERSION_AT);
-  if (counter === 0) throw new MendlogError('MALFORMED', 'a record has a counter of at least 1');
+  if (counter === 0) throw new MendlogError('MALFORMED', 'a record counter must be at least 1');
   readCounter(view, start + FRAME_TIME_AT);
   return counter;
 }
 
-/** Everything of a frame but its version and its time. Returns the bytes of its value. */
+/** Validates everything but the version and time. Returns the length of the value. */
 function checkShape(view: DataView, start: number, end: number): number {
   const length = end - start;
   if (length < FRAME_HEADER_BYTES) throw new MendlogError('MALFORMED', 'a frame is shorter than its header');
@@ -194,7 +192,7 @@ function checkShape(view: DataView, start: number, end: number): number {
   return length - valueAt;
 }
 
-/** Where in `bytes` the key of the sound frame at `start` lies; it has one. */
+/** Locates the key of the frame at `start`, which must be valid and have a key. */
 export function frameKeyAt(
   bytes: Uint8Array,
   start: number,
@@ -216,7 +214,7 @@ export function frameKeyAt(
   return { namespace: PUT_NAMESPACE, from, to, attempt: 0, isTombstone: (flags & FLAG_TOMBSTONE) !== 0 };
 }
 
-/** What a sound frame says of its key; undefined where it has none. */
+/** The key of a valid frame; undefined if it has none. */
 export function frameKey(
   frame: Uint8Array,
 ): { readonly key: RecordKey; readonly attempt: number; readonly isTombstone: boolean } | undefined {
@@ -225,20 +223,20 @@ export function frameKey(
   return { key: inNamespace(namespace, frame.subarray(from, to)), attempt, isTombstone };
 }
 
-/** Whether the sound frame at `start` has a key of either kind. */
+/** Whether the valid frame at `start` has a key of either kind. */
 export function frameHasKey(bytes: Uint8Array, start = 0): boolean {
   return bytes[start + 1] !== 0;
 }
 
 /**
- * Where the append key of the sound frame at `start` begins, of APPEND_KEY_BYTES, the attempt in the byte before it;
- * 0 where it has none.
+ * The offset of the append key in the valid frame at `start`, or 0 if it has none. The key is
+ * APPEND_KEY_BYTES long, and the byte before it is the attempt number.
  */
 export function frameAppendKeyAt(bytes: Uint8Array, start: number): number {
   return bytes[start + 1] === FLAG_APPEND_KEY ? start + FRAME_HEADER_BYTES + 1 : 0;
 }
 
-/** Whether the sound frame at `start` is a tombstone. */
+/** Whether the valid frame at `start` is a tombstone. */
 export function frameIsTombstone(bytes: Uint8Array, start = 0): boolean {
   return ((bytes[start + 1] as number) & FLAG_TOMBSTONE) !== 0;
 }
@@ -255,7 +253,7 @@ export function decodeFrame(frame: Uint8Array): LogRecord {
   return { version, timeMs, value, append: { id: new Uint8Array(frame.subarray(from, to)), attempt } };
 }
 
-/** What readers get to see of a frame: without the append key, whose copy would cost more than all the rest. Throws MALFORMED. */
+/** Decodes a frame for readers. Omits the append key, which is costly to copy. Throws MALFORMED. */
 export function readFrame(
   frame: Uint8Array,
 ): Pick<LogRecord, 'version' | 'timeMs' | 'value'> & { readonly key: string | undefined } {
@@ -290,14 +288,15 @@ function flagsOf({ key, tombstone, append }: Keyed): number {
 }
 
 function keyPart({ key, tombstone, append, value }: Keyed): Uint8Array {
-  if (key !== undefined && append !== undefined) throw new TypeError('a record has one key');
+  if (key !== undefined && append !== undefined)
+    throw new TypeError('a record cannot have both a put key and an append key');
   if (tombstone !== undefined && (key === undefined || value.length > 0))
-    throw new TypeError('a tombstone has a key and no value');
+    throw new TypeError('a tombstone must have a key and no value');
   if (key !== undefined) {
     const bytes = putKey(key);
     const part = new Uint8Array(KEY_LENGTH_BYTES - 1 + bytes.length);
     part.set(bytes, 1);
-    // Not through a view: asking a small array for its buffer makes V8 allocate one.
+    // Avoids a DataView: accessing a small array's `buffer` makes V8 allocate one.
     const length = part.length - KEY_LENGTH_BYTES;
     part[0] = length >> 8;
     part[1] = length & 0xff;
@@ -305,7 +304,7 @@ function keyPart({ key, tombstone, append, value }: Keyed): Uint8Array {
   }
   if (append === undefined) return NO_KEY;
   if (!Number.isInteger(append.attempt) || append.attempt < 0 || append.attempt > 255)
-    throw new TypeError(`an attempt's number is from 0 to 255, not ${append.attempt}`);
+    throw new TypeError(`the attempt number must be from 0 to 255, not ${append.attempt}`);
   const part = appendKey(append.id);
   part[0] = append.attempt;
   return part;
@@ -325,7 +324,7 @@ function writeHeader(
   return offset + FRAME_HEADER_BYTES;
 }
 
-/** Checks the key part of a frame of so many bytes; returns where in the frame the value begins. */
+/** Validates the key part of a frame of `length` bytes. Returns the value's offset in the frame. */
 function checkKey(view: DataView, start: number, length: number): number {
   const flags = view.getUint8(start + 1);
   if (!FLAGS_KNOWN.includes(flags)) throw new MendlogError('MALFORMED', `unknown frame flags ${flags}`);
@@ -339,14 +338,14 @@ function checkKey(view: DataView, start: number, length: number): number {
   const valueAt = keyAt + KEY_LENGTH_BYTES + keyBytes;
   if (length < valueAt) throw cutKey();
   if (keyBytes === 0 || keyBytes > LIMITS.keyBytesMax)
-    throw new MendlogError('MALFORMED', `a key has 1 to ${LIMITS.keyBytesMax} bytes, not ${keyBytes}`);
+    throw new MendlogError('MALFORMED', `a key must be 1 to ${LIMITS.keyBytesMax} bytes, not ${keyBytes}`);
   if ((flags & FLAG_TOMBSTONE) !== 0 && length > valueAt)
-    throw new MendlogError('MALFORMED', 'a tombstone has no value');
+    throw new MendlogError('MALFORMED', 'a tombstone must not have a value');
   checkText(view, start + keyAt + KEY_LENGTH_BYTES, keyBytes);
   return valueAt;
 }
 
-/** As a rule a key is ASCII, which costs no decoder. */
+/** Skips the decoder for ASCII keys, the common case. */
 function checkText(view: DataView, at: number, bytes: number): void {
   for (let i = at; i < at + bytes; i++) {
     if (view.getUint8(i) < 0x80) continue;

@@ -1,10 +1,10 @@
 /**
- * How much of something costly is done beside what is ordinary: a token is earned by a number of ordinary things, and
- * spent by a costly one. After a quiet time as many are there as the budget holds (Finagle's RetryBudget).
+ * Limits costly operations to a fraction of ordinary ones, like Finagle's RetryBudget. Ordinary operations
+ * earn tokens, up to `tokensMax`, and each costly operation spends one.
  */
 export interface RetryBudgetOptions {
   readonly tokensMax: number;
-  /** Of a token, by one ordinary thing. */
+  /** The fraction of a token that one ordinary operation earns. */
   readonly earned: number;
 }
 
@@ -22,7 +22,7 @@ export class RetryBudget {
     this.#tokens = Math.min(tokensMax, this.#tokens + earned);
   }
 
-  /** Whether there is a token; it is spent. */
+  /** Spends a token if one is available. */
   spend(): boolean {
     if (this.#tokens < 1) return false;
     this.#tokens--;

@@ -1,12 +1,11 @@
 /**
- * The cluster secret in bytes, from what a file, a variable or a program holds.
+ * Derives the bytes of the cluster secret from a file, an environment variable or a program's value.
  *
- * A text is a secret without the blanks and line ends around it, whatever encoding it was saved in, so that a file and a
- * variable with the same text give the same secret. Bytes that are no text are taken as they are, but for line ends
- * behind them, which a shell drops when it puts a file into a variable.
+ * Text is decoded and trimmed, so a file and a variable with the same text give the same secret. Binary data
+ * is used as is, except for trailing newlines, which a shell drops when it reads a file into a variable.
  *
- * Earlier versions kept the line end of a variable, and read each byte that is no text as one and the same letter. What
- * they wrote is keyed with that, so these readings are tried too where somebody else has chosen before.
+ * Earlier releases kept a variable's trailing newline and decoded every invalid byte as U+FFFD. Their data is
+ * keyed with that, so those interpretations are also tried where a key has already been chosen.
  */
 import { MendlogError } from './errors.js';
 import { textOf } from './read-text.js';
@@ -21,16 +20,16 @@ const LINE_ENDS: readonly (number | undefined)[] = [0x0a, 0x0d];
 
 export interface SecretReadings {
   readonly meant: Uint8Array;
-  /** How earlier versions read it, where that is something else. */
+  /** The interpretations of earlier releases, if they differ. */
   readonly earlier: readonly Uint8Array[];
 }
 
 export function secretReadings(given: string | Uint8Array): SecretReadings {
   const encode = (text: string) => new TextEncoder().encode(text);
   if (!ArrayBuffer.isView(given)) {
-    // JavaScript lets through a promise of a file, whose text everybody knows.
+    // Untyped callers may pass a promise, which would stringify to a publicly known secret.
     if (typeof given === 'object')
-      throw new MendlogError('BAD_CONFIG', 'the cluster secret is neither a text nor a Uint8Array');
+      throw new MendlogError('BAD_CONFIG', 'the cluster secret must be a string or a Uint8Array');
     const asGiven = String(given);
     return readings(encode(asGiven.trim()), encode(asGiven));
   }

@@ -1,15 +1,15 @@
 /**
- * What anything thrown says of itself. Errors of Node.js are no `instanceof Error` where an app runs in a realm of its
- * own, as under Jest.
+ * Reads properties of any thrown value. `instanceof Error` is false for Node.js errors when the application
+ * runs in a separate realm, as under Jest.
  */
 
-/** Undefined where it has none: `'ENOENT'` of the system, a number of LMDB. */
+/** The error code, such as `'ENOENT'` or an LMDB number; undefined if there is none. */
 export function codeOf(thrown: unknown): string | number | undefined {
   const code = partOf(thrown, 'code');
   return typeof code === 'string' || typeof code === 'number' ? code : undefined;
 }
 
-/** `'RangeError'`, for one that has a name. */
+/** The error name, such as `'RangeError'`; undefined if there is none. */
 export function nameOf(thrown: unknown): string | undefined {
   const name = partOf(thrown, 'name');
   return typeof name === 'string' ? name : undefined;

@@ -14,7 +14,7 @@ export interface Version {
   readonly origin: string;
 }
 
-/** Bytes of an encoded version: counter, then origin, both u64 big-endian, so that bytes sort as versions do. */
+/** Size of an encoded version: counter then origin, both big-endian u64, so versions sort bytewise. */
 export const VERSION_BYTES = 16;
 
 const DIGITS = '0123456789abcdefghjkmnpqrstvwxyz';
@@ -56,7 +56,7 @@ export function laterVersion(a: Version, b: Version): Version {
   return compareVersions(a, b) >= 0 ? a : b;
 }
 
-/** A full version, or a bare counter, which stands for whichever record carries it. */
+/** A full version, or a bare counter, which matches any record with that counter. */
 export interface RecordId {
   readonly counter: number;
   readonly origin?: string;
@@ -75,13 +75,13 @@ export function parseRecordId(text: string): RecordId {
   if (!valid) {
     throw new MendlogError(
       'BAD_REQUEST',
-      'a record id is a counter such as 1042 or a version such as 1042-0k3v9x2m7q1ab',
+      'a record ID must be a counter such as 1042 or a version such as 1042-0k3v9x2m7q1ab',
     );
   }
   return origin === undefined ? { counter } : { counter, origin };
 }
 
-/** The origin of 64 random bits. */
+/** Encodes 64 random bits as an origin. */
 export function originFromBits(bits: bigint): string {
   let digits = '';
   let rest = BigInt.asUintN(64, bits);
@@ -98,8 +98,8 @@ function bitsOfOrigin(origin: string): bigint {
   return bits;
 }
 
-// A cluster has few incarnations alive at a time, and each is converted once a record:
-// both directions are remembered, and forgotten together when strangers fill the table.
+// A cluster has few live origins, and each record needs one converted, so both directions are cached. The two
+// caches are cleared together when they fill up.
 const REMEMBERED_ORIGINS_MAX = 4096;
 const originOfBits = new Map<number, Map<number, string>>();
 const bitsOfOrigins = new Map<string, readonly [high: number, low: number]>();
@@ -121,7 +121,7 @@ export function writeVersion(view: DataView, offset: number, version: Version): 
   view.setUint32(offset + 4, version.counter % UINT32);
   let bits = bitsOfOrigins.get(version.origin);
   if (bits === undefined) {
-    if (!ORIGIN_PATTERN.test(version.origin)) throw new TypeError(`not an origin: ${version.origin}`);
+    if (!ORIGIN_PATTERN.test(version.origin)) throw new TypeError(`invalid origin: ${version.origin}`);
     const number = bitsOfOrigin(version.origin);
     bits = [Number(number >> 32n), Number(number & 0xffff_ffffn)];
     remember(version.origin, bits[0], bits[1]);
@@ -130,12 +130,12 @@ export function writeVersion(view: DataView, offset: number, version: Version): 
   view.setUint32(offset + 12, bits[1]);
 }
 
-/** Reads 16 bytes at `offset`. Throws MALFORMED where the counter is not a safe integer. */
+/** Reads 16 bytes at `offset`. Throws MALFORMED if the counter is not a safe integer. */
 export function readVersion(view: DataView, offset: number): Version {
   return { counter: readCounter(view, offset), origin: readOrigin(view, offset + 8) };
 }
 
-/** The version of these 16 bytes against another one, as compareVersions(). */
+/** Compares the encoded version at `offset` with `version`, like compareVersions(). */
 export function compareVersionAt(view: DataView, offset: number, version: Version): number {
   const counter = readCounter(view, offset);
   if (counter !== version.counter) return counter < version.counter ? -1 : 1;
@@ -149,7 +149,7 @@ export function readCounter(view: DataView, offset: number): number {
   return number;
 }
 
-/** As a rule a record has the origin of the one before it. */
+/** Cached, because consecutive records usually share an origin. */
 let lastRead = { high: 0, low: 0, origin: ORIGIN_LOWEST };
 
 function readOrigin(view: DataView, offset: number): string {

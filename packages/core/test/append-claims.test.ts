@@ -1,4 +1,4 @@
-// Claims of retried appends as replicas keep and tell them.
+// The stored and exchanged claims of retried appends.
 import fc from 'fast-check';
 import { afterEach, expect, test } from 'vitest';
 import { LIMITS } from '../src/limits.js';
@@ -22,7 +22,7 @@ const anyClaim = fc
   );
 const anyClaims = fc.array(anyClaim, { maxLength: 30 });
 
-test('append claims: of each key the highest stays, whatever is merged with what', () => {
+test('append claims: merging keeps the highest claim of each key', () => {
   fc.assert(
     fc.property(anyClaims, anyClaims, (some, others) => {
       const all = packAppendClaims([...some, ...others]);
@@ -47,7 +47,7 @@ test('append claims: beyond the bound the lowest keys are forgotten (SPEC I8; ke
   expect(kept.map(({ id }) => hex(id))).toEqual([4, 5, 6, 7, 8].map((number) => hex(idOf(number))));
 });
 
-test('append claims: a list that ends inside one is MALFORMED', () => {
+test('append claims: a truncated list is MALFORMED', () => {
   const packed = packAppendClaims([{ id: idOf(1), attempt: 1, version: version(1) }]);
   expect(() => unpackAppendClaims(packed.subarray(1))).toThrow(
     expect.objectContaining({ code: 'MALFORMED' }),

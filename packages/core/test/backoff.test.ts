@@ -9,7 +9,7 @@ test.each([
   [5, 0, 500],
   [5000, 0.5, 750],
 ])(
-  'backoff: it doubles up to its most, and half of it is drawn (failures %i, random %f)',
+  'backoff: doubles up to its maximum, with half of it random (failures %i, random %f)',
   (failures, random, ms) => {
     expect(backoffMs({ firstMs: 100, maxMs: 1000 }, failures, random)).toBe(ms);
   },

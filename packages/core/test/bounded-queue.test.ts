@@ -1,4 +1,4 @@
-// A line that is bounded in number, bytes and time.
+// A queue bounded by count, bytes and waiting time.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { BoundedQueue, tooMany } from '../src/bounded-queue.js';
@@ -6,8 +6,8 @@ import { BoundedQueue, tooMany } from '../src/bounded-queue.js';
 const BOUNDS = { itemsMax: 3, bytesMax: 100, waitMsMax: 500, refusal: tooMany('writes') };
 const overloaded = (retryAfterMs: number) => ({ code: 'OVERLOADED', details: { retryAfterMs } });
 
-describe('waiting line', () => {
-  test('waiting line: full in number, and room again when one is taken (SPEC I8)', () => {
+describe('bounded queue', () => {
+  test('bounded queue: rejects at the item limit, and admits again after a dequeue (SPEC I8)', () => {
     const line = new BoundedQueue<number>(BOUNDS);
     for (const item of [1, 2, 3]) line.add(item, 1, 0);
     expect([line.hasRoom(1), line.refusal(10)]).toMatchObject([false, overloaded(50)]);
@@ -15,7 +15,7 @@ describe('waiting line', () => {
     expect([line.hasRoom(1), line.hasRoom(1, 1)]).toEqual([true, false]);
   });
 
-  test('waiting line: full in bytes, exactly (SPEC I8)', () => {
+  test('bounded queue: full in bytes, exactly (SPEC I8)', () => {
     const line = new BoundedQueue<number>(BOUNDS);
     line.add(1, 60, 0);
     expect([line.hasRoom(40), line.hasRoom(41)]).toEqual([true, false]);
@@ -23,7 +23,7 @@ describe('waiting line', () => {
     expect([line.bytes, line.hasRoom(100)]).toEqual([0, true]);
   });
 
-  test('waiting line: what comes is refused while the oldest has waited too long after a turn (SPEC I8)', () => {
+  test('bounded queue: rejects new items while the oldest has waited too long after a drain (SPEC I8)', () => {
     const line = new BoundedQueue<number>(BOUNDS);
     line.add(1, 1, 0);
     line.add(2, 1, 300);
@@ -36,7 +36,7 @@ describe('waiting line', () => {
     expect(line.hasRoom(1)).toBe(true);
   });
 
-  test('waiting line: a short one may stand for longer, and not for ever (SPEC I8)', () => {
+  test('bounded queue: a short queue has a longer wait limit (SPEC I8)', () => {
     const line = new BoundedQueue<number>({ ...BOUNDS, short: { itemsMax: 1, waitMsMax: 2000 } });
     const hasRoomAt = (nowMs: number) => {
       line.turned(nowMs);
@@ -48,7 +48,7 @@ describe('waiting line', () => {
     expect([hasRoomAt(2000), hasRoomAt(2001)]).toEqual([true, false]);
   });
 
-  test('waiting line: one refusal is made a turn', () => {
+  test('bounded queue: one error is created per drain', () => {
     const line = new BoundedQueue<number>(BOUNDS);
     line.add(1, 1, 0);
     const refusal = line.refusal(60);
@@ -57,7 +57,7 @@ describe('waiting line', () => {
     expect(line.refusal(100)).toMatchObject(overloaded(100));
   });
 
-  test('waiting line: a process that was paused is no line that stands, until a turn has left something', () => {
+  test('bounded queue: a process pause is not a stall unless a drain leaves items behind', () => {
     const line = new BoundedQueue<number>(BOUNDS);
     line.add(1, 1, 0);
     expect(line.hasRoom(1)).toBe(true);
@@ -66,7 +66,7 @@ describe('waiting line', () => {
     expect(line.isStalled).toBe(false);
   });
 
-  test('waiting line: in the order in which things came, whatever is taken in between', () => {
+  test('bounded queue: keeps FIFO order across dequeues', () => {
     fc.assert(
       fc.property(fc.array(fc.boolean(), { maxLength: 5000 }), (steps) => {
         const line = new BoundedQueue<number>({ ...BOUNDS, itemsMax: 10_000 });
@@ -86,7 +86,7 @@ describe('waiting line', () => {
     );
   });
 
-  test('waiting line: the places of many that were taken are given back (10,000)', () => {
+  test('bounded queue: consumed slots are released (10,000)', () => {
     const line = new BoundedQueue<number>({ ...BOUNDS, itemsMax: 20_000 });
     for (let i = 0; i < 10_000; i++) line.add(i, 0, i);
     for (let i = 0; i < 9999; i++) expect(line.takeOldest()).toBe(i);

@@ -1,5 +1,5 @@
-// Engines that break one promise of the storage port each: the store in memory, with some of its methods replaced. The
-// conformance suite must find every one.
+// Engines that each break one guarantee of the storage port: the memory store with some methods replaced. The
+// conformance suite must catch every one.
 import type { StoreEngine } from '../src/conformance/index.js';
 import { framesOf } from '../src/conformance/index.js';
 import type { Store, StoredHintBatch } from '../src/ports/store.js';
@@ -12,7 +12,7 @@ import { MEMORY_OPTIONS } from './memory-engine.js';
 
 type Changes = Partial<Store>;
 
-/** What a broken disk may remember beside its store. */
+/** Extra state that a broken engine can keep. */
 class Memories {
   /** Every frame that came in, in the order of arrival. */
   readonly arrived = new Map<string, Uint8Array[]>();
@@ -42,7 +42,7 @@ function withChanges(store: Store, changes: Changes): Store {
   });
 }
 
-/** Without changes it is as sound as the store in memory. */
+/** With no changes, this behaves like the memory store. */
 export function engineWith(changesOf: (store: Store, memories: Memories) => Changes): StoreEngine {
   return {
     ...MEMORY_OPTIONS,
@@ -61,7 +61,7 @@ export function engineWith(changesOf: (store: Store, memories: Memories) => Chan
   };
 }
 
-/** Remembers what came, and then stores it. */
+/** Records the incoming frames, then stores them. */
 function remembering(store: Store, { arrived, untrimmed }: Memories): Pick<Store, 'apply'> {
   return {
     async apply(groups, hints, source) {
@@ -109,7 +109,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'gives the same bytes to everyone who reads them',
-    'what goes in and what comes out is copied',
+    'frames are copied on write and on read',
     (store, { given }) => ({
       read(partition, id) {
         const key = JSON.stringify([partition, id]);
@@ -121,7 +121,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'keeps the first of two records of one version',
-    'of two records of one version the higher tag stays (lower tag first)',
+    'the higher tag wins between records of one version (lower tag first)',
     (store) => ({
       apply: (groups, hints) =>
         store.apply(
@@ -134,12 +134,12 @@ const BREAKS: readonly (readonly [
   ],
   [
     'reads a bare counter as that of one record',
-    'a bare counter finds every record',
+    'a bare counter matches all its records, and a version only one',
     (store) => ({ read: (partition, id) => store.read(partition, id).slice(0, 1) }),
   ],
   [
     'gives out a superseded record by its version',
-    'the highest claim stays (put, lower version first, batches=2)',
+    'the highest claim on a key wins (put, lower version first, batches=2)',
     (store, memories) => ({
       ...remembering(store, memories),
       readVersions: (partition, versions) =>
@@ -154,7 +154,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'counts the bytes of a superseded record',
-    'the highest claim stays (tombstone, batches=2)',
+    'the highest claim on a key wins (tombstone, batches=2)',
     (store, memories) => ({
       ...remembering(store, memories),
       summary(partition) {
@@ -167,7 +167,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'leaves a superseded record in the root',
-    'the highest claim stays (append, a higher attempt of a lower version, batches=1)',
+    'the highest claim on a key wins (append, a higher attempt of a lower version, batches=1)',
     (store, memories) => ({
       ...remembering(store, memories),
       summary(partition) {
@@ -186,7 +186,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'leaves a key to the first record that has it',
-    'the highest claim stays (put, lower version first, batches=2)',
+    'the highest claim on a key wins (put, lower version first, batches=2)',
     (store) => ({
       apply: (groups, hints) =>
         store.apply(
@@ -204,7 +204,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'takes the lower version for the holder of a key, where it comes later',
-    'the highest claim stays (put, a late lower version, batches=2)',
+    'the highest claim on a key wins (put, a late lower version, batches=2)',
     (store, memories) => ({
       ...remembering(store, memories),
       readKeys: (partition, keys) =>
@@ -221,7 +221,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'lets put keys and append keys meet',
-    'put keys and append keys do not meet',
+    'put keys and append keys do not conflict',
     (store) => ({
       readKeys(partition, keys, bytesMax) {
         const inPuts = keys.map((key) => Uint8Array.of(1, ...key.subarray(1)));
@@ -231,7 +231,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'reads keys without regard to bytesMax',
-    'keys are read in the order asked for',
+    'keys are read in request order, skipping absent ones',
     (store) => ({ readKeys: (partition, keys) => store.readKeys(partition, keys, UNBOUNDED) }),
   ],
   [
@@ -269,7 +269,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'forgets who held an append key once that is trimmed',
-    'an append that was trimmed is told at the version that it had',
+    'a trimmed append is reported with its former version',
     (store) => ({
       keyStates: (partition, keys) =>
         store.keyStates(partition, keys).map((state) => {
@@ -280,17 +280,17 @@ const BREAKS: readonly (readonly [
   ],
   [
     'lists no retried appends',
-    'of trimmed appends those are listed that had been made again',
+    'retriedAppends lists the trimmed appends that were retries',
     () => ({ retriedAppends: () => new Uint8Array(0) }),
   ],
   [
     'keeps an early attempt though another replica has trimmed the last one',
-    'what an earlier attempt has left goes when another replica tells',
+    'adopting trimmed retries from a peer removes earlier attempts',
     (store) => ({ trim: (partition, counter) => store.trim(partition, counter) }),
   ],
   [
     'takes an early attempt once the last one is trimmed',
-    'an earlier attempt stays away once a later one was trimmed',
+    'an earlier attempt stays superseded after a later one is trimmed',
     (store) => ({
       apply: (groups, hints) =>
         store.apply(
@@ -308,8 +308,8 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'stores the sound groups of a batch that it refuses',
-    'nothing is stored (unknown flags)',
+    'stores the valid groups of a batch that it refuses',
+    'a batch with a malformed frame stores nothing (unknown flags)',
     (store) => ({
       async apply(groups, hints) {
         try {
@@ -333,17 +333,17 @@ const BREAKS: readonly (readonly [
   ],
   [
     'takes writes after closing',
-    'after closing, writes are refused',
+    'after close, writes fail with CLOSED and closing again is a no-op',
     () => ({ deleteJobs: () => Promise.resolve() }),
   ],
   [
     'lists ascending whatever the direction',
-    'a listing has versions and tags',
+    'a listing has versions and tags, and reports truncation',
     (store) => ({ list: (partition, range) => store.list(partition, { ...range, descending: false }) }),
   ],
   [
     'reads the first records of a range, and turns them round where it descends',
-    'pages and listings go through records of several batches (descending=true)',
+    'pages and listings span several batches (descending=true)',
     (store) => ({
       readRange(partition, range, bytesMax) {
         const page = store.readRange(partition, { ...range, descending: false }, bytesMax);
@@ -353,7 +353,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'says of every full listing that more follows',
-    'a listing has versions and tags',
+    'a listing has versions and tags, and reports truncation',
     (store) => ({
       list(partition, range) {
         const listing = store.list(partition, range);
@@ -384,7 +384,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'reads versions in their own order',
-    'versions are read in the order asked for',
+    'versions are read in request order, skipping missing ones',
     (store) => ({
       readVersions: (partition, versions, bytesMax) =>
         store.readVersions(partition, versions.toSorted(compareVersions), bytesMax),
@@ -392,7 +392,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'gives out as many digest rows as there are',
-    'more digest rows than a message holds',
+    'a request for too many digest rows is rejected',
     (store) => ({
       rows(partition, level, ranges) {
         try {
@@ -405,7 +405,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'lets a trim fall',
-    'trimmed records are gone and stay away',
+    'trimmed records stay gone and the head is kept, also across restarts',
     (store, { trims }) => ({
       async trim(partition, counter) {
         trims.set(partition, counter);
@@ -419,7 +419,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'leaves trimmed records in the digests',
-    'trimmed records are gone and stay away',
+    'trimmed records stay gone and the head is kept, also across restarts',
     (store, memories) => ({
       ...remembering(store, memories),
       rows: (partition, level, ranges) => memories.untrimmed.rows(partition, level, ranges),
@@ -427,7 +427,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'shows trimmed records until they are removed',
-    'more records than one step removes',
+    'a large trim runs in several steps without splitting a counter',
     (store, memories) => ({
       trim: (partition, counter) => {
         memories.trims.set(partition, counter);
@@ -440,7 +440,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'has the highest counter of those that it holds for its head',
-    'a trim above every record raises the head',
+    'a trim raises the head, and creates an unknown partition',
     (store) => ({
       summary(partition) {
         const summary = store.summary(partition);
@@ -471,7 +471,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'tells each record the place of the last one of its page',
-    'the place of each record is a cursor right after it',
+    'the position of each record is a cursor just after it',
     (store) => ({
       tail(range) {
         const page = store.tail(range);
@@ -481,12 +481,12 @@ const BREAKS: readonly (readonly [
   ],
   [
     'takes the first arrival for the end',
-    'behind the end is what comes later',
+    'the end cursor sees only later records',
     (store) => ({ arrivalEnd: () => ({ ...store.arrivalEnd(), arrival: 1 }) }),
   ],
   [
     'tells a listener of each partition of a commit apart',
-    'a listener is told of each commit that brings records, once',
+    'a listener is called once per commit that adds records',
     (store) => ({
       onArrival: (listener) =>
         store.onArrival(({ partitions, end }) => {
@@ -505,7 +505,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'gives hints in the reverse order',
-    'hints come back as they were put, in order',
+    'hints are returned unchanged and in order, also after a restart',
     (store) => ({ hints: (options) => store.hints(options).reverse() }),
   ],
   [
@@ -515,7 +515,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'takes a target for another one whose name it begins with',
-    'the hints of one target are its own',
+    'hints are kept per target',
     (store) => ({
       hints({ target = '', ...options }): StoredHintBatch[] {
         return store.hints(options).filter((hint) => hint.target.startsWith(target));
@@ -524,22 +524,22 @@ const BREAKS: readonly (readonly [
   ],
   [
     'names the target of the first hint alone',
-    'the hints of one target are its own',
+    'hints are kept per target',
     (store) => ({ hintTargets: () => store.hintTargets().slice(0, 1) }),
   ],
   [
     'names targets that have no hint any more',
-    'a hint is changed in place',
+    'a hint can be updated and deleted',
     () => ({ hintTargets: () => ['n2', 'n3'] }),
   ],
   [
     'forgets what a hint carries when it is changed',
-    'a hint keeps the records that it carries',
+    'a hint keeps its payload without creating a partition',
     (store) => ({ putHint: (hint) => store.putHint({ ...hint, payload: undefined }) }),
   ],
   [
     'puts a hint that is changed beside the one that it was',
-    'a hint is changed in place',
+    'a hint can be updated and deleted',
     (store) => ({ putHint: (hint) => store.putHint({ ...hint, sequence: hint.sequence + 1000 }) }),
   ],
   [
@@ -550,8 +550,8 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'merges what is noted of votes into what was noted before',
-    'noted of votes is replaced whole',
+    'merges the recovery marker into the previous one',
+    'the recovery marker is replaced whole, and survives a restart',
     (store) => ({
       putVoteNote: (note) =>
         store.putVoteNote({ ...note, known: { ...store.voteNote()?.known, ...note.known } }),
@@ -572,17 +572,17 @@ const BREAKS: readonly (readonly [
   ],
   [
     'takes late writes',
-    'at or below the fence no write comes in',
+    'the fence rejects new writes and keeps stored records',
     (store) => ({ apply: (groups, hints) => store.apply(groups, hints, 'repair') }),
   ],
   [
     'refuses repairs that are late',
-    'at or below the fence no write comes in',
+    'the fence rejects new writes and keeps stored records',
     (store) => ({ apply: (groups, hints) => store.apply(groups, hints, 'write') }),
   ],
   [
     'refuses what it holds as late',
-    'at or below the fence no write comes in',
+    'the fence rejects new writes and keeps stored records',
     (store) => ({
       async apply(groups, hints, source) {
         const result = await store.apply(groups, hints, source);
@@ -595,38 +595,38 @@ const BREAKS: readonly (readonly [
   ],
   [
     'takes a fence after a purge that it has not made',
-    'a fence is for replicas that have purged as much',
+    'a fence requires a matching purge watermark',
     (store) => ({
       fence: (partition, counter) => store.fence(partition, counter, store.summary(partition)?.purgedTo ?? 0),
     }),
   ],
   [
     'leaves the head where it was below a fence',
-    'a fence above every record raises the head',
+    'a fence raises the head, and creates an unknown partition',
     () => ({ head: () => 0 }),
   ],
   [
     'keeps the tombstones that it is to purge',
-    'a purge takes the tombstones',
+    'a purge removes only the tombstones at or below it',
     () => ({ purge: async () => undefined }),
   ],
   [
-    'purges more than it is told',
-    'a purge takes the tombstones',
+    'purges more than requested',
+    'a purge removes only the tombstones at or below it',
     (store) => ({ purge: (partition) => store.purge(partition, store.summary(partition)?.fencedTo ?? 0) }),
   ],
   [
     'drops what lives where tombstones are purged',
-    'a purge takes the tombstones',
+    'a purge removes only the tombstones at or below it',
     (store, { storesOpened }) => ({
-      // As of a replica that had no part in the proof.
+      // Like a replica that took no part in the proof.
       fence: async () => storesOpened > 0,
       purge: (partition, counter) => store.purge(partition, counter),
     }),
   ],
   [
     'takes back what a purged tombstone had deleted',
-    'what a purged tombstone had deleted stays away',
+    'records deleted by a purged tombstone are not resurrected',
     (store) => ({
       apply: (groups, hints, source) =>
         store.apply(groups, hints, source === 'write' ? source : { purgedTo: UNBOUNDED }),
@@ -634,7 +634,7 @@ const BREAKS: readonly (readonly [
   ],
   [
     'trusts what it holds though it had no part in the proof',
-    'a replica that had no fence as high drops all',
+    'a purge above the fence drops all records at or below it',
     (store) => ({
       async purge(partition, counter) {
         await store.fence(partition, counter, store.summary(partition)?.purgedTo ?? 0);

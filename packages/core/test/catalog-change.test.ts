@@ -1,4 +1,4 @@
-// How an entry of the catalog is chosen: nodes of which some do not answer, or come to an end in the middle.
+// Catalog changes when some nodes do not respond, or stop partway.
 import { describe, expect, test } from 'vitest';
 import type { CatalogEntry, PartitionOptions } from '../src/catalog/catalog-entry.js';
 import { CatalogChange, type ChangeOutcome, type ChangeStep } from '../src/catalog/catalog-paxos.js';
@@ -10,15 +10,15 @@ const P = 'orders';
 const NODES = ['a', 'b', 'c'];
 
 interface Reached {
-  /** Who is reached at each need. */
+  /** The nodes that are reachable at each step. */
   readonly reach?: (need: string) => readonly string[];
-  /** The change ends before this need. */
+  /** The change stops before this step. */
   readonly until?: ChangeStep['need'];
   /** This node's store is replaced while its acceptance is in flight. */
   readonly replaced?: string;
 }
 
-/** Each of the first three is a primary of every partition where nothing else is said. */
+/** By default, the first three nodes are replicas of every partition. */
 class Nodes {
   readonly ids: readonly string[];
   readonly states = new Map<string, CatalogState>();
@@ -127,7 +127,7 @@ class Nodes {
 }
 
 describe('catalog change', () => {
-  test('catalog change: it is in force on all that were told, and the next one lies above', () => {
+  test('catalog change: it is committed on all notified nodes, and the next version is higher', () => {
     const nodes = new Nodes();
     expect(nodes.change('a', { consistency: 'ONE' })).toBe('changed');
     const [first] = nodes.entries;
@@ -156,7 +156,7 @@ describe('catalog change', () => {
     },
   );
 
-  test('catalog change: what nobody but its coordinator could be asked to accept lies nowhere', () => {
+  test('catalog change: a proposal that reaches no peer leaves no trace', () => {
     const nodes = new Nodes();
     const reach = (need: string) => (need === 'promises' ? NODES : ['a']);
     expect(nodes.change('a', { replicationFactor: 1 }, { reach })).toBe('unknown');
@@ -199,7 +199,7 @@ describe('catalog change', () => {
     expect(nodes.ids.flatMap((node) => nodes.at(node).undecided)).toEqual([]);
   });
 
-  test('catalog change: what was left out already is not begun again, whoever has accepted something else since', () => {
+  test('catalog change: a discarded proposal is not revived, whatever was accepted since', () => {
     const nodes = new Nodes();
     const reachOnly = (promising: readonly string[], accepting: string) => (need: string) =>
       need === 'promises' ? promising : [accepting];
@@ -210,7 +210,7 @@ describe('catalog change', () => {
     expect(NODES.flatMap((node) => nodes.at(node).undecided)).toEqual([]);
   });
 
-  test('catalog change: whoever accepts an entry knows of which replicas it needs majorities', () => {
+  test('catalog change: an acceptor learns which replica sets need majorities', () => {
     const nodes = new Nodes(['a', 'b', 'c', 'd', 'e']);
     expect(nodes.change('a', { replicationFactor: 5 })).toBe('changed');
     expect(nodes.change('b', { replicationFactor: 1 }, { until: 'telling' })).toBeUndefined();
@@ -226,7 +226,7 @@ describe('catalog change', () => {
     expect(NODES.map((node) => nodes.at(node).isPlacedHere(P))).toEqual([true, true, true]);
   });
 
-  /** Two of the nodes have promised more by the time that they are asked to accept, so that only the third accepts. */
+  /** Two nodes promise a higher ballot before the accept request, so only the third accepts. */
   function besideAnother(
     nodes: Nodes,
     meanwhile: () => void = () => {},
@@ -261,11 +261,11 @@ describe('catalog change', () => {
     for (const entry of nodes.entries) expect(entry?.options).toEqual({ consistency: 'TWO' });
   });
 
-  test('catalog change: who holds a partition no more takes no writes of it', () => {
+  test('catalog change: a former replica rejects writes to the partition', () => {
     const nodes = new Nodes();
     expect(nodes.change('c', { replicationFactor: 2 })).toBe('changed');
     expect(NODES.map((node) => nodes.at(node).isPlacedHere(P))).toEqual([true, true, false]);
-    // Nor has it a vote for who counts on another number of replicas.
+    // It also rejects a coordinator that assumes a different replication factor.
     expect([0, 1, 2, 3].map((counted) => nodes.at('a').isPlacedHere(P, counted))).toEqual([
       true,
       false,

@@ -1,4 +1,4 @@
-// Clocks that jump, stand still and disagree: of which time nodes are sure, and what they stamp records with.
+// Trusted time and record timestamps under clocks that jump, stop and disagree.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { CLOCKS_APART_MS, ClusterClock } from '../src/clock/cluster-clock.js';
@@ -34,7 +34,7 @@ class Clocks {
     return { wallMs: this.trueMs + (this.aheadMs[i] ?? 0), elapsedMs: this.#now - this.#suspendedMs };
   }
 
-  /** All hear all, twice: what is told after a jump counts from the next beat on. */
+  /** Two full heartbeat exchanges: a report after a jump only counts from the next beat. */
   beat(): void {
     for (let round = 0; round < 2; round++) {
       for (const [i, clock] of this.clocks.entries()) if (!this.isDown[i]) clock.beat(this.reading(i));
@@ -43,14 +43,14 @@ class Clocks {
     for (const [i, clock] of this.clocks.entries()) if (!this.isDown[i]) clock.beat(this.reading(i));
   }
 
-  /** It knows of nothing but the time of which it was sure. */
+  /** A restarted node knows only its last trusted time. */
   startAgain(i: number): void {
     const sureMs = this.clocks[i]?.ownTrustedMs(this.reading(i));
     const nodes = this.clocks.map((_, j) => `n${j + 1}`);
     this.clocks[i] = new ClusterClock({ self: `n${i + 1}`, nodes, sureMs }, this.reading(i));
   }
 
-  /** What the nodes tell each other between two beats. */
+  /** The reports exchanged between two beats. */
   tell(): void {
     for (const [i, from] of this.clocks.entries()) {
       if (this.isDown[i]) continue;
@@ -73,7 +73,7 @@ class Clocks {
     this.#suspendedMs += ms;
   }
 
-  /** How far each node's sure time is from the true one. */
+  /** The error of each node's trusted time. */
   sure(): (number | undefined)[] {
     return this.clocks.map((clock, i) => {
       const sureMs = clock.sureMs(this.reading(i));
@@ -125,7 +125,7 @@ describe('cluster clock', () => {
     expect(clocks.stamps()).toEqual([0, 2 * DAY]);
   });
 
-  test('cluster clock: while no majority is heard no time is sure, and one that was off goes on by the others (n=3)', () => {
+  test('cluster clock: without a majority there is no cluster time, and a skewed node keeps the agreed time (n=3)', () => {
     const clocks = new Clocks([-DAY, 0, 0]);
     clocks.isDown[1] = true;
     clocks.isDown[2] = true;
@@ -180,7 +180,7 @@ describe('cluster clock', () => {
     }
   });
 
-  test('cluster clock: one that starts again is sure at once of what the others are, and alone of what it was', () => {
+  test('cluster clock: a restarted node adopts the trusted time of its peers, or keeps its own if alone', () => {
     const clocks = new Clocks([0, 0, 0], START - HOUR);
     expect(clocks.sure()).toEqual([-HOUR, -HOUR, -HOUR]);
     const nodes = ['n1', 'n2', 'n3'];
@@ -192,7 +192,7 @@ describe('cluster clock', () => {
     expect(again.ownTrustedMs(clocks.reading(0))).toBe(START);
   });
 
-  test('cluster clock: no record seems older than it is while one clock is wrong, whoever is away or starts again (n=3, random)', () => {
+  test('cluster clock: no record looks older than it is with one wrong clock, despite outages and restarts (n=3, random)', () => {
     const step = fc.record({
       aheadMs: fc.constantFrom(0, 2 * DAY, -2 * DAY),
       away: fc.constantFrom(undefined, 0, 1, 2),
@@ -228,7 +228,7 @@ describe('cluster clock', () => {
     clocks.pass(60_000);
     clocks.aheadMs[0] = 0;
     clocks.pass(BEAT_MS);
-    // What it is sure of goes on from where it had got to in that minute.
+    // Its trusted time continues from where it got to in that minute.
     expect(clocks.stamps()[0]).toBeLessThan(5 * 60_000);
   });
 

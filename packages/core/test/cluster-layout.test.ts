@@ -99,7 +99,7 @@ test('layout: the former one is forgotten only where a majority holds each recor
 
 test('layout: where all stores are new, it is unsafe only if a majority may be gone (up to 5 nodes)', () => {
   for (const [before, after] of changes()) {
-    // Then whoever is there holds everything, and what is not there is gone.
+    // In that case every remaining node holds everything, and anything missing is lost.
     if (before.replicationFactor >= before.nodes.length && after.replicationFactor >= after.nodes.length)
       continue;
     const isFound = PARTITIONS.every((partition) =>

@@ -1,4 +1,4 @@
-// Which writes of a group commit wait for the same answers.
+// Which writes of a group commit share a quorum.
 import { expect, test } from 'vitest';
 import { PATIENT } from '../src/coordination/caller.js';
 import { cohortsOf, type PendingWrite } from '../src/coordination/group-commit.js';
@@ -18,7 +18,7 @@ const write = (partition: string, needed = 2): PendingWrite => ({
   end: () => {},
 });
 
-test('cohorts: partitions on which a replica may have no vote are apart, each one for all of its writes', () => {
+test('cohorts: each partition that a replica may be recovering gets its own cohort', () => {
   const writes = ['p', 'x', 'q', 'y', 'x', 'p', 'x'].map((partition) => write(partition));
   const isInSyncOn = (partition: string, node: string) => node !== 'b' || !['x', 'y'].includes(partition);
   const cohorts = cohortsOf([...writes, write('x', 3)], { self: 'a', isInSyncOn });
@@ -35,7 +35,7 @@ test('cohorts: partitions on which a replica may have no vote are apart, each on
   ]);
 });
 
-test('cohorts: the order of the primaries makes no difference', () => {
+test('cohorts: the order of the replicas makes no difference', () => {
   const other = { ...write('q'), primaries: ['c', 'a', 'b'] };
   expect(cohortsOf([write('p'), other], { self: 'a', isInSyncOn: () => true })).toHaveLength(1);
 });

@@ -22,9 +22,9 @@ describe('conformance', () => {
 
   for (const broken of BROKEN_ENGINES) {
     test(`conformance: an engine that breaks a promise fails (it ${broken.what})`, async () => {
-      // As sound as the store itself while nothing of it is changed.
+      // The unmodified engine must pass.
       await caughtBy({ ...broken, engine: engineWith(() => ({})) });
-      await expect(caughtBy(broken)).rejects.toThrow(/: expected .* there came /);
+      await expect(caughtBy(broken)).rejects.toThrow(/: expected .*, got /);
     });
   }
 
@@ -32,8 +32,8 @@ describe('conformance', () => {
     const engine = engineWith((store) => ({
       readKeys: (partition, keys) => store.readKeys(partition, keys.slice(1), Number.MAX_SAFE_INTEGER),
     }));
-    await expect(caughtBy({ engine, caughtBy: 'those of a model' })).rejects.toThrow(
-      /^run \d+ of seed 1, made smaller: \[\{ batch: \[\{[^}]*\{[^}]*\}[^}]*\}\], [^\]]*\}\]: step 1: holders/,
+    await expect(caughtBy({ engine, caughtBy: 'match a model' })).rejects.toThrow(
+      /^run \d+ of seed 1, shrunk to: \[\{ batch: \[\{[^}]*\{[^}]*\}[^}]*\}\], [^\]]*\}\]: step 1: holders/,
     );
   });
 });

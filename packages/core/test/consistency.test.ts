@@ -8,7 +8,7 @@ import {
 } from '../src/consistency.js';
 import { checkPartitionName } from '../src/partition-name.js';
 
-test('consistency: answers needed of each level, or BAD_REQUEST (n=1 to 5)', () => {
+test('consistency: responses needed for each level, or BAD_REQUEST (n=1 to 5)', () => {
   const needed = (n: number) =>
     CONSISTENCY_LEVELS.map((level) => {
       try {
@@ -26,7 +26,7 @@ test('consistency: answers needed of each level, or BAD_REQUEST (n=1 to 5)', () 
   expect(needed(5)).toEqual([1, 2, 3, 3, 5]);
 });
 
-test('consistency: ANY is a level of writes, and needs one acknowledgement (n=1 to 5)', () => {
+test('consistency: ANY is for writes only, and needs one acknowledgement (n=1 to 5)', () => {
   for (let n = 1; n <= 5; n++) {
     expect(acknowledgementsNeeded('ANY', n)).toBe(1);
     expect(() => responsesNeeded('ANY', n)).toThrow(expect.objectContaining({ code: 'BAD_REQUEST' }));

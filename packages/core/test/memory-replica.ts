@@ -42,7 +42,7 @@ export class MemoryReplica {
     for (const entry of records) this.apply(entry);
   }
 
-  /** As a store does: of two records of one version the one with the higher tag stays. */
+  /** Like a store, keeps the higher tag of two records with the same version. */
   apply(entry: ListingEntry): void {
     if (entry.version.counter <= this.#trimmedTo) return;
     const key = formatVersion(entry.version);

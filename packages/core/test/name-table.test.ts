@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { NameTable } from '../src/protocol/name-table.js';
 
-test('name table: names are those of their bytes, far more of them than it has room for', () => {
+test('name table: names match their bytes, even with far more names than slots', () => {
   const table = new NameTable();
   const encoder = new TextEncoder();
   for (let round = 0; round < 2; round++) {
@@ -20,7 +20,7 @@ test.each([
   ['a/b', 'a slash'],
   ['x'.repeat(201), 'too long'],
   ['caf\u00e9', 'not ASCII'],
-])('name table: what is no name is refused each time (%j, %s)', (name) => {
+])('name table: an invalid name is rejected every time (%j, %s)', (name) => {
   const table = new NameTable();
   const bytes = new TextEncoder().encode(name);
   for (let i = 0; i < 2; i++) {

@@ -1,4 +1,4 @@
-// The digest kernel that is slow and beyond doubt.
+// The slow reference digest kernel.
 import blake3 from 'blake3-wasm';
 import type { DigestKernel } from '../src/digest/kernel.js';
 import { createOracleKernel } from '../src/digest/oracle.js';

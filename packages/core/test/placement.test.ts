@@ -34,7 +34,7 @@ test('placement: every node once, whatever the order of the configuration (rando
         expect(list.primaries).toHaveLength(Math.min(n, ids.length));
         expect([...list.primaries, ...list.fallbacks].sort()).toEqual([...ids].sort());
         expect(preferenceList(partition, reordered, n)).toEqual(list);
-        // With another factor the order stays: what is a fallback becomes a primary.
+        // The order does not depend on the factor: a fallback becomes a replica.
         const { primaries, fallbacks } = preferenceList(partition, ids, 1);
         expect([...primaries, ...fallbacks]).toEqual([...list.primaries, ...list.fallbacks]);
       },

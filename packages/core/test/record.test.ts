@@ -109,7 +109,7 @@ describe('frame', () => {
     ['a key of 1,025 bytes of ASCII', () => putKey('a'.repeat(1025))],
     ['half of a surrogate pair', () => putKey('a\ud800')],
     ['an append key of 15 bytes', () => appendKey(new Uint8Array(15))],
-  ])('record key: what is none is BAD_REQUEST (%s)', (_, make) => {
+  ])('record key: an invalid key is BAD_REQUEST (%s)', (_, make) => {
     expect(make).toThrow(expect.objectContaining({ code: 'BAD_REQUEST' }));
   });
 

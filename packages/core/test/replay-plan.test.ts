@@ -1,4 +1,4 @@
-// What is done next with a target's hints: nothing that is wrong with one of them keeps the others from arriving.
+// Replay planning: a problem with one hint must not block the others.
 import { expect, test } from 'vitest';
 import { hintOf } from '../src/conformance/hint-cases.js';
 import { planReplay } from '../src/hints/replay-plan.js';

@@ -1,4 +1,4 @@
-// Who has to agree before retention takes anything.
+// The replicas that retention must sync with before it trims.
 import { describe, expect, test } from 'vitest';
 import { retentionPage, syncedWith } from '../src/catalog/retention-page.js';
 import type { PartitionSummary } from '../src/ports/store.js';
@@ -32,7 +32,7 @@ describe('retention', () => {
     { primaries: ['a', 'b', 'c'], voters: ['a'], others: undefined },
     { primaries: ['a', 'b', 'c'], voters: ['b', 'c'], others: undefined },
   ])(
-    'retention: a leader trims when it is level with a majority (primaries=$primaries, voters=$voters)',
+    'retention: a leader trims once it has synced with a majority (primaries=$primaries, voters=$voters)',
     ({ primaries, voters, others }) => {
       expect(syncedWith(primaries, 'a', (nodeId) => voters.includes(nodeId))).toEqual(others);
     },

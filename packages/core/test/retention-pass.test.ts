@@ -1,4 +1,4 @@
-// One look at a partition for what retention keeps no longer: what it asks for before anything goes, and what goes then.
+// One retention pass over a partition: the steps before trimming, and what is trimmed.
 import { expect, test } from 'vitest';
 import { countTombstones } from '../src/catalog/count-tombstones.js';
 import type { Retention } from '../src/catalog/retention.js';
@@ -24,7 +24,7 @@ function storeWith(frames: readonly Uint8Array[]): MemoryStore {
   return store;
 }
 
-/** Does what the steps need, and tells which they were. */
+/** Performs the steps and returns their names. */
 async function steps(
   store: MemoryStore,
   { retention, voters = ['a', 'b', 'c'], brought = [] }: Made,
@@ -64,7 +64,7 @@ async function steps(
 
 const tenRecords = counters(1, 10).map((counter) => frame(counter));
 
-test('retention turn: a leader is level with a majority before anything goes', async () => {
+test('retention pass: a leader syncs with a majority before trimming', async () => {
   expect(await steps(storeWith(tenRecords), { retention: { maxRecords: 4 } })).toEqual([
     { need: 'cleaned' },
     { need: 'level', nodes: ['b'] },
@@ -79,7 +79,7 @@ test.each([
   ['without a retention', {}, [NOTHING]],
   ['where all of it is kept', { retention: { maxRecords: 10 } }, [{ need: 'cleaned' }, NOTHING]],
   [
-    'where too few have a vote',
+    'where too few are in sync',
     { retention: { maxRecords: 4 }, voters: ['a'] },
     [{ need: 'cleaned' }, NOTHING],
   ],
@@ -88,11 +88,11 @@ test.each([
     { retention: { maxRecords: 4 }, brought: 'not all' },
     [{ need: 'cleaned' }, { need: 'level', nodes: ['b'] }, NOTHING],
   ],
-] satisfies [string, Made, unknown][])('retention turn: nothing goes %s', async (_, made, taken) => {
+] satisfies [string, Made, unknown][])('retention pass: nothing goes %s', async (_, made, taken) => {
   expect(await steps(storeWith(tenRecords), made)).toEqual(taken);
 });
 
-test('retention turn: what was deleted while the leader was away pushes nothing out', async () => {
+test('retention pass: what was deleted while the leader was away pushes nothing out', async () => {
   const put = (counter: number) => keyedFrame(version(counter), 'x', { key: `key ${counter}` });
   const deleted = counters(2, 9).map((counter) =>
     keyedFrame(version(counter + 10), '', { key: `key ${counter}`, tombstone: true }),
@@ -102,7 +102,7 @@ test('retention turn: what was deleted while the leader was away pushes nothing 
   expect(taken.slice(-2)).toEqual([{ need: 'tombstones' }, NOTHING]);
 });
 
-test('retention turn: page after page goes in one turn', async () => {
+test('retention pass: one pass trims several pages', async () => {
   const store = storeWith(counters(1, LIMITS.trimStepRecords + 10).map((counter) => frame(counter)));
   const taken = await steps(store, { retention: { maxRecords: 4 } });
   expect(taken.flatMap((step) => (step.need === 'trim' ? [step.counter] : []))).toEqual([

@@ -1,4 +1,4 @@
-// Records by version as a replica answers with them: bounded in bytes, whatever the disk has changed of some.
+// Serving records by version: responses stay bounded in bytes, even with corrupt records.
 import { expect, test } from 'vitest';
 import { framesOf, PAGE_BYTES_MAX, type RangeStore } from '../src/coordination/serve-range-request.js';
 import { encodeFrame, frameVersion } from '../src/record.js';

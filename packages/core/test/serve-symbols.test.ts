@@ -1,4 +1,4 @@
-// Symbols and items on demand: bounded work a turn, and answers that add up.
+// Symbols and items on demand: bounded work between yields, and consistent responses.
 import { describe, expect, test } from 'vitest';
 import { serveItems, unreadItems } from '../src/anti-entropy/serve-items.js';
 import { heldRecords, serveSymbols } from '../src/anti-entropy/serve-symbols.js';
@@ -37,7 +37,7 @@ function mostPerTurn(work: Generator<void, unknown>, asked: { records: number; r
 }
 
 describe('symbols on demand', () => {
-  test('symbols: a range of any size is read a few thousand records a turn, and left at the limit', () => {
+  test('symbols: a range of any size is read a few thousand records per yield, up to the limit', () => {
     for (const work of ['held', 'symbols'] as const) {
       const { asked, list } = endlessStore(10_000_000);
       const question = { partition: 'p', segments: [{ from: 0, to: 1_000_000 }], first: 0, symbols: 1 };
@@ -49,7 +49,7 @@ describe('symbols on demand', () => {
     }
   });
 
-  test('symbols: of ranges with nothing in them a few are read a turn', () => {
+  test('symbols: only a few empty ranges are read per yield', () => {
     const { asked, list } = endlessStore(0);
     const segments = Array.from({ length: LIMITS.rangesMax }, (_, i) => ({ from: 2 * i, to: 2 * i }));
     const most = mostPerTurn(heldRecords({ list }, { partition: 'p', segments }), asked);
@@ -68,7 +68,7 @@ describe('items', () => {
     expect(unpackRecordItems(new Uint8Array(0))).toEqual([]);
   });
 
-  test('items: bytes that are none are refused', () => {
+  test('items: invalid bytes are rejected', () => {
     const code = (bytes: Uint8Array) => {
       try {
         return unpackRecordItems(bytes).length;

@@ -104,7 +104,7 @@ describe('session: sketches find the difference', () => {
 });
 
 describe('session: sketches under writes', () => {
-  test('session: a peer whose records change between two messages is asked anew', () => {
+  test('session: a sketch restarts if the records of the peer change between two messages', () => {
     // Its counts are the same, so that the first symbols are too few.
     const moved = counters(501, 530);
     const here = new MemoryReplica(ALL);

@@ -43,7 +43,7 @@ describe('superseded', () => {
       countersOf(withoutSuperseded(listed, [{ key, frame }], anywhere));
     expect(pageWith(frameOf(9, { key: 'a' }))).toEqual([3, 9]);
     expect(pageWith(frameOf(4, { key: 'a', tombstone: true }))).toEqual([3, 5]);
-    // Its tombstone is purged: whoever listed it did so before.
+    // Its tombstone is purged, so the listing predates the purge.
     expect(pageWith(undefined)).toEqual([3]);
   });
 

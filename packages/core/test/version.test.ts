@@ -76,7 +76,7 @@ describe('version', () => {
     expect(() => decoded(bytes)).toThrow(expect.objectContaining({ code: 'MALFORMED' }));
   });
 
-  test('version: an origin that is none is misuse', () => {
+  test('version: an invalid origin is misuse', () => {
     for (const origin of ['', '0'.repeat(12), '0'.repeat(14), `g${'0'.repeat(12)}`, `0${'i'.repeat(12)}`]) {
       expect(() => encoded({ counter: 1, origin })).toThrow(TypeError);
     }
@@ -113,7 +113,7 @@ describe('record id', () => {
     '１',
     '1\n',
     'abc',
-  ])('record id: what is none is BAD_REQUEST (%j)', (text) => {
+  ])('record id: an invalid one is BAD_REQUEST (%j)', (text) => {
     expect(() => parseRecordId(text)).toThrow(expect.objectContaining({ code: 'BAD_REQUEST' }));
   });
 

@@ -75,7 +75,7 @@ describe('write quorum', () => {
     expect(quorum.answer('b', 'acknowledged')).toBe('unknown');
   });
 
-  test('write quorum: strangers and second answers are ignored', () => {
+  test('write quorum: unknown nodes and duplicate responses are ignored', () => {
     const quorum = new WriteQuorum(['a', 'b', 'c'], 2);
     expect(quorum.answer('x', 'acknowledged')).toBe('waiting');
     quorum.answer('a', 'acknowledged');

@@ -1,6 +1,6 @@
 /**
- * What a token may do. Of partitions each operation has its own list of names, and a name that ends with `*` stands for all
- * that begin like it; what concerns the cluster is allowed or not.
+ * A token's permissions. Each partition operation has a list of partition names, where a trailing `*` matches
+ * any suffix. Cluster operations are booleans.
  */
 export const PARTITION_OPERATIONS = ['read', 'append', 'put', 'delete', 'administer'] as const;
 export const CLUSTER_OPERATIONS = ['observe', 'operate'] as const;
@@ -12,7 +12,7 @@ export type Grants = { readonly [Operation in PartitionOperation]?: readonly str
   readonly [Operation in ClusterOperation]?: boolean | undefined;
 };
 
-/** Everything, as the cluster secret allows it. */
+/** Full access, as granted by the cluster secret. */
 export const ALL_GRANTS: Grants = {
   read: ['*'],
   append: ['*'],
@@ -33,17 +33,17 @@ export function allowsPartition(grants: Grants, operation: PartitionOperation, p
   return grants[operation]?.some((pattern) => covers(pattern, partition)) ?? false;
 }
 
-/** Whoever may change how the cluster runs sees how it does. */
+/** `operate` implies `observe`. */
 export function allowsCluster(grants: Grants, operation: ClusterOperation): boolean {
   return grants.operate === true || grants[operation] === true;
 }
 
-/** Whether it may do anything with a partition, and so learn that it is there. */
+/** Whether any operation is allowed on the partition, which also reveals that it exists. */
 export function seesPartition(grants: Grants, partition: string): boolean {
   return PARTITION_OPERATIONS.some((operation) => allowsPartition(grants, operation, partition));
 }
 
-/** The first thing that `asked` allows and `given` does not, in words; undefined where there is none. */
+/** Describes the first permission in `asked` that `given` lacks; undefined if there is none. */
 export function grantBeyond(given: Grants, asked: Grants): string | undefined {
   for (const operation of PARTITION_OPERATIONS) {
     const beyond = asked[operation]?.find(
@@ -56,7 +56,7 @@ export function grantBeyond(given: Grants, asked: Grants): string | undefined {
   );
 }
 
-/** The same of names that all begin with `prefix`. */
+/** Prepends `prefix` to every partition pattern. */
 export function grantsUnder(prefix: string, grants: Grants): Grants {
   if (prefix === '') return grants;
   const under = PARTITION_OPERATIONS.flatMap((operation) => {
@@ -66,7 +66,7 @@ export function grantsUnder(prefix: string, grants: Grants): Grants {
   return { ...grants, ...Object.fromEntries(under) };
 }
 
-/** Whether a pattern stands for a name, or for all that another pattern does: a `*` is no part of a name. */
+/** Whether `pattern` matches a name, or everything another pattern matches. Names never contain `*`. */
 function covers(pattern: string, other: string): boolean {
   return pattern.endsWith('*') ? other.startsWith(pattern.slice(0, -1)) : pattern === other;
 }

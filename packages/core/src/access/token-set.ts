@@ -1,21 +1,21 @@
 /**
- * The tokens of a cluster, as one process knows them. A token never changes but for being revoked, which is for good: so two
- * sets come together in any order, and whoever has heard of a revocation keeps it.
+ * One process's view of the cluster's tokens. A token is immutable except for revocation, which is permanent,
+ * so sets can be merged in any order without losing a revocation.
  *
- * One that has ended is forgotten a day later. Until then no replica with a clock that is behind brings it back.
+ * An expired token is kept for a day, so that a replica with a slow clock cannot bring it back.
  */
 import type { Grants } from './grants.js';
 
 export interface TokenEntry {
   readonly id: string;
-  /** For people. */
+  /** A human-readable label. */
   readonly name: string;
-  /** Of the secret part, in hexadecimal digits. */
+  /** Hex-encoded hash of the token's secret. */
   readonly hash: string;
   readonly grants: Grants;
-  /** What the cluster has before the names of partitions that it gives. */
+  /** Prepended to the partition names in this token's requests. */
   readonly prefix: string;
-  /** The tokens that it comes from, the first one first: it ends with each of them. */
+  /** The chain of issuing tokens, root first. Revoking any of them revokes this token. */
   readonly issuers: readonly string[];
   readonly createdMs: number;
   readonly expiresMs: number;
@@ -46,14 +46,14 @@ export class TokenSet {
     return this.#tokens.get(id);
   }
 
-  /** An issuer that nobody knows has ended. */
+  /** An unknown issuer counts as revoked. */
   stateOf(token: TokenEntry, nowMs: number): TokenState {
     const isRevoked = [...token.issuers, token.id].some((id) => this.#tokens.get(id)?.revoked !== false);
     if (isRevoked) return 'revoked';
     return nowMs >= token.expiresMs ? 'expired' : 'valid';
   }
 
-  /** Takes in what another one has, and forgets what has ended long ago. Whether anything is another than before. */
+  /** Merges another process's tokens and drops long-expired ones. Returns whether anything changed. */
   learn(tokens: Iterable<TokenEntry>, nowMs: number): boolean {
     let isChanged = false;
     for (const token of tokens) {
@@ -71,7 +71,7 @@ export class TokenSet {
     return isChanged;
   }
 
-  /** The same text for the same tokens. */
+  /** A string that is equal for equal sets. */
   get summary(): string {
     return this.tokens.map(({ id, revoked }) => `${id}${revoked ? '-' : '+'}`).join('');
   }

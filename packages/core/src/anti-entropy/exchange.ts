@@ -1,15 +1,15 @@
 /**
- * An exchange: two replicas compare many partitions at once, and give each other small ones as a whole. Pure: the shell
- * fetches what a step needs and hands it in.
+ * An exchange compares many partitions between two replicas at once and copies small ones whole. It is a pure
+ * state machine: the caller performs each step and passes in the result.
  *
  *   sides --equal---------------------------> done
  *     ^ ^\--a watermark is lower here: raise
- *     | |\--small, or nearly empty on one side: pull, then push where this side has more --equal--> done
+ *     | |\--small, or nearly empty on one side: pull, then push where this node has more --equal--> done
  *     | |                                                                                    \--> next round
- *     |  \--anything else, and what still differs after some rounds --> left to a session of its own (session.ts)
+ *     |  \--anything else, and what still differs after some rounds --> its own session (session.ts)
  *
- * Where there are many partitions a session for each costs more than what it moves: round trips, and flushes of few
- * records. A partition that was pulled whole is here as far as the peer held it then, whatever is written meanwhile.
+ * With many partitions, one session each would waste round trips and small flushes. Once a partition is
+ * pulled whole, this node has everything the peer held at that time, regardless of concurrent writes.
  */
 import { ROW_BYTES } from '../digest/kernel.js';
 import { MendlogError } from '../errors.js';
@@ -24,21 +24,21 @@ export interface RaisedMarks {
 }
 
 export type ExchangeStep =
-  /** What stands for each of these, on both sides. */
+  /** Get both replicas' summaries of these partitions. */
   | { readonly need: 'sides'; readonly partitions: readonly string[] }
-  /** This side is to raise its watermarks. */
+  /** Raise the local watermarks. */
   | { readonly need: 'raise'; readonly marks: readonly RaisedMarks[] }
-  /** The first of these, as partitionSnapshots() of the peer gives them, are to be stored here. */
+  /** Store the peer's partitionSnapshots() of a prefix of these partitions locally. */
   | { readonly need: 'pull'; readonly partitions: readonly string[] }
-  /** The first of these, as partitionSnapshots() gives them here, are to be stored by the peer. */
+  /** Send the local partitionSnapshots() of a prefix of these partitions to the peer. */
   | { readonly need: 'push'; readonly partitions: readonly string[] }
   | { readonly need: 'nothing'; readonly outcome: ExchangeOutcome };
 
-/** What two sides hold of a partition once records were moved. */
+/** Both replicas' summaries of a partition after a transfer. */
 export interface MovedPartition {
   readonly here: ReplicaSummary;
   readonly there: ReplicaSummary;
-  /** All that the giving side held was taken. */
+  /** All of the sender's records were transferred. */
   readonly isWhole: boolean;
 }
 
@@ -49,15 +49,15 @@ export interface ExchangedPartition {
 }
 
 export interface ExchangeOutcome {
-  /** Everything is here that the peer held of these, and the peer has what is here. */
+  /** Partitions for which each replica now has everything the other held. */
   readonly equal: ReadonlyMap<string, ExchangedPartition>;
-  /** Need a session each. */
+  /** Partitions that need their own session. */
   readonly left: readonly string[];
 }
 
-/** A partition with so few records is moved whole, whatever differs. */
+/** A partition with at most this many records is copied whole, whatever the difference. */
 const FEW_RECORDS = 64;
-/** Moves, and what was written meanwhile. */
+/** Later rounds pick up records written during earlier ones. */
 const ROUNDS_MAX = 3;
 
 interface Open {
@@ -93,10 +93,10 @@ export class Exchange {
     return { need: 'sides', partitions: [...this.#open.keys()] };
   }
 
-  /** One for each partition that was asked for, in order. */
+  /** Takes one summary per requested partition, in order. */
   sides(here: readonly ReplicaSummary[], there: readonly ReplicaSummary[]): ExchangeStep {
     if (there.length !== this.#open.size || !there.every(isSide))
-      throw new MendlogError('MALFORMED', 'other partitions were asked for');
+      throw new MendlogError('MALFORMED', 'the summaries do not match the requested partitions');
     for (const [i, [partition, open]] of [...this.#open].entries()) {
       open.here = here[i] ?? EMPTY_REPLICA;
       open.there = there[i] ?? EMPTY_REPLICA;
@@ -105,7 +105,7 @@ export class Exchange {
     return this.#next();
   }
 
-  /** Raising a purge watermark has fetched so many records. */
+  /** Counts records that were fetched while raising a purge watermark. */
   fetched(partition: string, records: number): void {
     this.#take(partition).missingHere += records;
   }
@@ -115,7 +115,7 @@ export class Exchange {
     return this.#next();
   }
 
-  /** What the peer gave, for the first of the partitions that were asked for. */
+  /** Takes the results of a pull, for a prefix of the requested partitions. */
   pulled(moved: readonly MovedPartition[]): ExchangeStep {
     for (const [partition, { here, there, isWhole }] of this.#taken(this.#pull, moved)) {
       const open = this.#take(partition);
@@ -130,7 +130,7 @@ export class Exchange {
     return this.#next();
   }
 
-  /** What the peer was given, of the first of the partitions that were to be. */
+  /** Takes the results of a push, for a prefix of the requested partitions. */
   pushed(moved: readonly MovedPartition[]): ExchangeStep {
     for (const [partition, { here, there, isWhole }] of this.#taken(this.#push, moved)) {
       const open = this.#take(partition);
@@ -167,10 +167,10 @@ export class Exchange {
     else this.#push.push(partition);
   }
 
-  /** Takes the first ones off a list, one at least: it ends. */
+  /** Removes the transferred prefix from `list`. It must not be empty, which guarantees progress. */
   #taken(list: string[], moved: readonly MovedPartition[]): (readonly [string, MovedPartition])[] {
     if (moved.length === 0 || moved.length > list.length)
-      throw new MendlogError('MALFORMED', 'other partitions were to be moved');
+      throw new MendlogError('MALFORMED', 'the transfer does not match the requested partitions');
     const names = list.splice(0, moved.length);
     return moved.map((one, i) => [names[i] as string, one]);
   }
@@ -196,13 +196,13 @@ function isSide({ root, trimmedTo, purgedTo }: ReplicaSummary): boolean {
   return root.length === ROW_BYTES && Number.isSafeInteger(trimmedTo) && Number.isSafeInteger(purgedTo);
 }
 
-/** Digests find what differs in few bytes; where most of it does, or all is little, the records themselves are less. */
+/** Copying is cheaper than comparing digests if the partition is tiny or most of it differs. */
 function isMovedWhole(here: number, there: number): boolean {
   const more = Math.max(here, there);
   return more <= FEW_RECORDS || (more <= LIMITS.batchRecordsMax && 2 * Math.min(here, there) <= more);
 }
 
-/** Some may have taken the place of others. */
+/** Estimates the records gained. At least 1 if the root changed, since records may replace others. */
 function gained(before: ReplicaSummary, after: ReplicaSummary): number {
   if (after.root.every((byte, i) => byte === before.root[i])) return 0;
   return Math.max(1, recordsOf(after) - recordsOf(before));

@@ -1,9 +1,9 @@
-/** The jobs of a node, found by their ids, and those that are not over by partition: there may be very many. */
+/** A node's repair jobs, indexed by ID. Unfinished jobs are also indexed by partition. */
 import type { Job, JobStatus } from './job.js';
 
 export class JobList {
   readonly #jobs = new Map<string, Job>();
-  /** Those that wait or run. */
+  /** The IDs of pending and running jobs, by partition. */
   readonly #open = new Map<string, Set<string>>();
   readonly #counts = { PENDING: 0, RUNNING: 0, COMPLETED: 0, FAILED: 0, CANCELLED: 0 };
 
@@ -19,12 +19,12 @@ export class JobList {
     return this.#jobs.values();
   }
 
-  /** Those of a partition that wait or run, in the order in which they came. */
+  /** A partition's pending and running jobs, oldest first. */
   openOf(partition: string): Job[] {
     return [...(this.#open.get(partition) ?? [])].flatMap((id) => this.#jobs.get(id) ?? []);
   }
 
-  /** In place of the one with its id, if there is one. */
+  /** Adds a job, or replaces the one with the same ID. */
   put(job: Job): void {
     const before = this.#jobs.get(job.id);
     if (before !== undefined) this.#counts[before.status]--;

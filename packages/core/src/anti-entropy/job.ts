@@ -1,14 +1,14 @@
 /**
- * Anti-entropy jobs: what is to be compared, why, and what became of it. Pure.
+ * Anti-entropy jobs and their state transitions, as pure functions.
  *
  *   PENDING --taken--> RUNNING --done--> COMPLETED
- *      ^                  |----done with those that are alive, the others left----> PENDING
+ *      ^                  |----done with the live nodes, others remain----> PENDING
  *      |                  |----failed, attempts left, after a backoff----> PENDING
  *      |                  |----failed for the last time----> FAILED
  *      '--cancelled--> CANCELLED
  *
- * A job compares the executing node with each of its other nodes. One that is down does not keep it
- * from the others: they are compared, and the job waits for what is left.
+ * A job compares the executing node with each of its other nodes. If one is down, the rest are still compared
+ * and the job then waits for it.
  */
 import { backoffMs } from '../backoff.js';
 import type { IndexRange } from '../digest/layout.js';
@@ -33,17 +33,17 @@ export interface Job {
   readonly partition: string;
   /** The replicas that are compared, the executing one first. */
   readonly nodes: readonly string[];
-  /** Of them, those that are still to be compared with the executing one. */
+  /** The nodes that remain to be compared with the executing one. */
   readonly left: readonly string[];
   readonly reason: JobReason;
   readonly priority: number;
   readonly status: JobStatus;
-  /** Attempts that have begun. */
+  /** Number of attempts started. */
   readonly attempts: number;
   readonly createdAtMs: number;
   readonly startedAtMs?: number;
   readonly finishedAtMs?: number;
-  /** A failed attempt is made again no earlier than this. */
+  /** The earliest time for the next attempt. */
   readonly notBeforeMs: number;
   readonly recordsCompared: number;
   readonly recordsRepaired: number;
@@ -59,7 +59,7 @@ export interface JobProgress {
   readonly bytesReceived: number;
 }
 
-/** What a job found out, once it is done. */
+/** The result of a finished job. */
 export interface JobFindings extends JobProgress {
   readonly equal: boolean;
   readonly differences: readonly IndexRange[];
@@ -90,14 +90,14 @@ export function newJob(
 }
 
 /**
- * Whether the job's pause is over. The policy asks for no longer one than `backoffMaxMs`: where more is left, the clock was
- * set back since, and nobody knows how long the pause has been.
+ * Whether the job's backoff has elapsed. A remaining delay above JOB_POLICY.maxMs means that the clock was
+ * set back, so the job counts as due.
  */
 export function isJobDue({ notBeforeMs }: Pick<Job, 'notBeforeMs'>, nowMs: number): boolean {
   return notBeforeMs <= nowMs || notBeforeMs > nowMs + JOB_POLICY.maxMs;
 }
 
-/** The next jobs, so many at most: due, and all of the highest priority that there is. */
+/** Up to `countMax` due jobs, all from the highest priority that has any. */
 export function nextJobs(jobs: Iterable<Job>, nowMs: number, countMax: number): Job[] {
   const due = [...jobs].filter((job) => job.status === 'PENDING' && isJobDue(job, nowMs));
   const highest = due.reduce((most, { priority }) => Math.max(most, priority), Number.NEGATIVE_INFINITY);
@@ -107,7 +107,7 @@ export function nextJobs(jobs: Iterable<Job>, nowMs: number, countMax: number): 
     .slice(0, countMax);
 }
 
-/** A job from the future is from before the clock was set back: it is older than all that was queued since. */
+/** A job dated in the future predates a clock reset, so it is older than any queued since. */
 function isOlder(a: Job, b: Job, nowMs: number): boolean {
   const isFromBefore = a.createdAtMs > nowMs;
   if (isFromBefore !== b.createdAtMs > nowMs) return isFromBefore;
@@ -123,18 +123,18 @@ export function jobCompleted(job: Job, progress: JobProgress, nowMs: number): Jo
   return { ...rest, ...added(job, progress), left: [], status: 'COMPLETED', finishedAtMs: nowMs };
 }
 
-/** As it is while it runs. */
+/** Adds a running job's progress. */
 export function jobMoved(job: Job, progress: JobProgress): Job {
   return { ...job, ...added(job, progress) };
 }
 
-/** Those that were alive are compared; the job waits for the others, and that attempt does not count. */
+/** Requeues a job whose remaining nodes are down. The attempt does not count. */
 export function jobLeft(job: Job, progress: JobProgress, left: readonly string[]): Job {
   const { error: _resolved, ...rest } = job;
   return { ...rest, ...added(job, progress), left, status: 'PENDING', attempts: job.attempts - 1 };
 }
 
-/** After a failed attempt: waits for the next one, or has failed. `jitter` is a random number from 0 up to 1. */
+/** Schedules a retry, or fails the job after its last attempt. `jitter` is random in [0, 1). */
 export function jobFailed(
   before: Job,
   failure: { readonly error: string; readonly jitter: number; readonly progress: JobProgress },
@@ -148,7 +148,7 @@ export function jobFailed(
   return { ...job, status: 'PENDING', error: failure.error, notBeforeMs };
 }
 
-/** A job that was running when its node stopped begins anew; the attempt that was cut off counts. */
+/** Requeues a job that was running when its node stopped. The interrupted attempt counts. */
 export function jobAfterRestart(job: Job): Job {
   return job.status === 'RUNNING' ? { ...job, status: 'PENDING' } : job;
 }
@@ -157,7 +157,7 @@ export function jobCancelled(job: Job, nowMs: number): Job {
   return { ...job, status: 'CANCELLED', finishedAtMs: nowMs };
 }
 
-/** What all attempts did together. */
+/** Adds an attempt's progress to the job's totals. */
 function added(job: JobProgress, attempt: JobProgress): JobProgress {
   return {
     recordsCompared: job.recordsCompared + attempt.recordsCompared,

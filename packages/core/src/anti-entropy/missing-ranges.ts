@@ -1,6 +1,6 @@
 /**
- * Stretches of counters of which one side lacks most that the other holds, as after the loss of a disk. There the records
- * themselves are asked for, page after page: to name each of them first would cost more than it spares.
+ * Range streaming, for counter ranges in which a replica lacks most records, as after a disk loss. The
+ * records are requested page by page, because identifying them first would cost more than it saves.
  */
 import { PAGE_BYTES_MAX } from '../coordination/serve-range-request.js';
 import { allRows, type IndexRange, joinedRanges, rowSpan } from '../digest/layout.js';
@@ -15,10 +15,10 @@ import { recordsOfRows } from './rows-of-records.js';
 const LEVEL = 1;
 export const RANGE_ROWS = { level: LEVEL, ranges: [allRows(LEVEL)] } as const;
 
-/** Fewer are brought by a session as fast. */
+/** Below this, a normal session is just as fast. */
 const RECORDS_MIN = 1000;
 
-/** Counters, ascending, by both sides' indexed rows of RANGE_ROWS. */
+/** The ascending counter ranges to stream, given both replicas' indexed rows for RANGE_ROWS. */
 export function missingRanges(here: Uint8Array, there: Uint8Array): IndexRange[] {
   const recordsHere = recordsOfRows(here);
   const missing = [...recordsOfRows(there)]
@@ -30,13 +30,13 @@ export function missingRanges(here: Uint8Array, there: Uint8Array): IndexRange[]
 
 export interface StreamedPage {
   readonly records: PackedGroup;
-  /** Of whom it is, when it was read. */
+  /** The sender's purge watermark when it read the page. */
   readonly purgedTo: number;
-  /** The counter to go on with; undefined where this is all. */
+  /** The counter to resume from; undefined at the end of the range. */
   readonly next: number | undefined;
 }
 
-/** The first records of a stretch, all of each counter: what comes in order and once is stored fastest. */
+/** The first page of a range. It ends on a counter boundary, so records arrive in order and only once. */
 export function streamedPage(
   store: Pick<Store, 'readRange' | 'purgedTo'>,
   partition: string,
@@ -48,7 +48,7 @@ export function streamedPage(
   const last = frames.at(-1);
   if (!truncated || last === undefined)
     return { records: packItems(partition, frames), purgedTo, next: undefined };
-  // More may follow of the last counter. One that no page has room for is left to a session.
+  // More records may share the last counter. A counter that overflows a page is left to a session.
   const reached = frameVersion(last).counter;
   const before = frames.filter((frame) => frameVersion(frame).counter < reached);
   const isCut = before.length > 0;

@@ -1,6 +1,4 @@
-/**
- * Partitions as a whole: all records of each and what stands for them, taken at one moment. Many small ones fit one message.
- */
+/** A partition's records and summary, taken at one instant. Many small snapshots fit in one message. */
 
 import { PAGE_BYTES_MAX, type RangeStore } from '../coordination/serve-range-request.js';
 import { ROW_BYTES } from '../digest/kernel.js';
@@ -30,12 +28,12 @@ export function replicaSummary(store: Pick<Store, 'summary'>, partition: string)
   return { root, trimmedTo, purgedTo, retried };
 }
 
-/** How many records a side holds. */
+/** The number of records in a replica's summary. */
 export function recordsOf({ root }: Pick<ReplicaSummary, 'root'>): number {
   return rowCount(root);
 }
 
-/** The first of these partitions, one at least: as many as fit a page. Of one that does not fit some records are missing. */
+/** Snapshots as many leading partitions as fit in a page, at least one. A large one may be incomplete. */
 export function partitionSnapshots(
   store: RangeStore & Pick<Store, 'summary'>,
   partitions: readonly string[],
@@ -56,16 +54,16 @@ export function partitionSnapshots(
   return wholes;
 }
 
-/** Whether all records are there that the side tells of: some may be damaged, or too many. */
+/** Whether the snapshot has all the records in its summary. Corrupt or excess ones may be missing. */
 export function isWhole({ records, side }: PartitionSnapshot): boolean {
   return records.ends.length === recordsOf(side);
 }
 
-/** Throws MALFORMED where this is no answer about the first of these partitions. */
+/** Throws MALFORMED unless the snapshots cover a prefix of the requested partitions. */
 export function checkSnapshots(asked: readonly string[], wholes: readonly PartitionSnapshot[]): void {
   const isAnswer =
     wholes.length >= Math.min(1, asked.length) &&
     wholes.length <= asked.length &&
     wholes.every(({ records, side }, i) => records.partition === asked[i] && side.root.length === ROW_BYTES);
-  if (!isAnswer) throw new MendlogError('MALFORMED', 'other partitions were asked for');
+  if (!isAnswer) throw new MendlogError('MALFORMED', 'the snapshots do not match the requested partitions');
 }

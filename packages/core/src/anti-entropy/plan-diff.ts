@@ -1,21 +1,21 @@
 /**
- * Plans how two replicas find their differences in the segments whose rows differ: which of them are listed, and which
- * are compared by sketches, with how many symbols.
+ * Plans how two replicas compare the segments whose digest rows differ: which are listed, which are sketched,
+ * and with how many symbols.
  *
- *   a segment, by its rows' counts --> listed     few records there, or so many differences that a sketch costs more
- *                                 \-> sketched   with others, as many as one sketch is made of
+ *   a segment, by its rows' counts --> listed     few records, or too many differences for a sketch
+ *                                 \-> sketched   batched with other segments, up to the sketch limit
  *
- * A listing costs 32 bytes for each record that the peer holds in a segment, a sketch 21 bytes a symbol and about 1.5
- * symbols a difference, whatever the segments hold. How many differences there are is not known, but at how few it can
- * stop: as many as the counts are apart, and two where they are equal, since then each side has something of its own.
- * Where that was too few, the symbols themselves tell about how many there are, and more are asked for, as long as all
- * of them together cost less than the listing: to try a sketch at most doubles the bytes.
+ * A listing costs 32 bytes per record that the peer holds in a segment. A sketch costs 21 bytes per symbol
+ * and about 1.5 symbols per difference, regardless of segment size. The number of differences is unknown but
+ * has a lower bound: the gap between the record counts, or two if the counts are equal. If that was too low,
+ * the symbols give an estimate and more are requested, as long as their total stays below the cost of the
+ * listing. Trying a sketch therefore at most doubles the bytes.
  */
 import { segmentCounters } from '../digest/layout.js';
 import { LIMITS } from '../limits.js';
 import { LISTING_ENTRY_BYTES } from '../protocol/listing.js';
 
-/** A segment whose rows differ, and the records that these count. */
+/** A segment whose rows differ, with the record counts from those rows. */
 export interface DifferingSegment {
   readonly segment: number;
   readonly recordsHere: number;
@@ -24,41 +24,41 @@ export interface DifferingSegment {
 
 /** Segments that one sketch compares. */
 export interface SketchPlan {
-  /** They ascend. */
+  /** Ascending. */
   readonly segments: readonly number[];
   readonly recordsThere: number;
-  /** To begin with. */
+  /** The initial number of symbols. */
   readonly symbols: number;
 }
 
 export interface DiffPlan {
-  /** They ascend. */
+  /** Ascending. */
   readonly listed: readonly number[];
   readonly sketches: readonly SketchPlan[];
 }
 
-/** Symbols that a difference more takes; a little above, so that a segment of which one side has nothing is listed. */
+/** Marginal symbols per difference, rounded up so that a segment that one replica lacks is listed. */
 const SYMBOLS_PER_DIFFERENCE = 1.6;
 
-/** The first exchange, at least: 340 bytes, which settle up to about 8 differences. */
+/** Minimum for the first request: 340 bytes, which resolve up to about 8 differences. */
 const SYMBOLS_FIRST = 16;
 
-/** The second exchange, at least: about 30 differences. */
+/** Minimum total after the second request: about 30 differences. */
 const SYMBOLS_SECOND = 48;
 
-/** At least, from then on: a step that is too long costs bytes, one that is too short a round trip. */
+/** Minimum growth after that. Too large a step wastes bytes; too small a step costs a round trip. */
 const GROWTH = 1.5;
 
 /** Bytes of a symbol in a message. */
 const SYMBOL_BYTES = 21;
 
-/** Half of what one sketch may be made of, since there may be more by the time that it is made. */
+/** Half the sketch limit, since more records may arrive before the sketch is built. */
 const RECORDS_PER_SKETCH = LIMITS.sketchRecordsMax / 2;
 
-/** So that a sketch can grow. */
+/** Leaves space for a sketch to grow. */
 const SYMBOLS_TO_BEGIN_MAX = LIMITS.sketchSymbolsMax / 2;
 
-/** `segments` ascend. At or below the trim watermark rows count what has yet to be removed, and listings are empty. */
+/** `segments` must ascend. Rows still count trimmed records that await removal; listings omit them. */
 export function planDiff(segments: readonly DifferingSegment[], options: { trimmedTo: number }): DiffPlan {
   const listed: number[] = [];
   const sketches: SketchPlan[] = [];
@@ -80,8 +80,8 @@ export function planDiff(segments: readonly DifferingSegment[], options: { trimm
 }
 
 /**
- * How many symbols there are to be in all, after so many that did not complete and let expect that many differences.
- * Undefined: it is to be listed.
+ * The total number of symbols to try after an incomplete decode, given the estimated differences. Returns
+ * undefined if listing is the better choice.
  */
 export function symbolsAfter(
   tried: { readonly symbols: number; readonly differences: number },
@@ -102,12 +102,12 @@ function isListed(differing: DifferingSegment, trimmedTo: number): boolean {
   );
 }
 
-/** At the least. */
+/** A lower bound on the number of differences. */
 function differencesOf({ recordsHere, recordsThere }: DifferingSegment): number {
   return Math.abs(recordsHere - recordsThere) || 2;
 }
 
-/** Enough nine times in ten: on average it takes 1.35 each of many, 1.46 of a hundred, 1.73 of ten. */
+/** Enough 9 times in 10. Mean symbols per difference: 1.73 for ten, 1.46 for a hundred, 1.35 for many. */
 function symbolsFor(differences: number): number {
   return Math.max(SYMBOLS_FIRST, Math.ceil(1.35 * differences + 4 * Math.sqrt(differences)));
 }

@@ -1,6 +1,6 @@
 import { INDEXED_ROW_BYTES } from '../digest/kernel.js';
 
-/** Records that indexed rows count, by index. */
+/** The record count of each indexed row, by row index. */
 export function recordsOfRows(rows: Uint8Array): Map<number, number> {
   const view = new DataView(rows.buffer, rows.byteOffset, rows.byteLength);
   const records = new Map<number, number>();

@@ -1,6 +1,6 @@
 /**
- * Compares the segments that differ in one round of a session: some by sketches, as they are planned, the others, and
- * what a sketch fails to compare, by listings. Pure, and a part of the session.
+ * Compares the differing segments in one round of a session. It uses sketches where planned, and listings for
+ * the rest and for any sketch that fails. A pure state machine.
  */
 import type { DigestKernel } from '../digest/kernel.js';
 import { segmentCounters } from '../digest/layout.js';
@@ -11,14 +11,14 @@ import { type DifferingSegment, planDiff, type SketchPlan } from './plan-diff.js
 import { SegmentSketch, type SketchStep } from './segment-sketch.js';
 import type { HeldRecords, SymbolsResponse } from './serve-symbols.js';
 
-/** What comparing segments needs of both sides. */
+/** The input that comparing segments needs from the replicas. */
 export type CompareStep =
   | SketchStep
   | { readonly need: 'listings'; readonly ranges: readonly VersionRange[] };
 
 export type RoundStep =
   | CompareStep
-  /** What was found in some of the segments. */
+  /** The differences found in some of the segments. */
   | {
       readonly need: 'differences';
       readonly pull: readonly RecordItem[];
@@ -27,9 +27,9 @@ export type RoundStep =
     }
   | { readonly need: 'end'; readonly isWhole: boolean; readonly hasSketchFailed: boolean };
 
-/** Segments whose listings travel in one step: about 4,000 records, 128 KiB a side. */
+/** Segments listed per step: about 4,000 records, or 128 KiB per replica. */
 const SEGMENTS_PER_STEP = 16;
-/** How often one round asks for the rest of a segment that holds more records than one listing. */
+/** Maximum follow-up requests per round for segments that do not fit in one listing. */
 const CONTINUATIONS_MAX = 256;
 
 export class SegmentRound {
@@ -39,7 +39,7 @@ export class SegmentRound {
   #hasSketchFailed = false;
   /** Ranges that are still to be listed. */
   readonly #open: VersionRange[];
-  /** Those that were asked for last: answers must lie in them. */
+  /** The ranges last requested. Responses must stay within them. */
   #asked: readonly VersionRange[] = [];
   #continuationsLeft = CONTINUATIONS_MAX;
   #isWhole = true;
@@ -113,7 +113,7 @@ export class SegmentRound {
       return { need: 'differences', pull: onlyThere, push: onlyHere, recordsCompared };
     }
     if (step.need !== 'listing') return step;
-    // What made this one fail (a peer that errs, far more differences than the rows tell) is true of the others.
+    // The cause (a faulty peer, or far more differences than the rows suggest) affects the others too.
     this.#hasSketchFailed = true;
     const left = [...sketch.segments, ...this.#sketches.flatMap(({ segments }) => segments)];
     this.#sketches = [];
@@ -122,7 +122,7 @@ export class SegmentRound {
   }
 
   get #running(): SegmentSketch {
-    if (this.#sketch === undefined) throw new Error('no sketch was asked for');
+    if (this.#sketch === undefined) throw new Error('no sketch is in progress');
     return this.#sketch;
   }
 }
@@ -131,7 +131,7 @@ function rangeOfSegment(segment: number): VersionRange {
   return rangeOfCounters(segmentCounters(segment));
 }
 
-/** The records of the answer that one side lacks. */
+/** The merged records that one replica lacks. */
 function itemsMissing({ entries, missing }: RangeReadResponse, side: 'here' | 'there'): RecordItem[] {
   const lacked = new Set(missing.get(side));
   return entries

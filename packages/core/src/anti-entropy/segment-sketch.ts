@@ -1,19 +1,19 @@
 /**
- * Compares some segments of two replicas by a sketch: the differences come out of a few symbols, whatever the segments
- * hold. Pure, and a part of the session.
+ * Compares segments of two replicas with a sketch, which yields the differences from a few symbols regardless
+ * of segment size. A pure state machine within a session.
  *
  *   start --> held (what is here) --> symbols (of the peer) --complete--> found
  *     ^                                 | ^ \--too few---/|
  *     \-------its records changed-------/                 \-wrong, or as much as a listing--> failed
  *
- * The own records are read once and kept, 24 bytes each, so that all own symbols are of one moment. The peer keeps
- * nothing: with each message it tells the row of what the symbols are made of. Where that has changed between two, the
- * symbols do not belong together, and all of it begins anew with as many as were wanted last.
+ * Local records are read once and kept, at 24 bytes each, so all local symbols describe one instant. The peer
+ * is stateless: each response includes the digest row of the records behind its symbols. If that row changes,
+ * the symbols are inconsistent and the sketch restarts with the last requested size.
  *
- * What comes out is held against what is here: it lies in the segments, and is here or is not, as it claims. What a
- * peer sends that does not fit fails the sketch, and the segments are listed. What fits and is wrong all the same (it
- * lied, or 64-bit sums met by chance) the next round's comparison of roots shows.
- * Should two records ever share a version, a sketch tells of both: both are moved, and the store keeps the one that wins.
+ * Each decoded item is checked: it must be in the segments, and be present or absent locally as it claims.
+ * Otherwise the sketch fails and the segments are listed. Plausible but wrong results (a faulty peer or a
+ * 64-bit collision) are caught by the next round's root comparison. If two records ever share a version, both
+ * are transferred and the store keeps the winner.
  */
 import { CELL_BYTES, type DigestKernel, ROW_BYTES, TAG_BYTES } from '../digest/kernel.js';
 import { type IndexRange, joinedRanges, rowIndexOf } from '../digest/layout.js';
@@ -25,9 +25,9 @@ import { type SketchPlan, symbolsAfter } from './plan-diff.js';
 import type { HeldRecords, SymbolsResponse } from './serve-symbols.js';
 
 export type SketchStep =
-  /** What this side holds in these segments, as heldRecords() reads it. */
+  /** Read the local records of these segments with heldRecords(). */
   | { readonly need: 'held'; readonly segments: readonly IndexRange[] }
-  /** Symbols of what the peer holds in them, as serveSymbols() makes them. */
+  /** Request symbols for these segments from the peer's serveSymbols(). */
   | {
       readonly need: 'symbols';
       readonly segments: readonly IndexRange[];
@@ -44,7 +44,7 @@ export interface SketchFindings {
 
 const FAILED = { need: 'listing' } as const;
 
-/** How often a sketch begins anew because the peer's records have changed. */
+/** Maximum restarts caused by changes to the peer's records. */
 const RESTARTS_MAX = 2;
 
 export class SegmentSketch {
@@ -101,7 +101,7 @@ export class SegmentSketch {
     return { need: 'symbols', segments: this.#segments, first, symbols: this.#wanted - first };
   }
 
-  /** Whether the message is the symbols that were asked for, and contradicts nothing. */
+  /** Decodes a message. Returns whether it held the requested symbols and was consistent. */
   #takes(message: Uint8Array): boolean {
     const first = this.#decoder.symbols;
     const own = new Uint8Array((this.#wanted - first) * CELL_BYTES);

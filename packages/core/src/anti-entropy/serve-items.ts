@@ -1,6 +1,6 @@
 /**
- * The records behind items, as the replica that is to give them has them now. One that has gone since it was told of
- * (superseded, trimmed, purged) has vanished; one that is listed still and cannot be read is damaged.
+ * Resolves items to the sender's current records. A record that was superseded, trimmed or purged since it
+ * was reported has vanished. One that is still listed but cannot be read is corrupt.
  */
 import { framesOf, type RangeStore } from '../coordination/serve-range-request.js';
 import { joinedRanges } from '../digest/layout.js';
@@ -17,16 +17,16 @@ import { readCounter, readVersion, VERSION_BYTES, type Version } from '../versio
 
 export interface ItemsResponse {
   readonly frames: readonly Uint8Array[];
-  /** So many of the items asked for are answered, the first ones: one at least. The others do not fit. */
+  /** How many of the requested items, from the first, fit in this response. At least one. */
   readonly answered: number;
-  /** Of these, how many are not held any more. */
+  /** How many of those are no longer held. */
   readonly vanished: number;
 }
 
-/** Items as near as this are looked up together: a listing costs as much as some twenty of its entries. */
+/** Items this close are looked up together, since a listing's overhead equals about twenty entries. */
 const NEAR_COUNTERS = 16;
 
-/** For LIMITS.recordItemsMax items at most. */
+/** Accepts at most LIMITS.recordItemsMax items. */
 export function serveItems(
   store: RangeStore,
   partition: string,
@@ -41,7 +41,7 @@ export function serveItems(
   return { frames, answered, vanished };
 }
 
-/** Checks what a peer says that it has answered, and returns how many of its records cannot be read. Throws MALFORMED. */
+/** Validates a peer's response and returns how many records it could not read. Throws MALFORMED. */
 export function unreadItems(asked: number, { frames, answered, vanished }: ItemsResponse): number {
   const unread = answered - vanished - frames.length;
   const isPossible =
@@ -51,7 +51,7 @@ export function unreadItems(asked: number, { frames, answered, vanished }: Items
     answered <= asked &&
     vanished >= 0 &&
     unread >= 0;
-  if (!isPossible) throw new MendlogError('MALFORMED', 'an answer to items does not add up');
+  if (!isPossible) throw new MendlogError('MALFORMED', 'an items response has inconsistent counts');
   return unread;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Symbols on demand: those of a sketch of all records in some segments, made from what the store lists of them. No
- * sketch is kept. The work is a generator, which pauses after a few thousand records, so that whoever drives it can
- * let others have their turn; what is written meanwhile makes symbols of several moments, which at worst do not decode.
+ * Computes sketch symbols for a set of segments on demand, from the store's listings. No sketch is stored.
+ * The functions are generators that yield every few thousand records, so that other work can run. Concurrent
+ * writes can make the symbols inconsistent; at worst they fail to decode.
  */
 import { CELL_BYTES, type DigestKernel, ROW_BYTES, symbolsBytesMax, TAG_BYTES } from '../digest/kernel.js';
 import { type IndexRange, segmentCounters } from '../digest/layout.js';
@@ -16,7 +16,7 @@ import {
 } from '../protocol/listing.js';
 import { readCounter } from '../version.js';
 
-/** Segments by index, both ends included; no two ranges meet. */
+/** Inclusive, non-overlapping ranges of segment indexes. */
 export interface HeldRequest {
   readonly partition: string;
   readonly segments: readonly IndexRange[];
@@ -28,23 +28,23 @@ export interface SymbolsRequest extends HeldRequest {
 }
 
 export interface SymbolsResponse {
-  /** As DigestKernel.encodeSymbols() makes it. */
+  /** In DigestKernel.encodeSymbols() format. */
   readonly message: Uint8Array;
-  /** The row of all records that the symbols are made of: where it has changed, further symbols belong to other records. */
+  /** The digest row of the sketched records. If it changes, later symbols do not match earlier ones. */
   readonly row: Uint8Array;
 }
 
-/** What a sketch is made of. */
+/** The input to a sketch. */
 export interface HeldRecords {
   readonly counters: Float64Array;
   /** 16 bytes each. */
   readonly tags: Uint8Array;
 }
 
-/** Ranges that are read before others have their turn: each costs as much as some tens of records. */
+/** Ranges read between yields. Each costs as much as a few dozen records. */
 const RANGES_PER_TURN = 64;
 
-/** Undefined where there are more than LIMITS.sketchRecordsMax. */
+/** Returns undefined if the segments hold more than LIMITS.sketchRecordsMax records. */
 export function* heldRecords(
   store: Pick<Store, 'list'>,
   question: HeldRequest,
@@ -63,7 +63,7 @@ export function* heldRecords(
   return { counters, tags };
 }
 
-/** Undefined where the segments hold more than LIMITS.sketchRecordsMax records. */
+/** Returns undefined if the segments hold more than LIMITS.sketchRecordsMax records. */
 export function* serveSymbols(
   store: Pick<Store, 'list'>,
   kernel: DigestKernel,
@@ -81,7 +81,7 @@ export function* serveSymbols(
   return { message: message.slice(0, kernel.encodeSymbols(cells, first, message)), row };
 }
 
-/** Gives the records piece by piece. Returns whether these were all: it ends early where they are too many. */
+/** Passes the records to `take` in chunks. Stops and returns false if there are too many. */
 function* readSegments(
   store: Pick<Store, 'list'>,
   { partition, segments }: HeldRequest,

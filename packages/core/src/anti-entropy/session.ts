@@ -1,21 +1,21 @@
 /**
- * An anti-entropy session: finds and moves exactly the records in which two replicas of one
- * partition differ. Pure: the shell fetches what a step needs from both sides and hands it in.
+ * An anti-entropy session finds and transfers exactly the records in which two replicas of a partition
+ * differ. It is a pure state machine: the caller performs each step and passes in the result.
  *
  *   roots --differ--> rows (top level) --> rows (next level) ... --> sketches --> listings --> transfer
  *   | ^ ^\--equal--> nothing (done)                                      ^  \--failed--^ ^          |
  *   | | |                                                                \------ next ----+----------/
  *   | | \------------------------------ next round, compare again ----------------------------------/
  *   v |
- *   trim or purge, where the watermarks differ, or what is remembered of trimmed appends: the lower one is raised before
- *         anything is compared, so that what one side has thrown away does not come back from the other
+ *   trim or purge, if the watermarks or the remembered trimmed appends differ. The lower watermark is raised
+ *   before comparing, so that records that one replica has discarded do not come back from the other.
  *
- * Cost follows the differences: a session over equal replicas is one root, one over a lost record is one row list a
- * level and a sketch of one segment. Where a segment holds few records, or differs in many, it is listed
- * (plan-diff.ts); so is what a sketch fails to compare, and the first that fails is the last of the session. Writes in
- * flight look like differences; moving such a record early is harmless, since applying a record twice changes nothing.
- * A session is bounded by rounds, and in each by segments, by the symbols of a sketch and by listings that go on, and
- * what is left is found by the next one. A root, a row or a listing beyond the question is MALFORMED and ends it.
+ * Cost is proportional to the differences. Equal replicas exchange one root; one lost record costs a row list
+ * per level and a sketch of one segment. Segments with few records or many differences are listed instead
+ * (plan-diff.ts). So are those whose sketch fails, after which the session uses no more sketches. Writes in
+ * flight look like differences, but transferring them is harmless because applying a record is idempotent.
+ * Rounds, segments, symbols and listing continuations are all bounded, and the next session finds the
+ * remainder. A root, row or listing outside the request ends the session with MALFORMED.
  */
 import type { DigestKernel } from '../digest/kernel.js';
 import { ROW_BYTES } from '../digest/kernel.js';
@@ -29,16 +29,16 @@ import { recordsOfRows } from './rows-of-records.js';
 import { type CompareStep, type RoundStep, SegmentRound } from './segment-round.js';
 import type { HeldRecords, SymbolsResponse } from './serve-symbols.js';
 
-/** What stands for all that one side holds: one row of 24 bytes, and its trim and purge watermarks. */
+/** Summarises a replica's partition: a 24-byte root digest and the trim and purge watermarks. */
 export interface ReplicaSummary {
   readonly root: Uint8Array;
   readonly trimmedTo: number;
   readonly purgedTo: number;
-  /** What stands for its trimmed appends that had been made again; not told by nodes that do not know of them. */
+  /** The hash of its trimmed retried appends. Older nodes do not report it. */
   readonly retried?: Uint8Array | undefined;
 }
 
-/** Whether two sides have nothing to give each other, watermarks included. */
+/** Whether two replicas have nothing to exchange, including watermarks. */
 export function summariesAreEqual(a: ReplicaSummary, b: ReplicaSummary): boolean {
   return (
     a.trimmedTo === b.trimmedTo &&
@@ -49,7 +49,7 @@ export function summariesAreEqual(a: ReplicaSummary, b: ReplicaSummary): boolean
   );
 }
 
-/** Whether what two sides have trimmed keeps the same attempts of appends away. */
+/** Whether both replicas remember the same trimmed retried appends. */
 export function rememberTheSame(
   { retried: a }: Pick<ReplicaSummary, 'retried'>,
   { retried: b }: Pick<ReplicaSummary, 'retried'>,
@@ -58,18 +58,18 @@ export function rememberTheSame(
   return a.length === b.length && a.every((byte, i) => byte === b[i]);
 }
 
-/** What the session needs next, from both sides unless told. */
+/** The session's next step. It applies to both replicas unless noted. */
 export type SessionStep =
   | { readonly need: 'roots' }
-  /** Both sides are to be trimmed to this counter, and to be told the other's `retriedAppends` where these differ. */
+  /** Trim both replicas to this counter. If `withRetried`, also exchange their `retriedAppends`. */
   | { readonly need: 'trim'; readonly trimTo: number; readonly withRetried: boolean }
-  /** Both sides are to purge tombstones to this counter. */
+  /** Purge tombstones up to this counter on both replicas. */
   | { readonly need: 'purge'; readonly purgeTo: number }
   | { readonly need: 'rows'; readonly level: number; readonly ranges: readonly IndexRange[] }
   | CompareStep
   /**
-   * The holder finds the records behind the items, as serveItems() does. Both sides have purged up to `purgedTo`: what
-   * moves comes from one that has.
+   * Transfer these records, which the sender resolves with serveItems(). Both replicas have purged at least
+   * up to `purgedTo`.
    */
   | {
       readonly need: 'transfer';
@@ -83,24 +83,24 @@ export interface SessionOutcome {
   /** The roots were equal when they were last compared. */
   readonly equal: boolean;
   /**
-   * Everything is here that the other side held when the session began: the roots are equal, or the last round left out
-   * nothing of what it found. One that found nothing though the roots differed is not whole: rows, symbols or listings
-   * did not show what is there.
+   * This node now has everything the peer held when the session began: the roots are equal, or the last round
+   * transferred all that it found. False if the roots differed but the round found nothing, because then the
+   * rows, symbols or listings hid a difference.
    */
   readonly isWhole: boolean;
   readonly rounds: number;
-  /** Records found missing on either side, whether or not they were moved. */
+  /** Records found missing on each replica, whether or not they were transferred. */
   readonly missingHere: number;
   readonly missingThere: number;
   readonly recordsCompared: number;
-  /** Counters of the segments that differed, adjacent ones joined, at most `differencesMax`. */
+  /** The counter ranges of differing segments, with adjacent ones merged. At most DIFFERENCES_MAX. */
   readonly differences: readonly IndexRange[];
 }
 
 export interface SessionOptions {
-  /** Finds the differences once and moves nothing. */
+  /** Find the differences once, without transferring anything. */
   readonly preview: boolean;
-  /** Ends after the first round that leaves nothing out. In a busy partition, more rounds only chase writes in flight. */
+  /** Stop after the first complete round. In a busy partition, more rounds only chase writes in flight. */
   readonly isBrief?: boolean;
 }
 
@@ -111,11 +111,11 @@ export class AntiEntropySession {
   readonly #preview: boolean;
   readonly #isBrief: boolean;
   #level = DIGEST_LAYOUT.levels - 1;
-  /** Rows that were asked for last: answers must lie in them. */
+  /** The rows last requested. Responses must stay within them. */
   #askedRows: readonly IndexRange[] = [];
   #segments: SegmentRound | undefined;
   #hasSketchFailed = false;
-  /** Nothing that differed was left out of this round; and of the last one that has ended. */
+  /** Whether the current round, and the last finished round, covered every difference. */
   #isRoundWhole = false;
   #isWhole = false;
   /** Differences that this round has found. */
@@ -140,10 +140,11 @@ export class AntiEntropySession {
   }
 
   roots(here: ReplicaSummary, there: ReplicaSummary): SessionStep {
-    if (there.root.length !== ROW_BYTES) throw new MendlogError('MALFORMED', 'a root is not one row');
+    if (there.root.length !== ROW_BYTES)
+      throw new MendlogError('MALFORMED', 'a root digest has the wrong length');
     if (![there.trimmedTo, there.purgedTo].every(Number.isSafeInteger))
       throw new MendlogError('MALFORMED', 'a watermark is not a counter');
-    // A watermark may rise again meanwhile; a peer that raises it for ever is left.
+    // Watermarks may keep rising, so the number of attempts to match them is bounded.
     if (!this.#preview && this.#raises < LIMITS.sessionRoundsMax) {
       const [trimTo, purgeTo] = [
         Math.max(here.trimmedTo, there.trimmedTo),
@@ -168,12 +169,12 @@ export class AntiEntropySession {
     return this.#askRows(DIGEST_LAYOUT.levels - 1, [allRows(DIGEST_LAYOUT.levels - 1)]);
   }
 
-  /** Both sides have raised what they were to raise. */
+  /** Both replicas have raised their watermarks. */
   raised(): SessionStep {
     return { need: 'roots' };
   }
 
-  /** Both sides' indexed rows of the ranges asked for. */
+  /** Takes both replicas' indexed rows for the requested ranges. */
   rows(here: Uint8Array, there: Uint8Array): SessionStep {
     const room =
       this.#level === 0 ? LIMITS.sessionSegmentsMax : Math.ceil(LIMITS.rowsMax / DIGEST_LAYOUT.fanout);
@@ -184,7 +185,7 @@ export class AntiEntropySession {
     const stranger = differing.find(
       (index) => !this.#askedRows.some(({ from, to }) => from <= index && index <= to),
     );
-    if (stranger !== undefined) throw new MendlogError('MALFORMED', `row ${stranger} was not asked for`);
+    if (stranger !== undefined) throw new MendlogError('MALFORMED', `row ${stranger} was not requested`);
     if (differing.length === 0) return this.#nextRound();
     if (this.#level > 0) return this.#askRows(this.#level - 1, childRanges(differing));
     for (const segment of differing) this.#noteDifference(segmentCounters(segment));
@@ -203,25 +204,25 @@ export class AntiEntropySession {
     return this.#go(this.#segments.next());
   }
 
-  /** What is held here in the segments that were asked for; undefined where it is too much for a sketch. */
+  /** Takes the local records of the requested segments; undefined if there are too many for a sketch. */
   held(records: HeldRecords | undefined): SessionStep {
     return this.#go(this.#running.held(records));
   }
 
-  /** The peer's symbols; undefined where it holds too much for a sketch. */
+  /** Takes the peer's symbols; undefined if it has too many records for a sketch. */
   symbols(answer: SymbolsResponse | undefined): SessionStep {
     return this.#go(this.#running.symbols(answer));
   }
 
   /**
-   * Both sides' listings, one for each range asked for. Where a segment holds more records than one
-   * listing, the rest is asked for later in the round.
+   * Takes both replicas' listings, one per requested range. If a segment does not fit in one listing, the
+   * rest is requested later in the round.
    */
   listings(here: readonly Listing[], there: readonly Listing[]): SessionStep {
     return this.#go(this.#running.listings(here, there));
   }
 
-  /** So many of the records that were to be pulled are not here: not all is that the other side held. */
+  /** Ends a transfer. `missing` counts records that could not be pulled, which make the round incomplete. */
   transferred(missing: number): SessionStep {
     if (missing > 0) this.#isRoundWhole = false;
     return this.#go(this.#running.next());

@@ -1,6 +1,6 @@
 /**
- * Up to where a fence may be raised: a head that was seen long enough ago for no write to be under way any more that had
- * a counter by then. One head of a partition is waited for at a time.
+ * Finds how far a fence can be raised: to a head seen so long ago that no write at or below it can still be
+ * in flight. Tracks one pending head per partition.
  */
 interface SeenHead {
   readonly head: number;
@@ -11,12 +11,12 @@ export class SettledHeads {
   readonly #ageMs: number;
   #seen = new Map<string, SeenHead>();
 
-  /** A head is settled when it was seen so long ago. */
+  /** A head is settled `ageMs` after it was seen. */
   constructor(ageMs: number) {
     this.#ageMs = ageMs;
   }
 
-  /** Takes note of a head, and returns the one that has settled since, once. Times are of one clock that never goes back. */
+  /** Records a head. Returns the pending head, once, when it has settled. `nowMs` must be monotonic. */
   settled(partition: string, head: number, nowMs: number): number | undefined {
     const seen = this.#seen.get(partition);
     const isSettled = seen !== undefined && nowMs - seen.atMs >= this.#ageMs;

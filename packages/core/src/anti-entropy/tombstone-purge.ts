@@ -1,53 +1,53 @@
 /**
- * Purges the tombstones of one partition, on proof only: a replica that had missed a deletion would bring the deleted
- * record back once nobody remembers it. Pure: the shell asks all primaries for what a step needs, and hands it in.
+ * Purges a partition's tombstones, but only with proof that it is safe: otherwise a replica that missed a
+ * deletion would resurrect the record. A pure state machine: the caller performs each step on the replicas.
  *
  *   states --> [ purge, on those that lag ] --> fence, on all --> digests, of all
- *                                                                | ^  \--equal--> purge, on all --> nothing (done)
+ *                                                                | ^  \--equal--> purge, on all --> done
  *                                                                v |
  *                                             sessions, with those that differ
  *
- * The proof: once all have the fence, nothing comes in at or below it but what replicas give each other, and they hold
- * the same there. Whoever then takes a tombstone out knows that nobody holds what it had deleted; and from then on takes
- * nothing in at or below that it does not hold, so what is still under way from one to another cannot bring it back.
- * docs/consistency.md says what that costs.
+ * The proof: once every replica has the fence, only repairs can add records at or below it, and the replicas
+ * are identical there. So no replica holds a record that those tombstones deleted. After purging, a replica
+ * accepts no new records at or below the watermark, so a repair still in flight cannot resurrect one. See
+ * docs/consistency.md for the cost.
  *
- * All primaries take part or nothing is purged. A primary that has purged less than another catches up first.
+ * Every replica must take part. One that has purged less than the others catches up first.
  */
 import { MendlogError } from '../errors.js';
 
-/** What a replica tells of itself. */
+/** A replica's fence and purge watermark. */
 export interface PurgeState {
   readonly fencedTo: number;
   readonly purgedTo: number;
 }
 
-/** The digest of all that a replica holds at or below the fence; undefined where it cannot tell. */
+/** Adds the digest of a replica's records at or below the fence; undefined if it is unavailable. */
 export interface PurgeDigest extends PurgeState {
   readonly digest: Uint8Array | undefined;
 }
 
-/** What is needed next, of these nodes. */
+/** The next step. It applies to all replicas unless it lists `nodes`. */
 export type PurgeStep =
   | { readonly need: 'states' }
   | { readonly need: 'fence'; readonly counter: number; readonly purgedTo: number }
   | { readonly need: 'digests'; readonly upTo: number }
-  /** Sessions between this node and these. */
+  /** Run a session with each of these nodes. */
   | { readonly need: 'sessions'; readonly nodes: readonly string[] }
   | { readonly need: 'purge'; readonly counter: number; readonly nodes: readonly string[] }
   | { readonly need: 'nothing'; readonly outcome: PurgeOutcome };
 
 export type PurgeOutcome =
-  /** All replicas were told to purge. */
+  /** All replicas were instructed to purge. */
   | 'purged'
-  /** Nothing is old enough that is not purged. */
+  /** Everything old enough is already purged. */
   | 'idle'
-  /** The replicas went on differing, or one changed meanwhile: it is tried again another time. */
+  /** The replicas kept differing, or one changed during the attempt. Retry later. */
   | 'unproven';
 
-/** How often those that differ are compared by sessions. */
+/** Maximum rounds of sessions with differing replicas. */
 const SESSIONS_MAX = 3;
-/** How often those that lag are told to catch up. */
+/** Maximum attempts to catch up lagging replicas. */
 const CATCH_UPS_MAX = 2;
 
 export class TombstonePurge {
@@ -60,7 +60,7 @@ export class TombstonePurge {
   #sessions = 0;
   #isProven = false;
 
-  /** `settledHead`: a head that this node saw at least twice the write time-out ago: no write at or below is under way. */
+  /** `settledHead` was seen at least two write timeouts ago, so no write at or below it is in flight. */
   constructor(options: { self: string; primaries: readonly string[]; settledHead: number }) {
     this.#self = options.self;
     this.#primaries = options.primaries;
@@ -84,7 +84,7 @@ export class TombstonePurge {
     return { need: 'fence', counter: this.#counter, purgedTo: this.#purgedTo };
   }
 
-  /** Whether each has the fence. */
+  /** Takes, per replica, whether it raised the fence. */
   fenced(raised: ReadonlyMap<string, boolean>): PurgeStep {
     if (this.#ofAll(raised).includes(false)) return end('unproven');
     return { need: 'digests', upTo: this.#counter };
@@ -106,17 +106,17 @@ export class TombstonePurge {
     return { need: 'sessions', nodes: peers };
   }
 
-  /** Sessions are over. */
+  /** The sessions have finished. */
   compared(): PurgeStep {
     return { need: 'digests', upTo: this.#counter };
   }
 
-  /** Those that were told have purged, or will when they are told again. */
+  /** The nodes have purged, or will on a later attempt. */
   purged(): PurgeStep {
     return this.#isProven ? end('purged') : { need: 'states' };
   }
 
-  /** Throws where an answer is missing: without one there is no proof. */
+  /** Throws if a response is missing, since the proof needs all of them. */
   #ofAll<Answer>(answers: ReadonlyMap<string, Answer>): Answer[] {
     return this.#primaries.map((node) => {
       const answer = answers.get(node);

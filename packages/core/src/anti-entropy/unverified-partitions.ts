@@ -1,6 +1,6 @@
 /**
- * The partitions that have changed since their replicas were last seen to agree, and when to compare or repair each.
- * Writes and trims in flight cause mismatches too, so only one that persists is a divergence. Time is counted in rounds.
+ * Decides when to compare or repair partitions that changed since their replicas last agreed. In-flight
+ * writes and trims cause mismatches too, so only a persistent one is a divergence. Time is counted in rounds.
  */
 
 export type ReplicaVerdict =
@@ -10,18 +10,18 @@ export type ReplicaVerdict =
   /** No response, or records are being removed. */
   | { readonly is: 'unknown' }
   | { readonly is: 'different' }
-  /** `lower` stands for the lower watermarks: it changes while the replica that is behind makes progress. */
+  /** `lower` identifies the lower watermarks. It changes while the lagging replica makes progress. */
   | { readonly is: 'other watermarks'; readonly lower: string };
 
 /** Partitions that one round compares. */
 export const VERIFIED_MAX = 16_384;
-/** Of them, those that have mismatched before. They are sent with their names. */
+/** How many of those may have mismatched before. They are sent with their names. */
 const SUSPECTS_MAX = 1024;
 const MISMATCHES_FOR_RECORDS = 3;
 const MISMATCHES_FOR_WATERMARKS = 6;
 /** A follower leaves a busy partition to its leader for this long. */
 const FOLLOWER_ROUNDS = 8;
-/** Between repairs that do not end a divergence. */
+/** Backoff between repairs that fail to end a divergence. */
 const BACKOFF_ROUNDS = { first: 4, max: 120 };
 
 interface Unverified {
@@ -61,7 +61,7 @@ export class UnverifiedPartitions {
     }
   }
 
-  /** What to compare now: suspects in every round, the others in every second one. */
+  /** The partitions to compare now: suspects every round, others every second round. */
   due(leads: (partition: string) => boolean): { fresh: string[]; suspects: string[] } {
     const round = this.#round;
     const fresh: string[] = [];
@@ -82,7 +82,7 @@ export class UnverifiedPartitions {
     const known = this.#partitions.get(partition);
     this.#partitions.delete(partition);
     if (known === undefined || verdicts.every(({ is }) => is === 'equal')) return false;
-    // Last in line, so that the bounds of a round starve no partition.
+    // Move it to the back, so that the per-round limits starve no partition.
     this.#partitions.set(partition, known);
     const isFollowing = verdicts.every(({ is }) => is === 'equal' || is === 'lagging');
     if (isFollowing) known.sinceMs = nowMs;

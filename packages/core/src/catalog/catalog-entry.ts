@@ -1,16 +1,14 @@
 /**
- * The catalog: what users decided about single partitions, the same on every node.
+ * The catalog holds per-partition settings and is replicated to every node.
  *
- * An entry is in force once a majority of the nodes has accepted it (catalog-paxos.ts). Nodes exchange these
- * and keep the one of the highest version, beside a floor that only rises: in whatever order they arrive, all
- * catalogs become equal. A partition without an entry follows the cluster's defaults, and is there while it has records.
+ * An entry is committed once a majority of the nodes has accepted it (catalog-paxos.ts). Nodes exchange
+ * committed entries and keep the highest version and the highest floor, so catalogs converge in any order. A
+ * partition without an entry uses the cluster defaults and exists while it has records.
  *
- * The floor is what a drop leaves: counters at or below it are used up, and records that carry them are
- * gone. It is kept on every node and not on the partition's replicas alone, since a partition that is
- * created anew may have other ones.
+ * Dropping a partition leaves a floor: counters at or below it are used up and their records are gone. Every
+ * node keeps the floor, because a re-created partition may have different replicas.
  *
- * How many replicas a partition has is decided once, when it is created: raising or lowering it later
- * would be a change of layout, with records to move.
+ * A partition's replication factor is fixed at creation, since changing it would mean moving records.
  */
 import { type ConsistencyLevel, responsesNeeded } from '../consistency.js';
 import { MendlogError } from '../errors.js';
@@ -19,38 +17,38 @@ import type { Retention } from './retention.js';
 
 export interface PartitionOptions {
   readonly replicationFactor?: number | undefined;
-  /** For calls that name no level. */
+  /** The default for calls that specify no level. */
   readonly consistency?: ConsistencyLevel | undefined;
   readonly retention?: Retention | undefined;
 }
 
 export interface CatalogEntry {
   readonly partition: string;
-  /** Counter and origin are the catalog's own: they have nothing to do with those of the records. */
+  /** A catalog version, unrelated to record versions. */
   readonly version: Version;
-  /** It was created and not dropped since: it is there even while it has no record. */
+  /** The partition was created and not dropped since, so it exists even without records. */
   readonly exists: boolean;
   readonly options: PartitionOptions;
   readonly floor: number;
-  /** A majority has accepted it. One that comes from an older build does not say so. */
+  /** A majority has accepted the entry. Older releases omit this. */
   readonly chosen?: boolean | undefined;
 }
 
-/** One that is not in force yet. */
+/** An entry that is not committed yet. */
 export interface ProposedEntry extends CatalogEntry {
-  /** Lists of nodes of which majorities must accept it, beside all nodes. An older build does not say so. */
+  /** Extra node lists, besides the cluster, whose majorities must accept it. Older releases omit this. */
   readonly lists?: readonly (readonly string[])[] | undefined;
 }
 
-/** What a node keeps of one partition: the entry in force, and its part in the choice of the next one. */
+/** A node's state for one partition: the committed entry, and its acceptor state for the next one. */
 export interface CatalogSlot extends CatalogEntry {
-  /** It accepts nothing of a lower version. */
+  /** The promised ballot. Lower versions are rejected. */
   readonly promised?: Version | undefined;
-  /** It has accepted this, and has not heard whether a majority has: it is without effect. */
+  /** A proposal that this node has accepted but not seen committed. It has no effect yet. */
   readonly accepted?: ProposedEntry | undefined;
 }
 
-/** What two nodes that exchange their entries of one partition both end up with. */
+/** Merges two nodes' entries for a partition. Both nodes get the same result. */
 export function mergeEntries(a: CatalogEntry, b: CatalogEntry): CatalogEntry {
   const order = compareVersions(a.version, b.version);
   const later = (order || compareTexts(a, b)) >= 0 ? a : b;
@@ -58,14 +56,14 @@ export function mergeEntries(a: CatalogEntry, b: CatalogEntry): CatalogEntry {
   return order === 0 && (a.chosen || b.chosen) ? { ...merged, chosen: true } : merged;
 }
 
-/** No two entries should share a version; should they ever, all nodes choose the same one. */
+/** A deterministic tie-break, in case two entries ever share a version. */
 function compareTexts(a: CatalogEntry, b: CatalogEntry): number {
   const [textOfA, textOfB] = [catalogEntryText(a), catalogEntryText(b)];
   if (textOfA === textOfB) return 0;
   return textOfA > textOfB ? 1 : -1;
 }
 
-/** Whether two entries say the same of their partition. */
+/** Whether two entries are equal apart from their versions. */
 export function haveSameContent(a: CatalogEntry, b: CatalogEntry): boolean {
   return (
     catalogEntryText({ ...a, version: VERSION_LOWEST }) ===
@@ -73,7 +71,7 @@ export function haveSameContent(a: CatalogEntry, b: CatalogEntry): boolean {
   );
 }
 
-/** One entry has one text: nodes hash it to see whether their catalogs are equal. */
+/** An entry's canonical text, which nodes hash to compare their catalogs. */
 export function catalogEntryText({ partition, version, exists, options, floor }: CatalogEntry): string {
   const { replicationFactor, consistency, retention } = options;
   const kept = [retention?.maxAgeMs, retention?.maxRecords, retention?.maxBytes];
@@ -82,7 +80,7 @@ export function catalogEntryText({ partition, version, exists, options, floor }:
     .join(' ');
 }
 
-/** Throws TOO_FEW_NODES for options that a cluster of so many nodes cannot keep, BAD_REQUEST for a retention of nothing. */
+/** Throws TOO_FEW_NODES if the cluster is too small for the options, BAD_REQUEST for empty retention. */
 export function checkPartitionOptions(
   options: PartitionOptions,
   cluster: { readonly nodes: number; readonly replicationFactor: number },
@@ -91,11 +89,14 @@ export function checkPartitionOptions(
   if (replicationFactor > cluster.nodes) {
     throw new MendlogError(
       'TOO_FEW_NODES',
-      `a replication factor of ${replicationFactor} needs as many nodes, and the cluster has ${cluster.nodes}`,
+      `a replication factor of ${replicationFactor} exceeds the cluster size of ${cluster.nodes}`,
     );
   }
   if (consistency !== undefined) responsesNeeded(consistency, replicationFactor);
   if (retention !== undefined && Object.values(retention).every((limit) => limit === undefined)) {
-    throw new MendlogError('BAD_REQUEST', 'a retention names at least one of maxAgeMs, maxRecords, maxBytes');
+    throw new MendlogError(
+      'BAD_REQUEST',
+      'retention must set at least one of maxAgeMs, maxRecords, maxBytes',
+    );
   }
 }

@@ -1,25 +1,26 @@
 /**
- * Changes one partition's entry in the catalog, so that it is in force once a majority has accepted it, and not before.
+ * The proposer for a change to one catalog entry. The change takes effect once a majority has accepted it.
  *
- *   promises --> learning --> content --> acceptances of the others, then of this node --> telling --> nothing
+ *   promises --> learning --> content --> acceptances of the peers, then of this node --> telling --> nothing
  *      ^              \--one that others have begun--> acceptances ... --> telling --\
  *      \-----------------------------------------------------------------------------/
  *
- * Each entry is a register of its own under CASPaxos (Rystsov, 2018): a change is made of the entry that a majority told,
- * with a version above all that it had promised. Any two majorities share a node, so whoever changes the entry next meets
- * what a majority had accepted before, completes it if nobody was told, and goes on from there. What too few have accepted
- * to be chosen is left out, and overwritten: nothing that is told to have failed takes effect later.
+ * Each entry is a separate CASPaxos register (Rystsov, 2018). A change builds on the entry that a majority
+ * reported, with a ballot above all their promises. Any two majorities intersect, so the next proposer finds
+ * any accepted proposal, completes it if it was never announced, and continues from there. A proposal that
+ * cannot have been chosen is overwritten, so a change reported as failed never takes effect later.
  *
- * An entry that changes who the primaries are, or removes records, is accepted by majorities of the old and the new ones
- * too, and lists them for whoever completes it. None of those holds a record above the floor then, or takes one before it
- * knows what was chosen (catalog-state.ts); a write needs one of them, so none that was acknowledged is left behind.
+ * An entry that changes the replica set or removes records must also be accepted by majorities of the old and
+ * new replica sets, and carries those lists for any proposer that completes it. Those acceptors hold no
+ * record above the floor, and accept none until they learn the outcome (catalog-state.ts). Every write needs
+ * one of them, so no acknowledged write is left behind.
  *
- * Where some have accepted the change and others had promised more by then, or are sealed, it goes on: it completes what it
- * finds of its own, and proposes it again where nobody has changed the entry since. Else its outcome is unknown.
+ * If some nodes accept the change while others have promised a higher ballot or are sealed, it continues: it
+ * completes its own proposal, or proposes again if the entry is unchanged. Otherwise its outcome is unknown.
  *
- * This node accepts last, when that makes the majority: what it fails to reach the others with lies nowhere.
- * Pure: the shell asks nodes for what a step needs, and hands in what they said. Nodes of an older build take what they are
- * told and promise nothing: they count as if they had accepted.
+ * This node accepts last, and only if that completes the majority, so a proposal that reaches no peer leaves
+ * no trace. Nodes of older releases make no promises and count as having accepted. This is a pure state
+ * machine: the caller performs each step and passes in the responses.
  */
 import { majorityOf } from '../consistency.js';
 import { compareVersions, VERSION_LOWEST, type Version } from '../version.js';
@@ -28,29 +29,29 @@ import type { CatalogAcceptance, CatalogPromise } from './catalog-state.js';
 
 export type EntryContent = Pick<CatalogEntry, 'exists' | 'options' | 'floor'>;
 
-/** What is needed next. */
+/** The next step. */
 export type ChangeStep =
-  /** Of all nodes that can be reached. */
+  /** Request promises from all reachable nodes. */
   | { readonly need: 'promises'; readonly version: Version }
-  /** These are in force, and to be known here. */
+  /** Learn these committed entries locally. */
   | { readonly need: 'learning'; readonly entries: readonly CatalogEntry[] }
-  /** What becomes of the partition. */
+  /** Compute the new content of the entry. */
   | { readonly need: 'content' }
-  /** Of these nodes, which are told first what is in force here: the entry builds on that. */
+  /** Ask these nodes to accept, after sending them the committed entry that the proposal builds on. */
   | { readonly need: 'acceptances'; readonly entry: ProposedEntry; readonly nodes: readonly string[] }
-  /** All nodes that can be reached are told that it is in force. */
+  /** Announce the committed entry to all reachable nodes. */
   | { readonly need: 'telling'; readonly entry: CatalogEntry }
   | { readonly need: 'nothing'; readonly outcome: ChangeOutcome };
 
 export type ChangeOutcome =
   | 'changed'
-  /** No majority answered: nothing was changed. */
+  /** No majority responded. Nothing was changed. */
   | 'unreached'
-  /** Others change it at the same time: nothing was changed. */
+  /** A concurrent change interfered. Nothing was changed. */
   | 'contested'
-  /** Records lie where the partition is placed now: nothing was changed. */
+  /** The current replicas hold records of the partition. Nothing was changed. */
   | 'in-use'
-  /** Some nodes have accepted it, or may have: one of the next changes ends it. */
+  /** Some nodes may have accepted the change. A later change will resolve it. */
   | 'unknown';
 
 export interface CatalogChangeOptions {
@@ -59,9 +60,9 @@ export interface CatalogChangeOptions {
   readonly nodes: readonly string[];
   /** A version above all that this node has seen. */
   readonly nextVersion: () => Version;
-  /** Another node has seen this counter. */
+  /** Called with a counter that another node has seen. */
   readonly raise: (counter: number) => void;
-  /** Lists of nodes of which majorities must accept an entry, beside all nodes. */
+  /** Extra node lists, besides the cluster, whose majorities must accept an entry. */
   readonly listsFor: (entry: CatalogEntry) => readonly (readonly string[])[];
 }
 
@@ -71,21 +72,21 @@ export class CatalogChange {
   readonly #options: CatalogChangeOptions;
   #rounds = 0;
   #version: Version | undefined;
-  /** Of the nodes that have promised, in this round. */
+  /** The promises received in this round. */
   #promises: ReadonlyMap<string, CatalogPromise> = new Map();
-  /** Those of an older build. */
+  /** Nodes that run an older release. */
   #older: readonly string[] = [];
   #entry: CatalogEntry | undefined;
   #isCompletion = false;
-  /** Versions of this change that some nodes have accepted, and the version in force that it was made of. */
+  /** This change's partly accepted ballots, and the committed version that it was based on. */
   #left: { readonly versions: readonly Version[]; readonly madeOf: Version } | undefined;
   #committed: Version = VERSION_LOWEST;
-  /** Of each of these a majority must accept it. */
+  /** A majority of each list must accept the proposal. */
   #lists: readonly (readonly string[])[] = [];
   #accepted = new Set<string>();
   /** Nodes whose stores were replaced during this round. */
   readonly #replaced = new Set<string>();
-  /** Who was asked last to accept it. */
+  /** The nodes most recently asked to accept. */
   #asked: readonly string[] = [];
 
   constructor(options: CatalogChangeOptions) {
@@ -96,7 +97,7 @@ export class CatalogChange {
     return this.#round();
   }
 
-  /** Some nodes have accepted it, and it is not known to be in force: whatever ends it now leaves its outcome unknown. */
+  /** Some nodes accepted the change but it is not known to be committed. Stopping leaves it unknown. */
   get isInDoubt(): boolean {
     return this.#left !== undefined;
   }
@@ -106,7 +107,7 @@ export class CatalogChange {
     this.#replaced.add(node);
   }
 
-  /** Of those that answered; 'older' is a node that knows nothing of promises. */
+  /** Takes the promise responses. 'older' marks a node whose release does not support promises. */
   promised(answers: ReadonlyMap<string, CatalogPromise | 'older'>): ChangeStep {
     const given = new Map<string, CatalogPromise>();
     const older: string[] = [];
@@ -129,7 +130,7 @@ export class CatalogChange {
     this.#committed = [...this.#promises.values()]
       .flatMap(({ entry }) => entry?.version ?? [])
       .reduce(laterOf, VERSION_LOWEST);
-    // Whoever has changed the entry since may have completed this change before, which must not be made twice.
+    // A later proposer may already have completed this change, which must not be applied twice.
     if (this.#left !== undefined && compareVersions(this.#committed, this.#left.madeOf) > 0)
       return this.#end('unknown');
     const begun = this.#begunEntry();
@@ -143,7 +144,7 @@ export class CatalogChange {
     return this.#propose(content);
   }
 
-  /** Of those that answered. */
+  /** Takes the responses to the accept requests. */
   accepted(answers: ReadonlyMap<string, CatalogAcceptance>): ChangeStep {
     const { self } = this.#options;
     const entry = this.#entry;
@@ -163,7 +164,7 @@ export class CatalogChange {
     return this.#round();
   }
 
-  /** Of those that have it in force. */
+  /** Takes the nodes that have learned the committed entry. */
   told(nodes: ReadonlySet<string>): ChangeStep {
     if (this.#isCompletion) return this.#round();
     return end(this.#isMajority([...nodes]) ? 'changed' : 'unknown');
@@ -200,9 +201,9 @@ export class CatalogChange {
   }
 
   /**
-   * The latest entry that may have been chosen, and that nobody has told to be in force. Once one is chosen, each later one
-   * completes it, or builds on it and was accepted by nodes that know it to be in force: so none that says anything else than
-   * the latest was ever chosen.
+   * The latest proposal that may have been chosen but is not known to be committed. Once one is chosen, every
+   * later one either completes it or builds on it and was accepted by nodes that know it is committed. So no
+   * proposal whose content differs from the latest can have been chosen.
    */
   #begunEntry(): ProposedEntry | undefined {
     const promises = [...this.#promises.values()];
@@ -216,7 +217,7 @@ export class CatalogChange {
     );
   }
 
-  /** Whoever has accepted it again since may have accepted it before, and so may whoever is silent. */
+  /** A node may have accepted it if it is silent, or has accepted the same content at a later ballot. */
   #mayBeChosen(entry: ProposedEntry): boolean {
     const mayHaveAccepted = (node: string) => {
       const promise = this.#promises.get(node);
@@ -240,7 +241,7 @@ export class CatalogChange {
     return entry.lists ?? this.#options.listsFor(entry);
   }
 
-  /** Of a change that came into force nowhere, as far as it is known here. */
+  /** Ends a change that is not known to be committed anywhere. */
   #end(outcome: 'unreached' | 'contested' | 'in-use' | 'unknown'): ChangeStep {
     return end(this.#left === undefined ? outcome : 'unknown');
   }

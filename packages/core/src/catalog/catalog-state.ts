@@ -1,16 +1,16 @@
 /**
- * One node's copy of the catalog: the entries in force, and its part in the choice of later ones.
+ * One node's copy of the catalog: the committed entries, and its Paxos acceptor state for later ones.
  *
- *   promise --> accept --> learn        of one partition, as catalog-paxos.ts asks for it
+ *   promise --> accept --> learn        per partition, driven by catalog-paxos.ts
  *
- * What a method returns to be kept is flushed first and handed to `keep` then, one call after another: an answer never
- * says what a crash could take back.
+ * The caller must flush the slots that a method returns and pass them to `keep`, one call at a time, so that
+ * a crash cannot undo a response.
  *
- * Who holds a partition is decided by its entry, and by its first write where it has none. So that both never happen, a
- * node accepts no other number of replicas for a partition of which it holds records above the floor, and from then on
- * takes no write of it until it knows what was chosen.
+ * A partition's replica set is decided by its entry, or by its first write if it has none. To keep the two
+ * from racing, a node rejects a new replication factor while it holds records above the floor. Once it has
+ * accepted one, it rejects writes to the partition until it learns the outcome.
  *
- * Names of dropped partitions are forgotten, so that partitions may come and go for ever (`seal`, `forget`).
+ * Dropped partitions are eventually forgotten (`seal`, `forget`), so the catalog does not grow forever.
  */
 
 import { checkCounterJump } from '../counter-jump.js';
@@ -29,17 +29,17 @@ import {
 
 export interface CatalogStatePorts {
   readonly kernel: DigestKernel;
-  /** Of the tags by which catalogs are compared. */
+  /** The hash key for catalog digests. */
   readonly key: Uint8Array;
   /** How many replicas a partition has with these options. */
   replicas(options: PartitionOptions): number;
-  /** Whether this node is one of the first so many of the partition's preference list. */
+  /** Whether this node is among the first `replicas` nodes of the partition's preference list. */
   isReplica(partition: string, replicas: number): boolean;
   /** Whether a record of the partition with a counter above this one is flushed here. */
   holdsAbove(partition: string, counter: number): boolean;
 }
 
-/** What a node says when it is asked to accept nothing below a version any more. */
+/** An acceptor's response to a request for a promise. */
 export interface CatalogPromise {
   readonly isGiven: boolean;
   /** The highest counter of any version that the node has seen. */
@@ -48,37 +48,37 @@ export interface CatalogPromise {
   readonly accepted?: ProposedEntry | undefined;
 }
 
-/** `outdated`: it has promised a later one. `in-use`: it holds records where they were placed before. */
+/** `outdated`: it promised a later ballot. `in-use`: it holds records under the previous placement. */
 export type CatalogAcceptance = 'accepted' | 'outdated' | 'in-use';
 
-/** What a node says when it is asked to let nothing old be chosen any more. */
+/** A node's response to a request to seal old ballots. */
 export interface CatalogSeal {
-  /** Of all entries that are in force. */
+  /** The digest of all committed entries. */
   readonly digest: Uint8Array;
-  /** No choice is under way of which it has accepted something. */
+  /** The node has no accepted proposal that is still undecided. */
   readonly isSettled: boolean;
 }
 
-/** A node's part in the choices that are undecided. */
+/** A node's acceptor state for undecided proposals. */
 export interface CatalogBallots {
   /** No version that it has promised or proposed has a higher counter. */
   readonly clock: number;
   readonly accepted: readonly ProposedEntry[];
 }
 
-/** What is in force here when it is kept. */
+/** The result of learning entries. It takes effect when the slots are passed to `keep`. */
 export interface Learned {
   readonly slots: readonly CatalogSlot[];
-  /** Entries of an older build that would take a partition from where its records lie: they are to be outvoted. */
+  /** Partitions whose entry from an older release would strand their records. It must be overridden. */
   readonly disputed: readonly string[];
-  /** Partitions that have other primaries now. */
+  /** Partitions whose replica set has changed. */
   readonly moved: readonly string[];
 }
 
 const NO_OPTIONS: PartitionOptions = {};
 /**
- * No partition has this name. Its slot is of all: nothing is accepted below its promise, and a partition without a slot of its
- * own was forgotten with that version.
+ * An invalid partition name, used for the catalog-wide slot. Nothing below its promise is accepted, and a
+ * partition without its own slot counts as forgotten at its version.
  */
 const EVERY_NAME = '*';
 
@@ -86,7 +86,7 @@ export class CatalogState {
   readonly #ports: CatalogStatePorts;
   readonly #slots = new Map<string, CatalogSlot>();
   readonly #digest = new Uint8Array(ROW_BYTES);
-  /** Of which this node takes no writes: it is no primary, or it is not known who is. */
+  /** Partitions for which this node rejects writes: it is not a replica, or placement is undecided. */
   readonly #closed = new Set<string>();
   readonly #undecided = new Set<string>();
   #clock = 0;
@@ -97,7 +97,7 @@ export class CatalogState {
     this.keep(slots);
   }
 
-  /** The one in force. */
+  /** The committed entry. */
   entry(partition: string): CatalogEntry | undefined {
     const slot = this.#slots.get(partition);
     return slot === undefined || isEmpty(slot) ? undefined : entryOf(slot);
@@ -112,31 +112,31 @@ export class CatalogState {
     return this.#ports.replicas(this.optionsOf(partition));
   }
 
-  /** It was created, and not dropped since. */
+  /** Whether the partition was created and not dropped since. */
   exists(partition: string): boolean {
     return this.#slots.get(partition)?.exists ?? false;
   }
 
-  /** Those in force. */
+  /** All committed entries. */
   get entries(): CatalogEntry[] {
     return [...this.#slots.values()].filter((slot) => !isEmpty(slot)).map(entryOf);
   }
 
-  /** Partitions of which this node has accepted an entry and has not heard what became of it. */
+  /** Partitions with an accepted proposal whose outcome this node has not learned. */
   get undecided(): readonly string[] {
     return [...this.#undecided];
   }
 
-  /** The sum of the tags of all entries in force, one row of 24 bytes. */
+  /** The sum of the hashes of all committed entries, as a 24-byte row. */
   get digest(): Uint8Array {
     return this.#digest.slice();
   }
 
   /**
-   * Whether this node holds the partition, as far as it knows, and nothing else is being decided. `counted`: how many replicas
-   * another node counts on that coordinates writes or reads of it. One that has not heard that there are more would take a majority
-   * of the former ones for enough: a write would be missed by the others, and a read would miss what these have. 0 stands for all
-   * nodes, and for a coordinator of an older build, which does not say so.
+   * Whether this node is a replica of the partition, as far as it knows, with no placement change pending.
+   * `counted` is the replication factor that the coordinator assumes, and must match: with an outdated one,
+   * its quorums would not intersect the new ones. 0 skips the check; it stands for all nodes, or for a
+   * coordinator of an older release, which does not send it.
    */
   isPlacedHere(partition: string, counted = 0): boolean {
     if (this.#closed.size > 0 && this.#closed.has(partition)) return false;
@@ -149,13 +149,13 @@ export class CatalogState {
     return { counter: this.#clock, origin };
   }
 
-  /** Another node has seen this counter. */
+  /** Records a counter that another node has seen. */
   raise(counter: number): void {
     checkCounterJump(this.#clock, counter);
     this.#clock = Math.max(this.#clock, counter);
   }
 
-  /** Entries whose names were dropped and forgotten have no counter above this one; 0 where there are none. */
+  /** An upper bound on the version counters of forgotten entries; 0 if there are none. */
   get forgottenTo(): number {
     return this.#ofAll.version.counter;
   }
@@ -164,17 +164,17 @@ export class CatalogState {
     return this.#slots.size;
   }
 
-  /** Names of which nothing is left up to this counter: they were dropped, or never came to be. */
+  /** Partitions that were dropped, or never created, at or below this counter. */
   dropped(counter: number): string[] {
     return [...this.#slots.values()].flatMap((slot) => (isOver(slot, counter) ? [slot.partition] : []));
   }
 
-  /** Throws OVERLOADED where there are too many entries for another one. */
+  /** Throws OVERLOADED if the partition needs a new entry and the catalog is full. */
   expectRoom(partition: string): void {
     if (!this.#slots.has(partition) && this.#slots.size >= LIMITS.catalogEntriesMax) throw tooMany();
   }
 
-  /** Throws OVERLOADED as `expectRoom`. */
+  /** Throws OVERLOADED like `expectRoom`. */
   promise(partition: string, version: Version): { answer: CatalogPromise; slots: readonly CatalogSlot[] } {
     this.raise(version.counter);
     this.expectRoom(partition);
@@ -190,8 +190,8 @@ export class CatalogState {
   }
 
   /**
-   * To be called before `accept`, which waits until the writes that were taken before are flushed. `reopen` follows when what
-   * it says is kept.
+   * Blocks writes if the entry changes placement. Call this, wait for earlier writes to flush, then call
+   * `accept`. Call `reopen` once its result is stored.
    */
   close(entry: CatalogEntry): void {
     if (this.#moves(entry)) this.#closed.add(entry.partition);
@@ -210,7 +210,7 @@ export class CatalogState {
     return { answer, slots: answer === 'accepted' ? [{ ...slot, accepted: entry }] : [] };
   }
 
-  /** Accepted entries in order of name, after one. */
+  /** Accepted proposals in name order, starting after `after`. */
   ballots(after: string, limit: number): CatalogBallots {
     const names = [...this.#undecided]
       .filter((partition) => partition > after)
@@ -223,8 +223,9 @@ export class CatalogState {
   }
 
   /**
-   * For a new store, once it holds the records: its predecessor may have promised and accepted whatever a peer has, except
-   * for an entry that would have moved those records. Returns what is to be kept.
+   * Adopts a peer's ballots for a new store that has recovered its records. Its predecessor may have promised
+   * and accepted anything the peer has, except an entry that would have moved those records. Returns the
+   * slots to store.
    */
   inherit({ clock, accepted }: CatalogBallots): CatalogSlot[] {
     const slots = accepted.flatMap((entry): CatalogSlot[] => {
@@ -237,14 +238,14 @@ export class CatalogState {
     return clock === 0 ? slots : [...slots, ...this.seal(clock).slots];
   }
 
-  /** Entries that are in force elsewhere. Throws OVERLOADED where there are more than there can be. */
+  /** Merges entries committed elsewhere. Throws OVERLOADED if there are too many. */
   learn(entries: readonly CatalogEntry[]): Learned {
     const slots = new Map<string, CatalogSlot>();
     const disputed: string[] = [];
     const moved = new Set<string>();
     for (const entry of entries) {
       const { partition, version } = entry;
-      // An older build takes it for a partition.
+      // Older releases treat the catalog-wide slot as a partition.
       if (partition === EVERY_NAME) continue;
       this.raise(version.counter);
       const slot = slots.get(partition) ?? this.#slots.get(partition);
@@ -259,14 +260,14 @@ export class CatalogState {
       }
     }
     const added = [...slots.keys()].filter((partition) => !this.#slots.has(partition)).length;
-    // Twice as many: those that the others have forgotten go when all of theirs are here.
+    // Allow twice the limit: entries that peers have forgotten are removed only after a full sync.
     if (this.#slots.size + added > 2 * LIMITS.catalogEntriesMax) throw tooMany();
     return { slots: [...slots.values()], disputed, moved: [...moved] };
   }
 
   /**
-   * Accepts nothing any more with a counter up to this one. When all nodes have said so, with equal entries and nothing under
-   * way, then what is in force up to there stays until something later is.
+   * Rejects all future proposals up to this counter. Once every node has sealed, with equal entries and
+   * nothing undecided, the entries up to that counter can only be replaced by later ones.
    */
   seal(counter: number): { answer: CatalogSeal; slots: readonly CatalogSlot[] } {
     this.raise(counter);
@@ -279,8 +280,8 @@ export class CatalogState {
   }
 
   /**
-   * What is to be kept before names that were dropped up to a counter are forgotten, so that nobody who is late brings one
-   * back; and those of which nothing is left then: the others have promised something since.
+   * Prepares to forget partitions dropped up to `counter`. Returns the slots to store first, so that a
+   * lagging node cannot bring one back, and the partitions to remove. Those with a later promise keep it.
    */
   past(partitions: readonly string[], counter: number): { slots: CatalogSlot[]; gone: string[] } {
     const version = { counter: Math.max(counter, this.forgottenTo), origin: ORIGIN_HIGHEST };
@@ -304,7 +305,7 @@ export class CatalogState {
     }
   }
 
-  /** What was to be kept is flushed. */
+  /** Applies slots that have been flushed. */
   keep(slots: readonly CatalogSlot[]): void {
     for (const slot of slots) {
       const { partition, accepted, promised } = slot;
@@ -323,7 +324,7 @@ export class CatalogState {
     }
   }
 
-  /** Takes writes of the partition where it is placed here, and nothing else is being decided. */
+  /** Allows writes to the partition if it is placed here and no placement change is pending. */
   reopen(partition: string): void {
     const slot = this.#slots.get(partition);
     const isOpen =
@@ -334,7 +335,7 @@ export class CatalogState {
     else this.#closed.add(partition);
   }
 
-  /** How many replicas more the partition has with this entry. All lists of one partition begin alike. */
+  /** The change in replica count under this entry. A partition's replica sets are prefixes of one list. */
   #growth({ partition, options }: CatalogEntry): number {
     return this.#ports.replicas(options) - this.replicasOf(partition);
   }
@@ -347,7 +348,7 @@ export class CatalogState {
     return this.#ports.holdsAbove(partition, floor);
   }
 
-  /** It has accepted these primaries before, in another round: what it holds now came with them. */
+  /** Whether this replica set was accepted in an earlier round, so any local records arrived under it. */
   #hasGivenWay({ accepted }: CatalogSlot, entry: CatalogEntry): boolean {
     return accepted !== undefined && this.#growth(accepted) === this.#growth(entry);
   }
@@ -368,7 +369,7 @@ export class CatalogState {
   }
 }
 
-/** No entry is in force: the node has only promised or accepted something. */
+/** A slot without a committed entry, for a node that has only promised or accepted. */
 function emptySlot(partition: string): CatalogSlot {
   return { partition, version: VERSION_LOWEST, exists: false, options: NO_OPTIONS, floor: 0 };
 }
@@ -377,7 +378,7 @@ function isEmpty({ version }: CatalogEntry): boolean {
   return version.counter === 0;
 }
 
-/** As a rule a node has no part in another choice: then the slot is the entry. */
+/** Strips the acceptor state. Usually there is none, and the slot itself is returned. */
 function entryOf(slot: CatalogSlot): CatalogEntry {
   if (slot.promised === undefined && slot.accepted === undefined) return slot;
   const { promised: _promised, accepted: _accepted, ...entry } = slot;
@@ -390,7 +391,7 @@ function isOver(slot: CatalogSlot, counter: number): boolean {
   return isPlain && accepted === undefined && (isEmpty(slot) ? promised : version).counter <= counter;
 }
 
-/** What is left of its part in the choice when an entry of this version is in force. */
+/** The acceptor state that remains once an entry of this version is committed. */
 function partIn(slot: CatalogSlot | undefined, version: Version): Pick<CatalogSlot, 'promised' | 'accepted'> {
   const { promised, accepted } = slot ?? {};
   return {

@@ -1,9 +1,9 @@
-/** What of a partition are tombstones: retention leaves them out. */
+/** Tombstone totals, which retention does not count toward its limits. */
 import { LIMITS } from '../limits.js';
 import type { Store } from '../ports/store.js';
 import { ORIGIN_LOWEST, VERSION_HIGHEST, type Version } from '../version.js';
 
-/** Counts the tombstones of a partition; it pauses now and then, for others to have their turn. */
+/** Counts a partition's tombstones, yielding after each page so that other work can run. */
 export function* countTombstones(
   store: Pick<Store, 'tombstones' | 'purgedTo'>,
   partition: string,

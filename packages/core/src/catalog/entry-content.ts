@@ -1,10 +1,10 @@
-/** What becomes of a partition's entry in the catalog when somebody changes the partition, and who must accept that. */
+/** The catalog entry that results from each partition operation, and the nodes that must accept it. */
 import type { Store } from '../ports/store.js';
 import { ORIGIN_LOWEST, VERSION_HIGHEST } from '../version.js';
 import type { CatalogEntry, PartitionOptions } from './catalog-entry.js';
 import type { EntryContent } from './catalog-paxos.js';
 
-/** What may change once a partition is there. */
+/** The options that can change after a partition is created. */
 export type PartitionSettings = Omit<PartitionOptions, 'replicationFactor'>;
 
 type Before = CatalogEntry | undefined;
@@ -13,30 +13,31 @@ export function createdEntry(before: Before, options: PartitionOptions): EntryCo
   return { exists: true, options, floor: before?.floor ?? 0 };
 }
 
-/** A setting that is not named follows the cluster's default again. */
+/** An omitted setting reverts to the cluster default. */
 export function configuredEntry(before: Before, settings: PartitionSettings): EntryContent {
   return createdEntry(before, { ...settings, replicationFactor: before?.options.replicationFactor });
 }
 
-/** It stays where it was, until it is known that nothing was written since. */
+/** Keeps the placement until it is known that nothing was written since the drop. */
 export function droppedEntry(before: Before, head: number): EntryContent {
   const { replicationFactor } = before?.options ?? {};
   return { exists: false, options: { replicationFactor }, floor: Math.max(head, before?.floor ?? 0) };
 }
 
-/** Of a dropped partition: it has the default number of replicas again. Undefined where that is not to be. */
+/** Resets a dropped partition to the default replication factor. Undefined if it is not dropped. */
 export function forgottenEntry(before: Before): EntryContent | undefined {
   return before === undefined || before.exists ? undefined : { ...before, options: {} };
 }
 
-/** What is in force is put in force once more, above what was undecided. */
+/** Recommits the current content, to override an undecided proposal. */
 export function settledEntry(before: Before): EntryContent {
   return before ?? { exists: false, options: {}, floor: 0 };
 }
 
 /**
- * Lists of nodes of which majorities must accept an entry, beside all nodes. A floor must be known to every quorum of those
- * who hold the partition `now`, and of those who will `then`; that others hold it, to every quorum of those who did.
+ * Extra node lists, besides the cluster, whose majorities must accept an entry. A floor must reach every
+ * quorum of the current (`now`) and future (`then`) replica sets. A placement change must reach every quorum
+ * of the current one.
  */
 export function listsToAccept(
   { exists, floor }: EntryContent,

@@ -1,4 +1,4 @@
-/** What several nodes tell of partitions, put together: each knows what it holds. */
+/** Merges the partition lists of several nodes, each of which knows only the partitions it holds. */
 
 interface Counts {
   readonly records: number;
@@ -10,13 +10,13 @@ interface Counts {
 interface Page<Partition> {
   /** In order of name. */
   readonly partitions: readonly Partition[];
-  /** The last name, where others follow. */
+  /** The last name on the page, if more follow. */
   readonly next?: string | undefined;
 }
 
 /**
- * Replicas that are behind hold fewer records: the most that any holds is the partition's. Each page is
- * complete up to its last name, so all of them together are up to the least of those.
+ * Takes the maximum of each count, since lagging replicas hold fewer records. Each page is complete up to its
+ * last name, so the merged page is complete up to the smallest of those.
  */
 export function mergePartitions<Partition extends Counts>(
   pages: readonly Page<Partition>[],

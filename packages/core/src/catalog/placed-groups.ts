@@ -1,7 +1,7 @@
 /**
- * Writes of a partition are taken where it is placed. While that is being decided, and where other nodes hold it, a replica
- * refuses them as it does below a fence: another try, with a version above, finds the nodes that hold it then.
- * So it does where a coordinator counts on another number of replicas.
+ * A replica rejects writes with FENCED if the partition is placed elsewhere, its placement is being decided,
+ * or the coordinator assumes a different replication factor. The retry gets a higher version and goes to the
+ * current replicas.
  */
 import type { ApplyResult } from '../ports/store.js';
 import { itemAt, type PackedGroup } from '../protocol/packed.js';
@@ -13,7 +13,7 @@ export interface PlacedGroups {
   readonly fenced: ApplyResult['fenced'];
 }
 
-/** `replicas`: of each group, how many its coordinator counts on, as `isPlacedHere` takes it. */
+/** `replicas` holds the replication factor that the coordinator assumes per group; see `isPlacedHere`. */
 export function placedGroups(
   groups: readonly PackedGroup[],
   catalog: Pick<CatalogState, 'isPlacedHere'>,

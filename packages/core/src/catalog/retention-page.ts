@@ -1,4 +1,4 @@
-/** What retention does with one partition, page by page: who has to agree before anything goes, and what then goes. */
+/** Applies retention to a partition page by page: which replicas to sync with first, and what to trim. */
 import { majorityOf } from '../consistency.js';
 import { LIMITS } from '../limits.js';
 import type { Store } from '../ports/store.js';
@@ -6,13 +6,13 @@ import { decodeFrame, frameIsTombstone } from '../record.js';
 import { VERSION_HIGHEST, VERSION_LOWEST } from '../version.js';
 import { type HeldTotals, type Retention, retentionCut } from './retention.js';
 
-/** A trim removes so many in its first step: then the next page can be judged at once. */
+/** Fits in the first step of a trim, so that the next page can be evaluated immediately. */
 const PAGE_RECORDS = LIMITS.trimStepRecords - 1;
 const PAGE_BYTES_MAX = 4 * 1024 * 1024;
 
 /**
- * The primaries with which a leader compares the partition before it trims: with them it is a majority, and holds all that
- * was acknowledged. Undefined where too few have a vote: then nothing goes.
+ * The replicas that the leader syncs with before trimming. Together they form a majority, so the leader then
+ * holds every acknowledged record. Undefined if too few are in sync; then nothing is trimmed.
  */
 export function syncedWith(
   primaries: readonly string[],
@@ -25,17 +25,17 @@ export function syncedWith(
 }
 
 export interface RetentionPage {
-  /** The counter up to which it goes. */
+  /** The counter to trim to. */
   readonly cut: number;
-  /** All of the page goes: there may be more. */
+  /** The whole page is trimmed, so more may follow. */
   readonly isWhole: boolean;
-  /** What of it are tombstones. */
+  /** The tombstones among the trimmed records. */
   readonly tombstones: { readonly records: number; readonly bytes: number };
 }
 
 /**
- * What is to go of the oldest page of records; undefined where all of it stays, and while trimmed records are still counted:
- * living ones would go in their place.
+ * Decides what to trim from the oldest page of records. Returns undefined if nothing has expired, or while
+ * the totals still include trimmed records, which would cause live ones to be trimmed in their place.
  */
 export function retentionPage(
   store: Pick<Store, 'summary' | 'readRange'>,
@@ -46,9 +46,9 @@ export function retentionPage(
     nowMs,
   }: {
     readonly retention: Retention;
-    /** Of the partition; where they are not counted yet, they are taken for records. */
+    /** The partition's tombstone totals. If omitted, tombstones count as records. */
     readonly tombstones?: HeldTotals['tombstones'] | undefined;
-    /** The time that has come for certain, where anybody knows. */
+    /** The cluster's trusted time, if known. */
     readonly nowMs: number | undefined;
   },
 ): RetentionPage | undefined {

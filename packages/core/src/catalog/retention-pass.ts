@@ -1,11 +1,11 @@
 /**
- * One look of the node that leads a partition at what the partition's retention keeps no longer. Pure: the shell does what a
- * step needs, and hands in what came of it.
+ * One retention pass over a partition, run by its leader. It is a pure state machine: the caller performs
+ * each step and passes in the result.
  *
  *   cleaned --> level --> tombstones --> trim --> cleaned --> trim --> ... --> nothing
  *
- * A leader that was away holds what was deleted meanwhile, and lacks what was written. So before anything goes it takes
- * in what other primaries hold, so many that with it they are a majority: then it has all that was acknowledged.
+ * A leader that was down has missed writes and deletions. So before trimming it syncs with enough replicas to
+ * form a majority, which gives it every acknowledged record.
  */
 import type { Store } from '../ports/store.js';
 import type { HeldTotals, Retention } from './retention.js';
@@ -16,26 +16,26 @@ export interface RetentionPassPorts {
   readonly partition: string;
   readonly primaries: readonly string[];
   readonly store: Pick<Store, 'summary' | 'readRange'>;
-  /** By the options that are in force here. */
+  /** The retention policy in the locally committed options. */
   retention(): Retention | undefined;
-  /** Whether a node is alive and has a vote on the partition. */
+  /** Whether a node is up and in sync on the partition. */
   isInSync(nodeId: string): boolean;
-  /** The time that has come for certain, where anybody knows. */
+  /** The cluster's trusted time, if known. */
   nowMs(): number | undefined;
 }
 
 export type RetentionStep =
-  /** What was trimmed is removed from the store, as far as one turn goes: what the partition holds is not known before. */
+  /** Wait, for a bounded time, until trimmed records are removed. Totals are inaccurate before that. */
   | { readonly need: 'cleaned' }
-  /** Sessions between this node and these. */
+  /** Run a session with each of these nodes. */
   | { readonly need: 'level'; readonly nodes: readonly string[] }
-  /** To be counted. */
+  /** Count the tombstones. */
   | { readonly need: 'tombstones' }
-  /** On all replicas, flushed on a majority, and by options that are still in force. */
+  /** Trim on all replicas and wait for a majority to flush, provided the options are still current. */
   | { readonly need: 'trim'; readonly counter: number }
   | { readonly need: 'nothing' };
 
-/** Of one partition in one turn, so that none keeps the others waiting for long. */
+/** Pages per partition per pass, so that one partition does not delay the others. */
 const PAGES_MAX = 100;
 
 const NOTHING: RetentionStep = { need: 'nothing' };
@@ -56,14 +56,14 @@ export class RetentionPass {
 
   cleaned(): RetentionStep {
     if (this.#page !== undefined) return this.#page.isWhole ? this.#trim() : NOTHING;
-    // As if nothing were deleted: where nothing goes by that, nobody needs to be asked.
+    // Count tombstones as records first: if nothing expires even then, there is no need to sync.
     if (this.#oldest() === undefined) return NOTHING;
     const { primaries, self } = this.#ports;
     const nodes = syncedWith(primaries, self, (nodeId) => this.#ports.isInSync(nodeId));
     return nodes === undefined ? NOTHING : { need: 'level', nodes };
   }
 
-  /** Whether everything is here that each of the nodes held when its session began. */
+  /** `isWhole`: this node now has everything that each peer held when its session began. */
   synced(isWhole: boolean): RetentionStep {
     return isWhole ? { need: 'tombstones' } : NOTHING;
   }

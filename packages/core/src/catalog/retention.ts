@@ -1,18 +1,18 @@
 /**
- * Retention: how much of a partition is kept. What is more goes from the oldest end, by raising the
- * trim watermark, so that all replicas throw the same records away.
+ * Retention limits how much of a partition is kept. The oldest records are removed by raising the trim
+ * watermark, so that all replicas discard the same ones.
  */
 
 export interface Retention {
-  /** By the time that a record was stamped with. */
+  /** Measured from each record's timestamp. */
   readonly maxAgeMs?: number | undefined;
   /** Tombstones do not count. */
   readonly maxRecords?: number | undefined;
-  /** Bytes of values and their frames, tombstones left out. */
+  /** Total frame size, including values. Tombstones do not count. */
   readonly maxBytes?: number | undefined;
 }
 
-/** What retention has to know of a record. */
+/** The fields of a record that retention needs. */
 export interface RetainedRecord {
   readonly counter: number;
   readonly timeMs: number;
@@ -20,7 +20,7 @@ export interface RetainedRecord {
   readonly isTombstone?: boolean;
 }
 
-/** What a partition holds in all, and what of it are tombstones. */
+/** A partition's totals, and the share that is tombstones. */
 export interface HeldTotals {
   readonly records: number;
   readonly bytes: number;
@@ -28,10 +28,9 @@ export interface HeldTotals {
 }
 
 /**
- * The counter up to which the oldest records are to be trimmed, or undefined where all stay. `oldest`
- * ascend from the partition's first record; `held` is what the partition holds in all. It stops at the
- * first record that stays, and never takes one that shares its counter with a record that stays. `nowMs` is the time that has
- * come for certain: while nobody knows it, nothing is too old.
+ * The counter to trim to, or undefined if nothing has expired. `oldest` ascends from the partition's first
+ * record, and `held` gives its totals. Stops at the first retained record, and never trims a record that
+ * shares its counter with a retained one. `nowMs` is the trusted time; without it, nothing expires by age.
  */
 export function retentionCut(
   oldest: readonly RetainedRecord[],
@@ -45,7 +44,7 @@ export function retentionCut(
   const live = { records: held.records - tombstones.records, bytes: held.bytes - tombstones.bytes };
   let expired = 0;
   for (const record of oldest) {
-    // Deleted keys push no living ones out. Their tombstones go as well where they lie before all that lives.
+    // Tombstones never push out live records, but are trimmed if they precede all retained ones.
     const counted = record.isTombstone === true ? all : live;
     const isOver = counted.records > maxRecords || counted.bytes > maxBytes;
     if (!isOver && nowMs - record.timeMs <= maxAgeMs) break;

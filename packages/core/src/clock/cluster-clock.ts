@@ -1,27 +1,28 @@
 /**
- * The time by the clocks of all nodes, as one of them sees it. No single clock is believed: with each heartbeat a peer tells
- * what its clock says, and of which time it is sure (trusted-time.ts).
+ * One node's view of cluster time. No single clock is trusted: each heartbeat carries the peer's wall-clock
+ * time and its trusted time (trusted-time.ts).
  *
- *   node1  12:00:00  sure 12:00:00        a time has come when a majority of the nodes is sure of it: 12:00:00.
- *   node2  12:00:00  sure 12:00:00        Records are removed by that.
- *   node3  +2 days   sure 12:00:04        node3 is off: it stamps its records with the time of the others.
+ *   node1  12:00:00  trusted 12:00:00     Cluster time is the latest that a majority trusts: 12:00:00.
+ *   node2  12:00:00  trusted 12:00:00     Retention uses it.
+ *   node3  +2 days   trusted 12:00:04     node3 is skewed, so it stamps records with the others' time.
  *
- * With two nodes the earlier time counts, and nobody can tell whose clock is wrong. Pure: readings are arguments.
+ * With two nodes the earlier time is used, since neither clock can be proved wrong. Clock readings are passed
+ * in as arguments.
  */
 import { majorityOf } from '../consistency.js';
 import { type ClockReading, type TrustedTime, trustedTimeAfter } from './trusted-time.js';
 
-/** What a node tells its peers, in milliseconds since 1970. */
+/** The times that a node reports to its peers, in milliseconds since the Unix epoch. */
 export interface ClockNote {
   readonly timeMs: number;
   readonly sureMs: number;
 }
 
-/** Which clocks are off. */
+/** The clocks that are skewed. */
 export interface ClocksApart {
-  /** By node, how far its clock is ahead of the others'; below 0 where it is behind. */
+  /** Per node, how far its clock is ahead of the others; negative if it is behind. */
   readonly aheadMs: ReadonlyMap<string, number>;
-  /** A majority agrees that it is these which are wrong; else one of them is, and too few are there to tell which. */
+  /** A majority agrees that these clocks are wrong. If false, too few nodes agree to say which one is. */
   readonly isDecided: boolean;
 }
 
@@ -30,9 +31,9 @@ interface Stamp {
   readonly isOfOthers: boolean;
 }
 
-/** Clocks that are kept by NTP differ by milliseconds. */
+/** The skew threshold. Clocks synchronised by NTP differ by only milliseconds. */
 export const CLOCKS_APART_MS = 10_000;
-/** What a peer told longer ago does not count. */
+/** Older reports from peers are ignored. */
 const HEARD_MS = 5000;
 
 export class ClusterClock {
@@ -40,18 +41,18 @@ export class ClusterClock {
   readonly #majority: number;
   /** How many other nodes there are. */
   readonly #peers: number;
-  /** A gateway's clock has no say. */
+  /** False for a gateway, whose clock does not count. */
   readonly #isNode: boolean;
   readonly #told = new Map<string, ClockNote & { readonly elapsedMs: number }>();
   #last: ClockReading;
   #sure: TrustedTime;
   #apart: ClocksApart | undefined;
-  /** The time that records are stamped with, at the last beat, and whether it is not that of this node's clock. */
+  /** The record timestamp at the last beat, and whether it came from other nodes' clocks. */
   #stamp: Stamp;
-  /** The time by which a majority agreed last, since this node started. */
+  /** The last time that a majority agreed on since this node started. */
   #agreed: (Stamp & { readonly elapsedMs: number }) | undefined;
 
-  /** `sureMs`: the last time of which this node was sure before it stopped; its clock's where nobody knows. */
+  /** `sureMs` is the node's last trusted time before it stopped. It defaults to the wall clock. */
   constructor(
     { self, nodes, sureMs }: { self: string; nodes: readonly string[]; sureMs?: number | undefined },
     reading: ClockReading,
@@ -66,15 +67,15 @@ export class ClusterClock {
     this.#stamp = { timeMs: wallMs, isOfOthers: false };
   }
 
-  /** A peer told this when so much time had passed here. */
+  /** Records a peer's report, received at local monotonic time `elapsedMs`. */
   told(node: string, note: ClockNote, elapsedMs: number): void {
     this.#told.set(node, { ...note, elapsedMs });
   }
 
-  /** Compares all clocks: to be called several times a second. */
+  /** Compares all clocks. Call it several times a second. */
   beat(reading: ClockReading): void {
     const { wallMs, elapsedMs } = reading;
-    // Either this clock jumped, or time stood still here: then what the others told is of an earlier time than it seems.
+    // The clock jumped or the process was suspended, so the peers' reports may be older than they seem.
     const jumpMs = wallMs - this.#last.wallMs - (elapsedMs - this.#last.elapsedMs);
     if (jumpMs > CLOCKS_APART_MS) this.#told.clear();
     const { sureMs } = trustedTimeAfter(this.#sure, reading);
@@ -84,34 +85,34 @@ export class ClusterClock {
     this.#last = reading;
   }
 
-  /** The time that has come: a majority of the nodes is sure of it. Undefined while fewer are heard. */
+  /** The latest time that a majority of the nodes trusts; undefined if too few have reported. */
   sureMs(reading: ClockReading): number | undefined {
     const sure = this.#heard(reading, ({ sureMs }) => sureMs);
     if (this.#isNode) sure.set(this.#self, this.ownTrustedMs(reading));
     return [...sure.values()].sort((a, b) => b - a)[this.#majority - 1];
   }
 
-  /** The time of which this node is sure, by its own clock and what it heard. */
+  /** This node's trusted time, from its own clock and the peers' reports. */
   ownTrustedMs(reading: ClockReading): number {
     return trustedTimeAfter(this.#sure, reading).sureMs;
   }
 
-  /** What this node stamps its records with: its clock's time, or that of the others where it is off. */
+  /** The timestamp for new records: the local wall clock, or the others' time if it is skewed. */
   stampMs(reading: ClockReading): number {
-    // The first record may come before the first beat that knows of the others.
+    // The first record may arrive before any beat has seen the peers' reports.
     if (this.#agreed === undefined) this.beat(reading);
     const { wallMs, elapsedMs } = reading;
     const timeMs = this.#stamp.timeMs + elapsedMs - this.#last.elapsedMs;
-    // A clock that was set back since the last beat is not believed before it is compared.
+    // A clock that was set back since the last beat is not trusted until it has been compared.
     return this.#stamp.isOfOthers || wallMs < timeMs - CLOCKS_APART_MS ? Math.round(timeMs) : wallMs;
   }
 
-  /** As of the last beat; undefined where too few were heard to compare. */
+  /** The skew at the last beat; undefined if too few nodes had reported. */
   get apart(): ClocksApart | undefined {
     return this.#apart;
   }
 
-  /** What of the peers' notes counts, as it is by now. */
+  /** The peers' recent reports, advanced by the time since they arrived. */
   #heard({ elapsedMs }: ClockReading, of: (note: ClockNote) => number): Map<string, number> {
     const times = new Map<string, number>();
     for (const [node, note] of this.#told) {
@@ -126,7 +127,7 @@ export class ClusterClock {
     const times = this.#heard(reading, ({ timeMs }) => timeMs);
     if (this.#isNode) times.set(this.#self, wallMs);
     const ascending = [...times.values()].sort((a, b) => a - b);
-    // A majority says that it is `from` or later, and one that it is `to` or earlier.
+    // One majority reports `from` or later, and one reports `to` or earlier.
     const from = ascending[ascending.length - this.#majority];
     const to = ascending[this.#majority - 1];
     if (from === undefined || to === undefined) {
@@ -137,7 +138,7 @@ export class ClusterClock {
     const isDecided = to - from <= CLOCKS_APART_MS;
     const aheadMs = new Map<string, number>();
     for (const [node, timeMs] of times) {
-      // One that is off is so until it is well within the bound: the log does not change its mind with each heartbeat.
+      // Hysteresis: a skewed clock must get well within the bound, so that the log does not flap.
       const boundMs = this.#apart?.aheadMs.has(node) === true ? CLOCKS_APART_MS / 2 : CLOCKS_APART_MS;
       const [beyond, behind] = isDecided ? [timeMs - to, from - timeMs] : [timeMs - from, to - timeMs];
       if (Math.max(beyond, behind) > boundMs) aheadMs.set(node, beyond > behind ? beyond : -behind);
@@ -154,15 +155,15 @@ export class ClusterClock {
   }
 
   /**
-   * No majority says what time it is. What one said last goes on until this clock is right; and a node that has started since
-   * then, while others are away, stamps with no earlier time than it, or any other, is sure of: its records would be old when they are
-   * back.
+   * The timestamp when no majority agrees. The last agreed time is extrapolated until the local clock matches
+   * it. Without one (after a restart), it is no earlier than this node's trusted time or, while some peers
+   * are down, any peer's. Otherwise its records would look old when those peers return.
    */
   #undecidedStamp(reading: ClockReading): Stamp {
     const { wallMs, elapsedMs } = reading;
     if (this.#agreed !== undefined) {
       const timeMs = this.#agreed.timeMs + elapsedMs - this.#agreed.elapsedMs;
-      // One that is ahead now may be right: while a machine sleeps, no time seems to pass.
+      // A clock that has only now moved ahead may be right, since monotonic time stops during suspend.
       const isAhead = this.#agreed.isOfOthers && wallMs > timeMs + CLOCKS_APART_MS;
       const isOfOthers = isAhead || wallMs < timeMs - CLOCKS_APART_MS;
       return { timeMs: isOfOthers ? timeMs : wallMs, isOfOthers };

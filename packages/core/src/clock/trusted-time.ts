@@ -1,33 +1,33 @@
 /**
- * A wall clock, held against the time that has passed. Wall clocks are set, wrongly too, and jump by days; monotonic time
- * does not, but stands still while a machine is suspended. What goes for good because of its age goes by the time of which
- * a node is sure: its clock's, but never further ahead than a few times what has passed since it last was.
+ * Trusted time is the wall clock, limited by monotonic time. A wall clock can be set wrongly and jump by
+ * days; a monotonic clock cannot, but stops during suspend. Anything deleted because of its age uses trusted
+ * time, which follows the wall clock but advances at most TRUSTED_PACE times as fast as monotonic time.
  *
- *   wall   ----------,~~~~~~~~~~~~   two days ahead at a stroke, wrongly or after a suspension
- *   sure   ------------..---'''      follows, at four times the pace of time
+ *   wall     ----------,~~~~~~~~~~~~   jumps two days ahead, by mistake or after a suspend
+ *   trusted  ------------..---'''      catches up at four times real time
  *
- * So whatever a clock does, nothing of which the age is told by it goes before a quarter of its time has passed; and after a
- * stop, of which a clock knows alone how long it was, the sure time is behind for a third of that.
+ * So whatever the clock does, nothing expires before a quarter of its lifetime has passed. After downtime,
+ * which only the wall clock measures, trusted time lags for a third of that downtime.
  */
 
-/** What a machine's clocks show at one moment, in milliseconds. */
+/** A simultaneous reading of a machine's clocks, in milliseconds. */
 export interface ClockReading {
-  /** Since 1970, by its wall clock. */
+  /** Wall-clock time since the Unix epoch. */
   readonly wallMs: number;
-  /** Since any moment, by a clock that never goes back. */
+  /** Monotonic time, from an arbitrary origin. */
   readonly elapsedMs: number;
 }
 
 export interface TrustedTime {
   readonly sureMs: number;
-  /** When that was so, in elapsed time. */
+  /** The monotonic time at which `sureMs` was computed. */
   readonly elapsedMs: number;
 }
 
-/** How fast the sure time follows a clock that is further ahead. */
+/** How fast trusted time catches up with a wall clock that is ahead, relative to real time. */
 export const TRUSTED_PACE = 4;
 
-/** A clock that is set back is believed at once: that keeps everything longer. */
+/** A clock that is set back is trusted immediately, since that only keeps data longer. */
 export function trustedTimeAfter(before: TrustedTime, { wallMs, elapsedMs }: ClockReading): TrustedTime {
   const passedMs = Math.max(0, elapsedMs - before.elapsedMs);
   return { sureMs: Math.min(wallMs, before.sureMs + TRUSTED_PACE * passedMs), elapsedMs };

@@ -1,13 +1,13 @@
 /**
- * Assertions of the conformance suites: the core has no library for them.
+ * Assertions for the conformance suites, since the core has no dependencies.
  *
- * Two values are equal where they are the same text, which is also what a failure shows: fields in the order of
- * their names, those that are undefined left out, bytes in hex whatever kind of array they are.
+ * Values are compared by their text form, which failures also show: fields sorted by name, undefined fields
+ * omitted, and bytes in hex regardless of array type.
  */
 import type { ErrorCode } from '../errors.js';
 import { codeOf, messageOf } from '../thrown.js';
 
-/** What of a long text is shown around the first difference. */
+/** Characters shown around the first difference. */
 const SHOWN_BEFORE = 80;
 const SHOWN_AFTER = 320;
 
@@ -16,7 +16,7 @@ export function expectEqual(actual: unknown, expected: unknown, what: string): v
   if (came === wanted) return;
   let same = 0;
   while (same < came.length && came[same] === wanted[same]) same++;
-  throw new Error(`${what}: expected ${around(wanted, same)}, and there came ${around(came, same)}`);
+  throw new Error(`${what}: expected ${around(wanted, same)}, got ${around(came, same)}`);
 }
 
 /** Compares only the fields that are expected. */
@@ -57,7 +57,7 @@ export function expectThrows(call: () => unknown, code: ErrorCode, what: string)
   expectEqual(outcome, code, what);
 }
 
-/** Runs a check; says in the error where it was run. */
+/** Runs a check, and prefixes any error with `where`. */
 export async function within(where: string, check: () => void | Promise<void>): Promise<void> {
   try {
     await check();

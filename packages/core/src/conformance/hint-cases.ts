@@ -1,4 +1,4 @@
-/** Hints: in the order of writing, each target's apart. */
+/** Hints are kept per target, in write order. */
 import type { HintBatch, StoredHintBatch } from '../ports/store.js';
 import { encodePacked } from '../protocol/packed.js';
 import { VERSION_BYTES, writeVersion } from '../version.js';
@@ -21,7 +21,7 @@ export function hintOf(target: string, ...counters: number[]): HintBatch {
 }
 
 export const HINT_CASES: readonly StoreCase[] = [
-  storeCase('store: hints come back as they were put, in order, also after a restart', async (opened) => {
+  storeCase('store: hints are returned unchanged and in order, also after a restart', async (opened) => {
     await opened.store.apply([groupOf('orders', [frame(1)])], [hintOf('n2', 1), hintOf('n3', 1)]);
     await opened.store.apply([], [hintOf('n2', 2, 3)]);
     let sequences: number[] = [];
@@ -40,7 +40,7 @@ export const HINT_CASES: readonly StoreCase[] = [
     expectAscending([...sequences, after.at(-1)?.sequence ?? Number.NaN]);
   }),
 
-  storeCase('store: no sequence number of a hint is given out twice, though none is left', async (opened) => {
+  storeCase('store: hint sequence numbers are not reused, even after all are deleted', async (opened) => {
     const seen: number[] = [];
     for (let round = 0; round < 3; round++) {
       await opened.store.apply([], [hintOf('n2', 1), hintOf('n3', 1)]);
@@ -70,7 +70,7 @@ export const HINT_CASES: readonly StoreCase[] = [
     expectEqual(store.hints({ limit: 3 }).length, 3, 'number of hints of all targets, at most 3');
   }),
 
-  storeCase('store: the hints of one target are its own (one name begins as another)', async (opened) => {
+  storeCase('store: hints are kept per target (one name is a prefix of another)', async (opened) => {
     const targets = ['n1', 'n10', 'n', 'n1.'];
     await opened.store.apply(
       [],
@@ -86,34 +86,30 @@ export const HINT_CASES: readonly StoreCase[] = [
     await opened.inEachState(() => expectEqual(opened.store.hintTargets().sort(), targets.sort(), 'targets'));
   }),
 
-  storeCase(
-    'store: a hint keeps the records that it carries, and they are of no partition here',
-    async (opened) => {
-      const payload = encodePacked([groupOf('orders', [frame(1), frame(2)])]);
-      await opened.store.apply([], [{ ...hintOf('n2', 1, 2), payload }, hintOf('n2', 3)]);
-      await opened.inEachState(() => {
-        const payloads = hintsOf(opened, 'n2').map((hint) => hint.payload && Uint8Array.from(hint.payload));
-        expectEqual(payloads, [payload, undefined], 'what hints carry');
-        expectEqual(opened.store.partitions(), [], 'partitions, which hints make none of');
-      });
-      const [first] = hintsOf(opened, 'n2');
-      if (first !== undefined) await opened.store.putHint({ ...first, attempts: 1 });
-      await opened.inEachState(() => {
-        const [changed] = hintsOf(opened, 'n2');
-        expectEqual(
-          changed?.payload && Uint8Array.from(changed.payload),
-          payload,
-          'what the changed hint carries',
-        );
-      });
-    },
-  ),
+  storeCase('store: a hint keeps its payload without creating a partition', async (opened) => {
+    const payload = encodePacked([groupOf('orders', [frame(1), frame(2)])]);
+    await opened.store.apply([], [{ ...hintOf('n2', 1, 2), payload }, hintOf('n2', 3)]);
+    await opened.inEachState(() => {
+      const payloads = hintsOf(opened, 'n2').map((hint) => hint.payload && Uint8Array.from(hint.payload));
+      expectEqual(payloads, [payload, undefined], 'what hints carry');
+      expectEqual(opened.store.partitions(), [], 'partitions, after storing only hints');
+    });
+    const [first] = hintsOf(opened, 'n2');
+    if (first !== undefined) await opened.store.putHint({ ...first, attempts: 1 });
+    await opened.inEachState(() => {
+      const [changed] = hintsOf(opened, 'n2');
+      expectEqual(
+        changed?.payload && Uint8Array.from(changed.payload),
+        payload,
+        'what the changed hint carries',
+      );
+    });
+  }),
 
-  storeCase('store: a hint is changed in place, and gone once deleted', async (opened) => {
+  storeCase('store: a hint can be updated and deleted', async (opened) => {
     await opened.store.apply([], [hintOf('n2', 1), hintOf('n2', 2), hintOf('n3', 3)]);
     const [first, second] = hintsOf(opened, 'n2');
-    if (first === undefined || second === undefined)
-      throw new Error('hints of n2: expected two, and there came fewer');
+    if (first === undefined || second === undefined) throw new Error('hints of n2: expected two, got fewer');
     const changed = { ...first, attempts: 2, nextAttemptAtMs: 77 };
     await opened.store.putHint(changed);
     await opened.store.deleteHints([second]);

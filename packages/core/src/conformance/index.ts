@@ -1,6 +1,6 @@
 /**
- * Conformance suites of the core's ports, for whoever stands behind one: cases that any test runner runs. A
- * subpath of its own, so that no app loads them.
+ * Conformance suites for implementers of the core's ports. The cases work with any test runner. They have
+ * their own subpath so that applications do not load them.
  */
 
 export { Seeded } from './seeded.js';

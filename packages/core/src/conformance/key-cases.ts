@@ -1,4 +1,4 @@
-/** Keyed records: of those of one key the one with the highest claim stays, in whatever order they came. */
+/** Keyed records: the highest claim on a key wins, regardless of arrival order. */
 import { LIMITS } from '../limits.js';
 import { packKeyStates } from '../protocol/key-claims.js';
 import { packListingEntries } from '../protocol/listing.js';
@@ -17,7 +17,7 @@ const tombstone = (counter: number, key: string) =>
 const append = (counter: number, id: Uint8Array, attempt: number) =>
   keyedFrame(version(counter), `v${counter}`, { append: { id, attempt } });
 
-/** Of 16 bytes; as a text a put key of as many. */
+/** A 16-byte append ID, whose bytes are also a valid put key. */
 const idOf = (last: number) => new Uint8Array(16).fill(0x61).fill(last, 15);
 const textOf = (id: Uint8Array) => String.fromCharCode(...id);
 const ID = idOf(0x62);
@@ -25,13 +25,13 @@ const packedNothing = { states: new Uint8Array(0), frames: [] };
 
 interface Race {
   readonly what: string;
-  /** All of one key, in the order in which they come. */
+  /** Records of one key, in arrival order. */
   readonly frames: readonly Uint8Array[];
-  /** Which of them stays. */
+  /** The index of the winner. */
   readonly stays: number;
-  /** How many were not there and came in, one batch after another or all in one. */
+  /** The number of records added, whether in separate batches or in one. */
   readonly added: number;
-  /** Of what came in a batch of its own and was superseded after that; the winner's is the head otherwise. */
+  /** The head if the records arrive in separate batches. Defaults to the winner's counter. */
   readonly headApart?: number;
 }
 
@@ -39,13 +39,13 @@ const RACES: readonly Race[] = [
   { what: 'put, lower version first', frames: [put(3, 'k'), put(5, 'k')], stays: 1, added: 2 },
   { what: 'put, a late lower version', frames: [put(5, 'k'), put(3, 'k')], stays: 0, added: 1 },
   {
-    what: 'put, of one counter the higher origin',
+    what: 'put, same counter, higher origin',
     frames: [2, 1].map((origin) => keyedFrame(version(5, origin), '', { key: 'k' })),
     stays: 0,
     added: 1,
   },
   {
-    what: 'put, five of them in disorder',
+    what: 'put, five out of order',
     frames: [4, 2, 9, 7, 1].map((counter) => put(counter, 'k')),
     stays: 2,
     added: 2,
@@ -81,26 +81,23 @@ export const KEY_CASES: readonly StoreCase[] = [
   ...RACES.flatMap((race) =>
     [false, true].map((together) =>
       storeCase(
-        `store: of the records of one key the highest claim stays (${race.what}, batches=${together ? 1 : race.frames.length})`,
+        `store: the highest claim on a key wins (${race.what}, batches=${together ? 1 : race.frames.length})`,
         (opened) => expectWinner(opened, race, together),
       ),
     ),
   ),
 
-  storeCase(
-    'store: of the records of one key the highest claim stays (batches at the same time)',
-    async (opened) => {
-      const versions = [3, 9, 1, 7, 12, 2, 11, 5];
-      const puts = versions.map((counter) => put(counter, 'k'));
-      await Promise.all(puts.map((one) => opened.apply('orders', [one])));
-      await opened.inEachState(() => {
-        opened.expectRecords('orders', [put(12, 'k')]);
-        expectKeys(opened, [putKey('k')], [put(12, 'k')]);
-      });
-    },
-  ),
+  storeCase('store: the highest claim on a key wins (batches at the same time)', async (opened) => {
+    const versions = [3, 9, 1, 7, 12, 2, 11, 5];
+    const puts = versions.map((counter) => put(counter, 'k'));
+    await Promise.all(puts.map((one) => opened.apply('orders', [one])));
+    await opened.inEachState(() => {
+      opened.expectRecords('orders', [put(12, 'k')]);
+      expectKeys(opened, [putKey('k')], [put(12, 'k')]);
+    });
+  }),
 
-  storeCase('store: a superseded record is superseded after a restart too', async (opened) => {
+  storeCase('store: a superseded record stays superseded after a restart', async (opened) => {
     await opened.apply('orders', [put(3, 'k'), append(4, ID, 1), frame(1)]);
     await opened.reopen();
     expectEqual((await opened.apply('orders', [put(2, 'k'), append(6, ID, 0)])).added, 0, 'records added');
@@ -111,7 +108,7 @@ export const KEY_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase('store: put keys and append keys do not meet', async (opened) => {
+  storeCase('store: put keys and append keys do not conflict', async (opened) => {
     const frames = [put(3, textOf(ID)), append(5, ID, 3), put(6, 'other')];
     expectEqual((await opened.apply('orders', frames)).added, 3, 'records added');
     await opened.inEachState(() => {
@@ -121,7 +118,7 @@ export const KEY_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase('store: keys of several partitions do not meet', async (opened) => {
+  storeCase('store: keys in different partitions do not conflict', async (opened) => {
     await opened.store.apply([groupOf('a', [put(3, 'k')]), groupOf('b', [put(5, 'k')])], []);
     await opened.inEachState(() => {
       opened.expectRecords('a', [put(3, 'k')]);
@@ -130,27 +127,24 @@ export const KEY_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase(
-    'store: keys are read in the order asked for, those that nobody holds left out (bytesMax)',
-    async (opened) => {
-      const [a, b, c, d] = [put(1, 'a'), put(2, 'b'), put(3, 'c'), put(4, 'd')];
-      const [umlaut, aa, appended] = [put(5, 'ä'), put(6, 'aa'), append(20, idOf(1), 0)];
-      await opened.apply('orders', [a, b, c, d, umlaut, aa]);
-      await opened.apply('orders', [appended]);
-      const asked = ['d', 'nobody', 'aa', 'a', 'ab', 'ä', 'c', 'b'].map(putKey);
-      const ofBoth = [appendKey(idOf(2)), appendKey(idOf(1)), putKey('b')];
-      await opened.inEachState(() => {
-        expectKeys(opened, asked, [d, aa, a, umlaut, c, b]);
-        expectKeys(opened, ofBoth, [appended, b]);
-        expectKeys(opened, [], []);
-        expectKeys(opened, asked, [], 'unknown');
-        const bounded = (bytesMax: number) => opened.store.readKeys('orders', asked, bytesMax);
-        expectEqual(bounded(1), [d], 'holders, at most 1 byte');
-        expectEqual(bounded(d.length), [d], 'holders, at most the bytes of the first');
-        expectEqual(bounded(d.length + 1), [d, aa], 'holders, at most a byte more than the first');
-      });
-    },
-  ),
+  storeCase('store: keys are read in request order, skipping absent ones (bytesMax)', async (opened) => {
+    const [a, b, c, d] = [put(1, 'a'), put(2, 'b'), put(3, 'c'), put(4, 'd')];
+    const [umlaut, aa, appended] = [put(5, 'ä'), put(6, 'aa'), append(20, idOf(1), 0)];
+    await opened.apply('orders', [a, b, c, d, umlaut, aa]);
+    await opened.apply('orders', [appended]);
+    const asked = ['d', 'nobody', 'aa', 'a', 'ab', 'ä', 'c', 'b'].map(putKey);
+    const ofBoth = [appendKey(idOf(2)), appendKey(idOf(1)), putKey('b')];
+    await opened.inEachState(() => {
+      expectKeys(opened, asked, [d, aa, a, umlaut, c, b]);
+      expectKeys(opened, ofBoth, [appended, b]);
+      expectKeys(opened, [], []);
+      expectKeys(opened, asked, [], 'unknown');
+      const bounded = (bytesMax: number) => opened.store.readKeys('orders', asked, bytesMax);
+      expectEqual(bounded(1), [d], 'holders, at most 1 byte');
+      expectEqual(bounded(d.length), [d], 'holders, at most the bytes of the first');
+      expectEqual(bounded(d.length + 1), [d, aa], 'holders, at most a byte more than the first');
+    });
+  }),
 
   storeCase('store: keys of several partitions are looked up in one call (bytesMax)', async (opened) => {
     const [a, b, c, appended] = [put(1, 'a'), put(2, 'b'), put(3, 'c'), append(20, ID, 2)];
@@ -175,13 +169,13 @@ export const KEY_CASES: readonly StoreCase[] = [
       frames.map((one) => (one !== undefined && there.includes(one) ? one : undefined));
     await opened.inEachState(() => {
       const looked = (bytesMax: number) => opened.store.keyHoldings(asked, bytesMax);
-      expectEqual(looked(UNBOUNDED), holdings(frames), 'who holds the keys, with records');
-      expectEqual(looked(0), holdings([]), 'who holds the keys, without records');
+      expectEqual(looked(UNBOUNDED), holdings(frames), 'key states, with records');
+      expectEqual(looked(0), holdings([]), 'key states, without records');
       expectEqual(looked(1), holdings(only(appended)), 'with records, at most 1 byte');
       const two = appended.length + b.length;
       expectEqual(looked(two), holdings(only(appended, b)), 'with records, at most the bytes of two');
       expectEqual(looked(two + 1), holdings(only(appended, b, a)), 'with records, at most a byte more');
-      expectEqual(opened.store.keyHoldings([], UNBOUNDED), packedNothing, 'who holds no key');
+      expectEqual(opened.store.keyHoldings([], UNBOUNDED), packedNothing, 'states of no keys');
     });
   }),
 
@@ -189,7 +183,7 @@ export const KEY_CASES: readonly StoreCase[] = [
     const keys = [putKey('k'), putKey('other')];
     await opened.apply('orders', [put(4, 'k'), put(10, 'other')]);
     await opened.store.trim('orders', 5);
-    // At once, and not only once the records are removed.
+    // Immediately, even before the records are removed.
     expectKeys(opened, keys, [put(10, 'other')]);
     await opened.inEachState(async () => {
       expectKeys(opened, keys, [put(10, 'other')]);
@@ -203,12 +197,12 @@ export const KEY_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase('store: many keys, most of them superseded, among records without one', async (opened) => {
+  storeCase('store: many keys, mostly superseded, mixed with keyless records', async (opened) => {
     const keyOf = (counter: number) => `key ${counter % 40}`;
     const made = counters(1, 400).map((counter) =>
       counter % 4 === 0 ? frame(counter) : put(counter, keyOf(counter)),
     );
-    // The later half first, so that the other comes late.
+    // Apply the later half first, so that the earlier half arrives late.
     for (const [from, to] of [
       [200, 300],
       [0, 100],
@@ -228,7 +222,7 @@ export const KEY_CASES: readonly StoreCase[] = [
 
 async function expectWinner(opened: OpenedStore, race: Race, together: boolean): Promise<void> {
   const { frames, stays, added, headApart } = race;
-  // A neighbour without a key, in a batch of its own, so that rows have something that stays.
+  // Add a keyless neighbour in its own batch, so that the digest rows keep a record.
   const neighbour = frame(2, 'neighbour', 7);
   await opened.apply('orders', [neighbour]);
   let came = 0;
@@ -238,7 +232,7 @@ async function expectWinner(opened: OpenedStore, race: Race, together: boolean):
   const winner = frames[stays] as Uint8Array;
   const key = frameKey(winner)?.key as RecordKey;
   const held = [neighbour, winner];
-  // What another record of its batch supersedes was never there, and raises no head.
+  // A record superseded within its batch is never stored and does not raise the head.
   const own = frameVersion(winner).counter;
   const head = together ? own : (headApart ?? own);
   const entries = packListingEntries(held.map((one) => entryOf(opened.engine, 'orders', one)));
@@ -259,7 +253,7 @@ async function expectWinner(opened: OpenedStore, race: Race, together: boolean):
     const page = { frames: [winner], truncated: true };
     expectEqual(store.readRange('orders', last, UNBOUNDED), page, 'last page');
   });
-  // Whatever comes again changes nothing.
+  // Reapplying records changes nothing.
   expectEqual((await opened.apply('orders', frames)).added, 0, 'records added by the same ones again');
   await opened.inEachState(() => opened.expectRecords('orders', held));
 }
@@ -283,7 +277,7 @@ function expectKeys(
     const attempt = frameKey(held)?.attempt ?? 0;
     return { attempt, version: frameVersion(held), tag: opened.tagOf(partition, held) };
   });
-  expectEqual(states, expected, `who holds ${keys.length} keys`);
+  expectEqual(states, expected, `states of ${keys.length} keys`);
 }
 
 function isSameKey(a: RecordKey | undefined, b: RecordKey): boolean {

@@ -1,4 +1,4 @@
-/** What a store keeps beside records and hints: jobs, the catalog and who votes. */
+/** A store's metadata: jobs, the catalog and the recovery marker. */
 import { type Job, jobStarted, newJob } from '../anti-entropy/job.js';
 import type { CatalogEntry } from '../catalog/catalog-entry.js';
 import { expectEqual } from './expect.js';
@@ -20,7 +20,7 @@ export const METADATA_CASES: readonly StoreCase[] = [
     await opened.inEachState(() => expectEqual(opened.store.jobs(), [], 'jobs, which are deleted'));
   }),
 
-  storeCase('store: what is noted of votes is replaced whole, and survives a restart', async (opened) => {
+  storeCase('store: the recovery marker is replaced whole, and survives a restart', async (opened) => {
     await opened.inEachState(() => expectEqual(opened.store.voteNote(), undefined, 'a note'));
     await opened.store.putVoteNote({ storeId: 's1', known: { n2: 's2', n3: 's3' } });
     const later = { storeId: 's1', known: { n2: 's4' } };
@@ -36,13 +36,11 @@ export const METADATA_CASES: readonly StoreCase[] = [
     await opened.inEachState(() => {
       const entries = opened.store.catalog().sort((x, y) => (x.partition < y.partition ? -1 : 1));
       expectEqual(entries, [later, b], 'catalog');
-      expectEqual(opened.store.partitions(), [], 'partitions, which the catalog makes none of');
+      expectEqual(opened.store.partitions(), [], 'partitions, after storing only catalog entries');
     });
     if (opened.store.deleteCatalogEntries === undefined) return;
     await opened.store.deleteCatalogEntries(['a', 'of nobody']);
-    await opened.inEachState(() =>
-      expectEqual(opened.store.catalog(), [b], 'catalog, of which one is deleted'),
-    );
+    await opened.inEachState(() => expectEqual(opened.store.catalog(), [b], 'catalog after a deletion'));
   }),
 ];
 

@@ -1,4 +1,4 @@
-/** A case's store: open on a disk of its own, closed and removed when the case ends. */
+/** A case's store. It has its own disk, and is closed and removed when the case ends. */
 import type { ApplyResult, Store } from '../ports/store.js';
 import { expectEqual, within } from './expect.js';
 import { expectDigests, framesOf } from './store-digests.js';
@@ -16,7 +16,7 @@ export class OpenedStore {
     this.#store = store;
   }
 
-  /** The one that is open now: another one after each reopen(). */
+  /** The open store. It changes with each reopen(). */
   get store(): Store {
     return this.#store;
   }
@@ -34,7 +34,7 @@ export class OpenedStore {
     return tagOfFrame(this.engine, partition, frame);
   }
 
-  /** A partition holds these frames, in the order of their versions, and its counts and digests are theirs. */
+  /** Checks that a partition holds exactly these frames, in version order, with matching digests. */
   expectRecords(partition: string, frames: readonly Uint8Array[]): void {
     expectEqual(framesOf(this.#store, partition), frames, `frames of ${partition}`);
     const { records = 0, bytes = 0 } = this.#store.summary(partition) ?? {};
@@ -43,7 +43,7 @@ export class OpenedStore {
     expectDigests(this.#store, partition, { frames, tags: this.engine });
   }
 
-  /** Runs a check on what was just acknowledged, on what an engine makes of it later, and after a restart. */
+  /** Runs a check right after a write, after the engine's background work, and after a restart. */
   async inEachState(check: () => void | Promise<void>): Promise<void> {
     await within('as acknowledged', check);
     await this.#store.cleaned();
@@ -53,7 +53,7 @@ export class OpenedStore {
   }
 }
 
-/** Runs on a store of its own. */
+/** Defines a case that runs on its own store. */
 export async function withStore(
   engine: StoreEngine,
   use: (opened: OpenedStore) => Promise<void>,

@@ -1,6 +1,6 @@
 /**
- * Fences and purges (SPEC I5): at or below a fence no write comes in; tombstones that are purged are gone, and what
- * they had deleted stays away, whoever brings it.
+ * Fences and purges (SPEC I5). No write is accepted at or below a fence. Purged tombstones are removed, and
+ * the records they deleted are not resurrected from any source.
  */
 import { MendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
@@ -20,7 +20,7 @@ const tombstone = (counter: number, key: string) =>
 const EVERYTHING = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 100 };
 
 export const PURGE_CASES: readonly StoreCase[] = [
-  storeCase('store: tombstones are counted in a range, some records at a time', async (opened) => {
+  storeCase('store: tombstones are counted in a range, page by page', async (opened) => {
     const [first, second] = [tombstone(3, 'a'), tombstone(5, 'bb')];
     await opened.apply('orders', [frame(1), put(2, 'a'), first, second, put(6, 'c')]);
     const bytes = first.length + second.length;
@@ -35,7 +35,7 @@ export const PURGE_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase('store: at or below the fence no write comes in, and what is there stays', async (opened) => {
+  storeCase('store: the fence rejects new writes and keeps stored records', async (opened) => {
     await opened.apply('orders', [frame(1), put(2, 'k'), put(4, 'k'), frame(6)]);
     await opened.store.fence('orders', 5, 0);
     await opened.store.fence('orders', 3, 0);
@@ -46,7 +46,7 @@ export const PURGE_CASES: readonly StoreCase[] = [
       const fenced = [{ partition: 'orders', fencedTo: 5 }];
       const late = await opened.apply('orders', [frame(5), frame(3), put(5, 'new')]);
       expectEqual(late, { added: 0, trimmed: [], fenced, purged: [] }, 'result of late writes');
-      // What is there, and what has been superseded, is not refused.
+      // Stored and superseded records are not reported as fenced.
       const again = await opened.apply('orders', [frame(1), put(2, 'k'), put(4, 'k')]);
       expectEqual(again, { added: 0, trimmed: [], fenced: [], purged: [] }, 'result of the same again');
       opened.expectRecords('orders', held);
@@ -64,28 +64,25 @@ export const PURGE_CASES: readonly StoreCase[] = [
     );
   }),
 
-  storeCase(
-    'store: a fence above every record raises the head, one of an unknown partition makes it',
-    async (opened) => {
-      await opened.store.fence('orders', 8, 0);
-      await opened.inEachState(() => {
-        const summary = { records: 0, head: 8, trimmedTo: 0, fencedTo: 8, purgedTo: 0 };
-        expectFields(opened.store.summary('orders'), summary, 'summary');
-        expectEqual(opened.store.head('orders'), 8, 'head');
-      });
-      const beyond = opened.store.fence('orders', 9 + LIMITS.counterJumpMax, 0);
-      await expectRejects(beyond, 'CLOCK_JUMP', 'a fence far above the head');
-      await expectRejects(
-        opened.store.purge('orders', 9 + LIMITS.counterJumpMax),
-        'CLOCK_JUMP',
-        'a purge far above the head',
-      );
-      await opened.apply('orders', [frame(8), frame(9)]);
-      await opened.inEachState(() => opened.expectRecords('orders', [frame(9)]));
-    },
-  ),
+  storeCase('store: a fence raises the head, and creates an unknown partition', async (opened) => {
+    await opened.store.fence('orders', 8, 0);
+    await opened.inEachState(() => {
+      const summary = { records: 0, head: 8, trimmedTo: 0, fencedTo: 8, purgedTo: 0 };
+      expectFields(opened.store.summary('orders'), summary, 'summary');
+      expectEqual(opened.store.head('orders'), 8, 'head');
+    });
+    const beyond = opened.store.fence('orders', 9 + LIMITS.counterJumpMax, 0);
+    await expectRejects(beyond, 'CLOCK_JUMP', 'a fence far above the head');
+    await expectRejects(
+      opened.store.purge('orders', 9 + LIMITS.counterJumpMax),
+      'CLOCK_JUMP',
+      'a purge far above the head',
+    );
+    await opened.apply('orders', [frame(8), frame(9)]);
+    await opened.inEachState(() => opened.expectRecords('orders', [frame(9)]));
+  }),
 
-  storeCase('store: a fence is for replicas that have purged as much', async (opened) => {
+  storeCase('store: a fence requires a matching purge watermark', async (opened) => {
     await deleteSome(opened);
     expectEqual(await opened.store.fence('orders', 5, 4), false, 'a fence after a purge that is not here');
     expectEqual(await opened.store.fence('orders', 5, 0), true, 'a fence');
@@ -99,7 +96,7 @@ export const PURGE_CASES: readonly StoreCase[] = [
     expectFields(opened.store.summary('orders'), { fencedTo: 9 }, 'summary');
   }),
 
-  storeCase('store: a fence and batches at the same time agree on what is there', async (opened) => {
+  storeCase('store: a fence is consistent with concurrent batches', async (opened) => {
     const frames = counters(1, 40).map((counter) => frame(counter));
     await opened.apply('orders', frames.slice(0, 10));
     const below = () => framesOf(opened.store, 'orders').filter((one) => frameVersion(one).counter <= 25);
@@ -108,7 +105,7 @@ export const PURGE_CASES: readonly StoreCase[] = [
       opened.store.fence('orders', 25, 0).then(below),
       opened.apply('orders', frames.slice(20, 40)),
     ]);
-    // Whichever came first: what is refused is not there, and nothing comes in below once the fence is there.
+    // In either order, rejected records are not stored, and none is accepted below a raised fence.
     expectEqual(earlier.added + later.added, atFence.length - 10 + 15, 'records added');
     expectEqual(
       earlier.fenced.length + later.fenced.length > 0,
@@ -118,7 +115,7 @@ export const PURGE_CASES: readonly StoreCase[] = [
     await opened.inEachState(() => opened.expectRecords('orders', [...atFence, ...frames.slice(25)]));
   }),
 
-  storeCase('store: a purge takes the tombstones at or below it, and nothing else', async (opened) => {
+  storeCase('store: a purge removes only the tombstones at or below it', async (opened) => {
     await deleteSome(opened);
     await opened.store.fence('orders', 9, 0);
     await opened.store.purge('orders', 8);
@@ -135,7 +132,7 @@ export const PURGE_CASES: readonly StoreCase[] = [
         .map((state) => typeof state === 'string' && state);
       expectEqual(states, ['absent', false, 'absent', false, false], 'states of keys');
     });
-    // A key that was purged is as good as new.
+    // A purged key can be reused.
     await opened.apply('orders', [put(11, 'a'), tombstone(12, 'd')]);
     await opened.store.fence('orders', 12, 8);
     await opened.store.purge('orders', 12);
@@ -144,7 +141,7 @@ export const PURGE_CASES: readonly StoreCase[] = [
     );
   }),
 
-  storeCase('store: what a purged tombstone had deleted stays away, whoever brings it', async (opened) => {
+  storeCase('store: records deleted by a purged tombstone are not resurrected', async (opened) => {
     await deleteSome(opened);
     await opened.store.fence('orders', 9, 0);
     await opened.store.purge('orders', 8);
@@ -161,12 +158,12 @@ export const PURGE_CASES: readonly StoreCase[] = [
           { ...nothing, purged },
           `result of ${show(source)}`,
         );
-      // A tombstone that is gone elsewhere is not taken either, nor is what is held refused.
+      // A tombstone that was purged is not accepted either, and stored records are not rejected.
       const gone = [groupOf('orders', [tombstone(5, 'a'), frame(4), put(6, 'd')])];
       expectEqual(await opened.store.apply(gone, [], { purgedTo: 8 }), { ...nothing, purged }, 'a tombstone');
       opened.expectRecords('orders', held);
     });
-    // From a replica that has purged as much, what it holds is alive.
+    // Records from a replica that has purged as far are known to be live.
     const alive = [groupOf('orders', [put(3, 'c'), frame(2)])];
     expectEqual(
       await opened.store.apply(alive, [], { purgedTo: 8 }),
@@ -176,33 +173,22 @@ export const PURGE_CASES: readonly StoreCase[] = [
     await opened.inEachState(() => opened.expectRecords('orders', [frame(2), put(3, 'c'), ...held]));
   }),
 
-  storeCase(
-    'store: a replica that had no fence as high drops all that it holds at or below a purge',
-    async (opened) => {
-      await deleteSome(opened);
-      await opened.store.fence('orders', 7, 0);
-      await opened.store.purge('orders', 8);
-      const held = [tombstone(9, 'b'), frame(10)];
-      await opened.inEachState(async () => {
-        opened.expectRecords('orders', held);
-        expectFields(opened.store.summary('orders'), { head: 10, fencedTo: 8, purgedTo: 8 }, 'summary');
-        const late = await opened.store.apply([groupOf('orders', [frame(4)])], [], 'repair');
-        expectFields(
-          late,
-          { added: 0, purged: [{ partition: 'orders', purgedTo: 8 }] },
-          'result of a repair',
-        );
-      });
-      const brought = [groupOf('orders', [frame(4), put(6, 'd'), put(7, 'back')])];
-      expectFields(
-        await opened.store.apply(brought, [], { purgedTo: 8 }),
-        { added: 3 },
-        'result of a session',
-      );
-      const [four, six, seven] = [frame(4), put(6, 'd'), put(7, 'back')];
-      await opened.inEachState(() => opened.expectRecords('orders', [four, six, seven, ...held]));
-    },
-  ),
+  storeCase('store: a purge above the fence drops all records at or below it', async (opened) => {
+    await deleteSome(opened);
+    await opened.store.fence('orders', 7, 0);
+    await opened.store.purge('orders', 8);
+    const held = [tombstone(9, 'b'), frame(10)];
+    await opened.inEachState(async () => {
+      opened.expectRecords('orders', held);
+      expectFields(opened.store.summary('orders'), { head: 10, fencedTo: 8, purgedTo: 8 }, 'summary');
+      const late = await opened.store.apply([groupOf('orders', [frame(4)])], [], 'repair');
+      expectFields(late, { added: 0, purged: [{ partition: 'orders', purgedTo: 8 }] }, 'result of a repair');
+    });
+    const brought = [groupOf('orders', [frame(4), put(6, 'd'), put(7, 'back')])];
+    expectFields(await opened.store.apply(brought, [], { purgedTo: 8 }), { added: 3 }, 'result of a session');
+    const [four, six, seven] = [frame(4), put(6, 'd'), put(7, 'back')];
+    await opened.inEachState(() => opened.expectRecords('orders', [four, six, seven, ...held]));
+  }),
 
   storeCase(
     'store: an adopted purge keeps what is not discarded, and raises nothing if it fails',
@@ -230,7 +216,7 @@ export const PURGE_CASES: readonly StoreCase[] = [
   ),
 
   storeCase(
-    `store: more tombstones than one step removes go in several (tombstones=${LIMITS.trimStepRecords + 500})`,
+    `store: a large purge runs in several steps (tombstones=${LIMITS.trimStepRecords + 500})`,
     async (opened) => {
       const many = LIMITS.trimStepRecords + 500;
       const keys = counters(1, many).map((n) => `k${n}`);
@@ -249,7 +235,7 @@ export const PURGE_CASES: readonly StoreCase[] = [
   ),
 ];
 
-/** Of the keys a, b and c the first is deleted at 5, the second at 9, the third at 8; d and back are held. */
+/** Deletes key a at counter 5, b at 9 and c at 8. Keys d and back stay live. */
 async function deleteSome(opened: OpenedStore): Promise<void> {
   await opened.apply('orders', [put(1, 'a'), put(2, 'b'), put(3, 'c'), frame(4)]);
   await opened.apply('orders', [tombstone(5, 'a'), put(6, 'd')]);

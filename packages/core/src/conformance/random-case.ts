@@ -1,6 +1,6 @@
 /**
- * The random case: batches with duplicates, conflicts and keys, trims, fences, purges and restarts, and after each step all that
- * the port tells is compared with a model. A run that fails is made smaller before it is shown.
+ * The randomised case: batches with duplicates, conflicts and keys, plus trims, fences, purges and restarts.
+ * After each step the store is compared with a model. A failing run is shrunk before it is reported.
  */
 
 import { DIGEST_LAYOUT } from '../digest/layout.js';
@@ -39,7 +39,7 @@ const PARTITIONS = ['p', 'q'] as const;
 const ORIGINS = [1n, 2n, 2n ** 64n - 1n] as const;
 const IDS = [1, 2].map((last) => new Uint8Array(16).fill(last, 15));
 const KEYS = [putKey('a'), putKey('b'), ...IDS.map(appendKey), putKey('nobody')];
-// Few counters and origins around the borders of segments and rows, so that batches meet often.
+// A few counters and origins near segment and row boundaries, so that batches often collide.
 const BORDERS = [3, DIGEST_LAYOUT.segmentSize, DIGEST_LAYOUT.segmentSize * DIGEST_LAYOUT.fanout] as const;
 
 const REFUSALS = ['trimmed', 'fenced', 'purged'] as const;
@@ -56,7 +56,7 @@ const PAGES = [
 
 export function randomCase(seed: number): StoreCase {
   return {
-    name: `store: records and digests are those of a model (random batches, duplicates, conflicts, keys, trims, fences, purges, restarts; runs=${RUNS}, seed=${seed})`,
+    name: `store: records and digests match a model (random batches, duplicates, conflicts, keys, trims, fences, purges, restarts; runs=${RUNS}, seed=${seed})`,
     async run(engine) {
       const random = new Seeded(seed);
       for (let run = 1; run <= RUNS; run++) {
@@ -64,7 +64,7 @@ export function randomCase(seed: number): StoreCase {
         const failure = await failureOf(engine, steps);
         if (failure === undefined) continue;
         const least = await smaller(engine, { steps, failure });
-        throw new Error(`run ${run} of seed ${seed}, made smaller: ${show(least.steps)}: ${least.failure}`);
+        throw new Error(`run ${run} of seed ${seed}, shrunk to: ${show(least.steps)}: ${least.failure}`);
       }
     },
   };
@@ -114,14 +114,14 @@ function randomRecord(random: Seeded, keys: readonly Keyed[]): RandomRecord {
     counter,
     origin: ORIGINS[origin] as bigint,
     value: random.of(['', 'a', 'b', 'c']),
-    // Two records of one version differ in their value, not in their key: no coordinator gives a version out twice.
+    // Records that share a version differ only in value, since a coordinator never reuses a version.
     keyed: keys[(counter * ORIGINS.length + origin) % keys.length] as Keyed,
   };
 }
 
 function frameOf({ counter, origin, value, keyed }: RandomRecord): Uint8Array {
   if (keyed.tombstone === undefined) return keyedFrame(version(counter, origin), value, keyed);
-  // It has no value to differ in.
+  // A tombstone has no value to differ in.
   return keyedFrame(version(counter, origin), '', { ...keyed, timeMs: value.codePointAt(0) ?? 0 });
 }
 
@@ -134,7 +134,7 @@ async function failureOf(engine: StoreEngine, steps: readonly Step[]): Promise<s
   }
 }
 
-/** Leaves out steps, then records of batches, one after another, as long as it fails without them. */
+/** Shrinks a failing run by removing steps, then records, while it still fails. */
 async function smaller(
   engine: StoreEngine,
   failed: { steps: readonly Step[]; failure: string },
@@ -184,7 +184,7 @@ async function applyBatch(
 ): Promise<void> {
   const brought = batch.map((record) => ({ partition: record.partition, frame: frameOf(record) }));
   const ofPartition = (name: string) => brought.filter(({ partition }) => partition === name);
-  // Either a group for each partition that it brings something of, or one for each record.
+  // Either one group per partition or one per record.
   const groups = together
     ? PARTITIONS.map((name) =>
         groupOf(
@@ -213,7 +213,7 @@ async function applyBatch(
   }
 }
 
-/** Everything that the port tells of a partition. */
+/** Compares everything that the store reports about a partition with the model. */
 function expectModel(opened: OpenedStore, partition: string, model: PartitionModel): void {
   const { store, engine } = opened;
   const { head, trimmedTo } = model;
@@ -253,7 +253,7 @@ function expectModel(opened: OpenedStore, partition: string, model: PartitionMod
   }
 }
 
-/** As many as are begun before so many bytes are there, and at least one. */
+/** The frames that start before the byte limit, and at least one. */
 function fewBytes(frames: readonly Uint8Array[], bytesMax: number): Uint8Array[] {
   return frames.filter((_, i) => i === 0 || bytesOf(frames.slice(0, i)) < bytesMax);
 }

@@ -1,4 +1,4 @@
-/** Ranges and pages: in both directions, up to their limits, over records that came in several batches. */
+/** Ranges and pages, in both directions and up to their limits, over records from several batches. */
 import { INDEXED_ROW_BYTES } from '../digest/kernel.js';
 import { allRows, DIGEST_LAYOUT, rowSpan } from '../digest/layout.js';
 import { LIMITS } from '../limits.js';
@@ -29,7 +29,7 @@ import {
 } from './test-records.js';
 
 export const RANGE_CASES: readonly StoreCase[] = [
-  storeCase('store: a listing has versions and tags, and says when it is cut (limit)', async (opened) => {
+  storeCase('store: a listing has versions and tags, and reports truncation (limit)', async (opened) => {
     const frames = counters(1, 10).map((counter) => frame(counter, `v${counter}`));
     await opened.apply('orders', frames);
     await opened.inEachState(() => {
@@ -50,7 +50,7 @@ export const RANGE_CASES: readonly StoreCase[] = [
       expectListed({ limit: 10, from: version(3), to: version(5) }, [3, 4, 5], false);
       expectListed({ limit: 3, from: version(3), to: version(5) }, [3, 4, 5], false);
       expectListed({ limit: 2, from: version(3), to: version(5) }, [3, 4], true);
-      // Both ends are versions: another origin of the same counter may lie outside.
+      // Both ends are versions, so another origin with the same counter may be outside the range.
       expectListed({ limit: 10, from: version(3, 2), to: version(5, 0) }, [4], false);
       expectListed({ limit: 10, from: version(5), to: version(3) }, [], false);
       const descending = true;
@@ -89,68 +89,59 @@ export const RANGE_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase(
-    'store: versions are read in the order asked for, those that are not there left out',
-    async (opened) => {
-      const frames = counters(1, 5).map((counter) => frame(counter, 'x'.repeat(100)));
-      await opened.apply('orders', frames);
-      await opened.inEachState(() => {
-        const asked = [version(4), version(9), version(2), version(2, 7), version(5)];
-        const read = (bytesMax: number) => opened.store.readVersions('orders', asked, bytesMax);
-        const [, two, , four, five] = frames;
-        expectEqual(read(UNBOUNDED), [four, two, five], 'records by version');
-        expectEqual(read(1), [four], 'records by version, at most 1 byte');
-        expectEqual(read(127), [four, two], 'records by version, at most a byte more than the first');
-        expectEqual(
-          opened.store.readVersions('unknown', asked, UNBOUNDED),
-          [],
-          'those of an unknown partition',
-        );
-      });
-    },
-  ),
+  storeCase('store: versions are read in request order, skipping missing ones', async (opened) => {
+    const frames = counters(1, 5).map((counter) => frame(counter, 'x'.repeat(100)));
+    await opened.apply('orders', frames);
+    await opened.inEachState(() => {
+      const asked = [version(4), version(9), version(2), version(2, 7), version(5)];
+      const read = (bytesMax: number) => opened.store.readVersions('orders', asked, bytesMax);
+      const [, two, , four, five] = frames;
+      expectEqual(read(UNBOUNDED), [four, two, five], 'records by version');
+      expectEqual(read(1), [four], 'records by version, at most 1 byte');
+      expectEqual(read(127), [four, two], 'records by version, at most a byte more than the first');
+      expectEqual(
+        opened.store.readVersions('unknown', asked, UNBOUNDED),
+        [],
+        'those of an unknown partition',
+      );
+    });
+  }),
 
   ...[false, true].map((descending) =>
-    storeCase(
-      `store: pages and listings go through records of several batches (descending=${descending})`,
-      async (opened) => {
-        const held = await scatter(opened);
-        const ranges = [
-          { from: VERSION_LOWEST, to: VERSION_HIGHEST },
-          { from: version(10, 2), to: version(40, 1) },
-          { from: version(12), to: version(12) },
-          { from: version(600), to: VERSION_HIGHEST },
-        ];
-        await opened.inEachState(async () => {
-          for (const range of ranges) {
-            const inside = held.filter((one) => isInside(one, range));
-            if (descending) inside.reverse();
-            for (const limit of [1, 2, 7, inside.length, 100])
-              await within(
-                `from ${formatVersion(range.from)} to ${formatVersion(range.to)}, limit ${limit}`,
-                () => goThrough(opened, inside, { ...range, limit: Math.max(1, limit), descending }),
-              );
-          }
-        });
-      },
-    ),
+    storeCase(`store: pages and listings span several batches (descending=${descending})`, async (opened) => {
+      const held = await scatter(opened);
+      const ranges = [
+        { from: VERSION_LOWEST, to: VERSION_HIGHEST },
+        { from: version(10, 2), to: version(40, 1) },
+        { from: version(12), to: version(12) },
+        { from: version(600), to: VERSION_HIGHEST },
+      ];
+      await opened.inEachState(async () => {
+        for (const range of ranges) {
+          const inside = held.filter((one) => isInside(one, range));
+          if (descending) inside.reverse();
+          for (const limit of [1, 2, 7, inside.length, 100])
+            await within(
+              `from ${formatVersion(range.from)} to ${formatVersion(range.to)}, limit ${limit}`,
+              () => goThrough(opened, inside, { ...range, limit: Math.max(1, limit), descending }),
+            );
+        }
+      });
+    }),
   ),
 
-  storeCase(
-    'store: rows of every level stay as they are while the head passes what they cover',
-    async (opened) => {
-      const held: Uint8Array[] = [frame(1), frame(7)];
-      await opened.apply('orders', held);
-      for (let level = 0; level < DIGEST_LAYOUT.levels; level++) {
-        await opened.store.cleaned();
-        held.push(frame(rowSpan(level) + 1));
-        await opened.apply('orders', held.slice(-1));
-        await opened.inEachState(() => opened.expectRecords('orders', held));
-      }
-    },
-  ),
+  storeCase('store: rows of every level stay correct as the head passes them', async (opened) => {
+    const held: Uint8Array[] = [frame(1), frame(7)];
+    await opened.apply('orders', held);
+    for (let level = 0; level < DIGEST_LAYOUT.levels; level++) {
+      await opened.store.cleaned();
+      held.push(frame(rowSpan(level) + 1));
+      await opened.apply('orders', held.slice(-1));
+      await opened.inEachState(() => opened.expectRecords('orders', held));
+    }
+  }),
 
-  storeCase('store: more digest rows than a message holds are refused', async (opened) => {
+  storeCase('store: a request for too many digest rows is rejected', async (opened) => {
     const { store } = opened;
     // One record in each segment, so that every record is a row of level 0.
     const ofSegment = (segment: number) => frame(segment * DIGEST_LAYOUT.segmentSize + 1);
@@ -169,8 +160,8 @@ export const RANGE_CASES: readonly StoreCase[] = [
 ];
 
 /**
- * Records that came in disorder, before and after the store had settled: some were superseded, some trimmed, and
- * two share a counter. Returns those that are held, ascending.
+ * Applies records out of order, before and after the store settles. Some are superseded, some are trimmed,
+ * and two share a counter. Returns the remaining ones, ascending.
  */
 async function scatter(opened: OpenedStore): Promise<Uint8Array[]> {
   const plain = (counter: number, origin = 1) => frame(counter, 'x'.repeat(counter % 9), origin);
@@ -188,7 +179,7 @@ async function scatter(opened: OpenedStore): Promise<Uint8Array[]> {
   return [...even.slice(2), ...odd.slice(3), ...after].sort(byVersion);
 }
 
-/** Every page and every listing of a range, each from behind the one before. */
+/** Checks every page and listing of a range, each resuming after the previous one. */
 function goThrough(opened: OpenedStore, inside: readonly Uint8Array[], range: VersionRange): void {
   const { limit } = range;
   const head = 550;
@@ -201,7 +192,7 @@ function goThrough(opened: OpenedStore, inside: readonly Uint8Array[], range: Ve
     expectEqual(opened.store.readRange('orders', rest, UNBOUNDED), { frames: page, truncated }, what);
     const listing = listingOf(opened, page, { truncated, head, trimmedTo: 5 });
     expectEqual(opened.store.list('orders', rest), listing, `the listing of ${what}`);
-    // At least one where there is one.
+    // A page has at least one record, if any exists.
     const one = opened.store.readRange('orders', rest, 1);
     expectEqual(
       one,
@@ -211,7 +202,7 @@ function goThrough(opened: OpenedStore, inside: readonly Uint8Array[], range: Ve
   }
 }
 
-/** What of a range follows a record in its order. */
+/** The rest of a range after a record, in range order. */
 function beyond(range: VersionRange, last: Uint8Array | undefined): VersionRange | undefined {
   if (last === undefined) return range;
   const next =

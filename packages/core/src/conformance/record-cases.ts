@@ -1,4 +1,4 @@
-/** Records: what is kept, what is there already, which of two stays. */
+/** Records: persistence, duplicates and version conflicts. */
 import { allRows } from '../digest/layout.js';
 import { compareTags } from '../protocol/listing.js';
 import { packItems } from '../protocol/packed.js';
@@ -42,7 +42,7 @@ export const RECORD_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase('store: partitions are apart, also when one batch makes several', async (opened) => {
+  storeCase('store: partitions are independent, even when one batch creates several', async (opened) => {
     const [a1, b1, c1, a2] = [frame(1, 'of a'), frame(1, 'of b'), frame(1, 'of c'), frame(2, 'a2')];
     await opened.store.apply([groupOf('a', [a1]), groupOf('b', [b1])], []);
     await opened.store.apply([groupOf('c', [c1]), groupOf('a', [a2])], []);
@@ -68,7 +68,7 @@ export const RECORD_CASES: readonly StoreCase[] = [
     expectEqual(store.partitions(), [], 'partitions');
   }),
 
-  storeCase('store: a group without records makes no partition', async (opened) => {
+  storeCase('store: an empty group does not create a partition', async (opened) => {
     expectFields(await opened.apply('none', []), { added: 0, trimmed: [] }, 'result');
     await opened.inEachState(() => {
       expectEqual(opened.store.partitions(), [], 'partitions');
@@ -76,21 +76,18 @@ export const RECORD_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase(
-    'store: a bare counter finds every record that carries it, a version only its own',
-    async (opened) => {
-      const [one, two] = [frame(7, 'one', 1), frame(7, 'two', 2)];
-      await opened.apply('orders', [two, frame(8), one]);
-      await opened.inEachState(() => {
-        const { store } = opened;
-        expectEqual(store.read('orders', { counter: 7 }), [one, two], 'records of counter 7');
-        expectEqual(store.read('orders', version(7, 2)), [two], 'record of a version');
-        expectEqual(store.read('orders', version(7, 3)), [], 'records of a version that is not there');
-      });
-    },
-  ),
+  storeCase('store: a bare counter matches all its records, and a version only one', async (opened) => {
+    const [one, two] = [frame(7, 'one', 1), frame(7, 'two', 2)];
+    await opened.apply('orders', [two, frame(8), one]);
+    await opened.inEachState(() => {
+      const { store } = opened;
+      expectEqual(store.read('orders', { counter: 7 }), [one, two], 'records of counter 7');
+      expectEqual(store.read('orders', version(7, 2)), [two], 'record of a version');
+      expectEqual(store.read('orders', version(7, 3)), [], 'records of a version that is not there');
+    });
+  }),
 
-  storeCase('store: what goes in and what comes out is copied', async (opened) => {
+  storeCase('store: frames are copied on write and on read', async (opened) => {
     const expected = frame(1, 'value', 1);
     const group = groupOf('orders', [expected]);
     await opened.store.apply([group], []);
@@ -109,7 +106,7 @@ export const RECORD_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase('store: what is under way when it is closed is there, or was refused', async (opened) => {
+  storeCase('store: a write in flight at close is either stored or rejected', async (opened) => {
     const frames = [frame(1, 'one'), frame(2, 'two')];
     const outcome = opened.apply('orders', frames).then(
       () => frames,
@@ -120,14 +117,14 @@ export const RECORD_CASES: readonly StoreCase[] = [
   }),
 
   ...ORDERS.map((order) =>
-    storeCase(`store: of two records of one version the higher tag stays (${order})`, async (opened) => {
+    storeCase(`store: the higher tag wins between records of one version (${order})`, async (opened) => {
       await expectHigherTag(opened, order, [frame(5, 'left'), frame(5, 'right')]);
     }),
   ),
 
   ...ORDERS.map((order) =>
     storeCase(
-      `store: of two records of one version and one key the higher tag stays (${order})`,
+      `store: the higher tag wins between records of one version and key (${order})`,
       async (opened) => {
         const keyed = ['left', 'right'].map((value) => keyedFrame(version(5), value, { key: 'k' }));
         await expectHigherTag(opened, order, keyed);
@@ -135,7 +132,7 @@ export const RECORD_CASES: readonly StoreCase[] = [
     ),
   ),
 
-  storeCase('store: batches that are applied at the same time all count', async (opened) => {
+  storeCase('store: concurrent batches are all stored', async (opened) => {
     const batches = counters(0, 9).map((i) =>
       counters(i * 7 + 1, i * 7 + 12).map((counter) => frame(counter, `v${counter}`)),
     );

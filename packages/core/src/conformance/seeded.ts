@@ -1,4 +1,4 @@
-/** Choices that a seed repeats (mulberry32, after Tommy Ettinger). */
+/** A seeded random number generator (mulberry32, after Tommy Ettinger). */
 export class Seeded {
   #state: number;
 
@@ -6,17 +6,17 @@ export class Seeded {
     this.#state = seed;
   }
 
-  /** An integer from 0 up to `end`, which is left out. */
+  /** An integer in [0, end). */
   below(end: number): number {
     return Math.floor((this.#next() / 2 ** 32) * end);
   }
 
-  /** An integer between both ends, which are included. */
+  /** An integer in an inclusive range. */
   between(from: number, to: number): number {
     return from + this.below(to - from + 1);
   }
 
-  /** True in so many of a hundred cases. */
+  /** True with the given probability, in percent. */
   percent(share: number): boolean {
     return this.below(100) < share;
   }
@@ -27,7 +27,7 @@ export class Seeded {
     return choice;
   }
 
-  /** One of these, each as often as its weight says. */
+  /** A weighted random choice. */
   weighted<T>(weights: readonly (readonly [choice: T, weight: number])[]): T {
     let left = this.below(weights.reduce((sum, [, weight]) => sum + weight, 0));
     for (const [choice, weight] of weights) {

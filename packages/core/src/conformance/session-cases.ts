@@ -1,4 +1,4 @@
-/** What sessions make of a store: symbols of its segments, and the records behind items. */
+/** What anti-entropy sessions need from a store: sketch symbols and item lookups. */
 import { serveItems } from '../anti-entropy/serve-items.js';
 import { type HeldRecords, heldRecords, serveSymbols } from '../anti-entropy/serve-symbols.js';
 import { CELL_BYTES } from '../digest/kernel.js';
@@ -16,7 +16,7 @@ const SEGMENT = DIGEST_LAYOUT.segmentSize;
 const SYMBOLS = 40;
 
 export const SESSION_CASES: readonly StoreCase[] = [
-  storeCase('store: symbols of some segments are those of the records that lie in them', async (opened) => {
+  storeCase('store: the symbols of segments match their records', async (opened) => {
     const frames = [
       ...counters(SEGMENT - 3, SEGMENT + 2).map((counter) => frame(counter, `v${counter}`)),
       frame(SEGMENT, 'of another origin', 2),
@@ -41,7 +41,7 @@ export const SESSION_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase('store: a sketch is made of what is held, and of no more than its limit', async (opened) => {
+  storeCase('store: a sketch covers the stored records, up to its limit', async (opened) => {
     const made = counters(1, LIMITS.sketchRecordsMax + 1).map((counter) => frame(counter));
     const segments = [{ from: 0, to: rowIndexOf(made.length, 0) }];
     for (let at = 0; at < made.length - 1; at += LIMITS.batchRecordsMax)
@@ -58,7 +58,7 @@ export const SESSION_CASES: readonly StoreCase[] = [
     );
   }),
 
-  storeCase('store: items lead to the records that they name, as long as these are held', async (opened) => {
+  storeCase('store: items resolve to their records while those are stored', async (opened) => {
     const frames = [
       ...counters(1, 60).map((counter) => frame(counter, `v${counter}`)),
       frame(30, 'of another origin', 2),
@@ -97,34 +97,31 @@ export const SESSION_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase(
-    'store: items are answered as far as a message goes, and the others when they are asked for',
-    async (opened) => {
-      const value = 'x'.repeat(700_000);
-      const frames = counters(1, 8).map((counter) => frame(counter, value));
-      await opened.store.apply([groupOf('orders', frames)], []);
-      const unknown = { counter: 2, tagPrefix: new Uint8Array(8) };
-      let open = [unknown, ...frames.map((bytes) => itemOf(opened, bytes)), unknown];
-      const found: Uint8Array[] = [];
-      let vanished = 0;
-      for (let calls = 0; open.length > 0; calls++) {
-        if (calls > 8) throw new Error('items are not answered to the end');
-        const answer = serveItems(opened.store, 'orders', open);
-        found.push(...answer.frames);
-        vanished += answer.vanished;
-        open = open.slice(answer.answered);
-      }
-      expectEqual(countersOf(found), counters(1, 8), 'counters of all answers');
-      expectEqual(vanished, 2, 'vanished');
-    },
-  ),
+  storeCase('store: items that do not fit in one message can be requested again', async (opened) => {
+    const value = 'x'.repeat(700_000);
+    const frames = counters(1, 8).map((counter) => frame(counter, value));
+    await opened.store.apply([groupOf('orders', frames)], []);
+    const unknown = { counter: 2, tagPrefix: new Uint8Array(8) };
+    let open = [unknown, ...frames.map((bytes) => itemOf(opened, bytes)), unknown];
+    const found: Uint8Array[] = [];
+    let vanished = 0;
+    for (let calls = 0; open.length > 0; calls++) {
+      if (calls > 8) throw new Error('items are not answered to the end');
+      const answer = serveItems(opened.store, 'orders', open);
+      found.push(...answer.frames);
+      vanished += answer.vanished;
+      open = open.slice(answer.answered);
+    }
+    expectEqual(countersOf(found), counters(1, 8), 'counters of all answers');
+    expectEqual(vanished, 2, 'vanished');
+  }),
 ];
 
 function heldIn({ store }: OpenedStore, segments: readonly { from: number; to: number }[]) {
   return inOneTurn(heldRecords(store, { partition: 'orders', segments }));
 }
 
-/** What is read is what is expected, and the symbols of both differ in nothing. */
+/** Checks that the records read, and their symbols, match the expected frames. */
 function expectHeld(
   opened: OpenedStore,
   segments: readonly { from: number; to: number }[],

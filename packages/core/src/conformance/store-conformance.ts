@@ -14,11 +14,11 @@ import { TRIM_CASES } from './trim-cases.js';
 import { TRIMMED_APPEND_CASES } from './trimmed-append-cases.js';
 
 export interface StoreConformanceOptions {
-  /** Of the random case, which has it in its name; 1 unless told. */
+  /** The seed of the randomised case, shown in its name. Defaults to 1. */
   readonly seed?: number;
 }
 
-/** What every engine behind the storage port keeps, as cases for a test runner of your own. */
+/** Returns the cases that every storage engine must pass, for use with any test runner. */
 export function storeConformance(
   engine: StoreEngine,
   { seed = 1 }: StoreConformanceOptions = {},

@@ -1,4 +1,4 @@
-/** What a store holds of a partition, and that its digests are those of its records, computed in the fewest words. */
+/** Reads a partition's records and checks its digests against a simple reference computation. */
 import { INDEXED_ROW_BYTES, ROW_BYTES } from '../digest/kernel.js';
 import { allRows, DIGEST_LAYOUT, rowIndexOf } from '../digest/layout.js';
 import { LIMITS } from '../limits.js';
@@ -24,14 +24,13 @@ export function framesOf(store: Store, partition: string): Uint8Array[] {
     const page = store.readRange(partition, { ...EVERYTHING, from }, UNBOUNDED);
     frames.push(...page.frames);
     const last = page.frames.at(-1);
-    if (page.truncated && last === undefined)
-      throw new Error('a page that is truncated: expected a frame, and there came none');
+    if (page.truncated && last === undefined) throw new Error('truncated page: expected a frame, got none');
     from = page.truncated && last !== undefined ? versionAfter(frameVersion(last)) : undefined;
   }
   return frames;
 }
 
-/** SPEC I7: the rows of every level, and the root, are those of these frames. Throws an Error where they are not. */
+/** SPEC I7: throws unless the root and the rows of every level match these frames. */
 export function expectDigests(
   store: Store,
   partition: string,

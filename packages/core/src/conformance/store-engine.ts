@@ -1,34 +1,31 @@
-/**
- * What the conformance suite of the storage port needs of an engine, and what a suite is: cases with a name, which
- * any test runner runs.
- */
+/** The interfaces between a storage engine, the conformance suite and a test runner. */
 import type { DigestKernel } from '../digest/kernel.js';
 import type { Store } from '../ports/store.js';
 
 export interface StoreEngine {
   readonly kernel: DigestKernel;
-  /** The key of a partition's tags, the one that the engine's stores use. */
+  /** Returns the key that the engine's stores use for a partition's record hashes. */
   readonly tagKeyOf: (partition: string) => Uint8Array;
-  /** A disk with nothing on it: a folder, a database, an object in memory. Cases run on disks of their own. */
+  /** Creates empty storage, such as a directory, a database or an object. Each case gets its own. */
   makeDisk(): StoreDisk | Promise<StoreDisk>;
 }
 
-/** What outlives a store that is closed. */
+/** The storage that survives closing a store. */
 export interface StoreDisk {
-  /** Opens the store that lies on it. Whichever was opened before is closed by then. */
+  /** Opens the store on this disk. Any previous store has been closed. */
   open(): Store | Promise<Store>;
-  /** The store is closed, and the disk needed no more. */
+  /** Releases the disk. The store has been closed. */
   remove(): void | Promise<void>;
 }
 
 export interface ConformanceCase {
   /** *subsystem: condition (parameters)*, unique in its suite. */
   readonly name: string;
-  /** Rejects with an Error that says what was expected and what came. */
+  /** Rejects with an Error that shows the expected and actual values. */
   run(): Promise<void>;
 }
 
-/** A case before it knows its engine. */
+/** A case that is not yet bound to an engine. */
 export interface StoreCase {
   readonly name: string;
   run(engine: StoreEngine): Promise<void>;

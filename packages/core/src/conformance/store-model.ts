@@ -1,7 +1,4 @@
-/**
- * What a store should hold, record by record, as the port says it: the model that the random case compares an
- * engine with.
- */
+/** A record-level model of the storage port, against which the randomised case checks an engine. */
 import type { RecordSource } from '../ports/record-source.js';
 import { compareTags, type VersionRange } from '../protocol/listing.js';
 import { frameKey, frameVersion } from '../record.js';
@@ -13,7 +10,7 @@ import { byVersion } from './test-records.js';
 interface Kept extends KeyClaim {
   readonly frame: Uint8Array;
   readonly tag: Uint8Array;
-  /** As a text; undefined for a record without one. */
+  /** The key as a string; undefined for a keyless record. */
   readonly key: string | undefined;
   readonly isTombstone: boolean;
 }
@@ -26,10 +23,10 @@ export class PartitionModel {
   fencedTo = 0;
   purgedTo = 0;
   readonly #records = new Map<string, Kept>();
-  /** Who held the append keys of trimmed records: no lower attempt comes in. */
+  /** The claims of trimmed appends. Lower attempts are not stored. */
   readonly #trimmedAppends = new Map<string, KeyClaim>();
 
-  /** What becomes of a record that comes: refused, added as one of a version that was not there, or neither. */
+  /** Applies a record. Returns whether it was rejected, added as a new version, or neither. */
   take(frame: Uint8Array, tag: Uint8Array, source: RecordSource): 'nothing' | 'added' | Refusal {
     const version = frameVersion(frame);
     const found = frameKey(frame);
@@ -56,7 +53,7 @@ export class PartitionModel {
     return twin === undefined ? 'added' : 'nothing';
   }
 
-  /** A batch is at its end: what another record of it superseded was never there. */
+  /** Ends a batch. Records superseded within it count as never stored. */
   settle(): void {
     for (const { version } of this.#records.values()) this.head = Math.max(this.head, version.counter);
   }
@@ -92,7 +89,7 @@ export class PartitionModel {
     return [...this.#records.values()].map(({ frame }) => frame).sort(byVersion);
   }
 
-  /** In the order of the range, as many as there are. */
+  /** All records of the range, in its order. */
   within({ from, to, descending }: Omit<VersionRange, 'limit'>): Uint8Array[] {
     const isInside = (at: Version) => compareVersions(at, from) >= 0 && compareVersions(at, to) <= 0;
     const frames = this.frames().filter((frame) => isInside(frameVersion(frame)));

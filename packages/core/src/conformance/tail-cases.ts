@@ -1,4 +1,4 @@
-/** Reading in the order of arrival: nothing is missed, across pages, restarts and whatever an engine makes of it later. */
+/** Reading in arrival order misses nothing across pages, restarts and the engine's background work. */
 import { LIMITS } from '../limits.js';
 import type { TailPage, TailRange } from '../ports/store.js';
 import { frameVersion } from '../record.js';
@@ -35,7 +35,7 @@ export const TAIL_CASES: readonly StoreCase[] = [
     },
   ),
 
-  storeCase('tail: an empty store is at its end, and its cursor finds what comes', async (opened) => {
+  storeCase('tail: an empty store is at its end, and its cursor sees later records', async (opened) => {
     const { records, cursor, atEnd } = opened.store.tail(WIDE);
     expectEqual({ records, atEnd }, { records: [], atEnd: true }, 'page of an empty store');
     await opened.apply('a', [FIRST]);
@@ -56,7 +56,7 @@ export const TAIL_CASES: readonly StoreCase[] = [
       let turn = 1;
       for (; !page.atEnd && turn <= pages; turn++) {
         found.push(...seen(page));
-        // Wherever it is, a cursor outlives a restart.
+        // A cursor survives a restart at any position.
         if (turn === 3) await opened.reopen();
         page = opened.store.tail({ ...range, after: page.cursor });
       }
@@ -70,7 +70,7 @@ export const TAIL_CASES: readonly StoreCase[] = [
     }),
   ),
 
-  storeCase('tail: of some partitions alone the cursor moves on over the others', async (opened) => {
+  storeCase('tail: a filtered cursor advances past other partitions', async (opened) => {
     for (const counter of counters(1, 10))
       await opened.store.apply([groupOf('a', [frame(counter)]), groupOf('b', [frame(counter)])], []);
     await opened.inEachState(() => {
@@ -86,7 +86,7 @@ export const TAIL_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase('tail: what was trimmed is not among it, and what holds a key is', async (opened) => {
+  storeCase('tail: trimmed records are omitted, and current keyed records included', async (opened) => {
     await opened.apply(
       'a',
       counters(1, 10).map((counter) => frame(counter)),
@@ -102,7 +102,7 @@ export const TAIL_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase('tail: the place of each record is a cursor right after it', async (opened) => {
+  storeCase('tail: the position of each record is a cursor just after it', async (opened) => {
     for (const first of [1, 6, 11])
       await opened.apply(
         'a',
@@ -118,7 +118,7 @@ export const TAIL_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase('tail: behind the end is what comes later', async (opened) => {
+  storeCase('tail: the end cursor sees only later records', async (opened) => {
     await opened.apply('a', [frame(1), frame(2)]);
     await opened.inEachState(() => {
       const after = opened.store.arrivalEnd();
@@ -131,7 +131,7 @@ export const TAIL_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase('tail: a listener is told of each commit that brings records, once', async (opened) => {
+  storeCase('tail: a listener is called once per commit that adds records', async (opened) => {
     const { store } = opened;
     const told: { partitions: string[]; shown: string[] }[] = [];
     let after = store.arrivalEnd();
@@ -154,7 +154,7 @@ export const TAIL_CASES: readonly StoreCase[] = [
         { partitions: ['a', 'b'], shown: ['a/1', 'a/2', 'b/1', 'b/2'] },
         { partitions: ['a'], shown: ['a/3'] },
       ],
-      'what the listener was told, and what it saw then',
+      'listener calls, and the records visible at each',
     );
   }),
 

@@ -1,4 +1,4 @@
-/** Records made to measure: chosen counters, origins and keys, as no coordinator would give them. */
+/** Test records with hand-picked counters, origins and keys. */
 import { TAG_BYTES } from '../digest/kernel.js';
 import type { ListingEntry } from '../protocol/listing.js';
 import { type PackedGroup, packItems } from '../protocol/packed.js';
@@ -54,7 +54,7 @@ export function tagOfFrame({ kernel, tagKeyOf }: TagKeys, partition: string, byt
   return tag;
 }
 
-/** What a listing says of a frame. */
+/** The listing entry of a frame. */
 export function entryOf(tags: TagKeys, partition: string, bytes: Uint8Array): ListingEntry {
   return { version: frameVersion(bytes), tag: tagOfFrame(tags, partition, bytes) };
 }

@@ -1,4 +1,4 @@
-/** Where the records of a time lie: all of them in the ranges, and little else. */
+/** Time ranges cover all records of a time window, and few others. */
 import type { IndexRange } from '../digest/layout.js';
 import type { TimeWindow } from '../ports/store.js';
 import { expectEqual } from './expect.js';
@@ -8,7 +8,7 @@ import { counters, keyedFrame, version } from './test-records.js';
 
 const ALL = { from: 0, limit: 100 };
 
-/** Records of these counters, each written at a time of its own. */
+/** Writes a record for each counter, with the given timestamps. */
 async function write(
   opened: OpenedStore,
   of: readonly number[],
@@ -25,11 +25,11 @@ function expectRanges(opened: OpenedStore, time: TimeWindow, ranges: readonly In
 }
 
 export const TIME_CASES: readonly StoreCase[] = [
-  storeCase('store: records of a time lie in the segments that it names', async (opened) => {
+  storeCase('store: time ranges cover the records of a time window', async (opened) => {
     const timeOf = (counter: number) => 10_000 + counter;
     await write(opened, counters(1, 900), timeOf);
     await opened.store.cleaned();
-    // Some of a segment are there already, and others come later.
+    // Part of a segment is already stored, and the rest arrives later.
     await write(opened, counters(901, 1600), timeOf);
     await opened.inEachState(() => {
       expectRanges(opened, { fromMs: timeOf(1), toMs: timeOf(249) }, [{ from: 0, to: 249 }]);
@@ -41,8 +41,8 @@ export const TIME_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase('store: ranges of a time come page by page (limit, from)', async (opened) => {
-    // Two clocks: segments 0, 2 and 4 are of one, those between of the other.
+  storeCase('store: time ranges are paginated (limit, from)', async (opened) => {
+    // Two clocks: segments 0, 2 and 4 use one, and those in between use the other.
     await write(opened, counters(1, 1249), (counter) => (Math.floor(counter / 250) % 2 === 0 ? 1 : 2));
     await opened.inEachState(() => {
       const time = { fromMs: 1, toMs: 1 };
@@ -57,7 +57,7 @@ export const TIME_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase('store: what was trimmed has no time any more, and what came late has', async (opened) => {
+  storeCase('store: time ranges omit trimmed records and include late ones', async (opened) => {
     await write(opened, counters(1, 600), () => 1000);
     await opened.store.trim('orders', 510);
     await opened.inEachState(() =>
@@ -71,7 +71,7 @@ export const TIME_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase('store: a partition that is not known has no ranges of any time', (opened) => {
+  storeCase('store: an unknown partition has no time ranges', (opened) => {
     const found = opened.store.timeRanges('none', { fromMs: 0, toMs: 1e15 }, ALL);
     expectEqual(found, { ranges: [], next: undefined }, 'ranges');
     return Promise.resolve();

@@ -1,4 +1,4 @@
-/** Appends that are made again after a trim has taken them (SPEC I9): who held their keys is remembered. */
+/** Retries of trimmed appends (SPEC I9): the store remembers the claims on their keys. */
 import { TAG_BYTES } from '../digest/kernel.js';
 import { type AppendClaim, packAppendClaims } from '../protocol/append-claims.js';
 import type { KeyState } from '../protocol/key-claims.js';
@@ -9,7 +9,7 @@ import { UNBOUNDED } from './store-digests.js';
 import type { StoreCase } from './store-engine.js';
 import { frame, keyedFrame, version } from './test-records.js';
 
-/** Ascending by the number. */
+/** An append ID that sorts by `last`. */
 const idOf = (last: number) => new Uint8Array(16).fill(last, 15);
 const append = (counter: number, id: Uint8Array, attempt = 0) =>
   keyedFrame(version(counter), `v${counter}`, { append: { id, attempt } });
@@ -25,11 +25,11 @@ function expectStates(opened: OpenedStore, ids: readonly Uint8Array[], states: r
     const { attempt, version: held, tag } = state;
     return { attempt, version: held, tag };
   });
-  expectEqual(told, states, `who holds ${ids.length} append keys`);
+  expectEqual(told, states, `states of ${ids.length} append keys`);
 }
 
 export const TRIMMED_APPEND_CASES: readonly StoreCase[] = [
-  storeCase('store: an append that was trimmed is told at the version that it had', async (opened) => {
+  storeCase('store: a trimmed append is reported with its former version', async (opened) => {
     const [first, retried, kept, never] = [idOf(1), idOf(2), idOf(3), idOf(4)];
     const ids = [first, retried, kept, never];
     await opened.apply('orders', [append(3, first), append(5, retried, 2), append(8, kept)]);
@@ -50,7 +50,7 @@ export const TRIMMED_APPEND_CASES: readonly StoreCase[] = [
     });
   }),
 
-  storeCase('store: an earlier attempt stays away once a later one was trimmed below it', async (opened) => {
+  storeCase('store: an earlier attempt stays superseded after a later one is trimmed', async (opened) => {
     const id = idOf(9);
     const early = append(9, id, 0);
     await opened.apply('orders', [append(5, id, 1), frame(10)]);
@@ -60,7 +60,7 @@ export const TRIMMED_APPEND_CASES: readonly StoreCase[] = [
       opened.expectRecords('orders', [frame(10)]);
       expectStates(opened, [id], [trimmed(5, 1)]);
     });
-    // Of which nobody has heard before: whoever made it knew that nothing had been consumed.
+    // A new, higher attempt is accepted: its writer established that nothing was consumed.
     const later = append(11, id, 2);
     expectEqual((await opened.apply('orders', [early, later])).added, 1, 'records added');
     await opened.inEachState(() => opened.expectRecords('orders', [frame(10), later]));
@@ -68,7 +68,7 @@ export const TRIMMED_APPEND_CASES: readonly StoreCase[] = [
     await opened.inEachState(() => expectStates(opened, [id], [trimmed(11, 2)]));
   }),
 
-  storeCase('store: of trimmed appends those are listed that had been made again', async (opened) => {
+  storeCase('store: retriedAppends lists the trimmed appends that were retries', async (opened) => {
     const [first, second, third, last] = [idOf(1), idOf(2), idOf(3), idOf(4)];
     await opened.apply('orders', [append(3, third, 1), append(4, first), append(5, second, 2)]);
     await opened.apply('orders', [append(8, last, 3), frame(9)]);
@@ -92,31 +92,28 @@ export const TRIMMED_APPEND_CASES: readonly StoreCase[] = [
     expectEqual(opened.store.retriedAppends('unknown'), new Uint8Array(0), 'those of an unknown partition');
   }),
 
-  storeCase(
-    'store: what an earlier attempt has left goes when another replica tells that the last one was trimmed',
-    async (opened) => {
-      const [id, other, high] = [idOf(1), idOf(2), idOf(200)];
-      const early = [append(9, id), append(12, high)];
-      await opened.apply('orders', [append(8, other, 1), early[0] as Uint8Array, frame(10)]);
-      const told = packAppendClaims([
-        { id, attempt: 1, version: version(5) },
-        { id: high, attempt: 2, version: version(6) },
-        // Of one that is not trimmed nothing is taken over: the replica that told it may be wrong.
-        { id: other, attempt: 2, version: version(11) },
-      ]);
-      await opened.store.trim('orders', 6, told);
-      const kept = [append(8, other, 1), frame(10)];
-      await opened.inEachState(async () => {
-        expectFields(await opened.apply('orders', early), { added: 0, trimmed: [], purged: [] }, 'result');
-        opened.expectRecords('orders', kept);
-        expectStates(opened, [id, high], [trimmed(5, 1), trimmed(6, 2)]);
-      });
-      // Also where the watermark does not rise.
-      const later = packAppendClaims([{ id: other, attempt: 3, version: version(2) }]);
-      await opened.store.trim('orders', 1, later);
-      await opened.inEachState(() => opened.expectRecords('orders', [frame(10)]));
-      const nothing = opened.store.trim('orders', 6, new Uint8Array(5));
-      await expectRejects(nothing, 'MALFORMED', 'a trim with what are no claims');
-    },
-  ),
+  storeCase('store: adopting trimmed retries from a peer removes earlier attempts', async (opened) => {
+    const [id, other, high] = [idOf(1), idOf(2), idOf(200)];
+    const early = [append(9, id), append(12, high)];
+    await opened.apply('orders', [append(8, other, 1), early[0] as Uint8Array, frame(10)]);
+    const told = packAppendClaims([
+      { id, attempt: 1, version: version(5) },
+      { id: high, attempt: 2, version: version(6) },
+      // A claim above the watermark is not adopted, because the peer may be wrong.
+      { id: other, attempt: 2, version: version(11) },
+    ]);
+    await opened.store.trim('orders', 6, told);
+    const kept = [append(8, other, 1), frame(10)];
+    await opened.inEachState(async () => {
+      expectFields(await opened.apply('orders', early), { added: 0, trimmed: [], purged: [] }, 'result');
+      opened.expectRecords('orders', kept);
+      expectStates(opened, [id, high], [trimmed(5, 1), trimmed(6, 2)]);
+    });
+    // This also applies if the watermark does not rise.
+    const later = packAppendClaims([{ id: other, attempt: 3, version: version(2) }]);
+    await opened.store.trim('orders', 1, later);
+    await opened.inEachState(() => opened.expectRecords('orders', [frame(10)]));
+    const nothing = opened.store.trim('orders', 6, new Uint8Array(5));
+    await expectRejects(nothing, 'MALFORMED', 'a trim with invalid claims');
+  }),
 ];

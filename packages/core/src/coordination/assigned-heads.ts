@@ -1,6 +1,6 @@
 /**
- * The highest counter of each partition as a coordinator knows it: stored here, heard of in a counter
- * round, or given to a write that is still under way. It only rises.
+ * The highest counter a coordinator knows for each partition: stored locally, learned in a counter round, or
+ * assigned to a write in flight. It never decreases.
  */
 import { checkCounterJump } from '../counter-jump.js';
 
@@ -16,14 +16,14 @@ export class AssignedHeads {
     return Math.max(this.#storedHead(partition), this.#heads.get(partition) ?? 0);
   }
 
-  /** Takes note of a peer's counter. Throws CLOCK_JUMP where it is too far ahead to be true. */
+  /** Records a peer's counter. Throws CLOCK_JUMP if it is implausibly far ahead. */
   raise(partition: string, counter: number): void {
     const head = this.head(partition);
     checkCounterJump(head, counter);
     if (counter > head) this.#heads.set(partition, counter);
   }
 
-  /** Takes note of a peer's counters; false where they cannot be true. */
+  /** Records a peer's counters. Returns false if they are invalid. */
   learn(partitions: readonly string[], counters: readonly number[]): boolean {
     if (counters.length !== partitions.length || !counters.every(Number.isSafeInteger)) return false;
     try {
@@ -34,7 +34,7 @@ export class AssignedHeads {
     }
   }
 
-  /** Gives out `count` consecutive counters and returns the first. */
+  /** Allocates `count` consecutive counters and returns the first. */
   take(partition: string, count: number): number {
     const first = this.head(partition) + 1;
     this.#heads.set(partition, first + count - 1);

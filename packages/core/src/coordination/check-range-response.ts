@@ -1,4 +1,4 @@
-/** Whether what a replica says is an answer to what it was asked. Listings are checked where they are merged. */
+/** Validates a replica's response against the request. Listings are validated when they are merged. */
 import { ROW_BYTES } from '../digest/kernel.js';
 import { MendlogError } from '../errors.js';
 import type { VersionRange } from '../protocol/listing.js';
@@ -9,7 +9,8 @@ import type { RangeDigest, RangePage, RangeRequest, RangeResponse } from './rang
 
 /** Throws MALFORMED. */
 export function checkRangeResponse(question: RangeRequest, answer: RangeResponse): void {
-  if (question.ask !== answer.ask) throw new MendlogError('MALFORMED', 'the answer is to another question');
+  if (question.ask !== answer.ask)
+    throw new MendlogError('MALFORMED', 'the response does not match the request type');
   if (question.ask === 'frames') return;
   const { ranges } = question;
   switch (answer.ask) {
@@ -35,17 +36,17 @@ function checkPage({ frames, truncated, digest }: RangePage, range: VersionRange
     const version = frameVersion(frame);
     const isInside = compareVersions(version, range.from) >= 0 && compareVersions(version, range.to) <= 0;
     if (!isInside || (before !== undefined && inOrder(before, version) >= 0))
-      throw new MendlogError('MALFORMED', 'a page holds a record that is not the next one of its range');
+      throw new MendlogError('MALFORMED', 'a page has a record that is out of order or out of range');
     before = version;
   }
   if (frames.length > range.limit || (truncated && frames.length === 0))
-    throw new MendlogError('MALFORMED', 'a page has too many records, or leads nowhere');
+    throw new MendlogError('MALFORMED', 'a page has too many records, or is truncated but empty');
 }
 
 function checkDigest({ row }: RangeDigest): void {
-  if (row.length !== ROW_BYTES) throw new MendlogError('MALFORMED', 'the digest of a range is cut');
+  if (row.length !== ROW_BYTES) throw new MendlogError('MALFORMED', 'a range digest has the wrong length');
 }
 
 function wrongCount(what: string): MendlogError {
-  return new MendlogError('MALFORMED', `an answer has another number of ${what} than was asked for`);
+  return new MendlogError('MALFORMED', `the response has the wrong number of ${what}`);
 }

@@ -1,6 +1,6 @@
 /**
- * Hints of a group commit for one replica that has not acknowledged it. Where this node is a replica itself, a hint is
- * versions, and the records are in its own log; where it is none, it carries them: they lie in the hint.
+ * Builds a group commit's hints for a replica that has not acknowledged it. If this node is a replica too,
+ * the hint holds only versions that refer to the local log. Otherwise it carries the records themselves.
  */
 import type { HintBatch } from '../ports/store.js';
 import { encodePacked } from '../protocol/packed.js';
@@ -13,7 +13,7 @@ export interface HintMaker {
   nowMs(): number;
 }
 
-/** None, one, or two: what this node holds, and what it carries. */
+/** Returns up to two batches: one for locally stored records and one for carried records. */
 export function hintsFor(cohorts: readonly Cohort[], target: string, maker: HintMaker): HintBatch[] {
   const concerned = cohorts.filter(({ replicas }) => replicas.includes(target));
   const held = concerned.filter(({ replicas }) => replicas.includes(maker.self));

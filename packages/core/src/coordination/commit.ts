@@ -1,4 +1,4 @@
-/** A group commit, from its first counter round to the last answer of a replica. */
+/** A group commit, from its first counter round to the last replica response. */
 import { MendlogError } from '../errors.js';
 import type { HintBatch } from '../ports/store.js';
 import { BufferViews } from '../protocol/buffer-views.js';
@@ -14,32 +14,32 @@ import { tooFewReplicas } from './write-queue.js';
 
 export interface Commit {
   readonly id: number;
-  /** In the order in which they came, which is that of their versions. */
+  /** In arrival order, which is also version order. */
   readonly writes: readonly PendingWrite[];
   cohorts: Cohort[];
   round: CounterRound;
-  /** Where it went without a counter round. */
+  /** Set if the commit took the fast path, without a counter round. */
   proposal: Proposal | undefined;
-  /** Versions are given. */
+  /** Versions have been assigned. */
   isVersioned: boolean;
-  /** Replicas that have not answered yet, this node included. */
+  /** Replicas that have not responded yet, including this node. */
   readonly unanswered: Set<string>;
-  /** For replicas that were down, stored here with the records. */
+  /** Hints for replicas that were down, stored locally with the records. */
   hints: readonly HintBatch[];
-  /** It is stored here, or will not be. */
+  /** The local write has finished, or will not happen. */
   isDoneHere: boolean;
-  /** It counts no more among those under way. */
+  /** The commit no longer counts toward the in-flight limit. */
   isReleased: boolean;
-  /** Its writes are answered, and this node is done with them; peers may still answer. */
+  /** All outcomes are reported and local work is done. Peers may still respond. */
   isOver: boolean;
 }
 
-/** Each of its writes has its outcome. */
+/** Whether every write in the commit has an outcome. */
 export function isAnswered({ isVersioned, cohorts }: Commit): boolean {
   return isVersioned && cohorts.every(({ quorum }) => quorum.verdict !== 'waiting');
 }
 
-/** What a node is to store of it. */
+/** The groups that `node` must store. */
 export function groupsOf({ cohorts }: Commit, node: string): PackedGroup[] {
   const groups: PackedGroup[] = [];
   for (const { replicas, writes } of cohorts)
@@ -47,27 +47,27 @@ export function groupsOf({ cohorts }: Commit, node: string): PackedGroup[] {
   return groups;
 }
 
-/** Takes cohorts out of their commit, before versions are given. */
+/** Rejects whole cohorts. Only valid before versions are assigned. */
 export function refuseCohorts(commit: Commit, refusals: ReadonlyMap<Cohort, MendlogError>): void {
   if (refusals.size === 0) return;
   commit.cohorts = commit.cohorts.filter((cohort) => !refusals.has(cohort));
   for (const [{ writes }, refusal] of refusals) for (const write of writes) refuseWrite(write, refusal);
 }
 
-/** Takes writes out of their commit, before versions are given to them. */
+/** Rejects individual writes. Only valid before they are assigned versions. */
 export function refuseSome(commit: Commit, refused: ReadonlySet<PendingWrite>, refusal: MendlogError): void {
   for (const cohort of commit.cohorts) cohort.writes = cohort.writes.filter((write) => !refused.has(write));
   commit.cohorts = commit.cohorts.filter(({ writes }) => writes.length > 0);
   for (const write of refused) refuseWrite(write, refusal);
 }
 
-/** Callers may have gone while the counters were asked for: nothing is written yet. */
+/** Rejects writes whose callers gave up during the counter round. Nothing is written yet. */
 export function refuseGone(commit: Commit): void {
   const gone = commit.writes.filter(({ isRefused, caller }) => !isRefused && caller.isCancelled);
   if (gone.length > 0) refuseSome(commit, new Set(gone), callerGone());
 }
 
-/** Replicas may have gone since the writes were admitted: nothing is written yet. */
+/** Rejects cohorts that have lost too many replicas since admission. Nothing is written yet. */
 export function refuseUnreachable(commit: Commit, ports: WritePorts): void {
   const refusals = new Map<Cohort, MendlogError>();
   for (const cohort of commit.cohorts) {
@@ -78,7 +78,7 @@ export function refuseUnreachable(commit: Commit, ports: WritePorts): void {
   refuseCohorts(commit, refusals);
 }
 
-/** The next ones of each partition, in the order in which the writes came. */
+/** Assigns each partition's next versions to the writes, in arrival order. */
 export function giveVersions(commit: Commit, heads: AssignedHeads, ports: WritePorts): void {
   const timeMs = ports.nowMs();
   const origin = ports.incarnation;
@@ -100,18 +100,18 @@ export function giveVersions(commit: Commit, heads: AssignedHeads, ports: WriteP
   }
 }
 
-/** The caller has submitted the same bytes twice: as long as they had no version, nobody could tell. */
+/** The caller submitted the same buffer twice, which only shows once it has been stamped. */
 function refuseStamped(commit: Commit, write: PendingWrite): void {
-  const why = 'these drafts are those of another write: nothing was written';
+  const why = 'these drafts were already submitted in another write; nothing was written';
   refuseSome(commit, new Set([write]), new MendlogError('MALFORMED', why));
 }
 
-/** They are to be given again. */
+/** Clears the versions so that they can be reassigned. */
 export function takeVersionsBack({ writes }: Commit): void {
   for (const write of writes) write.group = unstamped(write.group);
 }
 
-/** Drafts again, in bytes of their own. */
+/** Returns a copy of the group as drafts. */
 function unstamped(group: PackedGroup): PackedGroup {
   const bytes = group.bytes.slice();
   for (let i = 0; i < group.ends.length; i++) unstampDraft(bytes, itemStart(group, i));

@@ -1,4 +1,4 @@
-/** A node's coordination of writes and of reads of keys, and what one needs of the other. */
+/** Coordinates a node's writes and key reads, and combines them to deduplicate retried appends. */
 import { toMendlogError } from '../errors.js';
 import { BufferViews } from '../protocol/buffer-views.js';
 import type { PackedGroup } from '../protocol/packed.js';
@@ -45,7 +45,7 @@ export class Coordinator {
         outcomes[i] = refusedWrite(toMendlogError(thrown));
       }
     }
-    // Nearly always: then nothing is to be put together.
+    // The common case: no retried or invalid groups, so there are no outcomes to merge.
     if (first.length === groups.length) {
       this.writes.submit(request, answer);
       return;

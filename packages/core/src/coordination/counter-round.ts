@@ -1,15 +1,15 @@
 /**
  * The counter round of a group commit, after Attiya, Bar-Noy and Dolev ("Sharing memory robustly in
- * message-passing systems", JACM 1995): a majority of each partition's replicas, this node among them, tells
- * the highest counter that it knows, before versions are given. So a write whose call began after another's
- * acknowledgement gets the higher version, whichever nodes coordinated the two.
+ * message-passing systems", JACM 1995). Before versions are assigned, a majority of each partition's replicas
+ * (counting this node if it is one) report their highest counter. A write that starts after another is
+ * acknowledged therefore gets a higher version, whichever nodes coordinate them.
  *
- * No more peers are asked than are needed, until one of them fails or is slow.
+ * Only as many peers as needed are queried, until one fails or is slow.
  */
 import { majorityOf } from '../consistency.js';
 import { type Cohort, partitionsOf } from './group-commit.js';
 
-/** In the place of a counter: the replica has no vote on the partition. */
+/** Sent instead of a counter by a replica that is still recovering the partition. */
 export const NO_VOTE = -1;
 
 export interface HeadsRequest {
@@ -17,16 +17,16 @@ export interface HeadsRequest {
   readonly partitions: readonly string[];
 }
 
-/** What is asked about the partitions of one cohort. */
+/** The state of the round for one cohort. */
 interface Part {
   readonly cohort: Cohort;
   readonly partitions: readonly string[];
-  /** Who may still be asked. */
+  /** Peers not queried yet. */
   readonly left: string[];
   readonly waiting: Set<HeadsRequest>;
-  /** Those that have said so, this node included. */
+  /** Replicas known to be recovering, including this node. */
   readonly withoutVote: string[];
-  /** Answers that are needed still. */
+  /** Number of responses still needed. */
   missing: number;
 }
 
@@ -48,7 +48,7 @@ export class CounterRound {
       const partitions = partitionsOf(cohort.writes);
       const isNodeInSync = (node: string) =>
         !cohort.isApart || partitions.every((partition) => ports.isInSyncOn(partition, node));
-      // Those that may have no vote are asked last.
+      // Replicas that may be recovering are queried last.
       const left = cohort.replicas
         .filter((node) => node !== self)
         .sort((a, b) => Number(isNodeInSync(b)) - Number(isNodeInSync(a)));
@@ -65,7 +65,7 @@ export class CounterRound {
     return this.#parts.every(({ missing }) => missing <= 0);
   }
 
-  /** The next questions: as many as answers are missing, or to everybody that is left. */
+  /** Returns the next requests: one per missing response, or one to every remaining peer. */
   ask(isUsable: (node: string) => boolean, everybody = false): HeadsRequest[] {
     const partsOf = new Map<string, Part[]>();
     for (const part of this.#parts) {
@@ -89,7 +89,7 @@ export class CounterRound {
     });
   }
 
-  /** A counter, or NO_VOTE, for each partition of the question. */
+  /** Records a response: a counter or NO_VOTE for each requested partition. */
   told(question: HeadsRequest, heads: readonly number[]): void {
     let at = 0;
     for (const part of this.#asked.get(question) ?? []) {
@@ -105,7 +105,7 @@ export class CounterRound {
     for (const part of this.#asked.get(question) ?? []) part.waiting.delete(question);
   }
 
-  /** Cohorts of which no majority can be heard any more; the round goes on without them. */
+  /** Removes and returns the cohorts that can no longer reach a majority. */
   takeHopeless(): Hopeless[] {
     const hopeless = this.#parts.filter(({ missing, waiting }) => missing > waiting.size);
     for (const part of hopeless) part.missing = 0;

@@ -1,24 +1,24 @@
 /**
- * A proposal: a group commit that goes without a counter round. Its coordinator gives it versions at once, and a peer
- * accepts it only where it has a vote and knows no counter as high. With three replicas the first peer that accepts is
- * a majority together with the coordinator, and has told by that what a counter round asks: no write that was
- * acknowledged before has as high a version. Until then the coordinator stores nothing itself, so a version that
- * nobody has confirmed lies nowhere.
+ * A fast-path write is a group commit without a counter round. The coordinator assigns versions immediately,
+ * and a peer accepts them only if it is in sync and knows no counter as high. With three replicas, the
+ * coordinator and the first peer to accept form a majority, which proves what a counter round would: no
+ * previously acknowledged write has as high a version. The coordinator stores nothing until then, so an
+ * unconfirmed version is never stored.
  *
- *   open --a peer has accepted---------------------------> proven: it is stored here too, and whoever has refused
- *    |                                                     it is given it as usual, whoever failed gets a hint
- *    +--all have answered, and none can have stored it---> refuted: versions are given anew, after a counter round
- *    +--all have answered, and one may have stored it----> unknown
+ *   open --a peer has accepted---------------------------> proven: stored locally too; peers that refused get
+ *    |                                                     a normal write, peers that failed get a hint
+ *    +--all responded, and none can have stored it-------> refuted: new versions after a counter round
+ *    +--all responded, and one may have stored it--------> unknown
  *
- * It saves a lone commit its round trip, and costs one that has others behind it more than that: their versions wait
- * until it is decided. So a coordinator proposes while it has one commit at a time.
+ * The fast path saves a lone commit one round trip, but delays later commits, whose versions must wait for
+ * its verdict. So the coordinator uses it only while commits arrive one at a time.
  */
 import type { MendlogError } from '../errors.js';
 import type { Cohort } from './group-commit.js';
 
-/** So many commits in a row, this one included, have found no other waiting for its outcome. */
+/** Consecutive commits, including this one, that must have run alone before the fast path is used. */
 export const ALONE_BEFORE_PROPOSAL = 4;
-/** So many more after a refusal: another node may be coordinating too, and will be for a while. */
+/** Additional lone commits required after a refusal, which suggests that another node is coordinating. */
 export const ALONE_AFTER_REFUSAL = 16;
 
 export type ProposalVerdict = 'open' | 'proven' | 'refuted' | 'unknown';
@@ -30,7 +30,7 @@ export class Proposal {
   readonly #failures = new Map<string, MendlogError>();
   #isProven = false;
 
-  /** `mayBeStored` tells whether a peer that fails so may have stored it after all. */
+  /** `mayBeStored` returns whether a peer that failed with this error may still have stored the commit. */
   constructor(peers: readonly string[], mayBeStored: (failure: MendlogError) => boolean) {
     this.#silent = new Set(peers);
     this.#mayBeStored = mayBeStored;
@@ -42,7 +42,7 @@ export class Proposal {
     return [...this.#failures.values()].some(this.#mayBeStored) ? 'unknown' : 'refuted';
   }
 
-  /** Peers that know of a counter as high, or have no vote: they have stored nothing. */
+  /** Peers that stored nothing because they know a counter as high or are recovering. */
   get refusers(): ReadonlySet<string> {
     return this.#refusers;
   }
@@ -51,13 +51,13 @@ export class Proposal {
     return this.#failures;
   }
 
-  /** Also by a store that was replaced since: what it has told holds, and that it has the commit no more is a failure. */
+  /** Counts even if the peer's store was replaced since: the proof holds, and the lost copy is a failure. */
   accepted(node: string): void {
     this.#silent.delete(node);
     this.#isProven = true;
   }
 
-  /** Also of a peer that was taken for failed: this is what it says itself. */
+  /** Overrides a failure that was presumed earlier, since this is the peer's own response. */
   refused(node: string): void {
     this.#silent.delete(node);
     this.#failures.delete(node);
@@ -69,7 +69,7 @@ export class Proposal {
   }
 }
 
-/** Whether one peer and the coordinator are what a counter round of this cohort would ask, and enough to acknowledge. */
+/** Whether the coordinator plus one peer are enough for both the counter round and the write quorum. */
 export function canBeProposed(
   { replicas, quorum, inRealTime, isApart }: Cohort,
   ports: { readonly self: string; isAlive(node: string): boolean },

@@ -1,6 +1,6 @@
 /**
- * The writes of one group commit, by cohort: those that have the same replicas and need as many of them. A
- * replica's answer is counted once a cohort, however many records it has.
+ * Splits a group commit's writes into cohorts that share a replica set and quorum size. A replica's response
+ * is counted once per cohort, regardless of the number of records.
  */
 import type { WriteLevel } from '../consistency.js';
 import type { MendlogError } from '../errors.js';
@@ -15,9 +15,9 @@ export interface PendingWrite {
   readonly primaries: readonly string[];
   readonly level: WriteLevel;
   readonly needed: number;
-  /** This node is no primary, and may keep the write for them: its flushed hints are an acknowledgement. */
+  /** This node is not a replica and may store the write as hints, which count as an acknowledgement. */
   readonly isCarried: boolean;
-  /** Its version is to be above that of every write that was acknowledged before it came. */
+  /** The version must exceed that of every write acknowledged before this one arrived. */
   readonly inRealTime: boolean;
   firstCounter: number;
   isRefused: boolean;
@@ -29,12 +29,12 @@ export interface Cohort {
   readonly quorum: WriteQuorum;
   readonly inRealTime: boolean;
   readonly isCarried: boolean;
-  /** Of one partition, on which a replica may have no vote. */
+  /** The cohort covers a single partition, which a replica may still be recovering. */
   readonly isApart: boolean;
-  /** This node keeps it for the primaries, and is counted for that. */
+  /** This node stores the cohort as hints for the replicas, and counts toward the quorum. */
   isKept: boolean;
   writes: PendingWrite[];
-  /** Its writes are answered: once, whatever replicas say later. */
+  /** The outcomes have been reported. Later responses do not change them. */
   isSettled: boolean;
 }
 
@@ -44,8 +44,8 @@ interface CohortPorts {
 }
 
 /**
- * The cohorts of writes; their primaries may be the same in another order. Partitions on which a replica may have no
- * vote have cohorts of their own: others do not wait for a majority that they cannot have.
+ * Groups writes into cohorts, ignoring replica order. A partition that a replica may be recovering gets its
+ * own cohorts, so that other partitions do not wait for a majority that it cannot reach.
  */
 export function cohortsOf(writes: readonly PendingWrite[], ports: CohortPorts): Cohort[] {
   const shared: Cohort[] = [];
@@ -59,7 +59,7 @@ export function cohortsOf(writes: readonly PendingWrite[], ports: CohortPorts): 
       cohorts = [];
       apart.set(partition, cohorts);
     }
-    // There are few: one for each level and set of replicas.
+    // A linear search is enough: there is one cohort per level and replica set.
     const cohort = cohorts.find((known) => isCohortOf(known, write));
     if (cohort !== undefined) cohort.writes.push(write);
     else cohorts.push(cohortOf(write, isApart, ports.self));
@@ -91,17 +91,17 @@ function cohortOf(write: PendingWrite, isApart: boolean, self: string): Cohort {
   };
 }
 
-/** The partitions of writes, each once. */
+/** The distinct partitions of the writes. */
 export function partitionsOf(writes: readonly PendingWrite[]): string[] {
   return [...new Set(writes.map(({ group }) => group.partition))];
 }
 
-/** Of a write that has its versions. */
+/** The write must already have its versions. */
 export function lastCounterOf({ firstCounter, group }: PendingWrite): number {
   return firstCounter + group.ends.length - 1;
 }
 
-/** Takes some of the writes out of a cohort, into one of their own that knows the same answers. */
+/** Moves the matching writes into a new cohort with a copy of the quorum state. */
 export function splitCohort(cohort: Cohort, isApart: (write: PendingWrite) => boolean): Cohort | undefined {
   const writes = cohort.writes.filter(isApart);
   if (writes.length === 0) return undefined;
@@ -111,7 +111,7 @@ export function splitCohort(cohort: Cohort, isApart: (write: PendingWrite) => bo
 
 const replicaSets = new WeakMap<readonly string[], string>();
 
-/** Names the set, whatever its order. */
+/** An order-independent key for a replica set. */
 export function replicaSetOf(replicas: readonly string[]): string {
   let name = replicaSets.get(replicas);
   if (name === undefined) {
@@ -121,7 +121,7 @@ export function replicaSetOf(replicas: readonly string[]): string {
   return name;
 }
 
-/** Before it has a version: nothing is written. */
+/** Rejects a write before it has a version, so nothing is written. */
 export function refuseWrite(write: PendingWrite, refusal: MendlogError): void {
   write.isRefused = true;
   write.end(refusal, 0);

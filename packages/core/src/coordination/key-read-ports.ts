@@ -1,4 +1,4 @@
-/** What the coordination of reads of keys needs of the node around it, and asks of it. Calls return at once. */
+/** The ports through which key read coordination reaches the node. All calls return immediately. */
 import type { KeyState } from '../protocol/key-claims.js';
 import type { PackedGroup } from '../protocol/packed.js';
 import type { RecordKey } from '../record-key.js';
@@ -8,14 +8,14 @@ export interface KeyQuery {
   readonly key: RecordKey;
 }
 
-/** What one replica says of each question, in order. */
+/** One replica's results, in query order. */
 export interface KeyResponses {
   readonly states: readonly KeyState[];
-  /** The trim watermark of each question's partition. */
+  /** The trim watermark of each query's partition. */
   readonly trimmedTo: readonly number[];
-  /** Its purge watermark: what it does not hold at or below is gone everywhere. */
+  /** The purge watermarks. A record at or below one that the replica lacks was deleted everywhere. */
   readonly purgedTo: readonly number[];
-  /** Where records were asked for: the frame of the holder, as far as there is one. */
+  /** If records were requested, each key's current frame, if any. */
   readonly frames: readonly (Uint8Array | undefined)[];
 }
 
@@ -23,21 +23,21 @@ export interface KeyReadPorts {
   readonly self: string;
   replicaSet(partition: string): readonly string[];
   isAlive(node: string): boolean;
-  /** Exact of this node. Of a peer: whether it votes on all partitions, as far as is known; it says so itself of one. */
+  /** Exact for this node. For a peer: whether it is known to be in sync on all partitions. */
   isInSyncOn(partition: string, node: string): boolean;
-  /** Milliseconds of a clock that never goes back. */
+  /** Monotonic time in milliseconds. */
   elapsedMs(): number;
-  /** Calls `pump` when this turn of the event loop ends. */
+  /** Calls `pump` at the end of this event-loop iteration. */
   schedule(): void;
   /**
-   * Calls `isSlow` when an answer is late, and then now and then, and `timeUp` after the read time-out, or at the deadline
-   * where that is earlier, unless `stopTimers` comes first.
+   * Calls `isSlow` once a response is late and periodically after that. Calls `timeUp` at the read timeout or
+   * the deadline, whichever is earlier. `stopTimers` cancels both.
    */
   startTimers(round: number, times: RoundTimes): void;
   stopTimers(round: number): void;
-  /** Asks a node, perhaps this one: `answered` or `failed` follows, in any case and not before this returns. */
+  /** Queries a node, possibly this one. Always calls `answered` or `failed`, never synchronously. */
   ask(ask: number, node: string, what: KeyAsk): void;
-  /** Has a node, perhaps this one, store records that these reads have found: `given` or `failed` follows, as above. */
+  /** Sends read repairs to a node, possibly this one. Calls `given` or `failed`, never synchronously. */
   give(
     ask: number,
     node: string,
@@ -47,7 +47,7 @@ export interface KeyReadPorts {
 }
 
 export interface RoundTimes {
-  /** From now on, in milliseconds; half of the read time-out is late in any case. */
+  /** Delay until a response counts as late. Capped at half the read timeout. */
   readonly lateAfterMs: number;
   readonly deadlineMs: number;
 }
@@ -55,8 +55,8 @@ export interface RoundTimes {
 export interface KeyAsk {
   readonly questions: readonly KeyQuery[];
   readonly withRecords: boolean;
-  /** How many replicas each partition has, as the read knows it: no answer of a node that knows better counts. */
+  /** The replication factor that the read assumes. A node that knows a different one does not count. */
   readonly replicas: number;
-  /** Nobody waits for the answer after that. */
+  /** The response is not needed after this time. */
   readonly deadlineMs: number;
 }

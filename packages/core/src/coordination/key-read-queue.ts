@@ -1,6 +1,6 @@
 /**
- * Reads of keys that wait for their round. What could not be answered anyway is refused before it waits, and what nobody waits
- * for any more before it is taken.
+ * Key reads waiting for a round. Reads that cannot succeed are rejected before they are queued, and abandoned
+ * reads are dropped when they are dequeued.
  */
 
 import { BoundedQueue, tooMany } from '../bounded-queue.js';
@@ -23,7 +23,7 @@ export class KeyReadQueue {
     waitMsMax: LIMITS.queueWaitMsMax,
     refusal: tooMany('reads'),
   });
-  /** Reads that are not answered: they wait here, or are in a round. */
+  /** Outstanding reads, queued or in a round. */
   #open = 0;
 
   constructor(ports: KeyReadPorts) {
@@ -34,12 +34,12 @@ export class KeyReadQueue {
     return this.#line.length;
   }
 
-  /** More comes than goes. */
+  /** True if reads arrive faster than they complete. */
   get isStalled(): boolean {
     return this.#line.isStalled;
   }
 
-  /** Calls back once, with an outcome for each question in order. */
+  /** Calls back once, with an outcome for each query in order. */
   submit(request: KeyReadRequest, answer: (outcomes: KeyOutcome[]) => void): void {
     const { questions, levelOf, repair, bytesMax = Number.POSITIVE_INFINITY, caller = PATIENT } = request;
     const outcomes = new Array<KeyOutcome>(questions.length);
@@ -62,7 +62,7 @@ export class KeyReadQueue {
         const nowMs = this.#ports.elapsedMs();
         const inFlight = this.#open - this.#line.length;
         if (!this.#line.hasRoom(bytesOf(question), inFlight)) throw this.#line.refusal(nowMs);
-        // One that no store can look up would spoil the round that it is asked in.
+        // An invalid key would fail the whole round.
         checkRecordKey(question.key);
         const primaries = this.#ports.replicaSet(question.partition);
         const level = levelOf(question.partition);
@@ -86,7 +86,7 @@ export class KeyReadQueue {
     }
   }
 
-  /** The oldest reads that fit one ask, by the round that each belongs to. */
+  /** Dequeues the oldest reads that fit in one request, grouped by round. */
   takeAlike(): Iterable<PendingRead[]> {
     const rounds = new Map<string, PendingRead[]>();
     for (let count = 0; count < LIMITS.rangesMax; ) {
@@ -106,12 +106,12 @@ export class KeyReadQueue {
     return rounds.values();
   }
 
-  /** As many were taken as may be under way. */
+  /** Call after dequeuing as many reads as may be in flight. */
   turned(): void {
     this.#line.turned(this.#ports.elapsedMs());
   }
 
-  /** A read is to be made anew, without some replicas. */
+  /** Requeues a read, excluding some replicas. */
   again(read: PendingRead, excluded: ReadonlyMap<string, Exclusion>): void {
     try {
       const again = this.#moved(read) ?? { ...read, excluded };
@@ -121,7 +121,7 @@ export class KeyReadQueue {
     }
   }
 
-  /** The read of a partition that was given other replicas since: as if it came now. Throws TOO_FEW_NODES. */
+  /** Restarts the read if the partition's replication factor has changed. Throws TOO_FEW_NODES. */
   #moved(read: PendingRead): PendingRead | undefined {
     const primaries = this.#ports.replicaSet(read.question.partition);
     if (primaries.length === read.primaries.length) return undefined;
@@ -136,10 +136,10 @@ function bytesOf({ partition, key }: KeyQuery): number {
 const NOBODY: ReadonlyMap<string, Exclusion> = new Map();
 
 const TOO_MUCH: KeyOutcome = failureOf(
-  new MendlogError('TOO_LARGE', 'the records of one read are over its limit: read this key again'),
+  new MendlogError('TOO_LARGE', 'the response reached its size limit; read this key again'),
 );
 
-/** Nobody waits for it any more. */
+/** The outcome of an abandoned read. */
 export const GONE: KeyOutcome = failureOf(callerGone());
 
 function failureOf(thrown: unknown): KeyOutcome {

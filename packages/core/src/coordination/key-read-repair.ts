@@ -1,4 +1,4 @@
-/** What replicas are given that lack records of a read, in messages that a connection takes. */
+/** Builds read repairs for replicas that lack records, split to fit the message size limit. */
 import { type PackedGroup, packItems } from '../protocol/packed.js';
 import type { KeyQuery } from './key-read-ports.js';
 import type { Winner } from './key-winner.js';
@@ -19,7 +19,6 @@ export interface KeyRepair<Read> {
   readonly groups: readonly PackedGroup[];
 }
 
-/** What each replica is to be given. */
 export function keyRepairs<Read extends Asked>({
   reads,
   winners,

@@ -1,21 +1,21 @@
-/** What is asked of reads of keys, and what becomes of it. */
+/** The request and outcome types of key reads. */
 import type { Level } from '../consistency.js';
 import type { ErrorShape } from '../errors.js';
 import type { Caller } from './caller.js';
 import type { KeyQuery } from './key-read-ports.js';
 import type { TrimmedAppend } from './key-winner.js';
 
-/** blocking: before the answer; async: after it; off: not at all. */
+/** When read repair runs: before the response (blocking), after it (async), or never (off). */
 export type ReadRepairMode = 'blocking' | 'async' | 'off';
 
 export type KeyOutcome =
   | {
       readonly ok: true;
-      /** The record that holds the key, a tombstone where it was deleted; undefined where nothing does. */
+      /** The key's current record: a tombstone if it was deleted, undefined if it is absent. */
       readonly frame: Uint8Array | undefined;
-      /** An asked replica lacked it. It has been given it, or was sent it while as many others hold it. */
+      /** A queried replica lacked the record. It was repaired, or sent a repair while a quorum holds it. */
       readonly repaired: boolean;
-      /** Of an append that nothing is left of: what the asked replicas remember. */
+      /** For a trimmed append: what the queried replicas remember about it. */
       readonly trimmed?: TrimmedAppend | undefined;
     }
   | { readonly ok: false; readonly error: ErrorShape };
@@ -24,8 +24,8 @@ export interface KeyReadRequest {
   readonly questions: readonly KeyQuery[];
   readonly levelOf: (partition: string) => Level;
   readonly repair: ReadRepairMode;
-  /** Bytes of records after which the other keys are refused as TOO_LARGE, to be read again; no limit unless told. */
+  /** After this many record bytes, other keys fail with TOO_LARGE and must be reread. Default: no limit. */
   readonly bytesMax?: number | undefined;
-  /** Who waits for the outcomes; a patient one unless told. */
+  /** Defaults to a caller that waits indefinitely. */
   readonly caller?: Caller | undefined;
 }

@@ -1,4 +1,4 @@
-/** Reads of keys that ask the same replicas, together. */
+/** A batch of key reads that query the same replicas. */
 import type { Level } from '../consistency.js';
 import { type Caller, lastDeadlineMs } from './caller.js';
 import type { KeyQuery, KeyResponses } from './key-read-ports.js';
@@ -15,7 +15,7 @@ export interface PendingRead {
   readonly repair: ReadRepairMode;
   /** Replicas that do not count, and why. */
   readonly excluded: ReadonlyMap<string, Exclusion>;
-  /** Its request has been answered with as many bytes as it may be. */
+  /** Whether the request's response has reached its byte limit. */
   readonly isOverfull: () => boolean;
   readonly end: (outcome: KeyOutcome) => void;
 }
@@ -24,18 +24,18 @@ export class KeyReadRound extends ReplicaSelection<RoundAsk, KeyResponses> {
   readonly id: number;
   reads: PendingRead[];
   readonly repair: ReadRepairMode;
-  /** The last one of its reads. */
+  /** The latest deadline among the reads. */
   readonly deadlineMs: number;
-  /** What is waited for, and who has answered, is of this phase. */
+  /** The pending requests and the responses belong to this phase. */
   phase: 'asking' | 'fetching' | 'repairing' = 'asking';
-  /** Of each read, in order. */
+  /** One per read, in order. */
   winners: (Winner | undefined)[] = [];
-  /** Of appends that nobody holds. */
+  /** Reads of appends that have been trimmed. */
   readonly trimmed = new Map<PendingRead, TrimmedAppend>();
-  /** It counts no more among those under way. */
+  /** The round no longer counts toward the in-flight limit. */
   isReleased = false;
 
-  /** They agree in whom they ask, and how many. */
+  /** All reads must share a replica set and quorum size. */
   constructor(id: number, reads: PendingRead[]) {
     const [{ primaries, needed, repair, excluded }] = reads as [PendingRead];
     super(primaries, needed, excluded);
@@ -46,13 +46,12 @@ export class KeyReadRound extends ReplicaSelection<RoundAsk, KeyResponses> {
   }
 }
 
-/** Of one replica. */
+/** A round's request to one replica. */
 export interface RoundAsk {
   readonly round: KeyReadRound;
   readonly node: string;
   readonly sinceMs: number;
-  /** What it is about. */
   readonly reads: readonly PendingRead[];
-  /** Of one replica more, while others are given what they lack. */
+  /** Set for the query to an additional replica while read repairs are in flight. */
   readonly isExtra?: true;
 }

@@ -1,17 +1,16 @@
 /**
- * Coordinates reads of keys: asks R replicas who holds each, gives those that lack it the record, and answers when R
- * replicas hold it, so that no later quorum read can miss what this one answers (Attiya, Bar-Noy and Dolev).
+ * Coordinates key reads. Queries R replicas, repairs those that lack the winning record, and responds once R
+ * replicas hold it, so that no later quorum read can miss it (Attiya, Bar-Noy and Dolev).
  *
- *   submit --> [ ask R replicas: one for records too --> missing records --> repair ] --> answer
+ *   submit --> [ query R replicas: one for records too --> missing records --> repair ] --> respond
  *
- * A replica that is given a record has to flush it. One more is asked meanwhile: where it holds the record already, R
- * replicas do, and nobody waits for the flush.
+ * A repair needs a flush, so one more replica is queried meanwhile. If it already holds the record, then R
+ * replicas do, and the read does not wait for the flush.
  *
- * What is asked in one turn of the event loop goes out together, a round for each set of replicas. While many rounds are
- * under way what comes waits, and so gathers. "Absent"
- * is an answer; a replica that does not know, fails or is slow is replaced by another one as long as
- * there are any. A synchronous state machine: events are its methods, what it wants done are calls of its
- * ports.
+ * Reads submitted in one event-loop iteration are batched into one round per replica set. While many rounds
+ * are in flight, new reads queue up and form larger batches. "Absent" is a valid response; a replica that
+ * does not know, fails or is slow is replaced while others remain. This is a synchronous state machine: its
+ * methods are events and its port calls are effects.
  */
 import { MendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
@@ -32,7 +31,7 @@ export class KeyReads {
   readonly #speculation = new Speculation();
   readonly #rounds = new Map<number, KeyReadRound>();
   readonly #asks = new Map<number, RoundAsk>();
-  /** Repairs that are under way still, of reads that did not have to wait for them. */
+  /** In-flight repairs whose reads did not have to wait for them. */
   readonly #unawaited = new Set<number>();
   /** Rounds that are not slow. */
   #inFlight = 0;
@@ -45,7 +44,7 @@ export class KeyReads {
     this.#queue = new KeyReadQueue(ports);
   }
 
-  /** Rounds that have asked one replica more than they needed, since one was late. */
+  /** Number of rounds that queried an extra replica because one was late. */
   get speculative(): number {
     return this.#speculation.made;
   }
@@ -54,12 +53,12 @@ export class KeyReads {
     return this.#queue.length;
   }
 
-  /** More comes than goes: what is less important than reads is to wait. */
+  /** True if reads arrive faster than they complete. Lower-priority work should wait. */
   get isOverloaded(): boolean {
     return this.#queue.isStalled;
   }
 
-  /** Calls back once, with an outcome for each question in order. */
+  /** Calls back once, with an outcome for each query in order. */
   submit(request: KeyReadRequest, answer: (outcomes: KeyOutcome[]) => void): void {
     this.#queue.submit(request, answer);
     this.#schedule();
@@ -80,7 +79,7 @@ export class KeyReads {
     const ask = this.#take(id);
     if (ask === undefined) return;
     const { round, node, reads } = ask;
-    // Of those beyond what is needed only the quick ones are waited for: they would say that all are quick.
+    // Extra queries are awaited only when they are fast, so they would bias the latency estimate.
     if (node !== this.#ports.self && !ask.isExtra) this.#speculation.answered(ask, this.#ports.elapsedMs());
     if (this.#isGivenUp(round)) return;
     if (ask.isExtra) this.#extraAnswered(ask, answers);
@@ -92,7 +91,7 @@ export class KeyReads {
     }
   }
 
-  /** A node did not answer, or did not store what it was given. */
+  /** A node did not respond, or did not store a repair. */
   failed(id: number): void {
     this.#unawaited.delete(id);
     const ask = this.#take(id);
@@ -112,7 +111,7 @@ export class KeyReads {
     this.#proceed(round);
   }
 
-  /** Those asked take long: one more may be asked, if there is one, and other rounds do not wait for this one. */
+  /** The round is slow: it stops blocking other rounds and may query one more replica. */
   isSlow(id: number): void {
     const round = this.#rounds.get(id);
     if (round === undefined || this.#isGivenUp(round)) return;
@@ -124,7 +123,7 @@ export class KeyReads {
     this.#ask({ round, node, reads: round.reads }, true);
   }
 
-  /** A node has another store than before: nobody holds what the one before has told of. Such reads are made anew. */
+  /** A node's store was replaced, so its earlier responses are void. The affected reads are restarted. */
   storeReplaced(node: string): void {
     for (const round of [...this.#rounds.values()]) {
       const isAsked = [...round.waiting.values()].some((ask) => ask.node === node);
@@ -139,12 +138,12 @@ export class KeyReads {
     if (round === undefined) return;
     const needed = [...round.waiting.values()].filter(({ isExtra }) => !isExtra);
     const waiting = needed.map(({ node }) => node).join(', ');
-    const error = new MendlogError('READ_TIMEOUT', `${waiting} did not answer in time`).toShape();
+    const error = new MendlogError('READ_TIMEOUT', `${waiting} did not respond in time`).toShape();
     for (const { end } of round.reads) end({ ok: false, error });
     this.#end(round);
   }
 
-  /** Nobody waits for any read of the round: it ends, and nothing more is asked or repaired for it. */
+  /** Ends the round, without further queries or repairs, if all its reads were abandoned. */
   #isGivenUp(round: KeyReadRound): boolean {
     if (!round.reads.every(({ caller }) => caller.isCancelled)) return false;
     for (const { end } of round.reads) end(GONE);
@@ -174,7 +173,7 @@ export class KeyReads {
     return round.candidates(this.#ports, isNodeInSync);
   }
 
-  /** Asks so many more; where there are not enough, the reads fail. */
+  /** Queries `count` more replicas, or fails the reads if too few are available. */
   #askMore(round: KeyReadRound, count: number): void {
     const usable = this.#usable(round);
     if (usable.length < count) {
@@ -194,7 +193,7 @@ export class KeyReads {
     this.#ports.ask(id, node, { questions, withRecords, replicas: replicas.length, deadlineMs });
   }
 
-  /** The number of an ask that its round waits for. */
+  /** Registers a request that the round waits for, and returns its ID. */
   #wait(what: Omit<RoundAsk, 'sinceMs'>): number {
     const id = this.#nextAsk++;
     const ask = { sinceMs: this.#ports.elapsedMs(), ...what };
@@ -203,7 +202,7 @@ export class KeyReads {
     return id;
   }
 
-  /** The ask with this number, once; undefined where nobody waits for it any more. */
+  /** Removes and returns a pending request; undefined if it is no longer awaited. */
   #take(id: number): RoundAsk | undefined {
     const ask = this.#asks.get(id);
     if (ask === undefined) return undefined;
@@ -221,7 +220,7 @@ export class KeyReads {
     round.waiting.clear();
   }
 
-  /** Somebody else is asked in its place; what it held, or was to be given, is read anew without it. */
+  /** Replaces a failed replica. After the query phase, the affected reads restart without it. */
   #leave({ round, node, reads }: RoundAsk): void {
     if (round.phase === 'asking') {
       round.excluded.set(node, 'failed');
@@ -232,7 +231,7 @@ export class KeyReads {
     this.#proceed(round);
   }
 
-  /** Takes reads out of a round, and reads them anew: without a node, where one is named. */
+  /** Removes reads from a round and requeues them, optionally excluding a node. */
   #again(
     round: KeyReadRound,
     reads: readonly PendingRead[],
@@ -267,7 +266,7 @@ export class KeyReads {
       const trimmed = trimmedAppend(round.answers, i);
       if (trimmed !== undefined) round.trimmed.set(read, trimmed);
     }
-    // Whoever does not know the holder of a key does not count, nor who has no vote on its partition.
+    // A replica does not count if it does not know the key's state or is recovering the partition.
     for (const [node, { states }] of round.answers) {
       const unknown = reads.filter((_, i) => states[i] === 'unknown');
       if (unknown.length > 0) this.#again(round, unknown, { node, why: 'failed' });
@@ -285,9 +284,9 @@ export class KeyReads {
   }
 
   /**
-   * The holder may hold something newer by now, which nobody else has then, or nothing. An answer has room for so
-   * many records: those behind the last that it gives are read anew, together with what has come meanwhile. They
-   * get nearer to the front each time, so this ends.
+   * Handles fetched records. By now the holder may have a newer record, which the others then lack, or none.
+   * Records that did not fit in the response are requeued. They move closer to the front each time, so this
+   * terminates.
    */
   #fetched({ round, node, reads }: RoundAsk, { states, frames }: KeyResponses): void {
     const unread: PendingRead[] = [];
@@ -326,9 +325,9 @@ export class KeyReads {
     else this.#askExtra(round);
   }
 
-  /** Where each record is lacked by one replica, one that was not asked yet may make up for it, for all or for none. */
+  /** If only one replica lacks each record, an unqueried replica can complete the quorum, for all or none. */
   #askExtra(round: KeyReadRound): void {
-    // Nobody slows down for a replica that takes its repairs slowly: then reads wait for it again.
+    // Backpressure: if a replica falls behind on repairs, reads wait for it again.
     if (this.#unawaited.size >= LIMITS.unansweredReadRoundsMax) return;
     const lacked = round.reads.filter((_, i) => (round.winners[i]?.lacking.length ?? 0) > 0);
     if (round.winners.some((winner) => (winner?.lacking.length ?? 0) > 1)) return;
@@ -339,7 +338,7 @@ export class KeyReads {
   #extraAnswered({ round, reads }: RoundAsk, answers: KeyResponses): void {
     for (const [i, read] of reads.entries()) {
       const winner = round.winners[round.reads.indexOf(read)];
-      // Read anew by now, or on as many replicas as it has to be.
+      // Already requeued, or already on enough replicas.
       if (winner === undefined || winner.repaired) continue;
       if (!isHeldBy(answers, i, winner.holding)) return;
     }
@@ -381,7 +380,7 @@ export class KeyReads {
 }
 
 const NO_REPAIRS: readonly KeyRepair<PendingRead>[] = [];
-/** The place of the last record that there is; -1 where there is none. */
+/** The index of the last frame present; -1 if there is none. */
 function lastGiven(frames: KeyResponses['frames']): number {
   let last = frames.length - 1;
   while (last >= 0 && frames[last] === undefined) last--;

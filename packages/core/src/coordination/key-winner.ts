@@ -1,4 +1,4 @@
-/** Which record holds a key, by the answers of several replicas, and which of them lack it. */
+/** Finds a key's winning record among replica responses, and the replicas that lack it. */
 import { compareHoldings, type KeyHolding } from '../protocol/key-claims.js';
 import { compareClaims } from '../record-key.js';
 import { compareVersions, type Version } from '../version.js';
@@ -13,8 +13,8 @@ export interface Winner {
 }
 
 /**
- * Of the replicas' answers to one question the holder with the highest claim; nobody where that is trimmed. An append
- * that was made again may have been trimmed at a lower version than an earlier attempt has, which stays superseded.
+ * Returns the record with the highest claim for query `i`, or undefined if it is trimmed. A retried append
+ * may be trimmed at a lower version than an earlier attempt, which stays superseded.
  */
 export function winnerOf(answers: ReadonlyMap<string, KeyResponses>, i: number): Winner | undefined {
   const trimmedTo = trimmedToOf(answers, i);
@@ -38,17 +38,17 @@ export function winnerOf(answers: ReadonlyMap<string, KeyResponses>, i: number):
   return { holding, frame, holder: node, lacking, repaired: false };
 }
 
-/** What replicas say of an append that none of them holds any more. */
+/** What the replicas remember about a trimmed append. */
 export interface TrimmedAppend {
-  /** Of its record; the lowest where nobody remembers. */
+  /** The record's version; VERSION_LOWEST if no replica remembers it. */
   readonly version: Version;
-  /** Replicas that held this very record. */
+  /** Number of replicas that held this exact record. */
   readonly holders: number;
-  /** Replicas that have never held any. */
+  /** Number of replicas that never held a record with this key. */
   readonly strangers: number;
 }
 
-/** Undefined where no replica has held it, or may have. */
+/** Returns undefined if every replica is certain that it never held the append. */
 export function trimmedAppend(
   answers: ReadonlyMap<string, KeyResponses>,
   i: number,
@@ -73,7 +73,7 @@ function trimmedToOf(answers: ReadonlyMap<string, KeyResponses>, i: number): num
   return trimmedTo;
 }
 
-/** Whether a replica's answer to a question is this very holder: something newer may be gone elsewhere. */
+/** Whether the replica holds exactly this record. A newer one does not count: it may be gone elsewhere. */
 export function isHeldBy({ states, trimmedTo }: KeyResponses, i: number, holding: KeyHolding): boolean {
   const state = states[i];
   if (state === undefined || typeof state === 'string') return false;
@@ -81,12 +81,13 @@ export function isHeldBy({ states, trimmedTo }: KeyResponses, i: number, holding
 }
 
 /**
- * Whether a replica has purged as far and does not hold it: then no replica did when it purged, and whoever said so told
- * of an earlier time. What has deleted it may be gone by now, and would not be found. Who has purged as far as that
- * replica and holds it knows better: then the other has lost it. An earlier purge, which the record outlived, proves nothing.
+ * Whether the record was deleted and its tombstone purged. If a replica has purged past the version and lacks
+ * it, no replica held it at purge time, so a response that reports it is stale. The exception is a holder
+ * that has purged at least as far: then the other replica lost the record. Surviving an earlier purge proves
+ * nothing.
  */
 function isPurged(answers: ReadonlyMap<string, KeyResponses>, i: number, version: Version): boolean {
-  /** The highest purge watermarks of those that hold it, and of those that do not. */
+  /** The highest purge watermarks among replicas that hold the record, and among those that lack it. */
   let [heldAt, lackedAt] = [0, 0];
   for (const { states, purgedTo } of answers.values()) {
     const state = states[i];

@@ -1,12 +1,11 @@
 /**
- * One round over ranges in which replicas differ: their listings are merged, the records fetched from who holds
- * them, keys of which somebody lacks a record looked up, and whoever lacks what is shown is to be given it.
+ * One read round over ranges in which replicas differ. It merges their listings, fetches the records from
+ * their holders, looks up keys that some replica lacks, and works out the read repairs.
  *
- *   listings --> wanted(), fetched() until nothing is wanted --> pages --> keysInDoubt() --> settle() --> repairs()
+ *   listings --> wanted(), fetched() until done --> pages --> keysInDoubt() --> lacked() --> settle()
  *
- * A replica that listed a record and cannot give its bytes, as when its disk has changed them, is passed over for the
- * next one, and given the record again. What it listed and holds no more is gone: another record of its key, or a
- * trim, came in between.
+ * If a replica lists a record but cannot read it (it is corrupt, for example), the next holder is tried and
+ * the first is repaired. A record that was listed but is no longer held has since been superseded or trimmed.
  */
 
 import type { Listing, VersionRange } from '../protocol/listing.js';
@@ -27,11 +26,11 @@ interface ListedTask {
 
 interface Wanted {
   readonly version: Version;
-  /** That listed it, in the order in which they are asked. */
+  /** The replicas that listed the record, in the order to try them. */
   readonly holders: readonly string[];
 }
 
-/** Records for replicas that lack them. */
+/** Per replica, the frames that it lacks. */
 export type Lacking = ReadonlyMap<string, readonly Uint8Array[]>;
 
 export class ListedRanges {
@@ -41,10 +40,10 @@ export class ListedRanges {
   #wanted: Wanted[] = [];
   readonly #gone = new Set<string>();
   readonly #unreadBy = new Map<string, Version[]>();
-  /** What was unreadable at every holder: who is to be done without. */
+  /** Records that no holder could read, each with the replica to exclude. */
   readonly #nowhere = new Map<string, string>();
 
-  /** Throws MALFORMED, with the `replica`, where a listing is no answer to its range. */
+  /** Throws MALFORMED, with `details.replica`, if a listing does not match its range. */
   constructor(tasks: readonly RangeTask[], listings: ReadonlyMap<string, readonly Listing[]>) {
     const known = new Set<string>();
     for (const [i, task] of tasks.entries()) {
@@ -61,7 +60,7 @@ export class ListedRanges {
     }
   }
 
-  /** What to fetch now, by replica; nothing where all is here that can be. */
+  /** The versions to fetch next, by replica. Empty when nothing more can be fetched. */
   wanted(): ReadonlyMap<string, readonly Version[]> {
     const byHolder = new Map<string, Version[]>();
     for (const { version, holders } of this.#wanted) {
@@ -74,7 +73,7 @@ export class ListedRanges {
     return byHolder;
   }
 
-  /** What came of it. What an answer had no room for is left to the next page. */
+  /** Handles a fetch response. Records that did not fit in it are left for the next page. */
   fetched(holder: string, asked: readonly Version[], { frames, unread, reached }: FramesResponse): void {
     const wanted = new Map(this.#wanted.map((one) => [formatVersion(one.version), one]));
     const names = new Set(asked.map(formatVersion));
@@ -98,8 +97,8 @@ export class ListedRanges {
   }
 
   /**
-   * Makes pages of what was fetched. Tasks of which nothing can be shown are tried again; returns the replicas that
-   * are to be done without then. Throws READ_TIMEOUT as they do.
+   * Builds pages from the fetched records. Tasks that yield no records are retried; returns the replicas to
+   * exclude from the retry. Throws READ_TIMEOUT if a task has been retried too often.
    */
   makePages(): ReadonlySet<string> {
     const unusable = new Set<string>();
@@ -112,12 +111,12 @@ export class ListedRanges {
         listed.push(frame);
       }
       const left = answer.entries[listed.length]?.version;
-      // A page that ends early goes on with the first version that it leaves out.
+      // A page that ends early resumes at the first version it omits.
       Object.assign(one, cutPage(listed, left ?? answer.next));
       if (listed.length > 0 || (left === undefined && answer.next === undefined)) continue;
       this.#listed.splice(this.#listed.indexOf(one), 1);
       if (left === undefined && answer.next !== undefined) {
-        // All that was listed has been trimmed elsewhere: what is asked for lies behind it.
+        // Everything listed was trimmed on another replica, so continue after it.
         const { range } = task;
         task.again(
           range.descending === true ? { ...range, to: answer.next } : { ...range, from: answer.next },
@@ -132,7 +131,7 @@ export class ListedRanges {
     return unusable;
   }
 
-  /** Keys of shown records that some asked replica lacks, each once. */
+  /** The distinct keys of returned records that some queried replica lacks. */
   keysInDoubt(): RecordKey[] {
     const keys = new Map<string, RecordKey>();
     for (const { page, answer } of this.#listed)
@@ -140,7 +139,7 @@ export class ListedRanges {
     return [...keys.values()];
   }
 
-  /** Takes out what others have replaced; those are in their place, as far as they belong on the page. */
+  /** Replaces superseded records with their successors, if those belong on the page. */
   replace(found: readonly { readonly key: RecordKey; readonly frame: Uint8Array | undefined }[]): void {
     for (const one of this.#listed) {
       const { task, page, next, answer } = one;
@@ -156,7 +155,7 @@ export class ListedRanges {
     }
   }
 
-  /** What is shown and some replica lacks. */
+  /** The returned records that some replica lacks. */
   lacked(): Lacking {
     const lacking = new Map<string, Map<string, Uint8Array>>();
     for (const { page, answer } of this.#listed) {
@@ -175,7 +174,7 @@ export class ListedRanges {
     return new Map([...lacking].map(([node, frames]) => [node, [...frames.values()]]));
   }
 
-  /** What replicas could not give, and somebody could. */
+  /** Records that a replica could not read but another one could. */
   unreadable(): Lacking {
     const lacking = new Map<string, Uint8Array[]>();
     for (const [node, versions] of this.#unreadBy) {
@@ -185,7 +184,7 @@ export class ListedRanges {
     return lacking;
   }
 
-  /** The pages are the outcomes of their ranges. `isRepaired`: what replicas lacked they have by now. */
+  /** Makes the pages the outcomes of their ranges. `isRepaired`: read repair has completed. */
   settle(isRepaired: boolean): void {
     for (const { task, page, next, answer } of this.#listed) {
       const shown = new Set(page.map((frame) => formatVersion(frameVersion(frame))));

@@ -1,8 +1,8 @@
-/** Questions about keys as they travel. */
+/** The wire format of key queries. */
 import { type PackedGroup, packItems } from '../protocol/packed.js';
 import type { KeyQuery } from './key-read-ports.js';
 
-/** Questions in groups of one partition each, in their order. */
+/** Packs consecutive queries for the same partition into one group, preserving order. */
 export function packKeyQueries(questions: readonly KeyQuery[]): PackedGroup[] {
   const groups: PackedGroup[] = [];
   for (let from = 0; from < questions.length; ) {

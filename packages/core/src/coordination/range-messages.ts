@@ -1,6 +1,6 @@
 /**
- * What replicas are asked of ranges of one partition, and what they answer. A page is records themselves; a digest
- * is a few bytes that are equal where the records are; a listing says which records there are without their values.
+ * Range requests to replicas, and their responses. A page holds full records, a digest is a few bytes that
+ * are equal if the records are, and a listing identifies records without their values.
  */
 import type { Listing, VersionRange } from '../protocol/listing.js';
 import type { Version } from '../version.js';
@@ -10,38 +10,38 @@ export type RangeRequest = { readonly partition: string } & (
   | { readonly ask: 'frames'; readonly versions: readonly Version[] }
 );
 
-/** In the order of what was asked for. Of pages as many are answered as fit one answer, the first one always. */
+/** Results are in request order. Only as many pages as fit are returned, but always the first. */
 export type RangeResponse =
   | { readonly ask: 'pages'; readonly pages: readonly RangePage[] }
   | { readonly ask: 'digests'; readonly digests: readonly RangeDigest[] }
   | { readonly ask: 'listings'; readonly listings: readonly Listing[] }
   | ({ readonly ask: 'frames' } & FramesResponse);
 
-/** The records that a replica holds in a range. */
+/** A digest of the records that a replica holds in a range. */
 export interface RangeDigest {
-  /** The sum of their tags and their count, 24 bytes. */
+  /** The sum of the record hashes and the record count, 24 bytes. */
   readonly row: Uint8Array;
-  /** There are more than the range asks for. */
+  /** The range holds more records than its limit. */
   readonly truncated: boolean;
-  /** The trim watermark: what lies at or below it is not among them. */
+  /** The trim watermark. Records at or below it are excluded. */
   readonly trimmedTo: number;
   /** The highest counter that the replica has stored or was trimmed to. */
   readonly head: number;
 }
 
 export interface RangePage {
-  /** In the order of the range; a record that the disk has changed is not among them. */
+  /** In range order. Corrupt records are omitted. */
   readonly frames: readonly Uint8Array[];
   /** More follow: the page proves nothing beyond its last record. */
   readonly truncated: boolean;
-  /** Of what the page proves, damaged records included. */
+  /** Covers the range that the page proves, including corrupt records. */
   readonly digest: RangeDigest;
 }
 
 export interface FramesResponse {
   readonly frames: readonly Uint8Array[];
-  /** Versions that the replica holds, and whose bytes it cannot give. */
+  /** Versions that the replica holds but cannot read. */
   readonly unread: readonly Version[];
-  /** How many of the versions this is about, from the first on: an answer has room for so many. */
+  /** How many of the requested versions, from the first, fit in this response. */
   readonly reached: number;
 }

@@ -1,12 +1,12 @@
-/** What the coordination of reads of ranges needs of the node around it, and asks of it. Calls return at once. */
+/** The ports through which range read coordination reaches the node. All calls return immediately. */
 import type { PackedGroup } from '../protocol/packed.js';
 import type { RangeRequest } from './range-messages.js';
 
 export interface RangeAsk {
   readonly question: RangeRequest;
-  /** How many replicas the partition has, as the read knows it: no answer of a node that knows better counts. */
+  /** The replication factor that the read assumes. A node that knows a different one does not count. */
   readonly replicas: number;
-  /** Nobody waits for the answer after that. */
+  /** The response is not needed after this time. */
   readonly deadlineMs: number;
 }
 
@@ -14,25 +14,25 @@ export interface RangeReadPorts {
   readonly self: string;
   replicaSet(partition: string): readonly string[];
   isAlive(node: string): boolean;
-  /** Exact of this node. Of a peer: whether it votes on all partitions, as far as is known; it says so itself of one. */
+  /** Exact for this node. For a peer: whether it is known to be in sync on all partitions. */
   isInSyncOn(partition: string, node: string): boolean;
   /**
-   * Calls `isSlow` again and again, and `timeUp` after the read time-out, or at the deadline where that is earlier,
-   * unless `stopTimers` comes first.
+   * Calls `isSlow` periodically, and `timeUp` at the read timeout or the deadline, whichever is earlier.
+   * `stopTimers` cancels both.
    */
   startTimers(read: number, deadlineMs: number): void;
   stopTimers(read: number): void;
   /**
-   * Asks a node, perhaps this one: `answered` or `failed` follows, in any case and not before this returns. One that has no
-   * vote on the partition answers pages, digests and listings with NO_VOTE.
+   * Queries a node, possibly this one. Always calls `answered` or `failed`, never synchronously. A node that
+   * is recovering the partition rejects page, digest and listing requests with NO_VOTE.
    */
   ask(ask: number, node: string, what: RangeAsk): void;
-  /** Has a node, perhaps this one, store records: `given` or `failed` follows, as above. */
+  /** Sends read repairs to a node, possibly this one. Calls `given` or `failed`, never synchronously. */
   give(ask: number, node: string, groups: readonly PackedGroup[]): void;
-  /** Nobody waits for the answer to an ask any more. */
+  /** The response to this request is no longer needed. */
   drop(ask: number): void;
-  /** A read gives replicas what they lack. */
+  /** Reports that a read is repairing replicas. */
   repairs(): void;
-  /** Draws whether a read that was answered also compares the replicas that it did not ask. */
+  /** Decides at random whether a completed read also compares the replicas that it did not query. */
   comparesAll(): boolean;
 }

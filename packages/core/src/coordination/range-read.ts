@@ -1,4 +1,4 @@
-/** One read of ranges: what it is at, whom it may ask, and what it asks next. */
+/** The state of one range read: its phase, its candidate replicas and its next request. */
 import { type ErrorShape, MendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import type { Listing, VersionRange } from '../protocol/listing.js';
@@ -29,7 +29,7 @@ export interface AdmittedRead {
   readonly end: (result: RangeReadResult) => void;
 }
 
-/** What a replica is asked; undefined where it is given records. */
+/** A request to a replica. `question` is undefined for a read repair. */
 interface RangeAsk {
   readonly node: string;
   readonly question: RangeRequest | undefined;
@@ -47,7 +47,7 @@ export class RangeRead extends ReplicaSelection<RangeAsk, RangeResponse> {
   readonly #ports: Pick<RangeReadPorts, 'self' | 'isAlive' | 'isInSyncOn'>;
   readonly #tasks: readonly RangeTask[];
   #page: { readonly node: string; readonly pages: readonly RangePage[] } | undefined;
-  /** Who takes part in the rounds of listings. */
+  /** The replicas that take part in the listing rounds. */
   #chosen: readonly string[] = [];
 
   constructor(ports: Pick<RangeReadPorts, 'self' | 'isAlive' | 'isInSyncOn'>, admitted: AdmittedRead) {
@@ -71,13 +71,13 @@ export class RangeRead extends ReplicaSelection<RangeAsk, RangeResponse> {
     return this.#tasks.map(({ outcome }) => outcome).filter((outcome) => outcome !== undefined);
   }
 
-  /** Whether anything of it is from this node, or may come from there. */
+  /** Whether the read has used this node or is waiting for it. */
   concerns(node: string): boolean {
     const isAsked = [...this.waiting.values()].some((ask) => ask.node === node);
     return isAsked || this.answers.has(node) || this.#page?.node === node || this.#chosen.includes(node);
   }
 
-  /** Who may still be asked in this phase. */
+  /** The replicas that can still be queried in this phase. */
   usable(): string[] {
     const isNodeInSync = (node: string) => this.#ports.isInSyncOn(this.partition, node);
     return this.candidates(this.#ports, isNodeInSync)
@@ -89,7 +89,7 @@ export class RangeRead extends ReplicaSelection<RangeAsk, RangeResponse> {
     return { ask: 'pages', partition: this.partition, ranges: this.open.map(({ range }) => range) };
   }
 
-  /** About what the pages prove, above the watermark of who gave them: below it the others have nothing to say. */
+  /** Requests digests of the ranges that the pages prove, above the trim watermark of their source. */
   digestsQuestion(node: string, pages: readonly RangePage[]): RangeRequest {
     this.#page = { node, pages };
     const { open } = this;
@@ -101,7 +101,7 @@ export class RangeRead extends ReplicaSelection<RangeAsk, RangeResponse> {
     return { ask: 'digests', partition: this.partition, ranges };
   }
 
-  /** Ranges of which the replicas hold the same have their outcomes. */
+  /** Settles the ranges on which the replicas agree. */
   compareDigests(): void {
     const { node = '', pages = [] } = this.#page ?? {};
     const { open } = this;
@@ -113,7 +113,7 @@ export class RangeRead extends ReplicaSelection<RangeAsk, RangeResponse> {
     this.#chosen = [node, ...this.answers.keys()];
   }
 
-  /** Who is to list the open ranges: the same as before, as far as those are left. Throws where there are too few. */
+  /** Picks replicas to list the open ranges, preferring earlier choices. Throws if too few remain. */
   listers(): string[] {
     const usable = this.usable();
     if (usable.length < this.needed) throw this.tooFewLeft();
@@ -133,15 +133,15 @@ export class RangeRead extends ReplicaSelection<RangeAsk, RangeResponse> {
     return listings;
   }
 
-  /** An answer has to fit a message. Throws TOO_LARGE where it does not, and more is to come. */
+  /** Throws TOO_LARGE if the results so far exceed the message limit. Called while ranges remain open. */
   checkBytes(): void {
     let bytes = 0;
     for (const { frames } of this.outcomes) for (const { length } of frames) bytes += length;
     if (bytes > LIMITS.messageBytesMax)
-      throw new MendlogError('TOO_LARGE', 'the records of one read are over its limit: read fewer at once');
+      throw new MendlogError('TOO_LARGE', 'the result exceeds the size limit; read fewer records at once');
   }
 
-  /** It begins anew, without this node. */
+  /** Restarts the read, excluding this node. */
   restart(without: string): void {
     this.excluded.set(without, 'failed');
     for (const task of this.#tasks) task.outcome = undefined;
@@ -154,7 +154,7 @@ export class RangeRead extends ReplicaSelection<RangeAsk, RangeResponse> {
     return this.tooFew(this.#ports, (node) => this.#mayAnswer(node));
   }
 
-  /** A peer that may have no vote says so itself. */
+  /** A peer that may be recovering is still queried, since it reports its own state. */
   #mayAnswer(node: string): boolean {
     return node !== this.#ports.self || this.#ports.isInSyncOn(this.partition, node);
   }

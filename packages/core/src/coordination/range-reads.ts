@@ -1,15 +1,15 @@
 /**
- * Coordinates reads of ranges: asks R replicas what they hold, gives asked replicas what they lack, and answers. With
- * blocking repair what an answer holds is on every asked replica, hence on a read quorum, before the caller sees it.
+ * Coordinates range reads: queries R replicas, repairs those that lack records, and responds. With blocking
+ * repair, every returned record is on a read quorum before the caller sees it.
  *
- *   page of the nearest --> digests of the others --equal--------------------------------------> answer
+ *   page of the nearest --> digests of the others --equal--------------------------------------> respond
  *                                                 \-> listings --> records --> keys --> repair --/
  *
- * Where the digests of all asked replicas are equal over what the page proves, it is the page of all. Only where they
- * differ do replicas list what they hold (listed-ranges.ts). "Absent" is an answer; a replica that fails or is slow is
- * replaced by another one as long as there are any. A record with a key that some replica lacks may be replaced by
- * another one: such keys are looked up. A synchronous state machine: events are its methods, what it wants done are calls
- * of its ports.
+ * If all digests match over the range that the page proves, the page is the result. Replicas list their
+ * records only where digests differ (listed-ranges.ts). "Absent" is a valid response; a replica that fails or
+ * is slow is replaced while others remain. A keyed record that some replica lacks may have been superseded,
+ * so its key is looked up. This is a synchronous state machine: its methods are events and its port calls are
+ * effects.
  */
 import { type Level, responsesNeeded } from '../consistency.js';
 import { MendlogError, toMendlogError } from '../errors.js';
@@ -31,14 +31,14 @@ export interface RangeReadRequest {
   readonly ranges: readonly VersionRange[];
   readonly level: Level;
   readonly repair: ReadRepairMode;
-  /** Who waits for the outcomes; a patient one unless told. */
+  /** Defaults to a caller that waits indefinitely. */
   readonly caller?: Caller | undefined;
 }
 
 interface Ask {
   readonly read: RangeRead;
   readonly node: string;
-  /** Undefined where it gives records. */
+  /** Undefined for a read repair. */
   readonly question: RangeRequest | undefined;
 }
 
@@ -63,7 +63,7 @@ export class RangeReads {
     return this.#reads.has(id);
   }
 
-  /** Calls back once, with an outcome for each range in order. Returns the read's number. */
+  /** Calls back once, with an outcome for each range in order. Returns the read's ID. */
   submit(request: RangeReadRequest, answer: (result: RangeReadResult) => void): number {
     const id = this.#nextRead++;
     const { partition, ranges, level, repair, caller = PATIENT } = request;
@@ -81,7 +81,7 @@ export class RangeReads {
     return id;
   }
 
-  /** Its caller has gone: it ends as REQUEST_TIMEOUT, and nothing more is asked or repaired for it. */
+  /** Ends an abandoned read with REQUEST_TIMEOUT, without further queries or repairs. */
   cancel(id: number): void {
     const read = this.#reads.get(id);
     if (read !== undefined) this.#fail(read, callerGone());
@@ -110,13 +110,13 @@ export class RangeReads {
     });
   }
 
-  /** A node did not answer, or did not store what it was given; or its answer is that it has no vote. */
+  /** A node did not respond, did not store a repair, or reported that it is recovering. */
   failed(id: number, why: Exclusion = 'failed'): void {
     const ask = this.#take(id);
     if (ask !== undefined) this.#within(ask.read, () => this.#leave(ask, why));
   }
 
-  /** A node has another store than before: nobody holds what the one before has told of. Such reads are made anew. */
+  /** A node's store was replaced, so its earlier responses are void. The affected reads are restarted. */
   storeReplaced(node: string): void {
     for (const read of [...this.#reads.values()].filter((one) => one.concerns(node)))
       this.#within(read, () => {
@@ -131,7 +131,7 @@ export class RangeReads {
       this.#within(ask.read, () => this.#settle(ask.read, true));
   }
 
-  /** Those asked take long: one more is asked, if there is one. */
+  /** The queried replicas are slow, so one more is queried if available. */
   isSlow(id: number): void {
     const read = this.#reads.get(id);
     if (read === undefined) return;
@@ -151,12 +151,15 @@ export class RangeReads {
     const read = this.#reads.get(id);
     if (read === undefined) return;
     const waiting = [...read.waiting.values()].map(({ node }) => node).join(', ');
-    this.#fail(read, new MendlogError('READ_TIMEOUT', `${waiting || 'the replicas'} did not answer in time`));
+    this.#fail(
+      read,
+      new MendlogError('READ_TIMEOUT', `${waiting || 'the replicas'} did not respond in time`),
+    );
   }
 
   #begin(admitted: AdmittedRead): void {
     if (this.#reads.size >= LIMITS.rangeReadsMax)
-      throw new MendlogError('OVERLOADED', 'too many reads of ranges are under way; try again later');
+      throw new MendlogError('OVERLOADED', 'too many range reads are in progress; try again later');
     const { id, caller, needed } = admitted;
     if (caller.isCancelled) throw callerGone();
     const read = new RangeRead(this.#ports, admitted);
@@ -169,7 +172,7 @@ export class RangeReads {
     });
   }
 
-  /** Compares all live replicas behind the answer; what goes wrong there is anti-entropy's to mend. */
+  /** Compares all live replicas in the background. Failures are left to anti-entropy. */
   #compareAll({ partition, ranges }: RangeReadRequest): void {
     const replicas = this.#ports.replicaSet(partition);
     const live = replicas.filter(
@@ -181,13 +184,13 @@ export class RangeReads {
     this.#begin({ id: this.#nextRead++, partition, ranges, replicas, needed, ...how });
   }
 
-  /** What goes wrong in one step ends the read; none is made that nobody waits for. */
+  /** Runs a step unless the read was abandoned. An error in the step fails the read. */
   #within(read: RangeRead, step: () => void): void {
     try {
       if (read.caller.isCancelled) throw callerGone();
       step();
     } catch (thrown) {
-      // Of one that is over, the caller has thrown.
+      // If the read has already ended, the error came from the caller's callback.
       if (read.isOver) throw thrown;
       this.#fail(read, toMendlogError(thrown));
     }
@@ -210,7 +213,7 @@ export class RangeReads {
     this.#proceed(read);
   }
 
-  /** Ranges without an outcome are listed; where there are none, the read is answered. */
+  /** Lists the ranges that have no outcome yet, or responds if there are none. */
   #proceed(read: RangeRead): void {
     if (read.open.length === 0) {
       this.#answer(read);
@@ -236,7 +239,7 @@ export class RangeReads {
     this.#fetch(read);
   }
 
-  /** Fetches what is wanted, turn by turn: what one holder cannot give is asked of the next. */
+  /** Fetches the wanted records in rounds, trying the next holder for any that one cannot read. */
   #fetch(read: RangeRead): void {
     const round = read.round as ListedRanges;
     if (read.waiting.size > 0) return;
@@ -249,7 +252,7 @@ export class RangeReads {
     }
     if (wanted.size > 0) return;
     for (const node of round.makePages()) read.excluded.set(node, 'failed');
-    // What the disk of a replica has changed it gets again, whatever the mode.
+    // Corrupt records are always repaired, whatever the read repair mode.
     this.#give(read, round.unreadable(), false);
     this.#lookUpKeys(read, round);
   }
@@ -282,7 +285,7 @@ export class RangeReads {
     if (read.waiting.size === 0) this.#settle(read, false);
   }
 
-  /** Events may come in between where it is awaited, and not before this returns. */
+  /** Sends read repairs. If `isAwaited`, their results arrive as events after this returns. */
   #give(read: RangeRead, lacking: Lacking, isAwaited: boolean): void {
     for (const { node, groups } of recordRepairs(read.partition, lacking)) {
       const id = this.#nextAsk++;
@@ -306,7 +309,7 @@ export class RangeReads {
     read.end({ ok: true, outcomes: read.outcomes });
   }
 
-  /** Somebody else is asked in its place; what it was to give, or to be given, is listed anew without it. */
+  /** Replaces a failed replica. After a failed fetch or repair, the ranges are listed again without it. */
   #leave({ read, node, question }: Ask, why: Exclusion = 'failed'): void {
     read.excluded.set(node, why);
     switch (question?.ask) {
@@ -340,7 +343,7 @@ export class RangeReads {
     this.#ports.ask(id, node, { question, replicas: replicas.length, deadlineMs: caller.deadlineMs });
   }
 
-  /** The ask with this number, once; undefined where nobody waits for it any more. */
+  /** Removes and returns a pending request; undefined if it is no longer awaited. */
   #take(id: number): Ask | undefined {
     const ask = this.#asks.get(id);
     if (ask === undefined) return undefined;
@@ -378,7 +381,7 @@ export class RangeReads {
 
 const NOTHING: Lacking = new Map();
 
-/** Throws what the look-up of a key failed with. */
+/** Rethrows the error of a failed key lookup. */
 function frameOf(outcome: KeyOutcome | undefined): Uint8Array | undefined {
   if (outcome?.ok === false) throw MendlogError.fromShape(outcome.error);
   return outcome?.frame;

@@ -1,4 +1,4 @@
-/** One range of a read: what is left to be asked of it, and what becomes of it. */
+/** One range of a read: the part that remains to be queried, and its outcome. */
 import { rowCount } from '../digest/row-count.js';
 import { MendlogError } from '../errors.js';
 import type { VersionRange } from '../protocol/listing.js';
@@ -11,19 +11,19 @@ import { PAGE_BYTES_MAX } from './serve-range-request.js';
 export interface RangeOutcome {
   /** The records of the range, in its order. */
   readonly frames: readonly Uint8Array[];
-  /** Where the rest of the range begins; undefined where this is all of it. */
+  /** Where the rest of the range begins; undefined if the range is complete. */
   readonly next: Version | undefined;
-  /** Some asked replica holds records of the partition, whether or not in this range. */
+  /** Some queried replica holds records of the partition, whether or not in this range. */
   readonly isKnown: boolean;
-  /** An asked replica lacked a record of the answer and has been given it. */
+  /** A queried replica lacked a returned record and was repaired. */
   readonly repaired: boolean;
 }
 
-/** How often a range is asked anew of which all that was listed is gone before it is read. */
+/** Maximum attempts for a range whose listed records keep disappearing before they are fetched. */
 const EMPTY_TURNS_MAX = 16;
 
 export class RangeTask {
-  /** What is left of it: the beginning may turn out to be trimmed. */
+  /** The remaining range. It shrinks if its start turns out to be trimmed. */
   range: VersionRange;
   outcome: RangeOutcome | undefined;
   #emptyTurns = 0;
@@ -32,7 +32,7 @@ export class RangeTask {
     this.range = range;
   }
 
-  /** Nothing of it could be shown, and something may by now. Throws READ_TIMEOUT where that goes on and on. */
+  /** Retries after a round that yielded no records. Throws READ_TIMEOUT after too many attempts. */
   again(range: VersionRange = this.range): void {
     this.#emptyTurns++;
     if (this.#emptyTurns >= EMPTY_TURNS_MAX)
@@ -40,7 +40,7 @@ export class RangeTask {
     this.range = range;
   }
 
-  /** The page of one replica is that of all, where they hold the same in the range that it proves. */
+  /** Accepts one replica's page as the outcome if the other digests match over the range it proves. */
   settle(page: RangePage, others: readonly RangeDigest[]): void {
     const { frames, truncated, digest } = page;
     if (digest.truncated || rowCount(digest.row) !== frames.length) return;
@@ -61,7 +61,7 @@ export class RangeTask {
   }
 }
 
-/** As many frames as a page may have, one at least; `next` is what follows all of them. */
+/** Cuts frames to the page size, keeping at least one. `next` is the version after all of them. */
 export function cutPage(
   frames: readonly Uint8Array[],
   next: Version | undefined,

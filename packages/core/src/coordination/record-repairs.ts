@@ -1,4 +1,4 @@
-/** Records of one partition for replicas that lack them. */
+/** Builds the read repair messages for one partition. */
 import { type PackedGroup, packItems } from '../protocol/packed.js';
 import { cutRepairs } from './repair-batches.js';
 

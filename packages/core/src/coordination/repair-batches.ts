@@ -1,4 +1,4 @@
-/** Cuts records for a replica into messages that a connection takes; one record may be longer than a message is to be. */
+/** Splits records into messages of bounded size. The last record of a message may exceed the target. */
 import { LIMITS } from '../limits.js';
 import { PAGE_BYTES_MAX } from './serve-range-request.js';
 

@@ -1,11 +1,11 @@
 /**
- * Whom a read of a quorum has asked, who has answered or is late, who does not count, and whom it asks next. Reads of keys
- * and of ranges are made of it.
+ * Replica selection for quorum reads of keys and ranges. Tracks which replicas were queried, have responded,
+ * are late or are excluded, and picks the next one.
  */
 
 import { MendlogError } from '../errors.js';
 
-/** It failed, or cannot give what it holds; or its store is new. */
+/** Why a replica is excluded: it failed or cannot read its records, or it is recovering. */
 export type Exclusion = 'failed' | 'no vote';
 
 export interface ReplicaPorts {
@@ -14,17 +14,17 @@ export interface ReplicaPorts {
 }
 
 export class ReplicaSelection<Ask extends { readonly node: string }, Answer> {
-  /** All that there are. */
+  /** The full replica set. */
   readonly replicas: readonly string[];
-  /** How many have to answer. */
+  /** Number of responses required. */
   readonly needed: number;
-  /** Those that do not count, and why. */
+  /** Excluded replicas, with the reason. */
   readonly excluded: Map<string, Exclusion>;
-  /** Others are asked before these. */
+  /** Slow replicas, which are tried after the others. */
   readonly late = new Set<string>();
-  /** What is not answered, by number. */
+  /** Pending requests by ID. */
   readonly waiting = new Map<number, Ask>();
-  /** In the order in which they came. */
+  /** Responses, in arrival order. */
   readonly answers = new Map<string, Answer>();
 
   constructor(
@@ -38,8 +38,8 @@ export class ReplicaSelection<Ask extends { readonly node: string }, Answer> {
   }
 
   /**
-   * Who may be asked next: this node first, its records being at hand, then those that are late, and last those that may have
-   * no vote.
+   * The replicas that can be queried next, best first: this node, other peers, late peers, and finally those
+   * that may be recovering.
    */
   candidates(ports: ReplicaPorts, isNodeInSync: (node: string) => boolean): string[] {
     const asked = new Set<string>();
@@ -54,7 +54,7 @@ export class ReplicaSelection<Ask extends { readonly node: string }, Answer> {
       .map(({ node }) => node);
   }
 
-  /** Why there are not enough. `canBeAsked` is told of those that are alive. */
+  /** Builds the error for too few replicas. `canBeAsked` is called only for live nodes. */
   tooFew(ports: ReplicaPorts, canBeAsked: (node: string) => boolean = () => true): MendlogError {
     const { excluded, needed } = this;
     const isOut = (node: string) => !ports.isAlive(node) || !canBeAsked(node);
@@ -65,10 +65,10 @@ export class ReplicaSelection<Ask extends { readonly node: string }, Answer> {
     const [code, why] = [...excluded.values()].includes('failed')
       ? ([
           'READ_TIMEOUT',
-          'did not answer, or cannot read what they hold (health names corrupt records)',
+          'did not respond or could not read the data (health lists corrupt records)',
         ] as const)
       : withoutVote.length > 0
-        ? (['UNAVAILABLE', 'cannot be reached, or have a new store that has no vote yet'] as const)
+        ? (['UNAVAILABLE', 'cannot be reached or are still recovering'] as const)
         : (['UNAVAILABLE', 'cannot be reached'] as const);
     const message = `${needed} replicas are needed and ${missing.join(', ')} ${why}`;
     return new MendlogError(code, message, { details: { needed, missing, withoutVote } });

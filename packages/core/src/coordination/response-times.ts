@@ -1,17 +1,17 @@
 /**
- * How long answers take, as far as it matters for asking somebody else too: their 99th percentile, of the last few
- * hundred to two thousand. Counts lie in buckets that grow by a fifth, in two generations, of which the older is
- * forgotten when the younger is full; so the estimate follows a cluster that becomes slower or faster.
+ * Estimates the 99th percentile of recent response times (up to 2,000), for speculative reads. Buckets grow
+ * by about 20%. There are two generations, and the older is dropped when the younger is full, so the estimate
+ * adapts when the cluster slows down or speeds up.
  */
 
 const PER_DOUBLING = 4;
-/** The first bucket ends here, the last is open: above 4 s nobody waits for a percentile. */
+/** Upper bound of the first bucket. The last bucket is unbounded: precision above 4 s is not needed. */
 const FIRST_MS = 0.125;
 const BUCKETS = 15 * PER_DOUBLING;
 const GENERATION = 1000;
-/** Before so many there is no estimate. */
+/** Minimum number of samples for an estimate. */
 const ENOUGH = 100;
-/** The percentile is looked up anew after so many. */
+/** The estimate is recomputed after this many samples. */
 const STEP = 50;
 const SHARE = 0.99;
 
@@ -22,7 +22,7 @@ export class ResponseTimes {
   #oldCount = 0;
   #p99Ms: number | undefined;
 
-  /** Milliseconds, at most a fifth too high; undefined while there is too little to say. */
+  /** At most 20% too high; undefined until there are enough samples. */
   get p99Ms(): number | undefined {
     return this.#p99Ms;
   }

@@ -1,16 +1,15 @@
 /**
- * Appends that are made again. Before anything is written a read quorum is asked what earlier attempts have left:
+ * Deduplicates retried appends. Before writing, a read quorum is asked what earlier attempts left:
  *
- *   a record          the first retry completes it, which is to say that enough replicas hold it before it is
- *                     acknowledged; later ones write anew, since a record of an attempt between may lie on a replica that
- *                     was not asked, and of the records of one append key the highest attempt stays
- *   one that a trim   it was there, and may have been consumed: the append is answered with the version that it had
- *   has taken
- *   nothing           the record is written anew
+ *   - A record. The first retry completes it, by making sure that enough replicas hold it. Later retries
+ *     write a new record, because an intermediate attempt may be on a replica that was not queried, and the
+ *     highest attempt wins.
+ *   - A trimmed record. It may have been consumed, so the append returns its former version.
+ *   - Nothing. A new record is written.
  *
- * Whoever reads at a quorum is shown only what a majority holds, and whoever trims what a majority held leaves a majority
- * that remembers it. So one that fewer replicas can have held was consumed by nobody, and is written anew. Where what is
- * remembered does not tell, all replicas are asked; where they do not, the outcome is unknown.
+ * Quorum reads return only records that a majority holds, and trimming such a record leaves a majority that
+ * remembers it. So a record that only a minority can have held was never consumed, and is rewritten. If the
+ * quorum is inconclusive, all replicas are queried; if they are too, the outcome is unknown.
  */
 import { acknowledgementsNeeded, majorityOf } from '../consistency.js';
 import { MendlogError } from '../errors.js';
@@ -23,15 +22,15 @@ import type { KeyReads } from './key-reads.js';
 import { refusedWrite, type WriteOutcome } from './write.js';
 import type { WriteRequest } from './write-queue.js';
 
-/** A group that is one append, made again. */
+/** A group that consists of one retried append. */
 export interface RetriedAppend {
-  /** Its place in the request. */
+  /** The group's index in the request. */
   readonly group: number;
   readonly question: KeyQuery;
   readonly isFirstRetry: boolean;
 }
 
-/** Undefined where the group is anything else, as nearly all are: their keys are not copied. */
+/** Returns undefined, without copying a key, in the common case that the group is not a retry. */
 export function retriedAppend(group: PackedGroup, place: number): RetriedAppend | undefined {
   if (group.ends.length !== 1) return undefined;
   const draft = group.bytes;
@@ -40,13 +39,13 @@ export function retriedAppend(group: PackedGroup, place: number): RetriedAppend 
   return key && { group: place, question: { partition: group.partition, key }, isFirstRetry: attempt === 1 };
 }
 
-/** What has become of an append so far: where it is, or that it is to be written anew. */
-type Found = { readonly version: Version } | 'anew' | 'unclear' | MendlogError;
+/** The result of looking up earlier attempts: the existing version, or what to do instead. */
+type Found = { readonly version: Version } | 'rewrite' | 'unclear' | MendlogError;
 
 export class EarlierAttempts {
   readonly #reads: Pick<KeyReads, 'submit'>;
   readonly #replicaSet: (partition: string) => readonly string[];
-  /** Look-ups in the order in which they came, each with what is to be done when those before it are over. */
+  /** Lookups in arrival order, each with a callback to run once all earlier ones have finished. */
   readonly #turns: { end?: () => void }[] = [];
 
   constructor(reads: Pick<KeyReads, 'submit'>, replicaSet: (partition: string) => readonly string[]) {
@@ -55,8 +54,8 @@ export class EarlierAttempts {
   }
 
   /**
-   * Calls back with the outcomes of those that are not to be written, by group. Look-ups end in the order in which they
-   * came, so that what follows in a pipeline gets the higher version still.
+   * Calls back with the outcomes, by group index, of the appends that must not be rewritten. Lookups finish
+   * in arrival order, so that pipelined appends still get ascending versions.
    */
   lookUp(
     request: WriteRequest,
@@ -76,13 +75,13 @@ export class EarlierAttempts {
     };
     for (const isFirstRetry of [true, false]) {
       const alike = appends.filter((append) => append.isFirstRetry === isFirstRetry);
-      // What a first retry finds is final only once enough replicas have it.
+      // A record found by the first retry is final only once enough replicas hold it.
       const repair = isFirstRetry ? 'blocking' : 'off';
       if (alike.length > 0) this.#ask(request, alike, { repair, ofAll: false }, end);
     }
   }
 
-  /** Asks as many replicas as the request needs, and then all of them of what is not clear. */
+  /** Queries as many replicas as the request needs, then all replicas for inconclusive appends. */
   #ask(
     request: WriteRequest,
     appends: readonly RetriedAppend[],
@@ -112,12 +111,12 @@ export class EarlierAttempts {
   ): Found {
     if (!outcome.ok) return MendlogError.fromShape(outcome.error);
     const { frame, trimmed } = outcome;
-    if (frame !== undefined) return isFirstRetry ? { version: frameVersion(frame) } : 'anew';
-    if (trimmed === undefined) return 'anew';
+    if (frame !== undefined) return isFirstRetry ? { version: frameVersion(frame) } : 'rewrite';
+    if (trimmed === undefined) return 'rewrite';
     const { version, holders, strangers } = trimmed;
     if (version.counter > 0 && holders >= this.#needed(request, partition)) return { version };
     const replicas = this.#replicaSet(partition).length;
-    return replicas - strangers < majorityOf(replicas) ? 'anew' : 'unclear';
+    return replicas - strangers < majorityOf(replicas) ? 'rewrite' : 'unclear';
   }
 
   #needed({ levelOf }: WriteRequest, partition: string): number {
@@ -125,9 +124,9 @@ export class EarlierAttempts {
     return Math.max(acknowledgementsNeeded(levelOf(partition), replicas), majorityOf(replicas));
   }
 
-  /** Undefined where it is to be written. */
+  /** Returns undefined if the append must be written. */
   #outcomeOf(request: WriteRequest, { partition }: KeyQuery, found: Found): WriteOutcome | undefined {
-    if (found === 'anew') return undefined;
+    if (found === 'rewrite') return undefined;
     if (found === 'unclear')
       return refusedWrite(untold('it may have been trimmed, and too few replicas remember it'));
     if (found instanceof MendlogError) return refusedWrite(untold(`${found.code}: ${found.message}`));
@@ -140,6 +139,6 @@ export class EarlierAttempts {
 function untold(why: string): MendlogError {
   return new MendlogError(
     'WRITE_TIMEOUT',
-    `the append was made before, and what became of it cannot be told (${why})`,
+    `the outcome of an earlier attempt of this append is unknown (${why})`,
   );
 }

@@ -1,4 +1,4 @@
-/** What a replica says of ranges, out of its store. */
+/** Serves range requests from a replica's store. */
 import { type DigestKernel, ROW_BYTES } from '../digest/kernel.js';
 import { LIMITS } from '../limits.js';
 import type { Page, Store } from '../ports/store.js';
@@ -19,7 +19,7 @@ import type {
   RangeResponse,
 } from './range-messages.js';
 
-/** An answer stays well below the limit of a message, whatever the values' sizes; one record may go beyond. */
+/** Keeps a response well below the message limit. One record may exceed it. */
 export const PAGE_BYTES_MAX = LIMITS.messageBytesMax / 4;
 
 export type RangeStore = Pick<Store, 'list' | 'readRange' | 'readVersions'>;
@@ -42,10 +42,10 @@ export function serveRangeRequest(
   }
 }
 
-/** The part of a range that a page has all records of, as its replica holds them. */
+/** The part of a range for which a page contains all of its replica's records. */
 export function provenRange(range: VersionRange, { frames, truncated }: Page): VersionRange {
   const last = frames.at(-1);
-  // One record more shows that there are more.
+  // With this limit, any extra record shows up as truncation.
   const limit = Math.max(1, frames.length);
   if (!truncated || last === undefined) return { from: range.from, to: range.to, limit };
   const end = frameVersion(last);
@@ -59,7 +59,7 @@ interface Ranges {
   readonly ranges: readonly VersionRange[];
 }
 
-/** A page, and the listing of what it proves. */
+/** A page with the listing of the range that it proves. */
 interface ListedPage extends Page {
   readonly listing: Listing;
 }
@@ -74,8 +74,8 @@ export function pagesOf(store: RangeStore, kernel: DigestKernel, asked: Ranges):
 }
 
 /**
- * Ranges of one counter each, in one read of the store, up to the first whose record is damaged or has no room. Undefined for
- * other ranges, and where that leaves none.
+ * Fast path for single-counter ranges: one store read, up to the first record that is corrupt or does not
+ * fit. Returns undefined for other ranges, or if no page results.
  */
 function pagesOfIds(store: RangeStore, { partition, ranges }: Ranges): ListedPage[] | undefined {
   if (ranges.some(({ from, to }) => from.counter !== to.counter)) return undefined;
@@ -138,7 +138,7 @@ function digestsOfListings(kernel: DigestKernel, listings: readonly Listing[]): 
   }));
 }
 
-/** As many as fit PAGE_BYTES_MAX, the last of them perhaps beyond. */
+/** Reads frames up to PAGE_BYTES_MAX. The last one may exceed it. */
 export function framesOf(store: RangeStore, partition: string, versions: readonly Version[]): FramesResponse {
   const found = new Map(
     store
@@ -150,7 +150,7 @@ export function framesOf(store: RangeStore, partition: string, versions: readonl
   let bytes = 0;
   for (const [i, version] of versions.entries()) {
     if (bytes >= PAGE_BYTES_MAX) return { frames, unread, reached: i };
-    // One that was not read may be behind damaged ones, which have used the room up.
+    // Corrupt records may have used up the batch read's byte limit, so retry this one alone.
     const frame =
       found.get(formatVersion(version)) ?? store.readVersions(partition, [version], PAGE_BYTES_MAX)[0];
     if (frame !== undefined) {

@@ -1,19 +1,19 @@
 /**
- * When a read asks one replica more than it needs, since an answer is late (Dean and Barroso, "The Tail at Scale",
- * CACM 2013; Cassandra's speculative retry): after the 99th percentile of what answers take, and for a tenth of all
- * rounds at most, so that a cluster in which everything is slow is not asked for twice as much. A replica that has
- * answered nothing at all for a while, neither this nor any other question, is silent and not slow: asking another one
- * in its place is no bet, and free.
+ * Decides when a read queries an extra replica because a response is late (Dean and Barroso, "The Tail at
+ * Scale", CACM 2013; Cassandra's speculative retry). It does so after the 99th percentile response time, and
+ * in at most a tenth of all rounds, so that a uniformly slow cluster does not get twice the load. A replica
+ * that has not responded to any request for a while is silent rather than slow; replacing it does not count
+ * against the budget.
  */
 import { RetryBudget } from '../retry-budget.js';
 import { ResponseTimes } from './response-times.js';
 
-/** Before enough answers have come to tell. */
+/** The threshold until there are enough samples. */
 const LATE_FIRST_MS = 50;
 /** A timer of a few hundred microseconds costs more than it saves. */
 const LATE_MS_MIN = 2;
 const SILENT_MS = 50;
-/** A tenth of all rounds, and so many together after a time in which few were late. */
+/** A tenth of all rounds, with bursts of up to ten. */
 const BUDGET = { earned: 0.1, tokensMax: 10 };
 
 export interface WaitingAsk {
@@ -23,22 +23,22 @@ export interface WaitingAsk {
 
 export class Speculation {
   readonly #times = new ResponseTimes();
-  /** When each node last answered. */
+  /** When each node last responded. */
   readonly #heardMs = new Map<string, number>();
   readonly #budget = new RetryBudget(BUDGET);
   #made = 0;
 
-  /** Rounds that asked one replica more, since the start. */
+  /** Total number of rounds that queried an extra replica. */
   get made(): number {
     return this.#made;
   }
 
-  /** After how long an answer is late. */
+  /** The delay after which a response is late. */
   get lateAfterMs(): number {
     return Math.max(LATE_MS_MIN, this.#times.p99Ms ?? LATE_FIRST_MS);
   }
 
-  /** Another round begins. */
+  /** Call at the start of each round. */
   begun(): void {
     this.#budget.earn();
   }
@@ -48,12 +48,12 @@ export class Speculation {
     this.#times.record(nowMs - sinceMs);
   }
 
-  /** Its answer is waited for no more: it takes at least so long, which has to count, or only quick answers would. */
+  /** Records an abandoned request's elapsed time, so that the estimate is not biased to fast responses. */
   givenUp({ sinceMs }: WaitingAsk, nowMs: number): void {
     this.#times.record(nowMs - sinceMs);
   }
 
-  /** Whether one replica more is to be asked in a round that waits for these. */
+  /** Whether a round that is waiting for these requests should query one more replica. */
   isDue(waiting: Iterable<WaitingAsk>, nowMs: number): boolean {
     let isSilent = false;
     for (const { node, sinceMs } of waiting)

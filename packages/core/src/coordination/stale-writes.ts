@@ -1,10 +1,10 @@
-/** Writes that a trim or a fence has overtaken: their replica has not stored them, and no hint may bring them. */
+/** Writes overtaken by a trim or a fence. The replica has not stored them, and no hint may deliver them. */
 import { type ErrorCode, MendlogError } from '../errors.js';
 import type { Commit } from './commit.js';
 import { type Cohort, lastCounterOf, type PendingWrite, splitCohort } from './group-commit.js';
 import { countAnswer } from './write-outcomes.js';
 
-/** At or below `upTo` a replica takes no write of the partition, and says so with the code. */
+/** The replica rejects writes to the partition at or below `upTo` with this code. */
 export interface RefusingMark {
   readonly code: 'TRIMMED' | 'FENCED';
   readonly partition: string;
@@ -16,7 +16,7 @@ export function countTooLate(
   { node, self }: { node: string; self: string },
   { code, partition, upTo }: RefusingMark,
 ): void {
-  const why = `the write came too late: at or below counter ${upTo} nothing new is taken any more`;
+  const why = `the write came too late: counters up to ${upTo} no longer accept writes`;
   const countApart = (apart: Cohort | undefined, said: ErrorCode) => {
     if (apart === undefined) return;
     commit.cohorts.push(apart);
@@ -29,7 +29,7 @@ export function countTooLate(
       splitCohort(cohort, (write) => isLow(write) && lastCounterOf(write) <= upTo),
       code,
     );
-    // Of a group that lies on both sides the upper part is there.
+    // If a group straddles the mark, its upper part is stored.
     countApart(splitCohort(cohort, isLow), 'WRITE_TIMEOUT');
   }
 }

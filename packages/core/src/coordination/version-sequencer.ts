@@ -1,6 +1,6 @@
 /**
- * Gives commits their versions, in the order of their groups: each first asks a majority for its counters, and these rounds
- * overlap and end in any order. One that is proposed has versions without a round, and those behind it wait until it is decided.
+ * Assigns versions to commits in order, although their counter rounds overlap and finish in any order. A
+ * fast-path write gets versions without a round, and later commits wait for its verdict.
  */
 import { majorityOf } from '../consistency.js';
 import { MendlogError } from '../errors.js';
@@ -25,13 +25,13 @@ export class VersionSequencer {
   readonly #ports: WritePorts;
   readonly #heads: AssignedHeads;
   readonly #versioned: (commit: Commit) => void;
-  /** In the order of their groups, those without versions. */
+  /** Commits without versions, oldest first. */
   readonly #unversioned: Commit[] = [];
-  /** Of the proposal that is not decided yet: the commits behind it get their versions after it. */
+  /** The undecided fast-path write, which later commits wait for. */
   #proposed: Commit | undefined;
-  /** Commits in a row that began while no other waited for its outcome; less than none after a refusal. */
+  /** Consecutive commits that began with no other outcome pending. Negative after a refusal. */
   #alone = 0;
-  /** The commit that was given versions last. */
+  /** The ID of the last commit that was assigned versions. */
   #lastVersioned = 0;
 
   /** `versioned` is called as soon as a commit has its versions. */
@@ -41,7 +41,7 @@ export class VersionSequencer {
     this.#versioned = versioned;
   }
 
-  /** For a commit that needs no round, since it is alone; `others` are those that began before it. */
+  /** Returns a fast-path write if the new commit qualifies. `others` are the earlier commits. */
   proposalFor(cohorts: readonly Cohort[], others: Iterable<Commit>): Proposal | undefined {
     const { self } = this.#ports;
     const isAlone =
@@ -62,7 +62,7 @@ export class VersionSequencer {
 
   headsReceived(commit: Commit, question: HeadsRequest, heads: readonly number[]): void {
     if (commit.isVersioned) return;
-    // Counters that cannot be true: as if it had told nothing.
+    // Invalid counters are treated as a failed request.
     if (this.#heads.learn(question.partitions, heads)) commit.round.told(question, heads);
     else commit.round.failed(question);
     this.#askHeads(commit);
@@ -74,32 +74,32 @@ export class VersionSequencer {
     this.#askHeads(commit);
   }
 
-  /** A replica takes long: everybody is asked, and nobody waits for a proposal any longer. */
+  /** A replica is slow: query all replicas, and stop holding up commits behind a fast-path write. */
   isSlow(commit: Commit): void {
     if (!commit.isVersioned) this.#askHeads(commit, true);
     this.decided(commit);
   }
 
-  /** A peer has refused a proposal: the next commits ask first. */
+  /** A peer refused a fast-path write, so the next commits use counter rounds. */
   proposalRefused(): void {
     this.#alone = -ALONE_AFTER_REFUSAL;
   }
 
-  /** Those behind a proposal go on. */
+  /** Releases the commits waiting behind a fast-path write. */
   decided(commit: Commit): void {
     if (this.#proposed !== commit) return;
     this.#proposed = undefined;
     this.#giveVersions();
   }
 
-  /** A proposal that lies nowhere can begin anew as long as nobody waits for nothing, and none behind it has gone ahead. */
+  /** A refuted fast-path write can restart if an outcome is pending and no later commit has versions. */
   canRestart(commit: Commit): boolean {
     return !isAnswered(commit) && this.#lastVersioned <= commit.id;
   }
 
-  /** Its versions are given again, after a counter round, before those of the commits behind it. */
+  /** Runs a counter round for the commit and reassigns its versions, ahead of later commits. */
   restart(commit: Commit): void {
-    // Those whose writers are answered already are not written any more.
+    // Writes whose outcome has already been reported are dropped.
     for (const { isSettled, writes } of commit.cohorts)
       if (isSettled) for (const write of writes) write.isRefused = true;
     commit.cohorts = commit.cohorts.filter(({ isSettled }) => !isSettled);
@@ -123,7 +123,7 @@ export class VersionSequencer {
     refuseCohorts(commit, new Map(refusals));
     const deadlineMs = lastDeadlineMs(commit.writes);
     for (const question of questions) this.#ports.askHeads(commit.id, question, deadlineMs);
-    // As soon as the round is over, and then to those that wait behind it.
+    // Assign versions to this commit, and to any waiting behind it, as soon as the round ends.
     if (commit.round.isOver) this.#giveVersions();
   }
 
@@ -147,9 +147,8 @@ export class VersionSequencer {
 
 function withoutMajority({ cohort: { replicas }, withoutVote }: Hopeless, ports: WritePorts): MendlogError {
   const missing = replicas.filter((node) => !ports.isAlive(node));
-  const why =
-    withoutVote.length === 0 ? '' : `: the new store of ${withoutVote.join(' and ')} has no vote yet`;
-  return new MendlogError('UNAVAILABLE', `no majority told its counters${why}: nothing was written`, {
+  const why = withoutVote.length === 0 ? '' : ` (still recovering: ${withoutVote.join(', ')})`;
+  return new MendlogError('UNAVAILABLE', `no majority of replicas is available${why}: nothing was written`, {
     details: { needed: majorityOf(replicas.length), missing, withoutVote },
   });
 }

@@ -1,15 +1,14 @@
 /**
- * Coordinates writes: gathers what waits into a group commit, gives it versions, has it stored here and on
- * the other primaries, and answers each request when enough replicas have flushed it.
+ * Coordinates writes: batches queued writes into a group commit, assigns versions, stores it on the replicas,
+ * and responds to each request once enough replicas have flushed it.
  *
- *   submit --> queue --> [ counter round --> versions --> store here | at peers | hints ] --> answer
- *                         \____________ one group commit, several under way ____________/
+ *   submit --> queue --> [ counter round --> versions --> store here | at peers | hints ] --> respond
+ *                         \____________ one group commit, several in flight ____________/
  *
- * A synchronous state machine: events are its methods, what it wants done are calls of its ports. A write
- * joins only a round that begins after the write arrived: the group is closed before its round begins. Rounds
- * overlap and may end in any order; versions are given in the order of the groups, so that what a client sends
- * one after another is ordered as it was sent. A commit that comes while nothing else is under way goes without a
- * round: see fast-path-write.ts.
+ * A synchronous state machine: its methods are events and its port calls are effects. A write joins only a
+ * counter round that starts after it arrived, because a commit is closed before its round starts. Rounds
+ * overlap and finish in any order, but versions are assigned in commit order, so a client's writes are
+ * ordered as sent. A lone commit may skip the round: see fast-path-write.ts.
  */
 import { MendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
@@ -51,22 +50,22 @@ export class WriteCoordinator {
     return this.#queue.bytes;
   }
 
-  /** More comes than goes: what is less important than writes is to wait. */
+  /** True if writes arrive faster than they complete. Lower-priority work should wait. */
   get isOverloaded(): boolean {
     return this.#queue.isStalled;
   }
 
-  /** Nothing is queued and every replica has answered. */
+  /** Nothing is queued and every replica has responded. */
   get isIdle(): boolean {
     return this.#queue.length === 0 && this.#commits.size === 0;
   }
 
-  /** The highest counter this node knows of: stored, or given to a write that is under way. */
+  /** The highest counter this node knows: stored, or assigned to a write in flight. */
   head(partition: string): number {
     return this.#heads.head(partition);
   }
 
-  /** What this node tells a counter round: its highest counters, or NO_VOTE. */
+  /** This node's response to a counter round: per partition, its highest counter or NO_VOTE. */
   reportHeads(partitions: readonly string[]): number[] {
     const { self } = this.#ports;
     return partitions.map((partition) =>
@@ -79,11 +78,11 @@ export class WriteCoordinator {
     this.#queue.submit(request, answer);
     if (this.#queue.length === 0 || this.#isScheduled) return;
     this.#isScheduled = true;
-    // Everything that arrives in this turn of the event loop joins one commit.
+    // Everything that arrives in this event-loop iteration joins one commit.
     this.#ports.schedule();
   }
 
-  /** Begins as many group commits as may be under way. */
+  /** Starts as many group commits as the in-flight limits allow. */
   pump(): void {
     this.#isScheduled = false;
     while (
@@ -107,7 +106,7 @@ export class WriteCoordinator {
     if (commit !== undefined) this.#turns.headsFailed(commit, question);
   }
 
-  /** A replica takes long: the next commit does not wait for this one. */
+  /** A replica is slow, so the next commit does not wait for this one. */
   isSlow(id: number): void {
     const commit = this.#commits.get(id);
     if (commit === undefined) return;
@@ -116,7 +115,7 @@ export class WriteCoordinator {
     this.pump();
   }
 
-  /** What a peer says to a proposal: whether it has a vote on all these partitions, and knows no counter as high. */
+  /** Whether to accept a fast-path write: this node must be in sync and know no counter as high. */
   accepts(groups: readonly PackedGroup[]): boolean {
     const { self } = this.#ports;
     const views = new BufferViews();
@@ -127,7 +126,7 @@ export class WriteCoordinator {
     );
   }
 
-  /** A peer has refused a proposal, and stored nothing. */
+  /** A peer refused a fast-path write and stored nothing. */
   proposalRefused(id: number, node: string): void {
     this.#turns.proposalRefused();
     const commit = this.#commits.get(id);
@@ -153,7 +152,7 @@ export class WriteCoordinator {
     this.#answered(commit, node);
   }
 
-  /** A trim or a fence came in between. What is written from now on lies above it. */
+  /** A trim or fence overtook the write. Later writes get counters above it. */
   #tooLate(commit: Commit, node: string, mark: RefusingMark): void {
     this.#heads.learn([mark.partition], [mark.upTo]);
     countTooLate(commit, { node, self: this.#ports.self }, mark);
@@ -168,7 +167,7 @@ export class WriteCoordinator {
       return;
     }
     for (const cohort of commit.cohorts) countAnswer(cohort, { node, self: this.#ports.self, failure });
-    // What was to be carried for others and could not be kept is not tried again: the writer has been told so.
+    // Hints that carry records are not retried after a local failure, which the writer has seen.
     const hints =
       node === this.#ports.self
         ? commit.hints.filter(({ payload }) => payload === undefined)
@@ -178,14 +177,11 @@ export class WriteCoordinator {
   }
 
   /**
-   * A node has another store than before. What the one before has acknowledged is lost with it, and counts no more: writes
-   * whose outcome is not known yet do without it, and hints are kept for the new one.
+   * A node's store was replaced, so its acknowledgements are lost. Pending writes stop counting them, and
+   * hints are kept for the new store.
    */
   storeReplaced(node: string): void {
-    const failure = new MendlogError(
-      'CONNECTION_LOST',
-      `${node} has another store than it had when it was asked`,
-    );
+    const failure = new MendlogError('CONNECTION_LOST', `the store of ${node} was replaced during the write`);
     for (const commit of [...this.#commits.values()]) {
       if (!commit.isVersioned) continue;
       if (commit.unanswered.has(node)) this.notStored(commit.id, node, failure);
@@ -197,12 +193,12 @@ export class WriteCoordinator {
   }
 
   /**
-   * Other nodes are the primaries of the partition now: what those before acknowledge counts no more. What has no version yet is
-   * refused, and of the rest nobody knows.
+   * The partition's replica set changed, so acknowledgements from the old one no longer count. Writes without
+   * a version are rejected; the outcome of the others is unknown.
    */
   moved(partition: string): void {
     const isOpen = ({ group, isRefused }: PendingWrite) => group.partition === partition && !isRefused;
-    const why = `${partition} was given other replicas meanwhile`;
+    const why = `the replica set of ${partition} changed during the write`;
     const refusal = new MendlogError('UNAVAILABLE', `${why}: nothing was written`);
     this.#queue.refuse(partition, refusal);
     for (const commit of [...this.#commits.values()]) {
@@ -211,7 +207,7 @@ export class WriteCoordinator {
     }
   }
 
-  /** Ends writes that have versions, whatever replicas say later. */
+  /** Fails writes that already have versions, regardless of later responses. */
   #leaveBehind(commit: Commit, isLeft: (write: PendingWrite) => boolean, failure: MendlogError): void {
     const left = commit.cohorts
       .filter(({ isSettled }) => !isSettled)
@@ -235,7 +231,7 @@ export class WriteCoordinator {
     this.#checkOver(commit);
   }
 
-  /** Refuses what waits and what comes; what is under way goes on to its end. */
+  /** Rejects queued and future writes. Writes in flight run to completion. */
   close(): void {
     this.#queue.close();
   }
@@ -261,7 +257,7 @@ export class WriteCoordinator {
     this.#turns.add(commit);
   }
 
-  /** A peer has accepted it: from now on it is a commit as any other. */
+  /** A peer accepted the fast-path write, so it continues as a normal commit. */
   #prove(commit: Commit, proposal: Proposal, node: string): void {
     proposal.accepted(node);
     this.#ports.storeHere(commit.id, groupsOf(commit, this.#ports.self), commit.hints);
@@ -279,13 +275,13 @@ export class WriteCoordinator {
     this.#turns.decided(commit);
   }
 
-  /** It lies nowhere, and those behind it have gone ahead while it was slow, or its writers are answered. */
+  /** Rejects a refuted fast-path write that cannot restart: it was overtaken, or has timed out. */
   #refuseProposed(commit: Commit): void {
-    const why = 'replicas know of higher counters, and later writes have gone ahead: nothing was written';
+    const why = 'replicas have higher counters and later writes overtook this one: nothing was written';
     this.#endProposed(commit, 'refused', new MendlogError('UNAVAILABLE', why));
   }
 
-  /** A peer may have it: it is not stored here, and no hint can be kept. */
+  /** A peer may have the fast-path write. It is not stored locally, so no hint can be kept. */
   #leaveInDoubt(commit: Commit, { failures }: Proposal): void {
     this.#endProposed(
       commit,
@@ -311,13 +307,13 @@ export class WriteCoordinator {
     if (replicas.size > 0) this.#ports.startTimer(commit.id, 'time-up');
     const down = [...replicas].filter((node) => !this.#ports.isAlive(node));
     for (const node of replicas) if (!down.includes(node)) commit.unanswered.add(node);
-    // Known to be down: its hint is written with the records themselves.
+    // Hints for replicas known to be down are written together with the records.
     commit.hints = down.flatMap((node) => hintsFor(commit.cohorts, node, this.#ports));
     if (commit.hints.some(({ payload }) => payload !== undefined)) commit.unanswered.add(self);
     for (const { isCarried, quorum, replicas: all } of commit.cohorts)
       if (isCarried && !all.some((node) => down.includes(node))) quorum.answer(self, 'refused');
     commit.isDoneHere = !commit.unanswered.has(self);
-    // As a rule all replicas are given the same: then it is the same array.
+    // Usually all replicas get the same groups, so they share one array.
     const [first, ...others] = commit.cohorts;
     const same = first && others.length === 0 ? groupsOf(commit, first.replicas[0] ?? '') : undefined;
     const groupsFor = (node: string) =>
@@ -342,7 +338,7 @@ export class WriteCoordinator {
     this.#checkOver(commit);
   }
 
-  /** The next commit may begin when all is answered and stored here; slow peers go on by themselves. */
+  /** The next commit may start once all outcomes are reported and stored locally. Slow peers finish later. */
   #checkOver(commit: Commit): void {
     if (isAnswered(commit) && commit.isDoneHere && !commit.isOver) {
       commit.isOver = true;
@@ -360,7 +356,7 @@ export class WriteCoordinator {
   }
 }
 
-/** Of a group as a peer is sent it; the view is of the whole buffer in which it lies. Throws MALFORMED. */
+/** The first counter of a replicated group. `view` covers its whole buffer. Throws MALFORMED. */
 function firstCounterIn({ bytes, ends }: PackedGroup, view: DataView): number {
   return checkFrame(view, bytes.byteOffset, bytes.byteOffset + (ends[0] ?? 0));
 }

@@ -1,9 +1,9 @@
-/** What the answers of replicas make of writes: each cohort is answered once, when its outcome is known. */
+/** Turns replica responses into write outcomes. Each cohort is settled once. */
 import { type ErrorCode, MendlogError } from '../errors.js';
 import type { ReplicaResponse, WriteQuorum } from '../quorum/write-quorum.js';
 import type { Cohort } from './group-commit.js';
 
-/** With these a replica says that it has stored nothing. UNREACHABLE: nothing was sent. */
+/** Error codes that guarantee the replica stored nothing. UNREACHABLE means that nothing was sent. */
 const REFUSALS: ReadonlySet<ErrorCode> = new Set([
   'DISK_FULL',
   'DISK_FAILED',
@@ -22,25 +22,25 @@ export function answerOf(failure: MendlogError | undefined): Exclude<ReplicaResp
 
 interface CountedAnswer {
   readonly node: string;
-  /** The node that coordinates. */
+  /** The coordinator. */
   readonly self: string;
-  /** Undefined: it has stored the writes. */
+  /** Undefined if the node stored the writes. */
   readonly failure?: MendlogError | undefined;
   readonly isAsked?: boolean;
 }
 
-/** A node has answered, or was known to be down: then it was not asked. */
+/** Counts a node's response. `isAsked` is false if the node was down and so was not contacted. */
 export function countAnswer(cohort: Cohort, { node, self, failure, isAsked = true }: CountedAnswer): void {
   const isKept = cohort.isCarried && node === self && failure === undefined;
   if (isKept && cohort.quorum.verdict === 'waiting') cohort.isKept = true;
   const answer = answerOf(failure);
-  // Where this node carries a write, what a replica has refused is kept for it in a hint, and may still surface.
+  // If this node is not a replica, a refused write is kept in a hint and may still surface.
   const mayComeStill = isAsked && node !== self && !cohort.replicas.includes(self);
   cohort.quorum.answer(node, answer === 'refused' && mayComeStill ? 'failed' : answer);
   settleCohort(cohort, failure);
 }
 
-/** Whether the acknowledgement of a node counted toward an outcome that is not known yet; it does so no more. */
+/** Withdraws a node's acknowledgement from undecided cohorts. Returns whether any had counted it. */
 export function loseAnswer(cohorts: readonly Cohort[], node: string, failure: MendlogError): boolean {
   let isLost = false;
   for (const cohort of cohorts) {
@@ -51,7 +51,7 @@ export function loseAnswer(cohorts: readonly Cohort[], node: string, failure: Me
   return isLost;
 }
 
-/** Answers the writes of a cohort once its outcome is known. */
+/** Reports the outcome of a cohort's writes once it is known. */
 export function settleCohort(cohort: Cohort, failure?: MendlogError): void {
   const { quorum, writes } = cohort;
   if (quorum.verdict === 'waiting' || cohort.isSettled) return;
@@ -67,7 +67,7 @@ export function settleCohort(cohort: Cohort, failure?: MendlogError): void {
 }
 
 function unknownOutcome(quorum: WriteQuorum, failure: MendlogError | undefined): MendlogError {
-  const why = failure === undefined ? 'time is up' : failure.message;
+  const why = failure === undefined ? 'timed out' : failure.message;
   return new MendlogError(
     'WRITE_TIMEOUT',
     `outcome unknown: ${quorum.acks} of ${quorum.needed} replicas acknowledged (${why})`,

@@ -1,4 +1,4 @@
-/** What the coordination of writes needs of the node around it, and asks of it. Calls return at once. */
+/** The ports through which write coordination reaches the node. All calls return immediately. */
 import type { ApplyResult, HintBatch } from '../ports/store.js';
 import type { PackedGroup } from '../protocol/packed.js';
 import type { HeadsRequest } from './counter-round.js';
@@ -6,43 +6,43 @@ import type { HeadsRequest } from './counter-round.js';
 export interface WritePorts {
   /** This node. */
   readonly self: string;
-  /** The origin of the versions that it gives: random, and fresh at each start. */
+  /** The origin of the versions that this node assigns. Random, and new at each start. */
   readonly incarnation: string;
-  /** The same array for the same partition, as long as its primaries are the same. */
+  /** Returns the same array for a partition as long as its replica set is unchanged. */
   replicaSet(partition: string): readonly string[];
   isAlive(node: string): boolean;
-  /** Exact of this node. Of a peer: whether it votes on all partitions, as far as is known; it says so itself of one. */
+  /** Exact for this node. For a peer: whether it is known to be in sync on all partitions. */
   isInSyncOn(partition: string, node: string): boolean;
   /** The highest counter of the partition that is stored here. */
   storedHead(partition: string): number;
-  /** Wall clock, milliseconds since 1970: it is written into records, and orders nothing. */
+  /** Wall-clock milliseconds since the Unix epoch. Written into records, but never used for ordering. */
   nowMs(): number;
-  /** Milliseconds of a clock that never goes back. */
+  /** Monotonic time in milliseconds. */
   elapsedMs(): number;
 
-  /** Calls `pump` when this turn of the event loop ends. */
+  /** Calls `pump` at the end of this event-loop iteration. */
   schedule(): void;
-  /** Calls `isSlow` a moment later, or `timeUp` after the write time-out, unless `stopTimers` comes first. */
+  /** Calls `isSlow` after a short delay, or `timeUp` after the write timeout. `stopTimers` cancels both. */
   startTimer(commit: number, what: 'slow' | 'time-up'): void;
   stopTimers(commit: number): void;
   /**
-   * Asks a peer for its highest counters, those that `reportHeads` gives: `headsReceived` or `headsFailed` follows, in any
-   * case. After the deadline nobody waits for the commit.
+   * Requests a peer's highest counters (see `reportHeads`). Always calls `headsReceived` or `headsFailed`.
+   * The response is not needed after the deadline.
    */
   askHeads(commit: number, question: HeadsRequest, deadlineMs: number): void;
-  /** Stores here, in one transaction, and flushes: `stored` or `notStored` follows, in any case. */
+  /** Stores and flushes locally in one transaction. Always calls `stored` or `notStored`. */
   storeHere(commit: number, groups: readonly PackedGroup[], hints: readonly HintBatch[]): void;
   /**
-   * Has a peer store: `stored` or `notStored` follows, in any case. It has the whole write time-out for that, whoever
-   * waits: what has a version belongs on every replica, and a call that is cut short makes a hint of it.
+   * Sends records to a peer. Always calls `stored` or `notStored`. The peer gets the full write timeout even
+   * if the callers have left: a versioned record belongs on every replica, and an aborted call costs a hint.
    */
   storeAt(commit: number, node: string, groups: readonly PackedGroup[]): void;
-  /** As `storeAt`, where the peer's own coordinator `accepts` it; where it does not, `proposalRefused` follows. */
+  /** Like `storeAt`, but only if the peer `accepts` the groups; otherwise calls `proposalRefused`. */
   proposeAt(commit: number, node: string, groups: readonly PackedGroup[]): void;
-  /** Keeps a hint whose records are not written with it. */
+  /** Stores a hint separately from its records. */
   keepHint(hint: HintBatch): void;
-  /** A write is on some replicas perhaps, and neither here nor in a hint: the partitions are to be compared. */
+  /** Requests a comparison: a write may be on some replicas, but is neither here nor in a hint. */
   mayDiffer(partitions: readonly string[]): void;
-  /** Takes over the trim watermark of another replica: counters at or below it are not given out twice. */
+  /** Adopts another replica's trim watermark, so that counters at or below it are not reused. */
   takeOverTrim(trimmed: ApplyResult['trimmed'][number]): void;
 }

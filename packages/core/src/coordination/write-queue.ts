@@ -1,6 +1,6 @@
 /**
- * Writes that wait for a group commit. What could not be written anyway is refused before it waits, and what nobody waits for
- * any more before it is taken.
+ * Writes waiting for a group commit. Writes that cannot succeed are rejected before they are queued, and
+ * abandoned writes are dropped when they are dequeued.
  */
 
 import { BoundedQueue, tooMany } from '../bounded-queue.js';
@@ -17,18 +17,18 @@ import { refusedWrite, type WriteOptions, type WriteOutcome } from './write.js';
 import type { WritePorts } from './write-ports.js';
 
 export interface WriteRequest extends Omit<WriteOptions, 'level'> {
-  /** Drafts that are checked; they get their versions where they lie, and in a copy if these have to be given anew. */
+  /** Validated drafts. They are stamped with versions in place, or in a copy if versions are reassigned. */
   readonly groups: readonly PackedGroup[];
-  /** The level of a group's partition, where the call has none of its own. */
+  /** The call's consistency level, or else the partition's. */
   readonly levelOf: (partition: string) => WriteLevel;
-  /** Who waits for the outcomes; a patient one unless told. */
+  /** Defaults to a caller that waits indefinitely. */
   readonly caller?: Caller | undefined;
 }
 
-/** A group of a request, and what is looked up once for all of them. */
+/** A group, with lookups that are shared across its request. */
 interface AskedGroup {
   readonly group: PackedGroup;
-  /** Of the whole buffer in which it lies. */
+  /** Covers the whole buffer that contains the group. */
   readonly view: DataView;
   /** How many of these nodes are alive. */
   readonly aliveOf: (nodes: readonly string[]) => number;
@@ -58,7 +58,7 @@ export class WriteQueue {
     return this.#line.bytes;
   }
 
-  /** More comes than goes. */
+  /** True if writes arrive faster than they complete. */
   get isStalled(): boolean {
     return this.#line.isStalled;
   }
@@ -88,7 +88,7 @@ export class WriteQueue {
     }
   }
 
-  /** The oldest writes that fit one commit. Those whose caller has gone are refused on the way. */
+  /** Dequeues the oldest writes that fit in one commit, rejecting abandoned ones. */
   takeGroup(): PendingWrite[] {
     const taken: PendingWrite[] = [];
     const gone: PendingWrite[] = [];
@@ -117,25 +117,25 @@ export class WriteQueue {
     return taken;
   }
 
-  /** As many were taken as may be under way. */
+  /** Call after dequeuing as many writes as may be in flight. */
   turned(): void {
     this.#line.turned(this.#ports.elapsedMs());
   }
 
-  /** Refuses those of a partition that wait. */
+  /** Rejects a partition's queued writes. */
   refuse(partition: string, refusal: MendlogError): void {
     for (const write of this.#line.items)
       if (write.group.partition === partition && !write.isRefused) refuseWrite(write, refusal);
   }
 
-  /** Refuses what waits and what comes. */
+  /** Rejects queued and future writes. */
   close(): void {
     this.#isClosed = true;
     const refusal = new MendlogError('CLOSED', 'the node is closing: nothing was written');
     for (const write of this.#line.takeAll()) if (!write.isRefused) write.end(refusal, 0);
   }
 
-  /** To be used at once. Lists of primaries are few, and as a rule the same array each: then each is looked at once. */
+  /** Counts live nodes, caching by array identity. The result is valid only for immediate use. */
   #aliveCounter(): (nodes: readonly string[]) => number {
     const counted = new Map<readonly string[], number>();
     return (nodes) => {
@@ -148,7 +148,7 @@ export class WriteQueue {
     };
   }
 
-  /** Refuses before anything is queued what could not be written anyway. */
+  /** Rejects a write that cannot succeed before it is queued. */
   #admit(
     { group, view, aliveOf }: AskedGroup,
     { levelOf, order = 'real-time', caller = PATIENT }: WriteRequest,
@@ -186,11 +186,11 @@ export class WriteQueue {
     return pending;
   }
 
-  /** Whoever writes has seen a counter, where the draft says so: what it caused is above. */
+  /** Raises the head to the counter the client has seen, so that the write is ordered after it. */
   #raiseTo({ partition, bytes }: PackedGroup, view: DataView): void {
     const floor = draftFloor(view, bytes.byteOffset);
     if (floor === 0) return;
-    // Anybody may say so, and counters are not given back.
+    // Any client can claim a counter, and counters never decrease, so the jump is limited.
     if (floor > this.#heads.head(partition) + LIMITS.floorJumpMax) {
       const why = `counter ${floor} is too far ahead of ${this.#heads.head(partition)}: nothing was written`;
       throw new MendlogError('CLOCK_JUMP', why);

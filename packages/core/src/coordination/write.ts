@@ -1,7 +1,7 @@
 /**
- * Writes as a coordinator is asked for them: drafts of one partition each, and what becomes of them.
+ * Write requests and their outcomes. A request consists of groups of drafts, one partition per group.
  *
- * A group is written as a whole: its records get consecutive counters, and its outcome is theirs.
+ * A group is written as a unit: its records get consecutive counters and share one outcome.
  */
 import type { WriteLevel } from '../consistency.js';
 import { type ErrorShape, MendlogError } from '../errors.js';
@@ -9,44 +9,44 @@ import { LIMITS } from '../limits.js';
 import type { PackedGroup } from '../protocol/packed.js';
 import { checkDraft } from '../record.js';
 
-/** `causal` skips the counter round: a record is above what its coordinator has seen, and no more. */
+/** `causal` skips the counter round: a record is ordered only after those its coordinator has seen. */
 export const WRITE_ORDERS = ['real-time', 'causal'] as const;
 export type WriteOrder = (typeof WRITE_ORDERS)[number];
 
 export interface WriteOptions {
-  /** A call without a level takes that of its partition, else that of the node that coordinates. */
+  /** Defaults to the partition's level, or else the coordinator's. */
   readonly level?: WriteLevel | undefined;
   readonly order?: WriteOrder | undefined;
 }
 
-/** What became of one group: its records have consecutive counters from `firstCounter` on. */
+/** The outcome of one group. Its records have consecutive counters starting at `firstCounter`. */
 export type WriteOutcome =
   | {
       readonly ok: true;
       readonly firstCounter: number;
       readonly origin: string;
-      /** Replicas that had flushed the group when this was decided; at ANY perhaps none, but who keeps it for them. */
+      /** Replicas that had flushed the group by then. At ANY it may be 0 if only a hint was stored. */
       readonly acks: number;
-      /** The level that was kept. */
+      /** The consistency level that was met. */
       readonly level: WriteLevel;
     }
   | { readonly ok: false; readonly error: ErrorShape };
 
-/** Leaves room in a message for the lengths of all records and for the envelope. */
+/** Leaves space in a message for the record lengths and the envelope. */
 const GROUP_BYTES_MAX = LIMITS.messageBytesMax - 64 * 1024;
 
 /**
- * Refuses what no replica would take: once it has reached one, its outcome would be unknown. `view` is of the whole buffer
- * in which the group lies. Throws BAD_REQUEST, TOO_LARGE or MALFORMED.
+ * Rejects a group that no replica would accept, because once it is sent its outcome would be unknown. `view`
+ * covers the group's whole buffer. Throws BAD_REQUEST, TOO_LARGE or MALFORMED.
  */
 export function checkDrafts({ bytes, ends }: PackedGroup, view: DataView): void {
   const records = ends.length;
-  if (records === 0) throw new MendlogError('BAD_REQUEST', 'a write has at least one record');
+  if (records === 0) throw new MendlogError('BAD_REQUEST', 'a write must have at least one record');
   if (records > LIMITS.batchRecordsMax || bytes.length > GROUP_BYTES_MAX) {
     throw new MendlogError(
       'TOO_LARGE',
       `${records} records of ${bytes.length} bytes are too many for one group: at most ` +
-        `${LIMITS.batchRecordsMax} and ${GROUP_BYTES_MAX} bytes`,
+        `${LIMITS.batchRecordsMax} records and ${GROUP_BYTES_MAX} bytes`,
     );
   }
   let start = bytes.byteOffset;

@@ -1,9 +1,9 @@
-/** Digest rows with their indexes, as they travel. */
+/** The wire format of digest rows. */
 import { MendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { INDEXED_ROW_BYTES, ROW_BYTES } from './kernel.js';
 
-/** Rows by index, ascending: the index as u64, little-endian, then the row. Throws TOO_LARGE above LIMITS.rowsMax. */
+/** Encodes ascending rows, each after its little-endian u64 index. Throws TOO_LARGE above LIMITS.rowsMax. */
 export function packIndexedRows(rows: ReadonlyMap<number, Uint8Array>): Uint8Array {
   if (rows.size > LIMITS.rowsMax) throw tooManyRows();
   const packed = new Uint8Array(rows.size * INDEXED_ROW_BYTES);
@@ -18,5 +18,5 @@ export function packIndexedRows(rows: ReadonlyMap<number, Uint8Array>): Uint8Arr
 }
 
 export function tooManyRows(): MendlogError {
-  return new MendlogError('TOO_LARGE', `more than ${LIMITS.rowsMax} digest rows; ask for a smaller range`);
+  return new MendlogError('TOO_LARGE', `more than ${LIMITS.rowsMax} digest rows; request a smaller range`);
 }

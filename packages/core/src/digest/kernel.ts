@@ -1,9 +1,9 @@
 /**
  * The digest kernel: the port between Mendlog and its hashing core.
  *
- * Every call takes a batch and writes into a buffer of the caller, so that a
- * kernel compiled from Rust crosses the language boundary once a batch and
- * allocates nothing. Three kernels implement it: the native addon, the WASM
+ * Every call takes a batch and writes into a caller-supplied buffer, so a kernel compiled from Rust crosses
+ * the language boundary once per batch and allocates nothing. The native addon, the WASM module and the
+ * TypeScript oracle all implement it and pass the same test vectors.
  * module and the oracle in TypeScript; all pass the same vectors.
  *
  *   frame --tags()--> tag (16 bytes) --addTags()--> row of its segment (24 bytes)
@@ -12,7 +12,7 @@
  * little-endian. Addition makes the digest of any range the sum of its rows.
  */
 
-/** Bytes of a tag: the first 16 bytes of the keyed BLAKE3 hash of a frame. */
+/** Bytes of a tag (record hash): the first 16 bytes of the keyed BLAKE3 hash of a frame. */
 export const TAG_BYTES = 16;
 
 /** Bytes of a digest row: lane 0 sum, lane 1 sum, count; each u64, little-endian. */
@@ -25,32 +25,30 @@ export const INDEXED_ROW_BYTES = 8 + ROW_BYTES;
 export const KEY_BYTES = 32;
 
 /**
- * Bytes of a cell, which is one symbol of a sketch: 256 times the sum of its items' counters, the
- * sums of their tag prefixes and of their seals; each u64, little-endian, wrapping. The low half of the seals is the count (i32).
+ * Bytes of a cell, one symbol of a sketch: 256 times the sum of its items' counters, then the sums of their
+ * tag prefixes and seals. Each is a wrapping little-endian u64. The low half of the seals is the count (i32).
  */
 export const CELL_BYTES = 24;
 
 /** The longest sketch, in symbols: 24 MiB of cells. */
 export const SKETCH_SYMBOLS_MAX = 2 ** 20;
 
-/** Numbers in the progress of a decoding: symbols peeled, items found, cells that are not empty. */
+/** Length of a decoding's progress array: symbols peeled, items found, non-empty cells. */
 export const PROGRESS_LENGTH = 3;
 
-/** The longest message of so many symbols, in bytes. */
+/** The maximum size of a message with this many symbols. */
 export function symbolsBytesMax(symbols: number): number {
   return 7 + 24 * symbols;
 }
 
-/** Which implementation answers. */
+/** The kernel implementations. */
 export type KernelKind = 'native' | 'wasm' | 'oracle';
 
 /**
- * No call keeps anything: all state is in the buffers of the caller, so kernels are interchangeable
- * in the middle of a comparison.
+ * Kernels are stateless: all state is in the caller's buffers, so they can be swapped mid-comparison.
  *
- * Misuse (a buffer of the wrong length, an index out of range) is a
- * `TypeError`, input that is wrong in itself (it came from a disk or a peer) a `RangeError`; either
- * is thrown before anything is written.
+ * Misuse (a wrong buffer length, an index out of range) throws a `TypeError`. Invalid data from a disk or
+ * peer throws a `RangeError`. Both are thrown before anything is written.
  */
 export interface DigestKernel {
   readonly kind: KernelKind;
@@ -59,14 +57,14 @@ export interface DigestKernel {
   deriveKey(context: string, material: Uint8Array): Uint8Array;
 
   /**
-   * Tags of frames that lie back to back in `frames`.
+   * Hashes the concatenated frames in `frames`.
    * `ends[i]` is the offset where frame i ends; ascending, the last equals `frames.length`.
    * Writes `ends.length` tags of 16 bytes to `tagsOut`.
    */
   tags(key: Uint8Array, frames: Uint8Array, ends: Uint32Array, tagsOut: Uint8Array): void;
 
   /**
-   * Tags of frames that have keys of their own, so that a batch of many partitions costs one call.
+   * Hashes groups of frames under separate keys, so that a batch of many partitions costs one call.
    * Group g has key g of the packed `keys` (32 bytes each); `groupEnds[g]` is the number of the first
    * frame that no longer belongs to it; ascending, the last equals `ends.length`. A group may be empty,
    * and without groups there are no frames. `frames`, `ends` and `tagsOut` are as in tags().
@@ -92,14 +90,14 @@ export interface DigestKernel {
   /**
    * Compares two lists of indexed rows (32 bytes each, indexes strictly ascending, at most 2^53 - 1).
    * A row absent from one side counts as an empty row. Writes the indexes whose rows
-   * differ to `indexesOut`, ascending, and returns how many there are; where the
-   * buffer is too short it is filled and the number found so far returned is its length.
+   * differ to `indexesOut`, ascending, and returns how many it wrote. The search stops when the buffer is
+   * full.
    */
   diffRows(left: Uint8Array, right: Uint8Array, indexesOut: Float64Array): number;
 
   /**
    * Adds indexed rows (32 bytes each, indexes strictly ascending, at most 2^53 - 1) to the packed `rows`:
-   * index i to row floor(i / span). So a level is made from the one below, and the leaves of a Merkle
+   * index i to row floor(i / span). So a level is built from the one below, and the leaves of a Merkle
    * tree from segments. Sums and counts wrap; a row that falls outside is a TypeError.
    */
   foldRows(indexedRows: Uint8Array, span: number, rows: Uint8Array): void;
@@ -134,8 +132,8 @@ export interface DigestKernel {
   subtractSketch(cells: Uint8Array, other: Uint8Array): void;
 
   /**
-   * Takes items out of `cells`, the symbols of a difference from the first on, as far as they allow.
-   * To go on when more symbols have arrived, append them to `cells`, lengthen `items` and call again.
+   * Peels as many items as possible out of `cells`, the symbols of a difference starting at symbol 0. To
+   * continue when more symbols arrive, append them to `cells`, extend `items` and call again.
    *
    * - `cells`: those after the first `progress[0]` are new, and still hold the items found before;
    * - `items`, of the length of `cells`: the `progress[1]` items found, each as the cell that holds it
@@ -154,7 +152,7 @@ export interface DigestKernel {
 
   /**
    * Reads a message that must begin with symbol `first` into `cellsOut`, and returns how many symbols it
-   * held. One that is malformed, or holds more than there is room for, throws a RangeError.
+   * held. One that is malformed, or does not fit in `cellsOut`, throws a RangeError.
    */
   decodeSymbols(message: Uint8Array, first: number, cellsOut: Uint8Array): number;
 }

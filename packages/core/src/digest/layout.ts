@@ -10,20 +10,20 @@
 import { MendlogError } from '../errors.js';
 
 export interface DigestLayout {
-  /** Counters of a segment. */
+  /** Counters per segment. */
   readonly segmentSize: number;
-  /** Rows that one row of the next level sums up. */
+  /** Rows summed into one row of the next level. */
   readonly fanout: number;
   readonly levels: number;
 }
 
-/** Rows of its highest level cover 4.2 thousand million counters; a comparison starts there. */
+/** A top-level row covers about 4.2 billion counters. Comparisons start at that level. */
 export const DIGEST_LAYOUT: DigestLayout = { segmentSize: 250, fanout: 256, levels: 4 };
 
-/** The most levels of a layout: with the smallest fanout, they reach every counter. */
+/** With the smallest fanout, this many levels cover every counter. */
 const LEVELS_MAX = 53;
 
-/** Throws BAD_CONFIG for a layout that no digest can have. */
+/** Throws BAD_CONFIG for an invalid layout. */
 export function checkDigestLayout(layout: DigestLayout): void {
   const { segmentSize, fanout, levels } = layout;
   const valid =
@@ -59,12 +59,12 @@ export function rowIndexOf(counter: number, level: number, layout: DigestLayout 
   return Math.floor(counter / rowSpan(level, layout));
 }
 
-/** All rows of a level: the last one that a safe counter reaches is the upper end. */
+/** All rows of a level, up to the one that holds the largest safe counter. */
 export function allRows(level: number, layout: DigestLayout = DIGEST_LAYOUT): IndexRange {
   return { from: 0, to: rowIndexOf(Number.MAX_SAFE_INTEGER, level, layout) };
 }
 
-/** The rows below the given ones, adjacent ranges joined. `indexes` ascend. */
+/** The child rows of the ascending `indexes`, with adjacent ranges merged. */
 export function childRanges(
   indexes: readonly number[],
   { fanout }: DigestLayout = DIGEST_LAYOUT,
@@ -78,7 +78,7 @@ export function segmentCounters(segment: number, { segmentSize }: DigestLayout =
   return { from, to: Math.min(from + segmentSize - 1, Number.MAX_SAFE_INTEGER) };
 }
 
-/** The range of each item, ranges that meet joined. They ascend by where they begin. */
+/** Maps items to ranges and merges those that touch. The ranges must ascend by their start. */
 export function joinedRanges<Item>(items: Iterable<Item>, rangeOf: (item: Item) => IndexRange): IndexRange[] {
   const ranges: { from: number; to: number }[] = [];
   for (const item of items) {

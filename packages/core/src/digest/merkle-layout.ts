@@ -1,7 +1,7 @@
 /**
  * Which counters each leaf of the Merkle tree view covers.
  *
- * The tree is made of the digest rows, without touching a record: a Merkle segment is a whole number
+ * The tree is built from the digest rows, without touching a record: a Merkle segment is a whole number
  * of digest segments, and at depth d each of the 2^d leaves covers the same power-of-two number of
  * Merkle segments, the smallest with which the leaves reach the partition's head. Two trees are
  * comparable when they were built to reach the same counter.
@@ -11,7 +11,7 @@ import { DIGEST_LAYOUT, type IndexRange, joinedRanges } from './layout.js';
 
 export interface MerkleOptions {
   readonly depth: number;
-  /** Records of one Merkle segment: a multiple of the digest segment's 250. */
+  /** Counters per Merkle segment. Must be a multiple of the digest segment size, 250. */
   readonly segmentSize: number;
 }
 
@@ -20,7 +20,7 @@ export const MERKLE_DEFAULT: MerkleOptions = { depth: 10, segmentSize: 1000 };
 /** The deepest Merkle tree that is built: 2^20 leaves, whose nodes take 64 MiB. */
 export const MERKLE_DEPTH_MAX = 20;
 
-/** Throws BAD_CONFIG for a shape that no tree can have. */
+/** Throws BAD_CONFIG for invalid options. */
 export function checkMerkleOptions({ depth, segmentSize }: MerkleOptions): void {
   if (!Number.isInteger(depth) || depth < 0 || depth > MERKLE_DEPTH_MAX) {
     throw new MendlogError(
@@ -50,7 +50,7 @@ export function leafCounters(leaf: number, segmentsPerLeaf: number): IndexRange 
   return { from: leaf * span, to: Math.min((leaf + 1) * span - 1, Number.MAX_SAFE_INTEGER) };
 }
 
-/** The counters of leaves that differ, adjacent ones joined. `leaves` ascend, as DigestKernel.diffTrees() gives them. */
+/** The counter ranges of the ascending `leaves` from DigestKernel.diffTrees(), adjacent ones merged. */
 export function leafRanges(leaves: Iterable<number>, segmentsPerLeaf: number): IndexRange[] {
   return joinedRanges(leaves, (leaf) => leafCounters(leaf, segmentsPerLeaf));
 }

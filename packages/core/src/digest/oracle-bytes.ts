@@ -1,4 +1,4 @@
-/** How the oracle takes packed buffers apart, and how it refuses those of a wrong shape. */
+/** Helpers with which the oracle splits and validates packed buffers. */
 
 export function bytesView(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -8,7 +8,7 @@ export function readU64(bytes: Uint8Array, at: number): bigint {
   return bytesView(bytes).getBigUint64(at, true);
 }
 
-/** The units that lie back to back in `bytes`, as views. */
+/** Splits `bytes` into views of `unit` bytes each. */
 export function unitsOf(bytes: Uint8Array, unit: number): Uint8Array[] {
   return Array.from({ length: bytes.length / unit }, (_, i) => bytes.subarray(i * unit, (i + 1) * unit));
 }

@@ -6,7 +6,7 @@ export interface Cell {
   /** 256 times the sum of the counters, which thus wraps at 56 bits. */
   readonly counters: bigint;
   readonly tags: bigint;
-  /** An item's seal is its check in the high half, and 1: the low half counts. */
+  /** An item's seal has its checksum in the high half and 1 in the low half, which thus counts items. */
   readonly seals: bigint;
 }
 
@@ -30,7 +30,7 @@ export function addCells(left: Cell, right: Cell, factor: bigint): Cell {
   };
 }
 
-/** How many items it holds; those of the right side of a difference count negative. */
+/** The number of items in a cell. Items from the right side of a difference count as negative. */
 export function countOf(cell: Cell): bigint {
   return BigInt.asIntN(32, cell.seals);
 }

@@ -1,4 +1,4 @@
-/** The oracle's sketch: cells that items enter and leave, and peeling, which takes them out of a difference. */
+/** The oracle's sketch: adding and removing items, and peeling them out of a difference. */
 
 import { CELL_BYTES, type DigestKernel, PROGRESS_LENGTH, SKETCH_SYMBOLS_MAX, TAG_BYTES } from './kernel.js';
 import { checkLength, checkPacked, readU64, unitsOf } from './oracle-bytes.js';
@@ -71,7 +71,7 @@ export const oracleSketch: SketchCalls = {
     }
 
     const found: Cell[] = [];
-    // The last one is looked at first.
+    // A stack: the last entry is examined first.
     const waiting = [...rest.keys()].reverse();
     for (let symbol = waiting.pop(); symbol !== undefined; symbol = waiting.pop()) {
       const item = rest[symbol];
@@ -123,7 +123,7 @@ function addItem(
   return symbols;
 }
 
-/** Counter and tag prefix of a cell that holds one item, of whichever sign. */
+/** Counter and tag prefix of a cell that holds one item, of either sign. */
 function identity(cell: Cell): [counter: bigint, tagPrefix: bigint] {
   const positive = countOf(cell) < 0n ? addCells(EMPTY_CELL, cell, -1n) : cell;
   return [positive.counters >> 8n, positive.tags];
@@ -142,7 +142,7 @@ function holdsOneItem(cell: Cell): boolean {
   return counter <= BigInt(Number.MAX_SAFE_INTEGER) && equalCells(cell, alone);
 }
 
-/** The index after the last symbol. */
+/** Validates a range of symbols and returns the index after the last one. */
 function checkSymbols(buffer: string, first: number, cells: Uint8Array): number {
   checkPacked(buffer, cells.length, CELL_BYTES);
   const end = first + cells.length / CELL_BYTES;

@@ -1,10 +1,9 @@
 /**
- * The oracle: a digest kernel to read and to test the others against.
+ * The oracle: the reference digest kernel, against which the others are tested.
  *
- * It says what each call means in the fewest words, with bigints for the
- * 64-bit sums, and is slow. The vectors of `crates/merkle/vectors` are made from
- * it, and the Rust kernels must answer as it does, down to the refusals. BLAKE3
- * comes from outside, so that the core needs no library.
+ * It favours clarity over speed and uses bigints for the 64-bit sums. It generates the vectors in
+ * `crates/merkle/vectors`, and the Rust kernels must match it, including its errors. BLAKE3 is injected, so
+ * that the core has no dependencies.
  */
 
 import { type DigestKernel, INDEXED_ROW_BYTES, KEY_BYTES, ROW_BYTES, TAG_BYTES } from './kernel.js';
@@ -50,7 +49,7 @@ export function createOracleKernel(blake3: OracleBlake3): DigestKernel {
       checkPacked('rows', rows.length, ROW_BYTES);
       checkLength('tags', tags.length, rowOf.length * TAG_BYTES);
       if (sign !== 1 && sign !== -1) throw new TypeError(`sign is ${String(sign)}: expected 1 or -1`);
-      // The sums are made on a copy: a refusal leaves the rows as they were.
+      // Work on a copy, so that an error leaves the rows unchanged.
       const changed = rows.slice();
       for (const [i, row] of rowOf.entries()) {
         if (row >= rows.length / ROW_BYTES)

@@ -1,13 +1,13 @@
 /**
- * The digest of all that a replica holds at or below a counter: of whole segments the rows, of the last one, where the
- * counter lies inside it, the tags of a listing.
+ * Computes the digest of a replica's records at or below a counter. Whole segments use their stored rows, and
+ * a final partial segment uses the hashes in a listing.
  */
 import type { Store } from '../ports/store.js';
 import { rangeOfCounters, rowOfEntries } from '../protocol/listing.js';
 import { type DigestKernel, INDEXED_ROW_BYTES, ROW_BYTES } from './kernel.js';
 import { DIGEST_LAYOUT, rowSpan } from './layout.js';
 
-/** One row, 24 bytes. Undefined where the last segment holds more records than a listing does. */
+/** Returns a 24-byte row, or undefined if the last segment does not fit in one listing. */
 export function prefixDigest(
   store: Pick<Store, 'rows' | 'list'>,
   kernel: DigestKernel,

@@ -1,4 +1,4 @@
-/** How many records a row stands for: its last eight bytes, little-endian. */
+/** The record count in a row: its last eight bytes, little-endian. */
 import { ROW_BYTES } from './kernel.js';
 
 export function rowCount(row: Uint8Array): number {

@@ -1,11 +1,11 @@
 /**
- * Decodes the difference of two sketches as the symbols of the other side arrive.
+ * Decodes the difference of two sketches as the peer's symbols arrive.
  *
  *   push(message, own cells) --> more symbols are needed, or: complete
  *                           \--> MALFORMED: the symbols are wrong, compare listings instead
  *
- * The kernel does the work on the buffers that are kept here. Memory and time are bounded by
- * `symbolsMax`: a peer that never lets the decoding complete gets no further.
+ * The kernel does the work, on buffers kept here. `symbolsMax` bounds memory and time, even against a peer
+ * that never lets the decoding complete.
  */
 import { MendlogError } from '../errors.js';
 import { type RecordItem, TAG_PREFIX_BYTES } from '../protocol/record-items.js';
@@ -21,18 +21,18 @@ export class SketchDecoder {
   readonly #kernel: DigestKernel;
   readonly #symbolsMax: number;
   readonly #progress = new Uint32Array(PROGRESS_LENGTH);
-  /** How many items each symbol of the difference holds, those of the other side counted negative. */
+  /** The item count of each symbol of the difference. The peer's items count as negative. */
   #counts: readonly number[] = [];
   #cells = new Uint8Array(0);
   #items = new Uint8Array(0);
 
-  /** `symbolsMax` bounds what a decoding takes, as a rule 1.4 times the differences worth finding. */
+  /** `symbolsMax` bounds the decoding. It is typically 1.4 times the differences worth finding. */
   constructor(kernel: DigestKernel, options: { symbolsMax: number }) {
     this.#kernel = kernel;
     this.#symbolsMax = options.symbolsMax;
   }
 
-  /** Symbols taken in so far: the next message must begin with this one. */
+  /** The number of symbols received, which is also the index at which the next message must start. */
   get symbols(): number {
     return this.#cells.length / CELL_BYTES;
   }
@@ -43,9 +43,9 @@ export class SketchDecoder {
   }
 
   /**
-   * Takes a message of the other side's next symbols, and the own cells of the symbols from `symbols`
-   * on, at least as many. Returns `complete`. A message that is malformed, or contradicts what came
-   * before, throws MALFORMED and leaves the decoder as it was; symbols beyond `symbolsMax` throw TOO_LARGE.
+   * Takes the peer's next message and at least as many local cells, starting at index `symbols`. Returns
+   * `complete`. Throws MALFORMED, leaving the decoder unchanged, if the message is invalid or contradicts
+   * earlier ones. Throws TOO_LARGE beyond `symbolsMax`.
    */
   push(message: Uint8Array, ownCells: Uint8Array): boolean {
     const first = this.symbols;
@@ -76,10 +76,10 @@ export class SketchDecoder {
   }
 
   /**
-   * How many differences there are, as the symbols so far let expect: within a third or so of it after 16 symbols, and a
-   * seventh after 100. The first symbol holds all, so its count is how far the two counts are apart. Symbol i holds an
-   * item with the probability p = 1 / (1 + i / 2), so that with d differences its count varies by p * (1 - p) * d around
-   * p times the first one's.
+   * Estimates the number of differences, to within about a third after 16 symbols and a seventh after 100.
+   * The first symbol holds every item, so its count is the gap between the two record counts. Symbol i holds
+   * an item with probability p = 1 / (1 + i / 2), so with d differences its count has a mean of p times the
+   * first count and a variance of p * (1 - p) * d.
    */
   get differencesEstimate(): number {
     const [apart = 0, ...others] = this.#counts;
@@ -91,7 +91,7 @@ export class SketchDecoder {
     return Math.max(Math.abs(apart), this.#progress[1] ?? 0, sum / Math.max(1, others.length));
   }
 
-  /** What is found so far; final once `complete`. */
+  /** The items found so far; final once `complete`. */
   items(): SketchItem[] {
     const view = new DataView(this.#items.buffer);
     return Array.from({ length: this.#progress[1] ?? 0 }, (_, i) => {
@@ -114,7 +114,7 @@ function countsOf(cells: Uint8Array): number[] {
   );
 }
 
-/** `bytes` and after them `more`, with room for `moreLength`. */
+/** A copy of `bytes`, extended by `moreLength` and followed by `more`. */
 function lengthened(bytes: Uint8Array, more: Uint8Array, moreLength: number): Uint8Array<ArrayBuffer> {
   const whole = new Uint8Array(bytes.length + moreLength);
   whole.set(bytes);
@@ -122,7 +122,7 @@ function lengthened(bytes: Uint8Array, more: Uint8Array, moreLength: number): Ui
   return whole;
 }
 
-/** What a kernel finds wrong with the bytes of a peer. */
+/** Converts a kernel's RangeError about a peer's data to MALFORMED. */
 function fromPeer<Result>(call: () => Result): Result {
   try {
     return call();

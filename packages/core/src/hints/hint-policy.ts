@@ -1,12 +1,10 @@
 /**
- * What becomes of a hint: the rules of hinted handoff (after DeCandia et al., "Dynamo", SOSP 2007),
- * without a clock.
+ * The rules of hinted handoff (after DeCandia et al., "Dynamo", SOSP 2007), as pure functions.
  *
- * A hint says that a target has not acknowledged a record. It is replayed in order once the target
- * is alive. An attempt is a batch that failed at a target believed alive; a target that is down
- * costs none. Between attempts the wait doubles, with jitter so that coordinators do not return in
- * step. A hint ends as replayed, expired (by age), failed (by attempts) or dropped (by hand); the
- * last three leave the target without the record, which anti-entropy must then bring.
+ * A hint records that a target has not acknowledged a record. Hints are replayed in order once the target is
+ * up. Only failures at a target believed to be up count as attempts. The delay between attempts doubles, with
+ * jitter so that coordinators do not retry in step. A hint ends as replayed, expired (by age), failed (by
+ * attempts) or dropped (by an operator). In the last three cases anti-entropy must deliver the record.
  */
 import { backoffMs } from '../backoff.js';
 
@@ -35,17 +33,17 @@ export type HintDecision =
   | { readonly do: 'wait'; readonly untilMs: number }
   | { readonly do: 'end'; readonly as: 'expired' | 'failed' };
 
-/** What to do with a hint; one whose target is down may only expire. */
+/** Decides what to do with a hint. One whose target is down can only expire. */
 export function decideHint(hint: HintState, nowMs: number, policy: HintPolicy): HintDecision {
   if (nowMs >= hint.createdAtMs + policy.expiryMs) return { do: 'end', as: 'expired' };
   if (hint.attempts >= policy.attemptsMax) return { do: 'end', as: 'failed' };
-  // No pause is longer than the longest: where more is left, the clock was set back since.
+  // A remaining delay above the maximum backoff means that the clock was set back.
   const leftMs = hint.nextAttemptAtMs - nowMs;
   if (leftMs > 0 && leftMs <= policy.backoffMaxMs) return { do: 'wait', untilMs: hint.nextAttemptAtMs };
   return { do: 'replay' };
 }
 
-/** The hint after a failed attempt. `jitter` is a random number from 0 up to 1. */
+/** The hint's state after a failed attempt. `jitter` is random in [0, 1). */
 export function hintAfterFailure(
   hint: HintState,
   nowMs: number,

@@ -1,4 +1,4 @@
-/** What a hint is about: which records of which partitions, and what it carries of them. */
+/** Functions on the records that a hint refers to or carries. */
 import { MendlogError } from '../errors.js';
 import { checkPartitionName } from '../partition-name.js';
 import type { HintBatch } from '../ports/store.js';
@@ -10,7 +10,7 @@ export function hintedRecords({ groups }: HintBatch): number {
   return groups.reduce((sum, { versions }) => sum + versions.length / VERSION_BYTES, 0);
 }
 
-/** Each once. */
+/** The distinct partitions of the hints. */
 export function hintedPartitions(hints: readonly HintBatch[]): string[] {
   return [...new Set(hints.flatMap(({ groups }) => groups.map(({ partition }) => partition)))];
 }
@@ -19,7 +19,7 @@ export function carriedBytes(hints: readonly HintBatch[]): number {
   return hints.reduce((sum, { payload }) => sum + (payload?.length ?? 0), 0);
 }
 
-/** Versions that lie back to back. Throws MALFORMED. */
+/** Decodes concatenated versions. Throws MALFORMED. */
 export function hintedVersions(packed: Uint8Array): Version[] {
   const view = new DataView(packed.buffer, packed.byteOffset, packed.byteLength);
   const versions: Version[] = [];
@@ -27,7 +27,7 @@ export function hintedVersions(packed: Uint8Array): Version[] {
   return versions;
 }
 
-/** The hint without the records of which `isGone`, asked for each in turn, says so. */
+/** Removes records from a hint. `isGone` is called once per record, in order. */
 export function hintWithout<Hint extends HintBatch>(hint: Hint, isGone: () => boolean): Hint {
   const groups = hint.groups
     .map(({ partition, versions }) => {
@@ -50,12 +50,12 @@ export function hintWithout<Hint extends HintBatch>(hint: Hint, isGone: () => bo
   return { ...hint, groups, payload: encodePacked(records.filter(({ ends }) => ends.length > 0)) };
 }
 
-/** Throws where a hint cannot be what was once written, or carries other records than it names. */
+/** Throws if a hint is corrupt, or its payload does not match its versions. */
 export function checkHint(hint: HintBatch): void {
   for (const { partition, versions } of hint.groups) {
     checkPartitionName(partition);
     if (versions.length % VERSION_BYTES !== 0)
-      throw new MendlogError('MALFORMED', 'a hint has half a version');
+      throw new MendlogError('MALFORMED', 'a hint contains a truncated version');
   }
   const named = namesOf(hint);
   if (hint.payload === undefined) return;
@@ -66,7 +66,7 @@ export function checkHint(hint: HintBatch): void {
     }),
   );
   if (carried.join() !== named.join())
-    throw new MendlogError('MALFORMED', 'a hint carries other records than it names');
+    throw new MendlogError('MALFORMED', 'the payload of a hint does not match its versions');
 }
 
 function namesOf({ groups }: Pick<HintBatch, 'groups'>): string[] {

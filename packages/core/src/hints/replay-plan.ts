@@ -1,7 +1,7 @@
 /**
- * What is to be done next with the hints of one target: the oldest first, in batches that fit one message. A hint that is
- * to be ended never holds up those behind it, and one that has failed before goes alone: whatever is wrong with it, the
- * others arrive.
+ * Plans the next replay for one target: oldest hints first, in batches that fit in one message. A hint that
+ * is being discarded never blocks later ones. One that has failed before is sent alone, so that it cannot
+ * make others fail.
  */
 import { LIMITS } from '../limits.js';
 import type { StoredHintBatch } from '../ports/store.js';
@@ -9,12 +9,12 @@ import { decideHint, type HintPolicy } from './hint-policy.js';
 import { hintedRecords } from './hinted-records.js';
 
 export interface ReplayPlan {
-  /** These end without replay. */
+  /** Hints to discard without replay. */
   readonly ended: readonly {
     readonly hint: StoredHintBatch;
     readonly as: 'expired' | 'failed' | 'damaged';
   }[];
-  /** These go together in one message, now. */
+  /** Hints to send now, in one message. */
   readonly due: readonly StoredHintBatch[];
 }
 
@@ -22,11 +22,11 @@ export interface ReplayCircumstances {
   readonly nowMs: number;
   readonly isTargetAlive: boolean;
   readonly policy: HintPolicy;
-  /** Bytes of the records that a hint brings; asked of those alone that may go. */
+  /** The size of a hint's records. Called only for hints that may be sent. */
   readonly bytesOf: (hint: StoredHintBatch) => number;
 }
 
-/** `hints` are the oldest of one target, in the order of writing. */
+/** `hints` are one target's oldest, in write order. */
 export function planReplay(
   hints: readonly StoredHintBatch[],
   { nowMs, isTargetAlive, policy, bytesOf }: ReplayCircumstances,
@@ -48,7 +48,7 @@ export function planReplay(
     if (decision.do === 'wait' || !isTargetAlive) break;
     bytes += bytesOf(hint);
     records += hintedRecords(hint);
-    // One hint by itself always fits a message; several must not become too many for one.
+    // A single hint always fits in a message, but a batch must be limited.
     const isFull = bytes > LIMITS.batchBytesTarget || records > LIMITS.batchRecordsMax;
     const isApart = hint.attempts > 0 || due.some(({ attempts }) => attempts > 0);
     if (due.length > 0 && (isFull || isApart)) break;

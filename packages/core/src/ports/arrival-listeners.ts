@@ -1,22 +1,18 @@
-/** Those who are told of each commit that brings records to a store: as many as the limit, each until it has enough. */
+/** A bounded set of listeners, notified of each commit that adds records to a store. */
 import { MendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import type { Arrived } from './store.js';
 
 export class ArrivalListeners {
-  // An object each, so that one function may listen twice.
+  // Wrapped in objects so that one function can be registered twice.
   readonly #listeners = new Set<{ readonly listener: (arrived: Arrived) => void }>();
 
-  /** Returns what ends it. Throws OVERLOADED. */
+  /** Returns a function that removes the listener. Throws OVERLOADED at the limit. */
   add(listener: (arrived: Arrived) => void): () => void {
     if (this.#listeners.size >= LIMITS.arrivalListenersMax)
-      throw new MendlogError(
-        'OVERLOADED',
-        'too many follow the arrivals of this store; try another replica',
-        {
-          details: { max: LIMITS.arrivalListenersMax },
-        },
-      );
+      throw new MendlogError('OVERLOADED', 'too many tails are open on this store; try another replica', {
+        details: { max: LIMITS.arrivalListenersMax },
+      });
     const entry = { listener };
     this.#listeners.add(entry);
     return () => {

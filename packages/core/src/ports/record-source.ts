@@ -1,5 +1,5 @@
 /**
- * Where records come from: a client's write or a hint, a read that brings a replica what it lacks, or a session
- * with a replica whose purge watermark was this one when it read them.
+ * Where records come from: a client write or hint ('write'), read repair ('repair'), or an anti-entropy
+ * session, with the purge watermark that the peer had when it read them.
  */
 export type RecordSource = 'write' | 'repair' | { readonly purgedTo: number };

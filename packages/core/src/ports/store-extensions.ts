@@ -1,12 +1,12 @@
-/** Optional parts of the storage port. An engine that has them gets scrubbing and divergence detection. */
+/** Optional parts of the storage port. They enable scrubbing and divergence detection. */
 
 import type { Version } from '../version.js';
 import type { RecordSource } from './record-source.js';
 
 /**
- * A placeholder stands for a record of which no replica has an intact copy. It has the record's version, key and tag, and
- * no value, so it never matches its tag: reads of it fail instead of saying "absent", digests agree, and an intact copy
- * that turns up replaces it.
+ * Stands in for a record of which no replica has an intact copy. It has the record's version, key and hash
+ * (`tag`) but no value, so it never matches its hash. Reads of it fail instead of reporting "absent", digests
+ * still agree, and an intact copy replaces it if one turns up.
  */
 export interface Placeholder {
   readonly frame: Uint8Array;
@@ -14,11 +14,11 @@ export interface Placeholder {
 }
 
 export type IntegrityFinding =
-  /** The disk has changed a record: its bytes are not given out, and another replica's take their place. */
+  /** A record is corrupt. It is not served, and is replaced by another replica's copy. */
   | { readonly kind: 'record'; readonly partition: string; readonly version: Version }
-  /** The disk has changed the table of an entry of the log. */
+  /** The table of a log entry is corrupt. */
   | { readonly kind: 'entry'; readonly arrival: number }
-  /** The index says something else than the log: it is made anew when the store opens next. */
+  /** The index disagrees with the log. It is rebuilt the next time the store opens. */
   | { readonly kind: 'index'; readonly what: string };
 
 export interface IntegrityStep {
@@ -30,9 +30,9 @@ export interface IntegrityStep {
 export interface StoreIntegrity {
   /** Verifies everything on disk in small steps, and marks what is corrupt. */
   checkSteps(): Iterator<IntegrityStep>;
-  /** The records that are marked as corrupt. They are listed, but not returned, until they are stored again. */
+  /** The records marked as corrupt. They are listed, but not returned, until they are stored again. */
   damaged(): { readonly partition: string; readonly versions: readonly Version[] }[];
-  /** Persists those marks. */
+  /** Persists the corruption marks. */
   rememberDamaged(): Promise<void>;
   placeholders(partition: string, versions: readonly Version[]): Placeholder[];
   applyPlaceholders(
@@ -45,14 +45,14 @@ export interface StoreIntegrity {
 export interface ChangeTracking {
   /** The partitions whose summaries may have changed since the last call. The first call returns all. */
   takeChanged(): string[];
-  /** By default they are computed from `summary`, after each commit. */
+  /** Defaults to fingerprints computed from `summary` after each commit. */
   readonly fingerprints?: FingerprintSource;
 }
 
-/** A fingerprint is 48 bits that stand for a partition's records and watermarks. */
+/** A fingerprint is a 48-bit hash of a partition's records and watermarks. */
 export interface FingerprintSource {
   /** Undefined while it cannot be computed; 0 for an empty partition. */
   current(partition: string): number | undefined;
-  /** Returns those of the fingerprints that no partition has, or had recently. */
+  /** Returns the given fingerprints that no partition has or recently had. */
   unknown(fingerprints: Iterable<number>): Set<number>;
 }

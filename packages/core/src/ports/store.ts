@@ -1,9 +1,8 @@
 /**
- * The storage port: what replication needs of a replica's disk.
+ * The storage port: the interface that a storage engine implements for replication.
  *
- * Reads are synchronous and see only what is flushed. Writes return when they are flushed: what a
- * promise of this port acknowledges survives a power cut. `@mendlog/core/conformance` has the cases that every
- * engine passes.
+ * Reads are synchronous and see only flushed data. Writes resolve once flushed, so anything acknowledged
+ * survives a power failure. Every engine must pass the suite in `@mendlog/core/conformance`.
  */
 
 import type { Job } from '../anti-entropy/job.js';
@@ -21,62 +20,62 @@ import type { ChangeTracking, StoreIntegrity } from './store-extensions.js';
 
 export interface PartitionSummary {
   readonly partition: string;
-  /** Records, those included that are trimmed and not removed yet; none where all are. */
+  /** Record count, including trimmed records that await removal; 0 if all records are trimmed. */
   readonly records: number;
-  /** Bytes of their frames. */
+  /** Total frame size of those records. */
   readonly bytes: number;
-  /** The highest counter that this replica has stored or was trimmed to; 0 before the first. It never falls. */
+  /** The highest counter this replica has stored or been trimmed to; initially 0. Never decreases. */
   readonly head: number;
-  /** The trim watermark: no record with a counter at or below it is held, or taken. */
+  /** The trim watermark: records at or below this counter are neither held nor accepted. */
   readonly trimmedTo: number;
-  /** Trimmed records are removed up to here: below the watermark, `records` and `bytes` count some still. */
+  /** Trimmed records are removed up to here. `records` and `bytes` still count those above it. */
   readonly cleanedTo: number;
-  /** The fence: no write and no hint with a counter at or below it is taken. It never falls while the store lives. */
+  /** The fence: writes and hints at or below this counter are rejected. Never decreases within a store. */
   readonly fencedTo: number;
-  /** The purge watermark: no tombstone with a counter at or below it is held, or taken. It is not above the fence. */
+  /** The purge watermark: no tombstone at or below it is held or accepted. Never above the fence. */
   readonly purgedTo: number;
-  /** The sum of all rows, 24 bytes. */
+  /** The root digest: the sum of all digest rows, 24 bytes. */
   readonly root: Uint8Array;
-  /** The tag of `retriedAppends`, as of a frame; empty where there are none. */
+  /** The hash of `retriedAppends`, computed like a record hash; empty if there are none. */
   readonly retried: Uint8Array;
 }
 
-/** Records that one target has not acknowledged: versions back to back, 16 bytes each, per partition. */
+/** Records that one target has not acknowledged: per partition, concatenated 16-byte versions. */
 export interface HintBatch extends HintState {
   readonly target: string;
   readonly groups: readonly { readonly partition: string; readonly versions: Uint8Array }[];
-  /** The records, as encodePacked() makes them, where they are in no log of this store: it is no replica of theirs. */
+  /** The records in encodePacked() format, if this node is not their replica and so has no other copy. */
   readonly payload?: Uint8Array | undefined;
 }
 
 export interface StoredHintBatch extends HintBatch {
-  /** Ascending in the order of writing; unique per store. */
+  /** Increases in write order; unique within a store. */
   readonly sequence: number;
   /**
-   * The disk has changed its bytes: it is good for nothing but to be deleted. Where `payload` alone is changed, `groups`
-   * are as they were written; else there are none.
+   * The batch is corrupt and can only be deleted. If only `payload` is corrupt, `groups` is intact; otherwise
+   * `groups` is empty.
    */
   readonly isDamaged?: true;
 }
 
-/** Who holds keys, in their order. */
+/** The current record of each requested key, in request order. */
 export interface KeyHoldings {
-  /** As packKeyStates() makes them. One whose bytes the disk has changed is unknown. */
+  /** In packKeyStates() format. The state of a key whose record is corrupt is `unknown`. */
   readonly states: Uint8Array;
-  /** Of each key the frame of its record, as far as there is one and room for it; none at all where none was asked for. */
+  /** Each key's frame, if it exists and fits the byte limit. Empty if no frames were requested. */
   readonly frames: readonly (Uint8Array | undefined)[];
 }
 
 export interface ApplyResult {
-  /** Records that came in and were not there before, those included that another one of the same batch superseded. */
+  /** Number of new records, including those superseded by another record in the same batch. */
   readonly added: number;
-  /** Partitions of which some records lay at or below the trim watermark, and were not stored. */
+  /** Partitions in which records were not stored because they were at or below the trim watermark. */
   readonly trimmed: readonly { readonly partition: string; readonly trimmedTo: number }[];
-  /** Partitions of which some writes lay at or below the fence and are not there: they were not stored (FENCED). */
+  /** Partitions in which new writes were not stored because they were at or below the fence (FENCED). */
   readonly fenced: readonly { readonly partition: string; readonly fencedTo: number }[];
   /**
-   * Partitions of which some records lay at or below the purge watermark and are not there: they were not stored,
-   * since a tombstone that is gone may have deleted them.
+   * Partitions in which new records were not stored because they were at or below the purge watermark: a
+   * purged tombstone may have deleted them.
    */
   readonly purged: readonly { readonly partition: string; readonly purgedTo: number }[];
 }
@@ -86,7 +85,7 @@ export interface Page {
   readonly truncated: boolean;
 }
 
-/** Wall clock of the coordinators, milliseconds since 1970, both ends included. */
+/** An inclusive range of coordinator wall-clock time, in milliseconds since the Unix epoch. */
 export interface TimeWindow {
   readonly fromMs: number;
   readonly toMs: number;
@@ -94,20 +93,20 @@ export interface TimeWindow {
 
 export interface TombstoneTotals {
   readonly records: number;
-  /** Bytes of their frames. */
+  /** Total frame size of the tombstones. */
   readonly bytes: number;
-  /** Where to go on, behind what was looked at; undefined at the end of the range. */
+  /** Where to resume, after the last record examined; undefined at the end of the range. */
   readonly next: Version | undefined;
 }
 
 export interface TimeRanges {
-  /** Counters, ascending; no two ranges touch. */
+  /** Ascending, non-adjacent counter ranges. */
   readonly ranges: readonly IndexRange[];
-  /** Where to go on, in place of those that were left out; undefined where these are all. */
+  /** The counter to resume from; undefined if no ranges were left out. */
   readonly next: number | undefined;
 }
 
-/** Where a reader of arrivals stands: this record of this store was the last one. */
+/** A position in one store's arrival order: the last record read. */
 export interface ArrivalCursor {
   readonly storeId: string;
   readonly arrival: number;
@@ -115,16 +114,16 @@ export interface ArrivalCursor {
 }
 
 export interface TailRange {
-  /** From the first arrival on where it is left out. */
+  /** Defaults to the start of the arrival order. */
   readonly after?: ArrivalCursor;
-  /** Of these partitions alone. */
+  /** Restricts the result to these partitions. */
   readonly partitions?: ReadonlySet<string>;
   readonly recordsMax: number;
-  /** One record may go beyond. */
+  /** May be exceeded by one record. */
   readonly bytesMax: number;
 }
 
-/** A record, and where it arrived: with the store's id a cursor that stands right after it. */
+/** A record and its arrival position. With the store ID, the position forms a cursor just after it. */
 export interface TailRecord {
   readonly partition: string;
   readonly frame: Uint8Array;
@@ -132,20 +131,20 @@ export interface TailRecord {
   readonly ordinal: number;
 }
 
-/** What one commit brought. */
+/** Describes one commit. */
 export interface Arrived {
-  /** Of which partitions there are records in it. */
+  /** The partitions that received records. */
   readonly partitions: ReadonlySet<string>;
-  /** Where it ends: a reader who stood at its begin and wants none of these partitions may go on from here. */
+  /** The end of the commit. A reader at its start that wants none of these partitions can skip to here. */
   readonly end: ArrivalCursor;
 }
 
 export interface TailPage {
-  /** In the order of arrival; frames are copies. */
+  /** In arrival order. Frames are copies. */
   readonly records: readonly TailRecord[];
-  /** To go on with. It moves on over what is not asked for. */
+  /** Where to resume. It also advances past records that were filtered out. */
   readonly cursor: ArrivalCursor;
-  /** Nothing that is flushed follows. */
+  /** True if no flushed records follow. */
   readonly atEnd: boolean;
 }
 
@@ -153,22 +152,26 @@ export interface TailPage {
 export type DiscardRecords = (versions: readonly Version[]) => Promise<void>;
 
 export interface Store {
-  /** Random. It changes only if the store may have lost something that it acknowledged. */
+  /** Random. Changes only if the store may have lost acknowledged data. */
   readonly storeId: string;
   readonly integrity?: StoreIntegrity;
   readonly changeTracking?: ChangeTracking;
 
   /**
-   * Stores frames and hints in one transaction. A record that is already there is left as it is; of
-   * two different records of one version the one with the higher tag stays, on every replica alike. Of
-   * the records of one key the one with the highest claim stays: the others leave the log and the digests,
-   * or do not come in. At or below the fence no write comes in that is not there, nor superseded. At or below
-   * the purge watermark nothing comes in that is not there, but what a session brings from a replica whose own
-   * watermark is at least as high, and no tombstone.
-   * Rejects with MALFORMED, CLOCK_JUMP, DISK_FULL, DISK_FAILED or CLOSED, and has then stored nothing; with WRITE_TIMEOUT
-   * where a disk that fails has all of it or nothing; or with INTERNAL where an earlier call fails that brings some of the
-   * same records, and may then have stored its others. A group without records makes no partition. CLOCK_JUMP is for
-   * writes only: a replica may be any distance behind its peers.
+   * Stores frames and hints in one transaction.
+   *   - A record that is already stored is left unchanged.
+   *   - If two different records share a version, the higher record hash wins, on every replica.
+   *   - Among the records of one key, the highest claim wins. The others are removed from the log and the
+   *     digests, or not stored at all.
+   *   - At or below the fence, a write is rejected unless it is already stored or superseded.
+   *   - At or below the purge watermark, new records are accepted only from a session with a peer whose
+   *     watermark is at least as high. Tombstones are never accepted there.
+   *   - An empty group does not create a partition.
+   *
+   * Rejects with MALFORMED, CLOCK_JUMP, DISK_FULL, DISK_FAILED or CLOSED if nothing was stored; with
+   * WRITE_TIMEOUT if a failing disk stored either everything or nothing; or with INTERNAL if an earlier call
+   * with some of the same records fails, in which case the other records may be stored. CLOCK_JUMP applies
+   * only to writes, because a replica may be arbitrarily far behind its peers.
    */
   apply(
     groups: readonly PackedGroup[],
@@ -177,46 +180,48 @@ export interface Store {
   ): Promise<ApplyResult>;
 
   /**
-   * Raises the trim watermark to `counter`. Resolves when that is flushed: from then on nothing at or
-   * below it is read, listed or taken. The records themselves, and their share of the digests, go behind
-   * it, some at a time; `cleaned` tells when. Rejects with CLOCK_JUMP far above the head.
+   * Raises the trim watermark to `counter` and resolves once that is flushed. From then on nothing at or
+   * below it is read, listed or accepted. The records and their digest contributions are removed in the
+   * background; see `cleaned`. Rejects with CLOCK_JUMP if `counter` is far above the head.
    *
-   * Who held an append key is remembered, of the LIMITS.trimmedAppendsMax highest of a partition at least: `keyStates`
-   * tells it, and no lower attempt comes in, whatever its version. `retried` are the `retriedAppends` of another replica:
-   * they are taken over as far as they lie at or below the watermark, and what is held with a lower claim is gone when this
-   * resolves. Rejects with MALFORMED where they are none.
+   * The store remembers the claims of at least the LIMITS.trimmedAppendsMax highest trimmed append keys per
+   * partition. `keyStates` reports them, and lower attempts are not stored, whatever their version. `retried`
+   * is another replica's `retriedAppends`: its claims at or below the watermark are adopted, and records with
+   * a lower claim are removed before this resolves. Rejects with MALFORMED if `retried` is invalid.
    */
   trim(partition: string, counter: number, retried?: Uint8Array): Promise<void>;
   /**
-   * Who held the append keys of trimmed records that had been made again, as packAppendClaims() makes them: of the
-   * LIMITS.retriedAppendsMax highest keys. Each is there when its record is removed, at the latest.
+   * The claims of trimmed appends that were retries, in packAppendClaims() format, for the
+   * LIMITS.retriedAppendsMax highest keys. A claim appears no later than the removal of its record.
    */
   retriedAppends(partition: string): Uint8Array;
-  /** Resolves when no trimmed record is left to be removed, or the store is closed. */
+  /** Resolves when all trimmed records have been removed, or the store is closed. */
   cleaned(): Promise<void>;
 
   /**
-   * Raises the fence to `counter`, and the head with it, for replicas that have purged up to `purgedTo`: where this one
-   * has purged less or more it does nothing and resolves with false, since one of the two is to catch up first. Resolves
-   * when it is flushed: what is read then has every write at or below the fence that this replica ever takes. Rejects
-   * with CLOCK_JUMP far above the head. The fence of a store that was restored from a backup is its purge watermark: it
-   * may lack what it had taken below.
+   * Raises the fence, and the head, to `counter`, provided this store's purge watermark equals `purgedTo`.
+   * Otherwise does nothing and resolves to false, because one of the replicas must catch up first. Resolves
+   * once flushed; reads then see every write at or below the fence that this replica will ever accept.
+   * Rejects with CLOCK_JUMP if `counter` is far above the head. Restoring from a backup resets the fence to
+   * the purge watermark, because the restored store may lack writes that it had accepted.
    */
   fence(partition: string, counter: number, purgedTo: number): Promise<boolean>;
   /**
-   * Raises the purge watermark to `counter`: tombstones at or below it leave the log, the digests and the keys, and none
-   * of what they had deleted comes back. It is for replicas to which the proof has come that all of them hold the same at
-   * or below it. A replica whose fence is lower has had no part in that proof and cannot tell what of its records was
-   * deleted: all of them at or below go, and a session brings back what there is. Its fence rises with it.
+   * Raises the purge watermark to `counter`. Tombstones at or below it are removed from the log, the digests
+   * and the key index, and the records they deleted never reappear. Call it only with proof that all replicas
+   * are identical up to `counter`. A replica with a lower fence took no part in that proof and cannot know
+   * which of its records were deleted: it drops all records at or below `counter` and raises its fence, and
+   * an anti-entropy session restores the live ones.
    *
-   * Resolves when they are gone. Rejects with CLOCK_JUMP far above the head, with OVERLOADED while a backup is made,
-   * with DISK_FULL, DISK_FAILED or CLOSED; then some of them may be there still, and go when it is called again.
+   * Resolves once they are removed. Rejects with CLOCK_JUMP far above the head, OVERLOADED during a backup,
+   * DISK_FULL, DISK_FAILED or CLOSED. After a rejection some may remain; the next call removes them.
    */
   purge(partition: string, counter: number): Promise<void>;
   /**
-   * Raises the fence and the purge watermark of a replica that had no part in the proof, without dropping live records.
-   * While `reconcile` runs, records are refused as if both were raised; it fetches what a peer with that watermark holds,
-   * and discards what that peer has deleted. If it rejects, neither is raised. Engines without this method get `purge`.
+   * Raises the fence and purge watermark of a replica that missed the proof, without dropping live records.
+   * While `reconcile` runs, records are rejected as if both were already raised. `reconcile` fetches the
+   * records of a peer with that watermark and discards those the peer has deleted. If it rejects, neither is
+   * raised. Engines without this method fall back to `purge`.
    */
   adoptPurge?(
     partition: string,
@@ -230,72 +235,72 @@ export interface Store {
   partitions(): PartitionSummary[];
   summary(partition: string): PartitionSummary | undefined;
 
-  /** The records with this id, LIMITS.batchRecordsMax at most: several where a bare counter is ambiguous. Frames are copies. */
+  /** Copies of the frames with this ID. A bare counter can match several, up to LIMITS.batchRecordsMax. */
   read(partition: string, id: RecordId): Uint8Array[];
-  /** Frames of these versions, in their order, as far as they are there, until `bytesMax` is passed. */
+  /** The frames of these versions, in order, skipping missing ones, until `bytesMax` is exceeded. */
   readVersions(partition: string, versions: readonly Version[], bytesMax: number): Uint8Array[];
   /**
-   * Frames of the records that hold these keys, in their order, as far as there are any, until `bytesMax` is
-   * passed. A deleted key has its tombstone.
+   * The current frames of these keys, in order, skipping absent keys, until `bytesMax` is exceeded. A deleted
+   * key yields its tombstone.
    */
   readKeys(partition: string, keys: readonly RecordKey[], bytesMax: number): Uint8Array[];
   /**
-   * Who holds the keys of these groups, in their order, and the frames of their records until `bytesMax` is passed. One
-   * call for all that is asked in one message: the store puts what it looks up in order, whatever the partition.
+   * The states of the keys in these groups, in order, and their frames until `bytesMax` is exceeded. One call
+   * covers a whole message, so that the store can sort its lookups across partitions.
    */
   keyHoldings(groups: readonly PackedGroup[], bytesMax: number): KeyHoldings;
   /**
-   * Who holds each of these keys, in their order. A deleted key is held by its tombstone. An append that was trimmed is
-   * told as it was held, at a version at or below the watermark and with a tag of zeros; where one may have been
-   * forgotten, its version is the lowest.
+   * The state of each key, in order. A deleted key is held by its tombstone. A trimmed append is reported
+   * with its former claim: a version at or below the watermark and an all-zero hash. If the store may have
+   * forgotten the key, the version is VERSION_LOWEST.
    */
   keyStates(partition: string, keys: readonly RecordKey[]): KeyState[];
-  /** Frames of a range, in its order, at least one where there is one, until `bytesMax` is passed. */
+  /** The frames of a range, in its order, until `bytesMax` is exceeded. At least one, if any exists. */
   readRange(partition: string, range: VersionRange, bytesMax: number): Page;
   list(partition: string, range: VersionRange): Listing;
-  /** The tombstones among the records of an ascending range, of which `range.limit` are looked at. */
+  /** Counts the tombstones in an ascending range, examining at most `range.limit` records. */
   tombstones(partition: string, range: VersionRange): TombstoneTotals;
   /**
-   * Ranges of counters, at most `limit`, from the counter `from` on, in which all records of this time lie that are
-   * held: few others are among them, as records of one time have counters near each other.
+   * Returns up to `limit` counter ranges, starting at `from`, that cover all stored records in the time
+   * window. They include few other records, because records written close in time have close counters.
    */
   timeRanges(partition: string, time: TimeWindow, options: { from: number; limit: number }): TimeRanges;
   /**
-   * Records of all partitions in the order in which they arrived here, each that is held at least once: one
-   * that the disk had changed arrives again. What was superseded since may be among them, what was trimmed
-   * is not. Throws BAD_REQUEST for a cursor of another store.
+   * Returns the records of all partitions in arrival order, each stored record at least once: a corrupt
+   * record arrives again when it is repaired. Superseded records may be included; trimmed records are not.
+   * Throws BAD_REQUEST for another store's cursor.
    */
   tail(range: TailRange): TailPage;
-  /** A cursor behind everything that is flushed. */
+  /** A cursor after the last flushed record. */
   arrivalEnd(): ArrivalCursor;
   /**
-   * Calls back once for each commit that brings records, in the order of arrival, when `tail` shows them. The listener
-   * must not throw. Returns what ends that. Throws OVERLOADED beyond LIMITS.arrivalListenersMax.
+   * Calls the listener once per commit that adds records, in arrival order, once `tail` can see them. It must
+   * not throw. Returns an unsubscribe function. Throws OVERLOADED beyond LIMITS.arrivalListenersMax.
    */
   onArrival(listener: (arrived: Arrived) => void): () => void;
-  /** Indexed rows of the ranges, ascending. Throws TOO_LARGE above LIMITS.rowsMax rows. */
+  /** The indexed digest rows in the ranges, ascending. Throws TOO_LARGE above LIMITS.rowsMax rows. */
   rows(partition: string, level: number, ranges: readonly IndexRange[]): Uint8Array;
 
-  /** Those that there are hints for, in no order. */
+  /** The nodes that have pending hints, in any order. */
   hintTargets(): string[];
-  /** The oldest hint batches of a target after a sequence number; or, without a target, of all, target by target. */
+  /** A target's oldest hint batches after a sequence number. Without `target`, all targets in turn. */
   hints(options: { target?: string; after?: number; limit: number }): StoredHintBatch[];
   putHint(hint: StoredHintBatch): Promise<void>;
   deleteHints(hints: readonly StoredHintBatch[]): Promise<void>;
 
-  /** All jobs that are kept, in no order. */
+  /** All stored repair jobs, in any order. */
   jobs(): Job[];
   putJob(job: Job): Promise<void>;
   deleteJobs(ids: readonly string[]): Promise<void>;
 
-  /** What was last kept of who votes, perhaps by another store that this one was restored from. */
+  /** The last saved recovery marker. After a restore it may be that of the backed-up store. */
   voteNote(): VoteNote | undefined;
   putVoteNote(note: VoteNote): Promise<void>;
 
-  /** All entries, in no order. */
+  /** All catalog entries, in any order. */
   catalog(): CatalogSlot[];
   putCatalogEntries(entries: readonly CatalogSlot[]): Promise<void>;
-  /** A store that cannot do this keeps the names of dropped partitions for ever. */
+  /** Without this method, the names of dropped partitions are kept forever. */
   deleteCatalogEntries?(partitions: readonly string[]): Promise<void>;
 
   close(): Promise<void>;

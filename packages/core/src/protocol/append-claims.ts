@@ -1,6 +1,6 @@
 /**
- * Who held the append keys of records that had been made again and were trimmed, as replicas keep it and tell each other:
- * what earlier attempts have left stays superseded, on whichever replica it lies.
+ * The claims of retried appends that were trimmed. Replicas store and exchange them, so that records from
+ * earlier attempts stay superseded on every replica.
  *
  *   per claim 33 bytes, ascending by key, each key once: append key 16 | attempt u8 | version 16
  */
@@ -17,7 +17,7 @@ export interface AppendClaim extends KeyClaim {
 const VERSION_AT = APPEND_KEY_BYTES + 1;
 const CLAIM_BYTES = VERSION_AT + VERSION_BYTES;
 
-/** Of one key the highest claim; of the keys the LIMITS.retriedAppendsMax highest, which as a rule are the latest. */
+/** Keeps each key's highest claim, for the LIMITS.retriedAppendsMax highest (usually latest) keys. */
 export function packAppendClaims(claims: readonly AppendClaim[]): Uint8Array {
   const sorted = [...claims].sort((a, b) => compareIds(a.id, b.id) || compareClaims(a, b));
   const last = sorted.filter((claim, i) => compareIds(claim.id, sorted[i + 1]?.id) !== 0);
@@ -33,19 +33,19 @@ export function packAppendClaims(claims: readonly AppendClaim[]): Uint8Array {
   return packed;
 }
 
-/** Throws MALFORMED for bytes that are no claims. */
+/** Throws MALFORMED for invalid input. */
 export function unpackAppendClaims(packed: Uint8Array): AppendClaim[] {
   if (packed.length % CLAIM_BYTES !== 0)
-    throw new MendlogError('MALFORMED', 'a list of append claims ends inside one');
+    throw new MendlogError('MALFORMED', 'a list of append claims is truncated');
   return Array.from({ length: packed.length / CLAIM_BYTES }, (_, i) => claimAt(packed, i));
 }
 
-/** Both, as they are packed. Throws MALFORMED. */
+/** Merges two packed lists. Throws MALFORMED. */
 export function mergeAppendClaims(a: Uint8Array, b: Uint8Array): Uint8Array {
   return packAppendClaims([...unpackAppendClaims(a), ...unpackAppendClaims(b)]);
 }
 
-/** The claim on an append key, without its namespace. */
+/** Finds the claim on an append key, given without its namespace. */
 export function findAppendClaim(packed: Uint8Array, id: Uint8Array): AppendClaim | undefined {
   let from = 0;
   for (let to = packed.length / CLAIM_BYTES; from < to; ) {
@@ -69,7 +69,7 @@ function claimAt(packed: Uint8Array, place: number): AppendClaim {
   };
 }
 
-/** As their bytes sort; nothing is behind all. */
+/** Compares bytewise. `undefined` sorts last. */
 function compareIds(a: Uint8Array, b: Uint8Array | undefined): number {
   if (b === undefined) return -1;
   for (let i = 0; i < APPEND_KEY_BYTES; i++) {

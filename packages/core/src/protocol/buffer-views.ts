@@ -1,13 +1,12 @@
 /**
- * Views on the whole buffers in which groups lie. The groups of a message lie in one as a rule: then all of them have the
- * same view, since making one costs more than what is read with it. It holds on to
- * the buffer of the last one.
+ * Caches a DataView of the last buffer used. A message's groups usually share one buffer, and creating a view
+ * costs more than the reads made through it. The cache keeps that buffer alive.
  */
 
 export class BufferViews {
   #last: { readonly buffer: ArrayBufferLike; readonly view: DataView } | undefined;
 
-  /** Its offsets are those of the buffer: a group begins at `byteOffset` of its bytes. */
+  /** The view covers the whole buffer, so a group starts at `bytes.byteOffset`. */
   of({ bytes: { buffer } }: { readonly bytes: Uint8Array }): DataView {
     if (this.#last?.buffer !== buffer) this.#last = { buffer, view: new DataView(buffer) };
     return this.#last.view;

@@ -1,10 +1,10 @@
 /**
- * What a replica says of keys it is asked for: who holds each, without its value.
+ * The wire format of key states: each key's current record on a replica, without its value.
  *
  *   per key 34 bytes: state u8 | attempt u8 | version 16 | tag 16
  *
- * "Absent" is an answer. "Unknown" is none: the replica knows of a holder whose bytes the disk has changed. Nor is "no
- * vote": its store is a new one, which may lack what the one before has acknowledged.
+ * "Absent" counts toward a quorum. "Unknown" (the key's record is corrupt) and "no vote" (the replica is
+ * recovering and may lack acknowledged writes) do not.
  */
 import { TAG_BYTES } from '../digest/kernel.js';
 import { MendlogError } from '../errors.js';
@@ -12,11 +12,11 @@ import { compareClaims, type KeyClaim } from '../record-key.js';
 import { readVersion, VERSION_BYTES, writeVersion } from '../version.js';
 import { compareTags } from './listing.js';
 
-/** Where the version lies in the state of a key, and where its tag. */
+/** Offsets of the version and the record hash in an encoded key state. */
 export const CLAIM_VERSION_AT = 2;
 export const CLAIM_TAG_AT = CLAIM_VERSION_AT + VERSION_BYTES;
 export const KEY_CLAIM_BYTES = CLAIM_TAG_AT + TAG_BYTES;
-/** States as they travel. */
+/** Wire values of the states. */
 export const KEY_ABSENT = 0;
 export const KEY_UNKNOWN = 1;
 export const KEY_HELD = 2;
@@ -46,10 +46,10 @@ export function packKeyStates(states: readonly KeyState[]): Uint8Array {
   return packed;
 }
 
-/** Throws MALFORMED where these are not the states of so many keys. */
+/** Throws MALFORMED unless `packed` holds exactly `keys` valid states. */
 export function unpackKeyStates(packed: Uint8Array, keys: number): KeyState[] {
   if (packed.length !== keys * KEY_CLAIM_BYTES)
-    throw new MendlogError('MALFORMED', `the states of ${keys} keys have another length`);
+    throw new MendlogError('MALFORMED', `the states of ${keys} keys have the wrong length`);
   const view = new DataView(packed.buffer, packed.byteOffset, packed.length);
   const states: KeyState[] = [];
   for (let at = 0; at < packed.length; at += KEY_CLAIM_BYTES) {
@@ -68,7 +68,7 @@ export function unpackKeyStates(packed: Uint8Array, keys: number): KeyState[] {
   return states;
 }
 
-/** Above 0 where `a` stays; of two records of one version the one with the higher tag does. */
+/** Positive if `a` wins. Between records of the same version, the higher hash wins. */
 export function compareHoldings(a: KeyHolding, b: KeyHolding): number {
   return compareClaims(a, b) || compareTags(a.tag, b.tag);
 }

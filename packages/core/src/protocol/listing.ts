@@ -1,12 +1,11 @@
 /**
- * Listings: which records a replica holds in a range, as versions and tags without values.
+ * A listing identifies a replica's records in a range by version and hash (`tag`), without values.
  *
- *   per record 32 bytes: version (16, big-endian) | tag (16); in the order of the range that was asked for
+ *   per record 32 bytes: version (16, big-endian) | tag (16); in range order
  *
- * Replicas compare listings to find exactly what one of them lacks: a quorum read, read repair and
- * anti-entropy all end here. A listing that stops at its limit says so; beyond its last version it
- * proves nothing. It carries the replica's trim watermark: what is at or below it is not missing
- * here, it was thrown away.
+ * Quorum reads, read repair and anti-entropy all compare listings to find exactly what a replica lacks. A
+ * listing that reaches its limit is marked as truncated and proves nothing beyond its last version. It
+ * includes the trim watermark, because records at or below that were discarded rather than missed.
  */
 import { type DigestKernel, ROW_BYTES, TAG_BYTES } from '../digest/kernel.js';
 import type { IndexRange } from '../digest/layout.js';
@@ -26,7 +25,7 @@ import { packItems } from './packed.js';
 
 export const LISTING_ENTRY_BYTES = VERSION_BYTES + TAG_BYTES;
 
-/** Records of one partition from `from` to `to`, both included, at most `limit` of them. */
+/** An inclusive range of one partition's versions, limited to `limit` records. */
 export interface VersionRange {
   readonly from: Version;
   readonly to: Version;
@@ -36,13 +35,13 @@ export interface VersionRange {
 }
 
 export interface Listing {
-  /** Entries back to back. */
+  /** Concatenated entries. */
   readonly entries: Uint8Array;
   /** More records of the range follow the last entry. */
   readonly truncated: boolean;
-  /** The trim watermark: the replica holds no record with a counter at or below it, and takes none. */
+  /** The trim watermark: records at or below this counter are neither held nor accepted. */
   readonly trimmedTo: number;
-  /** The highest counter that the replica has stored or was trimmed to: above every watermark, it holds records. */
+  /** The highest counter stored or trimmed to. If it is above every watermark, records exist. */
   readonly head: number;
 }
 
@@ -51,7 +50,7 @@ export interface ListingEntry {
   readonly tag: Uint8Array;
 }
 
-/** All versions of these counters, both ends included, as many as one listing holds. */
+/** All versions in an inclusive counter range, with the maximum listing limit. */
 export function rangeOfCounters({ from, to }: IndexRange): VersionRange {
   return {
     from: { counter: from, origin: ORIGIN_LOWEST },
@@ -60,7 +59,7 @@ export function rangeOfCounters({ from, to }: IndexRange): VersionRange {
   };
 }
 
-/** Entries back to back, as a listing holds them. */
+/** Encodes entries for a listing. */
 export function packListingEntries(entries: readonly ListingEntry[]): Uint8Array {
   const packed = new Uint8Array(entries.length * LISTING_ENTRY_BYTES);
   const view = new DataView(packed.buffer);
@@ -71,24 +70,24 @@ export function packListingEntries(entries: readonly ListingEntry[]): Uint8Array
   return packed;
 }
 
-/** The tags of entries, back to back. */
+/** The concatenated record hashes of the entries. */
 export function tagsOfEntries(entries: Uint8Array): Uint8Array {
   const records = entries.length / LISTING_ENTRY_BYTES;
   const tags = new Uint8Array(records * TAG_BYTES);
   const [from, to] = [new DataView(entries.buffer, entries.byteOffset), new DataView(tags.buffer)];
-  // A view on each tag would cost more than its bytes.
+  // Creating a view per hash would cost more than copying its bytes.
   for (let i = 0; i < records; i++)
     for (let byte = 0; byte < TAG_BYTES; byte += 4)
       to.setInt32(i * TAG_BYTES + byte, from.getInt32(i * LISTING_ENTRY_BYTES + VERSION_BYTES + byte));
   return tags;
 }
 
-/** The row of all records in entries. */
+/** The digest row of the entries. */
 export function rowOfEntries(kernel: DigestKernel, entries: Uint8Array): Uint8Array {
   return rowsOfEntries(kernel, [entries]);
 }
 
-/** The same of the entries of many listings, back to back. */
+/** One digest row per listing, concatenated. */
 export function rowsOfEntries(kernel: DigestKernel, listed: readonly Uint8Array[]): Uint8Array {
   const { bytes, ends } = packItems('', listed);
   const rowOf = new Uint32Array(bytes.length / LISTING_ENTRY_BYTES);
@@ -107,7 +106,7 @@ export function versionsOfEntries(listed: readonly Uint8Array[]): Version[] {
   return versions;
 }
 
-/** What of an ascending range its own store's listing of it has left out; undefined where that is nothing. */
+/** The rest of an ascending range after a local listing; undefined if the listing was complete. */
 export function rangeBehind(
   range: VersionRange,
   { entries, truncated }: Pick<Listing, 'entries' | 'truncated'>,
@@ -119,9 +118,9 @@ export function rangeBehind(
 }
 
 /**
- * The entries of a listing that was asked for with this range. Throws MALFORMED where entries are cut,
- * out of order, repeated, too many, or outside the range: what a peer lists beyond the question proves
- * nothing, and would be taken for missing on whoever was asked the same.
+ * Decodes the listing returned for `range`. Throws MALFORMED if entries are incomplete, out of order,
+ * repeated, too many or out of range: entries beyond the request would wrongly appear to be missing from the
+ * other replicas.
  */
 export function listingEntries(listing: Listing, range: VersionRange): ListingEntry[] {
   const { entries } = listing;
@@ -137,16 +136,16 @@ export function listingEntries(listing: Listing, range: VersionRange): ListingEn
       throw new MendlogError('MALFORMED', 'a listing is not in the order of its range');
     }
     if (compareVersions(version, range.from) < 0 || compareVersions(version, range.to) > 0) {
-      throw new MendlogError('MALFORMED', 'a listing holds a record outside the range that was asked for');
+      throw new MendlogError('MALFORMED', 'a listing holds a record outside the requested range');
     }
     if (result.length >= range.limit) {
-      throw new MendlogError('MALFORMED', `a listing holds more than the ${range.limit} records asked for`);
+      throw new MendlogError('MALFORMED', `a listing holds more than the ${range.limit} records requested`);
     }
     previous = version;
     result.push({ version, tag: entries.subarray(at + VERSION_BYTES, at + LISTING_ENTRY_BYTES) });
   }
   if (listing.truncated && previous === undefined) {
-    throw new MendlogError('MALFORMED', 'a truncated listing has at least one entry');
+    throw new MendlogError('MALFORMED', 'a truncated listing must have at least one entry');
   }
   return result;
 }
@@ -155,7 +154,7 @@ export function sameTag(a: Uint8Array, b: Uint8Array): boolean {
   return compareTags(a, b) === 0;
 }
 
-/** Byte order of tags: breaks the tie, everywhere alike, should two records ever share a version. */
+/** Compares record hashes bytewise: a deterministic tie-break if two records ever share a version. */
 export function compareTags(a: Uint8Array, b: Uint8Array): number {
   for (let i = 0; i < TAG_BYTES; i++) {
     const difference = (a[i] as number) - (b[i] as number);

@@ -1,8 +1,8 @@
 /**
- * The names of partitions that messages bring, each as the same string again: a message has hundreds of them and nearly
- * all are known, so neither is a string made for each, nor is it checked and hashed again.
+ * Interns the partition names in messages. A message has hundreds of names, nearly all seen before, so this
+ * avoids allocating, validating and hashing a string for each.
  *
- * A table of fixed size, in which a name takes the place of another one of its slot: it forgets, it does not grow.
+ * It is a fixed-size, direct-mapped cache: a new name evicts the one in its slot.
  */
 import { checkPartitionName } from '../partition-name.js';
 
@@ -11,7 +11,7 @@ const SLOTS = 8192;
 export class NameTable {
   readonly #names = new Array<string>(SLOTS).fill('');
 
-  /** The name at `from` up to `to`. Throws BAD_REQUEST where it is none. */
+  /** The name in bytes `from` to `to`. Throws BAD_REQUEST if it is invalid. */
   nameAt(bytes: Uint8Array, from: number, to: number): string {
     // FNV-1a.
     let hash = 0x811c9dc5;

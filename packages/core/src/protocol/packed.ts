@@ -1,11 +1,10 @@
 /**
- * Packed groups: the one binary form in which many values or frames travel.
+ * Packed groups: the binary wire format for batches of values or frames.
  *
  *   u8 format | u32 groups | per group: u8 name length, name, u32 items, u32 length of each | all items
  *
- * Numbers are big-endian. A group belongs to one partition; its items lie back to back, so a
- * decoder hands out views and copies nothing. The same form carries the values of an append and
- * the frames of a replication, a fetch or a page.
+ * Numbers are big-endian. A group belongs to one partition. Its items are contiguous, so decoding returns
+ * views without copying. Appends, replication, fetches and pages all use this format.
  */
 import { MendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
@@ -40,7 +39,7 @@ export function packItems(partition: string, items: readonly Uint8Array[]): Pack
   return { partition, bytes, ends };
 }
 
-/** Where item `index` begins; for the number of items, where the last one ends. */
+/** The offset of item `index`. An index equal to the item count gives the end of the last item. */
 export function itemStart({ ends }: Pick<PackedGroup, 'ends'>, index: number): number {
   return index === 0 ? 0 : (ends[index - 1] as number);
 }
@@ -73,7 +72,7 @@ export function encodePacked(groups: readonly PackedGroup[]): Uint8Array {
   return out;
 }
 
-/** One group, whose items are copied once. */
+/** Encodes a single group, copying each item only once. */
 export function encodeItems(partition: string, items: readonly Uint8Array[]): Uint8Array {
   const itemsAt = HEAD_BYTES + groupHeadBytes(partition, items.length);
   const { out, view } = newPacked(
@@ -91,7 +90,7 @@ export function encodeItems(partition: string, items: readonly Uint8Array[]): Ui
   return out;
 }
 
-/** The items of all groups. Throws as decodePacked(). */
+/** Decodes the items of all groups. Throws like decodePacked(). */
 export function decodeItems(packed: Uint8Array): Uint8Array[] {
   const items: Uint8Array[] = [];
   for (const group of decodePacked(packed))
@@ -103,11 +102,11 @@ export function decodeItems(packed: Uint8Array): Uint8Array[] {
 export interface DraftGroup {
   readonly partition: string;
   readonly drafts: readonly Draft[];
-  /** Their versions are to be above this counter. */
+  /** Their versions must exceed this counter. */
   readonly floor: number;
 }
 
-/** The packed groups of drafts, each of which is written once, where it travels. */
+/** Encodes drafts directly into the packed output, without intermediate frames. */
 export function encodeDrafts(groups: readonly DraftGroup[]): Uint8Array {
   let size = HEAD_BYTES;
   for (const { partition, drafts } of groups) {
@@ -136,12 +135,12 @@ function newPacked(size: number, groups: number): { out: Uint8Array; view: DataV
   return { out, view };
 }
 
-/** Up to the items of a group. */
+/** The size of a group's header, including its item lengths. */
 function groupHeadBytes(partition: string, items: number): number {
   return 1 + partition.length + COUNT_BYTES + items * LENGTH_BYTES;
 }
 
-/** Up to the lengths of the items; returns where these begin. */
+/** Writes a group's name and item count. Returns the offset of its item lengths. */
 function writeGroupHead(view: DataView, start: number, partition: string, items: number): number {
   let at = start;
   view.setUint8(at++, partition.length);
@@ -150,7 +149,7 @@ function writeGroupHead(view: DataView, start: number, partition: string, items:
   return at + COUNT_BYTES;
 }
 
-/** Throws MALFORMED for bytes that are not packed groups, TOO_LARGE beyond the limits; reads nothing past the end. */
+/** Throws MALFORMED for invalid input and TOO_LARGE beyond the limits. Never reads out of bounds. */
 export function decodePacked(bytes: Uint8Array): PackedGroup[] {
   const reader = new Reader(bytes);
   if (reader.u8() !== PACKED_FORMAT) throw new MendlogError('MALFORMED', 'unknown format of packed groups');
@@ -212,7 +211,7 @@ class Reader {
   take(length: number): Uint8Array {
     this.expect(length);
     this.#at += length;
-    // Not subarray(): of a Buffer that is another Buffer, which costs three times as much.
+    // Avoids subarray(): on a Buffer it creates another Buffer, which costs three times as much.
     const { buffer, byteOffset } = this.#bytes;
     return new Uint8Array(buffer, byteOffset + this.#at - length, length);
   }

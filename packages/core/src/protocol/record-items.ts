@@ -1,6 +1,6 @@
 /**
- * Items: records by their counter and the first 8 bytes of their tag. That is what a sketch tells of a record, and
- * what sessions ask for: whoever holds it finds the version.
+ * An item identifies a record by its counter and the first 8 bytes of its hash. Sketches yield items and
+ * sessions request them; the holder resolves each to a version.
  *
  *   per item 16 bytes: counter (8, big-endian) | tag prefix (8)
  */
@@ -10,7 +10,7 @@ import { readCounter } from '../version.js';
 
 export interface RecordItem {
   readonly counter: number;
-  /** The first 8 bytes of the record's tag. */
+  /** The first 8 bytes of the record's hash. */
   readonly tagPrefix: Uint8Array;
 }
 
@@ -27,10 +27,9 @@ export function packRecordItems(items: readonly RecordItem[]): Uint8Array {
   return packed;
 }
 
-/** Throws MALFORMED for bytes that are not items, TOO_LARGE for more than LIMITS.recordItemsMax. */
+/** Throws MALFORMED for invalid input and TOO_LARGE above LIMITS.recordItemsMax items. */
 export function unpackRecordItems(packed: Uint8Array): RecordItem[] {
-  if (packed.length % ITEM_BYTES !== 0)
-    throw new MendlogError('MALFORMED', 'a list of items ends inside one');
+  if (packed.length % ITEM_BYTES !== 0) throw new MendlogError('MALFORMED', 'a list of items is truncated');
   const count = packed.length / ITEM_BYTES;
   if (count > LIMITS.recordItemsMax)
     throw new MendlogError('TOO_LARGE', `${count} items are over the limit of ${LIMITS.recordItemsMax}`);

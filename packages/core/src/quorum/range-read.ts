@@ -1,12 +1,11 @@
 /**
- * The read accumulator: listings of one range from R replicas, merged into what a quorum read
- * answers and what each replica lacks.
+ * Merges the listings of one range from R replicas into the result of a quorum read, and finds the records
+ * that each replica lacks.
  *
- * A record is in the answer when any asked replica holds it: with R + W > N every acknowledged
- * record is among them. "Absent" is an answer: a replica that does not list a record that another
- * one lists lacks it, and read repair brings it. What lies at or below the highest trim watermark of
- * any replica is gone, wherever it may still be stored. A truncated listing proves nothing beyond its
- * last version, so the answer ends at the first such version in the order of the range: the proven prefix.
+ * A record is in the result if any queried replica holds it; with R + W > N that includes every acknowledged
+ * record. A replica that omits a record lacks it, and gets it by read repair. Records at or below the highest
+ * trim watermark are excluded, even if still stored somewhere. A truncated listing proves nothing beyond its
+ * last version, so the result ends at the first such version in range order: the proven prefix.
  */
 import { MendlogError, toMendlogError } from '../errors.js';
 import {
@@ -27,21 +26,21 @@ import {
 } from '../version.js';
 
 export interface RangeReadResponse {
-  /** The records of the answer, in the order of the range. */
+  /** The resulting records, in range order. */
   readonly entries: readonly ListingEntry[];
-  /** Where the rest of the range begins; undefined where the answer is all of it. */
+  /** Where the rest of the range begins; undefined if the result covers all of it. */
   readonly next: Version | undefined;
   /** The highest trim watermark of the replicas. */
   readonly trimmedTo: number;
   /** Some replica holds records of the partition above the watermark, whether or not in this range. */
   readonly isKnown: boolean;
-  /** Per replica, the records of the answer that it lacks or holds with a losing tag. */
+  /** Per replica, the resulting records that it lacks or holds with a losing hash. */
   readonly missing: ReadonlyMap<string, readonly Version[]>;
-  /** Per record of the answer, replicas that hold its winning bytes. */
+  /** The replicas that hold the winning copy of a resulting record. */
   holders(version: Version): readonly string[];
 }
 
-/** Listings of one range by replica. Throws MALFORMED, with the `replica`, where one is not an answer to the range. */
+/** Throws MALFORMED, with `details.replica`, if a replica's listing does not match the range. */
 export function mergeListings(
   listings: ReadonlyMap<string, Listing>,
   range: VersionRange,
@@ -117,17 +116,14 @@ function entriesOf(replica: string, listing: Listing, range: VersionRange): List
   }
 }
 
-/** Compares two versions as a range has them: the one that comes first is the lesser. */
+/** Returns a comparator that sorts versions in the range's direction. */
 export function orderOf({
   descending,
 }: Pick<VersionRange, 'descending'>): (a: Version, b: Version) => number {
   return descending === true ? (a, b) => compareVersions(b, a) : compareVersions;
 }
 
-/**
- * Where the rest of a range begins that was answered up to a version: past it, and past what was trimmed. Undefined
- * where nothing is left.
- */
+/** Where a range resumes after `answeredTo`, skipping trimmed records. Undefined if nothing is left. */
 export function rangeBeyond(
   { from, to, descending }: VersionRange,
   answeredTo: Version,

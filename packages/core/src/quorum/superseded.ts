@@ -1,13 +1,13 @@
 /**
- * Which records of a quorum's page others have replaced meanwhile. A replica that lacks a record lacks it either
- * because it has not come there, or because it holds a newer one of the key, perhaps on another page. Its listing
- * does not tell the two apart, so such keys are looked up, and what holds each takes the place of the rest.
+ * Removes superseded records from a quorum read's page. A replica may lack a record because it never received
+ * it, or because it holds a newer record for the key, possibly on another page. Listings cannot distinguish
+ * the two, so those keys are looked up and only their current records are kept.
  */
 import { frameKey, frameVersion } from '../record.js';
 import { compareClaims, type RecordKey } from '../record-key.js';
 import { compareVersions, formatVersion, type Version } from '../version.js';
 
-/** The keys of frames whose versions some asked replica lacks, each once. */
+/** The distinct keys of the frames that some queried replica lacks. */
 export function doubtfulKeys(
   frames: readonly Uint8Array[],
   missing: ReadonlyMap<string, readonly Version[]>,
@@ -23,9 +23,9 @@ export function doubtfulKeys(
 }
 
 /**
- * The page, ascending, with of each of these keys only what holds it: the frame that was found, where it beats what
- * the page has. It is on this page only where `isInside` says so of its version. Of a key that nobody holds any more
- * nothing is: its tombstone was purged after somebody had listed what it deleted. The page may be in either order.
+ * Returns the page in ascending order (the input may be in either), keeping only the winning record of each
+ * key in `found`, and only if `isInside` accepts its version. A key with no current record is dropped: its
+ * tombstone was purged after a replica listed the deleted record.
  */
 export function withoutSuperseded(
   frames: readonly Uint8Array[],
@@ -33,7 +33,7 @@ export function withoutSuperseded(
   isInside: (version: Version) => boolean,
 ): Uint8Array[] {
   const holders = new Map(found.map(({ key, frame }) => [nameOf(key), frame]));
-  // Of one that was found and one that was listed either may be the newer.
+  // Either the looked-up record or the listed one may be newer.
   for (const frame of frames) {
     const name = keyNameOf(frame);
     const holder = name === undefined ? undefined : holders.get(name);

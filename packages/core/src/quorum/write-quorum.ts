@@ -1,17 +1,17 @@
 /**
- * The write accumulator: one write, its replicas' answers, and what they amount to.
+ * Counts replica responses to one write and decides its outcome.
  *
- * Pure: events in, state out. An acknowledgement means that the replica has flushed the record.
- * Once decided the verdict stays; later answers still tell which replicas need a hint.
+ * A pure state machine. An acknowledgement means that the replica has flushed the record. A verdict is final;
+ * later responses only determine which replicas need a hint.
  *
  *   waiting --acks = needed--> acknowledged
  *           --every replica refused------------------------------------> refused
  *           --so many failed that needed is out of reach, or time is up--> unknown
  *
- * There is no "failed": a write that was sent may surface later, so short of its level its
- * outcome is unknown, unless each replica has said that it stored nothing (as on a full disk).
- * While all answers say so, the last one is waited for even when the level is out of reach.
- * A write that cannot reach its level is refused before it is sent.
+ * There is no "failed" verdict: a write that was sent may surface later, so its outcome is unknown unless
+ * every replica reports that it stored nothing (a full disk, for example). While all responses so far are
+ * refusals, the rest are awaited even if the level is out of reach. A write that cannot reach its level is
+ * rejected before it is sent.
  */
 
 export type WriteVerdict = 'waiting' | 'acknowledged' | 'refused' | 'unknown';
@@ -25,7 +25,7 @@ export class WriteQuorum {
   #pending: number;
   #verdict: WriteVerdict = 'waiting';
 
-  /** `replicas` are those the write was sent to. */
+  /** `replicas` are the nodes the write was sent to. */
   constructor(replicas: readonly string[], needed: number) {
     this.needed = needed;
     this.#pending = replicas.length;
@@ -33,7 +33,7 @@ export class WriteQuorum {
     this.#decide();
   }
 
-  /** Goes on by itself from what is known now. */
+  /** Returns an independent copy of the current state. */
   copy(): WriteQuorum {
     const copy = new WriteQuorum([], this.needed);
     for (const [replica, answer] of this.#answers) copy.#answers.set(replica, answer);
@@ -52,7 +52,7 @@ export class WriteQuorum {
     return this.#acks;
   }
 
-  /** The first answer of a replica counts; a stranger's and a second one are ignored. */
+  /** Records a replica's first response. Duplicates and responses from other nodes are ignored. */
   answer(replica: string, answer: Exclude<ReplicaResponse, 'pending'>): WriteVerdict {
     if (this.#answers.get(replica) !== 'pending') return this.#verdict;
     this.#answers.set(replica, answer);
@@ -63,7 +63,7 @@ export class WriteQuorum {
     return this.#verdict;
   }
 
-  /** What a replica has acknowledged is lost. Returns whether that changes something: a verdict that is reached stays. */
+  /** Withdraws a replica's acknowledgement unless the verdict is final. Returns whether it did. */
   lose(replica: string): boolean {
     if (this.#verdict !== 'waiting' || this.#answers.get(replica) !== 'acknowledged') return false;
     this.#answers.set(replica, 'failed');

@@ -1,29 +1,29 @@
 /**
- * How far a new store has caught up with one peer: the peer's partitions are compared in the order of their names, a
- * page at a time, and those that differ are open until a session has brought what the peer holds.
+ * Tracks a recovering store's progress against one peer. The peer's partitions are compared in name order, a
+ * page at a time. One that differs stays open until a session has fetched the peer's records.
  *
- *   compared, and equal or brought | compared, and open | not compared yet
+ *   compared, and equal or fetched | compared, and open | not compared yet
  *   ------------------------------- names --------------------------------->
  */
 
 export interface ComparedPage {
-  /** Partitions of which the peer holds something else. */
+  /** Partitions in which the peer differs. */
   readonly differing: readonly string[];
   /** The last name that was compared. */
   readonly last: string;
-  /** The peer holds nothing behind it. */
+  /** The peer has no partitions after `last`. */
   readonly isLast: boolean;
 }
 
-/** Partitions of one page. */
+/** Partitions per page. */
 export const COMPARED_PAGE_MAX = 10_000;
-/** With fewer open ones the next page is compared, so that no more than twice as many are open. */
+/** Comparison pauses above this many open partitions, so at most twice as many are ever open. */
 const OPEN_ENOUGH = COMPARED_PAGE_MAX;
 
 export class CatchUp {
-  /** When the comparison that is under way began. */
+  /** The tick at which the current comparison began. */
   #beganAt = 0;
-  /** When the last one began that is through, with nothing open. */
+  /** The starting tick of the last comparison that finished with nothing open. */
   #doneAt = 0;
   #reached = '';
   #isThrough = false;
@@ -42,7 +42,7 @@ export class CatchUp {
     return this.#open;
   }
 
-  /** All over: what was compared before was too early. */
+  /** Starts over, because earlier comparisons are now stale. */
   begin(atTick: number): void {
     this.#beganAt = atTick;
     this.#reached = '';
@@ -51,7 +51,7 @@ export class CatchUp {
     this.#open.clear();
   }
 
-  /** After which name the next page is to be compared; undefined where none is now. */
+  /** The name after which to compare the next page; undefined if no page is due. */
   next(): string | undefined {
     if (this.#isThrough || this.#isComparing || this.#open.size > OPEN_ENOUGH) return undefined;
     this.#isComparing = true;
@@ -74,7 +74,7 @@ export class CatchUp {
     if (this.#open.delete(partition)) this.#checkDone();
   }
 
-  /** Whether all is here that the peer held of the partition at this time. */
+  /** Whether this store has everything that the peer held in the partition at `sinceTick`. */
   hasBrought(partition: string, sinceTick: number): boolean {
     if (this.#doneAt >= sinceTick) return true;
     if (this.#beganAt < sinceTick || this.#open.has(partition)) return false;

@@ -16,7 +16,7 @@ export interface ClusterIdentity {
   readonly undone: readonly TimeWindow[];
 }
 
-/** What a node tells its peers about the history of its store. */
+/** What a node reports to its peers about the history of its store. */
 export interface ClusterClaim {
   /** Missing until the store has founded or joined a cluster. */
   readonly identity?: ClusterIdentity | undefined;

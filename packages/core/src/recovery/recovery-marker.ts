@@ -1,24 +1,27 @@
 /**
- * What a store keeps of who votes. It is of one store: where the disk is wiped, lost in part, restored or replaced the
- * store has another id, and the note of the old one says nothing of it.
+ * The recovery marker: a persistent record that a store is in sync. It applies to one store ID. A disk that
+ * is wiped, partly lost, restored or replaced gets a new ID, so an old marker does not count.
  */
 
 export interface VoteNote {
-  /** The store that votes. */
+  /** The store that is in sync. */
   readonly storeId: string;
-  /** The stores of other nodes that are known to vote, by node. */
+  /** The peers' stores that are known to be in sync, by node. */
   readonly known: Readonly<Record<string, string>>;
 }
 
-/** What a node tells the others of its store. */
+/** Announces a node's store to a peer. */
 export interface HandshakeRequest {
   readonly storeId: string;
-  /** On all partitions. */
+  /** The store is in sync on all partitions. */
   readonly votes: boolean;
 }
 
-/** What they answer: of their own store, and what they know of the one they were told of. */
+/** Describes the peer's own store, and what it knows about the announced one. */
 export interface HandshakeResponse extends HandshakeRequest {
-  /** `nothing`, and no cluster either; `you`, as one that votes; `another` store, or a cluster in which this one is new. */
+  /**
+   * `nothing`: the peer knows no cluster. `you`: it knows this store as in sync. `another`: it knows a
+   * different store, or a cluster to which this one is new.
+   */
   readonly knows: 'nothing' | 'you' | 'another';
 }

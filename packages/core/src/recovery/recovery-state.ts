@@ -1,19 +1,19 @@
 /**
- * Whether this node's store votes: in reads, and in the counter rounds of writes. A vote says "I hold all that I have ever
- * acknowledged", which a store that is wiped, lost in part, restored or replaced cannot say.
+ * Tracks whether this node's store is in sync, and so counts toward reads and counter rounds. An in-sync
+ * store holds everything it ever acknowledged; a wiped, partly lost, restored or replaced one may not.
  *
- *   note of this store is there ------------------------------------------------------> votes
- *   a majority of the nodes is here, all empty, and none remembers another store ------> votes: the cluster is new
- *   else so many nodes have told who holds what that one of them knows each placement that is in force;
- *     then, partition by partition: every other primary
- *     has been told of this store --> is compared, and a session brings what it holds --> votes there
- *   all nodes are told and done ------------------------------------------------------> votes, and notes it
+ *   the store has its own recovery marker ---------------------------------------> in sync
+ *   a majority of the nodes is up, all empty, and none remembers another store ---> in sync: new cluster
+ *   else learn the catalog from enough nodes to know every committed placement;
+ *     then, partition by partition: every other replica
+ *     knows of this store --> is compared, and a session fetches its records ----> in sync there
+ *   all nodes know of this store and are done -----------------------------------> in sync; save the marker
  *
- * An empty disk does not remember that it was another one, so a store is new until it holds a note that it votes. All are
- * told before any is compared: from then on no coordinator counts what the store before has acknowledged, so what was
- * acknowledged with its help is on the others when they are compared. docs/replication.md has the argument.
+ * An empty disk cannot know what it replaced, so a store is recovering until it has a marker. All replicas
+ * are notified before any is compared. From then on no coordinator counts the old store's acknowledgements,
+ * so every write it helped acknowledge is on the others by then. See docs/replication.md for the argument.
  *
- * A synchronous state machine. Its time is a count of the peers that were told.
+ * A synchronous state machine. Its logical clock, the tick, counts the peers notified.
  */
 import { majorityOf } from '../consistency.js';
 import { CatchUp, type ComparedPage } from './catch-up.js';
@@ -28,17 +28,17 @@ export interface RecoveryPorts {
   readonly wasEmpty: boolean;
   replicaSet(partition: string): readonly string[];
   isAlive(node: string): boolean;
-  /** Keeps a note: `kept` follows when it is flushed, `notKept` where it could not be; neither before this returns. */
+  /** Saves the marker. Calls `kept` once it is flushed or `notKept` on failure, never synchronously. */
   keep(note: VoteNote, occasion: NoteOccasion): void;
-  /** Brings here what a peer knows of who holds what: `learned` or `notLearned` follows. */
+  /** Fetches a peer's catalog. Calls `learned` or `notLearned`. */
   learn(node: string): void;
-  /** Compares the partitions of a peer behind a name: `compared` or `notCompared` follows, with the same tick. */
+  /** Compares a peer's partitions after a name. Calls `compared` or `notCompared` with the same tick. */
   compare(node: string, work: CompareWork): void;
-  /** A node has another store than before: what the one before has acknowledged is gone. Called before anything is answered. */
+  /** A node's store was replaced, so its acknowledgements are lost. Called before any response is sent. */
   storeReplaced(node: string): void;
 }
 
-/** Before a `recovered` note is kept, the store must inherit the catalog ballots of all its peers. */
+/** Before a `recovered` marker is saved, the store must inherit the catalog ballots of all its peers. */
 export type NoteOccasion = 'founded' | 'recovered' | 'peer changed';
 
 export interface CompareWork {
@@ -46,31 +46,31 @@ export interface CompareWork {
   readonly after: string;
 }
 
-/** A session that is needed: with these peers, about this partition. */
+/** A partition that needs a session with each of these peers. */
 export interface OpenSession {
   readonly partition: string;
   readonly nodes: readonly string[];
 }
 
-/** So many beats a new cluster waits for all of its nodes; then a majority will do. */
+/** Heartbeats for which a new cluster waits for all its nodes. After that a majority is enough. */
 const BEATS_FOR_ALL = 4;
 
 export class RecoveryState {
   readonly #ports: RecoveryPorts;
   #note: VoteNote | undefined;
   #isInSync: boolean;
-  /** The stores that other nodes have now, as far as they have said so. */
+  /** The store ID that each peer last reported. */
   readonly #stores: Map<string, string>;
   readonly #voting = new Map<string, string>();
-  /** When each node was told of this store. */
+  /** The tick at which each node was notified of this store. */
   readonly #told = new Map<string, number>();
-  /** Whether each node that was asked has told who holds what. */
+  /** Per node queried, whether its catalog has been received. */
   readonly #learned = new Map<string, boolean>();
   readonly #catchUps = new Map<string, CatchUp>();
   #isKeeping = false;
   #tick = 0;
   #beats = 0;
-  /** Somebody has said that there is a cluster, in which this store is new. */
+  /** A peer reported an existing cluster to which this store is new. */
   #isNewcomer = false;
 
   constructor(ports: RecoveryPorts, note: VoteNote | undefined) {
@@ -81,7 +81,7 @@ export class RecoveryState {
     for (const node of ports.others) this.#catchUps.set(node, new CatchUp());
   }
 
-  /** On all partitions. */
+  /** Whether this store is in sync on all partitions. */
   get isInSync(): boolean {
     return this.#isInSync;
   }
@@ -90,14 +90,14 @@ export class RecoveryState {
     return this.#isInSync || this.waitsFor(partition).length === 0;
   }
 
-  /** Whether a peer has said that it votes on all partitions; where not, it may still do so on some. */
+  /** Whether a node has reported being in sync on all partitions. If not, it may still be on some. */
   isNodeInSync(node: string): boolean {
     if (node === this.#ports.self) return this.#isInSync;
     const store = this.#voting.get(node);
     return store !== undefined && store === this.#stores.get(node);
   }
 
-  /** The primaries without which this store does not vote on the partition yet; none where it votes. */
+  /** The nodes that recovery of this partition is waiting for; empty if it is in sync. */
   waitsFor(partition: string): readonly string[] {
     if (this.#isInSync) return [];
     if (!this.#knowsPlacement) return this.#silent;
@@ -108,13 +108,13 @@ export class RecoveryState {
     return others.filter((node) => this.#catchUps.get(node)?.hasBrought(partition, since) !== true);
   }
 
-  /** The nodes without which this store does not vote on all partitions yet; none where it does. */
+  /** The nodes that recovery as a whole is waiting for; empty if the store is in sync. */
   get missing(): readonly string[] {
     if (this.#isInSync) return [];
     return this.#knowsPlacement ? this.#ports.others.filter((node) => !this.#isDone(node)) : this.#silent;
   }
 
-  /** A peer tells which store it has and whether that votes, and is told whether it is known. */
+  /** Handles a peer's handshake request and returns the response. */
   greeted(node: string, { storeId, votes }: HandshakeRequest): HandshakeResponse {
     this.#sees(node, storeId, votes);
     const knows =
@@ -126,7 +126,7 @@ export class RecoveryState {
     return { storeId: this.#ports.storeId, votes: this.#isInSync, knows };
   }
 
-  /** A peer has been told of this store, and this is what it says. */
+  /** Handles a peer's handshake response, which confirms that it knows of this store. */
   welcomed(node: string, { storeId, votes, knows }: HandshakeResponse): void {
     this.#sees(node, storeId, votes);
     if (this.#isInSync || !this.#ports.others.includes(node)) return;
@@ -151,7 +151,7 @@ export class RecoveryState {
     this.#proceed();
   }
 
-  /** The next beat tries again. */
+  /** The next heartbeat tries again. */
   notLearned(node: string): void {
     this.#learned.delete(node);
   }
@@ -173,7 +173,7 @@ export class RecoveryState {
     return new Set(this.#isInSync ? [] : [...this.#catchUps.values()].flatMap(({ open }) => [...open]));
   }
 
-  /** Whether this store is about to bring what a node holds of the partition: nobody else needs to. */
+  /** Whether recovery will fetch this node's records of the partition, so that no other repair needs to. */
   brings(partition: string, node: string): boolean {
     const catchUp = this.#catchUps.get(node);
     if (this.#isInSync || !this.#knowsPlacement || catchUp === undefined || catchUp.beganAt === 0)
@@ -181,7 +181,7 @@ export class RecoveryState {
     return !catchUp.hasBrought(partition, catchUp.beganAt);
   }
 
-  /** Sessions that are needed now, so many at most. What the two do not both hold any more needs none. */
+  /** Up to `countMax` sessions to run now. Skips partitions that the two nodes no longer share. */
   nextSessions(countMax: number): OpenSession[] {
     const sessions = new Map<string, string[]>();
     if (this.#isInSync) return [];
@@ -199,12 +199,12 @@ export class RecoveryState {
     return [...sessions].map(([partition, nodes]) => ({ partition, nodes }));
   }
 
-  /** To be taken when a session begins, and handed in with what it has brought. */
+  /** Read this when a session begins, and pass it to `brought`. */
   get tick(): number {
     return this.#tick;
   }
 
-  /** A session that began at this tick has brought all that the peer held of the partition. */
+  /** A session that began at this tick has fetched all of the peer's records of the partition. */
   brought(partition: string, node: string, tick: number): void {
     const catchUp = this.#catchUps.get(node);
     if (this.#isInSync || catchUp === undefined || tick < catchUp.beganAt) return;
@@ -212,14 +212,14 @@ export class RecoveryState {
     this.#proceed();
   }
 
-  /** A note that was to be kept is flushed. */
+  /** The marker has been flushed. */
   kept(note: VoteNote): void {
     this.#isKeeping = false;
     this.#note = note;
     this.#isInSync = true;
   }
 
-  /** It could not be: the next beat tries again. */
+  /** The marker could not be saved. The next heartbeat retries. */
   notKept(): void {
     this.#isKeeping = false;
   }
@@ -238,7 +238,7 @@ export class RecoveryState {
     for (const told of this.#told.keys()) this.#catchUps.get(told)?.begin(this.#tick);
   }
 
-  /** Whether this is a new cluster; then those that are here vote. */
+  /** Founds a new cluster if the conditions hold, which makes the nodes present in sync. */
   #found(): void {
     const { others, wasEmpty } = this.#ports;
     if (this.#isInSync || this.#isNewcomer || (!wasEmpty && others.length > 0)) return;
@@ -250,14 +250,14 @@ export class RecoveryState {
       this.#keep(Object.fromEntries(here.map((node) => [node, this.#stores.get(node) ?? ''])), 'founded');
   }
 
-  /** Every majority has a node among those that have told, beside this one, which has forgotten. */
+  /** Whether the peers heard from intersect every majority. This node has forgotten, so it cannot count. */
   get #knowsPlacement(): boolean {
     const nodes = this.#ports.others.length + 1;
     const told = [...this.#learned.values()].filter((hasTold) => hasTold).length;
     return told >= Math.min(nodes - 1, nodes - majorityOf(nodes) + 1);
   }
 
-  /** Those that have not told. */
+  /** The peers whose catalog has not been received. */
   get #silent(): readonly string[] {
     return this.#ports.others.filter((node) => this.#learned.get(node) !== true);
   }
@@ -289,7 +289,7 @@ export class RecoveryState {
     return this.#told.has(node) && (this.#catchUps.get(node)?.doneAt ?? 0) >= this.#tick;
   }
 
-  /** Of a node whose store votes, any other store is a new one from now on. */
+  /** Saves the peers' in-sync store IDs, so that any other store of theirs is recognised as new. */
   #remember(): void {
     const known = { ...this.#note?.known, ...Object.fromEntries(this.#voting) };
     const isNews = [...this.#voting].some(([node, storeId]) => this.#note?.known[node] !== storeId);

@@ -6,14 +6,14 @@
 
 export interface StoreRun {
   readonly id: string;
-  /** The store's number when the run began, which is where the previous run ended. */
+  /** The store's change number when the run began, which is where the previous run ended. */
   readonly start: number;
 }
 
 /** Only flushed changes count, or a crash would look like a rollback. */
 export interface StorePosition {
   readonly storeId: string;
-  /** Orders the stores of one node: a new store takes a higher one than any that its peers remember. */
+  /** Orders one node's stores. A new store takes a higher generation than any its peers remember. */
   readonly generation: number;
   readonly run: string;
   readonly number: number;
@@ -22,7 +22,7 @@ export interface StorePosition {
 /** What a store remembers of the positions in its cluster. */
 export interface SeenPositions {
   readonly peers: Readonly<Record<string, StorePosition>>;
-  /** Its own. */
+  /** This store's generation. */
   readonly generation: number;
 }
 

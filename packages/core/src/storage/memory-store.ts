@@ -1,9 +1,8 @@
 /**
- * The storage port in memory: slow, short and readable. It is the oracle of the engine on disk, which
- * passes the same tests, and the store of whoever needs none that lasts.
+ * An in-memory implementation of the storage port, written for clarity rather than speed. It is the reference
+ * for the disk engine, which passes the same tests, and suits callers that need no persistence.
  *
- * Digests are computed from the records whenever somebody asks, so that they cannot be wrong. What a
- * promise acknowledges is there at once; a trim removes at once.
+ * Digests are recomputed from the records on every request. Writes and trims take effect immediately.
  */
 
 import type { Job } from '../anti-entropy/job.js';
@@ -47,7 +46,7 @@ import { TrimmedAppends } from './trimmed-appends.js';
 export interface MemoryStoreOptions {
   readonly storeId: string;
   readonly kernel: DigestKernel;
-  /** The key of a partition's tags. */
+  /** Returns the key for a partition's record hashes. */
   readonly tagKeyOf: (partition: string) => Uint8Array;
 }
 
@@ -55,7 +54,7 @@ interface MemoryRecord {
   readonly version: Version;
   readonly tag: Uint8Array;
   readonly frame: Uint8Array;
-  /** The bytes of its key as a text. */
+  /** The key's bytes as a string. */
   readonly key: string | undefined;
   readonly attempt: number;
   readonly isTombstone: boolean;
@@ -70,10 +69,10 @@ interface MemoryPartition {
   purgedTo: number;
 }
 
-/** Of what is held no more. */
+/** The hash reported for a trimmed record. */
 const NO_TAG = new Uint8Array(TAG_BYTES);
 
-/** What outlives a store that is closed, as a disk does. */
+/** The state that survives closing a store, like a disk. */
 class MemoryDisk {
   readonly partitions = new Map<string, MemoryPartition>();
   readonly jobs = new Map<string, Job>();
@@ -81,7 +80,7 @@ class MemoryDisk {
   voteNote: VoteNote | undefined;
   hints: StoredHintBatch[] = [];
   nextHint = 1;
-  /** What came in, in this order; what is gone since stays here. */
+  /** Every record in arrival order, including those removed since. */
   readonly arrivals: { readonly partition: string; readonly record: MemoryRecord }[] = [];
 }
 
@@ -100,7 +99,7 @@ export class MemoryStore implements Store {
     this.#disk = disk;
   }
 
-  /** A store that finds what this one has acknowledged. */
+  /** Opens a new store on the same data. */
   reopened(): MemoryStore {
     return new MemoryStore(this.#options, this.#disk);
   }
@@ -113,7 +112,7 @@ export class MemoryStore implements Store {
     return this.applyNow(groups, hints, source);
   }
 
-  /** As apply(), for whoever has a clock of its own, such as a simulator. */
+  /** A synchronous apply(), for callers with their own clock, such as a simulator. */
   applyNow(
     groups: readonly PackedGroup[],
     hints: readonly HintBatch[],
@@ -157,7 +156,7 @@ export class MemoryStore implements Store {
         arrived.add(partition);
       }
     }
-    // What another record of the batch superseded was never there.
+    // A record superseded within the same batch does not raise the head.
     for (const { partition, records } of checked) {
       const known = this.#made(partition);
       for (const { version } of records)
@@ -481,7 +480,7 @@ export class MemoryStore implements Store {
     if (this.#closed) throw new MendlogError('CLOSED', 'the store is closed');
   }
 
-  /** Copies of the records of a group, all of them sound. */
+  /** Validates and copies a group's records. */
   #checked(group: PackedGroup, source: RecordSource): { partition: string; records: MemoryRecord[] } {
     const { partition } = group;
     const head = this.head(partition);
@@ -545,7 +544,7 @@ function keyOf(key: RecordKey): string {
   return String.fromCharCode(...key);
 }
 
-/** What another replica has of retried appends: earlier attempts go. */
+/** Adopts another replica's retried appends and removes their earlier attempts. */
 function takeOverRetried({ records, trimmedAppends, trimmedTo }: MemoryPartition, packed: Uint8Array): void {
   const trimmed = unpackAppendClaims(packed).filter(({ version }) => version.counter <= trimmedTo);
   trimmedAppends.takeOver(packAppendClaims(trimmed));
@@ -560,12 +559,12 @@ function raiseFence(known: MemoryPartition, counter: number): void {
   known.head = Math.max(known.head, counter);
 }
 
-/** Whether a record at or below the purge watermark comes from a replica that has purged as much, and is alive. */
+/** Whether a record is not a tombstone and comes from a replica that has purged at least as far. */
 function isBrought({ isTombstone }: MemoryRecord, purgedTo: number, source: RecordSource): boolean {
   return !isTombstone && typeof source !== 'string' && source.purgedTo >= purgedTo;
 }
 
-/** The record that holds the key of another one. */
+/** The current record for this key. */
 function holderOf(
   { key }: Pick<MemoryRecord, 'key'>,
   { records }: MemoryPartition,

@@ -1,7 +1,7 @@
 /**
- * Appends of a partition whose records a trim has taken, as the store in memory remembers them: who makes one again
- * learns that it was there. The lowest keys are forgotten first: as a rule they ascend with time. Those that had been made
- * again are kept apart, and for longer: a replica that was away may hold an earlier attempt.
+ * The memory store's record of a partition's trimmed appends, used to deduplicate retries. The lowest keys,
+ * usually the oldest, are forgotten first. Retried appends are kept separately and for longer, because a
+ * replica that was down may hold an earlier attempt.
  */
 import { LIMITS } from '../limits.js';
 import { findAppendClaim, mergeAppendClaims, packAppendClaims } from '../protocol/append-claims.js';
@@ -11,27 +11,27 @@ import { VERSION_LOWEST } from '../version.js';
 const FORGOTTEN: KeyClaim = { attempt: 0, version: VERSION_LOWEST };
 
 export class TrimmedAppends {
-  /** By key, as a text of its bytes. */
+  /** Keyed by the key's bytes as a string. */
   readonly #claims = new Map<string, KeyClaim>();
-  /** Of this key and those below nobody can tell any more that they were never there. */
+  /** Keys up to this one may have been forgotten. */
   #forgottenTo = '';
-  /** As packAppendClaims() makes them. */
+  /** In packAppendClaims() format. */
   retried: Uint8Array = new Uint8Array(0);
 
   add(key: string, { attempt, version }: KeyClaim): void {
     if (attempt > 0) this.takeOver(packAppendClaims([{ id: idOf(key), attempt, version }]));
     if (key <= this.#forgottenTo) return;
     this.#claims.set(key, { attempt, version });
-    // More than one at a time: it takes a look at all.
+    // Evict in batches, because each eviction sorts all keys.
     if (this.#claims.size > LIMITS.trimmedAppendsMax * 1.1) this.#forgetLowest();
   }
 
-  /** Those that had been made again, as another replica has them. */
+  /** Merges in another replica's retried appends. */
   takeOver(retried: Uint8Array): void {
     this.retried = mergeAppendClaims(this.retried, retried);
   }
 
-  /** Who held a key; undefined where that was nobody, or it is a key of another kind. */
+  /** The former claim on a key; undefined if it was never held or is not an append key. */
   holder(key: string): KeyClaim | undefined {
     if (key.charCodeAt(0) !== APPEND_NAMESPACE) return undefined;
     const known = this.#claims.get(key) ?? (key <= this.#forgottenTo ? FORGOTTEN : undefined);

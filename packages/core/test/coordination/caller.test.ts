@@ -1,4 +1,4 @@
-// Callers that go: what nobody waits for any more is not begun, and what has been sent goes on.
+// Abandoned requests are not started, but requests already sent run to completion.
 import { describe, expect, test } from 'vitest';
 import type { Caller } from '../../src/coordination/caller.js';
 import { KeyReads } from '../../src/coordination/key-reads.js';
@@ -36,7 +36,7 @@ describe('callers: writes', () => {
     return { ports, writes, events, submit };
   }
 
-  test('callers: a queued write whose caller has gone is refused, takes no room, and is not asked about', () => {
+  test('callers: an abandoned queued write is rejected, frees its capacity and sends no request', () => {
     const { ports, writes, events, submit } = setUp();
     const callers = Array.from({ length: 3 }, () => new LeavingCaller());
     const outcomes = callers.map((caller, i) => submit(`${i}`, caller));
@@ -77,7 +77,7 @@ describe('callers: writes', () => {
     expect([ports.stores, writes.isIdle]).toEqual([[], true]);
   });
 
-  test('callers: a write that was sent is stored to its end, and its outcome told, whoever has gone', () => {
+  test('callers: a write that was sent completes and reports its outcome, even if abandoned', () => {
     const { ports, events, submit } = setUp();
     const caller = new LeavingCaller();
     const outcomes = submit('x', caller);
@@ -131,7 +131,7 @@ describe('callers: reads of keys', () => {
     ['an answer', (events) => events.answer('a', { counter: 1 })],
     ['a failure', (events) => events.failAsk('a')],
     ['slowness', (events) => events.isSlow()],
-  ])('callers: a round that nobody waits for ends with %s, and asks nobody else', (_, ends) => {
+  ])('callers: an abandoned round ends with %s, and queries no more replicas', (_, ends) => {
     const { ports, events, submit } = setUp();
     const caller = new LeavingCaller();
     const outcomes = submit(caller);
@@ -144,7 +144,7 @@ describe('callers: reads of keys', () => {
     expect(ports.timers.size).toBe(0);
   });
 
-  test('callers: what a round finds is not repaired for nobody', () => {
+  test('callers: an abandoned round does no read repair', () => {
     const { ports, events, submit } = setUp();
     const caller = new LeavingCaller();
     const outcomes = submit(caller);
@@ -166,7 +166,7 @@ describe('callers: reads of keys', () => {
     expect([left, stayed]).toMatchObject([[{ ok: true }], [{ ok: true }]]);
   });
 
-  test('callers: reads that nobody waits for make room for others (limit of open reads)', () => {
+  test('callers: abandoned reads free capacity for others (limit of open reads)', () => {
     const { events, submit } = setUp();
     const caller = new LeavingCaller();
     for (let i = 0; i < LIMITS.readQueueMax; i++) submit(caller);

@@ -1,4 +1,4 @@
-// Writes and reads of keys together: appends that are made again.
+// Retried appends, which combine writes and key reads.
 import { describe, expect, test } from 'vitest';
 import type { Level } from '../../src/consistency.js';
 import { Coordinator } from '../../src/coordination/coordinator.js';
@@ -29,7 +29,7 @@ function setUp() {
     reads.turn();
     return outcomes;
   };
-  /** The oldest ask of this node is answered with an attempt that it holds, or held before it was trimmed so far. */
+  /** Responds to this node's oldest request with an attempt that it holds, or held before a trim. */
   const hold = (node: string, counter: number, { attempt = 0, trimmedTo = 0 } = {}) => {
     const place = ports.reads.asks.findIndex((ask) => ask.node === node);
     const [ask] = ports.reads.asks.splice(place, 1);
@@ -55,7 +55,7 @@ function setUp() {
   return { ports, writes, reads, write, hold, acknowledge };
 }
 
-describe('coordinator: appends that are made again', () => {
+describe('coordinator: retried appends', () => {
   test('coordinator: a first retry completes what it finds, on as many replicas as its level (SPEC I9)', () => {
     const { ports, reads, write, hold } = setUp();
     const outcomes = write([appendOf(1)]);
@@ -79,7 +79,7 @@ describe('coordinator: appends that are made again', () => {
     }
   });
 
-  test('coordinator: a first retry that finds nothing writes anew', () => {
+  test('coordinator: a first retry that finds nothing writes a new record', () => {
     const { writes, reads, write, acknowledge } = setUp();
     const outcomes = write([appendOf(1)]);
     for (const node of ['a', 'b']) reads.answer(node, 'absent');
@@ -117,22 +117,19 @@ describe('coordinator: appends that are made again', () => {
     expect(outcomes).toMatchObject([{ ok: true, firstCounter: 1 }]);
   });
 
-  test.each([2, 3])(
-    'coordinator: attempt %i is written anew whatever is there, and repairs nothing',
-    (attempt) => {
-      const { ports, writes, reads, write, hold, acknowledge } = setUp();
-      const outcomes = write([appendOf(attempt)]);
-      hold('a', 4);
-      reads.answer('b', 'absent');
-      expect(ports.reads.repairs).toEqual([]);
-      writes.turn();
-      acknowledge();
-      expect(outcomes).toMatchObject([{ ok: true, firstCounter: 1 }]);
-    },
-  );
+  test.each([2, 3])('coordinator: attempt %i always writes a new record, and repairs nothing', (attempt) => {
+    const { ports, writes, reads, write, hold, acknowledge } = setUp();
+    const outcomes = write([appendOf(attempt)]);
+    hold('a', 4);
+    reads.answer('b', 'absent');
+    expect(ports.reads.repairs).toEqual([]);
+    writes.turn();
+    acknowledge();
+    expect(outcomes).toMatchObject([{ ok: true, firstCounter: 1 }]);
+  });
 });
 
-describe('coordinator: appends that were trimmed before they are made again', () => {
+describe('coordinator: retries of trimmed appends', () => {
   const trimmedTo = 9;
 
   test.each([1, 2])(
@@ -172,7 +169,7 @@ describe('coordinator: appends that were trimmed before they are made again', ()
     }
   });
 
-  test('coordinator: where that one is down, or has forgotten, nobody can tell', () => {
+  test('coordinator: the outcome is unknown if the third is down or has forgotten', () => {
     for (const isDown of [true, false]) {
       const { ports, reads, write, hold } = setUp();
       const outcomes = write([appendOf(1)]);
@@ -206,7 +203,7 @@ describe('coordinator: groups of one request', () => {
     expect(outcomes).toMatchObject([1, 2, 3].map((firstCounter) => ({ ok: true, firstCounter })));
   });
 
-  test('coordinator: what is no draft is refused by itself, before anything is asked', () => {
+  test('coordinator: an invalid draft is rejected on its own, before any request', () => {
     const { ports, write, acknowledge } = setUp();
     const stamped = packItems('p', [encodeFrame({ version: version(5), timeMs: 1, value: utf8('x') })]);
     const empty = packItems('p', []);

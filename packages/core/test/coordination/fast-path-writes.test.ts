@@ -1,4 +1,4 @@
-// Proposals: lone commits that go without a counter round. Every event comes by hand, in the order that a test wants.
+// Fast-path writes: lone commits without a counter round. Each test drives the events by hand.
 import { describe, expect, test } from 'vitest';
 import { ALONE_AFTER_REFUSAL, ALONE_BEFORE_PROPOSAL } from '../../src/coordination/fast-path-write.js';
 import { LIMITS } from '../../src/limits.js';
@@ -7,7 +7,7 @@ import { encodeDraft } from '../../src/record.js';
 import { hintOf, INCARNATION, recordsOf } from './held-write-ports.js';
 import { acknowledged, groupOf, refused, setUp } from './write-harness.js';
 
-/** A coordinator that has had one commit at a time, so that the next one is a proposal where it may be. */
+/** A coordinator whose commits have run alone, so that the next one can take the fast path. */
 function setUpAlone(primaries: Readonly<Record<string, readonly string[]>> = {}) {
   const { ports, writes, events, submit, submitAlone } = setUp(primaries);
   for (let i = 1; i < ALONE_BEFORE_PROPOSAL; i++) {
@@ -20,8 +20,8 @@ function setUpAlone(primaries: Readonly<Record<string, readonly string[]>> = {})
   return { ports, writes, events, submit, write: submitAlone, sent, asked };
 }
 
-describe('proposals', () => {
-  test('proposal: a lone commit is sent at once, and stored here when a peer has accepted it', () => {
+describe('fast-path writes', () => {
+  test('fast-path write: a lone commit is sent at once, and stored here when a peer has accepted it', () => {
     const { ports, writes, events, write, sent, asked } = setUpAlone();
     const outcomes = write([groupOf('p', 'x', 'y')]);
     const records = [
@@ -47,7 +47,7 @@ describe('proposals', () => {
     expect([writes.isIdle, ports.timers.size, ports.keptHints]).toEqual([true, 0, []]);
   });
 
-  test('proposal: it is acknowledged by one peer and this node too', () => {
+  test('fast-path write: it is acknowledged by one peer and this node too', () => {
     const { events, write } = setUpAlone();
     const outcomes = write([groupOf('p', 'x')]);
     events.store('b');
@@ -55,7 +55,7 @@ describe('proposals', () => {
     expect(outcomes).toMatchObject([acknowledged(1, 2)]);
   });
 
-  test('proposal: one after another, each above the last (commits=3)', () => {
+  test('fast-path write: one after another, each above the last (commits=3)', () => {
     const { events, write, asked } = setUpAlone();
     for (let i = 1; i <= 3; i++) {
       const outcomes = write([groupOf('p', 'x')]);
@@ -69,14 +69,14 @@ describe('proposals', () => {
     ['it has two replicas', {}, { p: ['a', 'b'] }],
     ['this node is no replica', {}, { p: ['b', 'c', 'd'] }],
     ['it has five replicas', {}, { p: ['a', 'b', 'c', 'd', 'e'] }],
-  ] as const)('proposal: none is made where %s', (_why, asked, primaries) => {
+  ] as const)('fast-path write: not used where %s', (_why, asked, primaries) => {
     const { write, sent, ports } = setUpAlone(primaries);
     write([groupOf('p', 'x')], asked);
     expect(sent()).toEqual([]);
     expect(ports.questions.length).toBeGreaterThan(0);
   });
 
-  test('proposal: none is made while a replica is down or has no vote', () => {
+  test('fast-path write: not used while a replica is down or recovering', () => {
     for (const why of ['down', 'newStores'] as const) {
       const { write, sent, asked, ports } = setUpAlone();
       ports[why].add('c');
@@ -85,7 +85,7 @@ describe('proposals', () => {
     }
   });
 
-  test('proposal: none is made while another commit waits for its outcome, nor soon after', () => {
+  test('fast-path write: not used while another commit is pending, nor soon after', () => {
     const { events, write, sent, asked } = setUpAlone();
     write([groupOf('p', 'x')], { order: 'causal' });
     write([groupOf('p', 'y')]);
@@ -103,7 +103,7 @@ describe('proposals', () => {
     expect([asked(), sent().length]).toEqual([[], 2]);
   });
 
-  test('proposal: refused by all, it gets its versions after a counter round, above what that tells', () => {
+  test('fast-path write: refused by all, it gets higher versions after a counter round', () => {
     const { writes, ports, events, write, sent, asked } = setUpAlone();
     const outcomes = write([groupOf('p', 'x', 'y')]);
     events.refuseProposal('b');
@@ -125,7 +125,7 @@ describe('proposals', () => {
     expect([writes.isIdle, ports.timers.size, ports.inDoubt]).toEqual([true, 0, []]);
   });
 
-  test('proposal: refused by all, it leaves out what has other replicas meanwhile', () => {
+  test('fast-path write: refused by all, it leaves out what has other replicas meanwhile', () => {
     const { writes, events, submit, asked, sent } = setUpAlone();
     const outcomes = [submit([groupOf('p', 'x')]), submit([groupOf('q', 'y')])];
     events.turn();
@@ -140,7 +140,7 @@ describe('proposals', () => {
     expect(writes.isIdle).toBe(true);
   });
 
-  test('proposal: what a peer has refused for want of room may be sent again', () => {
+  test('fast-path write: what a peer has refused for lack of capacity may be sent again', () => {
     const { events, write, asked } = setUpAlone();
     write([groupOf('p', 'x')]);
     events.failStore('b', 'OVERLOADED');
@@ -148,7 +148,7 @@ describe('proposals', () => {
     expect(asked()).toEqual(['b']);
   });
 
-  test('proposal: a peer that refuses is given what the other has accepted, as usual', () => {
+  test('fast-path write: a peer that refuses is given what the other has accepted, as usual', () => {
     const { events, write, sent } = setUpAlone();
     const outcomes = write([groupOf('p', 'x')]);
     events.refuseProposal('b');
@@ -161,7 +161,7 @@ describe('proposals', () => {
     expect(outcomes).toMatchObject([acknowledged(1, 2)]);
   });
 
-  test('proposal: a peer that failed gets a hint once the other has accepted, and none before', () => {
+  test('fast-path write: a peer that failed gets a hint once the other has accepted, and none before', () => {
     const { ports, events, write } = setUpAlone();
     const outcomes = write([groupOf('p', 'x')]);
     events.failStore('b');
@@ -172,7 +172,7 @@ describe('proposals', () => {
     expect(outcomes).toMatchObject([acknowledged(1, 2)]);
   });
 
-  test('proposal: after a refusal none is made for a while, since another node may coordinate too', () => {
+  test('fast-path write: not used for a while after a refusal, since another node may be coordinating', () => {
     const { events, write, asked, sent } = setUpAlone();
     write([groupOf('p', 'x')]);
     events.refuseProposal('b');
@@ -194,7 +194,7 @@ describe('proposals', () => {
     ]);
   });
 
-  test('proposal: a peer that refuses it after another has taken it is given it as usual', () => {
+  test('fast-path write: a peer that refuses it after another has taken it is given it as usual', () => {
     const { events, write, sent } = setUpAlone();
     write([groupOf('p', 'x')]);
     events.store('c');
@@ -205,7 +205,7 @@ describe('proposals', () => {
     ]);
   });
 
-  test('proposal: where nobody has it for certain and one may, its outcome is unknown and nothing is kept here', () => {
+  test('fast-path write: where nobody has it for certain and one may, its outcome is unknown and nothing is kept here', () => {
     for (const end of ['refuseProposal', 'failStore'] as const) {
       const { writes, ports, events, write, sent } = setUpAlone();
       const outcomes = write([groupOf('p', 'x'), groupOf('q', 'y')]);
@@ -218,7 +218,7 @@ describe('proposals', () => {
     }
   });
 
-  test('proposal: commits behind it get their versions when it is decided, and above its own', () => {
+  test('fast-path write: commits behind it get their versions when it is decided, and above its own', () => {
     const { events, write, sent } = setUpAlone();
     write([groupOf('p', 'x')]);
     write([groupOf('p', 'y')], { order: 'causal' });
@@ -233,7 +233,7 @@ describe('proposals', () => {
     ]);
   });
 
-  test('proposal: what came in the same turn is behind it too, though it did not fit into its commit', () => {
+  test('fast-path write: writes from the same iteration that did not fit in its commit wait behind it', () => {
     const { writes, events, sent, write } = setUpAlone();
     const large = packItems('p', [encodeDraft({ value: new Uint8Array(LIMITS.batchBytesTarget) })]);
     writes.submit({ groups: [large], levelOf: () => 'QUORUM' }, () => {});
@@ -249,7 +249,7 @@ describe('proposals', () => {
     expect(here.map(([, , records]) => records.map(([, counter]) => counter))).toEqual([[2], [3]]);
   });
 
-  test('proposal: a slow one holds others up for a moment only; refused behind their back, nothing is written', () => {
+  test('fast-path write: a slow one holds others up for a moment only; refused behind their back, nothing is written', () => {
     const { writes, ports, events, write, sent } = setUpAlone();
     const slow = write([groupOf('p', 'x')]);
     write([groupOf('p', 'y')], { order: 'causal' });
@@ -262,7 +262,7 @@ describe('proposals', () => {
     expect([writes.isIdle, ports.timers.size]).toEqual([true, 0]);
   });
 
-  test('proposal: a slow one that nobody has overtaken is begun anew', () => {
+  test('fast-path write: a slow one that was not overtaken restarts', () => {
     const { events, write, asked } = setUpAlone();
     const slow = write([groupOf('p', 'x')]);
     events.refuseProposal('b');
@@ -274,7 +274,7 @@ describe('proposals', () => {
     expect(slow).toMatchObject([acknowledged(6, 2)]);
   });
 
-  test('proposal: refused after its time is up it ends, and is not begun anew', () => {
+  test('fast-path write: refused after its timeout, it ends without restarting', () => {
     const { writes, events, write, asked } = setUpAlone();
     const outcomes = write([groupOf('p', 'x')]);
     for (const timer of ['slow', 'time-up'] as const) events.fire(timer);
@@ -283,7 +283,7 @@ describe('proposals', () => {
     expect([asked(), writes.isIdle]).toEqual([[], true]);
   });
 
-  test('proposal: while one is undecided there is no other, also where its writers are answered', () => {
+  test('fast-path write: while one is undecided there is no other, also where its writers are answered', () => {
     const { writes, ports, events, write, sent } = setUpAlone();
     write([groupOf('p', 'x')]);
     events.fire('time-up');
@@ -298,7 +298,7 @@ describe('proposals', () => {
     expect(writes.isIdle).toBe(true);
   });
 
-  test('proposal: what is accepted after its time is up is stored here too', () => {
+  test('fast-path write: accepted after its timeout, it is still stored locally', () => {
     const { writes, ports, events, write, sent } = setUpAlone();
     const outcomes = write([groupOf('p', 'x')]);
     events.fire('slow');
@@ -311,7 +311,7 @@ describe('proposals', () => {
     expect([writes.isIdle, ports.keptHints.map(({ target }) => target)]).toEqual([true, ['c']]);
   });
 
-  test('proposal: a peer whose store is replaced may have accepted it, and is not counted', () => {
+  test('fast-path write: a peer whose store is replaced may have accepted it, and is not counted', () => {
     for (const [answer, ended] of [
       ['store', { code: 'acknowledged', inDoubt: [] }],
       ['refuseProposal', { code: 'WRITE_TIMEOUT', inDoubt: ['p'] }],
@@ -333,7 +333,7 @@ describe('proposals', () => {
     }
   });
 
-  test('proposal: a peer that was taken for replaced and refuses has stored nothing', () => {
+  test('fast-path write: a peer that was taken for replaced and refuses has stored nothing', () => {
     const { writes, events, write, asked } = setUpAlone();
     write([groupOf('p', 'x')]);
     writes.storeReplaced('b');
@@ -342,7 +342,7 @@ describe('proposals', () => {
     expect(asked()).toEqual(['b']);
   });
 
-  test('proposal: what one peer has fenced away it refuses alone, and this node has it (upTo=1)', () => {
+  test('fast-path write: what one peer has fenced away it refuses alone, and this node has it (upTo=1)', () => {
     const { ports, events, write } = setUpAlone();
     const outcomes = write([groupOf('p', 'x'), groupOf('q', 'y')]);
     events.store('b', { fenced: [{ partition: 'p', fencedTo: 1 }] });
@@ -351,7 +351,7 @@ describe('proposals', () => {
     expect(ports.keptHints).toEqual([]);
   });
 
-  test('proposal: one that loses all its writes before it is sent holds nobody up', () => {
+  test('fast-path write: one that loses all its writes before it is sent holds nobody up', () => {
     const { writes, ports, events, write, sent } = setUpAlone();
     const again = groupOf('p', 'x');
     write([again]);
@@ -366,7 +366,7 @@ describe('proposals', () => {
     expect(ports.questions).toEqual([]);
   });
 
-  test('proposal: a peer takes it where it has a vote and knows no counter as high', () => {
+  test('fast-path write: a peer accepts it if it is in sync and knows no counter as high', () => {
     const stamped = (counter: number) => {
       const { events, write, ports } = setUpAlone();
       ports.storedHeads.set('p', counter - 1);
@@ -376,7 +376,7 @@ describe('proposals', () => {
     const { ports, writes, write } = setUpAlone();
     ports.storedHeads.set('p', 9);
     expect([stamped(9), stamped(10)].map((groups) => writes.accepts(groups))).toEqual([false, true]);
-    // It has given that counter itself, to a write under way.
+    // It has assigned that counter itself, to a write in flight.
     write([groupOf('p', 'x')]);
     expect([stamped(10), stamped(11)].map((groups) => writes.accepts(groups))).toEqual([false, true]);
     ports.newStores.add('a');

@@ -8,7 +8,7 @@ import { utf8 } from '../bytes.js';
 import { recordsOf } from './held-write-ports.js';
 import { groupOf, setUp } from './write-harness.js';
 
-/** Of one message: two records of p above counter 10, one of q above 20, one of r. */
+/** One message: two records of p above counter 10, one of q above 20, and one of r. */
 function message() {
   const drafts = (...values: string[]) => values.map((value) => draftOf({ value: utf8(value) }));
   return decodePacked(
@@ -41,7 +41,7 @@ test.each([
   ['q', 20, 21],
   ['r', 0, 1],
 ])(
-  'write coordinator: a proposal is compared group by group with what is known (%s)',
+  'write coordinator: a fast-path write is compared group by group with what is known (%s)',
   (partition, below, same) => {
     const { events, submitAlone } = setUp();
     submitAlone(message(), { order: 'causal' });

@@ -1,4 +1,4 @@
-// The ports of a coordinator of reads of ranges over three stores: what it asks for is held until a test lets it happen.
+// Fake range read ports over three stores. Requests are held until a test releases them.
 
 import type { KeyOutcome, KeyReadRequest } from '../../src/coordination/key-read-request.js';
 import type { RangeRequest, RangeResponse } from '../../src/coordination/range-messages.js';
@@ -86,7 +86,7 @@ export class RangeCluster {
       new MemoryStore({ storeId: node, kernel: oracleKernel, tagKeyOf: () => tagKey }),
     ]),
   );
-  /** By node and version: its disk has changed these records. */
+  /** Corrupt records, by node and version. */
   readonly damaged = new Set<string>();
   /** What was asked, in order: `a pages`, `b repair`. */
   readonly log: string[] = [];
@@ -121,7 +121,7 @@ export class RangeCluster {
     return told;
   }
 
-  /** Lets the oldest ask of a node, or of whoever was asked first, be answered; or fail. */
+  /** Completes or fails a node's oldest request, or the oldest overall. */
   next(node?: string, what: 'answer' | 'fail' = 'answer'): void {
     const place = this.ports.held.findIndex((one) => node === undefined || one.node === node);
     const [one] = place === -1 ? [] : this.ports.held.splice(place, 1);
@@ -143,7 +143,7 @@ export class RangeCluster {
     return serveRangeRequest(this.#readable(node), oracleKernel, question);
   }
 
-  /** Lets everything be answered that is asked. */
+  /** Completes all pending requests. */
   settle(): void {
     while (this.ports.held.length > 0) this.next();
   }
@@ -155,7 +155,7 @@ export class RangeCluster {
     return told.result;
   }
 
-  /** As a store on disk: what is damaged is listed, and not given out. */
+  /** Like a disk store, it lists corrupt records but does not return them. */
   #readable(node: string): RangeStore {
     const store = this.store(node);
     const isSound = (frame: Uint8Array) => !this.damaged.has(`${node} ${formatVersion(frameVersion(frame))}`);

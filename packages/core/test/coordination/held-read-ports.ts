@@ -1,4 +1,4 @@
-// The ports of a coordinator of reads of keys: what it asks for is held until a test answers it, in any order.
+// Fake key read ports. Requests are held until a test responds, in any order.
 import type {
   KeyAsk,
   KeyReadPorts,
@@ -26,16 +26,16 @@ export interface HeldRepair {
 export class HeldReadPorts implements KeyReadPorts {
   readonly self = 'a';
   readonly down = new Set<string>();
-  /** Nodes whose stores have no vote. */
+  /** Nodes that are recovering. */
   readonly newStores = new Set<string>();
   readonly asks: HeldAsk[] = [];
   readonly repairs: HeldRepair[] = [];
   readonly timers = new Set<number>();
   readonly roundDeadlines: number[] = [];
-  /** Of the last round. */
+  /** From the last round. */
   lateAfterMs = 0;
   isScheduled = false;
-  /** Of every partition. */
+  /** The replica set of every partition. */
   replicas: readonly string[];
 
   constructor(primaries: readonly string[] = ['a', 'b', 'c']) {
@@ -94,11 +94,11 @@ export function putFrame({ counter, value = '' }: { counter: number; value?: str
 export interface AnswerOptions {
   readonly trimmedTo?: number;
   readonly purgedTo?: number;
-  /** Records that are not given although they were asked for: by the place of the question. */
+  /** Indexes of the queries whose records are omitted although requested. */
   readonly withoutFrames?: (place: number) => boolean;
 }
 
-/** Answers what the ports hold; each once. */
+/** Responds to held requests, once each. */
 export class ReadEvents {
   readonly #ports: HeldReadPorts;
   readonly #reads: KeyReads;
@@ -108,14 +108,14 @@ export class ReadEvents {
     this.#reads = reads;
   }
 
-  /** The turn of the event loop ends. */
+  /** Ends the event-loop iteration. */
   turn(): void {
     if (!this.#ports.isScheduled) return;
     this.#ports.isScheduled = false;
     this.#reads.pump();
   }
 
-  /** Answers the oldest ask of this node; what it holds is the same for all keys, or told of each. */
+  /** Responds to this node's oldest request, with one state for all keys or one per key. */
   answer(node: string, held: Held | ((place: number) => Held), options: AnswerOptions = {}): HeldAsk {
     const ask = this.#takeAsk(node);
     const heldOf = typeof held === 'function' ? held : () => held;
@@ -149,7 +149,7 @@ export class ReadEvents {
 
   #round(): number {
     const [round] = this.#ports.timers;
-    if (round === undefined) throw new Error('no round is under way');
+    if (round === undefined) throw new Error('no round is in flight');
     return round;
   }
 

@@ -1,4 +1,4 @@
-// The ports of a coordinator of writes: what it asks for is held until a test answers it, in any order.
+// Fake write ports. Requests are held until a test responds, in any order.
 import type { HeadsRequest } from '../../src/coordination/counter-round.js';
 import type { WriteCoordinator } from '../../src/coordination/write-coordinator.js';
 import type { WritePorts } from '../../src/coordination/write-ports.js';
@@ -29,7 +29,7 @@ export class HeldWritePorts implements WritePorts {
   readonly self = 'a';
   readonly incarnation = INCARNATION;
   readonly down = new Set<string>();
-  /** Nodes whose stores have no vote. */
+  /** Nodes that are recovering. */
   readonly newStores = new Set<string>();
   readonly storedHeads = new Map<string, number>();
   readonly questions: HeldRequest[] = [];
@@ -42,7 +42,7 @@ export class HeldWritePorts implements WritePorts {
   isScheduled = false;
   readonly #primaries: ReadonlyMap<string, readonly string[]>;
 
-  /** Partitions of other primaries than a, b and c. */
+  /** Partitions whose replicas are not a, b and c. */
   constructor(primaries: Readonly<Record<string, readonly string[]>> = {}) {
     this.#primaries = new Map(Object.entries(primaries));
   }
@@ -116,7 +116,7 @@ export class HeldWritePorts implements WritePorts {
 
 const ABC = ['a', 'b', 'c'];
 
-/** Answers what the ports hold; each once. */
+/** Responds to held requests, once each. */
 export class WriteEvents {
   readonly #ports: HeldWritePorts;
   readonly #writes: WriteCoordinator;
@@ -126,14 +126,14 @@ export class WriteEvents {
     this.#writes = writes;
   }
 
-  /** The turn of the event loop ends. */
+  /** Ends the event-loop iteration. */
   turn(): void {
     if (!this.#ports.isScheduled) return;
     this.#ports.isScheduled = false;
     this.#writes.pump();
   }
 
-  /** This peer tells the same head of all that it is asked first. */
+  /** Responds to this peer's oldest heads request with the same head for every partition. */
   tell(node: string, head = 0): void {
     const { commit, question } = this.#takeQuestion(node);
     this.#writes.headsReceived(
@@ -187,7 +187,7 @@ export class WriteEvents {
   }
 }
 
-/** Takes the first that is looked for. */
+/** Removes and returns the first match. */
 function taken<Held>(held: Held[], isWanted: (one: Held) => boolean): Held {
   const place = held.findIndex(isWanted);
   const [found] = place === -1 ? [] : held.splice(place, 1);
@@ -205,7 +205,7 @@ export function recordsOf(groups: readonly PackedGroup[]): [string, number, stri
   );
 }
 
-/** What a hint is about. */
+/** The records that a hint refers to. */
 export function hintOf({ target, groups }: HintBatch): {
   target: string;
   versions: [string, number, string][];

@@ -1,4 +1,4 @@
-// The state machine of reads of keys: every event comes by hand, in the order that a test wants.
+// The key read state machine. Each test drives the events by hand.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Level } from '../../src/consistency.js';
@@ -50,7 +50,7 @@ const found = (held: { counter: number; value?: string }, repaired = false) => (
 const ABSENT = { ok: true, frame: undefined, repaired: false };
 const failed = (code: string) => ({ ok: false, error: { code } });
 
-describe('key reads: whom they ask and what they answer', () => {
+describe('key reads: replica selection and results', () => {
   test('key reads: as many replicas as the level asks, this node first and for records alone (n=3, r=2)', () => {
     const { ports, events, read } = setUp(['b', 'c', 'a']);
     const outcomes = read();
@@ -65,7 +65,7 @@ describe('key reads: whom they ask and what they answer', () => {
     expect(ports.timers.size).toBe(0);
   });
 
-  test('key reads: a store that may have no vote is asked last (n=3, r=2)', () => {
+  test('key reads: a replica that may be recovering is queried last (n=3, r=2)', () => {
     const { ports, read } = setUp();
     ports.newStores.add('a');
     read();
@@ -92,7 +92,7 @@ describe('key reads: whom they ask and what they answer', () => {
     expect(outcomes).toEqual([ABSENT]);
   });
 
-  test('key reads: "no vote" is no answer: another is asked, and else the read says who has none (n=3, r=2)', () => {
+  test('key reads: a recovering replica is replaced, or else named in the error (n=3, r=2)', () => {
     const { ports, events, read } = setUp();
     const outcomes = read();
     events.answer('a', NEW);
@@ -111,7 +111,7 @@ describe('key reads: whom they ask and what they answer', () => {
     expect([ports.asks, ports.timers.size]).toEqual([[], 0]);
   });
 
-  test('key reads: of keys in one read those without a vote alone are asked elsewhere (n=3, r=2)', () => {
+  test('key reads: only the keys that a replica is recovering are queried elsewhere (n=3, r=2)', () => {
     const { ports, events, read } = setUp();
     const outcomes = read({ keys: [K, putKey('l')] });
     events.answer('a', 'absent');
@@ -125,7 +125,7 @@ describe('key reads: whom they ask and what they answer', () => {
     expect(outcomes).toEqual([found(NEW), ABSENT]);
   });
 
-  test('key reads: a read is made anew without the node whose store was replaced, whatever it was at', () => {
+  test('key reads: a read restarts without a node whose store was replaced, in any phase', () => {
     const stages: readonly ((events: ReadEvents) => void)[] = [
       () => {},
       (events) => events.answer('b', NEW),
@@ -165,7 +165,7 @@ describe('key reads: whom they ask and what they answer', () => {
     expect(outcomes).toEqual([ABSENT]);
   });
 
-  test('key reads: what is asked in one turn goes out together, by level', () => {
+  test('key reads: reads from one event-loop iteration are batched by level', () => {
     const { ports, submit, events } = setUp();
     for (const level of ['QUORUM', 'ONE', 'QUORUM'] as const) submit({ level });
     events.turn();
@@ -187,7 +187,7 @@ describe('key reads: whom they ask and what they answer', () => {
   test('key reads: a record that another asked replica has purged past and does not hold is gone (SPEC I3 I5)', () => {
     const { events, ports, read } = setUp();
     const outcomes = read();
-    // Told before the purge, and after it: the tombstone between them is found nowhere.
+    // One response predates the purge and one follows it, so neither has the tombstone.
     events.answer('a', NEW);
     events.answer('b', 'absent', { purgedTo: NEW.counter });
     expect(outcomes).toEqual([ABSENT]);
@@ -228,7 +228,7 @@ describe('key reads: whom they ask and what they answer', () => {
     expect(ports.timers.size).toBe(0);
   });
 
-  test('key reads: unknown is no vote and never absent (SPEC I3)', () => {
+  test('key reads: unknown does not count and is never absent (SPEC I3)', () => {
     const { ports, events, read } = setUp();
     const outcomes = read();
     events.answer('a', 'unknown');
@@ -298,7 +298,7 @@ describe('key reads: the holder and repair', () => {
     expect(outcomes).toEqual([found({ counter: 12 }, true)]);
   });
 
-  test('key reads: a holder that fails, or has the record no more, is left out of what is read anew', () => {
+  test('key reads: a holder that fails or has lost the record is excluded from the retry', () => {
     for (const leave of [
       (events: ReadEvents) => events.failAsk('b'),
       (events: ReadEvents) => events.answer('b', 'absent'),
@@ -319,7 +319,7 @@ describe('key reads: the holder and repair', () => {
     }
   });
 
-  test('key reads: a repair that fails is read anew without that node', () => {
+  test('key reads: after a failed repair the read restarts without that node', () => {
     const { ports, events, read } = setUp();
     const outcomes = read();
     events.answer('a', NEW);
@@ -365,7 +365,7 @@ describe('key reads: one replica more is asked while another is given what it la
     return { ...set, outcomes };
   }
 
-  test.each(['stored', 'failed', 'never told of'])(
+  test.each(['stored', 'failed', 'never reported'])(
     'key reads: where it holds the record, nobody waits for the flush (SPEC I4) (the repair is %s)',
     (fate) => {
       const { ports, events, outcomes } = repairing();
@@ -410,10 +410,10 @@ describe('key reads: one replica more is asked while another is given what it la
     expect(outcomes).toEqual([found(NEW, true)]);
   });
 
-  test('key reads: a repair that fails before it answers is read anew without that node', () => {
+  test('key reads: if the repair fails first, the read restarts without that node', () => {
     const { ports, events, outcomes } = repairing();
     events.failRepair('b');
-    // What it holds counts no more: the read is made anew.
+    // Its response no longer counts, because the read restarts.
     events.answer('c', NEW);
     expect(outcomes).toEqual([]);
     events.turn();
@@ -450,7 +450,7 @@ describe('key reads: one replica more is asked while another is given what it la
     expect(outcomes).toEqual([found(NEW, true), found(NEW, true)]);
   });
 
-  test('key reads: those whose repair fails are read anew, and it makes up for the others (each lacks one key)', () => {
+  test('key reads: reads whose repair fails restart, and it completes the quorum for the others (each lacks one key)', () => {
     const { ports, events, read, submit } = setUp();
     const [first, second] = [submit(), submit()];
     events.turn();
@@ -497,7 +497,7 @@ describe('key reads: one replica more is asked while another is given what it la
   test('key reads: READ_TIMEOUT names who was given the record, and not the one more', () => {
     const { events, outcomes } = repairing();
     events.timeUp();
-    expect(outcomes).toMatchObject([{ error: { message: 'b did not answer in time' } }]);
+    expect(outcomes).toMatchObject([{ error: { message: 'b did not respond in time' } }]);
   });
 
   test('key reads: how fast it answers says nothing of when an answer is late', () => {
@@ -516,7 +516,7 @@ describe('key reads: one replica more is asked while another is given what it la
     expect(ports.lateAfterMs).toBeLessThan(40);
   });
 
-  test('key reads: a read is made anew where its store was replaced meanwhile', () => {
+  test('key reads: a read restarts if its store was replaced meanwhile', () => {
     const { ports, reads, events, outcomes } = repairing();
     reads.storeReplaced('c');
     events.answer('c', NEW);
@@ -668,7 +668,7 @@ describe('key reads: bounds', () => {
     expect(outcomes).toEqual([]);
   });
 
-  test('key reads: what comes while many rounds are under way waits, and goes out together (SPEC I8)', () => {
+  test('key reads: reads queue up and are batched while many rounds are in flight (SPEC I8)', () => {
     const { ports, events, read } = setUp();
     const first = Array.from({ length: LIMITS.readRoundsMax }, () => read({ level: 'ONE' }));
     const more = Array.from({ length: 3 }, () => read({ level: 'ONE' }));
@@ -696,7 +696,7 @@ describe('key reads: bounds', () => {
     expect(reads.queued).toBe(0);
   });
 
-  test('key reads: OVERLOADED while the oldest has waited too long, until it has its turn (SPEC I8)', () => {
+  test('key reads: OVERLOADED while the oldest has waited too long, until it is dequeued (SPEC I8)', () => {
     const { ports, reads, events, read } = setUp();
     for (let round = 0; round <= LIMITS.readRoundsMax; round++) read({ level: 'ONE' });
     ports.elapsed = LIMITS.queueWaitMsMax + 1;
@@ -709,7 +709,7 @@ describe('key reads: bounds', () => {
     expect(read()).toEqual([]);
   });
 
-  test('key reads: no ask has more questions than a replica takes (SPEC I8)', () => {
+  test('key reads: no request has more queries than a replica accepts (SPEC I8)', () => {
     const { ports, read } = setUp();
     read({ keys: new Array<RecordKey>(LIMITS.rangesMax + 1).fill(K), level: 'ONE' });
     expect(ports.asks.map(({ questions }) => questions.length)).toEqual([LIMITS.rangesMax, 1]);
@@ -722,7 +722,7 @@ describe('key reads: bounds', () => {
     ['too short an append key', 2, 16],
     ['an unknown namespace', 3, 5],
   ])(
-    'key reads: bytes that are no key are BAD_REQUEST, and spoil no other read (%s)',
+    'key reads: an invalid key is BAD_REQUEST and does not affect other reads (%s)',
     (_, namespace, length) => {
       const { ports, read } = setUp();
       const bytes = new Uint8Array(length).fill(65);
@@ -733,7 +733,7 @@ describe('key reads: bounds', () => {
     },
   );
 
-  test('key reads: records that an answer has no room for are asked for again, of the same holder', () => {
+  test('key reads: records that do not fit in a response are requested again from the same holder', () => {
     const { ports, events, submit } = setUp();
     const all = Array.from({ length: 5 }, () => submit());
     events.turn();

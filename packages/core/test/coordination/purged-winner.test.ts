@@ -1,4 +1,4 @@
-// One replica has told of a record, and another one, later, that the key is absent.
+// One replica reports a record, and another later reports that the key is absent.
 import { expect, test } from 'vitest';
 import { winnerOf } from '../../src/coordination/key-winner.js';
 import type { KeyState } from '../../src/protocol/key-claims.js';

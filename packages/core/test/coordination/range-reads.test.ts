@@ -1,4 +1,4 @@
-// The state machine of reads of ranges: whom it asks, what it answers, and what becomes of failures.
+// The range read state machine: replica selection, results and failures.
 import { describe, expect, test } from 'vitest';
 import type { RangeReadResult } from '../../src/coordination/range-read.js';
 import { LIMITS } from '../../src/limits.js';
@@ -143,7 +143,7 @@ describe('range reads: replicas that differ', () => {
 });
 
 describe('range reads: replicas that fail', () => {
-  test('range reads: whoever fails is replaced, and when nobody is left it is READ_TIMEOUT', () => {
+  test('range reads: a failed replica is replaced, and READ_TIMEOUT follows when none is left', () => {
     const cluster = filled(1);
     const told = cluster.submit();
     cluster.next('a', 'fail');
@@ -172,7 +172,7 @@ describe('range reads: replicas that fail', () => {
     }
   });
 
-  test('range reads: with too few replicas alive, or with a vote, it is UNAVAILABLE and says who is missing', () => {
+  test('range reads: too few live or in-sync replicas is UNAVAILABLE, naming the missing ones', () => {
     for (const self of ['a', 'c'])
       for (const voteless of ['a', 'c']) {
         const cluster = filled(1);
@@ -195,7 +195,7 @@ describe('range reads: replicas that fail', () => {
       }
   });
 
-  test('range reads: a replica that may have no vote is asked last, and another one in its place', () => {
+  test('range reads: a replica that may be recovering is queried last, and replaced if it is', () => {
     const cluster = filled(1);
     cluster.ports.voteless.add('a');
     expect(shown(cluster.read())).toEqual([[1]]);
@@ -263,7 +263,7 @@ describe('range reads: replicas that fail', () => {
     cluster.reads.timeUp(told.id);
     expect(told.result).toMatchObject({
       ok: false,
-      error: { code: 'READ_TIMEOUT', message: 'b did not answer in time' },
+      error: { code: 'READ_TIMEOUT', message: 'b did not respond in time' },
     });
     expect(cluster.ports.held).toEqual([]);
     cluster.reads.failed(page?.id ?? 0);
@@ -279,7 +279,7 @@ describe('range reads: replicas that fail', () => {
     expect(cluster.ports.timers.size).toBe(0);
     cluster.reads.cancel(told.id);
     expect(shown(told.result)).toBe('REQUEST_TIMEOUT');
-    // Whoever goes without a word is noticed at the next event, and before anything is begun.
+    // A caller that leaves silently is noticed at the next event, and before the read starts.
     const caller = { isCancelled: false, deadlineMs: 5 };
     for (const event of ['next', 'isSlow'] as const) {
       caller.isCancelled = false;
@@ -301,7 +301,7 @@ describe('range reads: replicas that fail', () => {
     cluster.damage('a', damaged);
     expect(shown(cluster.read({ level: 'ALL', repair: 'off' }))).toEqual([[1, 2]]);
     expect(cluster.log.filter((line) => line.endsWith('repair'))).toEqual(['a repair']);
-    // Alone with it, a replica has no vote on what it cannot read: it is replaced by another one.
+    // A replica that cannot read the record does not count, and is replaced.
     const only2 = { from: version(2), to: version(2), limit: 1 };
     expect(shown(cluster.read({ level: 'ONE', ranges: [only2] }))).toEqual([[2]]);
     cluster.damage('b', damaged);
@@ -313,7 +313,7 @@ describe('range reads: replicas that fail', () => {
     expect(before?.next).toEqual(version(2));
   });
 
-  test('range reads: an answer that is none to its question is as a failure', () => {
+  test('range reads: a response that does not match its request counts as a failure', () => {
     for (const asked of ['pages', 'digests', 'listings', 'frames'] as const) {
       const cluster = filled(1);
       cluster.put(['b', 'c'], record(2));

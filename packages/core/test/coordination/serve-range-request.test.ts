@@ -1,4 +1,4 @@
-// What a replica says of ranges: pages and digests that fit together, and answers that fit a message.
+// Serving range requests: consistent pages and digests, in responses that fit in a message.
 import { describe, expect, test } from 'vitest';
 import {
   framesOf,
@@ -28,8 +28,8 @@ function storeOf(...frames: Uint8Array[]): MemoryStore {
 
 const countersOf = (frames: readonly Uint8Array[]) => frames.map((frame) => frameVersion(frame).counter);
 
-describe('range answers', () => {
-  test('range answers: an id whose record cannot be read is not given that of the next one', () => {
+describe('range responses', () => {
+  test('range responses: an id whose record cannot be read is not given that of the next one', () => {
     const store = storeOf(record(1), record(2), record(3));
     store.readVersions = () => [record(1), record(3)];
     const ranges = [1, 2, 3].map((counter) => rangeOfCounters({ from: counter, to: counter }));
@@ -38,7 +38,7 @@ describe('range answers', () => {
   });
 
   test.each([1, 64])(
-    'range answers: ids that are read together get what ranges get one by one (limit=%i)',
+    'range responses: ids that are read together get what ranges get one by one (limit=%i)',
     (limit) => {
       const twin = encodeFrame({ version: version(2, 9), timeMs: 1, value: utf8('twin') });
       const store = storeOf(record(1), record(2), twin, record(4));
@@ -59,7 +59,7 @@ describe('range answers', () => {
     },
   );
 
-  test('range answers: the digest of a page is that of the range it proves, in either order', () => {
+  test('range responses: the digest of a page is that of the range it proves, in either order', () => {
     const store = storeOf(...[1, 2, 3, 4, 5].map((counter) => record(counter)));
     for (const descending of [false, true]) {
       const range = { ...EVERYTHING, limit: 2, descending };
@@ -80,7 +80,7 @@ describe('range answers', () => {
     }
   });
 
-  test('range answers: pages of so many ranges as fit, one at least (by bytes, by records)', () => {
+  test('range responses: pages of so many ranges as fit, one at least (by bytes, by records)', () => {
     const large = 'x'.repeat(LIMITS.valueBytesMax);
     const store = storeOf(...[1, 2, 3, 4].map((counter) => record(counter, large)));
     const ranges = [1, 2, 3, 4].map((counter) => ({
@@ -98,7 +98,7 @@ describe('range answers', () => {
     expect(pages[1]?.truncated).toBe(true);
   });
 
-  test('range answers: of records asked for by version, those that are held and cannot be read are named', () => {
+  test('range responses: of records asked for by version, those that are held and cannot be read are named', () => {
     const store = storeOf(record(1), record(2), record(3));
     const spoilt = {
       list: store.list.bind(store),
@@ -115,7 +115,7 @@ describe('range answers', () => {
     expect(reached).toBe(4);
   });
 
-  test('range answers: of records that do not fit one answer, it says how many it is about', () => {
+  test('range responses: of records that do not fit one answer, it says how many it is about', () => {
     const large = 'x'.repeat(PAGE_BYTES_MAX / 2);
     const store = storeOf(...[1, 2, 4, 5].map((counter) => record(counter, large)));
     const versions = [1, 2, 3, 4, 5].map((counter) => version(counter));

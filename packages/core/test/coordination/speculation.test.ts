@@ -1,11 +1,11 @@
-// When one replica more is asked: after the 99th percentile, within a budget, and free in place of a silent one.
+// Speculative reads: after the 99th percentile, within a budget, and free for a silent replica.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ResponseTimes } from '../../src/coordination/response-times.js';
 import { Speculation } from '../../src/coordination/speculative-reads.js';
 
-describe('answer times', () => {
-  test('answer times: nothing is told of fewer than a hundred', () => {
+describe('response times', () => {
+  test('response times: there is no estimate below a hundred samples', () => {
     const times = new ResponseTimes();
     for (let i = 0; i < 99; i++) times.record(1);
     expect(times.p99Ms).toBeUndefined();
@@ -13,7 +13,7 @@ describe('answer times', () => {
     expect(times.p99Ms).toBeGreaterThanOrEqual(1);
   });
 
-  test('answer times: the percentile is never too low, and at most a fifth too high', () => {
+  test('response times: the percentile is never too low, and at most a fifth too high', () => {
     const anyTimes = fc.array(fc.double({ min: 0.2, max: 3000, noNaN: true }), {
       minLength: 100,
       maxLength: 1000,
@@ -31,7 +31,7 @@ describe('answer times', () => {
     );
   });
 
-  test('answer times: what was long ago is forgotten (two generations of 1,000)', () => {
+  test('response times: what was long ago is forgotten (two generations of 1,000)', () => {
     const times = new ResponseTimes();
     for (let i = 0; i < 1000; i++) times.record(500);
     for (let i = 0; i < 2000; i++) times.record(3);
@@ -40,7 +40,7 @@ describe('answer times', () => {
     expect(times.p99Ms).toBeGreaterThanOrEqual(500);
   });
 
-  test('answer times: however long, there is a last bucket (SPEC I8)', () => {
+  test('response times: however long, there is a last bucket (SPEC I8)', () => {
     const times = new ResponseTimes();
     for (let i = 0; i < 100; i++) times.record(Number.MAX_SAFE_INTEGER);
     expect(times.p99Ms).toBeGreaterThan(3000);

@@ -1,4 +1,4 @@
-// The state machine of writes: every event comes by hand, in the order that a test wants.
+// The write state machine. Each test drives the events by hand.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { NO_VOTE } from '../../src/coordination/counter-round.js';
@@ -13,7 +13,7 @@ describe('write coordinator: ANY', () => {
   const elsewhere = { p: ['b', 'c', 'd'] };
   const carriedBy = ({ payload }: HintBatch) => recordsOf(decodePacked(payload ?? new Uint8Array(0)));
 
-  test('write coordinator: with no primary alive, whoever takes a write keeps it for them (ANY, SPEC I1)', () => {
+  test('write coordinator: with no replica up, the coordinator keeps the write as hints (ANY, SPEC I1)', () => {
     const { ports, writes, events, submitAlone } = setUp(elsewhere);
     for (const node of ['b', 'c', 'd']) ports.down.add(node);
     const outcomes = submitAlone([groupOf('p', 'x', 'y')], { level: 'ANY' });
@@ -33,7 +33,7 @@ describe('write coordinator: ANY', () => {
     expect([writes.isIdle, ports.timers.size, ports.keptHints]).toEqual([true, 0, []]);
   });
 
-  test('write coordinator: what has no room is refused, and kept nowhere (ANY)', () => {
+  test('write coordinator: a write that exceeds the hint capacity is rejected and not kept (ANY)', () => {
     const { ports, writes, events, submitAlone } = setUp(elsewhere);
     for (const node of ['b', 'c', 'd']) ports.down.add(node);
     for (const code of ['OVERLOADED', 'DISK_FULL'] as const) {
@@ -44,7 +44,7 @@ describe('write coordinator: ANY', () => {
     expect([ports.keptHints, writes.isIdle]).toEqual([[], true]);
   });
 
-  test('write coordinator: a primary that has come back is asked too, and whoever is first acknowledges (ANY)', () => {
+  test('write coordinator: a replica that is back is written too, and the first acknowledgement counts (ANY)', () => {
     const { ports, events, submitAlone } = setUp(elsewhere);
     for (const node of ['c', 'd']) ports.down.add(node);
     const first = submitAlone([groupOf('p', 'x')], { level: 'ANY' });
@@ -69,7 +69,7 @@ describe('write coordinator: ANY', () => {
     expect(writes.isIdle).toBe(true);
   });
 
-  test('write coordinator: a primary that takes it acknowledges by itself, and its hints carry nothing (ANY)', () => {
+  test('write coordinator: a coordinator that is a replica acknowledges by itself, and its hints have no payload (ANY)', () => {
     const { ports, events, submitAlone } = setUp({ q: ['a'] });
     for (const node of ['b', 'c']) ports.down.add(node);
     const outcomes = submitAlone([groupOf('p', 'x'), groupOf('q', 'y')], { level: 'ANY' });
@@ -143,7 +143,7 @@ describe('write coordinator: group commit and counter round', () => {
     expect([early, late]).toMatchObject([[acknowledged(6, 2)], [acknowledged(21, 2)]]);
   });
 
-  test('write coordinator: a store without a vote is asked last, and its answer is none (n=3, SPEC I3)', () => {
+  test('write coordinator: a recovering replica is queried last and does not count (n=3, SPEC I3)', () => {
     const { ports, events, submitAlone } = setUp();
     ports.newStores.add('b');
     const outcomes = submitAlone([groupOf('p', 'x')]);
@@ -156,7 +156,7 @@ describe('write coordinator: group commit and counter round', () => {
     expect(ports.stores).toEqual([]);
   });
 
-  test('write coordinator: a new store coordinates with the votes of the others, and what it stores counts (n=3, w=2)', () => {
+  test('write coordinator: a recovering coordinator uses the heads of its peers, and its own writes count (n=3, w=2)', () => {
     const { ports, writes, events, submitAlone } = setUp();
     ports.newStores.add('a');
     expect(writes.reportHeads(['p'])).toEqual([NO_VOTE]);
@@ -171,7 +171,7 @@ describe('write coordinator: group commit and counter round', () => {
     expect(writes.reportHeads(['p'])).toEqual([10]);
   });
 
-  test('write coordinator: partitions on which a store may have no vote wait for nobody else (one group commit)', () => {
+  test('write coordinator: partitions that a replica may be recovering do not delay the others (one group commit)', () => {
     const { ports, writes, events, submit } = setUp();
     ports.newStores.add('c');
     ports.down.add('b');
@@ -186,7 +186,7 @@ describe('write coordinator: group commit and counter round', () => {
     expect(outcomes).toMatchObject([[refused('UNAVAILABLE')], [acknowledged(4, 2)]]);
   });
 
-  test('write coordinator: what a store has acknowledged is lost with it, and its answers under way count no more (n=3, w=2)', () => {
+  test('write coordinator: a replaced store loses its acknowledgements, including those in flight (n=3, w=2)', () => {
     const { ports, writes, events, submitAlone } = setUp();
     const outcomes = submitAlone([groupOf('p', 'x')]);
     events.tell('b');
@@ -255,7 +255,7 @@ describe('write coordinator: group commit and counter round', () => {
     const { ports, writes, events, submitAlone } = setUp();
     const [first, second] = [submitAlone([groupOf('p', '1')]), submitAlone([groupOf('p', '2')])];
     const [early, late] = ports.questions;
-    if (early === undefined || late === undefined) throw new Error('two rounds were to be under way');
+    if (early === undefined || late === undefined) throw new Error('expected two rounds in flight');
     writes.headsReceived(late.commit, late.question, [7]);
     expect(ports.stores).toEqual([]);
     writes.headsReceived(early.commit, early.question, [3]);
@@ -378,7 +378,7 @@ describe('write coordinator: outcomes', () => {
     expect(writes.isIdle).toBe(true);
   });
 
-  test('write coordinator: peers that die before their counters are told make it UNAVAILABLE', () => {
+  test('write coordinator: peers that die before reporting their counters make it UNAVAILABLE', () => {
     const { ports, writes, events, submitAlone } = setUp();
     const outcomes = submitAlone([groupOf('p', 'x')]);
     ports.down.add('b').add('c');
@@ -398,7 +398,7 @@ describe('write coordinator: outcomes', () => {
     expect(writes.isIdle).toBe(true);
   });
 
-  test('write coordinator: time is up is unknown with the acknowledgements, late answers change nothing', () => {
+  test('write coordinator: a timeout is unknown with the acknowledgement count, and late responses change nothing', () => {
     const { ports, writes, events, submitAlone } = setUp();
     const outcomes = submitAlone([groupOf('p', 'x')]);
     events.tell('b');
@@ -581,7 +581,7 @@ describe('write coordinator: hints', () => {
 });
 
 describe('write coordinator: bounds', () => {
-  test('write coordinator: OVERLOADED at the bytes that may wait, and taken again when there is room (SPEC I8)', () => {
+  test('write coordinator: OVERLOADED at the queued byte limit, until capacity is free again (SPEC I8)', () => {
     const { writes, events, submit } = setUp();
     const group = () => groupOf('p', 'x'.repeat(LIMITS.valueBytesMax / 2));
     const { length } = group().bytes;
@@ -596,7 +596,7 @@ describe('write coordinator: bounds', () => {
   test('write coordinator: OVERLOADED while the oldest has waited too long, and all that was let in is written (SPEC I8)', () => {
     const { ports, writes, events, submit } = setUp();
     const large = () => groupOf('p', 'x'.repeat(LIMITS.batchBytesTarget));
-    // One commit each; two may be under way.
+    // One commit each; two may be in flight.
     const admitted = Array.from({ length: 4 }, () => submit([large()], { order: 'causal' }));
     events.turn();
     ports.elapsed = LIMITS.queueWaitMsMax;
@@ -630,7 +630,7 @@ describe('write coordinator: bounds', () => {
     expect(here.map(({ groups }) => groups.length)).toEqual([1, 2]);
   });
 
-  test('write coordinator: close refuses what waits and what comes, what is under way ends', () => {
+  test('write coordinator: close rejects queued and new writes, and those in flight complete', () => {
     const { writes, events, submitAlone } = setUp();
     const inFlight = [submitAlone([groupOf('p', '1')]), submitAlone([groupOf('p', '2')])];
     const waiting = submitAlone([groupOf('p', '3')]);

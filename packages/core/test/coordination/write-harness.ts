@@ -1,4 +1,4 @@
-// A coordinator of writes whose ports a test holds, and what it submits and expects.
+// A write coordinator on fake ports, with helpers to submit writes and check outcomes.
 import type { WriteLevel } from '../../src/consistency.js';
 import type { WriteOrder, WriteOutcome } from '../../src/coordination/write.js';
 import { WriteCoordinator } from '../../src/coordination/write-coordinator.js';
@@ -29,7 +29,7 @@ export function setUp(primaries: Readonly<Record<string, readonly string[]>> = {
     writes.submit({ groups, order, levelOf: () => level }, (answered) => outcomes.push(...answered));
     return outcomes;
   };
-  /** In a turn of its own, so in a group commit of its own where one may begin. */
+  /** Submits in its own event-loop iteration, and so in its own group commit if one can start. */
   const submitAlone = (groups: readonly PackedGroup[], asked: Asked = {}) => {
     const outcomes = submit(groups, asked);
     events.turn();

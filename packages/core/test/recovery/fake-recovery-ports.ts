@@ -1,4 +1,4 @@
-// The ports of a node's votes: what it asks for is held until a test answers it.
+// Fake recovery ports. Requests are held until a test responds.
 
 import type { VoteNote } from '../../src/recovery/recovery-marker.js';
 import { type RecoveryPorts, RecoveryState } from '../../src/recovery/recovery-state.js';
@@ -9,7 +9,7 @@ interface Options {
   readonly nodes?: readonly string[];
   readonly wasEmpty?: boolean;
   readonly note?: VoteNote;
-  /** Partitions of other primaries than all nodes. */
+  /** Partitions that are not replicated on all nodes. */
   readonly primaries?: Record<string, readonly string[]>;
 }
 
@@ -22,7 +22,7 @@ export class HeldVotesPorts implements RecoveryPorts {
   readonly notes: VoteNote[] = [];
   readonly comparisons: { readonly node: string; readonly tick: number; readonly after: string }[] = [];
   readonly replaced: string[] = [];
-  /** Who is asked for who holds what; undefined where each answers at once. */
+  /** Nodes with a pending catalog request; undefined if each responds immediately. */
   learning: string[] | undefined;
   onLearn: (node: string) => void = () => {};
   readonly #options: Options;
@@ -76,7 +76,7 @@ export class HeldVotes {
     return this.ports.self;
   }
 
-  /** It tells a peer of its store, which answers: as a heartbeat does. */
+  /** Performs a handshake with a peer, as a heartbeat does. */
   greets(other: HeldVotes): void {
     const welcome = other.votes.greeted(this.node, {
       storeId: this.ports.storeId,
@@ -85,14 +85,14 @@ export class HeldVotes {
     this.votes.welcomed(other.node, welcome);
   }
 
-  /** The oldest note that is to be kept is flushed. */
+  /** Flushes the oldest pending recovery marker. */
   flush(): void {
     const note = this.ports.notes.shift();
     if (note === undefined) throw new Error('no note is to be kept');
     this.votes.kept(note);
   }
 
-  /** The oldest comparison with this node ends: all of it, unless told. */
+  /** Finishes the oldest comparison with this node, by default with its last page. */
   compared(node: string, differing: readonly string[], page: { last?: string; isLast?: boolean } = {}): void {
     const { comparisons } = this.ports;
     const place = comparisons.findIndex((one) => one.node === node);
@@ -102,7 +102,7 @@ export class HeldVotes {
     this.votes.compared(node, work.tick, { differing, last, isLast });
   }
 
-  /** A session of now. */
+  /** Completes a session that started at the current tick. */
   brings(partition: string, node: string): void {
     this.votes.brought(partition, node, this.votes.tick);
   }

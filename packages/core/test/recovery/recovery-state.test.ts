@@ -1,4 +1,4 @@
-// Who votes: a new cluster at once, a new store in an old one when it has caught up, and never on what it cannot know.
+// A new cluster is in sync immediately. A new store in an existing cluster must catch up first.
 import { describe, expect, test } from 'vitest';
 import { COMPARED_PAGE_MAX } from '../../src/recovery/catch-up.js';
 import type { HandshakeResponse } from '../../src/recovery/recovery-marker.js';
@@ -17,11 +17,11 @@ function beats(node: HeldVotes, count = BEATS_FOR_ALL): void {
   for (let i = 0; i < count; i++) node.votes.beat();
 }
 
-/** A new store in a cluster that has been there before; both peers are told of it. */
+/** A new store in an existing cluster. Both peers know of it. */
 function newcomer(options: ConstructorParameters<typeof HeldVotes>[0] = {}): HeldVotes {
   const node = new HeldVotes(options);
   for (const other of node.ports.others) node.votes.welcomed(other, stranger(other));
-  // Those that were told before the last one are compared anew.
+  // Peers notified before the last one are compared again.
   const { tick } = node.votes;
   node.ports.comparisons.splice(
     0,
@@ -30,7 +30,7 @@ function newcomer(options: ConstructorParameters<typeof HeldVotes>[0] = {}): Hel
   return node;
 }
 
-test('store votes: a new store says what it is about to bring from whom, until it has', () => {
+test('recovery: a new store reports what it will fetch from which peer, until it has', () => {
   const node = newcomer();
   const { tick } = node.votes;
   const brings = () => ['p', 'q'].map((partition) => node.votes.brings(partition, 'b'));
@@ -39,15 +39,15 @@ test('store votes: a new store says what it is about to bring from whom, until i
   expect(brings()).toEqual([true, false]);
   node.votes.brought('p', 'b', tick);
   expect(brings()).toEqual([false, false]);
-  // Where nobody tells it who holds what it begins with nothing, and others may bring it.
+  // Without a catalog it starts nothing, so other repairs may fetch the partition.
   const waiting = new HeldVotes();
   waiting.ports.learning = [];
   waiting.votes.welcomed('b', stranger('b'));
   expect(waiting.votes.brings('p', 'b')).toBe(false);
 });
 
-describe('store votes: a new cluster', () => {
-  test('store votes: a node alone votes at its first beat, and notes it (n=1)', () => {
+describe('recovery: a new cluster', () => {
+  test('recovery: a single node is in sync at its first beat, and saves the marker (n=1)', () => {
     const node = new HeldVotes({ nodes: ['a'] });
     expect(node.votes.isInSyncOn('p')).toBe(true);
     node.votes.beat();
@@ -55,19 +55,19 @@ describe('store votes: a new cluster', () => {
     expect(node.votes.isInSync).toBe(true);
   });
 
-  test('store votes: as soon as all are here, empty, and know of nothing (n=3)', () => {
+  test('recovery: as soon as all are here, empty, and know of nothing (n=3)', () => {
     const node = new HeldVotes();
     node.votes.welcomed('b', newOne('b'));
     expect([node.ports.notes, node.votes.isInSyncOn('p')]).toEqual([[], false]);
     node.votes.welcomed('c', newOne('c'));
     expect(node.ports.notes).toEqual([NOTE]);
-    // Not before it is flushed: a store that votes remembers so.
+    // Not until the marker is flushed: an in-sync store must remember it.
     expect(node.votes.isInSync).toBe(false);
     node.flush();
     expect(node.votes.isInSyncOn('p')).toBe(true);
   });
 
-  test('store votes: a majority will do when the others do not come (n=3)', () => {
+  test('recovery: a majority will do when the others do not come (n=3)', () => {
     const node = new HeldVotes();
     node.votes.welcomed('b', newOne('b'));
     beats(node, BEATS_FOR_ALL - 1);
@@ -76,7 +76,7 @@ describe('store votes: a new cluster', () => {
     expect(node.ports.notes).toEqual([{ storeId: 'a1', known: { b: 'b1' } }]);
   });
 
-  test('store votes: a minority never is a new cluster, nor those that are gone (n=3, 5)', () => {
+  test('recovery: a minority never is a new cluster, nor those that are gone (n=3, 5)', () => {
     const alone = new HeldVotes();
     beats(alone, 20);
     const gone = new HeldVotes();
@@ -90,14 +90,14 @@ describe('store votes: a new cluster', () => {
       expect([ports.notes, votes.isInSync, votes.isInSyncOn('p')]).toEqual([[], false, false]);
   });
 
-  test('store votes: of two that find each other both vote, whoever does so first (n=3, one missing)', () => {
+  test('recovery: two nodes that find each other are both in sync, in either order (n=3, one missing)', () => {
     for (const order of ['ab', 'ba']) {
       const nodes = { a: new HeldVotes({ self: 'a' }), b: new HeldVotes({ self: 'b' }) };
       const [first, second] = order === 'ab' ? [nodes.a, nodes.b] : [nodes.b, nodes.a];
       first.greets(second);
       beats(first);
       first.flush();
-      // The first has a vote by now, and remembers the store of the second.
+      // The first is in sync by now, and remembers the store of the second.
       second.greets(first);
       beats(second);
       second.flush();
@@ -110,7 +110,7 @@ describe('store votes: a new cluster', () => {
     }
   });
 
-  test('store votes: one that comes later catches up first, and others that hear of it wait as well (n=3)', () => {
+  test('recovery: one that comes later catches up first, and others that hear of it wait as well (n=3)', () => {
     const founded = new HeldVotes({ self: 'a', note: { storeId: 'a1', known: { b: 'b1' } } });
     const late = new HeldVotes({ self: 'c' });
     late.greets(founded);
@@ -123,7 +123,7 @@ describe('store votes: a new cluster', () => {
     expect([other.ports.notes, other.votes.isInSync]).toEqual([[], false]);
   });
 
-  test('store votes: a store with records is no new cluster, and says so (n=3, restored)', () => {
+  test('recovery: a store with records is no new cluster, and says so (n=3, restored)', () => {
     const restored = new HeldVotes({ self: 'a', wasEmpty: false });
     const empty = new HeldVotes({ self: 'b' });
     restored.greets(empty);
@@ -133,7 +133,7 @@ describe('store votes: a new cluster', () => {
     expect([restored.ports.notes, empty.ports.notes]).toEqual([[], []]);
   });
 
-  test('store votes: a note that could not be flushed is tried again', () => {
+  test('recovery: a marker that could not be flushed is retried', () => {
     const node = new HeldVotes({ nodes: ['a'] });
     node.votes.beat();
     node.votes.beat();
@@ -144,20 +144,20 @@ describe('store votes: a new cluster', () => {
   });
 });
 
-describe('store votes: a new store in a cluster', () => {
-  test('store votes: the note of another store is none (wiped and restored from a backup)', () => {
+describe('recovery: a new store in a cluster', () => {
+  test('recovery: the marker of another store does not count (wiped and restored from a backup)', () => {
     const node = new HeldVotes({ note: { ...NOTE, storeId: 'a0' }, wasEmpty: false });
     expect([node.votes.isInSync, node.votes.isInSyncOn('p')]).toEqual([false, false]);
     expect(new HeldVotes({ note: NOTE }).votes.isInSyncOn('p')).toBe(true);
   });
 
-  test('store votes: when every other primary is told, compared and nothing differs (n=3)', () => {
+  test('recovery: in sync once every other replica is notified and compared, with no difference (n=3)', () => {
     const node = new HeldVotes();
     node.votes.welcomed('b', stranger('b'));
     node.compared('b', []);
     expect(node.votes.waitsFor('p')).toEqual(['c']);
     node.votes.welcomed('c', stranger('c'));
-    // What was compared before all had been told is not enough.
+    // Comparisons made before all were notified are not enough.
     expect(node.votes.waitsFor('p')).toEqual(['b', 'c']);
     node.compared('b', []);
     expect(node.votes.isInSyncOn('p')).toBe(false);
@@ -168,7 +168,7 @@ describe('store votes: a new store in a cluster', () => {
     expect(node.votes.isInSync).toBe(true);
   });
 
-  test('store votes: what differs takes a session with each, partition by partition', () => {
+  test('recovery: what differs takes a session with each, partition by partition', () => {
     const node = newcomer();
     node.compared('b', ['p', 'q']);
     node.compared('c', ['p'], { last: 'z' });
@@ -196,7 +196,7 @@ describe('store votes: a new store in a cluster', () => {
     expect([node.votes.isInSync, node.votes.nextSessions(10)]).toEqual([true, []]);
   });
 
-  test('store votes: a session that began before the last peer was told brings nothing', () => {
+  test('recovery: a session that began before the last peer was notified does not count', () => {
     const node = new HeldVotes();
     node.votes.welcomed('b', stranger('b'));
     node.compared('b', ['p']);
@@ -210,7 +210,7 @@ describe('store votes: a new store in a cluster', () => {
     expect(node.votes.isInSyncOn('p')).toBe(true);
   });
 
-  test('store votes: a comparison that began before the last peer was told counts for nothing', () => {
+  test('recovery: a comparison that began before the last peer was notified does not count', () => {
     const node = new HeldVotes();
     node.votes.welcomed('b', stranger('b'));
     node.votes.welcomed('c', stranger('c'));
@@ -221,7 +221,7 @@ describe('store votes: a new store in a cluster', () => {
     expect(node.votes.waitsFor('p')).toEqual([]);
   });
 
-  test('store votes: a primary that is down is waited for, where it is one (n=4, replicas=3)', () => {
+  test('recovery: a node that is down delays only the partitions it replicates (n=4, replicas=3)', () => {
     const node = new HeldVotes({
       nodes: ['a', 'b', 'c', 'd'],
       primaries: { p: ['a', 'b', 'c'], q: ['d', 'a', 'b'] },
@@ -234,12 +234,12 @@ describe('store votes: a new store in a cluster', () => {
       ['d'],
       ['d'],
     ]);
-    // It votes on p all the same while it catches up with d.
+    // It stays in sync on p while it catches up with d.
     node.votes.welcomed('d', stranger('d'));
     expect([node.votes.isInSyncOn('p'), node.votes.waitsFor('q')]).toEqual([true, ['d', 'b']]);
   });
 
-  test('store votes: a comparison that fails is made again when the peer is heard of', () => {
+  test('recovery: a comparison that fails is made again when the peer is heard of', () => {
     const node = newcomer();
     const [{ tick } = { tick: 0 }] = node.ports.comparisons.splice(0);
     node.votes.beat();
@@ -253,7 +253,7 @@ describe('store votes: a new store in a cluster', () => {
     expect(node.ports.comparisons).toEqual([{ node: 'b', tick, after: '' }]);
   });
 
-  test('store votes: pages of partitions are compared one after another, as few as are open (bounds)', () => {
+  test('recovery: pages of partitions are compared one after another, as few as are open (bounds)', () => {
     const node = newcomer();
     const names = Array.from({ length: COMPARED_PAGE_MAX }, (_, i) => `p${String(i).padStart(5, '0')}`);
     node.compared('c', []);
@@ -276,7 +276,7 @@ describe('store votes: a new store in a cluster', () => {
     expect(node.votes.isInSyncOn('r')).toBe(true);
   });
 
-  test('store votes: nothing is compared, or voted on, before enough nodes have told who holds what (n=5)', () => {
+  test('recovery: nothing is compared or in sync until enough nodes have sent their catalog (n=5)', () => {
     const node = new HeldVotes({ nodes: ['a', 'b', 'c', 'd', 'e'], primaries: { mine: ['a'] } });
     node.ports.learning = [];
     for (const other of node.ports.others) node.votes.welcomed(other, stranger(other));
@@ -292,7 +292,7 @@ describe('store votes: a new store in a cluster', () => {
     expect([node.votes.isInSyncOn('mine'), node.ports.comparisons.length]).toEqual([true, 4]);
   });
 
-  test('store votes: what two nodes do not both hold any more is not waited for (dropped, other replicas)', () => {
+  test('recovery: what two nodes do not both hold any more is not waited for (dropped, other replicas)', () => {
     const primaries: Record<string, readonly string[]> = {};
     const node = newcomer({ primaries });
     node.compared('b', ['p', 'q']);
@@ -303,7 +303,7 @@ describe('store votes: a new store in a cluster', () => {
     expect(node.ports.notes).toEqual([NOTE]);
   });
 
-  test('store votes: two new stores at a time catch up with each other and the third (n=3)', () => {
+  test('recovery: two new stores at a time catch up with each other and the third (n=3)', () => {
     const sound = new HeldVotes({ self: 'a', note: NOTE });
     const [b, c] = [new HeldVotes({ self: 'b', storeId: 'b2' }), new HeldVotes({ self: 'c', storeId: 'c2' })];
     for (const node of [b, c]) {
@@ -317,8 +317,8 @@ describe('store votes: a new store in a cluster', () => {
   });
 });
 
-describe('store votes: what is known of others', () => {
-  test('store votes: another store under a known name is told of, once, and is new until it votes', () => {
+describe('recovery: what is known of others', () => {
+  test('recovery: a replaced store is reported once, and is new until it is in sync', () => {
     const node = new HeldVotes({ note: NOTE });
     expect(node.votes.greeted('b', { storeId: 'b1', votes: true }).knows).toBe('you');
     expect([node.ports.replaced, node.votes.isNodeInSync('b')]).toEqual([[], true]);
@@ -337,13 +337,13 @@ describe('store votes: what is known of others', () => {
     expect(node.votes.greeted('b', { storeId: 'b1', votes: false }).knows).toBe('another');
   });
 
-  test('store votes: a store that was replaced while this node was down is told of as well', () => {
+  test('recovery: a store that was replaced while this node was down is reported too', () => {
     const node = new HeldVotes({ note: NOTE });
     node.votes.welcomed('c', { storeId: 'c2', votes: false, knows: 'you' });
     expect(node.ports.replaced).toEqual(['c']);
   });
 
-  test('store votes: nothing is kept of nodes of another cluster', () => {
+  test('recovery: nothing is kept of nodes of another cluster', () => {
     const node = new HeldVotes({ note: NOTE });
     for (const storeId of ['x1', 'x2']) node.votes.greeted('x', { storeId, votes: true });
     node.votes.beat();

@@ -1,13 +1,12 @@
-// Runs the samples in README.md and docs/*.md, so that no page shows code that does not work. A fenced block takes
-// part when its info string ends in "run":
+// Runs the code samples in README.md and docs/. A fenced block is a sample if its info string ends in "run":
 //
-//   ```ts run         type-checked as an app's source would be, then run by Node.js in an empty folder
-//   ```js run         run by Node.js as it stands, in an empty folder
-//   ```sh run         run by bash in an empty folder, with the mendlog command on the PATH
-//   ```js hello.mjs   a file that is there for the `sh` samples after it on the page, and so are the packages
+//   ```ts run         type-checked like application code, then run by Node.js in an empty directory
+//   ```js run         run by Node.js in an empty directory
+//   ```sh run         run by bash in an empty directory, with the mendlog command on the PATH
+//   ```js hello.mjs   a file that later `sh` samples on the page can use, along with the packages
 //
-// A block "```text output" right after it is what it must print; "…" there stands for any text. With pages as arguments,
-// such as docs/quickstart.md, it runs those alone.
+// A "```text output" block directly after a sample is its expected output, where "…" matches any text.
+// Pass pages as arguments, such as docs/quickstart.md, to run only those.
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -55,22 +54,20 @@ function matches(actual, expected) {
   return new RegExp(`^${pattern}$`).test(actual.trim());
 }
 
-const asked = process.argv.slice(2);
-const pages = ['README.md', ...fs.readdirSync(path.join(root, 'docs')).map((name) => `docs/${name}`)].filter(
-  (page) =>
-    page.endsWith('.md') &&
-    fs.existsSync(path.join(root, page)) &&
-    (asked.length === 0 || asked.includes(page)),
+const selected = process.argv.slice(2);
+const docs = fs.readdirSync(path.join(root, 'docs'), { recursive: true }).map((name) => `docs/${name}`);
+const pages = ['README.md', ...docs].filter(
+  (page) => page.endsWith('.md') && (selected.length === 0 || selected.includes(page)),
 );
 const samples = pages.flatMap(samplesOf);
 let failures = 0;
 
-function fail(sample, why) {
+function fail(sample, reason) {
   failures += 1;
-  console.error(`${sample.name}: ${why}`);
+  console.error(`${sample.name}: ${reason}`);
 }
 
-/** Makes each program a file named after its page and line, and compiles all TypeScript ones at once. */
+/** Writes each program to a file named after its page and line, and compiles the TypeScript ones together. */
 function compile(folder) {
   const fileOf = (sample) => sample.name.replaceAll('/', '_').replace(':', '-line-');
   for (const sample of samples.filter(({ language }) => language === 'js')) {
@@ -106,7 +103,7 @@ function compile(folder) {
 
 function run(sample, bin) {
   const cwd = fs.mkdtempSync(path.join(os.tmpdir(), 'mendlog-sample-'));
-  // A node that a sample has told to stop still writes to the folder until it has ended.
+  // Wait for background jobs: a node that is shutting down still writes to the directory.
   const [command, args] =
     sample.language === 'sh'
       ? ['bash', ['-euo', 'pipefail', '-c', `${sample.text}\nwait`]]
@@ -115,7 +112,7 @@ function run(sample, bin) {
     for (const [name, text] of sample.files) fs.writeFileSync(path.join(cwd, name), text);
     fs.symlinkSync(path.join(root, 'examples/node_modules'), path.join(cwd, 'node_modules'));
   }
-  // What a sample makes in the system's temporary folder goes with it.
+  // Keep the sample's temporary files in its own directory, so that they are removed with it.
   const temporary = path.join(cwd, '.tmp');
   fs.mkdirSync(temporary);
   const env = {
@@ -134,14 +131,14 @@ function run(sample, bin) {
   });
   fs.rmSync(cwd, { recursive: true, force: true });
   const printed = `${result.stdout}${result.stderr}`.trimEnd();
-  if (result.error !== undefined) fail(sample, `did not end within ${timeoutMs / 1000} s:\n${printed}`);
-  else if (result.status !== 0) fail(sample, `ended with status ${result.status}:\n${printed}`);
+  if (result.error !== undefined) fail(sample, `did not finish within ${timeoutMs / 1000} s:\n${printed}`);
+  else if (result.status !== 0) fail(sample, `exited with status ${result.status}:\n${printed}`);
   else if (sample.output !== undefined && !matches(result.stdout, sample.output)) {
     fail(sample, `printed\n${result.stdout.trimEnd()}\ninstead of\n${sample.output.trimEnd()}`);
   }
 }
 
-// Below examples/, so that the imports of a sample resolve as those of an example do.
+// Compile inside examples/, so that samples resolve imports the way the examples do.
 const folder = fs.mkdtempSync(path.join(root, 'examples/.docs-'));
 try {
   const bin = path.join(folder, 'bin');

@@ -1,5 +1,5 @@
-// Finds what pages name and is not there: files and headings that they link to, and sources such as `api/server.ts`, which
-// may be named by the end of their path. Links to other sites are not followed.
+// Finds broken references in Markdown pages: links to files and headings, and source files named by a path
+// suffix, such as `api/server.ts`. External links are not checked.
 import fs from 'node:fs';
 import path from 'node:path';
 
@@ -14,18 +14,18 @@ function* filesIn(folder) {
   }
 }
 
-/** Without fenced code: what looks like a link or a heading there is none. */
+/** Returns a page's text without fenced code, which may look like links or headings. */
 function textOf(page) {
   return fs.readFileSync(path.join(root, page), 'utf8').replace(/^ *```[\s\S]*?^ *```$/gm, '');
 }
 
-/** The names under which GitHub finds the headings of a page. */
+/** Returns the anchors that GitHub generates for a page's headings. */
 function anchorsOf(page) {
   const titles = [...textOf(page).matchAll(/^#+ (.*)$/gm)].map(([, title]) => title.toLowerCase());
   return new Set(titles.map((title) => title.replace(/[^\p{L}\p{N} _-]/gu, '').replaceAll(' ', '-')));
 }
 
-function leadsSomewhere(page, link) {
+function isValidLink(page, link) {
   if (/^[a-z]+:/.test(link)) return true;
   const [name, anchor] = link.split('#');
   const file = name === '' ? page : path.posix.join(path.posix.dirname(page), name);
@@ -34,16 +34,16 @@ function leadsSomewhere(page, link) {
 
 const files = [...filesIn('.')];
 const sources = files.map((file) => `/${file}`).filter((file) => /\.(ts|rs)$/.test(file));
-let faults = 0;
+let failures = 0;
 for (const page of files.filter((file) => file.endsWith('.md'))) {
   const text = textOf(page);
   const links = [...text.matchAll(/\]\(([^)\s]+)\)/g)].map(([, link]) => link);
   const named = [...text.matchAll(/`([\w./-]+\.(?:ts|rs))`/g)].map(([, name]) => name);
-  const lost = [
-    ...links.filter((link) => !leadsSomewhere(page, link)),
+  const broken = [
+    ...links.filter((link) => !isValidLink(page, link)),
     ...named.filter((name) => !sources.some((source) => source.endsWith(`/${name}`))),
   ];
-  for (const name of lost) console.error(`${page}: there is no ${name}`);
-  faults += lost.length;
+  for (const name of broken) console.error(`${page}: ${name} not found`);
+  failures += broken.length;
 }
-process.exitCode = faults === 0 ? 0 : 1;
+process.exitCode = failures === 0 ? 0 : 1;

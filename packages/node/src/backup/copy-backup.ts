@@ -1,4 +1,4 @@
-/** Makes a data folder of the files of a backup, which stays as it is. */
+/** Copies the files of a backup into a data directory, without modifying the backup. */
 
 import { chmodSync, constants, mkdirSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
@@ -11,7 +11,7 @@ export interface CopyOptions {
   readonly from: string;
   readonly to: string;
   readonly manifest: BackupManifest;
-  /** Of the store that the copy becomes. */
+  /** The node and store IDs of the copy. */
   readonly nodeId: string;
   readonly storeId: string;
   readonly signal?: AbortSignal | undefined;
@@ -19,8 +19,8 @@ export interface CopyOptions {
 }
 
 /**
- * The meta comes last: until then the folder has one with which no store opens it, since LMDB would take
- * half of a file for a whole one.
+ * The final meta.json is written last. Until then a provisional one keeps stores from opening the directory,
+ * because LMDB would mistake a partial file for a complete one.
  */
 export async function copyBackup(options: CopyOptions): Promise<void> {
   const { from, to, manifest, nodeId, storeId, signal, onProgress } = options;
@@ -35,16 +35,16 @@ export async function copyBackup(options: CopyOptions): Promise<void> {
     restoredFrom,
     hasData: manifest.partitions.length > 0,
   };
-  writeMeta(to, { ...meta, refusal: 'holds a restore that was cut short: remove it and restore again' });
+  writeMeta(to, { ...meta, refusal: 'holds an incomplete restore; remove it and restore again' });
   for (const { path } of manifest.files) {
     if (path === 'meta.json') continue;
     signal?.throwIfAborted();
     onProgress?.(path);
     const copy = join(to, path);
     mkdirSync(dirname(copy), { recursive: true });
-    // Where the file system can, the two share their blocks until one is changed.
+    // Uses a copy-on-write clone if the file system supports it.
     await copyFile(join(from, path), copy, constants.COPYFILE_FICLONE);
-    // A backup may be kept where nobody may write.
+    // The backup's files may be read-only.
     chmodSync(copy, 0o644);
     await flushToDisk(copy);
     await flushToDisk(dirname(copy));

@@ -1,4 +1,4 @@
-/** A partition as lines of JSON: what any program can read, and importPartition() reads again. */
+/** Exports a partition as JSON lines, readable by any program and by importPartition(). */
 
 import { MendlogError, type Store } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
@@ -10,11 +10,11 @@ export interface ExportOptions {
 }
 
 /**
- * Chunks of whole lines; partition-lines.ts shows them. A partition that is written to meanwhile is read page by
- * page, not as it is at one moment.
+ * Yields chunks of complete lines, in the format of partition-lines.ts. The export is not a snapshot: a
+ * partition that is being written to is read page by page.
  *
- * Throws NOT_FOUND, and MALFORMED in place of the last line where records cannot be read because the disk has
- * changed them: all others are there then.
+ * Throws NOT_FOUND. If records are corrupt, it yields all the others and then throws MALFORMED instead of
+ * yielding the end marker.
  */
 export async function* exportPartition(
   store: Store,
@@ -42,7 +42,7 @@ function unreadable(partition: string, counts: { damaged: number; records: numbe
   const of = `${damaged} of ${damaged + records} records of ${partition}`;
   return new MendlogError(
     'MALFORMED',
-    `${of} do not match their digests: the disk has changed them; let another replica mend them first`,
+    `${of} do not match their digests; repair the corrupt records from another replica first`,
     { details: { damaged, records } },
   );
 }

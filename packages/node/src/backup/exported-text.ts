@@ -1,6 +1,6 @@
 /**
- * The text of an export as people keep it: gzip'ed, in UTF-16 as PowerShell redirects output, or behind the byte-order
- * mark of an editor. What comes out is UTF-8 without any of it.
+ * Normalizes an export to plain UTF-8. The input may be gzipped, in UTF-16 (as PowerShell redirects output),
+ * or start with a byte-order mark.
  */
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
@@ -10,11 +10,11 @@ export type Chunks = AsyncIterable<Uint8Array | string> | Iterable<Uint8Array | 
 
 const BRACE = 0x7b;
 const MARK_UTF8 = [0xef, 0xbb, 0xbf];
-/** So many tell how a file is encoded, or packed. */
-const TELLING_BYTES = 4;
+/** Leading bytes needed to detect the encoding or compression. */
+const MAGIC_BYTES = 4;
 
 interface Encoding {
-  /** What it is known by. */
+  /** Magic bytes. */
   readonly begin: readonly number[];
   readonly decoded: (chunks: AsyncIterable<Uint8Array>) => AsyncGenerator<Uint8Array | string>;
 }
@@ -28,7 +28,7 @@ const TEXTS: readonly Encoding[] = [
 ];
 const ALL: readonly Encoding[] = [...TEXTS, { begin: [0x1f, 0x8b], decoded: unzipped }];
 
-/** Throws MALFORMED where the text cannot be had. */
+/** Throws MALFORMED if the input cannot be decoded. */
 export function exportedText(chunks: Chunks): AsyncGenerator<Uint8Array | string> {
   return decodedAs(ALL, chunks);
 }
@@ -42,7 +42,7 @@ async function* decodedAs(
     const first = await firstBytes(bytes);
     const packing = packingOf(first);
     if (packing !== undefined)
-      throw new MendlogError('MALFORMED', `the export is packed with ${packing}: unpack it first`);
+      throw new MendlogError('MALFORMED', `the export is compressed with ${packing}; decompress it first`);
     const encoding = encodings.find(({ begin }) => begin.every((byte, i) => first[i] === byte));
     const all = joined(first, bytes);
     yield* encoding === undefined ? all : encoding.decoded(all);
@@ -55,10 +55,10 @@ async function* bytesOf(chunks: Chunks): AsyncGenerator<Uint8Array> {
   for await (const chunk of chunks) yield typeof chunk === 'string' ? Buffer.from(chunk) : chunk;
 }
 
-/** Those that tell, and what came with them. */
+/** Reads at least MAGIC_BYTES, unless the input is shorter. */
 async function firstBytes(chunks: AsyncGenerator<Uint8Array>): Promise<Uint8Array> {
   let first = Buffer.alloc(0);
-  while (first.length < TELLING_BYTES) {
+  while (first.length < MAGIC_BYTES) {
     const { done, value } = await chunks.next();
     if (done === true) break;
     first = Buffer.concat([first, value]);
@@ -79,16 +79,16 @@ async function* withoutMark(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<U
   }
 }
 
-/** What was packed may have a mark, or be in UTF-16, in its turn. */
+/** The decompressed text may itself have a byte-order mark or be in UTF-16. */
 async function* unzipped(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array | string> {
   const gunzip = createGunzip();
-  // Its errors come out of the last stream as well.
+  // Pipeline errors also surface on the last stream.
   pipeline(chunks, gunzip, () => {});
   try {
     yield* decodedAs(TEXTS, gunzip);
   } catch (cause) {
     if (!String(codeOf(cause)).startsWith('Z_')) throw cause;
-    const why = `the export is gzip'ed and cannot be unpacked: ${messageOf(cause)}`;
+    const why = `cannot decompress the gzipped export: ${messageOf(cause)}`;
     throw new MendlogError('MALFORMED', why, { cause });
   }
 }
@@ -101,7 +101,7 @@ function decoderOf(encoding: 'utf-16le' | 'utf-16be') {
       yield decoder.decode();
     } catch (cause) {
       if (!(cause instanceof TypeError)) throw cause;
-      throw new MendlogError('MALFORMED', 'the export begins as UTF-16, and is not', { cause });
+      throw new MendlogError('MALFORMED', 'the export starts as UTF-16 but is not valid UTF-16', { cause });
     }
   };
 }

@@ -1,4 +1,4 @@
-/** Imported records that are applied together, and what became of them and of those before. */
+/** Collects imported records into batches, and keeps totals across all batches. */
 import { LIMITS, packItems, type Store } from '@mendlog/core';
 import type { PresentValues } from './present-values.js';
 
@@ -11,9 +11,9 @@ export class ImportBatch {
   #added = 0;
   #trimmedTo = 0;
   #fencedTo = 0;
-  /** In all batches, this one included. */
+  /** Records added so far, including the current batch. */
   records = 0;
-  /** In those that are flushed. */
+  /** Records in flushed batches. */
   applied = 0;
 
   constructor(store: Store, partition: string, values: PresentValues) {
@@ -22,7 +22,7 @@ export class ImportBatch {
     this.#values = values;
   }
 
-  /** Whether it is full. */
+  /** Returns true if the batch is full. */
   add(frame: Uint8Array): boolean {
     this.#frames.push(frame);
     this.#bytes += frame.length;
@@ -30,7 +30,7 @@ export class ImportBatch {
     return this.#frames.length >= LIMITS.batchRecordsMax || this.#bytes >= LIMITS.batchBytesTarget;
   }
 
-  /** Stores what is to be stored of it, and begins the next one. */
+  /** Stores the records that need storing, and starts the next batch. */
   async apply(): Promise<void> {
     const frames = this.#values.framesToStore(this.#frames);
     if (frames.length > 0) {

@@ -1,4 +1,4 @@
-/** Brings the lines of an exported partition into a store. */
+/** Imports an exported partition into a store. */
 import { checkPartitionName, type KnownLayout, MendlogError, type Store } from '@mendlog/core';
 import { type Chunks, exportedText } from './exported-text.js';
 import { ImportBatch } from './import-batch.js';
@@ -6,41 +6,42 @@ import { malformed, type NumberedLine, numberedLines } from './line-splitter.js'
 import { readHeader, readLine } from './partition-lines.js';
 import { PresentValues } from './present-values.js';
 
-/** A store that knows of the nodes of its cluster is asked: they may hold values of keys that it does not. */
+/** If the store has a layout, the import checks for other nodes, which may hold newer key values. */
 export interface ImportingStore extends Store {
   layout?(): KnownLayout | undefined;
 }
 
 export interface ImportOptions {
-  /** The partition that the lines have to be of. */
+  /** The partition that the export must contain. */
   readonly partition?: string | undefined;
   /** The partition to store them in. Defaults to the one that was exported. */
   readonly into?: string | undefined;
-  /** Keys get the values that they have in the export; else a value stays that the export does not know of. */
+  /** Overwrites keys with their exported values. By default, values unknown to the export are kept. */
   readonly overwrite?: boolean | undefined;
   readonly onProgress?: ((records: number) => void) | undefined;
 }
 
 export interface ImportResult {
   readonly partition: string;
-  /** Records that were read. */
+  /** Records read. */
   readonly records: number;
-  /** Those that were not there before. */
+  /** Records that did not exist before. */
   readonly added: number;
-  /** Keys whose present values differ from those of the export, and were kept. */
+  /** Keys that kept a current value different from the exported one. */
   readonly kept: number;
-  /** Keys whose present values gave way to those of the export. */
+  /** Keys whose current value was replaced by the exported one. */
   readonly replaced: number;
-  /** The store's trim watermark, where some records lay at or below it and were left out; else 0. */
+  /** The store's trim watermark if records at or below it were skipped; otherwise 0. */
   readonly trimmedTo: number;
-  /** The same of its fence: such records come too late. */
+  /** The store's fence if records at or below it were skipped; otherwise 0. */
   readonly fencedTo: number;
 }
 
 /**
- * Applies batch after batch, each flushed before more is read. Rejects with MALFORMED and the number of a line that
- * cannot be used, with BAD_REQUEST where the lines are of another partition or another node may have newer values, and as
- * Store.apply() does. What was applied until then stays, as the message says; to import it again adds nothing.
+ * Applies the export in batches, flushing each before reading more. Rejects with MALFORMED and a line number
+ * for an invalid line, with BAD_REQUEST if the export contains a different partition or another node may have
+ * newer values, and with the errors of Store.apply(). Batches applied before an error stay, as the message
+ * reports; importing them again adds nothing.
  */
 export async function importPartition(
   store: ImportingStore,
@@ -56,7 +57,7 @@ export async function importPartition(
       if (line.text.trim() === '') continue;
       last = line.number;
       if (end !== undefined)
-        throw malformed(line.number, `nothing follows the last line, which is ${end.number}`);
+        throw malformed(line.number, `unexpected content after the end marker on line ${end.number}`);
       if (batch === undefined) {
         const { partition: exported, head } = read(line, readHeader);
         checkPartition(exported, expected);
@@ -74,7 +75,7 @@ export async function importPartition(
         if (content.records !== batch.records)
           throw malformed(
             line.number,
-            `it counts ${content.records} records, and there are ${batch.records}`,
+            `the end marker counts ${content.records} records, but the export has ${batch.records}`,
           );
         end = { records: content.records, number: line.number };
       } else if (batch.add(content.frame)) {
@@ -82,12 +83,12 @@ export async function importPartition(
         onProgress?.(batch.records);
       }
     }
-    if (batch === undefined) throw malformed(1, 'there is none: the first line names the partition');
+    if (batch === undefined) throw malformed(1, 'the export is empty; expected a partition header');
     await batch.apply();
     if (end === undefined)
       throw malformed(
         last + 1,
-        `the last line is missing: the export was cut after ${batch.records} records`,
+        `the end marker is missing: the export is truncated after ${batch.records} records`,
       );
   } catch (cause) {
     throw batch === undefined ? cause : unfinished(cause, batch.applied);
@@ -101,7 +102,7 @@ function unfinished(cause: unknown, applied: number): unknown {
   const stored =
     applied === 0
       ? 'nothing was imported'
-      : `the first ${applied} records are imported: once this is mended, the same import goes on from there`;
+      : `the first ${applied} records were imported; fix the problem and run the same import again to resume`;
   return new MendlogError(cause.code, `${cause.message}; ${stored}`, {
     details: { ...cause.details, imported: applied },
     cause,
@@ -110,10 +111,10 @@ function unfinished(cause: unknown, applied: number): unknown {
 
 function checkPartition(partition: string, expected: string | undefined): void {
   if (expected === undefined || partition === expected) return;
-  throw new MendlogError('BAD_REQUEST', `the export is of partition ${partition}, not of ${expected}`);
+  throw new MendlogError('BAD_REQUEST', `the export contains partition ${partition}, not ${expected}`);
 }
 
-/** Whatever is wrong with a line, its number is named. A TypeError is what a record with two keys is. */
+/** Adds the line number to parse errors. A record with two keys throws a TypeError. */
 function read<Content>({ number, text }: NumberedLine, of: (text: string) => Content): Content {
   try {
     return of(text);

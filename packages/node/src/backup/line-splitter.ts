@@ -1,8 +1,8 @@
-/** Lines of a stream of chunks, with their numbers, in bounded memory. */
+/** Splits a stream of chunks into numbered lines, in bounded memory. */
 import { LIMITS, MendlogError } from '@mendlog/core';
 import type { Chunks } from './exported-text.js';
 
-/** A value in base64, a key of which each byte may be escaped, and the rest of a record's line. */
+/** Enough for a base64 value, a fully escaped key, and the rest of a record's line. */
 const LINE_BYTES_MAX = 2 * LIMITS.valueBytesMax;
 const LF = 10;
 
@@ -12,7 +12,7 @@ export interface NumberedLine {
   readonly text: string;
 }
 
-/** A last line needs no LF, and an empty one is none. Throws MALFORMED. */
+/** The last line needs no LF, and is skipped if empty. Throws MALFORMED. */
 export async function* numberedLines(chunks: Chunks): AsyncGenerator<NumberedLine> {
   const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   const textOf = (bytes: Uint8Array, number: number): NumberedLine => {
@@ -46,7 +46,6 @@ export async function* numberedLines(chunks: Chunks): AsyncGenerator<NumberedLin
   if (begunBytes > 0) yield textOf(Buffer.concat(begun), number);
 }
 
-/** A fault of one line. */
 export function malformed(number: number, what: string, cause?: unknown): MendlogError {
   return new MendlogError('MALFORMED', `line ${number}: ${what}`, { details: { line: number }, cause });
 }

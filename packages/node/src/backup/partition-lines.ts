@@ -1,5 +1,5 @@
 /**
- * The lines of an exported partition, one JSON value each, in UTF-8:
+ * The export format of a partition: one JSON value per line, in UTF-8.
  *
  *   {"mendlog":"partition","format":1,"partition":"events","head":1042,"trimmedTo":0}
  *   {"version":"7-0k3v9x2m7q1ab","timeMs":1764115200000,"value":"aGVsbG8="}
@@ -8,7 +8,7 @@
  *   {"version":"10-0k3v9x2m7q1ab","timeMs":1764115200003,"append":{"id":"00..0f","attempt":0},"value":""}
  *   {"end":true,"records":4}
  *
- * Values are in base64. A file without the last line was cut.
+ * Values are base64-encoded. A file without the end marker (the last line) is truncated.
  */
 import {
   checkFrame,
@@ -72,25 +72,25 @@ export function endLine(records: number): string {
   return lineOf({ end: true, records });
 }
 
-/** Throws MALFORMED, or FORMAT_UNKNOWN of a later format. */
+/** Throws MALFORMED, or FORMAT_UNKNOWN for a newer format. */
 export function readHeader(line: string): PartitionHeader {
   if (!line.includes('"mendlog"'))
     throw new MendlogError(
       'MALFORMED',
-      'an export has a record a line, and begins with {"mendlog":"partition"',
+      'an export has one record per line and begins with {"mendlog":"partition"',
     );
   const { format, partition, head, trimmedTo } = checked(Header, parsed(line));
   if (format !== FORMAT) {
     throw new MendlogError(
       'FORMAT_UNKNOWN',
-      `the export has format ${format}, and this version of Mendlog knows format ${FORMAT}`,
+      `the export has format ${format}, but this version of Mendlog supports format ${FORMAT}`,
     );
   }
   checkPartitionName(partition);
   return { partition, head, trimmedTo };
 }
 
-/** The frame of a record's line, or how many records the last line counts. Throws MALFORMED. */
+/** Parses a record into its frame, or the end marker into its record count. Throws MALFORMED. */
 export function readLine(line: string): { readonly frame: Uint8Array } | { readonly records: number } {
   const content = parsed(line);
   const end = End.safeParse(content);
@@ -100,10 +100,11 @@ export function readLine(line: string): { readonly frame: Uint8Array } | { reado
 function frameOf({ version, timeMs, key, tombstone, append, value }: z.infer<typeof Line>): Uint8Array {
   const { counter, origin } = parseRecordId(version);
   if (origin === undefined || counter === 0)
-    throw new MendlogError('MALFORMED', `${version} is no full version`);
+    throw new MendlogError('MALFORMED', `${version} is not a full version`);
   const bytes = Buffer.from(value, 'base64');
-  // Node.js passes over what is not base64, and over bits behind the last byte.
-  if (bytes.toString('base64') !== value) throw new MendlogError('MALFORMED', 'its value is not in base64');
+  // Node.js silently ignores invalid base64 characters and trailing bits.
+  if (bytes.toString('base64') !== value)
+    throw new MendlogError('MALFORMED', 'the value is not valid base64');
   const frame = encodeFrame({
     version: { counter, origin },
     timeMs,

@@ -1,10 +1,10 @@
 /**
- * What an import does with keys that have other values by now.
+ * Resolves conflicts between imported and current key values.
  *
- * Versions compare within one history. In an export of another cluster, or from before the data began anew, counters may be
- * higher than today's, which does not make its values later. So the higher version wins only where the export knows the
- * writer of the present value, for one of its lines up to there has the same origin, or was written at a later time. Else
- * the present value stays.
+ * Versions are only comparable within one history. An export from another cluster, or from before the data
+ * was reset, may have higher counters without being newer. So a higher version wins only if the export knows
+ * the writer of the current value (this or an earlier line has the same origin), or if the record has a later
+ * timestamp. Otherwise the current value is kept.
  */
 import { randomBytes } from 'node:crypto';
 import {
@@ -20,15 +20,15 @@ import {
   type Version,
 } from '@mendlog/core';
 
-/** A node is a new writer with each start. Those beyond are taken for unknown. */
+/** Each node restart creates a new writer. Writers beyond this limit are treated as unknown. */
 const WRITERS_MAX = 65_536;
 
 export interface PresentValuesOptions {
-  /** The export's values take the place of all others. */
+  /** Exported values replace all current ones. */
   readonly overwrite: boolean;
-  /** Of the export, when it began. */
+  /** The partition's head when the export started. */
   readonly head: number;
-  /** Those that the store's records are placed on: where there are others, they may hold values that it does not know. */
+  /** The nodes in the store's layout. Other nodes may hold values that this store lacks. */
   readonly nodes: readonly string[];
 }
 
@@ -37,12 +37,12 @@ export class PresentValues {
   readonly #partition: string;
   readonly #options: PresentValuesOptions;
   readonly #writers = new Set<string>();
-  /** Of values that are written anew: no version may be given out twice. */
+  /** A fresh origin for rewritten values, so that no version is issued twice. */
   readonly #origin = originFromBits(randomBytes(8).readBigUInt64BE());
   #head: number;
-  /** Keys whose values differ from those of the export, and stay. */
+  /** Keys that kept a current value different from the exported one. */
   kept = 0;
-  /** Those whose values were others before. */
+  /** Keys whose value was replaced. */
   replaced = 0;
 
   constructor(store: Store, partition: string, options: PresentValuesOptions) {
@@ -52,18 +52,18 @@ export class PresentValues {
     this.#head = options.head;
   }
 
-  /** What is to be stored of the export's next records. Throws BAD_REQUEST where this store cannot tell. */
+  /** Returns the frames to store. Throws BAD_REQUEST if this store alone cannot resolve a conflict. */
   framesToStore(frames: readonly Uint8Array[]): Uint8Array[] {
     const records = frames.map(decodeFrame);
     const keys = records.flatMap(({ key }) => (key === undefined ? [] : [putKey(key)]));
     const states = keys.length === 0 ? [] : this.#store.keyStates(this.#partition, keys);
     for (const { version } of records) this.#head = Math.max(this.#head, version.counter);
-    let asked = 0;
+    let keyIndex = 0;
     return frames.flatMap((frame, i) => {
       const record = records[i] as LogRecord;
       if (this.#writers.size < WRITERS_MAX) this.#writers.add(record.version.origin);
       if (record.key === undefined) return [frame];
-      return this.#frameToStore(frame, record, states[asked++]) ?? [];
+      return this.#frameToStore(frame, record, states[keyIndex++]) ?? [];
     });
   }
 
@@ -100,13 +100,13 @@ export class PresentValues {
     return frame && decodeFrame(frame);
   }
 
-  /** Its own version may be below that of the present value, or below the fence. */
+  /** Assigns a new version: the original may be below the current value's, or below the fence. */
   #rewritten(record: LogRecord): Uint8Array {
     this.#head = Math.max(this.#head, this.#store.head(this.#partition)) + 1;
     return encodeFrame({ ...record, version: { counter: this.#head, origin: this.#origin } });
   }
 
-  /** What a higher counter would replace there, this store does not know. */
+  /** Throws in a cluster: a higher counter could replace a value that only other nodes have. */
   #checkOthers({ key, version }: LogRecord): void {
     const { overwrite, nodes } = this.#options;
     if (overwrite || nodes.length <= 1) return;
@@ -114,8 +114,8 @@ export class PresentValues {
     if (version.counter <= Math.max(trimmedTo, fencedTo)) return;
     throw new MendlogError(
       'BAD_REQUEST',
-      `this data is of a cluster (${nodes.join(', ')}), and another node may have a newer value of the key ` +
-        `${JSON.stringify(key)} than is known here: where this node has caught up with the others, --overwrite imports that of the export all the same`,
+      `this data belongs to a cluster (${nodes.join(', ')}), and another node may have a newer value of the key ` +
+        `${JSON.stringify(key)} than this node has; once this node has caught up with the others, use --overwrite to import the exported value anyway`,
     );
   }
 }

@@ -1,6 +1,6 @@
 /**
- * All records of a partition in pages of bounded size, through the storage port alone, with a count of
- * those that are listed and whose bytes are not given out: the disk has changed them.
+ * Reads all records of a partition in bounded pages, using only the storage port. Records that are listed but
+ * cannot be read are counted as corrupt.
  */
 import {
   compareVersions,
@@ -14,18 +14,18 @@ import {
   versionAfter,
 } from '@mendlog/core';
 
-/** Records that a page lists at most, and bytes of frames at which it ends. */
+/** A page ends at this many listed records, or this many frame bytes. */
 const PAGE_RECORDS = 1024;
 const PAGE_BYTES = 4 * 1024 * 1024;
 
 export interface RecordPage {
-  /** By version, ascending. */
+  /** In ascending version order. */
   readonly frames: readonly Uint8Array[];
-  /** Records between them that cannot be read. */
+  /** Corrupt records in the page's range. */
   readonly damaged: number;
 }
 
-/** Each page is of one moment; what is written between two pages is in the later ones or not at all. */
+/** Each page is a snapshot. A write between two pages appears in a later page or not at all. */
 export function* recordPages(store: Store, partition: string): Generator<RecordPage> {
   let from: Version | undefined = VERSION_LOWEST;
   while (from !== undefined) {
@@ -40,7 +40,7 @@ export function* recordPages(store: Store, partition: string): Generator<RecordP
   }
 }
 
-/** Frames of the first of these records, and how many of them that takes care of, damaged ones included. */
+/** Reads a prefix of the listed records. `passed` is its length, including corrupt records. */
 function framesOf(
   store: Store,
   partition: string,
@@ -50,11 +50,11 @@ function framesOf(
   const frames = store.readVersions(partition, versions, PAGE_BYTES);
   const last = frames.at(-1);
   if (last !== undefined) {
-    // Behind the last one the page may have ended.
+    // The page may have hit its size limit after the last frame.
     const at = versions.findIndex((version) => compareVersions(version, frameVersion(last)) === 0);
     return { frames, passed: at + 1 };
   }
-  // All that a page has room for is damaged: one by one, up to the first that is not.
+  // Every record that fits in a page is corrupt: read one at a time until one is intact.
   for (const [i, version] of versions.entries()) {
     const alone = store.readVersions(partition, [version], PAGE_BYTES);
     if (alone.length > 0) return { frames: alone, passed: i + 1 };

@@ -1,4 +1,4 @@
-/** Makes a data folder of a backup, on which a node starts. */
+/** Restores a backup into a data directory on which a node can start. */
 import { randomUUID } from 'node:crypto';
 import { MendlogError } from '@mendlog/core';
 import { checkNodeId } from '../common/peer-list.js';
@@ -10,30 +10,30 @@ import { dataDirError } from '../storage/data-folder/make-data-dir.js';
 import { copyBackup } from './copy-backup.js';
 
 export interface RestoreOptions extends FileWork {
-  /** The folder of the backup, which is only read. */
+  /** The backup directory. It is never modified. */
   readonly from: string;
-  /** Empty or missing. */
+  /** The target directory, which must be empty or missing. */
   readonly to: string;
-  /** The node that the folder is for; the one that was backed up unless told. */
+  /** The node that will use the directory. Defaults to the node that was backed up. */
   readonly nodeId?: string | undefined;
 }
 
 export interface Restored {
   readonly nodeId: string;
-  /** A new one: peers that knew the store as it was do not take this one for it. */
+  /** A new ID, so that peers do not mistake the restored store for the original. */
   readonly storeId: string;
   readonly manifest: BackupManifest;
 }
 
 /**
- * Rejects with BACKUP_INVALID, FORMAT_UNKNOWN, BAD_CONFIG or DISK_FULL, and has then left nothing. A process that
- * dies meanwhile leaves a folder that no node opens.
+ * Rejects with BACKUP_INVALID, FORMAT_UNKNOWN, BAD_CONFIG or DISK_FULL, leaving no files behind. A crash
+ * during the restore leaves a directory that no node will open.
  */
 export async function restoreBackup(options: RestoreOptions): Promise<Restored> {
   const { from, to, signal } = options;
   if (options.nodeId !== undefined) checkNodeId(options.nodeId, 'the node id');
-  const made = new TargetDirectory(to);
-  // Whoever else has found it empty too is refused, and so is a node that starts there meanwhile.
+  const target = new TargetDirectory(to);
+  // Keeps out a concurrent restore that also found the directory empty, and any node starting there.
   const lock = lockDataDir(to, { node: options.nodeId });
   try {
     const manifest = await checkFiles(from, options);
@@ -42,7 +42,7 @@ export async function restoreBackup(options: RestoreOptions): Promise<Restored> 
     await copyBackup({ from, to, manifest, nodeId, storeId, signal });
     return { nodeId, storeId, manifest };
   } catch (cause) {
-    made.undo();
+    target.undo();
     if (signal?.aborted === true) throw signal.reason;
     throw cause instanceof MendlogError ? cause : dataDirError(to, cause);
   } finally {

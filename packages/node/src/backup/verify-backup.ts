@@ -1,6 +1,6 @@
 /**
- * Checks a backup: first its files, then every record in it, read from a copy that is removed at the end,
- * since a store that is opened writes to its folder.
+ * Verifies a backup: first its files, then every record. Records are read from a temporary copy, because
+ * opening a store writes to its directory.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -18,12 +18,12 @@ import { LmdbStore } from '../storage/lmdb-store.js';
 import { copyBackup } from './copy-backup.js';
 import { recordPages } from './record-pages.js';
 
-/** Faults that an error names, at most. */
+/** Maximum number of faults listed in an error. */
 const FAULTS_MAX = 100;
 
 export interface VerifyOptions {
   readonly kernel: DigestKernel;
-  /** The cluster's: without it no digest can be recomputed. */
+  /** The cluster secret, needed to recompute digests. */
   readonly secret: Uint8Array;
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: VerifyProgress) => void) | undefined;
@@ -35,9 +35,10 @@ export type VerifyProgress =
   | { readonly step: 'reading'; readonly records: number; readonly recordsInAll: number };
 
 /**
- * Resolves to the manifest of a sound backup; rejects with BACKUP_INVALID, whose details name the faults, with
- * FORMAT_UNKNOWN, or with BAD_CONFIG for another secret than the cluster's. Needs as much free space beside the backup, or else in the system's folder for temporary
- * files, as the backup takes; less where the file system lets copies share their blocks.
+ * Resolves to the manifest if the backup is intact. Rejects with BACKUP_INVALID (the details list the
+ * faults), FORMAT_UNKNOWN, or BAD_CONFIG for the wrong cluster secret. Needs free disk space equal to the
+ * backup's size, next to the backup or else in the system's temporary directory; less if the file system
+ * supports copy-on-write clones.
  */
 export async function verifyBackup(folder: string, options: VerifyOptions): Promise<BackupManifest> {
   const { kernel, secret, signal, onProgress } = options;
@@ -67,7 +68,7 @@ export async function verifyBackup(folder: string, options: VerifyOptions): Prom
   }
 }
 
-/** Beside the backup, where a copy may share its blocks; elsewhere where nobody may write there. */
+/** Prefers a directory next to the backup, where files can be cloned, to the temporary directory. */
 function folderForCopy(folder: string): string {
   const path = resolve(folder);
   try {
@@ -108,7 +109,7 @@ async function faultsOf(store: Store, manifest: BackupManifest, options: VerifyO
   }
 }
 
-/** What is wrong with a partition: its records against their tags, and their sum against the manifest's. */
+/** Checks a partition's records against their hashes, and their totals against the manifest. */
 async function faultOf(
   store: Store,
   expected: BackedUpPartition,
@@ -132,20 +133,19 @@ async function faultOf(
     await onRecords(frames.length + page.damaged);
   }
   if (damaged > 0) return `${damaged} of ${records + damaged} records do not match their digests`;
-  if (records !== expected.records) return `${records} records in place of ${expected.records}`;
-  if (bytes !== expected.bytes) return `${bytes} bytes of records in place of ${expected.bytes}`;
-  if (Buffer.from(root).toString('hex') !== expected.root) return 'its records have another digest';
+  if (records !== expected.records) return `${records} records instead of ${expected.records}`;
+  if (bytes !== expected.bytes) return `${bytes} bytes of records instead of ${expected.bytes}`;
+  if (Buffer.from(root).toString('hex') !== expected.root)
+    return 'the digest of its records does not match the manifest';
   const { head, trimmedTo } = store.summary(name) ?? { head: 0, trimmedTo: 0 };
-  if (head !== expected.head) return `its head is ${head} in place of ${expected.head}`;
-  if (trimmedTo !== expected.trimmedTo) return `trimmed to ${trimmedTo} in place of ${expected.trimmedTo}`;
+  if (head !== expected.head) return `its head is ${head} instead of ${expected.head}`;
+  if (trimmedTo !== expected.trimmedTo) return `trimmed to ${trimmedTo} instead of ${expected.trimmedTo}`;
   return undefined;
 }
 
 function invalid(folder: string, faults: readonly string[]): MendlogError {
   const more = faults.length > 1 ? `, and ${faults.length - 1} more partitions` : '';
-  return new MendlogError(
-    'BACKUP_INVALID',
-    `the records in the backup ${folder} are not as they were written: ${faults[0]}${more}`,
-    { details: { faults: faults.slice(0, FAULTS_MAX) } },
-  );
+  return new MendlogError('BACKUP_INVALID', `the backup ${folder} has corrupt records: ${faults[0]}${more}`, {
+    details: { faults: faults.slice(0, FAULTS_MAX) },
+  });
 }

@@ -12,7 +12,7 @@ import type { ArrivalLog } from './log/arrival-log.js';
 import { openLog } from './open-log.js';
 import type { LmdbStoreOptions } from './store-options.js';
 
-/** Safe to interrupt: meta.json changes last, and until then this release opens the directory and converts it back. */
+/** Safe to interrupt: meta.json changes last, and until then this release converts the directory back. */
 export async function downgradeStore(options: LmdbStoreOptions): Promise<void> {
   const { dataDir, nodeId, onDamage = () => {} } = options;
   const lock = lockDataDir(dataDir, { node: nodeId });
@@ -26,7 +26,7 @@ export async function downgradeStore(options: LmdbStoreOptions): Promise<void> {
         'DISK_FAILED',
         `the journal in ${dataDir} could not be removed; check the disk and try again`,
       );
-    // The earlier release rebuilds the index. Removing it first makes room for the converted entries.
+    // The earlier release rebuilds the index. Removing it first frees disk space for the conversion.
     rmSync(join(dataDir, 'index', log.id), { recursive: true, force: true });
     if (existsSync(join(dataDir, 'index'))) flushFolder(join(dataDir, 'index'));
     await log.downgrade();

@@ -1,7 +1,8 @@
 /**
- * A fingerprint is 48 bits that stand for a partition's records and watermarks. Replicas receive the same commits in the
- * same order, so they pass through the same fingerprints, each at its own time. The recent ones are kept for peers to
- * compare with. Digests are sums, so a commit updates a fingerprint with one addition per record.
+ * A fingerprint is 48 bits that stand for a partition's records and watermarks. Replicas receive the same
+ * commits in the same order, so they pass through the same fingerprints, each at its own time. The recent
+ * ones are kept for peers to compare with. Digests are sums, so a commit updates a fingerprint with one
+ * addition per record.
  */
 
 import {
@@ -40,20 +41,20 @@ export class Fingerprints {
     this.#kernel = kernel;
   }
 
-  /** Undefined during a purge. An unknown partition is an empty one, with 0. */
+  /** Undefined during a purge. An unknown partition counts as empty, with fingerprint 0. */
   current(partition: string): number | undefined {
     const state = this.#partitions.getLogged(partition);
     return state === undefined ? 0 : this.#of(state);
   }
 
-  /** Returns those of the fingerprints that no partition has, or had recently. */
+  /** Returns the fingerprints that no partition has now or had recently. */
   unknown(fingerprints: Iterable<number>): Set<number> {
     const unknown = this.#recent.unknown(fingerprints);
     if (unknown.size > 0) for (const state of this.#partitions.all()) unknown.delete(this.#of(state) ?? 0);
     return unknown;
   }
 
-  /** A record of the commit that `committed` will report has replaced this one. */
+  /** Subtracts a record that was replaced by the commit about to be passed to `committed`. */
   replaced(state: PartitionState, tag: Uint8Array): void {
     if (state.fingerprint !== undefined)
       state.fingerprint = add48(state.fingerprint, FINGERPRINT_MODULUS - low48(tag, 0));
@@ -79,7 +80,7 @@ export class Fingerprints {
     return state.fingerprint;
   }
 
-  /** The root counts trimmed records until they are removed, so meanwhile the rows above the watermark are summed. */
+  /** The root includes trimmed records until they are removed; until then, sum the rows above the trim. */
   #sumOf(state: PartitionState): number {
     const reader = this.#reader;
     if (state.cleanedTo >= state.trimmedTo) return low48(state.sums(reader.flushed, this.#kernel).root, 0);

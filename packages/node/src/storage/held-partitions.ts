@@ -1,7 +1,7 @@
-/** What a store holds, as people see it. */
+/** Lists a store's partitions as shown to users. */
 import type { PartitionSummary, Store } from '@mendlog/core';
 
-/** Without those that are empty: of a dropped one the watermark is left, and not on every replica. */
+/** Omits empty partitions: a dropped one leaves its watermark behind, but not on every replica. */
 export function heldPartitions(store: Store): PartitionSummary[] {
   return store.partitions().filter(({ records }) => records > 0);
 }

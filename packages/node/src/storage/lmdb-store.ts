@@ -1,13 +1,13 @@
 /**
- * The store on LMDB: a log-structured one in two environments, after Bitcask's shape (Sheehy and Smith,
- * "Bitcask: A Log-Structured Hash Table for Fast Key/Value Data", 2010).
+ * A log-structured store in two LMDB environments, modeled on Bitcask (Sheehy and Smith, "Bitcask: A
+ * Log-Structured Hash Table for Fast Key/Value Data", 2010).
  *
  *   apply() --> arrival log --flush--> acknowledged, in the overlay --in the background--> index
- *   reads  <-- index and overlay say where --> arrival log
+ *   reads  <-- index and overlay give the location --> arrival log
  *
- * Payloads lie in the order in which they came, so that a write costs one sequential put whatever its
- * partitions; what scatters is the index, small and made in larger steps. The index follows the log and
- * can be made anew from it; docs/storage.md has the layout and what each part guarantees.
+ * Payloads are stored in arrival order, so a write costs one sequential put however many partitions it
+ * touches. Only the index has scattered writes; it is small and updated in batches. It follows the log and
+ * can be rebuilt from it. docs/storage.md describes the layout and the guarantees of each part.
  */
 
 import type { IntegrityStep, Placeholder } from '@mendlog/core';
@@ -60,8 +60,8 @@ export class LmdbStore extends StoreReads implements Store {
   readonly #closing: AbortController;
 
   /**
-   * Throws LOG_DAMAGED for damage that was recognised, and for nothing else. `replace` is given that while the folder is
-   * locked, and makes room for a store without records.
+   * Throws LOG_DAMAGED only for recognized corruption. If `replace` is given, it receives that error instead,
+   * while the directory is locked, and must clear the way for an empty store.
    */
   static open(options: LmdbStoreOptions, replace?: (damage: MendlogError) => void): LmdbStore {
     const { dataDir, nodeId, address } = options;
@@ -106,7 +106,7 @@ export class LmdbStore extends StoreReads implements Store {
     this.#lock = lock;
     this.#parts = parts;
     this.#closing = closing;
-    // Reading marks those that are still corrupt.
+    // Reading marks the records that are still corrupt.
     for (const { key, value } of log.tables.corrupt.entries())
       for (const version of value) this.readVersions(key, [version], 1);
     this.#backups = new Backups({
@@ -141,7 +141,7 @@ export class LmdbStore extends StoreReads implements Store {
     return this.#parts.fingerprints;
   }
 
-  /** Resolves when the purges that a crash interrupted are finished: a node serves nothing before. */
+  /** Resolves when purges interrupted by a crash have finished. A node must not serve before then. */
   async ready(): Promise<void> {
     await this.#parts.ready;
   }
@@ -187,7 +187,7 @@ export class LmdbStore extends StoreReads implements Store {
     return this.#parts.writes.applyPlaceholders(partition, placeholders, source);
   }
 
-  /** Has the next start check the records that are known to be corrupt now. */
+  /** Persists the list of known corrupt records, so that the next start checks them. */
   async rememberDamaged(): Promise<void> {
     const { log } = this.#parts;
     const { corrupt } = log.tables;
@@ -202,7 +202,7 @@ export class LmdbStore extends StoreReads implements Store {
     return this.#parts.damage.isIndexCorrupt;
   }
 
-  /** Resolves when the index has all that is written by now. */
+  /** Resolves when everything written so far is indexed. */
   indexed(): Promise<void> {
     return this.#parts.writes.indexed();
   }
@@ -211,17 +211,17 @@ export class LmdbStore extends StoreReads implements Store {
     return this.#parts.follower.cleaned();
   }
 
-  /** Why the disk refuses writes; undefined while it takes them. */
+  /** Why the disk rejects writes, or undefined if it accepts them. */
   get diskTrouble(): DiskTrouble | undefined {
     return this.#parts.watch.trouble;
   }
 
-  /** Bytes that are flushed and not in the index yet. */
+  /** Bytes that are flushed but not yet indexed. */
   get indexLagBytes(): number {
     return this.#parts.follower.lagBytes;
   }
 
-  /** The partitions whose summaries may have changed since the last call; at first all. */
+  /** The partitions whose summaries may have changed since the last call; all on the first call. */
   takeChanged(): string[] {
     return this.#parts.partitions.takeChanged();
   }
@@ -275,7 +275,7 @@ export class LmdbStore extends StoreReads implements Store {
     return this.#parts.log.side.putVoteNote(note);
   }
 
-  /** What the records were placed by; a folder of an earlier release does not know. */
+  /** The cluster layout that the records were placed by; undefined for data from earlier releases. */
   layout(): KnownLayout | undefined {
     return this.#parts.log.side.layout();
   }
@@ -297,9 +297,8 @@ export class LmdbStore extends StoreReads implements Store {
   }
 
   /**
-   * Checks everything that lies on disk, in small steps: run them as fast as there is time for it. What is
-   * found to be damaged is marked: records are given out no more until they come again, and an index that
-   * is wrong is made anew when the store opens next.
+   * Checks all stored data in small steps, at the caller's pace. Corrupt records are marked and withheld
+   * until they are received again, and a corrupt index is rebuilt the next time the store opens.
    */
   *checkSteps(): Generator<IntegrityStep> {
     const { log, index, partitions, damage } = this.#parts;
@@ -311,7 +310,7 @@ export class LmdbStore extends StoreReads implements Store {
     }
   }
 
-  /** Runs all of these steps, others having their turn between them. */
+  /** Runs all of checkSteps(), yielding to the event loop between steps. */
   async verify(
     options: { signal?: AbortSignal; onProgress?: (records: number) => void } = {},
   ): Promise<IntegrityReport> {
@@ -319,7 +318,7 @@ export class LmdbStore extends StoreReads implements Store {
     return await reportOf(this.checkSteps(), options);
   }
 
-  /** Records of which the disk is known to have changed the bytes, and that have not come again. */
+  /** Records that are known to be corrupt and have not been repaired yet. */
   damaged(): { readonly partition: string; readonly versions: readonly Version[] }[] {
     return this.#parts.partitions
       .damaged()
@@ -327,9 +326,9 @@ export class LmdbStore extends StoreReads implements Store {
   }
 
   /**
-   * Makes a backup in an empty or missing folder while writes go on: everything is in it that is acknowledged
-   * by now, and perhaps some of what comes meanwhile. Rejects with BAD_CONFIG, DISK_FULL, LOG_DAMAGED or CLOSED,
-   * and has then left nothing there. docs/backup.md says more.
+   * Takes an online backup into an empty or missing directory. It contains every write acknowledged so far,
+   * and possibly some concurrent ones. Rejects with BAD_CONFIG, DISK_FULL, LOG_DAMAGED or CLOSED, leaving no
+   * files behind. See docs/backup.md.
    */
   async backup(folder: string, options: BackupOptions = {}): Promise<BackupManifest> {
     checkOpen(this.#closing);
@@ -341,7 +340,7 @@ export class LmdbStore extends StoreReads implements Store {
     this.#closing.abort(new MendlogError('CLOSED', 'the store is closed'));
     const { watch, log, index, follower, commits } = this.#parts;
     await this.#backups.ended();
-    await commits.turn;
+    await commits.lastCommit;
     await follower.stop();
     await log.close();
     await index.close();

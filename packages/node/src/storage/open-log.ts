@@ -1,4 +1,4 @@
-/** Identifies a data directory and opens its log: converts an earlier format, repairs metadata, and replays the journal. */
+/** Identifies a data directory and opens its log: format upgrade, metadata repair and journal replay. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ export interface OpenedLog {
   readonly meta: OpenMeta;
   readonly log: ArrivalLog;
   readonly watch: DiskWatch;
-  /** Gives the store a new id, since it may have lost something that it acknowledged, and reports why. */
+  /** Gives the store a new ID, since it may have lost acknowledged data, and reports why. */
   readonly onLoss: (what: string) => void;
 }
 
@@ -62,7 +62,7 @@ export function openLog(options: LmdbStoreOptions, onOpened: (log: ArrivalLog) =
   checkNode(dataDir, meta.current, nodeId);
   checkSecret(dataDir, owner.secretCheck, options);
   if (found.logId === undefined || found.secretCheck === undefined) {
-    // The meta names the log once that cannot be lost with its folders: before anything is acknowledged.
+    // Record the log in meta.json once its directories are durable, and before any acknowledgement.
     flushNames(join(dataDir, 'log'));
     meta.update({ logId: log.id, secretCheck });
   }

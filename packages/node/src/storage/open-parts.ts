@@ -1,4 +1,4 @@
-/** Opens the parts of a store that lie in its folder, and puts them together. */
+/** Opens the components of a store and wires them together. */
 
 import { join } from 'node:path';
 import { ArrivalListeners, LIMITS } from '@mendlog/core';
@@ -46,15 +46,15 @@ export interface StoreParts {
 }
 
 interface OpeningOptions {
-  /** What is opened; whoever called closes it where this throws. */
+  /** Collects the opened environments. The caller closes them if this throws. */
   readonly opened: Set<ArrivalLog | VersionIndex>;
-  /** Throws CLOSED when the store is. */
+  /** Throws CLOSED if the store is closed. */
   readonly checkOpen: () => void;
 }
 
 const NOTHING_GONE: GoneRecords = { trimmedTo: 0, purgedTo: 0, isPurged: () => false, hasDamaged: false };
 
-/** Throws LOG_DAMAGED for damage that was recognised, and for nothing else. */
+/** Throws LOG_DAMAGED only for recognized corruption. */
 export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: OpeningOptions): StoreParts {
   const { dataDir, kernel, secret, onDamage, overlayBytesMax = LIMITS.overlayBytesMax } = options;
   const { meta, log, watch, onLoss } = openLog(options, (log) => opened.add(log));
@@ -67,10 +67,10 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
     index: {
       kernel,
       watch,
-      frameOf: (id, record) => damage.soundFrame(id, record),
+      frameOf: (id, record) => damage.intactFrame(id, record),
       goneOf: (id) => partitions.byId(id) ?? NOTHING_GONE,
       onCorrupt: (what) => damage.mark({ kind: 'index', what }),
-      onDoubt: () => damage.mark({ kind: 'index', what: 'the disk has not flushed it' }),
+      onDoubt: () => damage.mark({ kind: 'index', what: 'the disk failed to flush the index' }),
     },
     followerOf: (index) =>
       new IndexFollower({
@@ -81,7 +81,8 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
           for (let place = run.from; place < run.to; place++) {
             if (!run.entry.hasKey(place)) continue;
             const record = recordAt(run, place);
-            if (damage.soundFrame(id, record) === undefined) partitions.byId(id)?.damaged.add(record.version);
+            if (damage.intactFrame(id, record) === undefined)
+              partitions.byId(id)?.damaged.add(record.version);
           }
         },
         keepTrimmed: (state, appends) => retried.keep(state, retriedOf(appends)),
@@ -90,7 +91,7 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
       const isAhead = index.applied > log.lastArrival;
       if (isAhead) onLoss('the log has lost its last commits');
       if (lost.length === 0 || !partitions.logged().some(({ purgedTo }) => purgedTo > 0)) return isAhead;
-      // The lost records may be below a purge watermark, where peers would take their absence for a deletion.
+      // The lost records may be below a purge watermark, where peers would treat them as deleted.
       markForRebuild(index.path);
       log.commitSync(() => log.tables.resetPurges(() => true));
       for (const { name, partition } of log.partitions()) partitions.get(name)?.load(partition);
@@ -99,11 +100,11 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
     onOpened: (index) => opened.add(index),
     onDamage,
   });
-  // The store id first: were the entries gone already, a store that dies here would not know what it lost.
-  if (lost.length > 0) onLoss(`${lost.length} entries of the log are lost, of unknown records`);
+  // Renew the store ID before removing the entries, or a crash in between would hide the loss.
+  if (lost.length > 0) onLoss(`${lost.length} entries of the log are lost, and their records are unknown`);
   for (const arrival of lost) log.setAside(arrival, join(dataDir, 'set-aside'));
   partitions.own(meta.current.storeId);
-  const flushed = takeUpIndexed(partitions, { log, index });
+  const flushed = loadIndexed(partitions, { log, index });
   const reader = new RecordReader({ log, index, kernel, flushed });
   const lineage = new StoreLineage({ meta, log, partitions, flushed: () => reader.flushed });
   const fingerprints = new Fingerprints(partitions, reader, kernel);
@@ -124,15 +125,15 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
     follower,
     settled,
     keyOf: (id, entry, place) => {
-      const isSound = damage.soundFrame(id, recordAt({ arrival: 0, entry }, place)) !== undefined;
-      return isSound ? entry.key(place).key : undefined;
+      const isIntact = damage.intactFrame(id, recordAt({ arrival: 0, entry }, place)) !== undefined;
+      return isIntact ? entry.key(place).key : undefined;
     },
   });
   for (const state of partitions.all()) {
     retried.open(state);
     void follower.clean(state);
   }
-  // Where that fails, as on a full disk, the next purge does it.
+  // If this fails, as on a full disk, the next purge finishes the removal.
   const ready = Promise.allSettled(partitions.logged().map((state) => purges.remove(state)));
   const writes = new RecordWrites({ partitions, commits, follower, index, reader, kernel, checkOpen });
   const watermarks = new Watermarks({ log, partitions, commits, follower, retried, purges, checkOpen });
@@ -156,8 +157,8 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
   };
 }
 
-/** Tells the partitions what the index has of them. Returns the highest arrival number that was ever given out. */
-function takeUpIndexed(
+/** Loads the indexed state of each partition. Returns the highest arrival number ever assigned. */
+function loadIndexed(
   partitions: Partitions,
   { log, index }: { log: ArrivalLog; index: VersionIndex },
 ): number {
@@ -165,7 +166,7 @@ function takeUpIndexed(
   for (const state of partitions.all()) {
     const indexed = index.partition(state.id);
     state.indexed(indexed);
-    // Also above what was removed from the log since: no number is given out twice.
+    // Include entries since removed from the log, so that no number is reused.
     arrival = Math.max(arrival, indexed.applied);
   }
   return arrival;

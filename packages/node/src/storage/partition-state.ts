@@ -1,4 +1,4 @@
-/** What the store knows of a partition, all that is flushed included. */
+/** The in-memory state of a partition, including all flushed records. */
 import { type DigestKernel, ROW_BYTES } from '@mendlog/core';
 import { RowChanges } from './index/row-changes.js';
 import type { IndexedPartition } from './index/table-keys.js';
@@ -17,59 +17,59 @@ const NOTHING = new Uint8Array(0);
 
 export class PartitionState {
   readonly overlay = new OverlayRecords();
-  /** What the next step of the index brings of it, in the order of arrival, while that is put together. */
+  /** Its runs for the next index step, in arrival order. Used only while the step is assembled. */
   arriving: Run[] = [];
-  /** Appends that have come since a step of the index last began with any of it. */
+  /** Appends received since the start of the last index step that included this partition. */
   gathered = 0;
   readonly holders = new KeyHolders();
   readonly leaving = new SupersededRecords();
   readonly damaged = new DamagedRecords(() => this.onDamaged());
   readonly name: string;
   readonly id: number;
-  /** The key of its tags. */
+  /** The key for its record hashes. */
   readonly tagKey: Uint8Array;
-  /** Of the batch that is being looked at. */
+  /** Scratch state for the batch being examined. */
   readonly batch = new PartitionBatch();
-  /** The log knows it: from then on it is there. */
+  /** Whether the partition is recorded in the log, and therefore exists. */
   logged = false;
   head = 0;
-  /** Where the log says that the head is, whatever records it has. */
+  /** The lower bound for the head that is stored in the log, independent of its records. */
   keptHead = 0;
-  /** The highest counter that was given to the log, flushed or not: above it nothing can be there. */
+  /** The highest counter submitted to the log, flushed or not. No record exists above it. */
   submittedHead = 0;
-  /** No record up to there is there any more. */
+  /** Records at or below it are deleted. */
   readonly trim = new Watermark();
-  /** No new write up to there is taken. */
+  /** New writes at or below it are rejected. */
   readonly fence = new Watermark();
-  /** No tombstone up to there is there any more, nor taken, and nothing comes in that is not there. */
+  /** Tombstones at or below it are removed and rejected, as are records not already present. */
   readonly purge = new Watermark();
-  /** Records at or below the counter that arrived up to there are gone, wherever they lie in the log. */
+  /** Records at or below both this counter and this arrival number are deleted, even if still in the log. */
   dropped: LoggedPartition['dropped'] = { counter: 0, arrival: 0 };
-  /** Appends that had been made again when they were trimmed, as packAppendClaims() makes them, and a tag of that. */
+  /** The retried appends that were trimmed, encoded by packAppendClaims(), and their hash. */
   retried: Uint8Array = NOTHING;
   retriedTag: Uint8Array = NOTHING;
-  /** What the log has of them. */
+  /** The value of `retried` that is stored in the log. */
   retriedInLog: Uint8Array = NOTHING;
   cleanedTo = 0;
-  /** The purge watermark that readers and peers see: it rises with the transaction that removes the tombstones. */
+  /** The purge watermark that readers and peers see. It rises as the tombstones leave the index. */
   visiblePurgedTo = 0;
   /** See LoggedPartition. */
   hasDiscarded = false;
   /** Maintained by fingerprints.ts; undefined if it has to be recomputed. */
   fingerprint: number | undefined;
-  /** Records that the last trim concerns are in the index when the log is applied up to here. */
+  /** The records affected by the last trim are indexed once the log is applied up to here. */
   cleanAfter = 0;
-  /** The highest append key in the index: those above it need no look-up there. */
+  /** The highest append key in the index. Higher keys need no index lookup. */
   appendHead = '';
-  /** The highest append key that was given to the log, flushed or not: above it nobody can hold one. */
+  /** The highest append key submitted to the log, flushed or not. No record holds a higher one. */
   highestAppend = '';
-  /** What the sums below have: everything that arrived up to there. */
+  /** The arrival number up to which the sums below are complete. */
   #summedTo = 0;
   #root: Uint8Array = new Uint8Array(ROW_BYTES);
   #bytes = 0;
-  /** The store that has the fence. */
+  /** The ID of the store that set the fence. */
   #fenceOf = '';
-  /** Called when records of it are found to be damaged, and none was before. */
+  /** Called when the set of corrupt records becomes non-empty. */
   onDamaged = () => {};
   /** To be called when its summary may have changed. */
   changed = () => {};
@@ -80,7 +80,7 @@ export class PartitionState {
     this.tagKey = tagKey;
   }
 
-  /** As the log has it. */
+  /** Loads the state stored in the log. */
   load({ trimmedTo, head, fence, purgedTo, dropped, hasDiscarded = false }: LoggedPartition): void {
     this.visiblePurgedTo = purgedTo;
     this.hasDiscarded = hasDiscarded;
@@ -94,7 +94,7 @@ export class PartitionState {
     this.#fenceOf = fence.storeId;
   }
 
-  /** A store that was restored, or has lost a part of its log, does not have what the fence stands for. */
+  /** Resets another store's fence: a restored or damaged store may lack the records that it covers. */
   ownFence(storeId: string): void {
     if (this.#fenceOf !== storeId) this.fence.load(this.purgedTo);
     this.#fenceOf = storeId;
@@ -112,12 +112,12 @@ export class PartitionState {
     return this.purge.to;
   }
 
-  /** What comes in above it is refused by no watermark. */
+  /** No watermark rejects records above this counter. */
   get refusedTo(): number {
     return Math.max(this.trim.refusedTo, this.fence.refusedTo, this.purge.refusedTo);
   }
 
-  /** A watermark up to there is in force: nothing new comes in below. */
+  /** Call when a watermark at `counter` has been committed: nothing new is accepted below it. */
   raised(counter: number): void {
     this.fingerprint = undefined;
     this.logged = true;
@@ -144,13 +144,13 @@ export class PartitionState {
     return this.damaged.size > 0;
   }
 
-  /** Whether a record is gone though it may lie in the log. */
+  /** Whether a record is purged, even if it is still in the log. */
   isPurged({ version: { counter }, arrival, isTombstone }: PurgeableRecord): boolean {
     if (counter > this.purgedTo) return false;
     return isTombstone || (counter <= this.dropped.counter && arrival <= this.dropped.arrival);
   }
 
-  /** The index holds this of it now: what is later is summed up from the overlay when somebody asks. */
+  /** Adopts the indexed state. Later records are summed from the overlay on demand. */
   indexed({ applied, head, cleanedTo, purgedTo, root, bytes, appendHead }: IndexedPartition): void {
     this.visiblePurgedTo = Math.max(this.visiblePurgedTo, Math.min(purgedTo, this.purgedTo));
     this.head = Math.max(this.head, head, this.trimmedTo);
@@ -164,7 +164,7 @@ export class PartitionState {
     this.changed();
   }
 
-  /** The sum of all rows, and the bytes of all frames, of what arrived up to there. */
+  /** The sum of all rows and the total frame size, up to arrival `flushed`. */
   sums(flushed: number, kernel: DigestKernel): { root: Uint8Array; bytes: number } {
     const arrivals = { after: this.#summedTo, flushed };
     if (flushed > this.#summedTo && !(this.overlay.isEmpty && this.leaving.isEmpty)) {
@@ -183,7 +183,7 @@ export class PartitionState {
     return { root: this.#root, bytes: this.#bytes };
   }
 
-  /** For a commit that raises these watermarks, or none. */
+  /** Returns the row to store, for a commit that raises these watermarks (if any). */
   toLog(raising: readonly Watermark[] = []): LoggedPartition {
     for (const mark of [this.trim, this.fence, this.purge])
       if (!raising.includes(mark)) mark.writtenElsewhere();

@@ -1,4 +1,4 @@
-/** The partitions of a store, by name and by the number that the log gives them. */
+/** The partitions of a store, by name and by their numeric ID in the log. */
 import type { LoggedPartition } from './log/metadata-tables.js';
 import { PartitionState } from './partition-state.js';
 
@@ -6,7 +6,7 @@ export class Partitions {
   readonly #tagKeyOf: (partition: string) => Uint8Array;
   readonly #byName = new Map<string, PartitionState>();
   readonly #byId: PartitionState[] = [];
-  /** All that have damaged records, and some that had. */
+  /** All partitions that have corrupt records, and some that no longer do. */
   readonly #damaged = new Set<PartitionState>();
   readonly #changed = new Set<string>();
   #nextId = 1;
@@ -20,7 +20,7 @@ export class Partitions {
     for (const { name, partition } of logged) this.#add(name, partition.id).load(partition);
   }
 
-  /** From now on their fences are those of this store. */
+  /** Makes this store the owner of all fences. */
   own(storeId: string): void {
     this.#storeId = storeId;
     for (const state of this.#byName.values()) state.ownFence(storeId);
@@ -34,12 +34,12 @@ export class Partitions {
     return this.#byName.values();
   }
 
-  /** Those of which something is flushed. */
+  /** The partitions with flushed data. */
   logged(): PartitionState[] {
     return [...this.#byName.values()].filter(({ logged }) => logged);
   }
 
-  /** Those that have damaged records: asked for often, so the others are not looked at. */
+  /** The partitions with corrupt records. Called often, so it avoids scanning all partitions. */
   damaged(): PartitionState[] {
     for (const state of this.#damaged) if (!state.hasDamaged) this.#damaged.delete(state);
     return [...this.#damaged];
@@ -59,13 +59,13 @@ export class Partitions {
     return this.#byName.get(name);
   }
 
-  /** Undefined where nothing of it is flushed. */
+  /** Returns undefined if the partition has no flushed data. */
   getLogged(name: string): PartitionState | undefined {
     const state = this.#byName.get(name);
     return state?.logged === true ? state : undefined;
   }
 
-  /** Made where it is not there; others see it when the log has something of it. */
+  /** Creates the partition if it is missing. It becomes visible once it is recorded in the log. */
   getOrAdd(name: string): PartitionState {
     const known = this.#byName.get(name);
     if (known !== undefined) return known;

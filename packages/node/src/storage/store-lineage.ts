@@ -1,4 +1,4 @@
-/** Where a store comes from and how far it has got: its id, its cluster, its runs, and the positions of its peers. */
+/** The identity and history of a store: its ID, its cluster, its runs, and the positions of its peers. */
 
 import { randomBytes } from 'node:crypto';
 import {
@@ -45,7 +45,7 @@ export class StoreLineage implements Lineage {
       });
       this.#runs = runs;
     } catch (cause) {
-      // A store on a full or failing disk must open, to be read and trimmed. It continues its previous run.
+      // A store on a full or failing disk must open for reads and trims. It continues its previous run.
       if (isOfDamage(cause)) throw cause;
     }
   }
@@ -124,7 +124,7 @@ export class StoreLineage implements Lineage {
     try {
       this.#parts.meta.update(fields);
     } catch {
-      // A full disk must not stop the node. The fields hold in memory, and are written with the next change.
+      // A full disk must not stop the node. The fields stay in memory, and are written with the next change.
     }
   }
 

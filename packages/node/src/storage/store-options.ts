@@ -1,4 +1,4 @@
-/** The options of a store on LMDB. */
+/** Options for LmdbStore. */
 
 import type { DigestKernel } from '@mendlog/core';
 import type { DiskTrouble } from '../common/disk-trouble.js';
@@ -8,15 +8,15 @@ export interface LmdbStoreOptions {
   readonly nodeId: string;
   readonly kernel: DigestKernel;
   readonly secret: Uint8Array;
-  /** Where the node listens, for whoever finds its folder in use. */
+  /** The node's listen address, shown to any process that finds the data directory locked. */
   readonly address?: string | undefined;
-  /** Bytes of records that are flushed and not indexed yet, at which writes wait; LIMITS.overlayBytesMax unless told. */
+  /** Flushed but unindexed bytes at which writes get backpressure. Defaults to LIMITS.overlayBytesMax. */
   readonly overlayBytesMax?: number;
-  /** Told what is found of damage when the store opens, in a sentence. */
+  /** Called with a description of any corruption found while the store opens. */
   readonly onDamage?: (what: string) => void;
-  /** Told when the disk begins to refuse writes, and, with undefined, when it takes them again. */
+  /** Called when the disk starts rejecting writes, and with undefined when it recovers. */
   readonly onDiskTrouble?: (trouble: DiskTrouble | undefined) => void;
-  /** Told why the journal could not be written or removed. Commits go to LMDB for a while. */
+  /** Called when the journal cannot be written or removed. Commits go directly to LMDB for a while. */
   readonly onJournalFailure?: (cause: unknown) => void;
   /** Takes a new store id, and replaces a meta.json that is missing or corrupt. */
   readonly recover?: boolean | undefined;

@@ -1,14 +1,14 @@
-/** The files of a backup: which ones there are, how long, and their SHA-256. */
+/** Lists, hashes (SHA-256) and checks the files of a backup. */
 import { createHash } from 'node:crypto';
 import { createReadStream, lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import { type BackedUpFile, type BackupManifest, MANIFEST_FILE, readManifest } from './manifest.js';
 
-/** Bytes that are read at a time: others have their turn between them. */
+/** Read size. Other tasks can run between reads. */
 const CHUNK_BYTES = 1024 * 1024;
 
-/** How far a work on files has come. */
+/** Progress of a file operation. */
 export interface BytesDone {
   readonly bytes: number;
   readonly bytesInAll: number;
@@ -19,7 +19,7 @@ export interface FileWork {
   readonly onProgress?: ((done: BytesDone) => void) | undefined;
 }
 
-/** Every file below the folder but the manifest, by path with slashes, in the order of their names. */
+/** Lists all files except the manifest, as sorted relative paths with forward slashes. */
 export function pathsBelow(folder: string): string[] {
   const within = (path: string): string[] =>
     readdirSync(join(folder, path), { withFileTypes: true }).flatMap((entry) => {
@@ -31,7 +31,7 @@ export function pathsBelow(folder: string): string[] {
     .sort();
 }
 
-/** What a manifest says of these files. */
+/** Computes the manifest entries for these files. */
 export async function describeFiles(
   folder: string,
   paths: readonly string[],
@@ -57,27 +57,27 @@ export async function describeFiles(
 }
 
 /**
- * The manifest of a backup whose files are all there, and as they were when it was made. Throws BACKUP_INVALID
- * or FORMAT_UNKNOWN; changes nothing.
+ * Checks that all files of a backup are present and unchanged, and returns its manifest. Read-only. Throws
+ * BACKUP_INVALID or FORMAT_UNKNOWN.
  */
 export async function checkFiles(folder: string, work: FileWork = {}): Promise<BackupManifest> {
   const manifest = readManifest(folder);
   const paths = manifest.files.map(({ path }) => path);
   const there = pathsBelow(folder);
   for (const path of there)
-    if (!paths.includes(path)) throw invalid(folder, `${path} is there and no part of the backup`);
+    if (!paths.includes(path)) throw invalid(folder, `${path} is not listed in the manifest`);
   for (const { path, bytes } of manifest.files) {
     if (!there.includes(path)) throw invalid(folder, `${path} is missing`);
     const stat = lstatSync(join(folder, path));
     if (!stat.isFile()) throw invalid(folder, `${path} is not a file`);
-    if (stat.size !== bytes) throw invalid(folder, `${path} has ${stat.size} bytes in place of ${bytes}`);
+    if (stat.size !== bytes) throw invalid(folder, `${path} has ${stat.size} bytes instead of ${bytes}`);
   }
   const found = await describeFiles(folder, paths, work);
   for (const [i, { path, sha256 }] of manifest.files.entries())
-    if (found[i]?.sha256 !== sha256) throw invalid(folder, `${path} has changed: its SHA-256 is another`);
+    if (found[i]?.sha256 !== sha256) throw invalid(folder, `${path} has changed: SHA-256 mismatch`);
   return manifest;
 }
 
 function invalid(folder: string, what: string): MendlogError {
-  return new MendlogError('BACKUP_INVALID', `the backup in ${folder} is not as it was made: ${what}`);
+  return new MendlogError('BACKUP_INVALID', `the backup in ${folder} is corrupt or was modified: ${what}`);
 }

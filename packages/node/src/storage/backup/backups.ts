@@ -1,4 +1,4 @@
-/** The backups that are made of a store, which end when it is closed. */
+/** Runs the backups of a store, and aborts them when the store closes. */
 
 import { join } from 'node:path';
 import type { Store } from '@mendlog/core';
@@ -17,7 +17,7 @@ interface BackupsOptions {
   readonly log: ArrivalLog;
   readonly index: VersionIndex;
   readonly follower: IndexFollower;
-  /** Opens a copy as a store; tells what is found of damage, in a sentence. */
+  /** Opens a copy as a store, and reports any corruption to `onDamage`. */
   readonly open: (dataDir: string, onDamage: (what: string) => void) => Store;
   /** Aborts when the store is closed. */
   readonly closing: AbortSignal;
@@ -46,7 +46,7 @@ export class Backups {
       copyIndex: (to: string) => index.copyTo(to),
       copyLog: (to: string) => log.copyTo(to),
       openCopy: (onDamage: (what: string) => void) => {
-        // An index that is known to be wrong is made anew in the copy too.
+        // An index that is known to be corrupt is rebuilt in the copy too.
         if (isMarkedForRebuild(index.path)) markForRebuild(join(folder, 'index', log.id));
         return open(folder, onDamage);
       },
@@ -57,7 +57,7 @@ export class Backups {
     return await backup.finally(() => this.#inFlight.delete(backup));
   }
 
-  /** Resolves when none is being made. */
+  /** Resolves when the backups in progress have finished. */
   async ended(): Promise<void> {
     await Promise.allSettled(this.#inFlight);
   }

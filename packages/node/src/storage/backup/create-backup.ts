@@ -1,12 +1,12 @@
 /**
- * Makes a backup of a store that goes on working.
+ * Takes an online backup of a store.
  *
- *   index copied --> log copied --> the copy opened: the log's tail comes into its index --> closed
- *                --> files flushed and hashed --> manifest written, last
+ *   copy the index --> copy the log --> open the copy and index the log's tail --> close it
+ *                 --> flush and hash the files --> write the manifest, last
  *
- * Each copy is its environment at one moment, the log's the later one: so the copied log holds all that
- * the copied index does not. For as long as that takes, entries of the log are neither removed nor
- * written anew, since the older index points to them.
+ * Each copy is a snapshot of its environment. The log is copied second, so it contains everything that the
+ * copied index lacks. Meanwhile log entries are neither removed nor rewritten, because the older index points
+ * to them.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -23,7 +23,7 @@ import { type BackedUpPartition, type BackupManifest, writeManifest } from './ma
 import { TargetDirectory } from './target-directory.js';
 
 const PROGRESS_MS = 200;
-/** What is read and written beside the copies: the log's tail in the index, and descriptions. */
+/** Disk space needed on top of the copies, for indexing the log's tail and for metadata files. */
 const RESERVE_BYTES = 16 * 1024 * 1024;
 
 export interface BackupProgress extends BytesDone {
@@ -31,18 +31,17 @@ export interface BackupProgress extends BytesDone {
 }
 
 export interface BackupOptions {
-  /** Aborts between two steps: a file that is being copied is finished first. */
+  /** Takes effect between steps: a file copy in progress finishes first. */
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: BackupProgress) => void) | undefined;
 }
 
-/** What a backup needs of a store. */
 export interface BackupSource {
   readonly dataDir: string;
   readonly nodeId: string;
   readonly storeId: string;
   readonly logId: string;
-  /** Tells the secret of its tags from others. */
+  /** Identifies the secret that its record hashes are keyed with. */
   readonly secretCheck?: string | undefined;
   readonly cluster?: ClusterIdentity | undefined;
   /** The store was in sync when the backup began. */
@@ -50,7 +49,7 @@ export interface BackupSource {
   holdEntries(): Promise<() => void>;
   copyIndex(to: string): Promise<void>;
   copyLog(to: string): Promise<void>;
-  /** The copy as a store; tells what is found of damage, in a sentence. */
+  /** Opens the copy as a store, and reports any corruption to `onDamage`. */
   openCopy(onDamage: (what: string) => void): Store;
 }
 
@@ -62,8 +61,8 @@ export async function backUpStore(
   signal?.throwIfAborted();
   checkIsOutside(source.dataDir, folder);
   const { nodeId, storeId, logId, secretCheck, cluster, complete } = source;
-  const made = new TargetDirectory(folder);
-  /** Until there is a manifest nothing else opens the folder either. */
+  const target = new TargetDirectory(folder);
+  /** Keeps stores from opening the directory, even before it has a manifest. */
   const refuse = (refusal: string) =>
     writeMeta(folder, { format: STORE_FORMAT, nodeId, storeId, secretCheck, cluster, refusal });
   const progressOf = (step: BackupProgress['step']): FileWork => ({
@@ -71,14 +70,16 @@ export async function backUpStore(
     onProgress: onProgress && ((done) => onProgress({ step, ...done })),
   });
   try {
-    refuse('holds a backup that was cut short: remove it and take another');
+    refuse('holds an incomplete backup; remove it and take another');
     await copyEnvironments(source, folder, progressOf('copying'));
     writeMeta(folder, { format: STORE_FORMAT, nodeId, storeId: randomUUID() });
     const damage: string[] = [];
     const partitions = await settle(source.openCopy((what) => damage.push(what)));
     if (damage.length > 0) throw new MendlogError('LOG_DAMAGED', damage.join('; '));
-    refuse('is a backup, which no node may change: restore it into another folder with mendlog restore');
-    // They belong to processes, not to what is stored.
+    refuse(
+      'is a backup, which a node must not modify; restore it into another directory with mendlog restore',
+    );
+    // Lock files hold process state, not data.
     for (const path of pathsBelow(folder)) if (path.endsWith('/lock.mdb')) rmSync(join(folder, path));
     signal?.throwIfAborted();
     const paths = pathsBelow(folder);
@@ -98,18 +99,18 @@ export async function backUpStore(
     await flushToDisk(dirname(resolve(folder)));
     return written;
   } catch (cause) {
-    made.undo();
+    target.undo();
     throw signal?.aborted === true ? signal.reason : failure(folder, cause);
   }
 }
 
-/** Within the store's own folder it would be lost with what it is there for. */
+/** A backup inside the data directory would be lost together with the data. */
 function checkIsOutside(dataDir: string, folder: string): void {
   const path = relative(resolve(dataDir), resolve(folder));
   if (path === '..' || path.startsWith(`..${sep}`)) return;
   throw new MendlogError(
     'BAD_CONFIG',
-    `the folder ${folder} is in the data folder ${dataDir}: name one outside of it`,
+    `the directory ${folder} is inside the data directory ${dataDir}; choose one outside it`,
   );
 }
 
@@ -122,7 +123,7 @@ async function copyEnvironments(
   const indexFile = `index/${source.logId}/data.mdb`;
   const sizeOf = (at: string) => bytesOf(join(at, indexFile)) + bytesOf(join(at, logFile));
   const bytesInAll = sizeOf(source.dataDir);
-  checkRoom(folder, bytesInAll);
+  checkDiskSpace(folder, bytesInAll);
   const timer =
     onProgress &&
     systemRuntime.setInterval(() => onProgress({ bytes: sizeOf(folder), bytesInAll }), PROGRESS_MS);
@@ -147,12 +148,12 @@ function bytesOf(path: string): number {
   return existsSync(path) ? statSync(path).size : 0;
 }
 
-function checkRoom(folder: string, bytes: number): void {
+function checkDiskSpace(folder: string, bytes: number): void {
   const missing = bytes + RESERVE_BYTES - freeBytes(folder);
-  if (missing > 0) throw new MendlogError('DISK_FULL', `it needs ${missing} bytes more than are free there`);
+  if (missing > 0) throw new MendlogError('DISK_FULL', `it needs ${missing} more bytes of free disk space`);
 }
 
-/** Lets a copied store bring its index up to its log; returns what it holds then, and closes it. */
+/** Lets the copy's index catch up with its log, describes its partitions, and closes it. */
 async function settle(copy: Store): Promise<BackedUpPartition[]> {
   try {
     await copy.cleaned();
@@ -170,8 +171,8 @@ function described({ partition, ...summary }: PartitionSummary): BackedUpPartiti
 }
 
 const NEXT_STEPS: ReadonlyMap<string, string> = new Map([
-  ['DISK_FULL', 'free some space or name a folder on another disk'],
-  ['LOG_DAMAGED', 'back up another replica, and start this node anew'],
+  ['DISK_FULL', 'free some space or choose a directory on another disk'],
+  ['LOG_DAMAGED', 'back up another replica, and restart this node'],
 ]);
 
 function failure(folder: string, thrown: unknown): MendlogError {
@@ -179,7 +180,7 @@ function failure(folder: string, thrown: unknown): MendlogError {
   const next = NEXT_STEPS.get(cause.code) ?? 'take the backup again';
   return new MendlogError(
     cause.code,
-    `no backup was made in ${folder}, and nothing of it is left there: ${cause.message}; ${next}`,
+    `backup to ${folder} failed, and its partial files were removed: ${cause.message}; ${next}`,
     { cause },
   );
 }

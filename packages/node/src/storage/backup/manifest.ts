@@ -1,8 +1,8 @@
 /**
- * manifest.json: what a backup holds, written last. A folder without one is no backup, whatever else is
- * in it: so one that was cut short is never taken for a whole one.
+ * manifest.json describes a backup and is written last. A directory without it is not a backup, so an
+ * interrupted backup is never mistaken for a complete one.
  *
- * It ends with the SHA-256 of everything before, which tells a disk's mistakes and not an attacker's.
+ * It ends with the SHA-256 of its other fields, which detects corruption but not tampering.
  */
 
 import { createHash } from 'node:crypto';
@@ -19,7 +19,7 @@ const FORMAT = 1;
 const Count = z.int().min(0);
 const Sha256 = z.string().regex(/^[0-9a-f]{64}$/);
 
-/** The paths that a backup has, and no others: a manifest must not lead out of its folder. */
+/** Allows only the paths of a backup, so that a manifest cannot point outside its directory. */
 const FilePath = z.string().regex(/^(?:meta\.json|(?:log|index\/[0-9a-f-]{36})\/data\.mdb)$/);
 
 const File = z.strictObject({ path: FilePath, bytes: Count, sha256: Sha256 });
@@ -27,7 +27,7 @@ const File = z.strictObject({ path: FilePath, bytes: Count, sha256: Sha256 });
 const Partition = z.strictObject({
   name: z.string(),
   records: Count,
-  /** Of their frames. */
+  /** Total size of the records' frames. */
   bytes: Count,
   head: Count,
   trimmedTo: Count,
@@ -39,12 +39,12 @@ const Manifest = z.strictObject({
   format: z.literal(FORMAT),
   storeFormat: z.int(),
   nodeId: z.string(),
-  /** Of the store that was backed up. */
+  /** The store that was backed up. */
   storeId: z.string(),
   logId: z.string(),
   /** ISO 8601. */
   madeAt: z.string(),
-  /** False if the store was still recovering. Backups of earlier releases do not say. */
+  /** False if the store was still recovering. Missing in backups from earlier releases. */
   complete: z.boolean().optional(),
   files: z.array(File),
   partitions: z.array(Partition),
@@ -73,7 +73,7 @@ export function readManifest(folder: string): BackupManifest {
   if (!existsSync(path)) {
     throw new MendlogError(
       'BACKUP_INVALID',
-      `${folder} is no backup, or one that was cut short: it has no ${MANIFEST_FILE}`,
+      `${folder} is not a backup, or is incomplete: it has no ${MANIFEST_FILE}`,
     );
   }
   const content = parsed(path);
@@ -106,7 +106,7 @@ function sha256Of(content: object): string {
 }
 
 function damaged(path: string, cause?: unknown): MendlogError {
-  return new MendlogError('BACKUP_INVALID', `${path} is not as it was written: take another backup`, {
+  return new MendlogError('BACKUP_INVALID', `${path} is corrupt; take another backup`, {
     cause,
   });
 }
@@ -117,6 +117,6 @@ function unknownFormat(
 ): MendlogError {
   return new MendlogError(
     'FORMAT_UNKNOWN',
-    `${folder} has ${what} format ${format}, and this version of Mendlog knows format ${known}`,
+    `${folder} has ${what} format ${format}, but this version of Mendlog supports format ${known}`,
   );
 }

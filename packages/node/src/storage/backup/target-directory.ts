@@ -1,39 +1,39 @@
 /**
- * A folder that a backup or a restore fills. It is empty or missing before, so that nothing is ever
- * written over, and what was made in it goes again where the work fails.
+ * The target directory of a backup or restore. It must be empty or missing, so nothing is overwritten, and it
+ * is cleaned up on failure.
  */
 import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import { dataDirError, makeDataDir } from '../data-folder/make-data-dir.js';
 
-/** All that a backup or a restore makes in its folder. */
-const MADE = [
+/** Everything that a backup or restore creates in the directory. */
+const CREATED = [
   ...['log', 'index', 'LOCK', 'set-aside'],
   ...['meta.json', 'meta.json.new', 'manifest.json', 'manifest.json.new'],
 ];
 
 export class TargetDirectory {
   readonly path: string;
-  readonly #wasThere: boolean;
+  readonly #existed: boolean;
 
-  /** Throws BAD_CONFIG, and has then touched nothing, where the folder holds anything or cannot be made. */
+  /** Throws BAD_CONFIG, without changing anything, if the directory is not empty or cannot be created. */
   constructor(path: string) {
     this.path = path;
-    this.#wasThere = existsSync(path);
-    if (this.#wasThere && !isEmpty(path)) {
+    this.#existed = existsSync(path);
+    if (this.#existed && !isEmpty(path)) {
       throw new MendlogError(
         'BAD_CONFIG',
-        `the folder ${path} is not empty: name one that is, or that is not there yet`,
+        `the directory ${path} is not empty; choose an empty or new directory`,
       );
     }
     makeDataDir(path);
   }
 
-  /** Removes what was made, and nothing that somebody else has put there. */
+  /** Removes the files that were created here, and no others. */
   undo(): void {
-    for (const name of MADE) rmSync(join(this.path, name), { recursive: true, force: true });
-    if (!this.#wasThere && isEmpty(this.path)) rmdirSync(this.path);
+    for (const name of CREATED) rmSync(join(this.path, name), { recursive: true, force: true });
+    if (!this.#existed && isEmpty(this.path)) rmdirSync(this.path);
   }
 }
 

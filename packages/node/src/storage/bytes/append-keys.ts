@@ -1,10 +1,10 @@
 /**
- * Append keys where they lie in frames. Clients make them so that they ascend with time: as a rule a record's is above
- * all that a partition has seen, and then nobody can hold it, which is told from the bytes alone.
+ * Compares append keys in place, inside frames. Clients generate them in time order, so a new key is usually
+ * above all that the partition has seen, which proves without a lookup that no record holds it.
  */
 import { APPEND_KEY_BYTES } from '@mendlog/core';
 
-/** Of the keys at these places, as their bytes sort. */
+/** Compares the keys at these offsets bytewise. */
 export function compareAppendKeys(a: Uint8Array, aAt: number, b: Uint8Array, bAt: number): number {
   for (let i = 0; i < APPEND_KEY_BYTES; i++) {
     const difference = (a[aAt + i] as number) - (b[bAt + i] as number);
@@ -13,7 +13,7 @@ export function compareAppendKeys(a: Uint8Array, aAt: number, b: Uint8Array, bAt
   return 0;
 }
 
-/** The same of the key at a place and one as a text, its namespace first; an empty text is below all. */
+/** Compares the key at an offset with a namespace-prefixed key string. The empty string sorts first. */
 export function compareAppendKeyTo(bytes: Uint8Array, at: number, text: string): number {
   if (text === '') return 1;
   for (let i = 0; i < APPEND_KEY_BYTES; i++) {

@@ -1,4 +1,4 @@
-/** Copies so few bytes that a call of set(), which needs a view of its own, would cost more. */
+/** For short ranges, where creating a view for set() would cost more than the loop. */
 export function copyBytes(
   to: Uint8Array,
   at: number,
@@ -7,7 +7,7 @@ export function copyBytes(
   for (let i = 0; i < length; i++) to[at + i] = from[start + i] as number;
 }
 
-/** The same of 16 bytes, such as a version or a tag, four at a time. */
+/** Copies 16 bytes, such as a version or a record hash, four at a time. */
 export function copy16(to: DataView, at: number, from: DataView, start: number): void {
   for (let i = 0; i < 16; i += 4) to.setInt32(at + i, from.getInt32(start + i, true), true);
 }

@@ -1,15 +1,15 @@
-/** Keys as texts that sort as their bytes do, the namespace first: maps take them. */
+/** Encodes keys as namespace-prefixed strings that sort like their bytes and can be used in maps. */
 import { APPEND_NAMESPACE, frameKeyAt, LIMITS } from '@mendlog/core';
 import { asBuffer } from '../../common/as-buffer.js';
 
-/** The bytes of a key, from `start` up to `end`, as a text that sorts as they do. */
+/** Encodes the bytes from `start` to `end` as a string with the same sort order. */
 export function textOfKey(bytes: Uint8Array, start: number, end: number): string {
   return asBuffer(bytes).toString('latin1', start, end);
 }
 
 /**
- * The same of the key of the frame at `start`, which has one, and the attempt of its record. Of a frame that
- * the disk has changed it is some other key, no longer than one can be.
+ * Returns the key string and attempt of the keyed frame at `start`. For a corrupt frame the key is arbitrary,
+ * but within the length limit.
  */
 export function keyOfFrame(bytes: Uint8Array, start = 0): { key: string; attempt: number } {
   const { namespace, from, to, attempt } = frameKeyAt(bytes, start);
@@ -21,7 +21,7 @@ export function isAppendKey(key: string): boolean {
   return key.charCodeAt(0) === APPEND_NAMESPACE;
 }
 
-/** Whether it is an append key above the highest: these ascend with time, so nobody can hold it there. */
+/** Whether this is an append key above the highest one seen, which no record can hold yet. */
 export function isAboveAppends(key: string, highest: string): boolean {
   return isAppendKey(key) && key > highest;
 }

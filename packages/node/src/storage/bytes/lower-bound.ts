@@ -1,4 +1,4 @@
-/** The first of `length` sorted places that is not below; `length` where all are. */
+/** Binary search: returns the first position that is not below, or `length` if there is none. */
 export function lowerBound(length: number, isBelow: (place: number) => boolean): number {
   let low = 0;
   let high = length;

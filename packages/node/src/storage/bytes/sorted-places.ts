@@ -1,13 +1,13 @@
 /**
- * The order of numbers, such as counters or arrival numbers, without an object or a call for each: what is looked up in
- * the order of the tree is found in pages that are at hand.
+ * Sorts counters or arrival numbers without an object or a callback per element. Looking them up in tree
+ * order then hits pages that are already cached.
  */
 
-/** So few are put in order where they lie. */
+/** Up to this many are sorted by insertion sort. */
 const FEW = 16;
 const EXACT_MAX = 2 ** 53;
 
-/** Puts the places of so many numbers, which are integers from 0, into `places`, by ascending number. */
+/** Fills `places` with the positions of the first `count` non-negative integers, by ascending value. */
 export function sortPlaces(numbers: Float64Array, count: number, places: Uint32Array): void {
   for (let i = 0; i < count; i++) places[i] = i;
   if (isAscending(numbers, count)) return;
@@ -28,7 +28,7 @@ export function sortPlaces(numbers: Float64Array, count: number, places: Uint32A
     wide.sort((a, b) => (numbers[a] as number) - (numbers[b] as number) || a - b);
     return;
   }
-  // A number and its place are one number: such are sorted without a comparison of ours.
+  // Pack each value with its position, so that the native sort needs no comparator.
   const placed = new Float64Array(count);
   for (let i = 0; i < count; i++) placed[i] = ((numbers[i] as number) - least) * scale + i;
   placed.sort();

@@ -1,8 +1,9 @@
 let last: DataView | undefined;
 
 /**
- * A view that begins where the bytes do. LMDB hands out one buffer for all fast reads, with another `length` each time: they
- * share a view, which reaches beyond that length. A new one would cost a fifth of a look-up.
+ * Returns a DataView that starts at `bytes`. LMDB returns the same buffer for all fast reads and only changes
+ * its `length`, so they share one view, which extends past that length. A new view would cost a fifth of a
+ * lookup.
  */
 export function viewOf(bytes: Uint8Array): DataView {
   if (last?.buffer !== bytes.buffer || last.byteOffset !== bytes.byteOffset)

@@ -1,8 +1,8 @@
 /**
- * The last time of which a node was sure, in a file of its data folder: when it starts again with a clock that is days ahead,
- * nothing else tells it so while it is alone. Where there is none, as after a backup was restored, the newest record tells.
+ * Persists the node's last trusted time. If a node restarts alone with a clock that is days ahead, this is
+ * its only way to notice. If the file is missing, as after a restore, the newest record's time is used.
  *
- * Not flushed: an older time, and none, keep records longer.
+ * The file is not flushed: an older or missing time only retains records for longer.
  */
 
 import { readFileSync } from 'node:fs';

@@ -1,12 +1,12 @@
 /**
- * One owner per data folder: whoever has the file LOCK locked, which says who that is.
+ * Gives a data directory a single owner: the holder of the lock on the file LOCK, which names that owner.
  *
- * The kernel frees the lock with its owner, however that ends, so neither a process number nor a clock decides. The file
- * gets its name when it is written and locked, and loses it before it is unlocked: one that is found unlocked
- * was left by an owner that died, and is removed by whoever locks it first.
+ * The kernel releases the lock however its owner exits, so neither PIDs nor clocks are relied on. The file is
+ * linked into place once written and locked, and unlinked before it is unlocked. An unlocked file was
+ * therefore left by a dead owner, and the first process to lock it removes it.
  *
- * Releases up to 1efed09 locked nothing: they go by the process number and the start time that the file begins
- * with. It still does, so that they are kept out; and one of theirs counts while its process lives.
+ * Releases up to 1efed09 took no lock and relied on the PID and start time at the beginning of the file.
+ * Those are still written to keep such releases out, and their files are honored while the process lives.
  */
 import { randomUUID } from 'node:crypto';
 import { closeSync, fstatSync, linkSync, openSync, readFileSync, rmSync, statSync, writeSync } from 'node:fs';
@@ -18,16 +18,16 @@ import { tryFlock } from './flock.js';
 import { isRunning, startTimeOf } from './process-table.js';
 
 const LOCK_FILE = 'LOCK';
-/** Times that a dead owner's file is removed: more often it comes back only where something is wrong. */
+/** Limit on removing a dead owner's file. If it keeps coming back, something is wrong. */
 const ATTEMPTS_MAX = 10;
 
-/** Its host, node and address, as far as they are known. */
+/** The owner's host, node and address, if known. */
 const Owner = z.record(z.string(), z.string());
 
-/** Who has a folder, for whoever finds it in use. */
+/** Identifies the owner in the error that others get. */
 export interface FolderOwner {
   readonly node: string | undefined;
-  /** Where that node listens. */
+  /** The node's listen address. */
   readonly address?: string | undefined;
 }
 
@@ -35,7 +35,7 @@ export interface DataDirLock {
   release(): void;
 }
 
-/** Throws DATA_DIR_LOCKED at once while somebody else has the folder, in this process or in another one. */
+/** Throws DATA_DIR_LOCKED immediately if the directory is locked, by this process or another. */
 export function lockDataDir(dataDir: string, { node, address }: FolderOwner): DataDirLock {
   const path = join(dataDir, LOCK_FILE);
   const written = `${path}-${randomUUID()}`;
@@ -55,14 +55,14 @@ export function lockDataDir(dataDir: string, { node, address }: FolderOwner): Da
   }
   return {
     release() {
-      // Of a folder that was removed meanwhile, and made again, somebody else may be the owner.
+      // If the directory was removed and recreated, the file may belong to a new owner.
       if (isNamed(file, path)) rmSync(path, { force: true });
       closeSync(file);
     },
   };
 }
 
-/** On a full disk it stays empty, and locks all the same. */
+/** On a full disk the file stays empty, but the lock still works. */
 function writeOwner(file: number, owner: FolderOwner & { readonly host: string }): void {
   try {
     writeSync(file, `${process.pid} ${startTimeOf(process.pid)} ${JSON.stringify(owner)}\n`);
@@ -71,7 +71,7 @@ function writeOwner(file: number, owner: FolderOwner & { readonly host: string }
   }
 }
 
-/** False where there is a file of that name. */
+/** Returns false if the path already exists. */
 function hasLinked(written: string, path: string): boolean {
   try {
     linkSync(written, path);
@@ -82,24 +82,24 @@ function hasLinked(written: string, path: string): boolean {
   }
 }
 
-/** Removes the file of an owner that is dead. Throws DATA_DIR_LOCKED where it lives. */
+/** Removes the lock file of a dead owner. Throws DATA_DIR_LOCKED if the owner is alive. */
 function removeAbandoned(dataDir: string, path: string): void {
   const file = openToLock(path);
   if (file === undefined) return;
   try {
     const text = readFileSync(file, 'utf8');
     if (!tryFlock(file) || isOfLivingOldRelease(text)) throw locked(dataDir, text);
-    // Whoever locked it before may have removed it by now, and the next owner's has its name.
+    // Another process may have removed this file already, and the path may be the new owner's.
     if (isNamed(file, path)) rmSync(path, { force: true });
   } finally {
     closeSync(file);
   }
 }
 
-/** Undefined where there is no such file any more. */
+/** Returns undefined if the file no longer exists. */
 function openToLock(path: string): number | undefined {
   try {
-    // Network file systems lock only what may be written, and another user's file may not be.
+    // Network file systems need write access to lock, but another user's file may be read-only.
     return openSync(path, 'r+');
   } catch (cause) {
     if (codeOf(cause) === 'ENOENT') return undefined;
@@ -108,7 +108,7 @@ function openToLock(path: string): number | undefined {
   }
 }
 
-/** Whether an open file is the one that has this name now. */
+/** Whether the path still refers to this open file. */
 function isNamed(file: number, path: string): boolean {
   const named = statSync(path, { bigint: true, throwIfNoEntry: false });
   const { dev, ino } = fstatSync(file, { bigint: true });
@@ -126,7 +126,7 @@ function locked(dataDir: string, text: string): MendlogError {
   const of = node === undefined ? '' : ` (node ${node}${at})`;
   return new MendlogError(
     'DATA_DIR_LOCKED',
-    `the data folder ${dataDir} is in use by ${process}${on}${of}; stop it first`,
+    `the data directory ${dataDir} is in use by ${process}${on}${of}; stop it first`,
     { details: pid > 0 ? { pid, ...owner } : owner },
   );
 }
@@ -139,7 +139,7 @@ function ownerIn(text: string): z.infer<typeof Owner> {
   }
 }
 
-/** Its file has two words. This process may have its number after the machine was started anew, and is not it. */
+/** An old release's file has two fields. After a reboot, this process may have been given its PID. */
 function isOfLivingOldRelease(text: string): boolean {
   const [pidText, startTime, ...rest] = text.trim().split(' ');
   const pid = Number(pidText);

@@ -1,10 +1,10 @@
-/** Files that are there after a power cut, whole. */
+/** Atomic file writes that survive a power cut. */
 import { accessSync, closeSync, constants, fsyncSync, openSync, renameSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { codeOf } from '@mendlog/core';
 
-/** Writes a file whole or not at all: it gets its name when its content is on the disk. */
+/** Writes a file atomically: it is renamed into place once its content is flushed. */
 export function writeDurably(path: string, text: string): void {
   const temporary = `${path}.new`;
   const file = openSync(temporary, 'w');
@@ -19,8 +19,9 @@ export function writeDurably(path: string, text: string): void {
 }
 
 /**
- * Returns when all names on the way to this folder are on the disk, and those in it: however well a file is flushed, a power
- * cut takes it away where its folder has no name yet. Where this user may not write it has made none.
+ * Flushes this directory and its ancestors. Even a flushed file is lost in a power cut if a directory entry
+ * on its path is not. Stops at the first directory this user cannot write to, since it cannot have created
+ * entries there.
  */
 export function flushNames(path: string): void {
   for (let folder = resolve(path); mayWrite(folder); folder = dirname(folder)) {
@@ -38,20 +39,20 @@ function mayWrite(folder: string): boolean {
   }
 }
 
-/** Returns when the names in it are on the disk. */
+/** Flushes the entries of a directory. */
 export function flushFolder(path: string): void {
   const folder = openSync(path, 'r');
   try {
     fsyncSync(folder);
   } catch (cause) {
-    // What some file systems say that have no such flush.
+    // Some file systems return EINVAL because they cannot flush directories.
     if (codeOf(cause) !== 'EINVAL') throw cause;
   } finally {
     closeSync(folder);
   }
 }
 
-/** Resolves when that is on the disk which was written to a file, or made or renamed in a folder. */
+/** Flushes the contents of a file, or the entries of a directory. */
 export async function flushToDisk(path: string): Promise<void> {
   const file = await open(path, 'r');
   try {

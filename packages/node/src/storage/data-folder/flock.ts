@@ -1,9 +1,10 @@
 /**
- * Locks on files that the kernel frees with their holder: flock(2), for which Node.js has no function.
+ * File locks that the kernel releases when their holder exits: flock(2), which Node.js does not expose.
  *
- * koffi calls it. Its package has binaries for every platform that LMDB's has, Alpine Linux among them, and compiles
- * nothing. A lock belongs to the open file, not to a process: it ends with the file's descriptor, which Node.js closes
- * when a worker thread is terminated, and it holds between threads, containers and users of one machine.
+ * It is called through koffi, which ships prebuilt binaries for every platform that LMDB does, including
+ * Alpine Linux. A lock belongs to the open file, not to the process. It ends with the file descriptor, which
+ * Node.js closes when a worker thread is terminated, and it works across threads, containers and users on one
+ * machine.
  */
 import { constants } from 'node:os';
 import { getSystemErrorName } from 'node:util';
@@ -17,13 +18,13 @@ const flock: (file: number, operation: number) => number = koffi
   .load(null)
   .func('int flock(int file, int operation)');
 
-/** Whether this open file has the lock now: false while another one has it. Throws BAD_CONFIG where there are no locks. */
+/** Returns false if the lock is held elsewhere. Throws BAD_CONFIG if locks are not supported. */
 export function tryFlock(file: number): boolean {
   if (flock(file, LOCK_EX | LOCK_NB) === 0) return true;
   const errno = koffi.errno();
   if (errno === constants.errno.EWOULDBLOCK) return false;
   throw new MendlogError(
     'BAD_CONFIG',
-    `its file system has no locks (${getSystemErrorName(-errno)}): use a folder on a local disk`,
+    `the file system does not support locks (${getSystemErrorName(-errno)}); use a directory on a local disk`,
   );
 }

@@ -1,10 +1,10 @@
-/** Whose the files of a data folder are, by the numbers of users: Node.js does not know their names. */
+/** File ownership in a data directory. Users are numeric IDs: Node.js cannot look up their names. */
 import { lchownSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /**
- * Gives what root has made in somebody else's folder to the folder's owner: root looks at it once, as with `mendlog check`,
- * and then a service opens it that is not root.
+ * Transfers files that root created in another user's directory to that user, so that a non-root service can
+ * still open it after root has run, say, `mendlog check`.
  */
 export function handOver(dataDir: string): void {
   if (process.geteuid?.() !== 0) return;
@@ -14,23 +14,23 @@ export function handOver(dataDir: string): void {
     for (const name of readdirSync(dataDir, { recursive: true, encoding: 'utf8' })) {
       const path = join(dataDir, name);
       const stat = lstatSync(path);
-      // What has a name elsewhere too may be anybody's.
+      // A file with other hard links may belong to anyone.
       const isOfFolder = stat.isDirectory() || stat.nlink === 1;
       if (stat.uid === 0 && isOfFolder) lchownSync(path, uid, gid);
     }
   } catch {
-    // Not every file system lets files change their owner. Whoever may not open them is told whose they are.
+    // Not every file system supports chown. A later permission error names the owner.
   }
 }
 
-/** Why this user may not use a path: whose it is, or the folder in which it was to be made. */
+/** Explains a permission error by the owner of the path or, if it is missing, of its parent. */
 export function whyNotAllowed(path: string): string {
   const uid = process.geteuid?.();
   const found = [path, dirname(path)].find((one) => ownerOf(one) !== undefined) ?? path;
   const owner = ownerOf(found);
-  if (uid === undefined || owner === undefined || owner === uid) return 'this user may not write there';
+  if (uid === undefined || owner === undefined || owner === uid) return 'this user has no write permission';
   const whose = `${found} belongs to ${userOf(owner)}, and this process runs as ${userOf(uid)}`;
-  return `${whose}: start it as that user, or change whose the files are`;
+  return `${whose}; run it as the owner, or change the ownership of the files`;
 }
 
 function ownerOf(path: string): number | undefined {

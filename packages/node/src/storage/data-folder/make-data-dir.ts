@@ -1,8 +1,8 @@
 /**
- * Makes a data folder, and says in one sentence why one cannot be used.
+ * Creates a data directory, and explains in one sentence why a directory is unusable.
  *
- * One folder at a time: Node's own recursive mkdir never returns where a parent exists and yet takes
- * no folders, as in /proc.
+ * Directories are created one at a time: Node's recursive mkdir never returns if a parent exists but accepts
+ * no subdirectories, as in /proc.
  */
 import { accessSync, constants, existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
@@ -10,18 +10,18 @@ import { codeOf, MendlogError, messageOf } from '@mendlog/core';
 import { whyNotAllowed } from './folder-owner.js';
 
 const REASONS: Readonly<Record<string, string>> = {
-  EEXIST: 'there is a file of that name',
-  ENOENT: 'no folder can be made there',
-  ENOTDIR: 'a part of the path is a file, not a folder',
+  EEXIST: 'a file with that name exists',
+  ENOENT: 'a directory cannot be created there',
+  ENOTDIR: 'a component of the path is not a directory',
   EROFS: 'the file system is read-only',
 };
 
 /** Throws BAD_CONFIG, or DISK_FULL. */
 export function makeDataDir(dataDir: string): void {
-  if (dataDir === '') throw new MendlogError('BAD_CONFIG', 'the name of the data folder is empty');
-  // Only shells know it: here it would be a folder of that name. One that an earlier version has made is found again.
+  if (dataDir === '') throw new MendlogError('BAD_CONFIG', 'the data directory path is empty');
+  // Only shells expand ~. A literal ~ directory that an earlier version created is still accepted.
   if (/^~(?:[/\\]|$)/.test(dataDir) && !existsSync(dataDir))
-    throw new MendlogError('BAD_CONFIG', `the data folder is ${dataDir}: write os.homedir() in place of ~`);
+    throw new MendlogError('BAD_CONFIG', `the data directory is ${dataDir}; use os.homedir() instead of ~`);
   try {
     makeFolder(resolve(dataDir));
     accessSync(dataDir, constants.R_OK | constants.W_OK | constants.X_OK);
@@ -30,7 +30,7 @@ export function makeDataDir(dataDir: string): void {
   }
 }
 
-/** What was thrown over a data folder, as an error that names the folder; one of ours stays as it is. */
+/** Wraps an error in one that names the data directory. A MendlogError is returned unchanged. */
 export function dataDirError(dataDir: string, cause: unknown): MendlogError {
   if (cause instanceof MendlogError) return cause;
   const message = messageOf(cause);
@@ -39,7 +39,7 @@ export function dataDirError(dataDir: string, cause: unknown): MendlogError {
   const reason = isFull ? 'the disk is full' : (reasonOf(code, pathOf(cause) ?? dataDir) ?? message);
   return new MendlogError(
     isFull ? 'DISK_FULL' : 'BAD_CONFIG',
-    `cannot use the data folder ${dataDir}: ${reason}`,
+    `cannot use the data directory ${dataDir}: ${reason}`,
     { cause },
   );
 }

@@ -1,6 +1,6 @@
 /**
- * meta.json: what a data folder is. It is written before anything else and refuses a folder of
- * another format or another node before anything is touched.
+ * meta.json identifies a data directory. It is written first, so that a directory with another format or of
+ * another node is rejected before anything is modified.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -13,9 +13,9 @@ import { checkedJson, parseCheckedJson } from './checked-json.js';
 import { writeDurably } from './durable-file.js';
 
 export const STORE_FORMAT = 10;
-/** Earlier releases left this format after a clean stop and in backups. It is converted when the store opens. */
+/** The format that earlier releases left after a clean stop and in backups. Converted on open. */
 export const LEGACY_FORMAT = 8;
-/** The same with a journal. */
+/** The legacy format with a journal. */
 const LEGACY_JOURNAL_FORMAT = 9;
 const FILE = 'meta.json';
 const REMEDY = 'start the node once with --recover (createNode: recover) to rewrite that file';
@@ -24,31 +24,31 @@ const Meta = z.object({
   format: z.int(),
   nodeId: z.string(),
   storeId: z.string(),
-  /** The arrival log that the store id stands for; not there until the log is. */
+  /** The arrival log that the store ID refers to. Missing until the log exists. */
   logId: z.string().optional(),
-  /** Tells the cluster secret that tags are made with from others, and nothing more of it. */
+  /** Identifies the cluster secret that keys the record hashes, without revealing it. */
   secretCheck: z.string().optional(),
-  /** Why no store opens the folder as it is: it is a backup, or not whole. */
+  /** Why no store may open the directory: it is a backup, or incomplete. */
   refusal: z.string().optional(),
   hasJournal: z.boolean().optional(),
-  /** Set some time after the first write to any node: the cluster has a history that it must not lose. */
+  /** Set some time after the first write to any node: the cluster has data that it must not lose. */
   hasData: z.boolean().optional(),
   cluster: ClusterIdentityShape.optional(),
   /** The store has taken a new id in place, after a loss or a rollback. */
   isRenewed: z.boolean().optional(),
-  /** The processes that have run since the store began to recover, as origins of versions. */
+  /** The version origins of the processes that have run since recovery began. */
   recoveryOrigins: z.array(z.string()).optional(),
-  /** The backup that this store began with. */
+  /** The backup that this store was restored from. */
   restoredFrom: z.object({ storeId: z.string(), madeAtMs: z.number() }).optional(),
 });
 const UncheckedMeta = Meta.refine(({ format }) => format !== STORE_FORMAT);
 
 export type StoreMeta = z.infer<typeof Meta>;
 
-/** Reads the folder's meta, or makes it with a fresh store id. Throws FORMAT_UNKNOWN or BAD_CONFIG. */
+/** Reads meta.json, or creates it with a new store ID. Throws FORMAT_UNKNOWN or BAD_CONFIG. */
 export function ensureMeta(dataDir: string, nodeId: string): StoreMeta {
   if (!existsSync(join(dataDir, FILE))) {
-    // Meta is written before a log is made: this one is of a format that nobody knows any more.
+    // meta.json is written before the log is created, so this log's format is unknown.
     if (existsSync(join(dataDir, 'log', 'data.mdb'))) {
       throw new MendlogError(
         'FORMAT_UNKNOWN',
@@ -64,13 +64,13 @@ export function ensureMeta(dataDir: string, nodeId: string): StoreMeta {
   return meta;
 }
 
-/** Throws BAD_CONFIG for the folder of another node. */
+/** Throws BAD_CONFIG if the directory belongs to another node. */
 export function checkNode(dataDir: string, meta: StoreMeta, nodeId: string): void {
   if (meta.nodeId !== nodeId)
     throw new MendlogError('BAD_CONFIG', `${dataDir} belongs to node ${meta.nodeId}, not to ${nodeId}`);
 }
 
-/** Replaces a meta.json that is missing or corrupt, and returns whether it was. The log holds what is needed to complete it. */
+/** Replaces a missing or corrupt meta.json, and returns true if it did. The log supplies the rest. */
 export function rewriteLostMeta(dataDir: string, nodeId: string): boolean {
   try {
     peekMeta(dataDir);
@@ -89,16 +89,16 @@ export function upgradeMeta(dataDir: string, meta: StoreMeta): StoreMeta {
   return upgraded;
 }
 
-/** The meta of a folder that a store may open. Throws FORMAT_UNKNOWN, or BAD_CONFIG where there is none. */
+/** Reads meta.json to open a store. Throws FORMAT_UNKNOWN, or BAD_CONFIG if it is missing or forbids that. */
 export function readMeta(dataDir: string): StoreMeta {
   const path = join(dataDir, FILE);
   if (!existsSync(path))
-    throw new MendlogError('BAD_CONFIG', `${dataDir} is no data folder of a node: it has no meta.json`);
+    throw new MendlogError('BAD_CONFIG', `${dataDir} is not a data directory: it has no meta.json`);
   const meta = parse(path);
   if (meta.format < LEGACY_FORMAT || meta.format > STORE_FORMAT) {
     throw new MendlogError(
       'FORMAT_UNKNOWN',
-      `${dataDir} has store format ${meta.format}, and this version of Mendlog knows formats ${LEGACY_FORMAT} to ${STORE_FORMAT}`,
+      `${dataDir} has store format ${meta.format}, but this version of Mendlog supports formats ${LEGACY_FORMAT} to ${STORE_FORMAT}`,
     );
   }
   if (meta.refusal !== undefined) throw new MendlogError('BAD_CONFIG', `${dataDir} ${meta.refusal}`);
@@ -106,8 +106,8 @@ export function readMeta(dataDir: string): StoreMeta {
 }
 
 /**
- * Throws BAD_CONFIG where a folder was written under another secret: every record would look as if the disk
- * had changed it, and what is written would look so to all other nodes. Returns what tells this one from others.
+ * Returns the check value of the secret. Throws BAD_CONFIG if the directory was written with another one:
+ * every stored record would look corrupt, and new records would look corrupt to all other nodes.
  */
 export function checkSecret(
   dataDir: string,
@@ -120,34 +120,34 @@ export function checkSecret(
   return secretCheck;
 }
 
-/** Tells a secret from others, and nothing more of it. */
+/** Derives a value that identifies a secret without revealing it. */
 export function secretCheckText(kernel: DigestKernel, secret: Uint8Array): string {
   const key = kernel.deriveKey('mendlog 2026-11 secret check v1', secret);
   return Buffer.from(key.subarray(0, 16)).toString('hex');
 }
 
-/** Throws LOG_DAMAGED where the folder had a log, and has none any more. */
+/** Throws LOG_DAMAGED if the directory had a log that is now missing. */
 export function checkLogIsThere(dataDir: string, { logId }: StoreMeta): void {
   const folder = join(dataDir, 'log');
   const path = join(folder, 'data.mdb');
   if (logId === undefined || (existsSync(path) && statSync(path).size > 0)) return;
-  // Something else of that name says that it is another folder that is wrong: opening it tells.
+  // If `log` is not a directory, the problem is a different one, and opening the log reports it.
   if (existsSync(folder) && !statSync(folder).isDirectory()) return;
-  throw new MendlogError('LOG_DAMAGED', `the log in ${dataDir} is gone: there is nothing in ${path}`);
+  throw new MendlogError('LOG_DAMAGED', `the log in ${dataDir} is gone: ${path} is missing or empty`);
 }
 
-/** Throws LOG_DAMAGED where the log is not the one that the folder had. */
+/** Throws LOG_DAMAGED if the log is not the one recorded in meta.json. */
 export function checkLogIsSame(dataDir: string, meta: StoreMeta, logId: string): void {
   if (meta.logId === undefined || meta.logId === logId) return;
-  throw new MendlogError('LOG_DAMAGED', `the log in ${dataDir} is another one than the store was made with`);
+  throw new MendlogError('LOG_DAMAGED', `the log in ${dataDir} belongs to a different store`);
 }
 
-/** The meta of any folder, a backup included. Throws FORMAT_UNKNOWN. */
+/** Reads the meta.json of any directory, including a backup. Throws FORMAT_UNKNOWN. */
 export function peekMeta(folder: string): StoreMeta {
   return parse(join(folder, FILE));
 }
 
-/** What tells the secret of a folder from others; also of one that no store may open. */
+/** Returns the secret check value of a directory, even one that no store may open. */
 export function secretCheckOf(dataDir: string): string | undefined {
   return peekMeta(dataDir).secretCheck;
 }
@@ -162,7 +162,7 @@ function parse(path: string): StoreMeta {
   } catch (cause) {
     throw new MendlogError(
       'FORMAT_UNKNOWN',
-      `${path} is not the description of a Mendlog data folder, or is corrupt: if this is the right directory, ${REMEDY}`,
+      `${path} is corrupt or does not describe a Mendlog data directory: if this is the right directory, ${REMEDY}`,
       {
         cause,
       },

@@ -17,14 +17,14 @@ export class OpenMeta {
     return this.#current;
   }
 
-  /** Flushed on return. If the disk refuses, this throws; the change holds in memory, and is written with the next one. */
+  /** Flushed on return. If the write fails this throws, and the change is written with the next one. */
   update(fields: Partial<StoreMeta>): void {
     this.#current = { ...this.#current, ...fields };
     writeMeta(this.#dataDir, this.#current);
     handOver(this.#dataDir);
   }
 
-  /** The store id stands for all that a store has acknowledged, so one that may have lost anything takes a new id. */
+  /** The store ID vouches for all acknowledged writes, so a store that may have lost any takes a new one. */
   renewStoreId(): void {
     this.update({ storeId: randomUUID(), isRenewed: true, recoveryOrigins: undefined });
   }

@@ -1,27 +1,27 @@
-/** What the system's table of processes says, as far as this process may see it: a container has one of its own. */
+/** Queries the process table, as far as it is visible: a container has its own. */
 import { readFileSync } from 'node:fs';
 import { codeOf } from '@mendlog/core';
 
-/** Whether this very process runs, and none that was given its number since. */
+/** Whether this exact process is running, rather than a later one that reused its PID. */
 export function isRunning(pid: number, startTime: string | undefined): boolean {
   if (!Number.isSafeInteger(pid) || pid <= 0 || startTimeOf(pid) !== startTime) return false;
-  // One that has ended holds nothing any more, also while nobody has asked for its status.
+  // A zombie has exited and holds nothing, even before it is reaped.
   if (/^[ZX]$/.test(statOf(pid)?.[0] ?? '')) return false;
   try {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    // A process of another user exists all the same.
+    // EPERM means that the process exists but belongs to another user.
     return codeOf(error) === 'EPERM';
   }
 }
 
-/** Ticks since boot at which the process began, where /proc tells; a constant elsewhere. */
+/** The start time of the process in ticks since boot, or a constant if /proc is unavailable. */
 export function startTimeOf(pid: number): string {
   return statOf(pid)?.[19] ?? 'unknown';
 }
 
-/** What /proc tells of a process, from its state on, where there is a /proc. */
+/** The fields of /proc/PID/stat, starting at the state; undefined if it cannot be read. */
 function statOf(pid: number): string[] | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');

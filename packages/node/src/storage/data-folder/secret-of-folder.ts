@@ -1,8 +1,8 @@
-/** Under which reading of the cluster secret a folder was written: what lies in it is keyed with that. */
+/** Finds out which interpretation of the cluster secret a directory's data is keyed with. */
 import type { DigestKernel, SecretReadings } from '@mendlog/core';
 import { secretCheckOf, secretCheckText } from './meta.js';
 
-/** Undefined for a folder that has no data yet. One of another secret is for its store to refuse. */
+/** Returns undefined if the directory has no data yet. Rejecting a wrong secret is left to the store. */
 export function secretOfFolder(
   folder: string,
   { kernel, secrets: { meant, earlier } }: { kernel: DigestKernel; secrets: SecretReadings },
@@ -11,7 +11,7 @@ export function secretOfFolder(
   try {
     known = secretCheckOf(folder);
   } catch {
-    // Whoever opens it says what is wrong.
+    // Opening the store reports the problem.
   }
   if (known === undefined) return undefined;
   return [meant, ...earlier].find((secret) => secretCheckText(kernel, secret) === known) ?? meant;

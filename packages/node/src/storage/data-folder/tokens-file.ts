@@ -1,4 +1,4 @@
-/** The tokens that a node knows, in a file of its data folder. A backup leaves them out: it would bring revoked ones back. */
+/** Persists the node's access tokens. Backups omit them, because a restore would revive revoked ones. */
 import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TokenEntry } from '@mendlog/core';
@@ -11,7 +11,7 @@ const FILE = 'tokens.json';
 const TokenFile = z.object({ tokens: TokenEntryShape.array() });
 const LegacyFile = z.array(z.unknown()).transform((tokens) => ({ tokens }));
 
-/** A corrupt file is reported and set aside: it grants nothing, and the node fetches the tokens from its peers. */
+/** A corrupt file is reported, set aside and grants nothing; the node fetches the tokens from its peers. */
 export function tokensInFolder(dataDir: string, onDamage: (what: string) => void): TokenEntry[] {
   const path = join(dataDir, FILE);
   if (!existsSync(path)) return [];
@@ -33,7 +33,7 @@ export function keepTokens(dataDir: string, tokens: readonly TokenEntry[]): void
   writeDurably(join(dataDir, FILE), checkedJson(FILE, { tokens }));
 }
 
-/** Writes the file as store format 8 has it. */
+/** Writes the file in store format 8. */
 export function keepLegacyTokens(dataDir: string, tokens: readonly TokenEntry[]): void {
   writeDurably(join(dataDir, FILE), `${JSON.stringify(tokens)}\n`);
 }

@@ -1,10 +1,10 @@
 /**
- * Who holds append keys, many to a page. These keys ascend with time: what a step brings lies above all that is there,
- * and costs one write for each page instead of one for each key.
+ * Maps append keys to their holders, many keys per page. Append keys ascend with time, so the keys of an
+ * index step are usually above all stored ones and cost one write per page instead of one per key.
  *
  *   partition u32 | lowest key 16  ->  per key, ascending: key 16 | claim 23 (table-keys.ts)
  *
- * A page holds the keys from its own on up to that of the next page; the lowest that is in it may be higher.
+ * A page covers the keys from its own table key up to the next page's. Its lowest actual key may be higher.
  */
 
 import { APPEND_KEY_BYTES, APPEND_NAMESPACE } from '@mendlog/core';
@@ -24,15 +24,15 @@ import {
 } from './table-keys.js';
 
 const PLACE_BYTES = APPEND_KEY_BYTES + CLAIM_BYTES;
-/** Two such pages fill one of LMDB. */
+/** Two such pages fill one LMDB page. */
 const PAGE_KEYS_MAX = 50;
 const KEY_LOWEST = new Uint8Array(APPEND_KEY_BYTES);
 const KEY_HIGHEST = new Uint8Array(APPEND_KEY_BYTES).fill(0xff);
 
-/** Of a key as text, its namespace first; undefined: nobody holds it any more. */
+/** A namespace-prefixed key string and its new claim, or undefined if no record holds it any more. */
 export type ClaimChange = readonly [key: string, claim: IndexedClaim | undefined];
 
-/** A page as it was read: iterators of LMDB give copies. */
+/** A page read from the table. LMDB's iterators return copies. */
 class AppendPage {
   /** Its key in the table. */
   readonly at: Buffer;
@@ -53,7 +53,7 @@ class AppendPage {
     return this.bytes.subarray(place * PLACE_BYTES + APPEND_KEY_BYTES, (place + 1) * PLACE_BYTES);
   }
 
-  /** The first place whose key is not below. */
+  /** The first position whose key is not below `key`. */
   placeOf(key: Uint8Array): number {
     return lowerBound(this.keys, (place) => Buffer.compare(this.key(place), key) < 0);
   }
@@ -77,19 +77,18 @@ export class AppendPages {
     this.#table = table;
   }
 
-  /** The claim of who holds the key in these bytes, as it is stored; undefined where nobody does. */
+  /** Returns the encoded claim for the key at `start`, or undefined if no record holds it. */
   claimAt(partitionId: number, bytes: Uint8Array, start: number): Buffer | undefined {
     const key = bytes.subarray(start, start + APPEND_KEY_BYTES);
     return this.#pageOf(partitionId, key)?.find(key);
   }
 
-  /** Who holds a key. */
   holder(partitionId: number, key: string): IndexedClaim | undefined {
     const claim = this.claimAt(partitionId, bytesOf(key), 0);
     return claim && claimOf(claim);
   }
 
-  /** Keys above this one with who holds them, ascending, so many at most. An empty text is below all. */
+  /** Lists up to `limit` keys above `after` with their claims, ascending. The empty string sorts first. */
   after(partitionId: number, after: string, limit: number): { key: string; claim: IndexedClaim }[] {
     const found: { key: string; claim: IndexedClaim }[] = [];
     const above = after === '' ? undefined : bytesOf(after);
@@ -106,7 +105,7 @@ export class AppendPages {
     return found;
   }
 
-  /** The pages of a partition, ascending: how many keys each has, and its highest. */
+  /** Yields the key count and highest key of each page of a partition, ascending. */
   *extents(partitionId: number): Generator<{ at: Buffer; keys: number; highest: Buffer }> {
     const range = { start: pageKey(partitionId, KEY_LOWEST), end: partitionIdKey(partitionId + 1) };
     for (const { key: at, value } of this.#table.getRange(range)) {
@@ -115,7 +114,7 @@ export class AppendPages {
     }
   }
 
-  /** Adds the keys of runs, which ascend, above all that are there: the last page is filled first. */
+  /** Appends the keys of runs, which must ascend from above all stored keys. Fills the last page first. */
   append(writes: IndexWrites, partitionId: number, runs: readonly Run[]): void {
     let left = 0;
     for (const { from, to } of runs) left += to - from;
@@ -148,7 +147,7 @@ export class AppendPages {
     }
   }
 
-  /** Changes any keys, each once. */
+  /** Applies changes to arbitrary keys. Each key may occur only once. */
   change(writes: IndexWrites, partitionId: number, changes: readonly ClaimChange[]): void {
     if (changes.length === 0) return;
     let page: AppendPage | undefined;
@@ -165,7 +164,7 @@ export class AppendPages {
     this.#changePage(writes, { partitionId, page, changes: ofPage });
   }
 
-  /** Without a page the changes lie below all others, and make pages of their own. */
+  /** If `page` is undefined, the keys are below all existing pages and get new ones. */
   #changePage(
     writes: IndexWrites,
     {
@@ -189,7 +188,7 @@ export class AppendPages {
     }
   }
 
-  /** The page in which a key lies if it is there. */
+  /** The page that covers a key. */
   #pageOf(partitionId: number, key: Uint8Array): AppendPage | undefined {
     const range = { start: pageKey(partitionId, key), end: pageKey(partitionId, KEY_LOWEST) };
     const pages = this.#table.getRange({ ...range, reverse: true, inclusiveEnd: true, limit: 1 });
@@ -198,7 +197,7 @@ export class AppendPages {
   }
 }
 
-/** The places of a page with the changes, ascending. */
+/** Merges changes into the entries of a page, in ascending order. */
 function merged(page: AppendPage | undefined, changes: readonly ClaimChange[]): Uint8Array[] {
   const places: Uint8Array[] = [];
   let place = 0;
@@ -220,7 +219,7 @@ function pageKey(partitionId: number, key: Uint8Array): Buffer {
   return Buffer.from(appendLookup(partitionId, key, 0));
 }
 
-/** Of a key as text, its namespace first. */
+/** Converts a key string to bytes, without its namespace. */
 function bytesOf(key: string): Buffer {
   return Buffer.from(key.slice(1), 'latin1');
 }

@@ -1,21 +1,20 @@
-/** How the blocks of a partition change: which ones are written with what, and which ones go. */
+/** Computes which index blocks of a partition a change writes and removes. */
 
 import type { LocatedRecord, Run } from '../log/located-record.js';
 import { type BlockOut, blockBytes, blockOf, type IndexBlock, writePlaces, writeRun } from './index-block.js';
 
-/** Where blocks come from and go to. */
 export interface BlockTable {
-  /** The block as it is, until the next call. */
+  /** The stored block, valid until the next call. */
   read(block: number): IndexBlock | undefined;
   readonly out: BlockOut & { begin(bytesMax: number): void };
-  /** What was written since begin(), or since the last call, is the block. */
+  /** Stores the bytes written since begin(), or since the last call, as this block. */
   written(block: number): void;
   gone(block: number): void;
 }
 
 /**
- * Writes the blocks that differ afterwards. `added` ascend and are not there yet; where they begin above `head`, the highest
- * counter that was ever there, and nothing goes, they are appended.
+ * Writes the changed blocks. `added` must be ascending and not yet indexed. They are simply appended if
+ * nothing is removed and they start above `head`, the highest counter ever indexed.
  */
 export function changeBlocks(
   { added, removed }: { added: readonly Run[]; removed: readonly LocatedRecord[] },
@@ -35,7 +34,7 @@ export function changeBlocks(
   for (const [block, gone] of goneOf) mergeBlock(block, { news: [], gone }, table);
 }
 
-/** Of the blocks that are there only the last can change, and nothing of it lies above what comes. */
+/** Only the last existing block can change, and all its records are below the new ones. */
 function appendRuns(added: readonly Run[], head: number, { read, out, written }: BlockTable): void {
   let records = 0;
   for (const { from, to } of added) records += to - from;
@@ -108,7 +107,7 @@ function mergeBlock(
   const end = out.at + blockBytes(added + left);
   if (old === undefined) for (const of of news) writeRun(out, of);
   else mergeInto(out, old, { news, gone });
-  if (out.at !== end) throw new RangeError('a block of the index has gaps');
+  if (out.at !== end) throw new RangeError('an index block has gaps');
   written(block);
 }
 
@@ -119,7 +118,7 @@ function mergeInto(
 ): void {
   const gonePlaces = gone.map(({ version }) => old.placeOf(version)).sort((a, b) => b - a);
   let place = 0;
-  /** Brings in the old places below this one. */
+  /** Copies the surviving old records below this position. */
   const upTo = (end: number) => {
     while (place < end) {
       const to = Math.min(end, gonePlaces.at(-1) ?? end);
@@ -132,7 +131,7 @@ function mergeInto(
     const { entry, from, to } = run;
     const last = entry.version(to - 1);
     const isWholeAbove = old.placeOf(entry.version(from)) === old.placeOf(last);
-    // As a rule nothing old lies between: then all of them go in together.
+    // Usually no old record falls inside the run, so it is written in one piece.
     if (isWholeAbove) {
       upTo(old.placeOf(last));
       writeRun(out, run);

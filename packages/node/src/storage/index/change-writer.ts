@@ -1,6 +1,6 @@
 /**
- * Works out what a change writes to the tables of the index: blocks, keys, digest rows and usages of the log's entries. It
- * reads the index as it is, and writes nothing itself.
+ * Computes the writes that a change makes to the index tables: blocks, keys, digest rows and log entry
+ * usages. It reads the current index, and commits nothing itself.
  */
 import type { DigestKernel } from '@mendlog/core';
 import { isAppendKey } from '../bytes/key-text.js';
@@ -28,20 +28,20 @@ import {
 } from './table-keys.js';
 import { atOnce, type Cooperative, PIECE_RECORDS } from './work-slices.js';
 
-/** What the slices of one step have in common. */
+/** State shared by the slices of one step. */
 interface Step {
   readonly usages: EntryUsages;
-  /** The watermark of its partitions afterwards. */
+  /** The `applied` watermark of its partitions after the step. */
   readonly applied: number;
-  /** The partitions that it has changed. */
+  /** The partitions changed so far. */
   readonly after: Map<number, IndexedPartition>;
-  /** Its entries were read from the disk, which may have changed their frames. */
+  /** The entries were read from disk, so their frames may be corrupt. */
   readonly isOfDisk: boolean;
 }
 
 export type GoneRecords = Pick<PartitionView, 'trimmedTo' | 'purgedTo' | 'isPurged' | 'hasDamaged'>;
 
-/** What goes of a partition, and how far that brings a trim or a purge; neither where another replica's trim took it. */
+/** Records to remove, and the resulting trim or purge progress (none if another replica trimmed them). */
 export interface Removal {
   readonly removed: readonly LocatedRecord[];
   readonly held: readonly ClaimChange[];
@@ -53,7 +53,7 @@ interface ChangeWriterPorts {
   readonly index: IndexReader;
   readonly recordKeys: RecordKeys;
   readonly kernel: DigestKernel;
-  /** What of a partition is gone, whatever the log has: see PartitionView. */
+  /** Which records of a partition are deleted, even if still in the log: see PartitionView. */
   readonly goneOf: (partitionId: number) => GoneRecords;
 }
 
@@ -72,7 +72,7 @@ export class ChangeWriter {
     this.#rows = new DigestRows(tables, kernel);
   }
 
-  /** What arrived of some partitions. */
+  /** Computes the writes for the new records of some partitions. */
   *slice(
     writes: IndexWrites,
     arrived: readonly ArrivedRuns[],
@@ -107,7 +107,7 @@ export class ChangeWriter {
     for (const [id, partition] of changed) after.set(id, partition);
   }
 
-  /** Records that go, with the keys that they held. Returns the partition as it is then. */
+  /** Removes records and the keys they held. Returns the updated partition. */
   removal(writes: IndexWrites, partitionId: number, { removed, held, progress }: Removal): IndexedPartition {
     const before = this.#index.partition(partitionId);
     const keys = new Map(held.map(([key]) => [key, undefined]));
@@ -125,8 +125,8 @@ export class ChangeWriter {
   }
 
   /**
-   * As a rule all: a step that was cut short applied some partitions whole. Of what these have in its entries the index
-   * says what is dead.
+   * Returns the runs that are not applied yet: usually all, but an interrupted step may have completed some
+   * partitions. For their runs, the index determines which records are dead.
    */
   #freshOf(
     partitionId: number,
@@ -144,7 +144,7 @@ export class ChangeWriter {
     return runs.filter(({ arrival }) => arrival > applied);
   }
 
-  /** Blocks and keys of a partition; what it changes of rows and usages is noted. */
+  /** Writes the blocks and keys of a partition, and collects its row and usage changes. */
   *#change(
     writes: IndexWrites,
     partitionId: number,
@@ -199,14 +199,14 @@ export class ChangeWriter {
     const headBlock = blockOf(head);
     return {
       out: writes,
-      // Above the head nothing can be there yet: the common case costs no look-up.
+      // No block exists above the head, so the common case needs no lookup.
       read: (block) => (block > headBlock ? undefined : this.#block(partitionId, block)),
       written: (block) => writes.put(this.#tables.blocks, blockLookup(partitionId, block), writes.end()),
       gone: (block) => writes.remove(this.#tables.blocks, blockLookup(partitionId, block)),
     };
   }
 
-  /** Until the next read. */
+  /** Valid until the next read. */
   #block(partitionId: number, block: number): IndexBlock | undefined {
     const value = this.#tables.blocks.getBinaryFast(blockLookup(partitionId, block));
     return value === undefined ? undefined : new IndexBlock(value as Buffer);
@@ -220,14 +220,14 @@ function claimIn(writes: IndexWrites, claim: IndexedClaim): Uint8Array {
   return writes.end();
 }
 
-/** Notes the tags that come in and go out, by ascending counter. */
+/** Collects the added and removed record hashes, by ascending counter. */
 function noteTags(partitionId: number, { added, removed }: PartitionChange, changes: RowChanges): void {
   if (removed.length === 0) {
     for (const run of added) changes.addRun(partitionId, run);
     return;
   }
   let r = 0;
-  /** Those that go out below this counter. */
+  /** Collects the removals below this counter. */
   const outUpTo = (counter: number) => {
     for (let record = removed[r]; record !== undefined; record = removed[++r]) {
       if (record.version.counter >= counter) return;

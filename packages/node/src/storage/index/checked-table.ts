@@ -1,4 +1,4 @@
-/** A table of the index. Every read verifies the row's checksum, and throws LOG_DAMAGED instead of returning a corrupt row. */
+/** An index table. Every read verifies the row's checksum, and throws LOG_DAMAGED if the row is corrupt. */
 import { MendlogError } from '@mendlog/core';
 import type { RangeIterable, RangeOptions } from 'lmdb';
 import type { Environment } from '../lmdb/environment.js';

@@ -1,9 +1,9 @@
 /**
- * Takes the records of a step one after another, in the order of arrival, where something of them may be
- * there: of one version the higher tag stays, of one key the higher claim.
+ * Resolves conflicts among a step's records and the index, in arrival order: for one version the higher tag
+ * (record hash) wins, and for one key the higher claim.
  *
- * What is replaced is not read: the table of keys says of who holds one how its tag begins, so a record of the
- * same version that is another one is told from it.
+ * Replaced records are not read. The key table stores a prefix of each holder's hash, which distinguishes it
+ * from a different record with the same version.
  */
 import { compareTags, compareVersions, type Version } from '@mendlog/core';
 import type { LocatedRecord, Run } from '../log/located-record.js';
@@ -12,31 +12,31 @@ import { isSuperseded } from '../overlay/key-holders.js';
 import type { PartitionChange, PartitionView } from './partition-view.js';
 import { type IndexedClaim, markAt } from './table-keys.js';
 
-/** A record that is there, or was until something took its place. */
+/** A record that is live, or was until it was replaced. */
 interface Place {
   readonly record: LocatedRecord;
-  /** As far as it is known: of a record of the index it is read when it is needed. */
+  /** The key, if known. For an indexed record it is read on demand. */
   readonly key: string | undefined;
   isIn: boolean;
-  /** Another one of its counter. */
+  /** The next record with the same counter. */
   readonly next: Place | undefined;
 }
 
 interface Holder extends IndexedClaim {
-  /** Where its record came with this step. */
+  /** Set if the record arrived in this step. */
   readonly place?: Place;
 }
 
 export class ContestedRecords {
   readonly #view: PartitionView;
-  /** By counter: every record that came in, and every one of the index that was met. */
+  /** Every record accepted in this step or looked up in the index, by counter. */
   readonly #places = new Map<number, Place>();
   readonly #keys = new Map<string, Holder | undefined>();
   readonly #arrived: Place[] = [];
   readonly #removed: LocatedRecord[] = [];
   readonly #dead: LocatedRecord[] = [];
   readonly #compactable = new Set<number>();
-  /** Above it no record has been met. */
+  /** The highest counter seen. */
   #highest: number;
 
   constructor(view: PartitionView) {
@@ -48,15 +48,15 @@ export class ContestedRecords {
     const { version, tag } = record;
     const named = record.hasKey ? this.#view.keyOf(record) : undefined;
     const holder = named && this.#holder(named.key);
-    const twin = version.counter > this.#highest ? undefined : this.#find(version);
+    const duplicate = version.counter > this.#highest ? undefined : this.#find(version);
     const isRefused =
       (named !== undefined && isSuperseded({ attempt: named.attempt, version }, holder)) ||
-      (twin?.isIn === true && compareTags(twin.record.tag, tag) > 0);
+      (duplicate?.isIn === true && compareTags(duplicate.record.tag, tag) > 0);
     if (isRefused) {
       this.#dead.push(record);
       return;
     }
-    if (twin?.isIn === true) this.#giveWay(twin);
+    if (duplicate?.isIn === true) this.#evict(duplicate);
     if (holder !== undefined && compareVersions(holder.version, version) !== 0) {
       const held = this.#heldBy(holder);
       if (held !== undefined) {
@@ -64,13 +64,13 @@ export class ContestedRecords {
         if (compareVersions(held.record.version, version) > 0) this.#compactable.add(held.record.arrival);
       }
     }
-    const place = this.#meet(record, named?.key);
+    const place = this.#track(record, named?.key);
     this.#arrived.push(place);
     if (named === undefined) return;
     this.#keys.set(named.key, { attempt: named.attempt, version, mark: markAt(tag, 0), place });
   }
 
-  /** It lies in the log, and nowhere else. */
+  /** Marks a record as dead: it is in the log but is not indexed. */
   leaveOut(record: LocatedRecord): void {
     this.#dead.push(record);
   }
@@ -89,7 +89,7 @@ export class ContestedRecords {
     };
   }
 
-  #meet(record: LocatedRecord, key?: string): Place {
+  #track(record: LocatedRecord, key?: string): Place {
     const { counter } = record.version;
     const place = { record, key, isIn: true, next: this.#places.get(counter) };
     this.#places.set(counter, place);
@@ -97,12 +97,12 @@ export class ContestedRecords {
     return place;
   }
 
-  /** Whatever was met last of this version, in or out; of what was not met yet the index knows. */
+  /** Returns the last record seen with this version, live or not, and falls back to the index. */
   #find(version: Version): Place | undefined {
     for (let place = this.#places.get(version.counter); place !== undefined; place = place.next)
       if (compareVersions(place.record.version, version) === 0) return place;
     const indexed = this.#view.find(version);
-    return indexed && this.#meet(indexed);
+    return indexed && this.#track(indexed);
   }
 
   #holder(key: string): Holder | undefined {
@@ -110,7 +110,7 @@ export class ContestedRecords {
     return holder !== undefined && holder.version.counter > this.#view.trimmedTo ? holder : undefined;
   }
 
-  /** The record that a holder of a key stands for; undefined where the key has outlived it. */
+  /** Returns the record that a key's holder refers to, or undefined if it no longer exists. */
   #heldBy({ version, mark, place }: Holder): Place | undefined {
     const held = place ?? this.#find(version);
     const isSame = held?.isIn === true && held.record.hasKey && markAt(held.record.tag, 0) === mark;
@@ -122,11 +122,11 @@ export class ContestedRecords {
     (place.record.entry === undefined ? this.#removed : this.#dead).push(place.record);
   }
 
-  /** To another record of its version, which may have another key. */
-  #giveWay(twin: Place): void {
-    this.#takeOut(twin);
-    const { record } = twin;
-    const key = twin.key ?? (record.hasKey ? this.#view.keyOf(record)?.key : undefined);
+  /** Evicts a record in favor of another with the same version, which may have a different key. */
+  #evict(duplicate: Place): void {
+    this.#takeOut(duplicate);
+    const { record } = duplicate;
+    const key = duplicate.key ?? (record.hasKey ? this.#view.keyOf(record)?.key : undefined);
     if (key === undefined) return;
     const holder = this.#holder(key);
     if (holder !== undefined && compareVersions(holder.version, record.version) === 0)
@@ -142,7 +142,7 @@ function isAscending(records: readonly LocatedRecord[]): boolean {
   return true;
 }
 
-/** Records of entries in memory, those in consecutive places together. */
+/** Groups in-memory records into runs of consecutive positions. */
 function runsOf(records: readonly LocatedRecord[]): Run[] {
   const runs: { arrival: number; entry: LogEntry; from: number; to: number }[] = [];
   for (const { arrival, entry, place } of records) {

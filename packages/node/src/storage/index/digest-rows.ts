@@ -1,4 +1,4 @@
-/** Writes the digest rows that a change of the index concerns, and the partitions with their new roots. */
+/** Writes the digest rows affected by an index change, and the partitions' new roots. */
 import { type DigestKernel, ROW_BYTES, rowSpan, type TimeWindow } from '@mendlog/core';
 import type { IndexTables } from './index-tables.js';
 import type { IndexWrites } from './index-writes.js';
@@ -12,7 +12,6 @@ import {
   segmentValue,
 } from './table-keys.js';
 
-/** What the index has of a partition that it does not know. */
 export const EMPTY_PARTITION: IndexedPartition = {
   applied: 0,
   head: 0,
@@ -25,7 +24,7 @@ export const EMPTY_PARTITION: IndexedPartition = {
 
 const NO_TIME: TimeWindow = { fromMs: Number.POSITIVE_INFINITY, toMs: Number.NEGATIVE_INFINITY };
 
-/** Partitions as they are in the index after a change. */
+/** The indexed state of partitions after a change. */
 export type ChangedPartitions = ReadonlyMap<number, IndexedPartition>;
 
 export class DigestRows {
@@ -37,7 +36,7 @@ export class DigestRows {
     this.#kernel = kernel;
   }
 
-  /** The rows that changed, and the partitions with their new roots, which come into `after`. */
+  /** Writes the changed rows and the partitions, and stores their new roots in `after`. */
   write(
     writes: IndexWrites,
     changes: RowChanges,
@@ -87,7 +86,7 @@ export class DigestRows {
       if (isRootRow(level, after.get(id) ?? EMPTY_PARTITION)) continue;
       const key = rowLookup(id, level, indexes[i] as number);
       const sum = rows.subarray(i * ROW_BYTES, (i + 1) * ROW_BYTES);
-      // An absent row is an empty one: what was trimmed leaves nothing behind.
+      // A missing row counts as empty, so trimmed ranges leave nothing behind.
       if (Buffer.compare(sum, EMPTY_ROW) === 0) writes.remove(this.#tables.rows, key);
       else if (level > 0) writes.put(this.#tables.rows, key, sum);
       else {
@@ -110,8 +109,9 @@ export class DigestRows {
 }
 
 /**
- * Whether all counters of a partition lie in the first row of a level: then its root is that row, which is not
- * stored. So many small partitions cost two rows a step, not four and a root. Segments have times of their own.
+ * Whether all counters of a partition fall in the first row of a level. That row equals the root and is not
+ * stored, so a small partition costs two rows per step instead of four and a root. Segments (level 0) are
+ * always stored, because they carry timestamps.
  */
 export function isRootRow(level: number, { head }: IndexedPartition): boolean {
   return level > 0 && head < rowSpan(level);

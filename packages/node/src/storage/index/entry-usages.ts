@@ -1,10 +1,10 @@
 /**
- * What of each entry of the log the index still points to, as a step changes it. An entry of which less
- * than half is live is to be compacted: it is written anew without the rest, or removed.
+ * Tracks how much of each log entry is live (referenced by the index) during a step. An entry that is less
+ * than half live is marked for compaction, which rewrites or removes it.
  *
- * The entries that a step brings count as wholly live until something of them is found dead, and their usages are written
- * once, with the end of the step: records of one entry lie in many partitions, and so in many slices. Where the step does
- * not get to its end they are counted anew. Usages of older entries change with the slice.
+ * New entries count as fully live until a record is found dead. Their usages are written once, at the end of
+ * the step, because an entry spans many partitions and thus many slices. If the step is interrupted they are
+ * recounted. Usages of older entries are written with each slice.
  */
 
 import type { LocatedRecord, Run } from '../log/located-record.js';
@@ -12,14 +12,14 @@ import type { IndexTables } from './index-tables.js';
 import type { IndexWrites } from './index-writes.js';
 import { arrivalLookup, type EntryUsage, liveValue } from './table-keys.js';
 
-/** What is put under an entry to compact: the key says it all. */
+/** A dummy value: only the key matters in the table of compactable entries. */
 const COMPACTABLE = Buffer.of(0xc3);
 
 type Usage = { -readonly [Part in keyof EntryUsage]: EntryUsage[Part] };
 
 export interface ChangedUsage {
   readonly arrival: number;
-  /** Undefined where it is written with the end of the step. */
+  /** Undefined if the usage is written at the end of the step. */
   readonly usage: EntryUsage | undefined;
   readonly isCompactable: boolean;
 }
@@ -33,7 +33,7 @@ export class EntryUsages {
   readonly #changed = new Set<number>();
   readonly #compactable = new Set<number>();
 
-  /** `arrived` are the entries that the step brings, whole. */
+  /** `arrived` are the step's new entries, which start out fully live. */
   constructor(stored: (arrival: number) => EntryUsage | undefined, arrived: readonly ArrivedEntry[] = []) {
     this.#stored = stored;
     for (const { arrival, entry } of arrived) {
@@ -42,20 +42,20 @@ export class EntryUsages {
     }
   }
 
-  /** A record that is not pointed to, or no longer. */
+  /** Counts a record as dead. */
   takeAway(record: LocatedRecord): void {
     const usage = this.#arrived.get(record.arrival) ?? this.#olderUsage(record.arrival);
     usage.records--;
     usage.bytes -= record.length;
   }
 
-  /** An entry is to be written anew, however much of it is live. */
+  /** Marks an entry for compaction, however much of it is live. */
   setCompactable(arrival: number): void {
     this.#compactable.add(arrival);
     this.#changed.add(arrival);
   }
 
-  /** Those that changed since this was called. */
+  /** Returns the usages that changed since the last call. */
   takeChanged(): ChangedUsage[] {
     const changed = [...this.#changed].map((arrival) => {
       const usage = this.#older.get(arrival);
@@ -66,7 +66,7 @@ export class EntryUsages {
     return changed;
   }
 
-  /** Those of the entries that the step brings, at its end. */
+  /** Returns the usages of the step's new entries. Call at the end of the step. */
   arrived(): ChangedUsage[] {
     return [...this.#arrived].map(([arrival, usage]) => {
       return { arrival, usage, isCompactable: this.#compactable.has(arrival) || isMostlyDead(usage) };
@@ -84,7 +84,7 @@ export class EntryUsages {
   }
 }
 
-/** A frame is longer than nothing: of an entry without a live record this holds too. */
+/** Also true for an entry without live records, since frames are never empty. */
 function isMostlyDead({ bytes, bytesInLog }: EntryUsage): boolean {
   return bytes < bytesInLog / 2;
 }

@@ -1,11 +1,11 @@
 /**
- * Blocks of the index: where the records of 25 consecutive counters lie.
+ * An index block holds the log locations of the records of 25 consecutive counters.
  *
  *   per record 44 bytes: version 16 | tag 16 | arrival u48 | key u1, tombstone u1, ordinal u14 | bytes of the frame u32
  *
- * Numbers are big-endian; records ascend by version. A block is what one look-up reads and one change
- * writes: as a rule four fifths of a page, with which a partition's new records cost one write a step,
- * not one each. Version and tag lie as in an entry of the log, and of a listing.
+ * Numbers are big-endian, and records are sorted by version. A block is the unit of lookups and writes, so a
+ * partition's new records cost one write per block instead of one each. The version and tag (record hash)
+ * have the same layout as in a log entry and in a listing.
  */
 import {
   CLAIM_VERSION_AT,
@@ -24,7 +24,7 @@ import { viewOf } from '../bytes/view-of.js';
 import type { LocatedRecord, Run } from '../log/located-record.js';
 import type { FoundRecords } from '../reads/found-records.js';
 
-/** Counters of a block. Three such blocks of dense counters fill a page of LMDB, which holds no half ones. */
+/** Counters per block. Three dense blocks fill an LMDB page, which cannot hold a partial block. */
 const BLOCK_COUNTERS = 25;
 const TAG_AT = VERSION_BYTES;
 const ARRIVAL_AT = TAG_AT + TAG_BYTES;
@@ -39,19 +39,18 @@ export function blockOf(counter: number): number {
   return Math.floor(counter / BLOCK_COUNTERS);
 }
 
-/** Where the bytes of a block are written, from `at` on. */
+/** An output buffer for a block, with the write offset `at`. */
 export interface BlockOut {
   readonly bytes: Buffer;
   readonly view: DataView;
   at: number;
 }
 
-/** Bytes that so many records take. */
 export function blockBytes(records: number): number {
   return records * RECORD_BYTES;
 }
 
-/** Writes the next records of a block in order: those of a run. */
+/** Appends the records of a run to a block. */
 export function writeRun(out: BlockOut, { arrival, entry, from, to }: Run): void {
   const { view } = out;
   const { view: source } = entry;
@@ -71,10 +70,10 @@ export function writeRun(out: BlockOut, { arrival, entry, from, to }: Run): void
   }
 }
 
-/** Writes the next records in order: the places of another block. */
+/** Appends a range of records from another block. */
 export function writePlaces(out: BlockOut, block: IndexBlock, { from, to }: PlaceRange): void {
   const { buffer, byteOffset } = block.bytes;
-  // Not copy(): the length of the bytes of a fast read is not that of their view.
+  // Avoid copy(): after a fast read, the buffer's `length` differs from that of its view.
   const places = new Uint8Array(buffer, byteOffset + from * RECORD_BYTES, (to - from) * RECORD_BYTES);
   out.bytes.set(places, out.at);
   out.at += (to - from) * RECORD_BYTES;
@@ -90,10 +89,10 @@ export class IndexBlock {
   readonly bytes: Buffer;
   readonly #view: DataView;
 
-  /** A view: `bytes` must stay as they are while it is used. The records that it hands out are copies. */
+  /** A view: `bytes` must not change while it is in use. Returned records are copies. */
   constructor(bytes: Buffer) {
     if (bytes.length === 0 || bytes.length % RECORD_BYTES !== 0)
-      throw new RangeError('a block of the index is cut');
+      throw new RangeError('an index block is truncated');
     this.bytes = bytes;
     this.#view = viewOf(bytes);
     this.records = bytes.length / RECORD_BYTES;
@@ -111,13 +110,13 @@ export class IndexBlock {
     return this.#record(place, this.version(place));
   }
 
-  /** Writes version and tag of a record, as a listing has them. */
+  /** Writes a record's version and hash in listing format. */
   writeListed(place: number, out: DataView, at: number): void {
     for (let byte = 0; byte < LISTING_ENTRY_BYTES; byte += 4)
       out.setInt32(at + byte, this.#view.getInt32(place * RECORD_BYTES + byte));
   }
 
-  /** Finds what is sought there: what it says of it is copied. */
+  /** Looks up the version sought in slot `i`, and copies its location there if found. */
   locate(found: FoundRecords, i: number): void {
     const sought = i * KEY_CLAIM_BYTES + CLAIM_VERSION_AT;
     const place = this.#placeOfBytes(found.claimView, sought);
@@ -125,7 +124,7 @@ export class IndexBlock {
     if (isSame16(this.#view, place * RECORD_BYTES, found.claimView, sought)) this.copyTo(found, i, place);
   }
 
-  /** What it says of the record in a place. */
+  /** Copies the record at `place` into slot `i`. */
   copyTo(found: FoundRecords, i: number, place: number): void {
     const at = place * RECORD_BYTES;
     found.setHeld(i, this.#view, at);
@@ -135,7 +134,7 @@ export class IndexBlock {
     found.lengths[i] = this.#view.getUint32(at + LENGTH_AT);
   }
 
-  /** As placeOf(), of a version in bytes. */
+  /** Like placeOf(), for an encoded version. */
   #placeOfBytes(wanted: DataView, wantedAt: number): number {
     let low = 0;
     let high = this.records;
@@ -147,24 +146,23 @@ export class IndexBlock {
     return low;
   }
 
-  /** The record with this version. */
   find(version: Version): LocatedRecord | undefined {
     const place = this.placeOf(version);
     return this.#isAt(place, version) ? this.#record(place, version) : undefined;
   }
 
-  /** The place of the first record that is not below; their number where all are. */
+  /** The position of the first record at or above `version`, or the record count if there is none. */
   placeOf(version: Version): number {
     return lowerBound(this.records, (place) => this.compareVersion(place, version) < 0);
   }
 
-  /** The place of the first record above. */
+  /** The position of the first record above `version`. */
   after(version: Version): number {
     const place = this.placeOf(version);
     return this.#isAt(place, version) ? place + 1 : place;
   }
 
-  /** As compareVersions() of the record's version and this one. */
+  /** Compares the record's version with `version`, like compareVersions(). */
   compareVersion(place: number, version: Version): number {
     return compareVersionAt(this.#view, place * RECORD_BYTES, version);
   }
@@ -190,7 +188,7 @@ export class IndexBlock {
   }
 }
 
-/** Of two versions in bytes, below 0 where the first is below. */
+/** Compares two encoded versions; negative if the first is lower. */
 function compareBytes(a: DataView, at: number, b: DataView, from: number): number {
   for (let byte = 0; byte < VERSION_BYTES; byte += 4) {
     const difference = a.getUint32(at + byte) - b.getUint32(from + byte);

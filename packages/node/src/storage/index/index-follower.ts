@@ -1,11 +1,11 @@
 /**
- * Follows the arrival log in the background: brings what is flushed into the index, removes what was
- * trimmed, and gives the room of dead records back. One step after another, the first kind first; a step
- * that fails, as on a full disk, is tried again with the next write or trim.
+ * Follows the arrival log in the background: indexes flushed records, removes trimmed ones, and reclaims the
+ * disk space of dead ones. Steps run one at a time, indexing first. A step that fails, as on a full disk, is
+ * retried on the next write or trim.
  *
  *   flushed batches --> index step --> out of the overlay
- *   trim watermark  --> records below it out of the index, so many a step
- *   entries to compact --> removed from the log, or written anew without what is dead
+ *   trim watermark  --> records below it leave the index, in bounded steps
+ *   entries to compact --> removed from the log, or rewritten without dead records
  */
 
 import { LIMITS, MendlogError } from '@mendlog/core';
@@ -20,46 +20,46 @@ import type { ArrivedEntry } from './entry-usages.js';
 import { StepPace } from './step-pace.js';
 import type { VersionIndex } from './version-index.js';
 
-/** Records that one step of the index takes: more make it cheaper a record, and others wait longer. */
+/** Records per index step. Larger steps are cheaper per record, but delay other work longer. */
 const STEP_RECORDS = 131_072;
 
-/** How long records wait for more, unless there are enough for a step: so many, or a share of what the overlay may hold. */
+/** How long to batch records, unless they reach this count or this share of the overlay limit first. */
 const GATHER_MS = 1000;
 const GATHERED_RECORDS = 65_536;
 const GATHERED_SHARE = 1 / 3;
 /**
- * Or so many appends of one partition: these are worked out in one piece, while everybody else waits. Puts change blocks all
- * over the index, and would pay too much for smaller steps: they are worked out in pieces.
+ * A step also starts at this many appends to one partition, because they are processed without yielding. Puts
+ * touch blocks all over the index, so smaller steps would cost too much; their processing yields.
  */
-const GATHERED_OF_ONE = 8192;
-/** While the overlay is fuller than that, a step does not rest. */
+const GATHERED_PER_PARTITION = 8192;
+/** A step does not pause while the overlay is fuller than this. */
 const HURRY_SHARE = 3 / 4;
 
-/** Records that a start brings into the index at a time. On a full disk, too: pages that one has freed are used again after a flush. */
+/** Records indexed per commit at startup. This works on a full disk: freed pages are reused after a flush. */
 const CATCH_UP_RECORDS = 65_536;
-/** Of what a trim's step takes, where the disk is short: each changes fewer pages, and uses those again that others have freed. */
+/** Shrinks trim steps when disk space is low: each changes fewer pages, and reuses those freed before. */
 const SHORT_SHARE = 1 / 8;
 
 interface Followed {
   readonly runs: readonly ArrivedRun[];
   readonly last: number;
   readonly records: number;
-  /** Bytes of its entries. */
+  /** Total size of its entries. */
   readonly bytes: number;
-  /** When it came, on a clock that never goes back. */
+  /** When it was queued, on the monotonic clock. */
   readonly sinceMs: number;
-  /** Called when nothing of it is in the overlay any more. */
+  /** Called once its records have left the overlay. */
   readonly indexed: () => void;
 }
 
-/** What a run takes in memory beside its share of the entry, about. */
+/** Approximate memory overhead of a run, on top of its share of the entry. */
 const RUN_BYTES = 160;
 
-/** Steps that have the index to themselves, one between two of the follower's own. */
+/** A task with exclusive access to the index. Its steps are interleaved with the follower's own. */
 interface Task {
-  /** Not before the log is applied up to here. */
+  /** The task waits until the log is applied up to this arrival number. */
   readonly after: number;
-  /** Whether another one follows. */
+  /** Resolves to true if another step follows. */
   readonly step: () => Promise<boolean>;
   readonly resolve: () => void;
   readonly reject: (cause: unknown) => void;
@@ -68,11 +68,11 @@ interface Task {
 interface FollowerOptions {
   readonly log: ArrivalLog;
   readonly index: VersionIndex;
-  /** The bytes of the overlay at which writes wait. */
+  /** The overlay size at which writes get backpressure. */
   readonly overlayBytesMax: number;
-  /** Looks at records of the log that have keys, before they come into the index. */
+  /** Verifies keyed records read from the log before they are indexed. */
   readonly checkKeyed: (partitionId: number, run: Run) => void;
-  /** Keeps who held the append keys of records that are about to be removed, as far as that is needed longer. */
+  /** Persists the claims that must outlive the append records about to be removed. */
   readonly keepTrimmed: (state: PartitionState, appends: readonly ClaimChange[]) => Promise<void>;
 }
 
@@ -84,25 +84,25 @@ export class IndexFollower {
   readonly #checkKeyed: FollowerOptions['checkKeyed'];
   readonly #keepTrimmed: FollowerOptions['keepTrimmed'];
   readonly #queue: Followed[] = [];
-  /** Partitions that have trimmed records still. */
+  /** Partitions whose trimmed records are not all removed yet. */
   readonly #uncleaned = new Set<PartitionState>();
   readonly #tasks: Task[] = [];
   #overlayBytes = 0;
   /** Trims that wait for their first step. */
   #trimmers: { state: PartitionState; resolve: () => void }[] = [];
-  /** Writes that wait for room. */
-  readonly #entrants: { resolve: () => void; reject: (cause: unknown) => void }[] = [];
+  /** Writes waiting for overlay capacity. */
+  readonly #blockedWrites: { resolve: () => void; reject: (cause: unknown) => void }[] = [];
   #working: Promise<void> | undefined;
-  /** A step may have left entries to compact, or the last run of the node has. */
+  /** A step, or the previous run of the node, may have left entries to compact. */
   #mayBeCompactable = true;
-  /** Records and bytes in the queue, without those of the step that is under way. */
+  /** Queued records and bytes, excluding the step in progress. */
   #queued = 0;
   #queuedBytes = 0;
-  /** The most appends that one partition has gathered. */
-  #mostOfOne = 0;
-  /** Of what is enough for a step, as much as the next one waits for. */
-  #enough = 1;
-  /** Callers that wait for all to be done. */
+  /** The largest number of queued appends in any one partition. */
+  #largestBacklog = 0;
+  /** Jitter factor on the thresholds that start the next step. */
+  #jitter = 1;
+  /** Callers waiting for all work to finish. */
   #waiting = 0;
   #endPause: (() => void) | undefined;
   #stopped = false;
@@ -117,8 +117,8 @@ export class IndexFollower {
   }
 
   /**
-   * Applies what the log holds above the index's watermark; before anything else is done. Returns the
-   * arrivals of entries that the disk has changed so that their records are unknown.
+   * Applies the log entries above the index's watermark. Must be called first. Returns the arrival numbers of
+   * entries so corrupt that their records are unknown.
    */
   catchUp(): number[] {
     const lost: number[] = [];
@@ -154,31 +154,31 @@ export class IndexFollower {
     return lost;
   }
 
-  /** Bytes that are flushed and not in the index yet, and what keeps them findable. */
+  /** Bytes that are flushed but not yet indexed, including the overlay's overhead. */
   get lagBytes(): number {
     return this.#overlayBytes;
   }
 
-  /** Entries of so many bytes are in the overlay, in so many runs. */
+  /** Accounts for entries added to the overlay. */
   enters(bytes: number, runs: number): void {
     this.#overlayBytes += bytes + runs * RUN_BYTES;
   }
 
-  /** They are no longer in the overlay. */
+  /** Accounts for entries removed from the overlay. */
   leaves(bytes: number, runs: number): void {
     this.#overlayBytes -= bytes + runs * RUN_BYTES;
     if (this.#overlayBytes <= this.#overlayBytesMax) this.#admit();
   }
 
-  /** Resolves when the overlay takes more; rejects where the index cannot follow, as on a full disk. */
+  /** Backpressure: resolves when the overlay has capacity. Rejects if indexing fails, as on a full disk. */
   async room(): Promise<void> {
     if (this.#overlayBytes <= this.#overlayBytesMax || this.#stopped) return;
     this.#work();
     this.#hurry();
-    await new Promise<void>((resolve, reject) => this.#entrants.push({ resolve, reject }));
+    await new Promise<void>((resolve, reject) => this.#blockedWrites.push({ resolve, reject }));
   }
 
-  /** Brings a commit into the index, whose last arrival number is `last`. */
+  /** Queues a commit for indexing. `last` is its last arrival number. */
   follow(
     runs: readonly ArrivedRun[],
     { last, bytes, indexed }: Pick<Followed, 'last' | 'bytes' | 'indexed'>,
@@ -187,7 +187,7 @@ export class IndexFollower {
     for (const { state, from, to, hasNewAppends, isKeyless } of runs) {
       records += to - from;
       if (hasNewAppends || isKeyless === true) state.gathered += to - from;
-      this.#mostOfOne = Math.max(this.#mostOfOne, state.gathered);
+      this.#largestBacklog = Math.max(this.#largestBacklog, state.gathered);
     }
     this.#queue.push({ runs, last, records, bytes, sinceMs: systemRuntime.now(), indexed });
     this.#queued += records;
@@ -196,7 +196,7 @@ export class IndexFollower {
     if (this.#isGathered || this.#isAwaited) this.#hurry();
   }
 
-  /** Removes what is trimmed of a partition. Resolves after the first step, or where none can be made. */
+  /** Removes a partition's trimmed records. Resolves after the first step, or if no step can run. */
   async clean(state: PartitionState): Promise<void> {
     if (state.cleanedTo >= state.trimmedTo || this.#stopped) return;
     this.#uncleaned.add(state);
@@ -207,8 +207,8 @@ export class IndexFollower {
   }
 
   /**
-   * Takes steps in the follower's turn, when the log is applied up to `after`, until one says that none follows. Rejects
-   * with what a step throws, with what keeps the index from following, or with CLOSED.
+   * Runs `step` with exclusive access to the index, once the log is applied up to `after`, until it returns
+   * false. Rejects with the step's error, with an indexing error, or with CLOSED.
    */
   async alone(after: number, step: () => Promise<boolean>): Promise<void> {
     if (this.#stopped) throw closed();
@@ -218,24 +218,24 @@ export class IndexFollower {
     await ended;
   }
 
-  /** Inside a step: removes these entries, or writes them anew. Throws OVERLOADED while they are held, and INTERNAL. */
+  /** Inside a step: removes or rewrites these entries. Throws OVERLOADED while they are held, or INTERNAL. */
   async rewrite(entries: readonly number[]): Promise<void> {
     if (entries.length === 0) return;
     if (this.#compaction.isHeld)
-      throw new MendlogError('OVERLOADED', 'a backup is being made: try again after it');
+      throw new MendlogError('OVERLOADED', 'a backup is in progress; retry when it has finished');
     const left = await this.#compaction.rewrite(entries);
     if (left.length > 0)
-      throw new MendlogError('INTERNAL', `${left.length} entries of the log do not have what the index says`);
+      throw new MendlogError('INTERNAL', `${left.length} log entries do not match the index`);
   }
 
-  /** Inside a step: the same with the oldest of these, up to this arrival. Whether there were any. */
+  /** Inside a step: rewrites the oldest compactable entries up to `upTo`. Returns false if none exist. */
   async compact(upTo: number): Promise<boolean> {
     const oldest = this.#compaction.oldest(upTo);
     await this.rewrite(oldest);
     return oldest.length > 0;
   }
 
-  /** Keeps the log's entries from being removed or written anew, until the function that it gives is called. */
+  /** Keeps log entries from being removed or rewritten until the returned function is called. */
   async holdEntries(): Promise<() => void> {
     const release = await this.#compaction.hold();
     return () => {
@@ -244,7 +244,7 @@ export class IndexFollower {
     };
   }
 
-  /** Resolves when all is done that was asked for before, or the work has met an error or was stopped. */
+  /** Resolves when all work requested so far has finished, failed or been stopped. */
   async cleaned(): Promise<void> {
     this.#waiting++;
     this.#hurry();
@@ -252,11 +252,10 @@ export class IndexFollower {
     this.#waiting--;
   }
 
-  /** Lets the step that is under way end. */
+  /** Stops after the step in progress. */
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#admit();
-    // A step that is under way ends.
     for (const { reject } of this.#tasks.splice(0)) reject(closed());
     await this.cleaned();
   }
@@ -265,8 +264,8 @@ export class IndexFollower {
     if (this.#working !== undefined || this.#stopped || !this.#hasWork()) return;
     const working = this.#steps()
       .catch((cause: unknown) => {
-        // Whoever waits for room would wait until somebody else writes.
-        for (const { reject } of this.#entrants.splice(0)) reject(cause);
+        // Waiting writes would otherwise hang until the next write.
+        for (const { reject } of this.#blockedWrites.splice(0)) reject(cause);
         for (const { reject } of this.#tasks.splice(0)) reject(cause);
         throw cause;
       })
@@ -275,7 +274,7 @@ export class IndexFollower {
         for (const { resolve } of this.#trimmers.splice(0)) resolve();
       });
     this.#working = working;
-    // What came while the last step ended. Whoever waits for room hears of a failure; the next write tries again.
+    // Pick up work queued during the last step. Waiters see a failure, and the next write retries.
     working.then(
       () => this.#work(),
       () => undefined,
@@ -314,29 +313,30 @@ export class IndexFollower {
     }
   }
 
-  /** Waits for more to come, as long as little has come and nobody waits: each step costs a commit. */
+  /** Waits for more records while the batch is small and nobody is waiting: each step costs a commit. */
   async #gathered(): Promise<void> {
     if (this.#isGathered || this.#isAwaited) await systemRuntime.nextIteration();
     else await this.#pause(GATHER_MS);
   }
 
-  /** There is enough for the next step. */
+  /** Whether enough is queued for the next step. */
   get #isGathered(): boolean {
     return (
-      this.#queued >= this.#enough * GATHERED_RECORDS ||
-      this.#mostOfOne >= this.#enough * GATHERED_OF_ONE ||
-      this.#queuedBytes >= this.#enough * GATHERED_SHARE * this.#overlayBytesMax
+      this.#queued >= this.#jitter * GATHERED_RECORDS ||
+      this.#largestBacklog >= this.#jitter * GATHERED_PER_PARTITION ||
+      this.#queuedBytes >= this.#jitter * GATHERED_SHARE * this.#overlayBytesMax
     );
   }
 
-  /** Somebody waits for the end of a step. */
+  /** Whether a caller is waiting for a step to finish. */
   get #isAwaited(): boolean {
-    if (this.#waiting + this.#entrants.length + this.#trimmers.length + this.#tasks.length > 0) return true;
-    // On a full disk writes wait for what was trimmed to go.
+    if (this.#waiting + this.#blockedWrites.length + this.#trimmers.length + this.#tasks.length > 0)
+      return true;
+    // On a full disk, writes depend on trimmed records being removed.
     return (this.#uncleaned.size > 0 || this.#compactionIsDue()) && this.#index.isShort;
   }
 
-  /** Until somebody is in a hurry. */
+  /** Sleeps for `ms`, or until #hurry() is called. */
   async #pause(ms: number): Promise<void> {
     await new Promise<void>((resolve) => {
       const timer = systemRuntime.setTimeout(resolve, ms);
@@ -348,7 +348,7 @@ export class IndexFollower {
     this.#endPause = undefined;
   }
 
-  /** Of a step whose first record came at `sinceMs`. */
+  /** Creates the pacing for a step whose first record was queued at `sinceMs`. */
   #pace(sinceMs: number): StepPace {
     return new StepPace(sinceMs, {
       nowMs: () => systemRuntime.now(),
@@ -359,9 +359,9 @@ export class IndexFollower {
     });
   }
 
-  /** Lets those in who wait for room. */
+  /** Releases the writes waiting for overlay capacity. */
   #admit(): void {
-    for (const { resolve } of this.#entrants.splice(0)) resolve();
+    for (const { resolve } of this.#blockedWrites.splice(0)) resolve();
   }
 
   #hurry(): void {
@@ -394,14 +394,14 @@ export class IndexFollower {
       state.arriving = [];
       state.gathered = 0;
     }
-    this.#mostOfOne = 0;
+    this.#largestBacklog = 0;
     const pace = this.#pace(this.#queue[0]?.sinceMs ?? 0);
     this.#queued -= records;
     this.#queuedBytes -= bytes;
-    // Replicas are given the same records: not all of them are to make the next step in the same moment.
-    this.#enough = 0.5 + Math.random();
+    // Replicas receive the same records: jitter keeps them from all stepping at the same moment.
+    this.#jitter = 0.5 + Math.random();
     try {
-      // The index points to nothing that only the journal has.
+      // The index must not point to entries that are only in the journal.
       await this.#log.checkpoint();
       const changed = await this.#index.apply({ runs, entries, applied: last }, pace);
       const isIndexed = (arrival: number) => arrival <= last;
@@ -436,7 +436,7 @@ export class IndexFollower {
     return this.#tasks.find(({ after }) => after <= applied);
   }
 
-  /** Where nothing waits, all is applied. */
+  /** With an empty queue, everything is applied. */
   #appliedTo(): number {
     return this.#queue.length > 0 ? this.#index.applied : Number.POSITIVE_INFINITY;
   }
@@ -449,7 +449,7 @@ export class IndexFollower {
     try {
       this.#mayBeCompactable = true;
       if (await task.step()) {
-        // Another one has its turn first.
+        // Requeue the task so that others run first.
         leave();
         if (this.#stopped) task.reject(closed());
         else this.#tasks.push(task);

@@ -1,4 +1,4 @@
-/** Reads the index: where records lie, who holds keys, and digest rows. What LMDB hands out is good until its next read. */
+/** Reads record locations, key holders and digest rows. LMDB's buffers are valid until its next read. */
 import {
   APPEND_KEY_BYTES,
   APPEND_NAMESPACE,
@@ -43,7 +43,7 @@ import {
   textOfKeyKey,
 } from './table-keys.js';
 
-/** A page, and one more record that shows whether more follow. */
+/** A page, plus one record to detect whether more follow. */
 export const LISTED_MAX = LIMITS.batchRecordsMax + 1;
 const listedBytes = new Uint8Array(LISTED_MAX * LISTING_ENTRY_BYTES);
 const listedView = new DataView(listedBytes.buffer);
@@ -65,7 +65,7 @@ export class IndexReader {
     return value === undefined ? EMPTY_PARTITION : indexedPartition(value as Buffer);
   }
 
-  /** Whether it points to this very record, and not to another of its version. */
+  /** Whether the index points to this exact record, rather than another with the same version. */
   isThere(
     partitionId: number,
     { version, arrival, ordinal }: Pick<LocatedRecord, 'version' | 'arrival' | 'ordinal'>,
@@ -79,7 +79,7 @@ export class IndexReader {
     return value === undefined ? undefined : new IndexBlock(value as Buffer).find(version);
   }
 
-  /** Finds what is sought of a partition, in the order of `sought`: of those of one block it is looked up once. */
+  /** Locates the slots in `sought`, in that order. Consecutive records in one block share a lookup. */
   locate(partitionId: number, found: FoundRecords, sought: Uint32Array): void {
     let last = -1;
     let block: IndexBlock | undefined;
@@ -94,7 +94,7 @@ export class IndexReader {
     }
   }
 
-  /** Seeks the version of who holds a key; false where nobody does. */
+  /** Sets slot `i` to seek the version that holds a key. Returns false if no record holds it. */
   seekHolder(partitionId: number, key: KeyBytes, { found, i }: { found: FoundRecords; i: number }): boolean {
     const value = this.#claimAt(partitionId, key);
     if (value === undefined) return false;
@@ -112,14 +112,13 @@ export class IndexReader {
     return lookup && (this.tables.keys.getBinaryFast(lookup) as Buffer | undefined);
   }
 
-  /** Who holds a key. */
   holder(partitionId: number, key: string): IndexedClaim | undefined {
     if (isAppendKey(key)) return this.tables.appends.holder(partitionId, key);
     const value = this.tables.keys.getBinaryFast(keyLookup(partitionId, key));
     return value === undefined ? undefined : claimOf(value);
   }
 
-  /** Who held an append key before a trim took its record; the lowest version where that may be forgotten. */
+  /** Returns the holder of an append key whose record was trimmed; the lowest version if possibly evicted. */
   trimmedHolder(partitionId: number, key: string): KeyClaim | undefined {
     return this.tables.trimmedAppends.holder(partitionId, key);
   }
@@ -133,7 +132,7 @@ export class IndexReader {
     return found !== undefined;
   }
 
-  /** Keys above this one with who holds them, ascending, so many at most. */
+  /** Lists up to `limit` keys above `after` with their claims, ascending. */
   holders(partitionId: number, after: string, limit: number): { key: string; claim: IndexedClaim }[] {
     if (isAppendKey(after)) return this.tables.appends.after(partitionId, after, limit);
     const start = keyKey(partitionId, after);
@@ -141,11 +140,11 @@ export class IndexReader {
     const found: { key: string; claim: IndexedClaim }[] = [];
     for (const { key, value } of this.tables.keys.getRange({ start, end, exclusiveStart: true, limit }))
       found.push({ key: textOfKeyKey(key), claim: claimOf(value) });
-    // Append keys sort behind put keys.
+    // Append keys sort after put keys.
     return [...found, ...this.tables.appends.after(partitionId, '', limit - found.length)];
   }
 
-  /** The index of the first row of a level that is not below; undefined where there is none. */
+  /** The index of a level's first row at or above `least`, or undefined if there is none. */
   firstRow(partitionId: number, level: number, least: number): number | undefined {
     const partition = this.partition(partitionId);
     if (isRootRow(level, partition))
@@ -159,14 +158,14 @@ export class IndexReader {
     return key === undefined ? undefined : rowIndexOfKey(key);
   }
 
-  /** In the order of the range, at most `range.limit`. */
+  /** Returns up to `range.limit` records, in the order of the range. */
   range(partitionId: number, range: VersionRange): LocatedRecord[] {
     const found: LocatedRecord[] = [];
     this.#visit(partitionId, range, (block, place) => found.push(block.record(place)));
     return found;
   }
 
-  /** The same as the entries of a listing, LISTED_MAX at most, without an object for each. */
+  /** Like range(), but returns up to LISTED_MAX packed listing entries instead of objects. */
   listed(partitionId: number, range: VersionRange): Uint8Array {
     let end = 0;
     this.#visit(partitionId, range, (block, place) => {
@@ -176,14 +175,14 @@ export class IndexReader {
     return listedBytes.slice(0, end);
   }
 
-  /** The same in columns. Returns how many there are. */
+  /** Like range(), but fills the columns of `found`. Returns the record count. */
   locateRange(partitionId: number, range: VersionRange, found: FoundRecords): number {
     let count = 0;
     this.#visit(partitionId, range, (block, place) => block.copyTo(found, count++, place));
     return count;
   }
 
-  /** `visit` must read nothing else of LMDB. */
+  /** `visit` must not read from LMDB. */
   #visit(partitionId: number, range: VersionRange, visit: (block: IndexBlock, place: number) => void): void {
     const { from, to, descending = false } = range;
     let left = range.limit;
@@ -201,7 +200,7 @@ export class IndexReader {
   #blocks(partitionId: number, { from, to, descending }: VersionRange): Iterable<{ value: Buffer }> {
     const { blocks } = this.tables;
     const [first, last] = [blockOf(from.counter), blockOf(to.counter)];
-    // A cursor costs several look-ups.
+    // A cursor costs as much as several lookups.
     if (first === last) {
       const value = blocks.getBinaryFast(blockLookup(partitionId, first));
       return value === undefined ? [] : [{ value }];
@@ -218,7 +217,7 @@ export class IndexReader {
     );
   }
 
-  /** Indexed rows of the ranges by index. Throws TOO_LARGE above LIMITS.rowsMax. */
+  /** Returns the rows in the ranges, keyed by row index. Throws TOO_LARGE above LIMITS.rowsMax. */
   rows(partitionId: number, level: number, ranges: readonly IndexRange[]): Map<number, Uint8Array> {
     const found = new Map<number, Uint8Array>();
     const partition = this.partition(partitionId);
@@ -238,14 +237,14 @@ export class IndexReader {
     return found;
   }
 
-  /** Segments from this one on with the times of their records, ascending. */
+  /** Yields the time window of each segment, ascending from segment `from`. */
   *segmentTimes(partitionId: number, from: number): Generator<{ segment: number; times: TimeWindow }> {
     const range = { start: rowKey(partitionId, 0, from), end: rowKey(partitionId, 1, 0) };
     for (const { key, value } of this.tables.rows.getRange(range))
       yield { segment: rowIndexOfKey(key), times: segmentTimes(value) };
   }
 
-  /** Entries of the log of which less than half is live, or nothing: so many at most. */
+  /** Lists up to `limit` log entries that are marked for compaction. */
   compactable(limit: number): number[] {
     return [...this.tables.compactable.getKeys({ limit })].map(arrivalOfKey);
   }

@@ -1,6 +1,6 @@
 /**
- * The tables of the index, in an LMDB environment of their own. What a crash undoes is made again from the log, so
- * commits need not wait for the disk; LMDB keeps them in order.
+ * The index tables, in their own LMDB environment. Anything a crash undoes is replayed from the log, so
+ * commits need not wait for a flush; LMDB keeps them in order.
  */
 
 import { open, type RootDatabaseOptions } from 'lmdb';
@@ -40,7 +40,7 @@ export const INDEX_SCHEMA: LmdbSchema = new Map(
 const OPTIONS: RootDatabaseOptions = { maxDbs: 16, eventTurnBatching: false };
 
 export interface IndexTablesOptions {
-  /** The disk may have lost some of it. */
+  /** Called when the disk may have lost part of the index. */
   readonly onDoubt?: () => void;
   readonly watch?: DiskWatch;
   readonly onCorrupt?: (what: string) => void;
@@ -90,22 +90,22 @@ export class IndexTables {
     return value === undefined ? 0 : arrivalOfKey(value);
   }
 
-  /** All of it in one transaction; with `applied`, the arrival number up to which the log is applied then. */
+  /** Commits the writes in one transaction, along with the new `applied` watermark if given. */
   async commit(writes: IndexWrites, applied?: number): Promise<void> {
     await this.env.commit(() => this.#write(writes, applied));
   }
 
-  /** The same, done on return. */
+  /** Like commit(), but synchronous. */
   commitSync(writes: IndexWrites, applied: number): void {
     this.env.commitSync(() => this.#write(writes, applied));
   }
 
   /**
-   * Copies the environment as it is at one moment into a folder that is there; whoever closes it waits for that.
+   * Copies a snapshot of the environment into an existing directory. Closing waits for the copy.
    *
-   * With overlapping sync a file also names the last state that was flushed, to which LMDB returns after a
-   * restart of the machine. The copy does not keep the pages of that older state, so its own is made the
-   * flushed one: by a commit, which closing flushes.
+   * With overlapping sync, the file also records the last flushed state, which LMDB reverts to after a
+   * reboot. The copy lacks the pages of that older state, so one more commit, flushed on close, makes its
+   * current state the flushed one.
    */
   async copyTo(folder: string): Promise<void> {
     await this.env.copyTo(folder);

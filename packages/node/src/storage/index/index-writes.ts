@@ -1,11 +1,11 @@
 /**
- * What one transaction of the index writes, worked out before it begins. Values lie back to back in chunks and keys
- * in one buffer: a step writes several values for each of thousands of partitions, and a buffer of its own for
- * each would cost more than what is in it.
+ * Buffers the writes of one index transaction before it begins. Values are packed into chunks, and keys into
+ * one buffer: a step writes several values for each of thousands of partitions, and a buffer per value would
+ * cost more than its contents.
  */
 import type { Table } from '../lmdb/table.js';
 
-/** Bytes of values that are allocated at a time. */
+/** Allocation size for values. */
 const CHUNK_BYTES = 64 * 1024;
 
 type Written = Pick<Table<Uint8Array, Buffer>, 'put' | 'remove'>;
@@ -19,24 +19,24 @@ export class IndexWrites {
   #chunk = Buffer.alloc(0);
   #view = new DataView(this.#chunk.buffer);
   #start = 0;
-  /** Where in `bytes` the next byte of the value goes that was begun. */
+  /** The write offset in `bytes`. */
   at = 0;
 
   get size(): number {
     return this.#tables.length;
   }
 
-  /** Where values are written; another one after each begin(). */
+  /** The chunk that values are written to. It may change with each begin(). */
   get bytes(): Buffer {
     return this.#chunk;
   }
 
-  /** On the same bytes. */
+  /** A view of `bytes`. */
   get view(): DataView {
     return this.#view;
   }
 
-  /** Begins a value of so many bytes at most, or several. */
+  /** Reserves `bytesMax` bytes for one or more values. */
   begin(bytesMax: number): void {
     if (this.at + bytesMax > this.#chunk.length) {
       this.#chunk = Buffer.allocUnsafeSlow(Math.max(CHUNK_BYTES, bytesMax));
@@ -46,14 +46,14 @@ export class IndexWrites {
     this.#start = this.at;
   }
 
-  /** The value is written up to `at`; what is left of the bytes that were asked for may be begun with another one. */
+  /** Ends the value at `at` and returns it. The next value may use the rest of the reservation. */
   end(): Uint8Array {
     const value = new Uint8Array(this.#chunk.buffer, this.#start, this.at - this.#start);
     this.#start = this.at;
     return value;
   }
 
-  /** The key is copied; the value is not, and stays as it is until the transaction is done. */
+  /** Copies the key but not the value, which must not change until the transaction is done. */
   put(table: Written, key: Uint8Array, value: Uint8Array): void {
     this.#add(table, key, value);
   }
@@ -92,7 +92,7 @@ export class IndexWrites {
   }
 }
 
-/** One key of each length, since LMDB copies keys at once; no key is longer than a kilobyte and some bytes. */
+/** One scratch key per length, since LMDB copies keys immediately. Keys are at most about a kilobyte. */
 const scratches: Buffer[] = [];
 
 function scratchOf(length: number): Buffer {

@@ -1,11 +1,11 @@
-/** What of an entry of the log the index points to, looked up record by record: shares of entries are to say the same. */
+/** Finds the live records of a log entry by looking up each one. The entry's stored usage should agree. */
 
 import type { LogEntry } from '../log/log-entry.js';
 import { FoundRecords } from '../reads/found-records.js';
 import type { VersionIndex } from './version-index.js';
 
 export interface LiveRecords {
-  /** By partition, in the order of the entry; those without such a record are left out. */
+  /** Grouped by partition, in entry order. Groups without live records are omitted. */
   readonly groups: readonly { readonly partitionId: number; readonly places: readonly number[] }[];
   readonly records: number;
   /** Bytes of their frames. */
@@ -18,7 +18,7 @@ export function liveRecordsOf(index: VersionIndex, arrival: number, entry: LogEn
   let records = 0;
   let bytes = 0;
   for (const { partitionId, from, to } of entry.groups()) {
-    // Those of a group lie in few blocks, each of which is looked up once.
+    // A group's records fall in few blocks, and each block is looked up once.
     for (let place = from; place < to; place++) found.seek(place, entry.version(place));
     index.locate(partitionId, found, found.soughtByCounter(from, to));
     const places: number[] = [];

@@ -1,6 +1,6 @@
 /**
- * Opens the index of a log, and makes it anew where it cannot be used: one that is no database, has lost pages, is known to
- * be wrong, or cannot be followed.
+ * Opens the index of a log, and rebuilds it if it is unusable: not a database, missing pages, known to be
+ * corrupt, or unable to catch up with the log.
  */
 
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,12 +12,12 @@ import type { IndexFollower } from './index-follower.js';
 import { INDEX_SCHEMA } from './index-tables.js';
 import { VersionIndex, type VersionIndexOptions } from './version-index.js';
 
-/** A file in an index's folder, which says that the index is to be made anew. */
+/** A marker file in the index directory that requests a rebuild. */
 const REBUILD_MARK = 'rebuild';
-/** What indexes are named after. Files of other names are not ours: a program may have its data in a folder with more. */
+/** Indexes are named after log IDs. Other names are left alone: the directory may be shared. */
 const LOG_ID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
-/** The index in this folder is wrong: it is made anew when it is opened next. */
+/** Marks the index in this directory to be rebuilt the next time it opens. */
 export function markForRebuild(folder: string): void {
   writeFileSync(join(folder, REBUILD_MARK), '');
 }
@@ -29,25 +29,25 @@ export function isMarkedForRebuild(folder: string): boolean {
 interface FollowedIndex {
   readonly index: VersionIndex;
   readonly follower: IndexFollower;
-  /** Arrivals of entries of the log that the disk has changed so that their records are unknown. */
+  /** Arrival numbers of log entries so corrupt that their records are unknown. */
   readonly lost: readonly number[];
 }
 
 interface FollowedIndexOptions {
-  /** The folder of indexes. */
+  /** The parent directory of the indexes. */
   readonly path: string;
   readonly logId: string;
   readonly index: VersionIndexOptions;
   readonly followerOf: (index: VersionIndex) => IndexFollower;
-  /** Told of the index before it may fail: whoever opens it closes it. */
+  /** Receives the index before anything else can fail: the caller closes it. */
   readonly onOpened: (index: VersionIndex) => void;
-  /** Whether an index that could be followed has to be rebuilt all the same. */
+  /** Whether an index that caught up with the log must be rebuilt anyway. */
   readonly isOutdated: (followed: FollowedIndex) => boolean;
-  /** Told why an index is made anew, in a sentence. */
+  /** Reports why the index is rebuilt. */
   readonly onDamage: ((what: string) => void) | undefined;
 }
 
-/** Opens the index, and applies the end of the log to it. */
+/** Opens the index, and applies the tail of the log to it. */
 export function openFollowedIndex(options: FollowedIndexOptions): FollowedIndex {
   const { followerOf, onOpened, onDamage, isOutdated } = options;
   const follow = (index: VersionIndex): FollowedIndex => {
@@ -65,7 +65,7 @@ export function openFollowedIndex(options: FollowedIndexOptions): FollowedIndex 
   } catch (cause) {
     void index.close();
     if (!isOfDamage(cause)) throw cause;
-    onDamage?.(`the index cannot be followed, and is made anew: ${toMendlogError(cause).message}`);
+    onDamage?.(`the index cannot be updated and is rebuilt from the log: ${toMendlogError(cause).message}`);
   }
   markForRebuild(index.path);
   const rebuilt = openIndex(options);
@@ -73,7 +73,7 @@ export function openFollowedIndex(options: FollowedIndexOptions): FollowedIndex 
   return follow(rebuilt);
 }
 
-/** It lies in a folder of the log's name. An index beside it is of another log, and goes. */
+/** The index directory is named after the log. Indexes of other logs are removed. */
 function openIndex({ path, logId, index: options, onDamage }: FollowedIndexOptions): VersionIndex {
   const folder = join(path, logId);
   const names = existsSync(path) ? readdirSync(path) : [];

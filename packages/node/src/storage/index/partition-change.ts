@@ -1,10 +1,10 @@
 /**
- * What the records that arrived change of a partition in the index: of one version the higher tag stays, of
- * one key the higher claim.
+ * Computes how new records change a partition's index: for one version the higher tag (record hash) wins, and
+ * for one key the higher claim.
  *
- * The result is that of taking the records one after another in the order of arrival, which is the order in
- * which they were taken when they came: so the index made anew from the log is the same. As a rule they
- * are above all that is there and their keys are new; only where they are not is each one looked up.
+ * The result equals applying the records one by one in arrival order, as when they were written, so an index
+ * rebuilt from the log is identical. Usually they are above all indexed records and their keys are new; only
+ * otherwise is each one looked up.
  */
 import { compareAppendKeys, compareAppendKeyTo } from '../bytes/append-keys.js';
 import { isAboveAppends } from '../bytes/key-text.js';
@@ -17,7 +17,7 @@ import { type Cooperative, PIECE_RECORDS } from './work-slices.js';
 const NO_ENTRY: ReadonlySet<number> = new Set();
 const NO_KEYS: ReadonlyMap<string, IndexedClaim> = new Map();
 
-/** `runs` are in the order of arrival. */
+/** `runs` must be in arrival order. */
 export function* changeOf(runs: readonly Run[], view: PartitionView): Cooperative<PartitionChange> {
   if (view.hasDamaged) return yield* oneByOne(runs, view);
   const nothingElse = { added: runs, removed: [], dead: [], compactable: NO_ENTRY };
@@ -26,7 +26,7 @@ export function* changeOf(runs: readonly Run[], view: PartitionView): Cooperativ
   return keys === undefined ? yield* oneByOne(runs, view) : { keys, hasNewAppends: false, ...nothingElse };
 }
 
-/** Whether all records are above what is there, and so are their append keys, which ascend: as a rule they do. */
+/** The common case: all records are above the head, and their append keys ascend from above the highest. */
 function areNewAppends(
   runs: readonly Run[],
   { head, purgedTo, appendHead }: Pick<PartitionView, 'head' | 'purgedTo' | 'appendHead'>,
@@ -53,7 +53,7 @@ function areNewAppends(
   return true;
 }
 
-/** The keys of runs of which nothing can be there, nor of their keys; undefined where something may. */
+/** Returns the keys of the runs if all records and keys are new, or undefined if any may conflict. */
 function* newKeys(
   runs: readonly Run[],
   view: PartitionView,
@@ -79,7 +79,7 @@ function* newKeys(
   return keys;
 }
 
-/** Whether the index may know a key. */
+/** Whether the index has a holder for the key. */
 function mayBeHeld(key: string, { appendHead, holder }: PartitionView): boolean {
   return !isAboveAppends(key, appendHead) && holder(key) !== undefined;
 }

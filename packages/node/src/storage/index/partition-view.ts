@@ -1,27 +1,27 @@
-/** What a step of the index sees of a partition, and what it makes of it. */
+/** The input and output of an index step for one partition. */
 import type { Version } from '@mendlog/core';
 import type { LocatedRecord, Run } from '../log/located-record.js';
 import type { IndexedClaim } from './table-keys.js';
 
 export interface PartitionChange {
-  /** What comes in, ascending by version. */
+  /** Records to add, ascending by version. */
   readonly added: readonly Run[];
-  /** What goes of the index, ascending by version. */
+  /** Records to remove from the index, ascending by version. */
   readonly removed: readonly LocatedRecord[];
-  /** What arrived and gave way at once. */
+  /** New records that were superseded immediately. */
   readonly dead: readonly LocatedRecord[];
-  /** Keys with who holds them now; undefined where nobody does. */
+  /** The new holder of each changed key; undefined if it has none. */
   readonly keys: ReadonlyMap<string, IndexedClaim | undefined>;
-  /** All that comes in has an append key of its own, ascending from above the highest; these are not among `keys`. */
+  /** All added records have append keys that ascend from above the highest. These are not in `keys`. */
   readonly hasNewAppends: boolean;
   /**
-   * Entries with a record that gave way to one of a lower version, as an early attempt does that was late. A
-   * trim may take the lower one alone, and nothing would tell that the other is dead: it must leave the log.
+   * Entries with a record superseded by a lower version, such as a delayed earlier attempt. A trim could
+   * remove only the lower one, and with it the evidence that the other is dead, so that must leave the log.
    */
   readonly compactable: ReadonlySet<number>;
 }
 
-/** What the index holds of the partition. */
+/** The indexed state of the partition. */
 export interface PartitionView {
   /** Its highest counter. */
   readonly head: number;
@@ -29,16 +29,14 @@ export interface PartitionView {
   readonly appendHead: string;
   /** The trim watermark: a record at or below it holds no key. */
   readonly trimmedTo: number;
-  /**
-   * The disk has changed frames of records with keys, some of which may come in: their keys are not what their bytes say.
-   */
+  /** Some keyed records are corrupt and may be among the new ones, so keys in frames cannot be trusted. */
   readonly hasDamaged: boolean;
-  /** The purge watermark: above it nothing is gone that lies in the log. */
+  /** The purge watermark: no record above it is purged. */
   readonly purgedTo: number;
-  /** Whether a purge has taken a record, which may lie in the log still. */
+  /** Whether a record is purged, even if it is still in the log. */
   isPurged(record: Pick<LocatedRecord, 'version' | 'arrival' | 'isTombstone'>): boolean;
   find(version: Version): LocatedRecord | undefined;
   holder(key: string): IndexedClaim | undefined;
-  /** The key of a record that has one, and its attempt, where the disk has kept them. */
+  /** The key and attempt of a keyed record, or undefined if its frame is corrupt. */
   keyOf(record: LocatedRecord): { key: string; attempt: number } | undefined;
 }

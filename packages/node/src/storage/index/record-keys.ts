@@ -1,14 +1,14 @@
-/** Which keys records hold: a record's frame says its key, and where the disk has changed that, the index does. */
+/** Finds the key that a record holds: from its frame or, if that is corrupt, from the index. */
 import { compareVersions, formatVersion, type Version } from '@mendlog/core';
 import { keyOfFrame } from '../bytes/key-text.js';
 import type { LocatedRecord } from '../log/located-record.js';
 import type { IndexReader } from './index-reader.js';
 import type { IndexedClaim } from './table-keys.js';
 
-/** Keys that are looked through at a time. */
+/** Keys scanned per page. */
 const KEYS_PAGE = 1000;
 
-/** The frame of a record, for its key; undefined where the disk has changed it. */
+/** Returns a record's frame, or undefined if it is corrupt. */
 export type FrameOf = (partitionId: number, record: LocatedRecord) => Uint8Array | undefined;
 
 export class RecordKeys {
@@ -20,13 +20,13 @@ export class RecordKeys {
     this.#frameOf = frameOf;
   }
 
-  /** The key of a record that has one, and its attempt; undefined where the disk has changed its frame. */
+  /** The key and attempt of a keyed record, or undefined if its frame is corrupt. */
   keyOf(partitionId: number, record: LocatedRecord): { key: string; attempt: number } | undefined {
     const frame = this.#frameOf(partitionId, record);
     return frame && keyOfFrame(frame);
   }
 
-  /** The key that a record holds, if it does. */
+  /** The key that a record currently holds, if any. */
   heldBy(partitionId: number, record: LocatedRecord): [key: string, holder: IndexedClaim][] {
     if (!record.hasKey) return [];
     const key =
@@ -37,7 +37,7 @@ export class RecordKeys {
     return compareVersions(holder.version, record.version) === 0 ? [[key, holder]] : [];
   }
 
-  /** Searches all keys of a partition for those that these versions hold. The result is keyed by formatted version. */
+  /** Scans a partition's keys for those held by these versions. The result is keyed by formatted version. */
   search(
     partitionId: number,
     versions: readonly Version[],

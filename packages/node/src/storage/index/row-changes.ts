@@ -1,4 +1,4 @@
-/** Tags on their way into and out of digest rows: one call of the kernel a level, whatever the partitions. */
+/** Batches record hashes to add to or subtract from digest rows, for one kernel call per level. */
 import { DIGEST_LAYOUT, type DigestKernel, ROW_BYTES, rowSpan, TAG_BYTES } from '@mendlog/core';
 import { copy16, copyBytes } from '../bytes/copy-bytes.js';
 import type { Run } from '../log/located-record.js';
@@ -6,13 +6,13 @@ import type { Run } from '../log/located-record.js';
 interface SignedTag {
   readonly bytes: Uint8Array;
   readonly at: number;
-  /** -1 takes the tag out. */
+  /** -1 subtracts the hash. */
   readonly sign: 1 | -1;
-  /** When the record was written, where the rows are to know. */
+  /** The record's timestamp, if the rows should track it. */
   readonly timeMs?: number;
 }
 
-/** Tags back to back, and of each the place of its counter in `RowChanges`. */
+/** Packed record hashes, each with the position of its counter in `RowChanges`. */
 class TagList {
   #places: Uint32Array;
   #tags: Uint8Array;
@@ -34,7 +34,7 @@ class TagList {
   apply(kernel: DigestKernel, rows: Uint8Array, { rowOf, sign }: { rowOf: Uint32Array; sign: 1 | -1 }): void {
     const count = this.#count;
     if (count === 0) return;
-    // Where all tags go one way their places are 0, 1, 2, ...
+    // If all hashes have the same sign, their positions are 0, 1, 2, ...
     const rowOfTag =
       count === rowOf.length ? rowOf : this.#places.slice(0, count).map((place) => rowOf[place] as number);
     kernel.addTags(rows, rowOfTag, this.#tags.subarray(0, count * TAG_BYTES), sign);
@@ -51,19 +51,19 @@ class TagList {
   }
 }
 
-/** The rows that changed: `rows` packed, each with its partition and index. */
+/** The changed rows, packed in `rows`, with the partition and index of each. */
 export interface ChangedRows {
   readonly rows: Uint8Array;
   readonly partitionIds: readonly number[];
   readonly indexes: readonly number[];
-  /** Of each row the times of the records that came in; a window that ends before it begins where nothing is known. */
+  /** The time window of the records added to each row. It ends before it begins if no time is known. */
   readonly fromMs: readonly number[];
   readonly toMs: readonly number[];
 }
 
 type ReadRow = (partitionId: number, index: number, out: Uint8Array) => void;
 
-/** Wider than every counter: one row holds them all. */
+/** A row span that covers every counter. */
 const ALL_COUNTERS = 2 ** 53;
 
 const scratch = new Uint8Array(TAG_BYTES);
@@ -77,7 +77,7 @@ export class RowChanges {
   readonly #in: TagList;
   readonly #out = new TagList(0);
 
-  /** So many records come in, about. */
+  /** `capacity` is the expected number of added records. */
   constructor(capacity = 4) {
     this.#partitionIds = new Float64Array(capacity);
     this.#counters = new Float64Array(capacity);
@@ -89,30 +89,30 @@ export class RowChanges {
     return this.#count === 0;
   }
 
-  /** Calls come in ascending order of partition, then counter. The tag lies in `bytes` from `at` on. */
+  /** Calls must ascend by partition, then by counter. The hash starts at `at` in `bytes`. */
   add(partitionId: number, counter: number, { bytes, at, sign, timeMs = Number.NaN }: SignedTag): void {
-    // Asking a small array for its buffer would make V8 allocate one.
+    // Accessing a small array's `buffer` would make V8 allocate one.
     copyBytes(scratch, 0, { from: bytes, start: at, length: TAG_BYTES });
     (sign === 1 ? this.#in : this.#out).add(scratchView, 0, this.#count);
     this.#note(partitionId, counter, timeMs);
   }
 
-  /** The same of records that come in, with their times. */
+  /** Like add(), for a run of new records and their timestamps. */
   addRun(partitionId: number, { entry, from, to, timeMs }: Run): void {
     const { view } = entry;
     for (let place = from; place < to; place++) {
       this.#in.add(view, entry.tagAt(place), this.#count);
-      // Where it is known, no frame is read: by now each of them is a miss of the processor's caches.
+      // Avoid reading the frame if the time is known: by now each read is a CPU cache miss.
       this.#note(partitionId, entry.counter(place), timeMs ?? entry.timeMs(place));
     }
   }
 
-  /** The rows of one level, from what they were; `before` fills in 24 bytes that are zero. */
+  /** Computes the changed rows of one level. `before` writes a row's old value into 24 zeroed bytes. */
   level(kernel: DigestKernel, level: number, before: ReadRow): ChangedRows {
     return this.#changed(kernel, rowSpan(level), before);
   }
 
-  /** One row a partition, all of its counters together. Here counters need not ascend. */
+  /** Computes one row per partition, covering all its counters. Counters need not ascend here. */
   roots(kernel: DigestKernel, before: (partitionId: number, out: Uint8Array) => void): ChangedRows {
     return this.#changed(kernel, ALL_COUNTERS, (partitionId, _, out) => before(partitionId, out));
   }
@@ -160,7 +160,7 @@ export class RowChanges {
       const out = rows.subarray(i * ROW_BYTES, (i + 1) * ROW_BYTES);
       before(partitionIds[i] as number, indexes[i] as number, out);
     }
-    // In this order: a record that one batch both brings and replaces must be in before it goes out.
+    // Add first: a record that one batch both adds and replaces must be added before it is subtracted.
     this.#in.apply(kernel, rows, { rowOf, sign: 1 });
     this.#out.apply(kernel, rows, { rowOf, sign: -1 });
     return { rows, partitionIds, indexes, fromMs, toMs };
@@ -173,7 +173,7 @@ function grown(column: Float64Array): Float64Array {
   return more;
 }
 
-/** What an absent row stands for. */
+/** The value of a missing row. */
 export const EMPTY_ROW = new Uint8Array(ROW_BYTES);
 
 export const DIGEST_LEVELS = Array.from({ length: DIGEST_LAYOUT.levels }, (_, level) => level);

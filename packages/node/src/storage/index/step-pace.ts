@@ -1,22 +1,22 @@
 /**
- * How fast a step of the index goes. Made at once it would hold up whoever writes meanwhile; so it is spread over a part
- * of the time in which its records came, as long as nobody waits for its end.
+ * Paces an index step. Running it in one go would delay concurrent writes, so it is spread over a fraction of
+ * the time its records took to arrive, unless a caller is waiting for it.
  */
 
-/** The share of that time. */
+/** The fraction of that time. */
 const SPREAD_SHARE = 0.3;
 const SPREAD_MS_MAX = 300;
-/** A timer of less is not worth it. */
+/** A shorter timer is not worth setting. */
 const REST_MS_MIN = 1;
 
 export interface PacePorts {
-  /** Of a clock that never goes back. */
+  /** Monotonic time. */
   nowMs(): number;
-  /** Somebody waits for the end of the step, or for what comes after it. */
+  /** Whether a caller is waiting for this step or a later one. */
   isHurried(): boolean;
-  /** Lets others have their turn. */
+  /** Yields to the event loop. */
   turn(): Promise<void>;
-  /** The same for so long, or until somebody is in a hurry. */
+  /** Sleeps for `ms`, or until the step becomes urgent. */
   pause(ms: number): Promise<void>;
 }
 
@@ -25,19 +25,19 @@ export class StepPace {
   readonly #startMs: number;
   readonly #spreadMs: number;
 
-  /** Of a step that begins now, and whose first record came at `sinceMs`. */
+  /** Paces a step that starts now, and whose first record arrived at `sinceMs`. */
   constructor(sinceMs: number, ports: PacePorts) {
     this.#ports = ports;
     this.#startMs = ports.nowMs();
     this.#spreadMs = Math.min(SPREAD_MS_MAX, SPREAD_SHARE * (this.#startMs - sinceMs));
   }
 
-  /** It takes its time: then slices are gathered into few transactions. */
+  /** Whether the step is unhurried, in which case its slices are combined into few transactions. */
   get isSpread(): boolean {
     return !this.#ports.isHurried();
   }
 
-  /** Until the rest of the step is due, of which this share is done. */
+  /** Waits until the next part of the step is due. `done` is the fraction completed. */
   async rest(done: number): Promise<void> {
     const restMs = this.#startMs + done * this.#spreadMs - this.#ports.nowMs();
     if (restMs < REST_MS_MIN || this.#ports.isHurried()) await this.#ports.turn();

@@ -1,10 +1,10 @@
-/** How a step of the index is cut, so that whoever reads or writes in between waits for a part of it alone. */
+/** Splits an index step into slices, so that concurrent reads and writes wait for one slice at most. */
 import type { Run } from '../log/located-record.js';
 
-/** What a slice of a step costs at most, about a microsecond each; a partition costs as much as so many records. */
+/** The cost limit of a slice, and the overhead of a partition, in records (about a microsecond each). */
 const SLICE_COST_MAX = 4096;
 const PARTITION_COST = 16;
-/** A step is made in so many slices where that is enough: whoever reads or writes in between waits for one of them. */
+/** The target number of slices per step, within the cost limits. */
 const SLICES = 64;
 const SLICE_COST_MIN = 256;
 
@@ -16,7 +16,6 @@ export function recordsIn(runs: readonly Run[]): number {
   return records;
 }
 
-/** Slices of bounded cost. */
 export function slicesOf(arrived: readonly ArrivedRuns[]): ArrivedRuns[][] {
   const costOf = ([, runs]: ArrivedRuns) => PARTITION_COST + recordsIn(runs);
   const total = arrived.reduce((sum, ofPartition) => sum + costOf(ofPartition), 0);

@@ -5,8 +5,8 @@
  *   log      entries    arrival u64                          -> entry
  *   index    blocks     partition u32 | counter / 25 u64     -> block (index-block.ts)
  *            rows       partition u32 | level u8 | index u64 -> digest row 24, at level 0 | first, last time f64
- *            keys       partition u32 | put key              -> version 16 | attempt u8 | begin of its tag 6
- *            appends    partition u32 | append key           -> the same of many append keys (append-pages.ts)
+ *            keys       partition u32 | put key              -> version 16 | attempt u8 | tag prefix 6
+ *            appends    partition u32 | append key           -> the same for many append keys (append-pages.ts)
  *            partitions partition u32 -> applied, head, cleaned to, purged to, bytes f64 | root 24 | highest append key
  *            live       arrival u64                          -> live records u32 | live bytes u32 | all bytes u32
  */
@@ -46,20 +46,20 @@ const blockScratch = Buffer.alloc(PARTITION_KEY_BYTES + NUMBER_BYTES);
 const partitionScratch = Buffer.alloc(PARTITION_KEY_BYTES);
 const rowScratch = Buffer.alloc(ROW_KEY_BYTES);
 
-/** The key of one look-up, which LMDB copies: the next call overwrites it. */
+/** Returns a scratch key for one lookup. LMDB copies it, and the next call overwrites it. */
 export function arrivalLookup(arrival: number): Buffer {
   writeNumber(arrivalScratch, 0, arrival);
   return arrivalScratch;
 }
 
-/** The same for a block. */
+/** Like arrivalLookup(), for a block. */
 export function blockLookup(partitionId: number, block: number): Buffer {
   blockScratch.writeUInt32BE(partitionId, 0);
   writeNumber(blockScratch, PARTITION_KEY_BYTES, block);
   return blockScratch;
 }
 
-/** The same for a row. */
+/** Like arrivalLookup(), for a row. */
 export function rowLookup(partitionId: number, level: number, index: number): Buffer {
   rowScratch.writeUInt32BE(partitionId, 0);
   rowScratch.writeUInt8(level, 4);
@@ -67,7 +67,7 @@ export function rowLookup(partitionId: number, level: number, index: number): Bu
   return rowScratch;
 }
 
-/** The same for a partition. */
+/** Like arrivalLookup(), for a partition. */
 export function partitionLookup(partitionId: number): Buffer {
   partitionScratch.writeUInt32BE(partitionId, 0);
   return partitionScratch;
@@ -105,28 +105,28 @@ export function keyKey(partitionId: number, key: string): Buffer {
   return bytes;
 }
 
-/** Of a key with its namespace. */
+/** Includes the namespace byte. */
 const KEY_BYTES_MAX = 1 + LIMITS.keyBytesMax;
 const keyScratch = Buffer.alloc(PARTITION_KEY_BYTES + KEY_BYTES_MAX);
 
-/** The key of one look-up, which LMDB copies; the next call overwrites it. */
+/** Returns a scratch key for one lookup. LMDB copies it, and the next call overwrites it. */
 export function keyLookup(partitionId: number, key: string): Buffer {
   const length = Math.min(key.length, KEY_BYTES_MAX);
   for (let i = 0; i < length; i++) keyScratch[PARTITION_KEY_BYTES + i] = key.charCodeAt(i);
   return scratchLookup(partitionId, length);
 }
 
-/** A key in bytes, from `start` up to `end`. */
+/** A key stored in `bytes` from `start` to `end`. */
 export interface KeyBytes {
   readonly bytes: Uint8Array;
   readonly start: number;
   readonly end: number;
 }
 
-/** Views on the scratch of every length: a view is made once. */
+/** Cached views of the scratch buffer, by key length. */
 const keyLookups: (Buffer | undefined)[] = [];
 
-/** As keyLookup(); undefined for a key that is longer than any. */
+/** Like keyLookup(). Returns undefined if the key exceeds the length limit. */
 export function keyBytesLookup(partitionId: number, { bytes, start, end }: KeyBytes): Buffer | undefined {
   const length = end - start;
   if (length > KEY_BYTES_MAX) return undefined;
@@ -134,7 +134,7 @@ export function keyBytesLookup(partitionId: number, { bytes, start, end }: KeyBy
   return scratchLookup(partitionId, length);
 }
 
-/** Of the key of so many bytes that lies in the scratch. */
+/** Completes the lookup key for the `length` key bytes already in the scratch buffer. */
 function scratchLookup(partitionId: number, length: number): Buffer {
   keyScratch.writeUInt32BE(partitionId, 0);
   let lookup = keyLookups[length];
@@ -147,7 +147,7 @@ function scratchLookup(partitionId: number, length: number): Buffer {
 
 const appendScratch = Buffer.alloc(PARTITION_KEY_BYTES + APPEND_KEY_BYTES);
 
-/** As keyLookup(), of the append key in these bytes, its namespace left out; the next call overwrites it. */
+/** Like keyLookup(), for the append key at `start`, without its namespace. */
 export function appendLookup(partitionId: number, bytes: Uint8Array, start: number): Buffer {
   appendScratch.writeUInt32BE(partitionId, 0);
   copyBytes(appendScratch, PARTITION_KEY_BYTES, { from: bytes, start, length: APPEND_KEY_BYTES });
@@ -158,12 +158,12 @@ export function textOfKeyKey(bytes: Buffer): string {
   return bytes.toString('latin1', PARTITION_KEY_BYTES);
 }
 
-/** Who holds a key, and how the tag of its record begins: 48 bits of it. */
+/** The holder of a key, with the first 48 bits of its record hash as `mark`. */
 export interface IndexedClaim extends KeyClaim {
   readonly mark: number;
 }
 
-/** The mark of the tag at this place. */
+/** Reads the mark of the record hash at this offset. */
 export function markAt(bytes: Uint8Array, at: number): number {
   const high = (bytes[at] as number) * 256 + (bytes[at + 1] as number);
   const middle = (bytes[at + 2] as number) * 256 + (bytes[at + 3] as number);
@@ -173,7 +173,7 @@ export function markAt(bytes: Uint8Array, at: number): number {
 
 export const CLAIM_BYTES = MARK_AT + MARK_BYTES;
 
-/** The claim of a record of an entry, which has an append key: the same bytes as those of claimValue(). */
+/** Writes the claim of an entry's record that has an append key, in the encoding of claimValue(). */
 export function writeClaimOf(out: DataView, at: number, entry: LogEntry, place: number): void {
   const { view } = entry;
   copy16(out, at, view, entry.identityAt(place));
@@ -196,7 +196,7 @@ export function claimValue(claim: IndexedClaim): Buffer {
 }
 
 export function claimOf(value: Buffer): IndexedClaim {
-  if (value.length < CLAIM_BYTES) throw new RangeError('a claim in the index is cut');
+  if (value.length < CLAIM_BYTES) throw new RangeError('a claim in the index is truncated');
   const view = viewOf(value);
   const mark = markAt(value, MARK_AT);
   return { version: readVersion(view, 0), attempt: value[VERSION_BYTES] as number, mark };
@@ -206,7 +206,7 @@ export function attemptOfClaim(value: Uint8Array): number {
   return value[VERSION_BYTES] as number;
 }
 
-/** A row of level 0 with the times between which its records were written, those included that are gone. */
+/** Encodes a level-0 row with the time window of its records, including removed ones. */
 export function segmentValue(row: Uint8Array, { fromMs, toMs }: TimeWindow): Buffer {
   const value = Buffer.allocUnsafe(ROW_BYTES + 16);
   value.set(row);
@@ -219,20 +219,19 @@ export function segmentTimes(value: Buffer): TimeWindow {
   return { fromMs: value.readDoubleBE(ROW_BYTES), toMs: value.readDoubleBE(ROW_BYTES + 8) };
 }
 
-/** What the index knows of a partition. */
 export interface IndexedPartition {
-  /** The arrival number up to which its records are in. */
+  /** The arrival number up to which its records are indexed. */
   readonly applied: number;
   readonly head: number;
-  /** The trimmed records up to here are removed. */
+  /** Trimmed records are removed up to this counter. */
   readonly cleanedTo: number;
-  /** What a purge takes is removed up to here. */
+  /** Purged records are removed up to this counter. */
   readonly purgedTo: number;
   /** Bytes of all frames. */
   readonly bytes: number;
   /** The sum of all rows. */
   readonly root: Uint8Array;
-  /** The highest append key that was ever in, as a text of its bytes; empty before the first. */
+  /** The highest append key ever indexed, as a key string; empty before the first. */
   readonly appendHead: string;
 }
 
@@ -264,14 +263,14 @@ export function indexedPartition(value: Buffer): IndexedPartition {
   };
 }
 
-/** A copy: the bytes may be those of a fast read. */
+/** Returns a copy, because `value` may come from a fast read. */
 function rootOf(value: Buffer): Uint8Array {
   const root = new Uint8Array(ROW_BYTES);
   copyBytes(root, 0, { from: value, start: ROOT_AT, length: ROW_BYTES });
   return root;
 }
 
-/** What of an entry of the log the index still points to. */
+/** The live part of a log entry: the records that the index still points to. */
 export interface EntryUsage {
   readonly records: number;
   /** Bytes of their frames. */

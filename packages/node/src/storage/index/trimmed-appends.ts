@@ -1,12 +1,12 @@
 /**
- * Who held the append keys of records that a trim has taken: who makes an append again learns that it was there, and an
- * earlier attempt that comes late stays away. A table of the index, whose pages are those of append-pages.ts.
+ * An index table (paged as in append-pages.ts) that remembers the append keys of trimmed records, so that a
+ * retried append is recognized as a duplicate and a delayed earlier attempt is rejected.
  *
- *   partition u32 -> keys that were added since the last look u32 | the highest that is forgotten 16
+ *   partition u32 -> key count (upper bound) u32 | highest evicted key 16
  *
- * As a rule keys ascend with time, so the lowest are forgotten first. Of those nobody can tell any more that they were
- * never there. An index that is made anew has forgotten all, and does not know it: what it tells is wrong for as long as
- * clients make appends again that were trimmed before.
+ * Keys usually ascend with time, so the lowest are evicted first. In the evicted range, a key can no longer
+ * be proven new. A rebuilt index has lost all keys without knowing it, so its results are wrong for as long
+ * as clients retry appends that were trimmed before the rebuild.
  */
 
 import { APPEND_KEY_BYTES, type KeyClaim, LIMITS, VERSION_LOWEST } from '@mendlog/core';
@@ -16,12 +16,12 @@ import type { IndexWrites } from './index-writes.js';
 import { type IndexedClaim, partitionIdKey, partitionLookup } from './table-keys.js';
 
 const FORGOTTEN: KeyClaim = { attempt: 0, version: VERSION_LOWEST };
-/** They are counted only when there may be so many more than are kept. */
+/** Keys are only recounted once they may exceed the limit by this fraction. */
 const SLACK = 0.1;
 
 interface Count {
   readonly added: number;
-  /** As a text of its bytes, without its namespace; empty where nothing is forgotten. */
+  /** The highest evicted key, as a string without its namespace; empty if none was evicted. */
   readonly forgottenTo: string;
 }
 
@@ -34,14 +34,13 @@ export class TrimmedAppends {
     this.#pages = new AppendPages(table);
   }
 
-  /** Who held an append key; the lowest version where that may be forgotten. */
+  /** Returns the former holder of an append key, or the lowest version if it may have been evicted. */
   holder(partitionId: number, key: string): KeyClaim | undefined {
     const claim = this.#pages.holder(partitionId, key);
     if (claim !== undefined) return claim;
     return key.slice(1) <= this.#count(partitionId).forgottenTo ? FORGOTTEN : undefined;
   }
 
-  /** Takes in who held these keys. */
   add(writes: IndexWrites, partitionId: number, claims: readonly (readonly [string, IndexedClaim])[]): void {
     if (claims.length === 0) return;
     const { added, forgottenTo } = this.#count(partitionId);
@@ -50,12 +49,12 @@ export class TrimmedAppends {
     this.#putCount(writes, partitionId, { added: added + kept.length, forgottenTo });
   }
 
-  /** There may be more than are kept. */
+  /** Whether the number of keys may exceed the limit. */
   isFull(partitionId: number): boolean {
     return this.#count(partitionId).added > LIMITS.trimmedAppendsMax * (1 + SLACK);
   }
 
-  /** Forgets the lowest, as far as there are more than are kept. */
+  /** Evicts the lowest keys in excess of the limit. */
   forget(writes: IndexWrites, partitionId: number): void {
     const pages = [...this.#pages.extents(partitionId)];
     let added = pages.reduce((sum, { keys }) => sum + keys, 0);

@@ -1,11 +1,11 @@
 /**
- * The index: an LMDB environment of its own that says where each record lies in the arrival log, holds
- * the digest rows, and follows the log.
+ * The index: a separate LMDB environment that follows the arrival log, and holds the location of each record
+ * and the digest rows.
  *
- * Everything that a slice of a step changes is one transaction, with the watermarks of its partitions:
- * digest rows change with the records that they sum up. Slices are made one after another. What a crash
- * undoes is made again from the log, so commits need not wait for the disk; LMDB keeps them in order. All
- * is worked out before the transaction begins, which then only writes.
+ * Each slice of a step commits atomically with the watermarks of its partitions, so digest rows change
+ * together with the records they sum. Slices run in sequence. Anything a crash undoes is replayed from the
+ * log, so commits need not wait for a flush; LMDB keeps them in order. All writes are computed before the
+ * transaction begins.
  */
 
 import { type DigestKernel, ORIGIN_HIGHEST, VERSION_LOWEST, type Version, versionAfter } from '@mendlog/core';
@@ -26,38 +26,37 @@ import { type ArrivedRuns, slicesOf } from './step-slices.js';
 import { arrivalLookup, type IndexedClaim, type IndexedPartition, liveValue } from './table-keys.js';
 import { atOnce } from './work-slices.js';
 
-/** Slices that are written in one transaction at most. */
+/** Maximum slices per transaction. */
 const SLICES_TOGETHER_MAX = 12;
-/** Usages that are written in one transaction. */
-const SHARES_MAX = 2048;
+/** Maximum entry usages per transaction. */
+const USAGES_MAX = 2048;
 
-/** What a step brings. */
+/** The input of an index step. */
 export interface Arrived {
-  /** By partition, ascending; those of each in the order of arrival. */
+  /** Ascending by partition, and in arrival order within each. */
   readonly runs: readonly ArrivedRuns[];
-  /** All entries in which they lie. */
+  /** The entries that contain the runs. */
   readonly entries: readonly ArrivedEntry[];
-  /** The arrival number up to which that is all. */
+  /** The arrival number up to which the runs are complete. */
   readonly applied: number;
 }
 
-/** Lets others have their turn, and no more. */
+/** Yields between slices, but never pauses. */
 const AT_ONCE: Pick<StepPace, 'isSpread' | 'rest'> = {
   isSpread: false,
   rest: async () => await systemRuntime.nextIteration(),
 };
 
-/** Told who holds append keys whose records a trim is about to take. */
+/** Receives the claims of the append records that a trim is about to remove. */
 type TrimmedKeys = (appends: readonly ClaimChange[]) => Promise<void>;
 
 export interface VersionIndexOptions extends IndexTablesOptions {
   readonly kernel: DigestKernel;
   readonly frameOf: FrameOf;
-  /** What of a partition is gone, whatever the log has: see PartitionView. */
+  /** Which records of a partition are deleted, even if still in the log: see PartitionView. */
   readonly goneOf: (partitionId: number) => GoneRecords;
 }
 
-/** Reading it is the same for whoever changes it. */
 export class VersionIndex extends IndexReader {
   readonly path: string;
   readonly #recordKeys: RecordKeys;
@@ -79,35 +78,35 @@ export class VersionIndex extends IndexReader {
     return this.#recordKeys.search(partitionId, versions);
   }
 
-  /** Whether steps are to be small: the disk is short. */
+  /** Whether disk space is low, so that steps should be small. */
   get isShort(): boolean {
     return this.tables.env.isShort;
   }
 
   /**
-   * Throws DISK_FULL where the disk has no room to follow a log that is so many bytes ahead. Small records with keys that lie
-   * far apart take more here than there.
+   * Throws DISK_FULL if there is not enough disk space to index `lagBytes` of the log. Small records with
+   * scattered keys take more space in the index than in the log.
    */
   checkRoom(lagBytes: number): void {
     this.tables.env.checkRoomForAll(lagBytes);
   }
 
-  /** Resolves when all that was committed is on the disk: what it no longer points to may then leave the log. */
+  /** Resolves when all commits are flushed. Records no longer referenced may then leave the log. */
   async flushed(): Promise<void> {
     await this.tables.env.flushed();
   }
 
   /**
-   * Applies what arrived after the watermark, up to `applied`, which becomes the watermark.
+   * Applies the records above the watermark up to `applied`, which becomes the new watermark.
    *
-   * A large step is made in slices, so that others have their turn between them: each partition has a
-   * watermark of its own, and the common one follows with the last slice.
+   * A large step runs in slices and yields between them. Each partition has its own watermark, and the global
+   * one advances with the last slice.
    */
   async apply({ runs, entries, applied }: Arrived, pace = AT_ONCE): Promise<ChangedPartitions> {
     const usages = new EntryUsages((arrival) => this.live(arrival), entries);
     const after = new Map<number, IndexedPartition>();
-    // While some slices are written the next are worked out: what these read is of other partitions. They are written only
-    // where those before them were.
+    // The next slices are computed while earlier ones are written, which is safe because they read other
+    // partitions. They are written only if the earlier ones succeeded.
     let written = Promise.resolve();
     let isWriting = false;
     const commit = async (writes: IndexWrites) => {
@@ -116,7 +115,7 @@ export class VersionIndex extends IndexReader {
       written = this.tables.commit(writes).finally(() => {
         isWriting = false;
       });
-      // It is looked at before the next are written.
+      // The error is handled before the next write.
       written.catch(() => undefined);
     };
     let writes = new IndexWrites();
@@ -137,20 +136,20 @@ export class VersionIndex extends IndexReader {
         together = 0;
       }
       const arrived = usages.arrived();
-      for (let from = 0; from < arrived.length; from += SHARES_MAX) {
-        writeUsages(this.tables, writes, arrived.slice(from, from + SHARES_MAX));
+      for (let from = 0; from < arrived.length; from += USAGES_MAX) {
+        writeUsages(this.tables, writes, arrived.slice(from, from + USAGES_MAX));
         await commit(writes);
         writes = new IndexWrites();
       }
     } finally {
-      // Also where working a slice out fails: whoever tries again reads what is written by then.
+      // Wait even if computing a slice failed, so that a retry reads everything written so far.
       await written;
     }
     await this.tables.commit(writes, applied);
     return after;
   }
 
-  /** The same, done on return, of entries that were read from the disk. */
+  /** Like apply(), but synchronous, for entries that were read from disk. */
   applySync({ runs, entries, applied }: Arrived): void {
     const usages = new EntryUsages((arrival) => this.live(arrival), entries);
     const writes = new IndexWrites();
@@ -160,8 +159,8 @@ export class VersionIndex extends IndexReader {
   }
 
   /**
-   * Removes the oldest records at or below `trimmedTo`, so many at most. None are left where it were fewer
-   * than the limit, and `cleanedTo` says so. Who held their append keys is told before.
+   * Removes up to `limit` of the oldest records at or below `trimmedTo`. If there were fewer, none remain and
+   * `cleanedTo` advances. The claims of their append keys are passed to `taking` first.
    */
   async clean(
     partitionId: number,
@@ -183,32 +182,32 @@ export class VersionIndex extends IndexReader {
   }
 
   /**
-   * Removes those records for which this is true, of so many from a version on up to the counter `to`. `next` is where
-   * to go on; undefined where that was the end. `purgedTo` rises to the last counter that is done.
+   * Scans up to `limit` records from version `from` to counter `to`, and removes the cancelled ones. `next`
+   * is where to resume, or undefined at the end. `purgedTo` advances to the last completed counter.
    */
   async purge(
     partitionId: number,
     isCancelled: (record: LocatedRecord) => boolean,
     { from, to, limit }: { from: Version; to: number; limit: number },
   ): Promise<{ removed: readonly LocatedRecord[]; after: IndexedPartition; next: Version | undefined }> {
-    const looked = this.range(partitionId, { from, to: { counter: to, origin: ORIGIN_HIGHEST }, limit });
-    const last = looked.length < limit ? undefined : looked.at(-1)?.version;
+    const scanned = this.range(partitionId, { from, to: { counter: to, origin: ORIGIN_HIGHEST }, limit });
+    const last = scanned.length < limit ? undefined : scanned.at(-1)?.version;
     // A step ends between two counters, unless one counter fills it.
-    const cut = looked.findIndex(({ version }) => version.counter === last?.counter);
-    const removed = (cut > 0 ? looked.slice(0, cut) : looked).filter(isCancelled);
-    const next = cut > 0 ? looked[cut]?.version : last && versionAfter(last);
+    const cut = scanned.findIndex(({ version }) => version.counter === last?.counter);
+    const removed = (cut > 0 ? scanned.slice(0, cut) : scanned).filter(isCancelled);
+    const next = cut > 0 ? scanned[cut]?.version : last && versionAfter(last);
     const before = this.partition(partitionId);
     if (removed.length === 0 && next !== undefined) return { removed, after: before, next };
     const purgedTo = next === undefined ? to : Math.max(before.purgedTo, next.counter - 1);
     return { removed, after: await this.#remove(partitionId, removed, { purgedTo }), next };
   }
 
-  /** Removes records on another replica's evidence; their entries are to be compacted. */
+  /** Removes records on another replica's evidence, and marks their entries for compaction. */
   async drop(partitionId: number, removed: readonly LocatedRecord[]): Promise<IndexedPartition> {
     return await this.#remove(partitionId, removed, {});
   }
 
-  /** Of appends that a trim takes it remembers the keys. */
+  /** With `taking` (a trim), also remembers the append keys of the removed records. */
   async #remove(
     partitionId: number,
     removed: readonly LocatedRecord[],
@@ -227,7 +226,7 @@ export class VersionIndex extends IndexReader {
     return after;
   }
 
-  /** Notes that these entries are removed from the log, or hold only what is live. */
+  /** Records that these entries were removed from the log or compacted. */
   async settle(entries: readonly { arrival: number; bytesInLog: number }[]): Promise<void> {
     const writes = new IndexWrites();
     for (const { arrival, bytesInLog } of entries) {
@@ -239,7 +238,7 @@ export class VersionIndex extends IndexReader {
     await this.tables.commit(writes);
   }
 
-  /** Copies it as it is at one moment into a folder that is there; whoever closes it waits for that. */
+  /** Copies a snapshot of the index into an existing directory. Closing waits for the copy. */
   async copyTo(folder: string): Promise<void> {
     await this.tables.copyTo(folder);
   }

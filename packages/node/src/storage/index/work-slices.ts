@@ -1,7 +1,7 @@
-/** Work that yields wherever others may have their turn. What LMDB has handed out is not kept across that. */
+/** Work that yields to let other tasks run. LMDB's buffers must not be kept across a yield. */
 export type Cooperative<Result = void> = Generator<void, Result, undefined>;
 
-/** Records that are looked up one by one between two yields: some milliseconds. */
+/** Individual record lookups between two yields: a few milliseconds. */
 export const PIECE_RECORDS = 1024;
 
 export function atOnce(work: Cooperative): void {

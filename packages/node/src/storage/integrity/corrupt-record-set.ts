@@ -1,18 +1,18 @@
 /**
- * Records of which a read found that the disk has changed them. They are listed still, since this replica
- * did take them, and absent would be a lie; their bytes are never given out, so that a reader asks another
- * replica. One that comes again is written anew. Whoever reads it after a restart finds it again.
+ * Records that a read found to be corrupt. They stay in listings, because this replica did accept them, but
+ * their bytes are never returned, so readers fall back to another replica. A record that is received again is
+ * rewritten. After a restart, the next read detects the corruption again.
  */
 import { formatVersion, type Version } from '@mendlog/core';
 
-/** Of one partition. Beyond that the oldest are forgotten, and found again when they are read. */
+/** Limit per partition. Beyond it the oldest are forgotten, and detected again when read. */
 const DAMAGED_MAX = 4096;
 
 export class DamagedRecords {
   readonly #versions = new Map<string, Version>();
   readonly #onFirst: () => void;
 
-  /** Calls back whenever one is added where there was none. */
+  /** Calls `onFirst` whenever the set becomes non-empty. */
   constructor(onFirst: () => void) {
     this.#onFirst = onFirst;
   }

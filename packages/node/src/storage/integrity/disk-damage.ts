@@ -1,4 +1,4 @@
-/** What the disk has changed: the bytes of a record are not given out, and an index that is wrong is made anew. */
+/** Handles corruption: withholds corrupt records, and marks a corrupt index for rebuilding. */
 import type { DigestKernel, IntegrityFinding } from '@mendlog/core';
 import { markForRebuild } from '../index/open-index.js';
 import type { ArrivalLog } from '../log/arrival-log.js';
@@ -10,22 +10,21 @@ interface DiskDamageOptions {
   readonly log: ArrivalLog;
   readonly partitions: Partitions;
   readonly kernel: DigestKernel;
-  /** The folder of the index. */
   readonly indexPath: string;
 }
 
 export class DiskDamage {
   readonly #options: DiskDamageOptions;
 
-  /** The index was found to be wrong, and is rebuilt at the next start. */
+  /** The index was found to be corrupt, and is rebuilt at the next start. */
   isIndexCorrupt = false;
 
   constructor(options: DiskDamageOptions) {
     this.#options = options;
   }
 
-  /** The frame of a record, to be used at once; undefined where the disk has changed it. */
-  soundFrame(partitionId: number, record: LocatedRecord): Uint8Array | undefined {
+  /** Returns a record's frame, valid until the next read, or undefined if it is corrupt. */
+  intactFrame(partitionId: number, record: LocatedRecord): Uint8Array | undefined {
     const { log, partitions, kernel } = this.#options;
     const { entry, place = 0 } = record;
     const frame = entry === undefined ? log.frameOf(record) : entry.frame(place);
@@ -43,7 +42,7 @@ export class DiskDamage {
     try {
       markForRebuild(indexPath);
     } catch {
-      // Without room for it the next check finds the same again.
+      // If the disk is too full for the marker, the next check finds the corruption again.
     }
   }
 }

@@ -1,10 +1,9 @@
 /**
- * Checks what lies on disk against itself, in small steps that each see one moment: frames against their
- * tags, tables of entries against their checksums, the index against the log, digest rows and keys against
- * the records, and records that nothing points to against what made them so.
+ * Checks the stored data for consistency, in small steps that each see a snapshot: frames against their
+ * hashes, entry tables against their checksums, the index against the log, digest rows and keys against the
+ * records, and unreferenced records against whatever superseded them.
  *
- * One after another the steps go through everything; whoever runs them decides how fast. What is written
- * meanwhile may be seen or not.
+ * The steps cover the whole store, at a pace set by the caller. Concurrent writes may or may not be seen.
  */
 
 import type { IntegrityFinding, IntegrityStep } from '@mendlog/core';
@@ -44,9 +43,9 @@ interface CheckOptions {
   readonly states: () => Iterable<PartitionState>;
 }
 
-/** Bytes of frames that one step looks at; one record may go beyond. */
+/** Frame bytes checked per step. One record may exceed it. */
 const STEP_BYTES = 128 * 1024;
-/** Keys that one step looks at. */
+/** Keys checked per step. */
 const STEP_KEYS = 512;
 
 export class IntegrityCheck {
@@ -62,7 +61,7 @@ export class IntegrityCheck {
     this.#states = states;
   }
 
-  /** Once through everything. */
+  /** One pass over the whole store. */
   *steps(): Generator<IntegrityStep> {
     for (const state of [...this.#states()]) {
       yield* guarded(state.name, this.#segments(state));
@@ -72,7 +71,7 @@ export class IntegrityCheck {
     yield* guarded('the log', this.#entries());
   }
 
-  /** Segment by segment: those that have records or a row. */
+  /** Checks each segment that has records or a row. */
   *#segments(state: PartitionState): Generator<IntegrityStep> {
     for (let next = 0; ; ) {
       const segment = this.#segmentFrom(state, next);
@@ -95,7 +94,7 @@ export class IntegrityCheck {
     return Number.isFinite(segment) ? segment : undefined;
   }
 
-  /** Its row in one step, then its records, so many bytes a step. */
+  /** Checks a segment's row, then its records, STEP_BYTES at a time. */
   *#segment(state: PartitionState, segment: number): Generator<IntegrityStep> {
     const { from, to } = segmentCounters(segment);
     const records = this.#index.range(state.id, {
@@ -104,13 +103,13 @@ export class IntegrityCheck {
       limit: LIMITS.batchRecordsMax,
     });
     const findings: IntegrityFinding[] = [];
-    // A segment that holds more, as of very many writers, is left to the sums above it.
+    // A larger segment, as with very many writers, is only covered by the sums above it.
     if (records.length < LIMITS.batchRecordsMax) {
       const row = new Uint8Array(ROW_BYTES);
       this.#kernel.addTags(row, new Uint32Array(records.length), packedTags(records), 1);
       if (Buffer.compare(row, this.#row(state, 0, segment)) !== 0)
         findings.push(
-          indexFinding(`the row of segment ${segment} of ${state.name} is not that of its records`),
+          indexFinding(`the row of segment ${segment} of ${state.name} does not match its records`),
         );
     }
     for (let start = 0; start < records.length; ) {
@@ -118,7 +117,7 @@ export class IntegrityCheck {
       let bytes = 0;
       for (; end < records.length && bytes < STEP_BYTES; end++)
         bytes += (records[end] as LocatedRecord).length;
-      // In a later step some may have gone since.
+      // After the first step, some records may have been removed.
       const part = records
         .slice(start, end)
         .filter((record) => start === 0 || this.#index.isThere(state.id, record));
@@ -129,7 +128,7 @@ export class IntegrityCheck {
     if (records.length === 0) yield { records: 0, bytes: 0, findings };
   }
 
-  /** Records that the index has, against the log. */
+  /** Checks indexed records against the log. */
   #records(state: PartitionState, records: readonly LocatedRecord[]): IntegrityFinding[] {
     const findings: IntegrityFinding[] = [];
     const ends = new Uint32Array(records.length);
@@ -158,23 +157,25 @@ export class IntegrityCheck {
     this.#kernel.tags(state.tagKey, bytes, ends, tags);
     for (const [i, record] of records.entries()) {
       const { version } = record;
-      const isSound = isRead[i] === true && compareTags(tags.subarray(i * TAG_BYTES), record.tag) === 0;
-      if (!isSound) {
+      const isIntact = isRead[i] === true && compareTags(tags.subarray(i * TAG_BYTES), record.tag) === 0;
+      if (!isIntact) {
         if (version.counter > state.trimmedTo)
           findings.push({ kind: 'record', partition: state.name, version });
         continue;
       }
       const start = (ends[i] as number) - record.length;
-      // What is trimmed holds no key, and goes.
+      // A trimmed record holds no key, and is about to be removed.
       if (!record.hasKey || version.counter <= state.trimmedTo) continue;
       const holder = this.#index.holder(state.id, keyOfFrame(bytes, start).key);
       if (holder === undefined || compareVersions(holder.version, version) !== 0)
-        findings.push(indexFinding(`the key of ${state.name} ${formatVersion(version)} is not held by it`));
+        findings.push(
+          indexFinding(`the key of ${state.name} ${formatVersion(version)} is not mapped to that record`),
+        );
     }
     return findings;
   }
 
-  /** Each level sums up to the root, and each row to those below it. */
+  /** Checks that each row is the sum of its children, and the root the sum of the top level. */
   *#rowSums(state: PartitionState): Generator<IntegrityStep> {
     const findings: IntegrityFinding[] = [];
     const { root } = this.#index.partition(state.id);
@@ -210,7 +211,7 @@ export class IntegrityCheck {
     return sum;
   }
 
-  /** Every key is held by a record that is there. */
+  /** Checks that every key is held by an existing record. */
   *#keys(state: PartitionState): Generator<IntegrityStep> {
     for (let after: string | undefined = ''; after !== undefined; ) {
       const page = this.#index.holders(state.id, after, STEP_KEYS);
@@ -219,9 +220,7 @@ export class IntegrityCheck {
         if (claim.version.counter <= state.trimmedTo) continue;
         if (this.#index.find(state.id, claim.version)?.hasKey === true) continue;
         const holder = `${state.name} ${formatVersion(claim.version)}`;
-        findings.push(
-          indexFinding(`the key ${JSON.stringify(key)} is held by ${holder}, which is not there`),
-        );
+        findings.push(indexFinding(`the key ${JSON.stringify(key)} is held by ${holder}, which is missing`));
       }
       yield { records: 0, bytes: 0, findings };
       after = page.length < STEP_KEYS ? undefined : page.at(-1)?.key;
@@ -236,26 +235,24 @@ export class IntegrityCheck {
     }
   }
 
-  /** An entry's table, and why the index does not point to some of its records. */
+  /** Checks an entry's table, and that each of its unindexed records is dead for a reason. */
   #entry(arrival: number, states: ReadonlyMap<number, PartitionState>): IntegrityFinding[] {
     const entry = this.#log.readWhole(arrival);
     if (entry === undefined) return [{ kind: 'entry', arrival }];
     const findings: IntegrityFinding[] = [];
-    // What made its records dead may be gone already: it is about to be written anew.
+    // The entry is about to be compacted, and whatever superseded its records may be gone already.
     if (this.#index.isCompactable(arrival)) return findings;
-    // What is live of it is written with the end of the step that brings it.
+    // An entry's usage is written at the end of the step that indexes it.
     if (this.#index.applied >= arrival && !this.#isUsageValid(arrival, entry))
-      findings.push(
-        indexFinding(`what the index has of entry ${arrival} of the log is not what it says of it`),
-      );
+      findings.push(indexFinding(`the usage counts of log entry ${arrival} do not match the index`));
     for (const { partitionId, from, to } of entry.groups()) {
       const state = states.get(partitionId);
-      // What is not applied yet is not there to be compared.
+      // Records that are not indexed yet cannot be compared.
       if (state === undefined || this.#index.partition(partitionId).applied < arrival) continue;
       for (let place = from; place < to; place++) {
         if (this.#isAccountedFor(state, { arrival, entry, place })) continue;
         const text = formatVersion(entry.version(place));
-        findings.push(indexFinding(`${state.name} ${text} is in the log, and the index has lost it`));
+        findings.push(indexFinding(`${state.name} ${text} is in the log but missing from the index`));
       }
     }
     return findings;
@@ -277,9 +274,9 @@ export class IntegrityCheck {
     if (state.isPurged({ version, arrival, isTombstone: entry.isTombstone(place) })) return true;
     const indexed = this.#index.find(state.id, version);
     if (indexed?.arrival === arrival && indexed.ordinal === entry.ordinal(place)) return true;
-    // Of one version the higher tag stays, and of equal ones the later.
+    // For one version the higher hash wins, and for equal hashes the later record.
     if (indexed !== undefined && compareTags(indexed.tag, entry.tag(place)) >= 0) return true;
-    // Of a record that the index does not know, and whose frame the disk has changed, nothing can be said.
+    // An unindexed record with a corrupt frame cannot be judged.
     const { tagKey } = state;
     if (!isIntactFrame(this.#kernel, entry.frame(place), { tagKey, tag: entry.tag(place) })) return true;
     if (!entry.hasKey(place)) return false;
@@ -287,7 +284,7 @@ export class IntegrityCheck {
     const { key, attempt } = entry.key(place);
     const claim = { attempt, version };
     if (isSuperseded(claim, this.#index.holder(state.id, key))) return true;
-    // A later attempt may have had a lower version, and be trimmed; of one that is forgotten nothing can be said.
+    // A later attempt with a lower version may have been trimmed. An evicted key cannot be judged.
     const trimmed = isAppendKey(key) ? trimmedHolder(this.#index, state, key) : undefined;
     return isSuperseded(claim, trimmed) || trimmed?.version.counter === 0;
   }
@@ -313,7 +310,7 @@ function packedTags(records: readonly LocatedRecord[]): Uint8Array {
   return tags;
 }
 
-/** What cannot even be read is a finding as well: the rest of that part is left out. */
+/** Reports a read error as a finding, and skips the rest of that part. */
 function* guarded(what: string, steps: Generator<IntegrityStep>): Generator<IntegrityStep> {
   try {
     yield* steps;

@@ -1,24 +1,23 @@
-/** What a check of a store has found. */
+/** The result of an integrity check. */
 
 import type { IntegrityFinding, IntegrityStep } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 
 export interface IntegrityReport {
-  /** Nothing was found. */
+  /** True if there are no findings. */
   readonly isSound: boolean;
-  /** Records that the index holds, and bytes of their frames. */
+  /** The number of indexed records, and the total size of their frames. */
   readonly records: number;
   readonly bytes: number;
-  /** The first of them. */
+  /** The first 1,000 findings. */
   readonly findings: readonly IntegrityFinding[];
-  /** How many there are of each kind. */
+  /** The number of findings of each kind. */
   readonly counts: Readonly<Record<IntegrityFinding['kind'], number>>;
 }
 
-/** Findings that a report lists. */
 const FINDINGS_MAX = 1000;
 
-/** Runs the steps, others having their turn between them. Rejects with the signal's reason. */
+/** Runs the steps, yielding to the event loop between them. Rejects with the signal's reason. */
 export async function reportOf(
   steps: Iterable<IntegrityStep>,
   { signal, onProgress }: { signal?: AbortSignal; onProgress?: (records: number) => void },

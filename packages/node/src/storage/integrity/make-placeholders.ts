@@ -1,4 +1,4 @@
-/** Makes the placeholders of corrupt records. */
+/** Builds placeholders for corrupt records. */
 
 import type { Placeholder } from '@mendlog/core';
 import {
@@ -25,7 +25,7 @@ export function placeholdersOf(
     state.id,
     records.filter(({ hasKey }) => hasKey).map(({ version }) => version),
   );
-  // Their times are lost. That of the next intact record keeps the time ranges of the index narrow.
+  // Their timestamps are lost. Using the next intact record's keeps the index's time ranges narrow.
   const [next] = reader.page(
     state,
     { from: versions[0] ?? VERSION_HIGHEST, to: VERSION_HIGHEST, limit: 1 },

@@ -1,4 +1,4 @@
-/** Whether a frame is as it was written: its tag is the one that was noted. */
+/** Whether a frame matches its stored tag (record hash). */
 import { compareTags, type DigestKernel, TAG_BYTES } from '@mendlog/core';
 
 export function isIntactFrame(

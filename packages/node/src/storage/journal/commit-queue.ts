@@ -1,6 +1,6 @@
 /**
- * Takes each commit of the log to the disk by the faster way: a few entries and nothing else to the journal, all other commits
- * to LMDB. Never both at once, so commits become durable in the order in which they came. What waits goes together.
+ * Routes each log commit by the faster path: small entry-only commits to the journal, all others to LMDB. The
+ * two are never written at once, so commits become durable in order. Waiting commits are grouped.
  */
 
 import type { Environment } from '../lmdb/environment.js';
@@ -8,16 +8,16 @@ import { unknownOutcome } from '../lmdb/store-error.js';
 import type { Journal } from './journal.js';
 import type { NumberedEntry } from './journal-batch.js';
 
-/** What a commit that is no upkeep brings. */
+/** Describes a commit of records, as opposed to maintenance. */
 export interface CommittedRecords {
-  /** About. */
+  /** Approximate size. */
   readonly bytes: number;
-  /** Where these are all that it writes. Their bytes have to stay until a checkpoint. */
+  /** Set if the commit writes only these entries. Their bytes must stay valid until a checkpoint. */
   readonly onlyEntries: readonly NumberedEntry[] | undefined;
 }
 
 interface Waiting {
-  /** All its writes to LMDB. */
+  /** Performs the commit's writes to LMDB. */
   readonly write: () => void;
   readonly records: CommittedRecords | undefined;
   readonly resolve: () => void;
@@ -27,7 +27,7 @@ interface Waiting {
 export class CommitQueue {
   readonly #env: Environment;
   readonly #journal: Journal;
-  /** For one flush; callers bound how many they have under way. */
+  /** Commits waiting for the next flush. Callers bound how many they have in flight. */
   readonly #waiting: Waiting[] = [];
   #inLmdb = 0;
   #inJournal: Promise<void> | undefined;
@@ -38,7 +38,7 @@ export class CommitQueue {
     this.#journal = journal;
   }
 
-  /** As Environment.commit(). */
+  /** See Environment.commit(). */
   commit(write: () => void, records: CommittedRecords | undefined): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#waiting.push({ write, records, resolve, reject });
@@ -46,7 +46,7 @@ export class CommitQueue {
     });
   }
 
-  /** The journal is given nothing until the function is called to which this resolves. By then its last write has ended. */
+  /** Bypasses the journal until the returned function is called. Resolves after its last write ends. */
   async bypassJournal(): Promise<() => void> {
     this.#bypasses++;
     this.#next();
@@ -56,7 +56,7 @@ export class CommitQueue {
     };
   }
 
-  /** When no more commits come: resolves once LMDB has been given all that wait. */
+  /** Call after the last commit. Resolves once all waiting commits have been passed to LMDB. */
   async close(): Promise<void> {
     await this.bypassJournal();
     while (this.#inJournal !== undefined) await this.#inJournal;
@@ -80,7 +80,7 @@ export class CommitQueue {
     });
   }
 
-  /** Those of all commits that wait; undefined where these go to LMDB. */
+  /** The entries of all waiting commits, or undefined if they must go to LMDB. */
   #entriesForJournal(): NumberedEntry[] | undefined {
     if (this.#bypasses > 0) return undefined;
     const entries: NumberedEntry[] = [];
@@ -99,7 +99,7 @@ export class CommitQueue {
     else this.#toLmdb(commits);
   }
 
-  /** A write of the journal that failed must not come back behind a later commit, such as a fence. */
+  /** A failed journal write must not reappear after a later commit, such as a fence. */
   async #afterCheckpoint(commits: readonly Waiting[], errorOf: (cause: unknown) => unknown): Promise<void> {
     try {
       await this.#journal.checkpoint();
@@ -112,7 +112,7 @@ export class CommitQueue {
   #toLmdb(commits: readonly Waiting[]): void {
     for (const { write, records, resolve, reject } of commits) {
       this.#inLmdb++;
-      // Records leave room for what the journal holds.
+      // Record commits must leave disk space for the entries held in the journal.
       const bytes = records && records.bytes + this.#journal.heldBytes;
       const writeWithEnd = () => {
         this.#journal.putEnd();

@@ -1,22 +1,21 @@
 /**
- * What one write brings to the journal, and how it is found again. Numbers are big-endian.
+ * The encoding and recovery of a journal batch, the unit of one write. Numbers are big-endian.
  *
  *   checksum 16 | position u64 | length u32 | per entry: arrival u64, length u32, bytes | zeros up to a whole block
  *
- * The position counts all bytes that were ever given to the journal of this log, so what an earlier lap of the ring has left
- * is told by it. A batch has its blocks to itself: a torn write cannot spoil one that was acknowledged.
+ * The position counts all bytes ever written to this log's journal, so it identifies leftovers from an
+ * earlier lap of the ring. Batches do not share blocks, so a torn write cannot damage an acknowledged one.
  */
 import { readCounter } from '@mendlog/core';
 
 export const BLOCK_BYTES = 4096;
-/** More is not worth writing twice. Part of the format: a longer one is not found again. */
+/** Larger batches are not worth writing twice. Part of the format: recovery would not find them. */
 export const BATCH_BYTES_MAX = 128 * 1024;
 const POSITION_AT = 16;
 const LENGTH_AT = POSITION_AT + 8;
 const HEADER_BYTES = LENGTH_AT + 4;
 const ENTRY_HEADER_BYTES = 8 + 4;
 
-/** An entry of the log. */
 export interface NumberedEntry {
   readonly arrival: number;
   readonly bytes: Uint8Array;
@@ -30,14 +29,14 @@ export interface Batch {
   readonly entries: readonly NumberedEntry[];
 }
 
-/** With the zeros. */
+/** The encoded size, including padding. */
 export function batchBytes(entries: readonly NumberedEntry[]): number {
   let length = HEADER_BYTES;
   for (const { bytes } of entries) length += ENTRY_HEADER_BYTES + bytes.length;
   return Math.ceil(length / BLOCK_BYTES) * BLOCK_BYTES;
 }
 
-/** Fills `out`, which is as long as batchBytes() says. */
+/** Fills `out`, whose length must be batchBytes(). */
 export function encodeBatch({ position, entries }: Batch, checksum: Checksum, out: Uint8Array): void {
   const view = new DataView(out.buffer, out.byteOffset, out.length);
   let at = HEADER_BYTES;
@@ -55,13 +54,13 @@ export function encodeBatch({ position, entries }: Batch, checksum: Checksum, ou
 
 export interface Recovered {
   readonly entries: readonly NumberedEntry[];
-  /** The position behind the last batch. */
+  /** The position after the last batch. */
   readonly end: number;
-  /** A batch is missing before another one. They are written one at a time, so it was flushed: the disk has changed it. */
+  /** A batch is missing before a later one. Batches are flushed one at a time, so this is corruption. */
   readonly hasGap: boolean;
 }
 
-/** What a journal's file holds from a position on. */
+/** Recovers the batches in a journal file from position `from` onwards. */
 export function recoverBatches(file: Uint8Array, from: number, checksum: Checksum): Recovered {
   const batches: Batch[] = [];
   for (let at = 0; at + HEADER_BYTES <= file.length; at += BLOCK_BYTES) {
@@ -78,7 +77,7 @@ export function recoverBatches(file: Uint8Array, from: number, checksum: Checksu
   return { entries: batches.flatMap(({ entries }) => entries), end, hasGap };
 }
 
-/** Whether these bytes, which are no valid batch for a position, were written as one: it is torn or corrupt. */
+/** Whether these bytes, invalid as a batch at `position`, were written as one and are torn or corrupt. */
 export function isBrokenBatch(bytes: Uint8Array, position: number, checksum: Checksum): boolean {
   if (bytes.length < HEADER_BYTES) return false;
   const copy = Buffer.from(bytes.subarray(0, BATCH_BYTES_MAX));
@@ -88,7 +87,7 @@ export function isBrokenBatch(bytes: Uint8Array, position: number, checksum: Che
   return decodeBatch(copy, checksum) !== undefined;
 }
 
-/** Undefined where no whole batch begins. */
+/** Returns undefined unless the bytes start with a complete, valid batch. */
 function decodeBatch(bytes: Uint8Array, checksum: Checksum): Batch | undefined {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   const length = view.getUint32(LENGTH_AT);

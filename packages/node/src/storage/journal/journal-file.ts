@@ -1,8 +1,8 @@
 /**
- * The file of the journal. It is made with the first write, and goes when the store closes. For so long meta.json says that
- * there is one: a release that would overlook it refuses the folder, and this one knows when it is missing.
+ * The journal file, created by the first write and removed when the store closes. Meanwhile meta.json records
+ * that it exists: releases that would overlook it reject the directory, and this one detects its loss.
  *
- *   a block that begins with MAGIC | the ring | room for a batch that begins at its end
+ *   a block that begins with MAGIC | the ring | space for a batch that starts at the end of the ring
  */
 import {
   closeSync,
@@ -32,11 +32,11 @@ const FILE_BYTES = BLOCK_BYTES + RING_BYTES + BATCH_BYTES_MAX;
 const writeAt = promisify(write);
 const flush = promisify(fdatasync);
 
-/** Windows has no O_DSYNC, and with that of macOS a write may stay in the drive's cache. */
+/** Windows has no O_DSYNC, and on macOS it may leave a write in the drive's cache. */
 const WRITES_FLUSH = process.platform === 'linux';
 const FLAGS = constants.O_WRONLY | constants.O_CREAT | (WRITES_FLUSH ? constants.O_DSYNC : 0);
 
-/** Notes on the disk whether the folder has a journal. */
+/** Durably records whether the directory has a journal. */
 export type NoteJournal = (isThere: boolean) => void;
 
 export class JournalFile {
@@ -49,7 +49,7 @@ export class JournalFile {
     this.#note = note;
   }
 
-  /** Undefined where there is none. One that was cut or overwritten is not whole. */
+  /** Returns undefined if there is no file. `isWhole` is false if it was truncated or overwritten. */
   read(): { ring: Uint8Array; isWhole: boolean } | undefined {
     try {
       const bytes = readFileSync(this.#path);
@@ -61,7 +61,7 @@ export class JournalFile {
     }
   }
 
-  /** Unless it is open. Returns its descriptor. */
+  /** Opens the file if necessary, and returns its descriptor. */
   open(): number {
     if (this.#descriptor !== undefined) return this.#descriptor;
     const descriptor = openSync(this.#path, FLAGS, 0o664);
@@ -79,16 +79,16 @@ export class JournalFile {
     return descriptor;
   }
 
-  /** One at a time. Resolves when the batch is flushed; where it rejects, the disk may have any of it. */
+  /** One write at a time. Resolves when flushed; on rejection, any part of the batch may be on disk. */
   async write(batch: Uint8Array, position: number): Promise<void> {
     const descriptor = this.open();
     const offset = BLOCK_BYTES + (position % RING_BYTES);
     const { bytesWritten } = await writeAt(descriptor, batch, 0, batch.length, offset);
-    if (bytesWritten < batch.length) throw new Error(`the disk took a part of a write to ${this.#path}`);
+    if (bytesWritten < batch.length) throw new Error(`short write to ${this.#path}`);
     if (!WRITES_FLUSH) await flush(descriptor);
   }
 
-  /** While nothing is written. */
+  /** Must not run during a write. */
   copyTo(folder: string): void {
     mkdirSync(folder, { recursive: true });
     copyFileSync(this.#path, join(folder, NAME));
@@ -99,7 +99,7 @@ export class JournalFile {
     this.#descriptor = undefined;
   }
 
-  /** Nothing in it is needed any more. */
+  /** Call only when its contents are no longer needed. */
   remove(): void {
     this.#note(false);
     rmSync(this.#path, { force: true });

@@ -1,12 +1,12 @@
 /**
- * A write-ahead log in front of the arrival log, for small commits: one flushed write into a ring, where
- * LMDB writes half a dozen pages and flushes twice. Entries are held in memory until a checkpoint brings them into LMDB.
+ * A write-ahead log in front of the arrival log, for small commits: one flushed write to a ring, whereas LMDB
+ * writes half a dozen pages and flushes twice. Entries stay in memory until a checkpoint moves them to LMDB.
  *
- *   positions    ... in LMDB | held: flushed here alone | being written
- *                          start                       end
+ *   positions    ... in LMDB | held: in the journal only | being written
+ *                          start                        end
  *
- * `start` is stored by the transaction that takes the entries before it. Other transactions store `end`: a batch before that
- * which cannot be read was not torn by a crash.
+ * `start` is stored by the transaction that checkpoints the entries before it. Other transactions store
+ * `end`: an unreadable batch before that position cannot have been torn by a crash.
  */
 
 import { systemRuntime } from '@mendlog/transport/system-runtime';
@@ -21,33 +21,33 @@ import {
 } from './journal-batch.js';
 import { type JournalFile, RING_BYTES } from './journal-file.js';
 
-/** A checkpoint begins when so much is held. Writes go on meanwhile. */
+/** A checkpoint starts when this much is held. Writes continue meanwhile. */
 const CHECKPOINT_BYTES = RING_BYTES / 4;
 
-/** For so long after a failure it takes nothing. */
+/** How long the journal is bypassed after a failure. */
 export const REST_MS = 10_000;
 
 interface JournalOptions {
   readonly file: JournalFile;
   readonly checksum: Checksum;
-  /** As LMDB has them. */
+  /** The positions stored in LMDB. */
   readonly stored: { readonly start: number; readonly end: number };
-  /** Both inside a commit. */
+  /** Both are called inside a commit. */
   readonly put: (entries: readonly NumberedEntry[], start: number) => void;
   readonly putEnd: (end: number) => void;
-  /** Told why it could not be written, or not be removed. Nothing is lost by that. */
+  /** Reports a failure to write or remove the journal. No data is lost. */
   readonly onFailure: (cause: unknown) => void;
   readonly env: { commit(write: () => void): Promise<void>; commitSync(write: () => void): void };
 }
 
 export interface Recovery {
-  /** Whether the folder says that it has a journal. */
+  /** Whether meta.json says that there is a journal. */
   readonly isExpected: boolean;
-  /** A broken last batch may be torn, or acknowledged and corrupt. A store with peers to recover from assumes the worse. */
+  /** A broken last batch may be torn, or acknowledged and corrupt. A store with peers assumes the latter. */
   readonly hasPeers: boolean;
-  /** Where a damaged one is kept, for whoever wants to look. */
+  /** The directory where a corrupt journal is kept for inspection. */
   readonly setAside: string;
-  /** Told that acknowledged entries may be gone, while the next start would still find that out. */
+  /** Reports that acknowledged entries may be lost, while a crash would still leave the evidence. */
   readonly onLoss: () => void;
 }
 
@@ -57,7 +57,7 @@ export class Journal {
   readonly #held: NumberedEntry[] = [];
   #start: number;
   #end: number;
-  /** The position behind the last write that failed. */
+  /** The position after the last failed write. */
   #doubtedTo = 0;
   #checkpoint: Promise<void> | undefined;
   #restsUntilMs = 0;
@@ -69,7 +69,7 @@ export class Journal {
     this.#end = options.stored.start;
   }
 
-  /** Brings into LMDB what a crash has left; before anything is written. */
+  /** Replays the journal into LMDB after a crash. Must be called before any write. */
   recover({ isExpected, hasPeers, setAside, onLoss }: Recovery): void {
     const { file, checksum, env, put, stored } = this.#options;
     const left = file.read();
@@ -86,17 +86,17 @@ export class Journal {
     if (left !== undefined || isExpected) this.#isUsed = !this.#attempt(() => file.remove());
   }
 
-  /** In the order of arrival. LMDB may have the first of them by now. */
+  /** In arrival order. The first of them may already be in LMDB. */
   get held(): readonly NumberedEntry[] {
     return this.#held;
   }
 
-  /** No fewer than the held entries have. */
+  /** An upper bound on the size of the held entries. */
   get heldBytes(): number {
     return this.#end - this.#start;
   }
 
-  /** A write has failed, and a crash may bring it back until a checkpoint has passed it. Nothing is to be written meanwhile. */
+  /** A write failed, and a crash could revive it until a checkpoint passes it. Do not write meanwhile. */
   get isInDoubt(): boolean {
     return this.#start < this.#doubtedTo;
   }
@@ -106,7 +106,7 @@ export class Journal {
     return batchBytes(entries) <= Math.min(BATCH_BYTES_MAX, RING_BYTES - this.heldBytes);
   }
 
-  /** One at a time, of what it takes. Whether they are flushed: then their bytes have to stay until a checkpoint. */
+  /** One at a time, if takes() allows. True if flushed: the bytes must then stay valid until a checkpoint. */
   async write(entries: readonly NumberedEntry[]): Promise<boolean> {
     const { file, checksum } = this.#options;
     const out = this.#out.subarray(0, batchBytes(entries));
@@ -123,20 +123,20 @@ export class Journal {
     }
     this.#end += out.length;
     this.#held.push(...entries);
-    // After a failure they are held still, and the next step of the index tries again.
+    // If the checkpoint fails, the entries stay held and the next index step retries.
     if (this.heldBytes >= CHECKPOINT_BYTES && this.#checkpoint === undefined)
       this.checkpoint().catch(() => undefined);
     return true;
   }
 
-  /** Inside a commit that passes the journal by. */
+  /** Inside a commit that bypasses the journal. */
   putEnd(): void {
     if (this.heldBytes > 0) this.#options.putEnd(this.#end);
   }
 
   /**
-   * Before LMDB is copied to this folder, with no write in between. Where the disk refuses a checkpoint the file goes along,
-   * provided that it has all that is held: whoever opens the copy takes it up.
+   * Call before copying LMDB to this directory, with no write in between. If the checkpoint fails, the
+   * journal file is copied too, provided that it has all held entries. Opening the copy replays it.
    */
   async prepareCopy(folder: string): Promise<void> {
     const { file, checksum } = this.#options;
@@ -153,7 +153,7 @@ export class Journal {
     }
   }
 
-  /** Resolves when LMDB has all that is held now. Rejects as a commit does. */
+  /** Resolves when all currently held entries are in LMDB. Rejects like a commit. */
   async checkpoint(): Promise<void> {
     const end = this.#end;
     while (this.#start < end) {
@@ -164,7 +164,7 @@ export class Journal {
     }
   }
 
-  /** When no write is under way. What the disk does not take now stays for the next start. */
+  /** Call when no write is in flight. If the checkpoint fails, the file is kept for the next start. */
   async close(): Promise<void> {
     const { file } = this.#options;
     this.#attempt(() => file.close());
@@ -176,12 +176,12 @@ export class Journal {
     }
   }
 
-  /** Whether it has a file that closing is to remove. */
+  /** Whether there is a file to remove on close. */
   get isUsed(): boolean {
     return this.#isUsed;
   }
 
-  /** Whether it succeeded. */
+  /** Returns true on success. */
   #attempt(work: () => unknown): boolean {
     try {
       work();
@@ -194,7 +194,7 @@ export class Journal {
 
   #failed(cause: unknown): void {
     this.#restsUntilMs = systemRuntime.now() + REST_MS;
-    // What a listener throws must not leave commits waiting.
+    // A listener that throws must not leave commits waiting.
     systemRuntime.queueMicrotask(() => this.#options.onFailure(cause));
   }
 

@@ -1,7 +1,8 @@
 /**
- * Gives a file room on the disk before anything is written there: fallocate(2), for which Node.js has no function.
+ * Preallocates disk space for a file with fallocate(2), which Node.js does not expose.
  *
- * The file gets no longer by that, and what is in it stays: whoever reads it sees nothing of its room, which nobody else can take.
+ * The file's size and contents do not change, so readers see no difference, but nothing else can take the
+ * reserved space.
  */
 import { closeSync, openSync } from 'node:fs';
 import koffi from 'koffi';
@@ -10,13 +11,13 @@ const KEEP_SIZE = 1;
 
 type Fallocate = (file: number, mode: number, at: number, bytes: number) => number;
 
-// Elsewhere there is none, or its numbers have 32 bits.
+// Other platforms lack fallocate, or use 32-bit offsets.
 const hasFallocate = process.platform === 'linux' && ['x64', 'arm64'].includes(process.arch);
 const fallocate: Fallocate | undefined = hasFallocate
   ? koffi.load(null).func('int fallocate(int file, int mode, int64_t at, int64_t bytes)')
   : undefined;
 
-/** Room for so many bytes from there on; none where the disk is full, or cannot do that. */
+/** Preallocates `bytes` from offset `at`. Does nothing if the disk is full or lacks support. */
 export function allocate(path: string, at: number, bytes: number): void {
   if (fallocate === undefined) return;
   try {
@@ -24,6 +25,6 @@ export function allocate(path: string, at: number, bytes: number): void {
     fallocate(file, KEEP_SIZE, at, bytes);
     closeSync(file);
   } catch {
-    // As with too many open files: whoever writes then needs no room ahead.
+    // For example, too many open files. Writes work without preallocation.
   }
 }

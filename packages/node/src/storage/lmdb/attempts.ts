@@ -1,13 +1,13 @@
-/** Tries something again until it succeeds: soon where somebody waits for it, and seldom else. */
+/** Retries an operation until it succeeds: quickly while a caller is waiting, otherwise rarely. */
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 
-/** Between two attempts at least. */
+/** Minimum delay between attempts. */
 const PAUSE_MS = 100;
-/** Between two where nobody waits. */
+/** Additional delay while no caller is waiting. */
 const IDLE_PAUSE_MS = 2000;
 
 export class Attempts {
-  /** Resolves when one has succeeded, or after stop(). */
+  /** Resolves when an attempt has succeeded, or after stop(). */
   readonly over: Promise<void>;
   readonly #waiting: (() => void)[] = [];
   #isStopped = false;
@@ -17,7 +17,7 @@ export class Attempts {
     this.over = this.#run(attempt);
   }
 
-  /** Resolves when the next one has ended, whatever came of it. */
+  /** Resolves when the next attempt has finished, whatever its outcome. */
   next(): Promise<void> {
     return new Promise((resolve) => {
       this.#waiting.push(resolve);
@@ -25,7 +25,7 @@ export class Attempts {
     });
   }
 
-  /** The one that is under way ends. */
+  /** Stops after the attempt in progress. */
   stop(): void {
     this.#isStopped = true;
     this.#endPause();
@@ -46,12 +46,12 @@ export class Attempts {
     await this.#until(IDLE_PAUSE_MS, () => this.#isStopped || this.#waiting.length > 0);
   }
 
-  /** For so long, or until this is true when the pause is ended. */
+  /** Sleeps for `ms`, or until woken while `isEnough` is true. */
   async #until(ms: number, isEnough: () => boolean): Promise<void> {
     if (isEnough()) return;
     await new Promise<void>((resolve) => {
       const timer = systemRuntime.setTimeout(resolve, ms);
-      // A process that has nothing else to do ends.
+      // Do not keep the process alive.
       timer.unref();
       this.#endPause = () => {
         if (!isEnough()) return;

@@ -1,12 +1,12 @@
-/** What the disk of a store refuses: told when it begins, when it becomes something else and when it is over, not for each write. */
+/** Tracks why a store's disk rejects writes. Reports each change of state, not each failed write. */
 
 import type { MendlogError } from '@mendlog/core';
 import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { DISK_TROUBLES, type DiskTrouble } from '../../common/disk-trouble.js';
 
-/** Between two looks whether it is over. */
-const LOOK_MS = 1000;
+/** Interval between checks for recovery. */
+const POLL_MS = 1000;
 
 interface Refusal {
   readonly trouble: DiskTrouble;
@@ -14,26 +14,26 @@ interface Refusal {
 }
 
 export class DiskWatch {
-  readonly #tell: (trouble: DiskTrouble | undefined) => void;
-  /** By folder. */
+  readonly #onChange: (trouble: DiskTrouble | undefined) => void;
+  /** By directory. */
   readonly #refusals = new Map<string, Refusal>();
-  #told: DiskTrouble | undefined;
+  #reported: DiskTrouble | undefined;
   #timer: Timer | undefined;
 
-  constructor(tell: (trouble: DiskTrouble | undefined) => void = () => {}) {
-    this.#tell = tell;
+  constructor(onChange: (trouble: DiskTrouble | undefined) => void = () => {}) {
+    this.#onChange = onChange;
   }
 
-  /** Undefined while all that was refused would be taken now. */
+  /** Undefined if all rejected writes would now be accepted. */
   get trouble(): DiskTrouble | undefined {
-    this.#look();
-    return this.#told;
+    this.#poll();
+    return this.#reported;
   }
 
-  /** A write in this folder was refused with such an error; `isOver` says whether the next one would be. */
+  /** Records a rejected write in this directory. `isOver` returns true once the disk has recovered. */
   refused(folder: string, error: MendlogError, isOver: () => boolean): void {
     this.#refusals.set(folder, { trouble: troubleOf(error), isOver });
-    this.#timer ??= systemRuntime.setInterval(() => this.#look(), LOOK_MS).unref();
+    this.#timer ??= systemRuntime.setInterval(() => this.#poll(), POLL_MS).unref();
     this.#change();
   }
 
@@ -41,7 +41,7 @@ export class DiskWatch {
     systemRuntime.clearInterval(this.#timer);
   }
 
-  #look(): void {
+  #poll(): void {
     for (const [folder, { isOver }] of this.#refusals) if (isOver()) this.#refusals.delete(folder);
     this.#change();
   }
@@ -53,9 +53,9 @@ export class DiskWatch {
       this.#timer = undefined;
     }
     const gravest = DISK_TROUBLES.find((trouble) => troubles.includes(trouble));
-    if (gravest === this.#told) return;
-    this.#told = gravest;
-    this.#tell(gravest);
+    if (gravest === this.#reported) return;
+    this.#reported = gravest;
+    this.#onChange(gravest);
   }
 }
 

@@ -1,13 +1,14 @@
 /**
- * An LMDB environment that outlives errors of its disk. LMDB gives one up whose meta page it could not write, for reads too.
+ * An LMDB environment that survives disk errors. LMDB itself abandons an environment, even for reads, once it
+ * fails to write the meta page.
  *
- *   a commit fails --> the environment is opened again, at once: reads go on
- *                  --> something that is there is written once more, until the disk takes it --> commits go on
+ *   a commit fails --> the environment is reopened immediately: reads continue
+ *                  --> an existing row is rewritten until the disk accepts it --> commits resume
  *
- * Of a commit to the log that failed nothing is left (`undone`): LMDB goes back to the transaction before it, or is made to,
- * and the next one is written over its meta page. As long as that is not flushed a crash may bring it back, so that whoever waits for
- * longer is told that the outcome is unknown. What the index holds can be made again, and need not be flushed: there the
- * commit counts where it can be read afterwards (`kept`).
+ * A failed log commit leaves nothing behind (`undone`): LMDB reverts, or is made to revert, to the previous
+ * transaction, and the next one overwrites its meta page. Until that is flushed a crash could revive the
+ * commit, so a caller that waits too long gets an unknown outcome. The index can be rebuilt and need not be
+ * flushed, so there a failed commit counts if it is readable afterwards (`kept`).
  */
 
 import { statSync } from 'node:fs';
@@ -28,26 +29,26 @@ import { Table, type TableOptions } from './table.js';
 interface EnvironmentOptions {
   readonly lmdb: RootDatabaseOptions;
   readonly afterFailure: 'undone' | 'kept';
-  /** Told what the disk refuses. */
+  /** Notified of rejected writes. */
   readonly watch?: DiskWatch;
-  /** Inside a commit: writes something that is there once more. */
+  /** Inside a commit: rewrites an existing row. */
   readonly touch: () => void;
-  /** The disk may lose what can be read now: it did not flush it, and will not say so again. */
+  /** Called when readable data may be lost: a flush failed, and the disk will not report that again. */
   readonly onDoubt?: () => void;
 }
 
-/** Of which stat(2) counts a file's room. */
+/** The unit of `blocks` in stat(2). */
 const BLOCK_BYTES = 512;
-/** How long whoever is concerned by a failure waits for its outcome. */
-const ANSWER_MS = 1000;
+/** How long callers wait for the outcome of a failure. */
+const OUTCOME_TIMEOUT_MS = 1000;
 
-/** From a commit that failed until the disk takes one again. */
+/** The state from a failed commit until the disk accepts one again. */
 interface Trouble {
-  /** What commits are told meanwhile. */
+  /** The error that commits get meanwhile. */
   refusal: MendlogError;
-  /** Whether the commit that failed can be read. */
+  /** Whether the failed commit is readable. */
   readonly isThere: boolean;
-  /** To write again, until the disk takes it. */
+  /** Retries a write until the disk accepts it. */
   readonly attempts: Attempts;
 }
 
@@ -59,11 +60,11 @@ export class Environment {
   readonly #tables: Pick<Table<unknown, string>, 'name' | 'openIn' | 'getStats'>[] = [];
   readonly #copies = new Set<Promise<void>>();
   readonly #commits = new Set<Promise<void>>();
-  /** It may have failed, and not be open again yet. */
+  /** May be a failed environment that has not been reopened yet. */
   #opened: OpenedEnvironment;
   #trouble: Trouble | undefined;
   #isClosed = false;
-  /** The most that a commit brought for which there was no room. */
+  /** The size of the largest commit rejected for lack of disk space. */
   #refusedBytes = 0;
 
   constructor(path: string, options: EnvironmentOptions) {
@@ -71,9 +72,9 @@ export class Environment {
     this.#watch = options.watch ?? new DiskWatch();
     this.#options = options;
     this.#room = new DiskRoom(path, {
-      // One that has failed tells nothing.
+      // A failed environment has no statistics.
       end: () => (this.#opened.failure === undefined ? this.#opened.end : 0),
-      room: () => (this.#opened.failure === undefined ? this.#roomInFile() : 0),
+      room: () => (this.#opened.failure === undefined ? this.#freeBytesInFile() : 0),
     });
     this.#opened = this.#openNow();
   }
@@ -88,9 +89,9 @@ export class Environment {
   }
 
   /**
-   * All writes of `write` in one transaction. Records come with how many bytes they are, about; without that it is upkeep,
-   * which may use the reserve. Resolves when that is done. Rejects with DISK_FULL, DISK_FAILED or CLOSED, and nothing is
-   * written then; or with WRITE_TIMEOUT where it is not known whether anything is.
+   * Runs `write` in one transaction. `bytes` is the approximate size of the records; without it the commit is
+   * maintenance, which may use the reserve. Rejects with DISK_FULL, DISK_FAILED or CLOSED if nothing was
+   * written, or with WRITE_TIMEOUT if the outcome is unknown.
    */
   async commit(write: () => void, bytes?: number): Promise<void> {
     const commit = this.#commit(write, bytes);
@@ -99,7 +100,7 @@ export class Environment {
   }
 
   async #commit(write: () => void, bytes?: number): Promise<void> {
-    if (this.#trouble !== undefined) await isInTime(this.#trouble.attempts.next(), ANSWER_MS);
+    if (this.#trouble !== undefined) await isInTime(this.#trouble.attempts.next(), OUTCOME_TIMEOUT_MS);
     if (this.#trouble !== undefined || this.#isClosed) throw this.#refusal();
     if (bytes === undefined) this.checkRoom(0, 'upkeep');
     else this.checkRoom(bytes);
@@ -107,25 +108,25 @@ export class Environment {
       await this.#opened.write(write);
     } catch (cause) {
       if (!(cause instanceof CommitFailure)) throw cause;
-      this.#trouble ??= this.#mend(cause);
+      this.#trouble ??= this.#beginRecovery(cause);
       await this.#outcome(this.#trouble);
     }
   }
 
-  /** The same of upkeep, done on return. Throws what LMDB says. */
+  /** A synchronous maintenance commit. Throws LMDB's errors unchanged. */
   commitSync(write: () => void): void {
     this.checkRoom(0, 'upkeep');
     this.#opened.root.transactionSync(write);
   }
 
-  /** Resolves when all that was committed is on the disk. */
+  /** Resolves when all commits are flushed. */
   async flushed(): Promise<void> {
     const opened = this.#opened;
     await opened.root.flushed;
     if (opened.failure !== undefined) throw diskError(opened.failure, this.path);
   }
 
-  /** Copies it as it is at one moment into a folder that is there; whoever closes it waits for that. */
+  /** Copies a snapshot of the environment into an existing directory. Closing waits for the copy. */
   async copyTo(folder: string): Promise<void> {
     if (this.#opened.failure !== undefined) throw this.#refusal();
     const copy = this.#opened.root.backup(folder, false);
@@ -139,26 +140,26 @@ export class Environment {
     await Promise.allSettled(this.#commits);
     this.#trouble?.attempts.stop();
     await this.#trouble?.attempts.over;
-    // A transaction that ends is followed by a look whether LMDB has given up, which it allows nobody once it is closing.
+    // Each transaction ends with a check for an LMDB panic, which is impossible once it is closing.
     await this.#opened.idle();
     if (this.#opened.failure === undefined) await this.#opened.root.close();
     else this.#opened.close();
   }
 
-  /** Whether upkeep is to be done in small steps, for want of room. */
+  /** Whether disk space is low, so that maintenance should run in small steps. */
   get isShort(): boolean {
     return this.#room.isShort;
   }
 
   /**
-   * Where the disk is short: writes something that is there once more. LMDB uses pages again that the transaction before the
-   * last one has freed, and not those of the last one.
+   * If disk space is low, commits a no-op write. LMDB reuses the pages freed by the second-to-last
+   * transaction, but not those freed by the last one.
    */
   async reuseFreed(): Promise<void> {
     if (this.isShort) await this.commit(this.#options.touch);
   }
 
-  /** Throws DISK_FULL where there is no room for about so many bytes of records, or for upkeep beside them. */
+  /** Throws DISK_FULL if there is no disk space for about `bytes` of records, or for maintenance. */
   checkRoom(bytes: number, purpose: Purpose = 'records'): void {
     try {
       this.#room.check(bytes, purpose);
@@ -173,25 +174,25 @@ export class Environment {
     }
   }
 
-  /** Whether so many bytes of records can be promised a later commit: the disk works, and is not short. */
+  /** Whether a later commit of this size can be promised: the disk works, and space is not low. */
   takesLater(bytes: number): boolean {
     return this.#trouble === undefined && !this.#isClosed && this.#room.fitsWell(bytes);
   }
 
-  /** As checkRoom(), for what comes in by and by: where it fits, nothing is left of an earlier refusal. */
+  /** Like checkRoom(), for a backlog committed gradually. If it fits, an earlier rejection is cleared. */
   checkRoomForAll(bytes: number): void {
     this.checkRoom(bytes);
     this.#refusedBytes = 0;
   }
 
-  /** Free pages, and what the file has ahead of its last one. */
-  #roomInFile(): number {
+  /** Free pages, plus the space preallocated past the last page. */
+  #freeBytesInFile(): number {
     const { blocks } = statSync(join(this.path, 'data.mdb'));
     const tables = new Map(this.#tables.map((table) => [table.name, table]));
     return blocks * BLOCK_BYTES - bytesInUse([...tables.values()]);
   }
 
-  /** What is refused meanwhile is told of once. */
+  /** Reports the failure once, rather than for each rejected commit. */
   #refuseWith(refusal: MendlogError): MendlogError {
     this.#watch.refused(this.path, refusal, () => this.#trouble === undefined);
     return refusal;
@@ -202,51 +203,52 @@ export class Environment {
     return new MendlogError('CLOSED', 'the store is closed');
   }
 
-  /** What a commit that failed comes to. */
+  /** Settles a failed commit. */
   async #outcome({ isThere, attempts, refusal }: Trouble): Promise<void> {
     if (isThere && this.#options.afterFailure === 'kept') return;
-    const isKnown = this.#options.afterFailure === 'kept' || (await isInTime(attempts.over, ANSWER_MS));
+    const isKnown =
+      this.#options.afterFailure === 'kept' || (await isInTime(attempts.over, OUTCOME_TIMEOUT_MS));
     if (isKnown && !this.#isClosed) throw refusal;
     throw unknownOutcome(refusal);
   }
 
-  #mend(cause: unknown): Trouble {
+  #beginRecovery(cause: unknown): Trouble {
     const { lastBefore } = this.#opened;
-    this.#openAgainWhereItCan();
+    this.#tryReopen();
     const isThere = this.#opened.failure === undefined && this.#opened.lastTransaction > lastBefore;
     if (isThere) this.#options.onDoubt?.();
     const refusal = this.#refuseWith(diskError(cause, this.path));
     return { refusal, isThere, attempts: new Attempts(() => this.#tryAgain()) };
   }
 
-  /** Whether the disk takes a commit again. */
+  /** Returns true if the disk accepts a commit again. */
   async #tryAgain(): Promise<boolean> {
-    // Who copies it reads what has failed still.
+    // Copies in progress still read from the failed environment.
     await Promise.allSettled(this.#copies);
     try {
       await this.#room.tryOut();
-      this.#openAgain();
+      this.#reopen();
       await this.#opened.write(this.#options.touch);
       this.#trouble = undefined;
       return true;
     } catch (cause) {
       if (this.#trouble !== undefined) this.#trouble.refusal = this.#refuseWith(diskError(cause, this.path));
-      this.#openAgainWhereItCan();
+      this.#tryReopen();
       return false;
     }
   }
 
-  /** Reads go on then; else it is tried again later. */
-  #openAgainWhereItCan(): void {
+  /** Lets reads continue. If reopening fails, it is retried later. */
+  #tryReopen(): void {
     try {
-      this.#openAgain();
+      this.#reopen();
     } catch {
-      // Why it cannot be opened is what the next attempt to write says.
+      // The next write attempt reports why it cannot be opened.
     }
   }
 
-  /** Where it has failed and nobody copies it. Nobody reads in between. Throws where it cannot be opened. */
-  #openAgain(): void {
+  /** Reopens a failed environment unless it is being copied. No read can intervene. Throws on failure. */
+  #reopen(): void {
     const failed = this.#opened;
     if (failed.failure === undefined) return;
     for (const table of this.#tables) table.openIn(undefined);
@@ -263,7 +265,7 @@ export class Environment {
     this.#opened = opened;
   }
 
-  /** With this transaction as the last one, or, where a commit that failed may count, with one more. */
+  /** Opens at transaction `lastBefore`, or at the next one if a failed commit may be kept. */
   #openAfter(lastBefore: number): OpenedEnvironment {
     for (let isUndone = false; ; isUndone = true) {
       const opened = this.#openNow();
@@ -271,7 +273,7 @@ export class Environment {
       if (more === 0 || (more === 1 && this.#options.afterFailure === 'kept')) return opened;
       opened.close();
       if (more !== 1 || isUndone)
-        throw new Error(`${this.path} is not as it was before the disk failed: start the node again`);
+        throw new Error(`${this.path} changed unexpectedly after the disk failed; restart the node`);
       undoTransaction(this.path, lastBefore + 1);
     }
   }
@@ -283,7 +285,7 @@ export class Environment {
   }
 }
 
-/** Whether a promise resolves within so many milliseconds. */
+/** Whether a promise resolves within `ms`. */
 async function isInTime(promise: Promise<unknown>, ms: number): Promise<boolean> {
   let timer: Timer | undefined;
   const late = new Promise<boolean>((resolve) => {

@@ -1,7 +1,7 @@
 /**
- * Whether LMDB can be trusted with a file: it ends the process with a segmentation fault where it finds
- * something else. Looked at are the meta pages, as liblmdb 0.9.9x writes them (mdb.c, MDB_meta), and then the pages of the
- * snapshot that it will open (lmdb-pages.ts):
+ * Validates a file before LMDB opens it, because LMDB crashes with a segmentation fault on invalid data.
+ * Checks the meta pages, as liblmdb 0.9.9x writes them (mdb.c, MDB_meta), and then the pages of the snapshot
+ * that LMDB will open (lmdb-pages.ts):
  *
  *   page header 24 | magic u32 0xBEEFC0DE | data version u32 | ... | table of free pages at 48, which begins with the bytes of
  *   a page u32 and flags u16 | table of tables at 96 | last page u64 at 144 | transaction u64 at 152 | boot u64 at 160
@@ -32,16 +32,16 @@ const PAGE_BYTES_MAX = 65_536;
 /** 16 TiB in pages of 4 KiB. */
 const PAGES_MAX = 2 ** 32;
 const META_BYTES = 176;
-/** A flag of a snapshot that was not flushed when it was written. */
+/** Flags a snapshot that was written without a flush. */
 const IS_UNFLUSHED = 0x1000;
-/** Of the flags of the table of free pages, those that LMDB acts on: the kinds of keys, and encryption. */
+/** The flags of the free-page table that LMDB acts on: key types and encryption. */
 const FREE_FLAGS = { mask: 0x207f, integerKeys: 0x08 };
 
 /**
- * Makes sure that the folder's data file can be opened: throws MALFORMED where it is none of LMDB's or pages of it are
- * not as they were written, and lengthens one that was cut. LMDB maps pages beyond a file's end, where reading ends the process with
- * SIGBUS; in a longer file they are zeros, which are found out. Pages that are in no use need not be there,
- * so a short file may be a sound one.
+ * Makes the directory's data file safe to open. Throws MALFORMED if it is not an LMDB file or has corrupt
+ * pages, and extends a truncated file. LMDB maps pages past the end of a file, where a read crashes with
+ * SIGBUS; in the extended file they are zeros, which the check detects. Unused pages need not exist, so a
+ * short file may be valid.
  */
 export function makeLmdbFileSafe(folder: string, schema: LmdbSchema): void {
   removeForeignLock(join(folder, 'lock.mdb'));
@@ -55,7 +55,7 @@ export function makeLmdbFileSafe(folder: string, schema: LmdbSchema): void {
   }
   try {
     const { size } = fstatSync(file);
-    // A process that died while it made the file leaves it empty: LMDB makes it then.
+    // A crash while creating the file leaves it empty, and LMDB initializes it.
     if (size === 0) return;
     const { snapshot, pageBytes, pages } = readMetaPages(file, path);
     if (size < pages * pageBytes) ftruncateSync(file, pages * pageBytes);
@@ -73,8 +73,8 @@ export function makeLmdbFileSafe(folder: string, schema: LmdbSchema): void {
 }
 
 /**
- * LMDB cannot open an environment where it may not write the file in which it notes who reads. Whoever opens a data folder has
- * it alone, so that nobody needs one that is there.
+ * LMDB cannot open an environment whose reader lock file is not writable. The caller has exclusive use of the
+ * data directory, so the existing file can be removed.
  */
 function removeForeignLock(path: string): void {
   try {
@@ -84,7 +84,7 @@ function removeForeignLock(path: string): void {
   }
 }
 
-/** The snapshot that LMDB opens, and how many pages the file is to have. */
+/** Returns the snapshot that LMDB will open, and the expected page count. */
 function readMetaPages(file: number, path: string): { snapshot: Buffer; pageBytes: number; pages: number } {
   const first = readMeta(file, 0);
   const pageBytes = first.readUInt32LE(FREE_PAGES_AT);
@@ -93,13 +93,13 @@ function readMetaPages(file: number, path: string): { snapshot: Buffer; pageByte
   for (const meta of [first, second]) {
     const isMeta = meta.readUInt32LE(24) === MAGIC && meta.readUInt32LE(28) === DATA_VERSION;
     if (!isKnown || !isMeta || !hasOurFlags(meta) || meta.readUInt32LE(FREE_PAGES_AT) !== pageBytes)
-      throw new MendlogError('MALFORMED', `${path} is not a database of LMDB`);
+      throw new MendlogError('MALFORMED', `${path} is not an LMDB database`);
   }
-  // Between the two lies what was flushed last, where commits do not wait for that.
+  // With overlapping sync, the last flushed snapshot is stored between the two meta pages.
   const flushed = readMeta(file, pageBytes / 2);
   const snapshot = openedOf(openedOf(first, second), flushed);
   const pages = Math.max(...[first, second].map((meta) => u64(meta, LAST_PAGE_AT) + 1));
-  if (pages > PAGES_MAX) throw new MendlogError('MALFORMED', `${path} is not a database of LMDB`);
+  if (pages > PAGES_MAX) throw new MendlogError('MALFORMED', `${path} is not an LMDB database`);
   return { snapshot, pageBytes, pages };
 }
 
@@ -116,18 +116,18 @@ function readMeta(file: number, at: number): Buffer {
   return meta;
 }
 
-/** The newer one, unless the machine was started anew before that was flushed: mdb_pick_meta(). */
+/** Picks the newer snapshot, unless the machine rebooted before it was flushed: mdb_pick_meta(). */
 function openedOf(one: Buffer, other: Buffer): Buffer {
   const [transaction, ofOther] = [u64(one, TRANSACTION_AT), u64(other, TRANSACTION_AT)];
   if (ofOther === 0) return one;
   const newer = transaction >= ofOther ? one : other;
   const wasFlushed = (newer.readUInt16LE(FREE_PAGES_AT + 4) & IS_UNFLUSHED) === 0;
-  if (wasFlushed || isOfThisStart(newer)) return newer;
+  if (wasFlushed || isFromThisBoot(newer)) return newer;
   return transaction > ofOther ? other : one;
 }
 
-/** Whether the machine has not been started anew since; taken for granted where that is not known. */
-function isOfThisStart(meta: Buffer): boolean {
+/** Whether the snapshot was written since the last boot. Assumes so if the boot ID is unavailable. */
+function isFromThisBoot(meta: Buffer): boolean {
   try {
     const id = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8');
     // LMDB takes the digits before the first hyphen.
@@ -138,14 +138,14 @@ function isOfThisStart(meta: Buffer): boolean {
 }
 
 /**
- * Takes back a transaction, the last one of an environment that nobody has open, as LMDB does where it could not flush its meta
- * page: from then on that page has the number of the one before the last. It is not flushed.
+ * Rolls back the last transaction of a closed environment, as LMDB does when it cannot flush a meta page:
+ * that page gets the number of the transaction two earlier. The change is not flushed.
  */
 export function undoTransaction(folder: string, transaction: number): void {
   const file = openSync(join(folder, 'data.mdb'), 'r+');
   try {
     const pageBytes = readMeta(file, 0).readUInt32LE(FREE_PAGES_AT);
-    // Transactions write the two meta pages by turns.
+    // Transactions alternate between the two meta pages.
     const at = (transaction % 2) * pageBytes + TRANSACTION_AT;
     const number = Buffer.alloc(8);
     readSync(file, number, 0, 8, at);

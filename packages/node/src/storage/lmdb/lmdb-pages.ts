@@ -1,19 +1,19 @@
 /**
- * Walks the pages of an LMDB file before LMDB maps it. LMDB trusts its pages: where the disk has changed a number in
- * one, it reads beyond the file or goes round in circles, which ends the process, at every start again.
+ * Walks the pages of an LMDB file before LMDB maps it. LMDB trusts its pages: one corrupt number can make it
+ * read past the file or loop forever, which kills the process at every start.
  *
- * From the root that the meta page names down to the leaves, each page is to have its own number and kind, and to be in use once;
- * each node to lie within its page, and each table to have as many nodes as it says. The schema says which keys and
- * values are checked too. The layout is that of liblmdb's mdb.c, in little-endian:
+ * From the root named in the meta page down to the leaves, each page must have the right number and kind and
+ * be used only once, each node must fit in its page, and each table must have its stated node count. The
+ * schema selects the keys and values to check as well. The layout follows liblmdb's mdb.c, little-endian:
  *
  *   page   number u64 | transaction u64 | u16 | kind u16 | 2 * nodes u16 | lowest node u16 | place of each node u16
  *   node   low u16, high u16 | top u16 | key bytes u16 | key | value
  *   table  u32 | flags u16 | depth u16 | 3 counts of pages u64 | nodes u64 | root u64
  *
- * In a branch, `low`, `high` and `top` are the number of the page below. In a leaf, the first two are the length of the value, and
- * `top` says whether that is a table, or lies in pages of its own: then the first of these is there, a transaction, and their
- * count, u64 each. A list of free pages has its length, then numbers of pages; a negative one is a count of pages from
- * the next number on, and 0 is none.
+ * In a branch, `low`, `high` and `top` form the child's page number. In a leaf, the first two are the value's
+ * length, and `top` says whether the value is a table or is stored in overflow pages; in that case the node
+ * holds the first page, a transaction and the page count, u64 each. A free list holds its length, then page
+ * numbers: a negative number is the length of a run that starts at the next number, and 0 is unused.
  */
 import { readSync, writeSync } from 'node:fs';
 import { MendlogError } from '@mendlog/core';
@@ -29,10 +29,10 @@ const OVERFLOW_PAGE = 4;
 const IN_OWN_PAGES = 1;
 const IS_TABLE = 2;
 const NO_PAGE = -1;
-/** Deeper than a tree in any file. */
+/** Deeper than any real tree. */
 const DEPTH_MAX = 32;
 
-/** What is checked of one table, beyond its pages. */
+/** Additional checks for one table. */
 export interface TableChecks {
   /** Keys ascend bytewise. A key that is out of order, in a leaf or a branch, hides rows from lookups. */
   readonly isOrdered?: boolean;
@@ -45,22 +45,22 @@ export type LmdbSchema = ReadonlyMap<string, TableChecks>;
 interface TableWalk extends TableChecks {
   /** The last key that was visited. */
   previous?: Buffer;
-  /** It was a branch's key, which the next one may equal. */
+  /** The last key was a branch key, which the next key may equal. */
   isAfterBranch?: boolean;
 }
 
 export interface LmdbFile {
   readonly schema: LmdbSchema;
-  /** The one that wrote the snapshot. LMDB takes a page of a later one for its own, and writes to read-only memory. */
+  /** The snapshot's transaction. LMDB would treat a later page as dirty, and write to read-only memory. */
   readonly transaction: number;
   readonly file: number;
   readonly path: string;
   readonly pageBytes: number;
-  /** All that the file has, the two meta pages among them. */
+  /** The total page count, including the two meta pages. */
   readonly pages: number;
 }
 
-/** Throws MALFORMED where LMDB cannot be trusted with these tables, which are described in a meta page. */
+/** Throws MALFORMED if the tables described in a meta page are not safe for LMDB to open. */
 export function checkPages(lmdb: LmdbFile, meta: Buffer, places: { free: number; tables: number }): void {
   const walk = new PageWalk(lmdb);
   walk.table(meta, places.free, { isIntact: (_, list) => walk.freePages(list) });
@@ -71,16 +71,16 @@ export function checkPages(lmdb: LmdbFile, meta: Buffer, places: { free: number;
 }
 
 class PageWalk {
-  /** The right headers of overflow pages whose own are corrupt, by page. */
+  /** Corrected headers for corrupt overflow pages, by page number. */
   readonly repairs = new Map<number, Buffer>();
   readonly #lmdb: LmdbFile;
-  /** A bit for each page that was met. */
-  readonly #met: Uint8Array;
+  /** One bit per visited page. */
+  readonly #visited: Uint8Array;
 
   constructor(lmdb: LmdbFile) {
     this.#lmdb = lmdb;
-    this.#met = new Uint8Array(Math.ceil(lmdb.pages / 8));
-    this.#meet(0, 2);
+    this.#visited = new Uint8Array(Math.ceil(lmdb.pages / 8));
+    this.#visit(0, 2);
   }
 
   table(bytes: Buffer, at: number, checks: TableChecks): void {
@@ -89,7 +89,7 @@ class PageWalk {
     if (depth > DEPTH_MAX) this.#fail(`a table of ${depth} levels`);
     const found = depth === 0 ? 0 : this.#nodesBelow(u64(bytes, at + 40), depth - 1, { ...checks });
     if (depth === 0 && i64(bytes, at + 40) !== NO_PAGE) this.#fail('an empty table with a root page');
-    if (found !== nodes) this.#fail(`a table with ${found} keys in place of ${nodes}`);
+    if (found !== nodes) this.#fail(`a table with ${found} keys instead of ${nodes}`);
   }
 
   /** Returns false if the list is truncated. */
@@ -98,16 +98,16 @@ class PageWalk {
     if (length < 0 || 8 * (length + 1) > list.length) return false;
     for (let i = 1; i <= length; i++) {
       const number = i64(list, 8 * i);
-      if (number > 0) this.#meet(number, 1);
+      if (number > 0) this.#visit(number, 1);
       if (number >= 0) continue;
       i++;
       if (i > length) return false;
-      this.#meet(i64(list, 8 * i), -number);
+      this.#visit(i64(list, 8 * i), -number);
     }
     return true;
   }
 
-  /** The nodes in the leaves below a page, which is so many levels above them. */
+  /** Counts the leaf nodes under a page that is `level` levels above the leaves. */
   #nodesBelow(number: number, level: number, table: TableWalk): number {
     const page = this.#page(number, level === 0 ? LEAF_PAGE : BRANCH_PAGE);
     const count = page.readUInt16LE(20) / 2;
@@ -130,8 +130,8 @@ class PageWalk {
         nodes += this.#nodesBelow(below, level - 1, table);
       }
     }
-    // LMDB puts the next node below this mark, over any that is there.
-    if (lowest !== PAGE_HEADER_BYTES + page.readUInt16LE(22)) this.#fail(`other bytes in page ${number}`);
+    // LMDB puts the next node below this offset, overwriting any node that is there.
+    if (lowest !== PAGE_HEADER_BYTES + page.readUInt16LE(22)) this.#fail(`invalid data in page ${number}`);
     return nodes;
   }
 
@@ -150,14 +150,14 @@ class PageWalk {
     if (end > page.length) this.#fail('a value beyond its page');
     if (kind === IN_OWN_PAGES) {
       const [first, count] = [u64(page, valueAt), u64(page, valueAt + 16)];
-      this.#meet(first, count);
+      this.#visit(first, count);
       if (u64(page, valueAt + 8) > this.#lmdb.transaction) this.#fail('a value of a later transaction');
       this.#checkOverflowHeader(page.subarray(valueAt, end));
       if (PAGE_HEADER_BYTES + bytes > count * page.length) this.#fail('a value beyond its pages');
       if (isIntact?.(key, this.#bytes(first * page.length + PAGE_HEADER_BYTES, bytes)) === false)
         this.#fail('a corrupt row');
     } else if (kind === IS_TABLE) {
-      // None of ours has flags.
+      // Mendlog's tables have no flags.
       const isTable = bytes === TABLE_BYTES && page.readUInt16LE(valueAt + 4) === 0;
       if (!isTable) this.#fail('a table of another kind');
       const name = key.toString('latin1').replace(/\0$/, '');
@@ -169,7 +169,7 @@ class PageWalk {
     }
   }
 
-  /** LMDB frees as many pages as this header says. The leaf's reference holds the same numbers, so it can be rewritten. */
+  /** LMDB frees as many pages as this header says. The leaf's reference has the data to repair it. */
   #checkOverflowHeader(reference: Buffer): void {
     const [first, count] = [u64(reference, 0), u64(reference, 16)];
     const header = this.#bytes(first * this.#lmdb.pageBytes, PAGE_HEADER_BYTES);
@@ -186,13 +186,13 @@ class PageWalk {
   }
 
   #page(number: number, kind: number): Buffer {
-    this.#meet(number, 1);
+    this.#visit(number, 1);
     const page = this.#bytes(number * this.#lmdb.pageBytes, this.#lmdb.pageBytes);
     if (u64(page, 0) !== number || u64(page, 8) > this.#lmdb.transaction || page.readUInt16LE(18) !== kind)
-      this.#fail(`other bytes in page ${number}`);
+      this.#fail(`invalid data in page ${number}`);
     const [doubled, lowest] = [page.readUInt16LE(20), page.readUInt16LE(22)];
     if (doubled > lowest || doubled % 2 !== 0 || PAGE_HEADER_BYTES + lowest > page.length)
-      this.#fail(`other bytes in page ${number}`);
+      this.#fail(`invalid data in page ${number}`);
     return page;
   }
 
@@ -202,16 +202,16 @@ class PageWalk {
     return bytes;
   }
 
-  /** Each page is in use once, or free once. */
-  #meet(first: number, count: number): void {
+  /** Marks pages as visited. Each must occur only once, whether in use or free. */
+  #visit(first: number, count: number): void {
     const end = first + count;
     if (first < 0 || end > this.#lmdb.pages) this.#fail('pages beyond its end');
     for (let number = first; number < end; number++) {
       const bit = 1 << (number & 7);
       const at = Math.floor(number / 8);
-      const met = this.#met[at] ?? 0;
-      if ((met & bit) !== 0) this.#fail(`page ${number} twice`);
-      this.#met[at] = met | bit;
+      const visited = this.#visited[at] ?? 0;
+      if ((visited & bit) !== 0) this.#fail(`page ${number} twice`);
+      this.#visited[at] = visited | bit;
     }
   }
 
@@ -220,7 +220,7 @@ class PageWalk {
   }
 }
 
-/** Numbers that are not exact are larger than any file, too. */
+/** Values too large to be exact also exceed any file size. */
 export function u64(bytes: Buffer, at: number): number {
   return bytes.readUInt32LE(at) + bytes.readUInt32LE(at + 4) * 2 ** 32;
 }

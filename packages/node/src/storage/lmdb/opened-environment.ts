@@ -1,40 +1,40 @@
 /**
- * One opening of an LMDB environment, which a failed commit ends: where LMDB could not write its meta page it refuses
- * everything from then on, reads too, until the environment is opened again.
+ * One open instance of an LMDB environment, which a failed commit ends: after failing to write its meta page,
+ * LMDB rejects everything, even reads, until the environment is reopened.
  *
- * Two things of lmdb-js have to be reached beneath its types for that. It begins the next transaction while one is on its
- * way, which is not undone: where the first one fails that way, the second never ends, and keeps the lock that closing
- * needs. So here the next one begins when the last has ended, and takes all that came meanwhile. And its own close() waits
- * for commits that never end then; what lies beneath closes at once.
+ * This needs two workarounds that reach into the internals of lmdb-js. First, it starts the next transaction
+ * while one is in flight; if the first fails this way, the second never ends and keeps the lock that closing
+ * needs. So here a transaction starts only after the previous one has ended, and includes all writes queued
+ * meanwhile. Second, its close() waits for those stuck commits, so the native close is called directly.
  *
- * With overlapping sync a commit may succeed and the flush behind it may not, which nobody is told: then it is found out here.
+ * With overlapping sync, a commit may succeed and its flush fail silently. That is detected here too.
  */
 import { withRealImmediates } from '@mendlog/transport/system-runtime';
 import type { RootDatabase } from 'lmdb';
 
-/** What a transaction that is under way says when readers see it, and not yet that it has ended. */
+/** The status of a transaction that is visible to readers but has not ended yet. */
 const IS_VISIBLE = 1;
 
-/** What LMDB says of an environment that it has given up. */
+/** LMDB's error code for an environment that it has abandoned. */
 const MDB_PANIC = -30_795;
 
-/** What lmdb-js calls with the outcome of a transaction: 0, or a number of errno or of LMDB. */
-type Told = (status: number) => unknown;
+/** The callback that lmdb-js gets a transaction's outcome with: 0, an errno, or an LMDB error code. */
+type StatusCallback = (status: number) => unknown;
 
 interface NativeEnvironment {
-  startWriting(address: number, told: Told): void;
+  startWriting(address: number, onStatus: StatusCallback): void;
   info(): { readonly lastTxnId: number; readonly lastPageNumber: number };
   stat(): { readonly pageSize: number };
   close(): void;
 }
 
-/** A commit that the disk did not take. */
+/** A commit that the disk rejected. */
 export class CommitFailure extends Error {
-  /** Of errno, or of LMDB where it is negative. */
+  /** An errno, or an LMDB error code if negative. */
   readonly code: number;
 
   constructor(code: number) {
-    super(`a commit of LMDB has failed with ${code}`);
+    super(`LMDB commit failed with code ${code}`);
     this.code = code;
   }
 }
@@ -49,7 +49,7 @@ export class OpenedEnvironment {
   #isWriting = false;
   #isClosed = false;
   #failure: CommitFailure | undefined;
-  /** The transaction before the one that began last. */
+  /** The ID of the transaction before the most recently started one. */
   #before = 0;
 
   constructor(root: RootDatabase, { overlappingSync }: { readonly overlappingSync: boolean }) {
@@ -57,85 +57,85 @@ export class OpenedEnvironment {
     this.#overlappingSync = overlappingSync;
     this.#native = nativeOf(root);
     const start = this.#native.startWriting.bind(this.#native);
-    const begin = (address: number, told: Told) => {
+    const begin = (address: number, onStatus: StatusCallback) => {
       this.#isWriting = true;
       this.#before = this.lastTransaction;
-      start(address, (status) => (status === IS_VISIBLE ? told(status) : this.#ended(status, told)));
+      start(address, (status) => (status === IS_VISIBLE ? onStatus(status) : this.#ended(status, onStatus)));
     };
     Object.defineProperty(this.#native, 'startWriting', {
-      value: (address: number, told: Told) => {
+      value: (address: number, onStatus: StatusCallback) => {
         if (this.#failure !== undefined || this.#isClosed) return;
-        if (this.#isWriting) this.#waiting.push(() => begin(address, told));
-        else begin(address, told);
+        if (this.#isWriting) this.#waiting.push(() => begin(address, onStatus));
+        else begin(address, onStatus);
       },
     });
   }
 
-  /** Why it is of no use any more. */
+  /** The failure that made this instance unusable. */
   get failure(): CommitFailure | undefined {
     return this.#failure;
   }
 
-  /** The number of the last transaction that is there. */
+  /** The ID of the last committed transaction. */
   get lastTransaction(): number {
     return this.#native.info().lastTxnId;
   }
 
-  /** Where the last page ends that was ever in use, in bytes of the file. */
+  /** The end offset, in bytes, of the highest page ever used. */
   get end(): number {
     return (this.#native.info().lastPageNumber + 1) * this.#native.stat().pageSize;
   }
 
-  /** The number of the last one that was there before the one that failed. */
+  /** The ID of the last transaction before the failed one. */
   get lastBefore(): number {
     return this.#before;
   }
 
-  /** All writes of `write` in one transaction. Rejects with a CommitFailure, or with what `write` throws. */
+  /** Runs `write` in one transaction. Rejects with a CommitFailure, or with the error that `write` throws. */
   write(write: () => void): Promise<void> {
     return new Promise((resolve, reject) => {
-      // lmdb-js begins the transaction in the next turn.
+      // lmdb-js starts the transaction in the next event-loop iteration.
       const batch = withRealImmediates(() => this.root.batch(write));
       this.#inFlight.add(reject);
       const written = () => {
         this.#inFlight.delete(reject);
         resolve();
       };
-      // Of a failure #ended tells, with its cause.
+      // #ended reports failures, with their cause.
       batch.then(written, () => undefined);
     });
   }
 
-  /** Resolves when no transaction is under way: one that can be read may still have to be flushed. */
+  /** Resolves when no transaction is in progress. A visible one may still be flushing. */
   async idle(): Promise<void> {
     if (this.#isWriting) await new Promise<void>((resolve) => this.#untilIdle.push(resolve));
   }
 
-  /** Without a wait for what is under way: of that nothing must be left but what has not begun. */
+  /** Closes without waiting. The only pending transactions must be ones that have not started. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    // What reads is ended by a timer otherwise, which would meet a closed environment.
+    // Otherwise a timer would end the read transaction, after the environment is closed.
     this.root.resetReadTxn();
     Reflect.set(this.#native, 'address', 0);
     this.#native.close();
   }
 
-  #ended(ending: number, told: Told): unknown {
+  #ended(ending: number, onStatus: StatusCallback): unknown {
     this.#isWriting = false;
-    const status = ending === 0 && this.#overlappingSync && this.#isGivenUp() ? MDB_PANIC : ending;
-    // First, since the disk has nothing to do meanwhile.
+    const status = ending === 0 && this.#overlappingSync && this.#hasPanicked() ? MDB_PANIC : ending;
+    // Start the next transaction first, to keep the disk busy.
     if (status === 0) this.#waiting.shift()?.();
-    // The commits know by now whether they have failed. Told of a failure, lmdb-js would print it, and close() and
-    // `flushed` would never end.
-    const answer = told(0);
+    // Always report success, and reject failed commits below. Given a failure, lmdb-js would print it, and
+    // close() and `flushed` would never resolve.
+    const result = onStatus(0);
     if (status !== 0) this.#fail(new CommitFailure(status));
     if (!this.#isWriting) for (const resolve of this.#untilIdle.splice(0)) resolve();
-    return answer;
+    return result;
   }
 
-  /** A transaction that begins to read is told so. */
-  #isGivenUp(): boolean {
+  /** Detects an LMDB panic by starting a read transaction. */
+  #hasPanicked(): boolean {
     try {
       this.root.resetReadTxn();
       this.root.doesExist('');
@@ -145,7 +145,7 @@ export class OpenedEnvironment {
     }
   }
 
-  /** What has not begun does not begin any more. */
+  /** Rejects the commits in flight, and drops the transactions that have not started. */
   #fail(failure: CommitFailure): void {
     this.#failure = failure;
     this.#waiting.length = 0;
@@ -156,7 +156,7 @@ export class OpenedEnvironment {
 
 function nativeOf(root: RootDatabase): NativeEnvironment {
   const native: unknown = Reflect.get(root, 'env');
-  if (!isNative(native)) throw new Error('this version of lmdb is not the one that Mendlog is made for');
+  if (!isNative(native)) throw new Error('the installed version of lmdb is not supported by Mendlog');
   return native;
 }
 

@@ -1,7 +1,6 @@
-/** How many pages of an LMDB file are in use, as LMDB counts them: all others of the file are free. */
+/** Counts the pages in use in an LMDB file, from LMDB's statistics. All other pages are free. */
 import type { Database } from 'lmdb';
 
-/** Those that every file begins with. */
 const META_PAGES = 2;
 
 interface Counted {
@@ -10,15 +9,15 @@ interface Counted {
   readonly overflowPages: number;
 }
 
-/** What the types of lmdb leave out. */
+/** Fields missing from lmdb's type declarations. */
 interface Stats extends Counted {
   readonly pageSize: number;
-  /** The table of tables, and that of free pages. */
+  /** The table of tables, and the table of free pages. */
   readonly root: Counted;
   readonly free: Counted;
 }
 
-/** The bytes of the pages that an environment uses with these tables, which are all that it has. */
+/** The size of the pages that an environment uses. `tables` must be all of its tables. */
 export function bytesInUse(tables: readonly Pick<Database, 'getStats'>[]): number {
   const stats = tables.map((table) => table.getStats() as Stats);
   const [first] = stats;

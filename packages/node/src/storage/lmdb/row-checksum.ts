@@ -1,4 +1,4 @@
-/** The checksum that ends each stored value: its CRC-32, seeded with a hash of the table's name and the key. */
+/** The checksum that ends each stored value: its CRC-32, seeded with a hash of the table name and key. */
 import { crc32 } from 'node:zlib';
 
 const CHECKSUM_BYTES = 4;
@@ -28,7 +28,7 @@ export class RowChecksum {
 
   #of(key: string | Uint8Array, value: Uint8Array): number {
     const bytes = typeof key === 'string' ? Buffer.from(key) : key;
-    // FNV-1a: for a short key a second call of zlib would cost more than the hashing. Any one changed byte changes it.
+    // FNV-1a: for a short key, cheaper than a second call to zlib. It detects any single changed byte.
     let hash = this.#seed | 0;
     for (let i = 0; i < bytes.length; i++) hash = Math.imul(hash ^ (bytes[i] as number), 0x01000193);
     const ofKey = hash >>> 0;

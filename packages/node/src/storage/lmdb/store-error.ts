@@ -1,6 +1,6 @@
 /**
- * What a disk says that does not take a write, in our words. A full one says so by errno, or, where some of a batch's pages
- * still fitted, with an input/output error: then the free space decides.
+ * Translates disk write errors. A full disk reports ENOSPC, or EIO if some of a batch's pages still fit; in
+ * that case the free space decides.
  */
 import { statfsSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -10,18 +10,18 @@ import { codeOf, type ErrorDetails, MendlogError, messageOf } from '@mendlog/cor
 const { EDQUOT, EIO, ENOSPC } = constants.errno;
 const MDB_MAP_FULL = -30_792;
 const MDB_PANIC = -30_795;
-/** Less than any batch that is large enough to be cut short. */
+/** Smaller than any batch that is large enough to be partially written. */
 const FREE_BYTES_MIN = 1024 * 1024;
 
-/** Whether opening failed because the folder cannot be used, and not for what lies in it. */
+/** Whether opening failed because the directory is unusable, rather than because of its contents. */
 export function isOfFolder(thrown: unknown): boolean {
   const code = codeOf(thrown);
-  // Errors of the system are positive numbers here, those of LMDB negative ones.
+  // System errors are positive numbers here, and LMDB errors negative.
   const isOfSystem = typeof code === 'number' ? code > 0 : /^E[A-Z]+$/.test(String(code));
   return isOfSystem || /no space left|permission denied|read-only file system/i.test(messageOf(thrown));
 }
 
-/** Whether the bytes that were read may be at fault, and not the room or the rights that the disk gives. */
+/** Whether the error may be due to corrupt data, rather than disk space, permissions or a failing disk. */
 export function isOfDamage(thrown: unknown): boolean {
   return !isOfFolder(thrown) && !isDiskError(thrown);
 }
@@ -30,12 +30,11 @@ function isDiskError(thrown: unknown): thrown is MendlogError {
   return thrown instanceof MendlogError && (thrown.code === 'DISK_FULL' || thrown.code === 'DISK_FAILED');
 }
 
-/** What was thrown over a write to this folder: DISK_FULL, DISK_FAILED, or INTERNAL where the disk is not at fault. */
+/** Converts a write error to DISK_FULL, DISK_FAILED, or INTERNAL if the disk is not at fault. */
 export function diskError(cause: unknown, folder: string): MendlogError {
   if (cause instanceof MendlogError) return cause;
   const code = errnoOf(cause);
-  if (code === EDQUOT)
-    return diskFull('the quota of the disk is used up', { cause, details: { reason: 'quota' } });
+  if (code === EDQUOT) return diskFull('the disk quota is exceeded', { cause, details: { reason: 'quota' } });
   if (code === ENOSPC || code === MDB_MAP_FULL || (code === EIO && isNearlyFull(folder)))
     return diskFull('the disk is full', { cause });
   if (code === MDB_PANIC)
@@ -50,7 +49,7 @@ function diskFull(what: string, why: { cause: unknown; details?: ErrorDetails })
   return new MendlogError('DISK_FULL', `${what}: nothing was written`, why);
 }
 
-/** Of errno, or of LMDB where it is negative. */
+/** Returns an errno, or a negative LMDB error code. */
 function errnoOf(thrown: unknown): number | undefined {
   const code = codeOf(thrown);
   if (typeof code === 'number') return code;
@@ -70,8 +69,8 @@ export function freeBytes(folder: string): number {
   return bavail * bsize;
 }
 
-/** Of a write that failed, and that a crash may bring back. */
+/** The error for a failed write that a crash could still revive. */
 export function unknownOutcome(cause: unknown): MendlogError {
-  const why = 'the disk failed while this was written, and may have it or not';
+  const why = 'the disk failed during the write, which may or may not have been stored';
   return new MendlogError('WRITE_TIMEOUT', why, { cause });
 }

@@ -1,4 +1,4 @@
-/** A table of an LMDB environment. It outlives LMDB's own handle, which ends when the environment is opened again. */
+/** A table in an LMDB environment. Unlike LMDB's own handle, it survives reopening the environment. */
 import { codeOf } from '@mendlog/core';
 import type { Database, DatabaseOptions, Key, RangeIterable, RangeOptions, RootDatabase } from 'lmdb';
 
@@ -6,7 +6,7 @@ export type TableOptions = DatabaseOptions & { readonly name: string };
 
 export class Table<V, K extends Key> {
   readonly #options: TableOptions;
-  /** Throws where the environment is not open. */
+  /** Throws the error for an environment that is not open. */
   readonly #missing: () => never;
   #database: Database<V, K> | undefined;
 
@@ -19,12 +19,12 @@ export class Table<V, K extends Key> {
     return this.#options.name;
   }
 
-  /** What LMDB says of it, as its types leave it out. */
+  /** LMDB's statistics for the table, which its type declarations do not describe. */
   getStats(): object {
     return this.#open().getStats();
   }
 
-  /** From now on it is that of this environment; of none while there is none. */
+  /** Binds the table to this environment, or unbinds it if `root` is undefined. */
   openIn(root: RootDatabase | undefined): void {
     this.#database = root?.openDB<V, K>(this.#options);
   }
@@ -33,7 +33,7 @@ export class Table<V, K extends Key> {
     return this.#open().get(key);
   }
 
-  /** To be used at once: the next read overwrites it. */
+  /** The next read overwrites the returned bytes. */
   getBinaryFast(key: K): Buffer | undefined {
     return this.#open().getBinaryFast(key);
   }

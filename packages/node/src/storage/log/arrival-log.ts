@@ -1,15 +1,15 @@
 /**
- * The arrival log: the LMDB environment that holds the records. Its flush, or that of its journal, is the acknowledgement.
+ * The arrival log: the LMDB environment that holds the records. A write is acknowledged once it is flushed
+ * here or in the journal.
  *
  *   entries     arrival number u64 -> entry (log-entry.ts), in the order of arrival
  *   partitions  name -> id, watermarks and fence
  *   meta        the id of this log, after which its index is named; where its journal starts and ends
- *   hints, jobs, catalog, votes, layout (side-tables.ts)
+ *   hints, jobs, catalog, votes (recovery marker), layout (side-tables.ts)
  *
- * What belongs together is written in one commit. Two traps of lmdb-js decide the options. With
- * overlapping sync, which is its default, a commit resolves before it is flushed. With event turn
- * batching, its default too, a commit that fails also rejects a promise that nobody can reach, which ends
- * the process.
+ * Related data is written in one commit. Two defaults of lmdb-js are turned off. With overlapping sync, a
+ * commit resolves before it is flushed. With event turn batching, a failed commit also rejects an unreachable
+ * promise, which kills the process.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -47,16 +47,16 @@ const CHANGES_KEY = 'changes';
 const SECRET_KEY = 'secret check';
 const NODE_KEY = 'node';
 const PARTITION_CHANGED_KEY = 'partition changed';
-/** Entries that one commit of a downgrade converts. */
+/** Entries converted per commit in a downgrade. */
 const DOWNGRADE_ENTRIES = 256;
 
 const Position = z.coerce.number().int().nonnegative().multipleOf(BLOCK_BYTES);
 
-/** What the conversion of a log from store format 8 or 9 needs to know. */
+/** Hooks for converting a log from store format 8 or 9. */
 interface LogUpgrade {
-  /** Whether this id names the store's contents: it is the store's own, or that of its backup. */
+  /** Whether this ID is the store's own, or that of the backup it was restored from. */
   readonly isOwnStore: (storeId: string) => boolean;
-  /** Has the old index rebuilt, and returns the last arrival number in it. */
+  /** Marks the old index for rebuilding, and returns the last arrival number in it. */
   readonly retireIndex: (logId: string) => number;
 }
 
@@ -68,10 +68,10 @@ interface ArrivalLogOptions {
   readonly onJournalFailure?: ((cause: unknown) => void) | undefined;
 }
 
-/** Only after() sees what the journal holds. Other reads are of what the index points to, and that follows checkpoints. */
+/** Only after() sees the journal. Other reads follow the index, which points only to checkpointed entries. */
 export class ArrivalLog {
   readonly side: SideTables;
-  /** Random, made with the log; its index is named after it. */
+  /** Random, generated when the log is created. The index is named after it. */
   readonly id: string;
   readonly #env: Environment;
   readonly #journal: Journal;
@@ -81,7 +81,7 @@ export class ArrivalLog {
   readonly #meta: MirroredTable<string>;
   #changesBegun: number;
   #changes: number;
-  /** Its checksums belong to this log, wherever its file is copied to. */
+  /** Its checksums are keyed by the log ID, so they stay valid in copies of the file. */
   readonly writer: EntryWriter;
 
   constructor(
@@ -173,7 +173,7 @@ export class ArrivalLog {
     this.commitSync(() => this.tables.removeChecksums());
   }
 
-  /** A second copy of what meta.json says, for when that file is lost. */
+  /** A second copy of these meta.json fields, in case that file is lost. */
   get owner(): { readonly nodeId: string | undefined; readonly secretCheck: string | undefined } {
     return { nodeId: this.#meta.get(NODE_KEY), secretCheck: this.#meta.get(SECRET_KEY) };
   }
@@ -189,23 +189,23 @@ export class ArrivalLog {
     return this.#changes;
   }
 
-  /** Takes up what a crash has left in the journal; before anything else is done. */
+  /** Replays the journal after a crash. Must be called first. */
   recover(recovery: Recovery): void {
     this.#journal.recover(recovery);
   }
 
-  /** The highest number that an entry had; 0 before the first. */
+  /** The highest arrival number that any entry has had; 0 before the first. */
   get lastArrival(): number {
     const [key] = this.#entries.getKeys({ reverse: true, limit: 1 });
     return Math.max(key === undefined ? 0 : arrivalOfKey(key), Number(this.#meta.get(LAST_ARRIVAL_KEY) ?? 0));
   }
 
-  /** Inside a commit that removes entries: no number is given out twice, though none may be left. */
+  /** Inside a commit that removes entries: keeps numbers from being reused, even if no entry remains. */
   keepLastArrival(atLeast = 0): void {
     this.#meta.put(LAST_ARRIVAL_KEY, String(Math.max(atLeast, this.lastArrival)));
   }
 
-  /** The number of the first entry above this one; undefined where there is none. */
+  /** The first arrival number above `after`, or undefined if there is none. */
   nextArrival(after: number): number | undefined {
     const [key] = this.#entries.getKeys({ start: arrivalKey(after + 1), limit: 1 });
     return key === undefined ? undefined : arrivalOfKey(key);
@@ -216,7 +216,7 @@ export class ArrivalLog {
     return this.tables.partitions.entries().map(({ key, value }) => ({ name: key, partition: value }));
   }
 
-  /** As Environment says; resolves when it is flushed. */
+  /** See Environment.commit(). Resolves when flushed. */
   commit(write: () => void, records?: CommittedRecords): Promise<void> {
     if (records?.onlyEntries !== undefined) return this.#queue.commit(write, records);
     const changes = ++this.#changesBegun;
@@ -234,24 +234,24 @@ export class ArrivalLog {
     return this.#queue.commit(write, undefined);
   }
 
-  /** The same, flushed on return. Only while no other commit is in flight. */
+  /** A synchronous uncounted commit, flushed on return. No other commit may be in flight. */
   commitSync(write: () => void): void {
     this.#env.commitSync(write);
   }
 
-  /** Resolves when LMDB has all entries that are flushed by now. */
+  /** Resolves when all entries flushed so far are in LMDB. */
   checkpoint(): Promise<void> {
     return this.#journal.checkpoint();
   }
 
-  /** Lets the next commit have the room of what the last one has removed, where the disk is short. */
+  /** If disk space is low, makes the pages freed by the last commit available to the next. */
   async reuseFreed(): Promise<void> {
     await this.#env.reuseFreed();
   }
 
   /** Inside a commit. */
   putEntry(arrival: number, bytes: Uint8Array): void {
-    // A copy would be a second one: LMDB reads the bytes before the commit is done.
+    // No copy is needed: LMDB reads the bytes before the commit completes.
     this.#entries.put(arrivalKey(arrival), bytes as Buffer);
   }
 
@@ -271,23 +271,26 @@ export class ArrivalLog {
     return Number(this.#meta.get(PARTITION_CHANGED_KEY) ?? 0);
   }
 
-  /** An entry to read at once: the next read overwrites its bytes. Undefined where it is none. */
+  /** Returns an entry that is valid until the next read, or undefined if it is missing or malformed. */
   peek(arrival: number): LogEntry | undefined {
     return entryOf(this.#entries.getBinaryFast(arrivalLookup(arrival)));
   }
 
-  /** The frame of a record to use at once; undefined where the disk has not kept it. */
+  /** Returns a record's frame, valid until the next read, or undefined if it cannot be found. */
   frameOf({ arrival, ordinal }: LocatedRecord): Uint8Array | undefined {
     return this.peek(arrival)?.frameOf(ordinal);
   }
 
-  /** An entry to keep; undefined where it is not there, or not as it was written. */
+  /** Returns a copy of an entry, or undefined if it is missing or corrupt. */
   readWhole(arrival: number): LogEntry | undefined {
     const entry = entryOf(this.#entries.getBinary(arrivalKey(arrival)));
     return entry?.isWhole(this.writer, arrival) === true ? entry : undefined;
   }
 
-  /** The entries above an arrival number, in order, to be read within this turn; undefined of one that is not as it was written. */
+  /**
+   * Yields the entries above an arrival number, in order, with `entry` undefined if it is corrupt. They must
+   * be consumed within the current event-loop iteration.
+   */
   *after(arrival: number): Generator<{ arrival: number; entry: LogEntry | undefined }> {
     const { held } = this.#journal;
     let next = lowerBound(held.length, (i) => (held[i]?.arrival ?? 0) <= arrival);
@@ -304,7 +307,7 @@ export class ArrivalLog {
     yield* heldUpTo(Number.POSITIVE_INFINITY);
   }
 
-  /** Moves an entry that nothing can be read of into a file of the folder, for whoever wants to look. */
+  /** Moves an unreadable entry to a file in `folder`, for inspection. */
   setAside(arrival: number, folder: string): void {
     const bytes = this.#entries.getBinary(arrivalKey(arrival));
     if (bytes === undefined) return;
@@ -313,7 +316,7 @@ export class ArrivalLog {
     this.#entries.removeSync(arrivalKey(arrival));
   }
 
-  /** Copies the environment as it is at one moment into a folder that is there; whoever closes it waits for that. */
+  /** Copies a snapshot of the environment into an existing directory. Closing waits for the copy. */
   async copyTo(folder: string): Promise<void> {
     const resume = await this.#queue.bypassJournal();
     try {
@@ -326,7 +329,7 @@ export class ArrivalLog {
 
   async close(): Promise<void> {
     const drained = this.#queue.close();
-    // One that was never taken up has to stay.
+    // A journal that was never replayed must be kept.
     if (this.#journal.isUsed) {
       await drained;
       await this.#journal.close();
@@ -335,24 +338,24 @@ export class ArrivalLog {
   }
 }
 
-/** Throws MALFORMED where a value cannot be decoded: the disk has changed it. */
+/** Throws MALFORMED if a value is too corrupt to decode. */
 function readable<Value>(read: () => Value): Value {
   try {
     return read();
   } catch (cause) {
-    // LMDB's own errors have a code, and say nothing of the value.
+    // LMDB's own errors have a code, and say nothing about the value.
     if (codeOf(cause) !== undefined) throw cause;
-    throw new MendlogError('MALFORMED', 'a value in it cannot be read', { cause });
+    throw new MendlogError('MALFORMED', 'a stored value cannot be decoded', { cause });
   }
 }
 
-/** LOG_DAMAGED for damage that was recognised; for any other reason nothing is to be set aside. */
+/** Maps recognized corruption to LOG_DAMAGED. No other error may cause the log to be set aside. */
 function openingError(path: string, cause: unknown): unknown {
   if (!(cause instanceof MendlogError) || cause.code !== 'MALFORMED') return cause;
   return new MendlogError('LOG_DAMAGED', `the log in ${path} is damaged: ${cause.message}`, { cause });
 }
 
-/** Undefined for bytes that cannot be an entry. */
+/** Returns undefined if the bytes are not a well-formed entry. */
 function entryOf(bytes: Uint8Array | undefined): LogEntry | undefined {
   if (bytes === undefined) return undefined;
   try {

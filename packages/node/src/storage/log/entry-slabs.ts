@@ -1,23 +1,23 @@
 /**
- * Room for the entries that are in the overlay. They live for as long as the index needs to follow, which is longer
- * than what a garbage collector takes for young: as buffers of their own they would be old garbage, 18 MB a second and
- * a collection of everything once or twice a second at full load. So they lie in slabs that are used again.
+ * A slab allocator for the entries in the overlay. They live until they are indexed, long enough to leave the
+ * garbage collector's young generation. As separate buffers they would produce 18 MB of old garbage per
+ * second at full load, and one or two full collections per second.
  *
- *   take() --> flushed, read from, indexed --> give() --> the slab is free when all of its entries are given back
+ *   take() --> flushed, read from, indexed --> give() --> the slab is free when all its entries are released
  *
- * Entries are given back about in the order in which they were taken. Whoever still reads one after that reads another.
+ * Entries are released in roughly allocation order. Reading one after its release returns another's bytes.
  */
 
 const SLAB_BYTES = 1024 * 1024;
-/** What is larger has a buffer of its own. */
+/** Larger entries get their own buffer. */
 const SHARED_BYTES_MAX = SLAB_BYTES / 4;
-/** Slabs that are kept though nobody needs them now. */
+/** Maximum number of idle slabs to keep. */
 const FREE_MAX = 32;
 
 interface Slab {
   readonly bytes: Buffer;
   end: number;
-  /** Entries in it that are not given back. */
+  /** The number of unreleased entries. */
   used: number;
 }
 
@@ -26,7 +26,7 @@ export class EntrySlabs {
   readonly #free: Slab[] = [];
   #current: Slab | undefined;
 
-  /** Bytes whose content is not defined. */
+  /** Returns uninitialized bytes. */
   take(length: number): Buffer {
     if (length > SHARED_BYTES_MAX) return Buffer.allocUnsafeSlow(length);
     let slab = this.#current;
@@ -36,13 +36,13 @@ export class EntrySlabs {
       this.#current = slab;
     }
     const from = slab.end;
-    // Aligned, as a buffer of its own is.
+    // 8-byte aligned, like a standalone buffer.
     slab.end = (from + length + 7) & ~7;
     slab.used++;
     return slab.bytes.subarray(from, from + length);
   }
 
-  /** Nobody reads these bytes any more. */
+  /** Releases bytes that are no longer read. */
   give({ buffer }: Uint8Array): void {
     const slab = this.#slabs.get(buffer);
     if (slab === undefined) return;

@@ -1,4 +1,4 @@
-/** The table of hints in the arrival log's environment: each target's apart, in the order of writing. */
+/** The hint table in the arrival log's environment, ordered by target and then by write order. */
 
 import type { HintBatch, StoredHintBatch } from '@mendlog/core';
 import type { Environment } from '../lmdb/environment.js';
@@ -12,7 +12,7 @@ const NEXT_HINT_KEY = 'next hint';
 const NOBODY = '';
 
 export interface HintTableOptions {
-  /** All writes of a callback in one transaction. */
+  /** Runs `write` in one transaction. */
   readonly commit: (write: () => void) => Promise<void>;
   readonly writer: EntryWriter;
 }
@@ -38,7 +38,7 @@ export class HintTable {
   add(hints: readonly HintBatch[]): void {
     if (hints.length === 0) return;
     for (const hint of hints) this.#put([hint.target, this.#next++], hint);
-    // Also above those that are deleted since: no number is given out twice.
+    // Persist the counter, so that the numbers of deleted hints are never reused.
     this.#counters.put(NEXT_HINT_KEY, this.#next);
   }
 
@@ -84,11 +84,11 @@ export class HintTable {
     return intact === this.#bytes.count;
   }
 
-  /** All under their keys, as far as these are any: a hint that is for nobody is a damaged one. */
+  /** Rewrites the table. Hints with invalid keys get an empty target, which marks them as corrupt. */
   #putRewritten(env: Environment): void {
     env.commitSync(() => {
       const all = [...this.#bytes.getReadableRange()];
-      // One corrupt hint stands for those that cannot be reached, so that their loss is reported and repaired.
+      // One corrupt hint stands in for the unreachable ones, so that their loss is reported and repaired.
       if (all.length < this.#bytes.count) all.push({ key: [NOBODY, 0], value: Buffer.of(0) });
       this.#bytes.clearSync();
       for (const { key, value } of all) {
@@ -104,7 +104,7 @@ export class HintTable {
   }
 }
 
-/** Of a key that the disk may have changed. */
+/** Validates a key that may be corrupt. */
 function isHintKey(key: unknown): key is HintKey {
   if (!Array.isArray(key)) return false;
   const [target, sequence, ...more] = key;

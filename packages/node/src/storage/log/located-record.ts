@@ -1,4 +1,4 @@
-/** Where records lie in the arrival log, and what is known of them without reading their frames. */
+/** The location of a record in the arrival log, and what is known about it without reading its frame. */
 import type { Version } from '@mendlog/core';
 import type { LogEntry } from './log-entry.js';
 
@@ -9,23 +9,23 @@ export interface LocatedRecord {
   readonly ordinal: number;
   /** Bytes of its frame. */
   readonly length: number;
-  /** It has a key of either kind. */
+  /** Whether it has a put key or an append key. */
   readonly hasKey: boolean;
   readonly isTombstone: boolean;
-  /** Its entry and the place in it, where that is in memory. */
+  /** Its entry and its position there, if the entry is in memory. */
   readonly entry?: LogEntry;
   readonly place?: number;
 }
 
-/** Records of one partition in consecutive places of an entry, `from` up to `to`, ascending by version. */
+/** Records of one partition at consecutive positions of an entry, `from` up to `to`, ascending by version. */
 export interface Run {
   readonly arrival: number;
   readonly entry: LogEntry;
   readonly from: number;
   readonly to: number;
-  /** The time that all of its records have; undefined where they differ, or nobody has looked. */
+  /** The timestamp shared by all its records; undefined if they differ or it was not checked. */
   readonly timeMs?: number | undefined;
-  /** None of its records has a key; not set where nobody has looked. */
+  /** True if no record has a key; undefined if not checked. */
   readonly isKeyless?: boolean;
 }
 
@@ -47,7 +47,7 @@ export function* recordsOf(run: Run): Generator<LocatedRecord> {
   for (let place = run.from; place < run.to; place++) yield recordAt(run, place);
 }
 
-/** The parts of consecutive places of which the versions ascend. */
+/** Splits consecutive positions into runs with ascending versions. */
 export function ascendingRuns({ arrival, entry, from, to }: Run): Run[] {
   const runs: Run[] = [];
   let start = from;

@@ -1,17 +1,17 @@
 /**
- * Entries of the arrival log: the unit in which records lie on disk.
+ * Entries of the arrival log: the unit in which records are stored on disk.
  *
  *   checksum 16 | format u8 | flags u8 | groups u16 | records u32
  *   per group:  partition id u32 | records u32
  *   per record: version 16 | tag 16 | it has a key u1, it is a tombstone u1, end of its frame u30
- *   per record: ordinal u16, where flag 1 is set
+ *   per record: ordinal u16, if flag 1 is set
  *   frames
  *
- * Numbers are big-endian, ends count from the first frame. A record's ordinal is its place in the entry
- * as it was first written. It is what the index points to, so that an entry which is written anew
- * without its dead records leaves the index as it is. The checksum is keyed BLAKE3 of everything between
- * it and the frames, XORed with the arrival number that is the entry's key (not in entry format 3). The frames are
- * covered by their tags, so the record of a corrupt frame is still known.
+ * Numbers are big-endian, and ends are relative to the first frame. A record's ordinal is its position in the
+ * entry as first written. The index points to ordinals, so compacting an entry does not change the index. The
+ * checksum is keyed BLAKE3 of everything between it and the frames, XORed with the entry's arrival number
+ * (except in entry format 3). Each frame is covered by its tag (record hash), so a record with a corrupt
+ * frame can still be identified.
  */
 import {
   APPEND_KEY_BYTES,
@@ -53,33 +53,33 @@ const PLACE_BYTES = END_AT + 4;
 const ORDINAL_BYTES = 2;
 
 /**
- * An entry is closed before it grows beyond this. With LMDB's own header it fills four pages: small
- * enough to be copied for one read, and so much alike that freed pages fit the next entry.
+ * Target entry size. With LMDB's header it fills four pages: small enough to copy for one read, and uniform
+ * enough that freed pages fit the next entry.
  */
 const ENTRY_BYTES_TARGET = 4 * 4096 - 16;
-/** Of tiny records: reached before the ordinals, of 16 bits, run out. */
+/** Limits entries of tiny records, well within the range of the 16-bit ordinals. */
 const ENTRY_RECORDS_MAX = 512;
 
 /** Records of one partition. */
 export interface EntryGroup {
   readonly state: {
     readonly id: number;
-    /** The key of their tags. */
+    /** The key for the record hashes. */
     readonly tagKey: Uint8Array;
   };
   readonly group: PackedGroup;
-  /** Set if the group is one placeholder: the tag of the record that it stands for. */
+  /** Set if the group is one placeholder: the hash of the record that it stands for. */
   readonly placeholderTag?: Uint8Array;
 }
 
-/** Of a group the records `from` up to `to`. */
+/** The records of a group from `from` up to `to`. */
 export interface EntryPart<Group extends EntryGroup = EntryGroup> {
   readonly of: Group;
   readonly from: number;
   readonly to: number;
 }
 
-/** The parts of the entries that hold these groups, in their order. */
+/** Splits the groups into entries, in order, and returns the parts of each entry. */
 export function planEntries<Group extends EntryGroup>(groups: readonly Group[]): EntryPart<Group>[][] {
   const entries: EntryPart<Group>[][] = [];
   let parts: EntryPart<Group>[] = [];
@@ -111,12 +111,12 @@ export function planEntries<Group extends EntryGroup>(groups: readonly Group[]):
   return entries;
 }
 
-/** Writes entries: makes the tags of records, and the checksums, whose key belongs to the log. */
+/** Encodes entries, with their record hashes and a checksum keyed by the log ID. */
 export class EntryWriter {
   readonly #kernel: DigestKernel;
   readonly #sealKey: Uint8Array;
   readonly #slabs = new EntrySlabs();
-  /** What a call of the kernel needs, from entry to entry. */
+  /** Scratch buffers for kernel calls, reused across entries. */
   readonly #keys = new Uint8Array(ENTRY_RECORDS_MAX * KEY_BYTES);
   readonly #groupEnds = new Uint32Array(ENTRY_RECORDS_MAX);
   readonly #ends = new Uint32Array(ENTRY_RECORDS_MAX);
@@ -129,7 +129,7 @@ export class EntryWriter {
     this.#sealKey = kernel.deriveKey('mendlog 2026-11 log entry v1', new TextEncoder().encode(logId));
   }
 
-  /** Of parts as they are planned. The bytes of the entry are to be given back. */
+  /** Encodes an entry from planned parts. Release its bytes with giveBack(). */
   write(parts: readonly EntryPart[], arrival: number): LogEntry {
     let records = 0;
     let frameBytes = 0;
@@ -182,7 +182,7 @@ export class EntryWriter {
     return new LogEntry(out);
   }
 
-  /** An entry written anew, of some places of another: with their tags, also where the disk has changed a frame. */
+  /** Builds a new entry from some records of another. Hashes are copied, even for corrupt frames. */
   rewrite(
     entry: LogEntry,
     groups: readonly { partitionId: number; places: readonly number[] }[],
@@ -211,7 +211,7 @@ export class EntryWriter {
     return new LogEntry(out);
   }
 
-  /** Nobody reads these bytes of an entry any more: another one will lie there. */
+  /** Releases an entry's bytes for reuse. They must not be read afterwards. */
   giveBack(bytes: Uint8Array): void {
     this.#slabs.give(bytes);
   }
@@ -244,13 +244,13 @@ interface EntrySize {
   readonly flags: number;
 }
 
-/** An entry with its header, and where its parts begin. */
-function newEntry({ groups, records, frameBytes, flags }: EntrySize, roomFor: (bytes: number) => Buffer) {
+/** Allocates an entry and writes its header. Returns the offsets of its sections. */
+function newEntry({ groups, records, frameBytes, flags }: EntrySize, allocate: (bytes: number) => Buffer) {
   const placesAt = HEADER_BYTES + groups * GROUP_BYTES;
   const ordinalsAt = placesAt + records * PLACE_BYTES;
   const framesAt = ordinalsAt + (flags === FLAG_ORDINALS ? records * ORDINAL_BYTES : 0);
-  // Every byte of it is written: zeros would be in vain.
-  const out = roomFor(framesAt + frameBytes);
+  // Every byte is overwritten, so zeroing is unnecessary.
+  const out = allocate(framesAt + frameBytes);
   const view = new DataView(out.buffer, out.byteOffset, out.length);
   out[CHECKSUM_BYTES] = FORMAT;
   out[CHECKSUM_BYTES + 1] = flags;
@@ -260,13 +260,13 @@ function newEntry({ groups, records, frameBytes, flags }: EntrySize, roomFor: (b
 }
 
 /**
- * A view on the bytes of an entry; they must not change while it is used. Bytes that cannot be an entry
- * are MALFORMED; whether they are the ones written, `isWhole` tells.
+ * A view of an entry's bytes, which must not change while it is in use. Throws MALFORMED for bytes that
+ * cannot be an entry; `isWhole` verifies the checksum.
  */
 export class LogEntry {
   readonly bytes: Uint8Array;
   readonly records: number;
-  /** On the same bytes. */
+  /** A view of `bytes`. */
   readonly view: DataView;
   #buffer: Buffer | undefined;
   readonly #groups: number;
@@ -275,7 +275,7 @@ export class LogEntry {
   readonly #framesAt: number;
 
   constructor(bytes: Uint8Array) {
-    // Not a Buffer, whose slices are views; and LMDB's own says its length in `length` alone.
+    // Not a Buffer, whose slices are views. LMDB's buffer has its true length only in `length`.
     this.bytes = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     this.view = view;
@@ -308,7 +308,7 @@ export class LogEntry {
     return Buffer.compare(checksum, this.bytes.subarray(0, CHECKSUM_BYTES)) === 0;
   }
 
-  /** The groups: whose records they are, and which places they take. */
+  /** Yields the partition and the range of positions of each group. */
   *groups(): Generator<{ partitionId: number; from: number; to: number }> {
     let from = 0;
     for (let i = 0; i < this.#groups; i++) {
@@ -321,14 +321,14 @@ export class LogEntry {
     if (from !== this.records) throw damaged();
   }
 
-  /** The place of the record with this ordinal; undefined where it was left out. */
+  /** The position of the record with this ordinal, or undefined if it was compacted away. */
   placeOf(ordinal: number): number | undefined {
     if (this.#ordinalsAt === undefined) return ordinal < this.records ? ordinal : undefined;
     const place = lowerBound(this.records, (place) => this.ordinal(place) < ordinal);
     return place < this.records && this.ordinal(place) === ordinal ? place : undefined;
   }
 
-  /** The frame of the record with this ordinal; undefined where it is not here. */
+  /** The frame of the record with this ordinal, or undefined if it is missing. */
   frameOf(ordinal: number): Uint8Array | undefined {
     const place = this.placeOf(ordinal);
     return place === undefined ? undefined : this.frame(place);
@@ -348,24 +348,24 @@ export class LogEntry {
     return readCounter(this.view, this.identityAt(place));
   }
 
-  /** The time of a record, as far as the disk has kept it. */
+  /** A record's timestamp, unverified: the frame may be corrupt. */
   timeMs(place: number): number {
     const at = this.#framesAt + this.#start(place) + FRAME_TIME_AT;
     if (at + 8 > this.bytes.length) return 0;
     return this.view.getUint32(at) * 2 ** 32 + this.view.getUint32(at + 4);
   }
 
-  /** As compareVersions() of the record's version and this one. */
+  /** Compares the record's version with `version`, like compareVersions(). */
   compareVersion(place: number, version: Version): number {
     return compareVersionAt(this.view, this.identityAt(place), version);
   }
 
-  /** Where in `bytes` the version and the tag of a record lie, one after the other. */
+  /** The offset in `bytes` of a record's version, which its hash follows. */
   identityAt(place: number): number {
     return this.#placesAt + place * PLACE_BYTES;
   }
 
-  /** Whether the tag at this place of others is that of the record. */
+  /** Whether the record's hash equals the one at offset `at` in `tags`. */
   hasTag(place: number, tags: DataView, at: number): boolean {
     return isSame16(this.view, this.tagAt(place), tags, at);
   }
@@ -374,12 +374,12 @@ export class LogEntry {
     return this.#end(place) - this.#start(place);
   }
 
-  /** Bytes of the frames of these places. */
+  /** The total size of the frames at these positions. */
   frameBytes(from: number, to: number): number {
     return this.#start(to) - this.#start(from);
   }
 
-  /** Where in `bytes` its tag lies. */
+  /** The offset in `bytes` of a record's hash. */
   tagAt(place: number): number {
     return this.identityAt(place) + TAG_AT;
   }
@@ -401,14 +401,14 @@ export class LogEntry {
     return this.view.getUint32(this.identityAt(place) + END_AT) % KEY_BIT >= TOMBSTONE_BIT;
   }
 
-  /** The key of a record that has one, as far as the disk has kept it. */
+  /** The key of a keyed record, unverified: the frame may be corrupt. */
   key(place: number): { key: string; attempt: number } {
-    // Of an entry that is read for one frame it would be made in vain.
+    // Created lazily: an entry that is read for one frame does not need it.
     this.#buffer ??= asBuffer(this.bytes);
     return keyOfFrame(this.#buffer, this.#framesAt + this.#start(place));
   }
 
-  /** Where in `bytes` the append key of a record lies, its attempt before it; 0 where it has none, or the disk has cut it. */
+  /** The offset of a record's append key, which follows its attempt; 0 if it is absent or truncated. */
   appendKeyAt(place: number): number {
     const at = frameAppendKeyAt(this.bytes, this.#framesAt + this.#start(place));
     return at + APPEND_KEY_BYTES <= this.bytes.length ? at : 0;
@@ -426,8 +426,5 @@ export class LogEntry {
 }
 
 function damaged(): MendlogError {
-  return new MendlogError(
-    'MALFORMED',
-    'an entry of the log does not have its format: the disk has changed it',
-  );
+  return new MendlogError('MALFORMED', 'a log entry is corrupt: invalid format');
 }

@@ -1,4 +1,4 @@
-/** The metadata tables of the log: their repair when a store opens, and their conversion between store formats. */
+/** The log's metadata tables, their repair when a store opens, and their conversion between store formats. */
 
 import type {
   CatalogSlot,
@@ -16,14 +16,14 @@ import { MirroredTable, mirrorOf } from './mirrored-table.js';
 export interface LoggedPartition {
   readonly id: number;
   readonly trimmedTo: number;
-  /** The fence, and the store that has it: one that is restored from a backup has another id. */
+  /** The fence, and the store that set it. A store restored from a backup has a different ID. */
   readonly fence: { readonly counter: number; readonly storeId: string };
   readonly purgedTo: number;
   /** Records have left the index on a peer's evidence, and the next purge must remove them from the log. */
   readonly hasDiscarded?: boolean;
-  /** Records at or below the counter that arrived up to there are gone, wherever they lie in the log. */
+  /** Records at or below both this counter and this arrival number are deleted, even if still in the log. */
   readonly dropped: { readonly counter: number; readonly arrival: number };
-  /** A counter that the head does not fall below, though its record may be gone from the log. */
+  /** A lower bound for the head, whose record may no longer be in the log. */
   readonly head: number;
 }
 
@@ -55,7 +55,7 @@ export const LOG_SCHEMA: LmdbSchema = new Map<string, TableChecks>([
 ]);
 
 export interface CorruptionListener {
-  /** Reports corruption that lost nothing which was acknowledged. */
+  /** Reports corruption that lost no acknowledged data. */
   readonly onRepair: (what: string) => void;
   /** Reports that the store is incomplete, while a crash would still leave the evidence. */
   readonly onLoss: (what: string) => void;
@@ -119,8 +119,8 @@ export class MetadataTables {
   }
 
   /**
-   * Inside a synchronous commit. A purge watermark tells peers that what this store lacks below it was deleted, so a store
-   * that may lack live records must give it up. The index has to be rebuilt afterwards.
+   * Inside a synchronous commit. A purge watermark tells peers that what this store lacks below it was
+   * deleted, so a store that may lack live records must give it up. The index has to be rebuilt afterwards.
    */
   resetPurges(isIncomplete: (partition: LoggedPartition) => boolean): void {
     for (const { key, value } of this.partitions.entries()) {

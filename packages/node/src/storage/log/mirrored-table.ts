@@ -1,6 +1,6 @@
 /**
- * A metadata table of the log. Each row has a checksum and is stored twice, in different pages: without its partition
- * table a store cannot read any record, and a single node has no peer to recover from.
+ * A metadata table of the log. Each row has a checksum and is stored twice, in different pages: without its
+ * partition table a store cannot read any record, and a single node has no peer to recover from.
  */
 
 import { MendlogError } from '@mendlog/core';
@@ -63,7 +63,7 @@ export class MirroredTable<Value> {
     for (const copy of this.#copies) copy.remove(key);
   }
 
-  /** Rewrites a corrupt table from its intact rows. `onCorrupt` is called first, while a crash would leave the evidence. */
+  /** Rewrites a corrupt table from its intact rows. Calls `onCorrupt` first, while the evidence remains. */
   repair(onCorrupt: (state: Exclude<TableRepair, 'intact'>) => void): void {
     const { rows, state } = this.#scan();
     if (state === 'intact') return;

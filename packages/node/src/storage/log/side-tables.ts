@@ -1,6 +1,6 @@
 /**
- * What a node keeps beside records, in the arrival log's environment: hints, jobs, the catalog, who votes, the layout, and
- * which appends had been made again before they were trimmed.
+ * The node state stored next to the records in the arrival log's environment: hints, jobs, the catalog, the
+ * recovery marker, the layout, and the retried appends that were trimmed.
  */
 
 import type { CatalogSlot, Job, KnownLayout, VoteNote } from '@mendlog/core';
@@ -16,7 +16,7 @@ export class SideTables {
   readonly hints: HintTable;
   readonly #commit: HintTableOptions['commit'];
   readonly #jobs: MirroredTable<Job>;
-  /** Those that go with the next commit of jobs. */
+  /** Jobs waiting for the next commit. */
   #jobsToPut: Job[] = [];
   #jobsPut: Promise<void> | undefined;
   readonly #catalog: MirroredTable<CatalogSlot>;
@@ -34,7 +34,7 @@ export class SideTables {
     this.#retried = tables.retried;
   }
 
-  /** Of a partition, as packAppendClaims() makes them: see retried-appends.ts. */
+  /** A partition's retried appends, encoded by packAppendClaims(): see retried-appends.ts. */
   retried(partition: string): Uint8Array | undefined {
     return this.#retried.get(partition);
   }
@@ -48,7 +48,7 @@ export class SideTables {
     return this.#jobs.entries().map(({ value }) => value);
   }
 
-  /** What comes in one turn goes together: a commit for each costs many times what a job does. */
+  /** Batches jobs that are put in the same tick, because a commit costs many times more than a job. */
   putJob(job: Job): Promise<void> {
     this.#jobsToPut.push(job);
     this.#jobsPut ??= Promise.resolve().then(() => {

@@ -1,11 +1,12 @@
 /**
- * A hint as it lies on disk: what the storage port says of it, with checksums that belong to the log, as those of its
- * entries do. One is of the hint's place, times, partitions and versions, the other of the records that it carries: of a hint
- * whose records alone the disk has changed it is known which ones these were.
+ * The on-disk form of a hint, with two checksums that are keyed by the log like those of its entries. One
+ * covers the hint's key, times, partitions and versions, and the other the records it carries. If only the
+ * records are corrupt, it is still known which ones they were.
  *
- *   checksum | times, partitions and versions | records, and their checksum, where it carries any       a record of msgpack
+ *   checksum | times, partitions and versions | records and their checksum, if it carries any       a msgpack record
  *
- * Earlier releases left hints without checksums, which begin otherwise: they are taken as far as they agree with themselves.
+ * Hints from earlier releases have no checksums and start with a different field. They are accepted if they
+ * are internally consistent.
  */
 import { checkHint, type HintBatch, type StoredHintBatch } from '@mendlog/core';
 import { Unpackr } from 'msgpackr';
@@ -26,12 +27,11 @@ const StoredHint = z.object({
 
 export type StoredHint = z.infer<typeof StoredHint>;
 
-/** Where a hint lies. */
 export type HintKey = [target: string, sequence: number];
 
 type Checksums = Pick<EntryWriter, 'checksum'>;
 
-/** Where the name of a hint's first field lies. */
+/** The offset of the name of a hint's first field. */
 const FIRST_NAME_AT = 5;
 const FIRST_NAME_BEFORE = 'createdAtMs';
 
@@ -39,24 +39,24 @@ const unpackr = new Unpackr();
 
 export function storedHint(key: HintKey, hint: HintBatch, checksums: Checksums): StoredHint {
   const { createdAtMs, attempts, nextAttemptAtMs, groups, payload } = hint;
-  const said = { createdAtMs, attempts, nextAttemptAtMs, groups: [...groups] };
-  const checksum = checksums.checksum(bytesOf(key, said));
-  // Fields that are undefined would be stored as such.
+  const header = { createdAtMs, attempts, nextAttemptAtMs, groups: [...groups] };
+  const checksum = checksums.checksum(bytesOf(key, header));
+  // Omit undefined fields, which would otherwise be stored.
   return payload === undefined
-    ? { checksum, ...said }
-    : { checksum, ...said, payload, payloadChecksum: checksums.checksum(payload) };
+    ? { checksum, ...header }
+    : { checksum, ...header, payload, payloadChecksum: checksums.checksum(payload) };
 }
 
-/** The hint of whatever the disk has kept, in a copy of its bytes. */
+/** Decodes a hint from a copy of its stored bytes, and sets `isDamaged` if it is corrupt. */
 export function hintOf(key: HintKey, bytes: Buffer, checksums: Checksums): StoredHintBatch {
   const [target, sequence] = key;
   const { success, data } = StoredHint.safeParse(decoded(bytes));
   if (success) {
-    const { checksum, payloadChecksum, payload, ...said } = data;
-    const hint = { ...said, ...(payload === undefined ? {} : { payload }), target, sequence };
+    const { checksum, payloadChecksum, payload, ...header } = data;
+    const hint = { ...header, ...(payload === undefined ? {} : { payload }), target, sequence };
     if (checksum === undefined) {
       if (isOfEarlierRelease(bytes) && isConsistent(hint)) return hint;
-    } else if (isOf(checksum, bytesOf(key, said), checksums)) {
+    } else if (isOf(checksum, bytesOf(key, header), checksums)) {
       const isCarrier = payloadChecksum !== undefined;
       const isWhole = isCarrier ? isOf(payloadChecksum, payload, checksums) : payload === undefined;
       return isWhole ? hint : { ...hint, isDamaged: true };
@@ -67,8 +67,8 @@ export function hintOf(key: HintKey, bytes: Buffer, checksums: Checksums): Store
 }
 
 /**
- * Undefined for what cannot be decoded. LMDB's own decoding goes on behind the end of a value that the disk has changed,
- * perhaps through all of the file, which takes minutes: of a copy the end is the end.
+ * Returns undefined if the bytes cannot be decoded. LMDB's own decoder reads past the end of a corrupt value,
+ * possibly through the whole file, which takes minutes. Decoding a copy stops at its end.
  */
 function decoded(bytes: Buffer): unknown {
   try {
@@ -88,9 +88,9 @@ function isOf(checksum: Uint8Array, bytes: Uint8Array | undefined, checksums: Ch
   return bytes !== undefined && Buffer.compare(checksum, checksums.checksum(bytes)) === 0;
 }
 
-/** All of a hint but its records, in one way. */
-function bytesOf(key: HintKey, said: Omit<HintBatch, 'target' | 'payload'>): Uint8Array {
-  const { createdAtMs, attempts, nextAttemptAtMs, groups } = said;
+/** The canonical encoding of a hint without its records. */
+function bytesOf(key: HintKey, header: Omit<HintBatch, 'target' | 'payload'>): Uint8Array {
+  const { createdAtMs, attempts, nextAttemptAtMs, groups } = header;
   const lengths = groups.map(({ partition, versions }) => [partition, versions.length]);
   const text = JSON.stringify([key, createdAtMs, attempts, nextAttemptAtMs, lengths]);
   return Buffer.concat([Buffer.from(text), ...groups.map(({ versions }) => versions)]);

@@ -1,13 +1,13 @@
 /**
- * Chains of what arrived one after another for the same version or key, the latest first: what came before
- * is kept for as long as the later is not flushed, or may still fail.
+ * Linked lists of successive arrivals for one version or key, newest first. An earlier link is kept while the
+ * later one is unflushed or may still fail.
  */
 export interface ArrivalLink<Link> {
   readonly arrival: number;
   before?: Link | undefined;
 }
 
-/** The latest link that arrived up to there. */
+/** Returns the newest link with an arrival number at or below `arrivedBy`. */
 export function latestBy<Link extends ArrivalLink<Link>>(
   last: Link | undefined,
   arrivedBy: number,
@@ -17,14 +17,14 @@ export function latestBy<Link extends ArrivalLink<Link>>(
   return link;
 }
 
-/** The latest link that is left, with those left before it. */
+/** Removes the cancelled links, and returns the new head of the chain. */
 export function without<Link extends ArrivalLink<Link>>(
   last: Link,
   isCancelled: (arrival: number) => boolean,
 ): Link | undefined {
   let kept: Link | undefined;
   let above: Link | undefined;
-  // A loop: a key may be written many thousand times before the index follows.
+  // Iterative, because a key may be written thousands of times before it is indexed.
   for (let link: Link | undefined = last; link !== undefined; link = link.before) {
     if (isCancelled(link.arrival)) continue;
     if (above === undefined) kept = link;

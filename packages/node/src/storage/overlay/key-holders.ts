@@ -1,6 +1,6 @@
 /**
- * Who holds a key: of the records in the overlay that carry it the one with the highest claim, and what
- * held it before, for as long as the former is not flushed or may still fail.
+ * Tracks the holder of each key in the overlay: the record with the highest claim. Earlier holders are kept
+ * while that record is unflushed or may still fail.
  */
 import { compareClaims, type KeyClaim } from '@mendlog/core';
 import { compareAppendKeyTo } from '../bytes/append-keys.js';
@@ -16,12 +16,12 @@ export interface KeyHolder extends KeyClaim {
 interface ChainedHolder extends KeyHolder, ArrivalLink<ChainedHolder> {}
 
 /**
- * The keys of one partition. Append keys that came above all others stay where they are, in the entries: nobody held
- * them before, and a text and a claim for each would live as long as the index needs to follow.
+ * The keys of one partition. Append keys above all earlier ones are searched in place, in the entries: they
+ * had no previous holder, and a string and a claim for each would stay in memory until indexed.
  */
 export class KeyHolders {
   readonly #holders = new Map<string, ChainedHolder>();
-  /** Of records with ascending append keys, each run above the one before it. */
+  /** Runs of records with ascending append keys, each run above the previous one. */
   #appends: Run[] = [];
 
   get isEmpty(): boolean {
@@ -33,22 +33,22 @@ export class KeyHolders {
     return false;
   }
 
-  /** A record whose claim is above what is there. */
+  /** Adds a record whose claim is above the current holder's. */
   put(key: string, { attempt, version, arrival }: KeyHolder): void {
     this.#holders.set(key, { attempt, version, arrival, before: this.#holders.get(key) });
   }
 
-  /** Records whose append keys ascend, above all that were ever put. */
+  /** Adds a run whose append keys ascend from above all earlier ones. */
   putAppends(run: Run): void {
     this.#appends.push(run);
   }
 
-  /** The holder that arrived up to there; whichever the last is unless told. */
+  /** Returns the holder as of arrival `arrivedBy`; by default the latest. */
   find(key: string, arrivedBy = Number.POSITIVE_INFINITY): KeyHolder | undefined {
     return latestBy(this.#holders.get(key), arrivedBy) ?? this.#findAppend(key, arrivedBy);
   }
 
-  /** Forgets the holders for which this is true. */
+  /** Removes the holders whose arrival number matches. */
   forget(isGone: (arrival: number) => boolean): void {
     if (this.#appends.length > 0) this.#appends = this.#appends.filter(({ arrival }) => !isGone(arrival));
     for (const [key, last] of this.#holders) {
@@ -76,7 +76,7 @@ export class KeyHolders {
   }
 }
 
-/** Whether a claim is not above what is there: the record that makes it does not come in. */
+/** Whether the holder's claim is higher, in which case the claiming record is rejected. */
 export function isSuperseded(claim: KeyClaim, holder: KeyClaim | undefined): boolean {
   return holder !== undefined && compareClaims(holder, claim) > 0;
 }

@@ -1,18 +1,18 @@
 /**
- * The overlay: records that are in the arrival log and not yet in the index.
+ * The overlay: records that are in the arrival log but not yet in the index.
  *
  *   apply() --> arrival log --flush--> visible in the overlay --index--> gone from the overlay
  *
- * A record is put in before its flush, so that the same record is not written twice, and counts as there
- * only afterwards: readers pass the arrival number up to which everything is flushed. Per partition the
- * runs are sorted by version and do not overlap; as a rule a new one is above them all.
+ * A record is added before its flush, so that it is not written twice, but is visible only afterwards:
+ * readers pass the arrival number up to which everything is flushed. A partition's runs are sorted by version
+ * and do not overlap; a new run is usually above them all.
  */
 import type { Version, VersionRange } from '@mendlog/core';
 import { lowerBound } from '../bytes/lower-bound.js';
 import { type LocatedRecord, type Run, recordAt } from '../log/located-record.js';
 import { type ArrivalLink, latestBy, without } from './arrival-chain.js';
 
-/** `before` is the record of the same version that this one, alone in its run, takes the place of. */
+/** In a single-record run, `before` is the record of the same version that it replaces. */
 interface OverlayRun extends Run, ArrivalLink<OverlayRun> {}
 
 /** Arrivals above `after` and up to `flushed`. */
@@ -30,13 +30,13 @@ export class OverlayRecords {
     return this.#runs.length === 0;
   }
 
-  /** Puts a run in that is above all that is there. */
+  /** Adds a run that is above all existing ones. */
   putAbove(run: Run): void {
     this.#lastArrival = run.arrival;
     this.#runs.push(run);
   }
 
-  /** Puts a run in; a record of a version that is there takes that one's place with its flush. */
+  /** Adds a run. A record with an existing version replaces the old one once it is flushed. */
   put(run: Run): void {
     this.#lastArrival = run.arrival;
     const last = this.#runs.at(-1);
@@ -49,7 +49,7 @@ export class OverlayRecords {
       this.#putOne({ arrival, entry, from: place, to: place + 1 });
   }
 
-  /** The latest record of this version that arrived up to there; whichever the last is unless told. */
+  /** Returns the record with this version as of arrival `arrivedBy`; by default the latest. */
   find(version: Version, arrivedBy = Number.POSITIVE_INFINITY): LocatedRecord | undefined {
     const [first] = this.#runs;
     if (first === undefined || version.counter < first.entry.counter(first.from)) return undefined;
@@ -61,7 +61,7 @@ export class OverlayRecords {
     return run === undefined ? undefined : recordAt(run, run === last ? place : run.from);
   }
 
-  /** Records of the range, in its order. */
+  /** Returns the records in the range, in its order. */
   range(range: VersionRange, arrivals: Arrivals): LocatedRecord[] {
     const found: LocatedRecord[] = [];
     const { from, to, limit, descending = false } = range;
@@ -85,7 +85,7 @@ export class OverlayRecords {
     return found;
   }
 
-  /** All records of a range that arrived then, also several of one version. */
+  /** Yields all records in the range and arrival window, including several with the same version. */
   *all({ from, to }: VersionRange, arrivals: Arrivals): Generator<LocatedRecord> {
     for (const run of this.runs(arrivals)) {
       for (let place = placeIn(run, from); place < run.to; place++) {
@@ -95,7 +95,7 @@ export class OverlayRecords {
     }
   }
 
-  /** The runs that arrived then, for whoever sums up their tags; of one version all records that are there. */
+  /** Returns the runs in the arrival window, including replaced records, for summing their hashes. */
   runs({ after, flushed }: Arrivals): Run[] {
     const found: Run[] = [];
     for (const last of this.#runs) {
@@ -105,13 +105,13 @@ export class OverlayRecords {
     return found;
   }
 
-  /** The index has what arrived up to there. */
+  /** Drops the runs that are now indexed. */
   forgetUpTo(applied: number): void {
     if (this.#lastArrival <= applied) this.#runs = [];
     else this.forget((arrival) => arrival <= applied);
   }
 
-  /** Forgets the runs for which this is true. */
+  /** Drops the runs whose arrival number matches. */
   forget(isCancelled: (arrival: number) => boolean): void {
     let kept = 0;
     for (const run of this.#runs) {
@@ -141,12 +141,12 @@ export class OverlayRecords {
     }
     parts.push(run);
     if (found.to > above) parts.push({ arrival, entry, from: above, to: found.to });
-    // A run that lies whole above the new record keeps what came before its own.
+    // A run entirely above the new record keeps its own `before` chain.
     if (!isThere && place === found.from) parts[parts.length - 1] = found;
     this.#runs.splice(at, 1, ...parts);
   }
 
-  /** The first run that does not lie whole below. */
+  /** The index of the first run that is not entirely below `version`. */
   #runOf(version: Version): number {
     return lowerBound(this.#runs.length, (i) => {
       const { entry, to } = this.#runs[i] as OverlayRun;
@@ -155,7 +155,7 @@ export class OverlayRecords {
   }
 }
 
-/** The first place of a run that is not below; its end where all are. */
+/** The first position in a run at or above `version`, or the run's end. */
 function placeIn({ entry, from, to }: Run, version: Version): number {
   return from + lowerBound(to - from, (i) => entry.compareVersion(from + i, version) < 0);
 }

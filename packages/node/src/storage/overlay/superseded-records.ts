@@ -1,6 +1,6 @@
 /**
- * Records that something newer took the place of, of the same version or key, for as long as the index does
- * not know: they are read no more, and their tags are taken out of every sum that still has them.
+ * Records replaced by a newer one with the same version or key, until the index catches up. They are hidden
+ * from reads, and their hashes are subtracted from every sum that still includes them.
  */
 import { compareVersions, type VersionRange } from '@mendlog/core';
 import type { LocatedRecord } from '../log/located-record.js';
@@ -10,11 +10,11 @@ type PlaceInLog = Pick<LocatedRecord, 'arrival' | 'ordinal'>;
 
 interface Leaving {
   readonly record: LocatedRecord;
-  /** The arrival of what took its place. */
+  /** The arrival number of its replacement. */
   readonly by: number;
 }
 
-/** Ordinals are below. */
+/** Exclusive upper bound of ordinals. */
 const ORDINALS = 2 ** 16;
 
 export class SupersededRecords {
@@ -22,7 +22,7 @@ export class SupersededRecords {
 
   add(record: LocatedRecord, by: number): void {
     const { version, tag, arrival, ordinal, length, hasKey, isTombstone, entry } = record;
-    // A copy, which does not keep the entry; what was found in the index is one.
+    // Copy it, so that the entry is not retained. A record from the index is already a copy.
     const kept =
       entry === undefined
         ? record
@@ -38,12 +38,12 @@ export class SupersededRecords {
     return this.#byPlace.size > 0 && this.#byPlace.has(placeId(record));
   }
 
-  /** It is gone by other means. */
+  /** Drops a record that was removed by other means. */
   delete(record: LocatedRecord): boolean {
     return this.#byPlace.size > 0 && this.#byPlace.delete(placeId(record));
   }
 
-  /** Those that something which arrived then took the place of. */
+  /** Yields the records whose replacement is in the arrival window. */
   *by({ after, flushed }: Arrivals, range?: VersionRange): Generator<LocatedRecord> {
     for (const { record, by } of this.#byPlace.values()) {
       if (by <= after || by > flushed) continue;
@@ -52,7 +52,7 @@ export class SupersededRecords {
     }
   }
 
-  /** The index is applied up to there. */
+  /** Drops the records whose replacement is now indexed. */
   forget(applied: number): void {
     for (const [place, { by }] of this.#byPlace) if (by <= applied) this.#byPlace.delete(place);
   }

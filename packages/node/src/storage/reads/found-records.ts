@@ -1,9 +1,9 @@
 /**
- * Records that one read looks for, in columns: what is sought of each, and where it was found. Objects of their own
- * would cost more than finding them; columns are kept from read to read.
+ * The records that one read looks for, in columns: what is sought and where it was found. An object per
+ * record would cost more than the lookup, so the columns are reused across reads.
  *
- * What is known of who holds a key lies in `claims` as it travels: state, attempt, version and tag of each. What is
- * sought is unknown until it is found.
+ * `claims` holds each key's holder in wire format: state, attempt, version and tag (record hash). A sought
+ * record has the state "unknown" until it is found.
  */
 import {
   CLAIM_TAG_AT,
@@ -23,18 +23,18 @@ import { sortPlaces } from '../bytes/sorted-places.js';
 import type { LocatedRecord } from '../log/located-record.js';
 import type { LogEntry } from '../log/log-entry.js';
 
-/** Of a key, until it travels: then its version tells. */
+/** An internal key state. On the wire, the version shows that the record is trimmed. */
 const KEY_TRIMMED = 0xff;
 
 export class FoundRecords {
   readonly capacity: number;
   readonly claims: Uint8Array;
   readonly claimView: DataView;
-  /** Of those that were found: where they lie in the log, and the bytes of their frames. */
+  /** The log location and frame size of each record found. */
   readonly arrivals: Float64Array;
   readonly ordinals: Uint16Array;
   readonly lengths: Uint32Array;
-  /** Where its entry is in memory: it, and the place in it. */
+  /** The entry and the position in it, if the entry is in memory. */
   readonly entries: (LogEntry | undefined)[];
   readonly places: Uint32Array;
   readonly #numbers: Float64Array;
@@ -60,7 +60,7 @@ export class FoundRecords {
     return this.claims[i * KEY_CLAIM_BYTES] === KEY_HELD;
   }
 
-  /** Whether it is held there in the log. */
+  /** Whether the record was found at this log location. */
   isAt(i: number, arrival: number, ordinal: number): boolean {
     return this.isHeld(i) && this.arrivals[i] === arrival && this.ordinals[i] === ordinal;
   }
@@ -77,7 +77,7 @@ export class FoundRecords {
     this.#clear(i, KEY_ABSENT);
   }
 
-  /** The version that is sought was held, and is trimmed. */
+  /** Marks the sought version as a former holder that is now trimmed. */
   setTrimmed(i: number): void {
     this.claims[i * KEY_CLAIM_BYTES] = KEY_TRIMMED;
   }
@@ -86,7 +86,7 @@ export class FoundRecords {
     this.#clear(i, KEY_UNKNOWN);
   }
 
-  /** Seeks a version, and the attempt of its record where that is known. */
+  /** Seeks a version, with the attempt of its record if known. */
   seek(i: number, version: Version, attempt = 0): void {
     const at = i * KEY_CLAIM_BYTES;
     this.claims[at] = KEY_UNKNOWN;
@@ -94,7 +94,7 @@ export class FoundRecords {
     writeVersion(this.claimView, at + CLAIM_VERSION_AT, version);
   }
 
-  /** The same of a version in bytes. */
+  /** Like seek(), for an encoded version. */
   seekBytes(i: number, version: Uint8Array, attempt: number): void {
     const at = i * KEY_CLAIM_BYTES;
     this.claims[at] = KEY_UNKNOWN;
@@ -102,7 +102,7 @@ export class FoundRecords {
     copyBytes(this.claims, at + CLAIM_VERSION_AT, { from: version, start: 0, length: VERSION_BYTES });
   }
 
-  /** It is there, with the version and the tag that lie here one after the other. */
+  /** Marks the record as found, copying its version and hash from `start`. */
   setHeld(i: number, from: DataView, start: number): void {
     const at = i * KEY_CLAIM_BYTES;
     this.claims[at] = KEY_HELD;
@@ -123,18 +123,18 @@ export class FoundRecords {
     this.#hasEntries = true;
   }
 
-  /** The read is over: no entry is kept in memory by it. */
+  /** Drops the references to entries after a read. */
   release(): void {
     if (this.#hasEntries) this.entries.fill(undefined);
     this.#hasEntries = false;
   }
 
-  /** Whether the tag at this place of others is its own. */
+  /** Whether the record's hash equals the one at offset `at` in `tags`. */
   hasTag(i: number, tags: DataView, at: number): boolean {
     return isSame16(this.claimView, i * KEY_CLAIM_BYTES + CLAIM_TAG_AT, tags, at);
   }
 
-  /** A copy of the first so many claims; of those that were not found nothing is told, nor what lay there before. */
+  /** Copies the first `count` claims. Records not found are zeroed, so that no stale bytes leak. */
   packed(count: number): Uint8Array {
     for (let i = 0, at = 0; i < count; i++, at += KEY_CLAIM_BYTES) {
       if (this.claims[at] === KEY_UNKNOWN) this.setUnknown(i);
@@ -145,7 +145,7 @@ export class FoundRecords {
     return this.claims.slice(0, count * KEY_CLAIM_BYTES);
   }
 
-  /** Those from `from` up to `to` that are sought, by ascending counter. The next order overwrites this one. */
+  /** The slots from `from` up to `to` that are still sought, by counter. The next sort overwrites them. */
   soughtByCounter(from: number, to: number): Uint32Array {
     let count = 0;
     for (let i = from; i < to; i++) {
@@ -158,7 +158,7 @@ export class FoundRecords {
     return order;
   }
 
-  /** Where in the list each lies, in the order in which they arrived. The next order overwrites this one. */
+  /** The positions in `listed`, in arrival order. The next sort overwrites them. */
   byArrival(listed: Uint32Array): Uint32Array {
     for (let j = 0; j < listed.length; j++) this.#numbers[j] = this.arrivals[listed[j] as number] as number;
     return this.#inOrder(listed.length);

@@ -1,11 +1,11 @@
 /**
- * Reads single records by version and by key, many in one go.
+ * Batched point reads, by version and by key.
  *
- *   keys --> who holds them --> in the order of versions: blocks --> in the order of arrival: entries --> tags
+ *   keys --> holders --> blocks, in version order --> entries, in arrival order --> record hashes
  *
- * Each step is done for all before the next: so a page of LMDB that several need is at hand, an entry of the log is
- * copied once, and the kernel is called once for all tags. What LMDB hands out is overwritten by its next read:
- * everything is copied out of it.
+ * Each phase runs for all records before the next, so shared LMDB pages stay cached, each log entry is copied
+ * once, and one kernel call computes all hashes. LMDB's next read overwrites its buffer, so everything is
+ * copied out.
  */
 import {
   APPEND_NAMESPACE,
@@ -35,23 +35,23 @@ export interface PointReadsOptions {
   readonly log: Pick<ArrivalLog, 'peek'>;
   readonly index: VersionIndex;
   readonly kernel: DigestKernel;
-  /** The arrival number up to which everything is flushed, or was refused. */
+  /** The arrival number up to which everything is flushed or rejected. */
   readonly flushed: () => number;
 }
 
-/** Of the records that were found those up to `to`, from where the group before ends. */
+/** The slots of one partition: from the end of the previous group up to `to`. */
 interface Group {
   readonly state: PartitionState | undefined;
   readonly to: number;
 }
 
-/** Keys of one partition; of none where the store has no such. */
-export interface AskedKeys {
+/** Keys of one partition. `state` is undefined if the store does not have it. */
+export interface RequestedKeys {
   readonly state: PartitionState | undefined;
   readonly keys: PackedGroup;
 }
 
-/** Columns for so many are kept: enough for a page and one record more. */
+/** Columns up to this capacity are reused: enough for a page and one more record. */
 const KEPT_MAX = 2 * LIMITS.batchRecordsMax;
 
 export class PointReads {
@@ -62,7 +62,7 @@ export class PointReads {
     this.#options = options;
   }
 
-  /** Frames of the records of these versions, in their order, until `bytesMax` is passed. */
+  /** Reads the frames of these versions, in order, until `bytesMax` is reached. */
   versions(state: PartitionState, versions: readonly Version[], bytesMax: number): Uint8Array[] {
     const frames: Uint8Array[] = [];
     let bytes = 0;
@@ -89,13 +89,13 @@ export class PointReads {
     return frames;
   }
 
-  /** Who holds these keys, and the frames of their records until `bytesMax` is passed. */
-  holders(asked: readonly AskedKeys[], bytesMax: number): KeyHoldings {
-    const count = asked.reduce((sum, { keys }) => sum + keys.ends.length, 0);
+  /** Returns the holders of these keys, and their frames until `bytesMax` is reached. */
+  holders(requested: readonly RequestedKeys[], bytesMax: number): KeyHoldings {
+    const count = requested.reduce((sum, { keys }) => sum + keys.ends.length, 0);
     const found = this.#columns(count);
     const groups: Group[] = [];
     let to = 0;
-    for (const { state, keys } of asked) {
+    for (const { state, keys } of requested) {
       for (let i = 0; i < keys.ends.length; i++, to++) {
         if (state === undefined) found.setAbsent(to);
         else this.#seekHolder(found, to, { state, keys, i });
@@ -123,7 +123,7 @@ export class PointReads {
     return { states: found.packed(count), frames };
   }
 
-  /** Frames of records that are found already, without those that the disk has changed. */
+  /** Reads the frames of located records, skipping corrupt ones. */
   frames(state: PartitionState, records: readonly LocatedRecord[]): Uint8Array[] {
     const found = this.#columns(records.length);
     const listed = new Uint32Array(records.length);
@@ -142,7 +142,7 @@ export class PointReads {
     return frames;
   }
 
-  /** Of a range that the index knows all about, and whose limit is one above the page's. Undefined where a record is damaged. */
+  /** Reads a fully indexed range, whose limit is the page size plus one. Undefined if a record is corrupt. */
   page(state: PartitionState, range: VersionRange, bytesMax: number): Page | undefined {
     const found = this.#columns(range.limit);
     const count = this.#options.index.locateRange(state.id, range, found);
@@ -154,7 +154,7 @@ export class PointReads {
   }
 
   #columns(count: number): FoundRecords {
-    // Should a read have failed half way.
+    // In case an earlier read failed halfway.
     this.#kept.release();
     if (count <= this.#kept.capacity) return this.#kept;
     const columns = new FoundRecords(2 ** Math.ceil(Math.log2(count)));
@@ -190,7 +190,7 @@ export class PointReads {
     else found.setAbsent(place);
   }
 
-  /** Finds what is sought: of one version the overlay's is the later. */
+  /** Locates the sought records. For the same version, the overlay's record is the newer one. */
   #locate(found: FoundRecords, groups: readonly Group[]): void {
     const flushed = this.#options.flushed();
     let from = 0;
@@ -209,7 +209,7 @@ export class PointReads {
     }
   }
 
-  /** What is on its way out is not there any more. */
+  /** Hides superseded records. */
   #leaveOut(
     { leaving }: PartitionState,
     found: FoundRecords,
@@ -223,7 +223,7 @@ export class PointReads {
     }
   }
 
-  /** Copies of the frames of those listed; undefined in place of one that the disk has changed. */
+  /** Copies the frames of the listed records, with undefined for each corrupt one. */
   #frames(found: FoundRecords, groups: readonly Group[], listed: Uint32Array): (Uint8Array | undefined)[] {
     if (listed.length === 0) return [];
     const ends = new Uint32Array(listed.length);
@@ -232,7 +232,7 @@ export class PointReads {
       end += found.lengths[listed[j] as number] as number;
       ends[j] = end;
     }
-    // Every byte of it is written.
+    // Every byte is overwritten.
     const bytes = Buffer.allocUnsafe(end);
     this.#copy(found, listed, { bytes, ends });
     const tags = new Uint8Array(listed.length * TAG_BYTES);
@@ -242,14 +242,14 @@ export class PointReads {
     const frames: (Uint8Array | undefined)[] = [];
     for (let j = 0; j < listed.length; j++) {
       const start = itemStart({ ends }, j);
-      const isSound = found.hasTag(listed[j] as number, tagView, j * TAG_BYTES);
+      const isIntact = found.hasTag(listed[j] as number, tagView, j * TAG_BYTES);
       const length = (ends[j] as number) - start;
-      frames.push(isSound ? new Uint8Array(buffer, byteOffset + start, length) : undefined);
+      frames.push(isIntact ? new Uint8Array(buffer, byteOffset + start, length) : undefined);
     }
     return frames;
   }
 
-  /** The frames back to back. What cannot be read of one is left as zeros: its tag will not match. */
+  /** Packs the frames together. An unreadable frame is zeroed, so that its hash will not match. */
   #copy(
     found: FoundRecords,
     listed: Uint32Array,
@@ -300,20 +300,23 @@ export class PointReads {
   }
 }
 
-/** Who held an append key before a trim took its record, here or on another replica. */
+/** Returns the former holder of an append key whose record was trimmed, here or on another replica. */
 export function trimmedHolder(
   index: VersionIndex,
   { id, trimmedTo, appendHead, retried }: PartitionState,
   key: string,
 ): KeyClaim | undefined {
   if (trimmedTo === 0) return undefined;
-  const told = retried.length > 0 ? findAppendClaim(retried, Buffer.from(key.slice(1), 'latin1')) : undefined;
-  // What a trim has taken here was in the index.
+  const retriedClaim =
+    retried.length > 0 ? findAppendClaim(retried, Buffer.from(key.slice(1), 'latin1')) : undefined;
+  // A record that was trimmed here must have been indexed.
   const known = isAboveAppends(key, appendHead) ? undefined : index.trimmedHolder(id, key);
-  return known === undefined || (told !== undefined && compareClaims(told, known) > 0) ? told : known;
+  return known === undefined || (retriedClaim !== undefined && compareClaims(retriedClaim, known) > 0)
+    ? retriedClaim
+    : known;
 }
 
-/** Those of the first `count` that are held, in their order, until so many bytes are passed. */
+/** The found slots among the first `count`, in order, until `bytesMax` is reached. */
 function heldOf(found: FoundRecords, count: number, bytesMax: number): Uint32Array {
   const held = new Uint32Array(count);
   let listed = 0;
@@ -326,7 +329,7 @@ function heldOf(found: FoundRecords, count: number, bytesMax: number): Uint32Arr
   return held.subarray(0, listed);
 }
 
-/** A holder that the disk is known to have changed is not known. */
+/** Reports holders that are known to be corrupt as unknown. */
 function setDamagedUnknown(found: FoundRecords, groups: readonly Group[]): void {
   let from = 0;
   for (const { state, to } of groups) {

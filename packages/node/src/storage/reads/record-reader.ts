@@ -1,9 +1,8 @@
 /**
- * Reads records and digests from index, overlay and log together.
+ * Reads records and digests from the index, the overlay and the log combined.
  *
- * The index and the overlay both may hold a record for a moment, and the overlay may hold what replaces
- * one of the index: of one version the overlay's is the later. What is in the overlay counts from its
- * flush on.
+ * A record may briefly be in both the index and the overlay, and an overlay record may replace an indexed
+ * one: for the same version, the overlay's is newer. Overlay records are visible once flushed.
  */
 import {
   compareVersions,
@@ -49,7 +48,7 @@ interface ReaderOptions {
 }
 
 export class RecordReader {
-  /** The arrival number up to which everything is flushed, or was refused. */
+  /** The arrival number up to which everything is flushed or rejected. */
   flushed: number;
   readonly points: PointReads;
   readonly #index: VersionIndex;
@@ -62,15 +61,15 @@ export class RecordReader {
     this.flushed = flushed;
   }
 
-  /** The record of a version that had arrived by then; by what is flushed unless told. */
+  /** Returns the record with this version as of `arrivedBy`, which defaults to the last flush. */
   find(state: PartitionState, version: Version, arrivedBy = this.flushed): LocatedRecord | undefined {
     const record = state.overlay.find(version, arrivedBy) ?? this.#index.find(state.id, version);
     return record === undefined || state.leaving.has(record) ? undefined : record;
   }
 
   /**
-   * Who holds a key, by what had arrived by then; nobody where that is trimmed. Of an append who held it before is
-   * remembered, at a version at or below the watermark.
+   * Returns the holder of a key as of `arrivedBy`, or undefined if it is trimmed. For an append key the
+   * trimmed holder is returned, with a version at or below the watermark.
    */
   holder(state: PartitionState, key: string, arrivedBy = this.flushed): FoundHolder | undefined {
     const overlaid = state.holders.find(key, arrivedBy);
@@ -81,7 +80,7 @@ export class RecordReader {
     return holder ?? trimmedHolder(this.#index, state, key);
   }
 
-  /** The purge watermark that matches what is read now: a transaction is visible before its writer learns of it. */
+  /** The purge watermark that matches current reads: a transaction is visible before its commit resolves. */
   purgedTo(state: PartitionState): number {
     if (state.visiblePurgedTo < state.purgedTo) state.indexed(this.#index.partition(state.id));
     return state.visiblePurgedTo;
@@ -97,13 +96,13 @@ export class RecordReader {
       const frames = this.points.frames(state, records);
       const last = records.at(-1)?.version;
       if (frames.length > 0 || !truncated || last === undefined) return { frames, truncated };
-      // The disk has changed all of them: a page without a record would lead nowhere.
+      // All of them are corrupt. Read on, because an empty page gives the caller nowhere to resume.
       bounds = beyond(last, bounds, range.descending === true);
     }
     return { frames: [], truncated: false };
   }
 
-  /** The records of a range, in its order, until `bytesMax` is passed. */
+  /** Returns the records in a range, in its order, until `bytesMax` is reached. */
   #filled(
     state: PartitionState,
     range: VersionRange,
@@ -132,7 +131,7 @@ export class RecordReader {
     return { entries: packListingEntries(records), truncated, trimmedTo, head };
   }
 
-  /** What is not trimmed of a range, with one record more that shows whether others follow, where the index knows all about it. */
+  /** If the index alone can serve the range, returns its untrimmed part with one record of lookahead. */
   #indexed(state: PartitionState, range: VersionRange): VersionRange | undefined {
     const { to, limit, descending = false } = range;
     const from = untrimmed(state, range.from);
@@ -143,12 +142,12 @@ export class RecordReader {
   }
 
   tombstones(state: PartitionState, range: VersionRange): TombstoneTotals {
-    // Only put keys are deleted: a log without any has nothing to be looked through.
+    // Only put keys have tombstones, so a partition without any needs no scan.
     if (!state.holders.hasPutKey && !this.#index.hasPutKey(state.id))
       return { records: 0, bytes: 0, next: undefined };
-    const { records: looked, truncated } = this.#range(state, range);
-    const found = looked.filter(({ isTombstone }) => isTombstone);
-    const last = truncated ? looked.at(-1)?.version : undefined;
+    const { records: scanned, truncated } = this.#range(state, range);
+    const found = scanned.filter(({ isTombstone }) => isTombstone);
+    const last = truncated ? scanned.at(-1)?.version : undefined;
     return {
       records: found.length,
       bytes: found.reduce((sum, { length }) => sum + length, 0),
@@ -165,7 +164,7 @@ export class RecordReader {
       );
       for (const [i, index] of changed.indexes.entries()) {
         const row = changed.rows.subarray(i * ROW_BYTES, (i + 1) * ROW_BYTES);
-        // An absent row is an empty one.
+        // A missing row counts as empty.
         if (Buffer.compare(row, EMPTY_ROW) === 0) rows.delete(index);
         else rows.set(index, row);
       }
@@ -173,7 +172,7 @@ export class RecordReader {
     return packIndexedRows(rows);
   }
 
-  /** Ranges of counters in which all records of this time lie: segments that the index or the overlay has some in. */
+  /** Returns counter ranges that cover all records in the time window, at segment granularity. */
   timeRanges(
     state: PartitionState,
     { fromMs, toMs }: TimeWindow,
@@ -196,7 +195,7 @@ export class RecordReader {
     return { ranges: ranges.slice(0, limit), next: ranges[limit]?.from };
   }
 
-  /** Where the records of a range are, what was trimmed left out; one more than asked for shows whether more follow. */
+  /** Locates the untrimmed records in a range. Reads one extra to detect whether more follow. */
   #range(
     state: PartitionState,
     range: VersionRange,
@@ -205,7 +204,7 @@ export class RecordReader {
     const records: LocatedRecord[] = [];
     const wanted = range.limit + 1;
     let bounds: { from: Version; to: Version } | undefined = { from: untrimmed(state, range.from), to };
-    // More than once only where some of what was found is on its way out.
+    // Repeats only if some of the records found are superseded.
     while (bounds !== undefined && compareVersions(bounds.from, bounds.to) <= 0) {
       const part = { from: bounds.from, to: bounds.to, descending, limit: wanted - records.length };
       const found = merged(
@@ -222,7 +221,7 @@ export class RecordReader {
     return { records: truncated ? records.slice(0, range.limit) : records, truncated };
   }
 
-  /** What of these rows is flushed and not in the index, as it can be read now. */
+  /** Returns the flushed changes to these rows that the index does not show yet. */
   #notIndexed(state: PartitionState, level: number, ranges: readonly IndexRange[]): RowChanges {
     const changes = new RowChanges();
     if (state.overlay.isEmpty) return changes;
@@ -247,7 +246,7 @@ export class RecordReader {
   }
 }
 
-/** The first version from this one on that is not trimmed. */
+/** The first untrimmed version at or above `from`. */
 function untrimmed({ trimmedTo }: PartitionState, from: Version): Version {
   return laterVersion(from, { counter: trimmedTo + 1, origin: ORIGIN_LOWEST });
 }
@@ -259,7 +258,7 @@ function* tagged(
   for (const { version, tag } of records) yield { version, tag, sign };
 }
 
-/** What of a range follows a version in its order; undefined where nothing does. */
+/** The rest of a range after `version`, in the given direction; undefined if there is none. */
 function beyond(
   version: Version,
   { from, to }: { from: Version; to: Version },
@@ -286,7 +285,7 @@ function merged(
     let order =
       left === undefined ? 1 : right === undefined ? -1 : compareVersions(left.version, right.version);
     if (descending && left !== undefined && right !== undefined) order = -order;
-    // Of one version, what came later is in the overlay.
+    // For the same version, the overlay's record is the newer one.
     records.push((order < 0 ? left : right) as LocatedRecord);
     if (order <= 0) i++;
     if (order >= 0) o++;

@@ -1,4 +1,4 @@
-/** What a store holds that is flushed, read by the names of its partitions: the half of the port that changes nothing. */
+/** The read-only half of the storage port: reads flushed data by partition name. */
 import {
   type DigestKernel,
   type IndexRange,
@@ -106,8 +106,8 @@ export class StoreReads implements Reads {
   }
 
   keyHoldings(groups: readonly PackedGroup[], bytesMax: number): KeyHoldings {
-    const asked = groups.map((keys) => ({ state: this.#states.getLogged(keys.partition), keys }));
-    return this.#reader.points.holders(asked, bytesMax);
+    const requested = groups.map((keys) => ({ state: this.#states.getLogged(keys.partition), keys }));
+    return this.#reader.points.holders(requested, bytesMax);
   }
 
   readKeys(partition: string, keys: readonly RecordKey[], bytesMax: number): Uint8Array[] {
@@ -147,7 +147,7 @@ export class StoreReads implements Reads {
   #summaryOf(state: PartitionState): PartitionSummary {
     const purgedTo = this.#reader.purgedTo(state);
     const { name: partition, cleanedTo, head, trimmedTo, fencedTo } = state;
-    // Where all of it is trimmed it is empty, whether or not it is removed by now.
+    // A fully trimmed partition is empty, even if its records are not removed yet.
     const { root, bytes } = trimmedTo >= head ? NO_SUMS : state.sums(this.#reader.flushed, this.#kernel);
     const [records, retried] = [rowCount(root), state.retriedTag];
     return { partition, records, bytes, head, trimmedTo, cleanedTo, fencedTo, purgedTo, retried, root };

@@ -1,8 +1,7 @@
 /**
- * Reads records in the order in which they arrived at this store, from the arrival log alone.
+ * Reads records in the order in which they arrived at this store, using only the arrival log.
  *
- * A record whose bytes the disk has changed is left out, and marked: it arrives again when another replica
- * gives it back, and is read then.
+ * A corrupt record is skipped and marked. When another replica repairs it, it arrives again and is read then.
  */
 import {
   type ArrivalCursor,
@@ -20,7 +19,7 @@ import { recordAt } from '../log/located-record.js';
 import type { LogEntry } from '../log/log-entry.js';
 import type { PartitionState } from '../partition-state.js';
 
-/** Entries that one page looks at, however little of them is asked for. */
+/** Maximum entries scanned per page, however few of their records match. */
 const ENTRIES_MAX = 1024;
 const ORDINAL_HIGHEST = 2 ** 16 - 1;
 
@@ -31,7 +30,7 @@ interface TailReaderOptions {
   readonly stateOf: (partitionId: number) => PartitionState | undefined;
 }
 
-/** A record of an entry, its bytes not checked yet. */
+/** A record whose frame is not verified yet. */
 interface Found {
   readonly state: PartitionState;
   readonly arrival: number;
@@ -46,12 +45,12 @@ export class TailReader {
     this.#options = options;
   }
 
-  /** Behind all records up to the arrival number `flushed`. */
+  /** The cursor after all records up to arrival `flushed`. */
   end(flushed: number): ArrivalCursor {
     return { storeId: this.#options.storeId(), arrival: flushed, ordinal: ORDINAL_HIGHEST };
   }
 
-  /** Up to the arrival number `flushed`. */
+  /** Reads a page, up to arrival `flushed`. */
   page({ after, partitions, recordsMax, bytesMax }: TailRange, flushed: number): TailPage {
     const { log } = this.#options;
     const storeId = this.#options.storeId();
@@ -68,8 +67,8 @@ export class TailReader {
     let entries = 0;
     for (const { arrival, entry } of log.after(Math.max(start.arrival - 1, 0))) {
       if (arrival > flushed) break;
-      if (++entries > ENTRIES_MAX) return { records: this.#sound(found), cursor, atEnd: false };
-      // Its records are unknown: they arrive again when another replica gives them back.
+      if (++entries > ENTRIES_MAX) return { records: this.#intactRecords(found), cursor, atEnd: false };
+      // The entry is corrupt. Its records arrive again when another replica repairs them.
       if (entry === undefined) {
         cursor = { storeId, arrival, ordinal: ORDINAL_HIGHEST };
         continue;
@@ -82,7 +81,7 @@ export class TailReader {
           const ordinal = entry.ordinal(place);
           if (arrival === start.arrival && ordinal <= start.ordinal) continue;
           if (found.length >= recordsMax || (found.length > 0 && bytes >= bytesMax))
-            return { records: this.#sound(found), cursor, atEnd: false };
+            return { records: this.#intactRecords(found), cursor, atEnd: false };
           cursor = { storeId, arrival, ordinal };
           if (!isWanted || entry.counter(place) <= state.trimmedTo) continue;
           if (entry.counter(place) <= state.purgedTo && state.isPurged(recordAt({ arrival, entry }, place)))
@@ -92,11 +91,11 @@ export class TailReader {
         }
       }
     }
-    return { records: this.#sound(found), cursor, atEnd: true };
+    return { records: this.#intactRecords(found), cursor, atEnd: true };
   }
 
-  /** Copies of the frames that are as they were written. */
-  #sound(found: readonly Found[]): TailPage['records'] {
+  /** Returns copies of the intact frames, and marks the others as corrupt. */
+  #intactRecords(found: readonly Found[]): TailPage['records'] {
     const keys = new Uint8Array(found.length * KEY_BYTES);
     const bytes = new Uint8Array(found.reduce((sum, { entry, place }) => sum + entry.length(place), 0));
     const ends = new Uint32Array(found.length);

@@ -1,6 +1,6 @@
 /**
- * Gives the room of dead records back: entries of the log without a live record are removed, those of
- * which less than half is live are written anew under their own number.
+ * Reclaims the disk space of dead records. Log entries without live records are removed, and those less than
+ * half live are rewritten under the same arrival number.
  */
 
 import { liveRecordsOf } from '../index/live-records.js';
@@ -8,14 +8,14 @@ import type { EntryUsage } from '../index/table-keys.js';
 import type { VersionIndex } from '../index/version-index.js';
 import type { ArrivalLog } from '../log/arrival-log.js';
 
-/** Entries that one step removes or writes anew. */
+/** Entries removed or rewritten per step. */
 const STEP_ENTRIES = 64;
 const NOTHING_LIVE: EntryUsage = { records: 0, bytes: 0, bytesInLog: 0 };
 
 export class Compaction {
   readonly #log: ArrivalLog;
   readonly #index: VersionIndex;
-  /** Who wants the entries left as they are. */
+  /** The number of active holds. */
   #holders = 0;
   #stepping: Promise<unknown> = Promise.resolve();
 
@@ -28,7 +28,7 @@ export class Compaction {
     return this.#holders > 0;
   }
 
-  /** Entries stay as they are from when this resolves until the function that it gives is called. */
+  /** Once this resolves, entries stay unchanged until the returned function is called. */
   async hold(): Promise<() => void> {
     this.#holders++;
     await this.#stepping.catch(() => undefined);
@@ -37,19 +37,19 @@ export class Compaction {
     };
   }
 
-  /** Those that one step deals with, up to this arrival. */
+  /** The entries for one step, up to arrival `upTo`. */
   oldest(upTo = Number.POSITIVE_INFINITY): number[] {
     return this.#index.compactable(STEP_ENTRIES).filter((arrival) => arrival <= upTo);
   }
 
-  /** Deals with the oldest. Whether there was anything to do. */
+  /** Compacts the oldest entries. Returns false if there were none. */
   async step(): Promise<boolean> {
     const arrivals = this.oldest();
     if (arrivals.length > 0) await this.rewrite(arrivals);
     return arrivals.length > 0;
   }
 
-  /** Removes these entries, or writes them anew without what is dead. Returns those that stay as they are. */
+  /** Removes these entries, or rewrites them without dead records. Returns those left unchanged. */
   rewrite(arrivals: readonly number[]): Promise<number[]> {
     const step = this.#rewrite(arrivals);
     this.#stepping = step;
@@ -64,7 +64,7 @@ export class Compaction {
       const { records, bytes, bytesInLog } = this.#index.live(arrival) ?? NOTHING_LIVE;
       const entry = this.#log.readWhole(arrival);
       const live = entry === undefined ? undefined : liveRecordsOf(this.#index, arrival, entry);
-      // One that holds something else than what is said of it stays: it may have been the index that the disk has changed.
+      // Keep an entry that does not match its stored usage: it may be the index that is corrupt.
       if ((live?.records ?? 0) !== records) {
         left.push(arrival);
         settled.push({ arrival, bytesInLog });
@@ -72,8 +72,8 @@ export class Compaction {
         writes.push(() => this.#log.removeEntry(arrival));
         settled.push({ arrival, bytesInLog: 0 });
       } else {
-        const anew = this.#log.writer.rewrite(entry, live.groups, arrival).bytes;
-        writes.push(() => this.#log.putEntry(arrival, anew));
+        const rewritten = this.#log.writer.rewrite(entry, live.groups, arrival).bytes;
+        writes.push(() => this.#log.putEntry(arrival, rewritten));
         settled.push({ arrival, bytesInLog: bytes });
       }
     }

@@ -1,34 +1,34 @@
 /**
- * Finds what lies in the log and only a tombstone that is about to be purged keeps dead: were the index made anew
- * without that tombstone, it would be back. The entries in which it lies are written anew before the tombstone goes.
+ * Finds log records that are shadowed only by a tombstone about to be purged. Rebuilding the index without
+ * the tombstone would resurrect them, so their entries are rewritten before it is removed.
  *
- *   entry 7   put k v3   (dead, since v9 came)  <-- found
- *   entry 12  delete k v9                       <-- may leave the log once entry 7 is written anew
+ *   entry 7   put k v3   (dead, hidden by v9)   <-- found
+ *   entry 12  delete k v9                       <-- may leave the log once entry 7 is rewritten
  *
- * What an older record gave way to is dead as well, and is found in the same way: of a key nobody holds, or a
- * tombstone that goes, every record that lies in the log.
+ * Records superseded by an older version are dead too, and are found the same way: every record in the log
+ * whose key has no holder, or is held by a tombstone that is being purged.
  */
 
 import type { VersionIndex } from '../index/version-index.js';
 import type { ArrivalLog } from '../log/arrival-log.js';
 import type { LogEntry } from '../log/log-entry.js';
 
-/** Entries that one step reads, and those that it passes over at most. */
+/** Maximum entries read, and maximum entries visited, per step. */
 const READ_MAX = 64;
 const PASSED_MAX = 4096;
 
 export interface CoveredRecordsOptions {
   readonly log: ArrivalLog;
   readonly index: VersionIndex;
-  /** The key of the record in this place, as a text; undefined where the disk has changed its frame. */
+  /** The key string of the record at this position, or undefined if its frame is corrupt. */
   readonly keyOf: (partitionId: number, entry: LogEntry, place: number) => string | undefined;
 }
 
-/** A partition whose tombstones at or below the counter are about to go. */
+/** A partition whose tombstones at or below the counter are about to be purged. */
 export interface Purging {
   readonly partitionId: number;
   readonly counter: number;
-  /** The index has everything up to this arrival; of later ones it does not know what is live. */
+  /** The index is complete up to this arrival number. The liveness of later records is unknown. */
   readonly arrival: number;
 }
 
@@ -39,7 +39,7 @@ export class CoveredRecords {
     this.#options = options;
   }
 
-  /** Entries above an arrival number in which such a record lies; `next` is where to go on, undefined at the end. */
+  /** Finds entries above `after` with such a record. `next` is where to resume, or undefined at the end. */
   step(after: number, purging: Purging): { entries: number[]; next: number | undefined } {
     const { log, index } = this.#options;
     const entries: number[] = [];
@@ -72,7 +72,7 @@ export class CoveredRecords {
     { partitionId, counter }: Purging,
   ): boolean {
     const { index, keyOf } = this.#options;
-    // A dead tombstone that came back would go again.
+    // A dead tombstone that came back would just be purged again.
     if (!entry.hasKey(place) || entry.isTombstone(place) || entry.counter(place) > counter) return false;
     const [version, ordinal] = [entry.version(place), entry.ordinal(place)];
     if (index.isThere(partitionId, { version, arrival, ordinal })) return false;

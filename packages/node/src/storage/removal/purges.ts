@@ -1,14 +1,15 @@
 /**
- * Takes tombstones out of a store. The order is what keeps them from being missed, whatever a crash undoes:
+ * Purges tombstones from a store. This order keeps deleted records from returning, whatever a crash undoes:
  *
- *   refuse what is not there --> all is in the index --> entries are written anew without what only the tombstones
- *   keep dead --flush--> the watermark is in the log --flush--> the tombstones leave the index, their entries later
+ *   reject new records --> index everything --> rewrite entries without the records that only the
+ *   tombstones shadow --flush--> log the watermark --flush--> unindex the tombstones, compact them later
  *
- * An index that is made anew leaves out what the watermark has taken: nothing lies in the log by then that would show
- * without it. Readers and peers see the watermark rise step by step, as the tombstones leave the index.
+ * A rebuilt index omits purged records; by then the log holds nothing that they were shadowing. Readers and
+ * peers see the watermark rise gradually, as the tombstones leave the index.
  *
- * A replica that had no part in the proof adopts the watermark: it fetches and discards on a peer's evidence first. A plain
- * purge above the fence drops all that it holds there, which the log notes with the last arrival that it applies to.
+ * A replica that took no part in the proof adopts the watermark: it first fetches and discards records on a
+ * peer's evidence. A plain purge above the fence drops everything it holds there, and the log records the
+ * last arrival number that this applies to.
  */
 import {
   type DiscardRecords,
@@ -28,7 +29,7 @@ interface PurgesOptions extends CoveredRecordsOptions {
   readonly log: ArrivalLog;
   readonly index: VersionIndex;
   readonly follower: IndexFollower;
-  /** Resolves, with the last arrival number, when everything is flushed that was given to the log. */
+  /** Resolves to the last arrival number, once everything submitted to the log is flushed. */
   readonly settled: () => Promise<number>;
 }
 
@@ -42,13 +43,13 @@ export class Purges {
   }
 
   async purge(state: PartitionState, counter: number): Promise<void> {
-    // What one that failed has left in the log is in force at the next start: it is done with.
+    // A failed purge may have logged a watermark that takes effect at the next start, so finish it too.
     if (counter > state.purgedTo) await this.#raise(state, Math.max(counter, state.purge.loggedTo));
-    // Also where nothing rose: an earlier removal may have met a full disk.
+    // Even if the watermark did not rise: an earlier removal may have hit a full disk.
     await this.remove(state);
   }
 
-  /** As Store.adoptPurge() says. */
+  /** See Store.adoptPurge(). */
   async adopt(
     state: PartitionState,
     counter: number,
@@ -84,7 +85,7 @@ export class Purges {
     return log.commit(() => log.putPartition(state.name, state.toLog([state.fence, state.purge])));
   }
 
-  /** Removes from the index what is purged, some records a step. */
+  /** Removes purged records from the index, in steps. */
   async remove(state: PartitionState): Promise<void> {
     const { index, follower } = this.#options;
     const { purgedTo: to, dropped } = state;
@@ -109,12 +110,12 @@ export class Purges {
     const prepare = async () => {
       arrival = await settled();
       if (hadPart) await this.#uncover(state, { counter, arrival });
-      // A retry below the watermark may have superseded an append above it, whose entry is to be compacted then: it leaves
-      // the log first, else the append would be back without what is dropped.
+      // A retry below the watermark may have superseded an append above it. Compact that append out of the
+      // log first, or dropping the retry would resurrect it.
       else await follower.alone(arrival, () => follower.compact(arrival));
     };
     const commit = () => this.#commit(state);
-    // With one commit: a fence without the rest would tell of a part in the proof.
+    // Use one commit: the fence alone would claim that this replica took part in the proof.
     const drop = async () => {
       state.dropped = { counter, arrival };
       await fence.raise(counter, { write: commit });
@@ -128,7 +129,7 @@ export class Purges {
     state.raised(purge.to);
   }
 
-  /** Writes those entries anew in which something lies that only the tombstones keep dead. */
+  /** Rewrites the entries that contain records shadowed only by the tombstones being purged. */
   async #uncover(
     state: PartitionState,
     { counter, arrival }: { counter: number; arrival: number },
@@ -139,9 +140,9 @@ export class Purges {
     await follower.alone(arrival, async () => {
       if (from === undefined) return false;
       const range = { from, to: { counter, origin: ORIGIN_HIGHEST }, limit: LIMITS.trimStepRecords };
-      const looked = index.range(state.id, range);
-      hasTombstone = looked.some(({ isTombstone }) => isTombstone);
-      const last = looked.length < range.limit ? undefined : looked.at(-1)?.version;
+      const scanned = index.range(state.id, range);
+      hasTombstone = scanned.some(({ isTombstone }) => isTombstone);
+      const last = scanned.length < range.limit ? undefined : scanned.at(-1)?.version;
       from = hasTombstone ? undefined : last && versionAfter(last);
       return from !== undefined;
     });

@@ -1,12 +1,12 @@
 /**
- * Appends that had been made again when a trim took their records. Who held their keys is kept in the log's environment,
- * beside the partitions: an earlier attempt may lie on a replica that is away, above the watermark, and is to stay
- * superseded when that is back.
+ * Tracks retried appends whose records were trimmed. Their claims are stored in the log's environment, next
+ * to the partitions: an offline replica may hold an earlier attempt above the watermark, which must stay
+ * superseded when that replica returns.
  *
- *   a trim here   --> kept, before the record leaves the index
- *   other replicas --> kept, and what is held here with a lower claim leaves index and log
+ *   local trim     --> stored before the record leaves the index
+ *   other replicas --> stored, and local records with a lower claim leave the index and the log
  *
- * What a crash leaves of that is done when the store opens.
+ * Work interrupted by a crash is finished when the store opens.
  */
 import {
   APPEND_NAMESPACE,
@@ -31,11 +31,11 @@ interface RetriedAppendsOptions {
   readonly index: VersionIndex;
   readonly follower: IndexFollower;
   readonly kernel: DigestKernel;
-  /** Resolves, with the last arrival number, when everything is flushed that was given to the log. */
+  /** Resolves to the last arrival number, once everything submitted to the log is flushed. */
   readonly settled: () => Promise<number>;
 }
 
-/** Of those that a trim is about to take: with namespaces, as the index has them. */
+/** Selects the retried appends among the claims (with namespace-prefixed keys) that a trim will remove. */
 export function retriedOf(held: readonly ClaimChange[]): AppendClaim[] {
   return held.flatMap(([key, claim]) => {
     if (claim === undefined || claim.attempt === 0) return [];
@@ -50,14 +50,14 @@ export class RetriedAppends {
     this.#options = options;
   }
 
-  /** Resolves when they are flushed. */
+  /** Persists the claims. Resolves when they are flushed. */
   async keep(state: PartitionState, claims: readonly AppendClaim[]): Promise<void> {
     if (claims.length === 0) return;
     const { log, kernel } = this.#options;
     const retried = mergeAppendClaims(state.retried, packAppendClaims(claims));
-    // At once: from now on no earlier attempt comes in.
+    // Update memory first, so that earlier attempts are rejected from now on.
     if (Buffer.compare(retried, state.retried) !== 0) setRetried(state, retried, kernel);
-    // A commit before this one may have failed, or be under way.
+    // Compare with the log's copy: an earlier commit may have failed, or still be in flight.
     if (Buffer.compare(retried, state.retriedInLog) === 0) return;
     let written = retried;
     await log.commit(() => {
@@ -67,21 +67,21 @@ export class RetriedAppends {
     state.retriedInLog = written;
   }
 
-  /** The same of another replica's, as they are packed. Resolves when nothing is held that they supersede. */
+  /** Like keep(), for another replica's packed claims. Resolves once the records they supersede are gone. */
   async takeOver(state: PartitionState, packed: Uint8Array): Promise<void> {
     const claims = unpackAppendClaims(packed).filter(({ version }) => version.counter <= state.trimmedTo);
     await this.keep(state, claims);
     await this.#remove(state, claims);
   }
 
-  /** Takes up what is kept of a partition when the store opens. */
+  /** Loads a partition's stored claims when the store opens. */
   open(state: PartitionState): void {
     const { log, kernel } = this.#options;
     const retried = log.side.retried(state.name);
     if (retried === undefined) return;
     setRetried(state, retried, kernel);
     state.retriedInLog = retried;
-    // Where that fails, as on a full disk, the next start does it.
+    // If this fails, as on a full disk, the next start retries.
     void this.#remove(state, unpackAppendClaims(retried)).catch(() => undefined);
   }
 
@@ -104,7 +104,7 @@ function setRetried(state: PartitionState, retried: Uint8Array, kernel: DigestKe
   kernel.tags(state.tagKey, retried, Uint32Array.of(retried.length), state.retriedTag);
   state.fingerprint = undefined;
   state.changed();
-  // Whoever brings one of these keys is not taken for the first.
+  // Keep a write with one of these keys from being treated as new.
   const highest = unpackAppendClaims(retried).at(-1);
   const key = highest === undefined ? '' : textOf(highest);
   if (key > state.highestAppend) state.highestAppend = key;

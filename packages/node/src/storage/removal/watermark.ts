@@ -1,45 +1,46 @@
 /**
- * A counter of a partition, up to which something is over: all records (trim), new writes (fence) or tombstones (purge). It
- * only rises, and always so:
+ * A partition counter that bounds deleted records (trim), rejected writes (fence) or removed tombstones
+ * (purge). It only rises, always in this sequence:
  *
- *   refuse what comes in up to there --> prepare --> write it to the log --flush--> in force
+ *   reject incoming records up to it --> prepare --> write it to the log --flush--> committed
  *
- * One that fails is taken back, unless another commit has written it with its partition: the next start would put it in force.
+ * A failed raise is rolled back, unless another commit has already written it with its partition, in which
+ * case it would take effect at the next start.
  */
 interface RaiseSteps {
-  /** What has to be so before the log may have it. */
+  /** Work that must finish before the watermark is written to the log. */
   readonly prepare?: () => Promise<void>;
-  /** Resolves when the log has it, and all that it was given before. */
+  /** Resolves when the watermark, and everything submitted before it, is in the log. */
   readonly write: () => Promise<unknown>;
-  /** Other replicas may have it in force: where it fails here, what comes in is refused all the same. */
+  /** Other replicas may have committed it, so records are rejected even if it fails here. */
   readonly isDecided?: boolean;
 }
 
 export class Watermark {
-  /** In force. */
+  /** The committed value. */
   to = 0;
-  /** What comes in up to there is refused. */
+  /** Incoming records at or below this are rejected. */
   refusedTo = 0;
-  /** As whoever writes the partition brings it to the log. */
+  /** The value that any commit of the partition writes to the log. */
   loggedTo = 0;
-  /** Resolves when the last change is in force; rejects where it did not get there. */
+  /** Resolves when the last change is committed, and rejects if it failed. */
   settled: Promise<void> = Promise.resolve();
   #isWrittenElsewhere = false;
 
-  /** As the log has it. */
+  /** Loads the value stored in the log. */
   load(counter: number): void {
     this.to = counter;
     this.refusedTo = counter;
     this.loggedTo = counter;
   }
 
-  /** Begins when changes of these, of whatever end, are over. */
+  /** Runs `change` once the pending changes of these watermarks have settled. */
   async change(after: readonly Watermark[], change: () => Promise<void>): Promise<void> {
     this.settled = Promise.allSettled(after.map(({ settled }) => settled)).then(change);
     await this.settled;
   }
 
-  /** One at a time: within `change`. */
+  /** Call inside `change`, one at a time. */
   async raise(counter: number, { prepare, write, isDecided }: RaiseSteps): Promise<void> {
     const before = this.loggedTo;
     const to = Math.max(before, counter);
@@ -57,7 +58,7 @@ export class Watermark {
     this.to = to;
   }
 
-  /** A commit that is not its own brings `loggedTo` to the log. */
+  /** Notes that an unrelated commit writes `loggedTo` to the log. */
   writtenElsewhere(): void {
     this.#isWrittenElsewhere = true;
   }

@@ -1,4 +1,4 @@
-/** Raises the watermarks of partitions, as the store is asked to. */
+/** Raises the trim, fence and purge watermarks of partitions. */
 import { checkCounterJump, type DiscardRecords } from '@mendlog/core';
 import type { IndexFollower } from '../index/index-follower.js';
 import type { ArrivalLog } from '../log/arrival-log.js';
@@ -39,7 +39,7 @@ export class Watermarks {
     this.#checkOpen = checkOpen;
   }
 
-  /** As Store.trim() says. */
+  /** See Store.trim(). */
   async trim(partition: string, counter: number, retried?: Uint8Array): Promise<void> {
     const state = this.#raisable(partition, counter);
     const { trim } = state;
@@ -50,18 +50,19 @@ export class Watermarks {
       state.cleanAfter = this.#commits.arrival;
     });
     if (retried !== undefined && retried.length > 0) await this.#retried.takeOver(state, retried);
-    // Also where nothing rose: an earlier removal may have met a full disk. A short one is done on return.
+    // Even if the watermark did not rise: an earlier removal may have hit a full disk. A short removal is
+    // complete on return.
     await this.#follower.clean(state);
   }
 
-  /** As Store.fence() says. */
+  /** See Store.fence(). */
   async fence(partition: string, counter: number, purgedTo: number): Promise<boolean> {
     const state = this.#raisable(partition, counter);
     const { fence, purge } = state;
     let isRaised = false;
-    // None while a purge is under way: what is answered of one is so when the next begins.
+    // Wait for any purge in progress, so that the result still holds when the next one begins.
     await fence.change([fence, purge], async () => {
-      // An earlier removal may have met a full disk.
+      // An earlier removal may have hit a full disk.
       await this.#purges.remove(state);
       isRaised = purge.to === purgedTo;
       if (!isRaised || counter <= fence.to) return;
@@ -71,14 +72,14 @@ export class Watermarks {
     return isRaised;
   }
 
-  /** As Store.purge() says. */
+  /** See Store.purge(). */
   async purge(partition: string, counter: number): Promise<void> {
     const state = this.#raisable(partition, counter);
     const { fence, purge } = state;
     await purge.change([fence, purge], () => this.#purges.purge(state, counter));
   }
 
-  /** As Store.adoptPurge() says. */
+  /** See Store.adoptPurge(). */
   async adoptPurge(
     partition: string,
     counter: number,
@@ -89,10 +90,10 @@ export class Watermarks {
     await state.purge.change([state.fence, state.purge], () => this.#purges.adopt(state, counter, reconcile));
   }
 
-  /** What was given to the log before is there then: whoever reads sees all that ever comes in below. */
+  /** Also waits for earlier commits, so that readers see every record ever accepted below the watermark. */
   async #write(state: PartitionState, raising: Watermark): Promise<void> {
     await this.#log.commit(() => this.#log.putPartition(state.name, state.toLog([raising])));
-    await this.#commits.turn;
+    await this.#commits.lastCommit;
   }
 
   #raisable(partition: string, counter: number): PartitionState {

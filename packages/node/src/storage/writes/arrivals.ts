@@ -1,9 +1,8 @@
 /**
- * One batch on its way into the log: which of its records are new, and the entries that hold them.
+ * Prepares a batch for the log: selects its new records and builds their entries.
  *
- * A record that is there already is left out, as long as its tag is not lower and the disk keeps it; so is
- * one whose key is held with a higher claim. What waits for its flush counts as there: then this batch
- * waits for that flush too.
+ * A record is skipped if an intact copy or a higher tag (record hash) exists for its version, or if its key
+ * is held by a higher claim. Unflushed records count as existing; the batch then waits for their flush too.
  */
 
 import {
@@ -38,23 +37,23 @@ import { isSuperseded } from '../overlay/key-holders.js';
 import type { PartitionState } from '../partition-state.js';
 import type { PartitionBatch } from './partition-batch.js';
 
-/** A group whose frames are checked, on its way into the log. */
+/** A group with validated frames. */
 export interface CheckedGroup extends EntryGroup {
   readonly state: PartitionState;
   readonly group: PackedGroup;
-  /** Its counters ascend from this one on; undefined where they do not ascend. */
+  /** Its first counter if the counters ascend; otherwise undefined. */
   readonly ascendsFrom: number | undefined;
   readonly hasKeys: boolean;
-  /** The highest of its counters. */
+  /** Its highest counter. */
   readonly highest: number;
-  /** The time that all of its records have, as those of one commit do; undefined where they differ. */
+  /** The timestamp shared by all its records, as in one commit; undefined if they differ. */
   readonly timeMs: number | undefined;
-  /** Each of its records has an append key, and these ascend, up to the one that lies there. */
+  /** Every record has an append key, and the keys ascend. The last one is at `lastAppendAt`. */
   readonly appendsAscend: boolean;
   readonly lastAppendAt: number;
-  /** Nobody can hold these: they are above all that were ever given to the log. */
+  /** Its append keys are above all that were ever submitted to the log, so no record holds them. */
   hasNewAppends: boolean;
-  /** Its counters ascend from above everything that was ever given to the log, or comes before it in the batch: nothing of it can be there. */
+  /** Its counters ascend from above all submitted or batched so far, so none of its records exists yet. */
   isAboveAll: boolean;
 }
 
@@ -67,34 +66,34 @@ export interface ArrivedRun extends Run {
 interface ArrivedKey extends KeyClaim {
   readonly state: PartitionState;
   readonly key: string;
-  /** Who held its key when it came: what holds it gives way. */
+  /** The previous holder of the key, which this record replaces. */
   replaces: FoundHolder | undefined;
-  /** What gives way has a higher counter, which may have been the head. */
+  /** The replaced record has a higher counter, which may have been the head. */
   isBelow: boolean;
 }
 
-/** What a batch brings. */
+/** A batch after deduplication. */
 export interface Sorted {
   readonly groups: readonly CheckedGroup[];
-  /** Claims of its records, each above those that there were. */
+  /** The claims of its records, each above the previous holder's. */
   readonly keys: readonly ArrivedKey[];
-  /** Records that may take another's place, of their version. */
+  /** Records that may replace another with the same version. */
   readonly replacing: readonly { readonly state: PartitionState; readonly version: Version }[];
   readonly added: number;
-  /** Partitions of which some records lie at or below the trim watermark, the fence, or the purge watermark. */
+  /** Partitions with records at or below the trim watermark, the fence, or the purge watermark. */
   readonly trimmed: ReadonlyMap<PartitionState, number>;
   readonly fenced: ReadonlyMap<PartitionState, number>;
   readonly purged: ReadonlyMap<PartitionState, number>;
-  /** Some are there, or give way to what is, but perhaps not flushed yet. */
+  /** Some records are duplicates of, or superseded by, records that may not be flushed yet. */
   readonly repeats: boolean;
 }
 
-/** Who holds a key, and the arrival of its record, as long as that is in the overlay. */
+/** The holder of a key, with its arrival number while the record is in the overlay. */
 export interface FoundHolder extends KeyClaim {
   readonly arrival?: number;
 }
 
-/** Looks records and keys up, flushed or not. */
+/** Looks up records and keys, flushed or not. */
 export interface Known {
   find(state: PartitionState, version: Version): LocatedRecord | undefined;
   holder(state: PartitionState, key: string): FoundHolder | undefined;
@@ -109,7 +108,7 @@ export function checkGroups(
   return groups.map((group) => checkGroup(stateOf(group.partition), group, views.of(group)));
 }
 
-/** `view` is of the whole buffer in which the group lies. */
+/** `view` covers the whole buffer that contains the group. */
 function checkGroup(state: PartitionState, group: PackedGroup, view: DataView): CheckedGroup {
   const { bytes, ends } = group;
   const base = bytes.byteOffset;
@@ -157,20 +156,19 @@ function checkGroup(state: PartitionState, group: PackedGroup, view: DataView): 
   };
 }
 
-/** What a batch is looked at with, and where it comes from. */
 interface SortOptions {
   readonly known: Known;
   readonly kernel: DigestKernel;
   readonly source: RecordSource;
 }
 
-/** Which records of a batch go into the log. */
+/** Selects the records of a batch that go into the log. */
 export function sortArrivals(checked: readonly CheckedGroup[], options: SortOptions): Sorted {
   const sorter = new Sorter(options);
   const filled = checked.filter(({ group }) => group.ends.length > 0);
   const batch = ++batches;
-  for (const group of filled) lookAt(group, batch);
-  // What they point to is a whole message, which would stay in memory until the partition is written again.
+  for (const group of filled) classifyGroup(group, batch);
+  // This points into a whole message, which would be retained until the partition's next write.
   for (const { state } of filled) state.batch.appends = undefined;
   for (const group of filled) {
     const { isMixed, keysAreMixed } = group.state.batch;
@@ -182,11 +180,11 @@ export function sortArrivals(checked: readonly CheckedGroup[], options: SortOpti
   return sorter.sorted();
 }
 
-/** Batches have numbers: a map of the states of one, hundreds of them, would cost more than what it tells. */
+/** Batches are numbered, because a per-batch map of hundreds of partition states would cost too much. */
 let batches = 0;
 
-/** Tells whether the group is above all that was before it. */
-function lookAt(group: CheckedGroup, number: number): void {
+/** Determines whether the group's counters and append keys are above all earlier ones. */
+function classifyGroup(group: CheckedGroup, number: number): void {
   const { state, ascendsFrom = 0, highest, hasKeys, lastAppendAt } = group;
   const { batch } = state;
   if (batch.number !== number) batch.begin(number, Math.max(state.submittedHead, state.refusedTo));
@@ -209,7 +207,7 @@ function hasNewAppends(
   return compareAppendKeyTo(bytes, at, state.highestAppend) > 0;
 }
 
-/** A record of the batch that another one of it may meet. */
+/** A record that may conflict with a later one in the same batch. */
 interface Noted {
   readonly from: CheckedGroup;
   readonly item: number;
@@ -222,7 +220,7 @@ class Sorter {
   readonly #kernel: DigestKernel;
   readonly #source: RecordSource;
   readonly #groups: CheckedGroup[] = [];
-  /** Of groups that were taken record by record, the items that are kept. */
+  /** The items kept from groups that were checked record by record. */
   readonly #kept = new Map<CheckedGroup, Set<number>>();
   readonly #byVersion = new Map<PartitionState, Map<string, Noted>>();
   readonly #byKey = new Map<PartitionState, Map<string, Noted>>();
@@ -245,7 +243,7 @@ class Sorter {
     this.#added += group.group.ends.length;
   }
 
-  /** Record by record, since they or their keys may be there. */
+  /** Checks each record, because it or its key may already exist. */
   takeEach(from: CheckedGroup): void {
     const { state, group, isAboveAll } = from;
     const { bytes, ends } = group;
@@ -297,15 +295,15 @@ class Sorter {
         return;
       }
       claim.replaces = rival === undefined ? holder : rival.claim?.replaces;
-      // What of the batch gave way to this one may have been below another one itself.
+      // The record that this one replaces in the batch may itself have replaced a higher counter.
       claim.isBelow =
         (holder !== undefined && holder.version.counter > version.counter) || rival?.claim?.isBelow === true;
     }
     const text = tag && formatVersion(version);
-    const twin = text === undefined ? undefined : noted(this.#byVersion, state).get(text);
-    if (twin?.tag !== undefined && tag !== undefined) {
-      if (compareTags(twin.tag, tag) >= 0) return;
-      this.#leaveOut(twin);
+    const duplicate = text === undefined ? undefined : noted(this.#byVersion, state).get(text);
+    if (duplicate?.tag !== undefined && tag !== undefined) {
+      if (compareTags(duplicate.tag, tag) >= 0) return;
+      this.#leaveOut(duplicate);
     } else if (tag !== undefined) {
       const present = version.counter > state.submittedHead ? undefined : this.#known.find(state, version);
       if (present !== undefined && isKept(present, tag, state)) {
@@ -316,8 +314,8 @@ class Sorter {
       if (present === undefined) this.#added++;
       else this.#replacing.push({ state, version });
     } else this.#added++;
-    // Twice in one batch: only the last goes into the log.
-    if (rival !== undefined && rival !== twin) this.#leaveOut(rival);
+    // If a key occurs twice in a batch, only the last record goes into the log.
+    if (rival !== undefined && rival !== duplicate) this.#leaveOut(rival);
     this.#kept.get(from)?.add(item);
     if (text !== undefined) noted(this.#byVersion, state).set(text, record);
     if (claim === undefined) return;
@@ -325,7 +323,7 @@ class Sorter {
     this.#claims.add(claim);
   }
 
-  /** Whether a record that is not there may not come in: all replicas agree already on what lies so low. */
+  /** Whether a new record is rejected because all replicas already agree on the contents of its range. */
   #isRefused({ from, item }: Noted, { counter }: Version): boolean {
     const { state, group } = from;
     const fencedTo = Math.max(state.fence.refusedTo, state.purge.refusedTo);
@@ -340,7 +338,7 @@ class Sorter {
     return true;
   }
 
-  /** The group with what is kept of it; nothing where that is nothing. */
+  /** Returns the group with only its kept records, or nothing if none are left. */
   #onlyKept(checked: CheckedGroup): CheckedGroup[] {
     const { group } = checked;
     const items = this.#kept.get(checked);
@@ -367,13 +365,13 @@ function noted(of: Map<PartitionState, Map<string, Noted>>, state: PartitionStat
   return known;
 }
 
-/** Whether the record that is there stays: the higher tag does, and of equal ones the one that can be read. */
+/** Whether the existing record stays: the higher hash wins, and for equal hashes the intact record. */
 function isKept(present: LocatedRecord, tag: Uint8Array, state: PartitionState): boolean {
   const order = compareTags(present.tag, tag);
   return order > 0 || (order === 0 && !state.damaged.has(present.version));
 }
 
-/** The entries of a batch, numbered from `first` on, and its records in them. */
+/** Builds the entries of a batch, numbered from `first`, and the runs of records in them. */
 export function entriesOf(
   groups: readonly CheckedGroup[],
   writer: EntryWriter,
@@ -410,7 +408,6 @@ export function entriesOf(
   return { entries, runs };
 }
 
-/** What the caller of a batch is told. */
 export function applyResult({ added, trimmed, fenced, purged }: Sorted): ApplyResult {
   return {
     added,

@@ -1,6 +1,6 @@
 /**
- * Brings batches into the log: into the overlay first, since what is on its way counts for the batches after it, then to the
- * disk. What a commit holds can be read when that is flushed, and is gone where it fails.
+ * Commits batches to the log: first to the overlay, so that later batches see in-flight records, then to
+ * disk. A commit's records become readable when it is flushed, and are discarded if it fails.
  */
 
 import {
@@ -20,7 +20,7 @@ import type { PartitionState } from '../partition-state.js';
 import type { RecordReader } from '../reads/record-reader.js';
 import { type ArrivedRun, entriesOf, type Sorted } from './arrivals.js';
 
-/** What one commit writes to the log: entries from the arrival number `first` on. */
+/** The contents of one commit, with entries numbered from `first`. */
 interface LogBatch {
   readonly first: number;
   readonly entries: readonly Uint8Array[];
@@ -36,7 +36,7 @@ interface LogCommitsOptions {
   readonly damage: DiskDamage;
   readonly listeners: ArrivalListeners;
   readonly fingerprints: Fingerprints;
-  /** Behind everything that is flushed. */
+  /** Returns the cursor after all flushed records. */
   readonly arrivalEnd: () => ArrivalCursor;
 }
 
@@ -48,12 +48,9 @@ export class LogCommits {
   readonly #listeners: ArrivalListeners;
   readonly #fingerprints: Fingerprints;
   readonly #arrivalEnd: () => ArrivalCursor;
-  /** The highest arrival number that was given out. */
   #arrival: number;
-  /** Commits of records whose end is not known yet. */
   readonly #inFlight = new Set<Promise<void>>();
-  /** Resolves when all commits before are at their end. */
-  #turn: Promise<unknown> = Promise.resolve();
+  #lastCommit: Promise<unknown> = Promise.resolve();
 
   constructor({ log, follower, reader, damage, listeners, fingerprints, arrivalEnd }: LogCommitsOptions) {
     this.#fingerprints = fingerprints;
@@ -66,29 +63,29 @@ export class LogCommits {
     this.#arrival = reader.flushed;
   }
 
-  /** The highest arrival number that was given out. */
+  /** The highest arrival number assigned. */
   get arrival(): number {
     return this.#arrival;
   }
 
-  /** Those of records whose end is not known yet. */
+  /** The record commits whose outcome is not known yet. */
   get inFlight(): Promise<void>[] {
     return [...this.#inFlight];
   }
 
-  /** Resolves when all before are at their end. */
-  get turn(): Promise<unknown> {
-    return this.#turn;
+  /** Resolves when all earlier commits have settled. */
+  get lastCommit(): Promise<unknown> {
+    return this.#lastCommit;
   }
 
-  /** Resolves, with the last arrival number, when everything is flushed that was given to the log. */
+  /** Resolves to the last arrival number, once everything submitted to the log is flushed. */
   async settled(): Promise<number> {
     const arrival = this.#arrival;
-    await this.#turn;
+    await this.#lastCommit;
     return arrival;
   }
 
-  /** One commit. Rejects where nothing of it is there. */
+  /** Commits a batch. If it rejects, none of the batch is visible. */
   commit(sorted: Sorted, hints: readonly HintBatch[]): Promise<void> {
     const first = this.#arrival + 1;
     const { entries, runs } = entriesOf(sorted.groups, this.#log.writer, first);
@@ -112,7 +109,7 @@ export class LogCommits {
     for (const { state, key, version, attempt, isBelow, replaces } of sorted.keys) {
       state.holders.put(key, { version, attempt, arrival });
       if (isAboveAppends(key, state.highestAppend)) state.highestAppend = key;
-      // Not what was submitted: a batch that is under way may be refused.
+      // Do not use submittedHead: a batch in flight may still fail.
       if (isBelow) state.keptHead = Math.max(state.keptHead, state.head, replaces?.version.counter ?? 0);
     }
     const bytes = entries.reduce((sum, entry) => sum + entry.length, 0);
@@ -127,23 +124,23 @@ export class LogCommits {
       ? entries.map((bytes, i) => ({ arrival: first + i, bytes }))
       : undefined;
     const written = this.#log.commit(write, { bytes, onlyEntries });
-    // One after another, so that all that is flushed is what came first: nothing that failed lies between.
-    const turn = this.#turn;
+    // Settle commits in order, so that the flushed range never contains an unhandled failure.
+    const previous = this.#lastCommit;
     const ended = written.then(
       async () => {
-        await turn;
+        await previous;
         this.#flushed(batch, bytes);
       },
       async (cause: unknown) => {
-        await turn;
+        await previous;
         this.#refused(batch, bytes);
-        // Where the callback threw half way, LMDB carries out what it was given before, and reads the bytes for that.
+        // If the callback threw halfway, LMDB still performs the earlier writes and reads these bytes.
         if (!isHalfWritten) this.#giveBack(batch.entries);
         throw cause;
       },
     );
     this.#inFlight.add(ended);
-    this.#turn = ended.catch(() => undefined).then(() => this.#inFlight.delete(ended));
+    this.#lastCommit = ended.catch(() => undefined).then(() => this.#inFlight.delete(ended));
     return ended;
   }
 
@@ -151,13 +148,13 @@ export class LogCommits {
   #write({ first, entries, runs, sorted, hints }: LogBatch): void {
     for (const [i, entry] of entries.entries()) this.#log.putEntry(first + i, entry);
     for (const { state } of runs) if (!state.logged) this.#log.putPartition(state.name, state.toLog());
-    // The record of the head leaves the log: the head stays.
+    // The head's record is being replaced, so persist the head separately.
     for (const { state, isBelow } of sorted.keys)
       if (isBelow) this.#log.putPartition(state.name, state.toLog());
     this.#log.side.hints.add(hints);
   }
 
-  /** Takes out what a record took the place of; a look-up that meets a damaged index finds nothing. */
+  /** Marks a replaced record as superseded. A lookup that hits a corrupt index finds nothing. */
   #leave(state: PartitionState, by: number, find: () => LocatedRecord | undefined): void {
     try {
       const gone = find();
@@ -166,7 +163,7 @@ export class LogCommits {
       this.#fingerprints.replaced(state, gone.tag);
       state.damaged.delete(gone.version);
     } catch (cause) {
-      // The records of this batch are in the log: they must not be lost over it.
+      // This batch is already in the log, and an index error must not lose it.
       this.#damage.mark({ kind: 'index', what: toMendlogError(cause).message });
     }
   }
@@ -179,10 +176,10 @@ export class LogCommits {
     for (const { state, key, version, replaces } of sorted.keys) {
       if (replaces === undefined) continue;
       this.#leave(state, last, () => {
-        // Whoever was in the index is there still; of what was under way some may have failed.
+        // An indexed holder still exists, but an in-flight one may have failed.
         const holder = replaces.arrival === undefined ? replaces : this.#reader.holder(state, key);
         if (holder === undefined || holder.version.counter <= state.trimmedTo) return undefined;
-        // The same version again takes the place of its own record, as above.
+        // A record with the same version was already handled above.
         if (compareVersions(holder.version, version) === 0) return undefined;
         return this.#reader.find(state, holder.version);
       });
@@ -211,13 +208,13 @@ export class LogCommits {
     this.#follower.leaves(bytes, runs.length);
   }
 
-  /** They are neither in the overlay nor on their way to the disk. */
+  /** Releases entries that are neither in the overlay nor being written. */
   #giveBack(entries: readonly Uint8Array[]): void {
     for (const entry of entries) this.#log.writer.giveBack(entry);
   }
 }
 
-/** Whether it writes neither hints nor a partition. */
+/** Whether the batch writes neither hints nor a partition row. */
 function hasOnlyEntries({ runs, sorted, hints }: LogBatch): boolean {
   return (
     hints.length === 0 &&

@@ -1,16 +1,16 @@
 /**
- * What a batch brings of one partition, as far as it is looked at. Several groups of it are the rule where a commit is
- * made of several requests: as long as each lies above the one before, nothing of one can be another's.
+ * The state of one partition while a batch is examined. A commit made of several requests usually has several
+ * groups per partition; as long as each is above the previous one, they cannot conflict.
  */
 export class PartitionBatch {
   number = 0;
-  /** Above all that is there, and all of the batch so far. */
+  /** The highest counter, among existing records and the batch so far. */
   head = 0;
-  /** The append key that is above all so far, where one came with the batch. */
+  /** The highest append key so far, if it came with this batch. */
   appends: { readonly bytes: Uint8Array; readonly at: number } | undefined;
-  /** Some group does not lie above what was before it. */
+  /** Some group is not above all earlier records. */
   isMixed = false;
-  /** Nor do some keys. */
+  /** Some keys are not new, ascending append keys. */
   keysAreMixed = false;
 
   begin(number: number, head: number): void {

@@ -1,4 +1,4 @@
-/** Takes batches of records and hints: what is there already is left out, and the rest is one commit. */
+/** Applies batches of records and hints: skips duplicates, and writes the rest in one commit. */
 
 import type { Placeholder } from '@mendlog/core';
 import {
@@ -32,7 +32,7 @@ interface RecordWritesOptions {
 
 export class RecordWrites {
   readonly #options: RecordWritesOptions;
-  /** What is there, flushed or not. */
+  /** Looks up existing records, flushed or not. */
   readonly #known: Known;
 
   constructor(options: RecordWritesOptions) {
@@ -44,14 +44,14 @@ export class RecordWrites {
     };
   }
 
-  /** As Store.apply() says. */
+  /** See Store.apply(). */
   async apply(
     groups: readonly PackedGroup[],
     hints: readonly HintBatch[],
     source: RecordSource,
   ): Promise<ApplyResult> {
     const checked = this.#check(groups);
-    // What another replica holds was checked when it was written, however far behind this one is.
+    // Records from another replica were checked when first written, however far behind this one is.
     if (source === 'write') for (const { state, highest } of checked) checkCounterJump(state.head, highest);
     return await this.#store(checked, hints, source);
   }
@@ -94,13 +94,13 @@ export class RecordWrites {
     await follower.room();
     checkOpen();
     const sorted = sortArrivals(checked, { known: this.#known, kernel, source });
-    // What is there already may be on its way to the disk still, with any of these.
+    // The duplicates' originals may still be in flight, in any of these commits.
     const earlier = sorted.repeats ? commits.inFlight : [];
     const trims = [...sorted.trimmed.keys()].map(({ trim }) => trim.settled);
     const fences = [...sorted.fenced.keys()].map(({ fence }) => fence.settled);
     let own: Promise<void> | undefined;
     if (sorted.groups.length > 0 || hints.length > 0) {
-      // What the log takes has to come into the index, too.
+      // The index needs disk space for everything that the log accepts.
       index.checkRoom(follower.lagBytes);
       own = commits.commit(sorted, hints);
     }
@@ -108,9 +108,9 @@ export class RecordWrites {
     try {
       await Promise.all([...earlier, ...trims, ...fences]);
     } catch (cause) {
-      // Its code may say that nothing was stored, which is not true of the records of this batch.
+      // The cause's code may mean that nothing was stored, but this batch's own records were.
       if (own === undefined) throw cause;
-      throw new MendlogError('INTERNAL', 'some of the records were on their way already, and got lost', {
+      throw new MendlogError('INTERNAL', 'an earlier in-flight write of some of these records failed', {
         cause,
       });
     }

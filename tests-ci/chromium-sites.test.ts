@@ -1,4 +1,4 @@
-// A page of another site in a real Chromium tries each way to a node, and reaches nothing; one that is allowed does.
+// Cross-site requests from a real Chromium are all rejected, unless their origin is allowed.
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createNode, type MendlogNode } from '@mendlog/node';
@@ -55,7 +55,7 @@ afterAll(async () => {
   folder[Symbol.dispose]();
 });
 
-/** Runs in the page: each way in, and what the page has seen of the answer. */
+/** Runs in the page: tries each kind of request and returns what the page could read of the response. */
 async function tryEachWay(url: string): Promise<Record<string, string>> {
   const write = JSON.stringify({ partitionId: 'p', message: 'from a page' });
   const ask = async (path: string, init?: RequestInit) =>

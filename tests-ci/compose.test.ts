@@ -18,7 +18,7 @@ const PROMETHEUS = [
 ];
 
 test('compose: docker-compose accepts the file', () => {
-  // Debian's is older than the name of a project.
+  // Debian's docker-compose predates the project `name` key.
   const input = readFileSync(join(OPS, 'compose.yaml'), 'utf8').replace(/^name: .*$/m, '');
   const args = ['--file', '-', '--project-directory', OPS, 'config', '--quiet'];
   const { status, stderr, error } = spawnSync('docker-compose', args, { input, encoding: 'utf8' });

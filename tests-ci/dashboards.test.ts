@@ -12,7 +12,7 @@ import { Prometheus, promtool, RATE_INTERVAL } from './support/prometheus.js';
 
 const PARTITIONS = ['app', 'auth', 'billing', 'cron', 'db', 'edge'];
 const OUTSTANDING = 16;
-/** Appended while node3 is down, and lacking there until somebody reads them. */
+/** Appended while node3 is down, and missing there until a read repairs them. */
 const MISSED = 'missed';
 const MISSED_COUNT = 20;
 /** A healthy run draws these at 0. */
@@ -22,7 +22,7 @@ async function post(url: string, path: string, body: object): Promise<Response> 
   return await fetch(`${url}${path}`, { method: 'POST', body: JSON.stringify(body) });
 }
 
-/** Reads one record after another until it is told to stop; while a node dies, some fail. */
+/** Reads records in a loop until stopped. Some reads fail while a node dies. */
 function reader(client: ReturnType<typeof createClient>): { stop(): Promise<void> } {
   let stopped = false;
   const work = async () => {
@@ -44,7 +44,7 @@ function reader(client: ReturnType<typeof createClient>): { stop(): Promise<void
   };
 }
 
-/** Writes, kills node3, loses its hints, refuses what cannot be had, and repairs: until Prometheus has seen each. */
+/** Writes, kills node3, drops its hints, provokes errors and repairs, until Prometheus has seen each. */
 async function breakAndMend(nodes: Nodes, prometheus: Prometheus): Promise<void> {
   const seen = (what: string, expression: string, holds: (sum: number) => boolean) =>
     eventually(`Prometheus to see ${what}`, () => prometheus.sum(expression), holds);
@@ -96,7 +96,7 @@ async function breakAndMend(nodes: Nodes, prometheus: Prometheus): Promise<void>
   await seen('a kept tree', 'mendlog_merkle_cached_trees', (trees) => trees > 0);
 }
 
-/** What is wrong with the answer to a panel's query, in words; nothing where it has data. */
+/** Describes what is wrong with the result of a panel's query. Returns nothing if it has data. */
 async function faultsOf(
   panel: Panel,
   target: Target,
@@ -175,7 +175,7 @@ describe('dashboards', () => {
     const queries = dashboards.flatMap(({ panels }) =>
       panels.flatMap((panel) => (panel.targets ?? []).map((target) => ({ panel, target }))),
     );
-    // The last scrape may lie after the last step of a range: hence not once.
+    // Retry, because the last scrape may be later than the last step of the range.
     await eventually(
       'every query to have data',
       async () => {
@@ -202,7 +202,7 @@ describe('dashboards', () => {
   });
 });
 
-/** What stands before a selector's braces or a range, and what is compared alone. */
+/** Extracts metric names: those before a selector or a range, and bare operands of comparisons. */
 function metricsOf(expression: string): string[] {
   return [...expression.matchAll(/\b((?:mendlog|nodejs|process)_\w+|\w+_total|up|hints_pending)\b/g)].map(
     ([name]) => name,

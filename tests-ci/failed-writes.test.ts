@@ -1,4 +1,4 @@
-// A node whose disk fails for a moment: it says so, goes on by itself, loses nothing and ends when it is asked to.
+// After a transient disk failure, a node reports it, recovers, loses nothing and shuts down cleanly.
 import { spawnSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,16 +15,16 @@ const SOURCE = fileURLToPath(new URL('./support/failing-writes.c', import.meta.u
 const { EDQUOT, EIO, ENOSPC } = { EDQUOT: 122, EIO: 5, ENOSPC: 28 };
 
 test.each([
-  { what: 'log', errno: EIO, told: ['WRITE_TIMEOUT', 'DISK_FAILED'] },
-  { what: 'log', errno: ENOSPC, told: ['WRITE_TIMEOUT', 'DISK_FULL'] },
-  { what: 'log', errno: EDQUOT, told: ['WRITE_TIMEOUT', 'DISK_FULL'] },
-  // What failed can be read in the memory of the system, and is on the disk or not.
-  { what: 'log', errno: EIO, told: ['WRITE_TIMEOUT', 'DISK_FAILED'], isKept: true },
-  { what: 'index', errno: EIO, told: ['ok', 'ok'] },
+  { what: 'log', errno: EIO, outcomes: ['WRITE_TIMEOUT', 'DISK_FAILED'] },
+  { what: 'log', errno: ENOSPC, outcomes: ['WRITE_TIMEOUT', 'DISK_FULL'] },
+  { what: 'log', errno: EDQUOT, outcomes: ['WRITE_TIMEOUT', 'DISK_FULL'] },
+  // The failed write is visible in the page cache, and may or may not be on disk.
+  { what: 'log', errno: EIO, outcomes: ['WRITE_TIMEOUT', 'DISK_FAILED'], isKept: true },
+  { what: 'index', errno: EIO, outcomes: ['ok', 'ok'] },
 ])(
-  'failed writes: a node goes on when its disk does ($what, errno=$errno, kept=$isKept)',
+  'failed writes: a node recovers when its disk does ($what, errno=$errno, kept=$isKept)',
   async (failing) => {
-    const { what, errno, told, isKept = false } = failing;
+    const { what, errno, outcomes, isKept = false } = failing;
     using folder = temporaryFolder();
     const library = join(folder.path, 'failing.so');
     const { status, stderr } = spawnSync(COMPILER, ['-shared', '-fPIC', '-o', library, SOURCE, '-ldl'], {
@@ -57,12 +57,12 @@ test.each([
       );
     expect(await put('before')).toBe('ok');
     writeFileSync(order, `/${what}/ ${errno} ${isKept ? 'kept' : ''}`);
-    expect([await put('first'), await put('second')]).toEqual(told);
-    // What can be read in the memory of the system is taken back before anything is read.
+    expect([await put('first'), await put('second')]).toEqual(outcomes);
+    // The write in the page cache is rolled back before any read.
     if (!isKept) expect((await partition.get('before'))?.value).toBe('before');
     rmSync(order);
     expect(await put('after')).toBe('ok');
-    const isThere = told.map((outcome) => outcome === 'ok');
+    const isThere = outcomes.map((outcome) => outcome === 'ok');
     const found = await Promise.all(
       ['first', 'second'].map(async (key) => (await partition.get(key)) !== undefined),
     );

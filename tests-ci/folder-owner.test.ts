@@ -48,7 +48,7 @@ test.each(['log/lock.mdb', 'index'])(
   },
 );
 
-test('folder: a file of root in it is no hindrance where it can be made anew, and is named where not', async () => {
+test('folder: a file owned by root is recreated if possible, and reported otherwise', async () => {
   using folder = await folderOfService();
   chownSync(join(folder.path, 'log/lock.mdb'), 0, 0);
   await asService(() => open(folder.path)).close();

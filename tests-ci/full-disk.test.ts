@@ -48,13 +48,13 @@ describe('full disk', () => {
     expectOneSentence(await runMendlog(args), `cannot use the data folder ${data}: the disk is full`);
   });
 
-  test('full disk: writes are refused, reads go on, and freed space is enough to write again (disk=8 MiB)', async () => {
+  test('full disk: writes are refused, reads continue, and freed space is enough to write again (disk=8 MiB)', async () => {
     using disk = smallDisk(8 * MIB);
     await using node = await servedFrom(disk);
     await using orders = ordersOf(node.url);
     await orders.append();
     await orders.append();
-    // So small a disk has no room to spare for one.
+    // Such a small disk has no space to spare for one.
     expect(readdirSync(join(disk.path, 'data/log'))).not.toContain('journal');
     disk.fill();
     expect(await orders.appendUntilRefused()).toMatchObject({ code: 'DISK_FULL' });
@@ -74,7 +74,7 @@ describe('full disk', () => {
       await using orders = ordersOf(node.url);
       for (let i = 0; i < 100; i++) await orders.append();
       if (others === 'fill the disk') disk.fill();
-      // Each time there is as much room as before.
+      // The same space is free after each round.
       for (let round = 0; round < 3; round++) {
         expect(await orders.appendUntilRefused()).toMatchObject({ code: 'DISK_FULL' });
         await orders.trim();
@@ -108,7 +108,7 @@ describe('full disk', () => {
 
 type Served = Command & { readonly url: string };
 
-/** A node whose data folder lies on this disk. */
+/** A node whose data directory is on this disk. */
 async function servedFrom(disk: SmallDisk): Promise<Served> {
   const url = `http://127.0.0.1:${await freeBasePort()}`;
   const listen = ['--id', 'node1', '--listen', new URL(url).host];
@@ -121,7 +121,7 @@ async function servedFrom(disk: SmallDisk): Promise<Served> {
   return Object.assign(node, { url });
 }
 
-/** What was acknowledged, by version. */
+/** Acknowledged records, by version. */
 type Stored = Map<string, Buffer>;
 
 /** A partition that is to hold this. */
@@ -135,7 +135,7 @@ function ordersOf(url: string, stored: Stored = new Map()) {
   };
   return {
     append,
-    /** Resolves to what refuses it. */
+    /** Resolves to the error that rejects the write. */
     appendUntilRefused: async (): Promise<unknown> => {
       try {
         for (let i = 0; i < APPENDS_MAX; i++) await append();
@@ -149,7 +149,7 @@ function ordersOf(url: string, stored: Stored = new Map()) {
       for await (const { version, value } of partition.scan()) found.push([version, Buffer.from(value)]);
       expect(found).toEqual([...stored]);
     },
-    /** Removes all that is there. Resolves when a write is taken again. */
+    /** Removes all records. Resolves once writes are accepted again. */
     trim: async () => {
       const body = JSON.stringify({ to: Number.MAX_SAFE_INTEGER });
       const headers = { 'content-type': 'application/json' };

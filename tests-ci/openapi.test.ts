@@ -1,4 +1,4 @@
-// The OpenAPI document: valid, and kept by real processes, which schemathesis asks what it can make of it.
+// The OpenAPI document is valid, and real processes conform to it when fuzzed by schemathesis.
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Health } from '@mendlog/node';
@@ -38,7 +38,7 @@ describe('openapi', () => {
       async (): Promise<Health> => JSON.parse(await (await fetch(`${urls.gateway}/api/health`)).text()),
       ({ status }) => status === 'UP',
     );
-    // What the document's examples name is there, so that they meet more than 404.
+    // Create what the document's examples refer to, so that they do not all return 404.
     const body = JSON.stringify({ partitionId: 'partition-1', message: 'an example' });
     const written = await fetch(`${urls.gateway}/api/write`, { method: 'POST', body });
     expect(await written.json()).toMatchObject({ id: 1 });

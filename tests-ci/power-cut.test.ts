@@ -1,6 +1,6 @@
-// The power goes while a store writes: everything that it had flushed is there, of everything else any part. What was
-// acknowledged is readable, no batch is there in part, and the store is sound. The files are rebuilt from a journal of
-// what the process wrote and flushed; that the disk keeps what it says to have flushed is not tested.
+// Simulates power loss during writes: flushed data survives, and any part of the rest may. Acknowledged
+// writes must be readable, batches atomic and the store intact. The files are rebuilt from a journal of the
+// process's writes and flushes. Whether a disk honours flushes is not tested.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -41,7 +41,7 @@ function run(command: string, args: readonly string[], env: Record<string, strin
   expect({ command, status, stderr }).toEqual({ command, status: 0, stderr: '' });
 }
 
-/** LMDB trusts what was not flushed as long as the machine has not started anew: it remembers when it did. */
+/** LMDB trusts unflushed data unless the machine has rebooted, which it detects by a stored boot id. */
 function startAnew(folder: string): void {
   for (const name of existsSync(folder) ? readdirSync(folder) : []) {
     const path = join(folder, name, 'data.mdb');
@@ -81,7 +81,7 @@ interface WrittenRecord {
   readonly key: string | undefined;
 }
 
-/** Those of a batch that come into the log: of one key in one batch only the last does. */
+/** Returns the records of a batch that reach the log: only the last write of each key does. */
 function recordsOf(number: number): WrittenRecord[] {
   return batchOf(number).flatMap((group) => {
     const records = [...itemsOf(group)].map((item) => {
@@ -140,7 +140,7 @@ test(`power cut: what was acknowledged is there, and no batch in part (SPEC I1, 
   const operations = readJournal(join(folder.path, 'journal'));
   const acknowledgements = operations.filter(({ kind, path }) => kind === 'write' && path === 'acks');
   expect(acknowledgements).toHaveLength(BATCHES);
-  // Both ways to the disk are taken.
+  // Both write paths are exercised.
   const counted = (kind: string, path: string) =>
     operations.filter((one) => one.kind === kind && one.path === `${DATA}/log/${path}`).length;
   expect(Math.min(counted('write', 'journal'), counted('flush', 'data.mdb'))).toBeGreaterThan(10);
@@ -164,15 +164,15 @@ test(`power cut: what was acknowledged is there, and no batch in part (SPEC I1, 
         .filter(({ kind, path }) => kind === 'write' && path === 'acks')
         .map(({ data: text }) => Number(text.toString())),
     );
-    const told: string[] = [];
+    const damage: string[] = [];
     const store = LmdbStore.open({
       dataDir: image,
       nodeId: 'n1',
       kernel: loadKernel(),
       secret: Buffer.from(SECRET),
-      onDamage: (what) => told.push(what),
+      onDamage: (what) => damage.push(what),
     });
-    expect(told).toEqual([]);
+    expect(damage).toEqual([]);
     const where = `cut ${cut} after operation ${count}`;
     const arrived = arrivedIn(store);
     for (let number = 1; number <= BATCHES; number++) {
@@ -194,7 +194,7 @@ test(`power cut: what was acknowledged is there, and no batch in part (SPEC I1, 
     await store.close();
     rmSync(restarted, { recursive: true });
   }
-  // Otherwise the power never went while something was on its way.
+  // Otherwise no power cut happened during a write.
   expect(seen.lost).toBeGreaterThan(0);
   expect(seen.unacknowledged).toBeGreaterThan(0);
 }, 600_000);

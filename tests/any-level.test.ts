@@ -1,4 +1,4 @@
-// A node that keeps a write for replicas that are away is killed itself: what it has acknowledged is on its disk.
+// A write acknowledged at ANY is durable, even if the node that stores its hint is killed.
 import { preferenceList } from '@mendlog/core';
 import type { Health } from '@mendlog/node';
 import { expect, test } from 'vitest';
@@ -12,7 +12,7 @@ async function post(url: string, body: object): Promise<unknown> {
   return await response.json();
 }
 
-test('ANY: what a node has kept for dead primaries survives its own SIGKILL, and comes to all of them (nodes=3, replicas=2)', async () => {
+test('ANY: hints survive a SIGKILL of their node and reach all replicas (nodes=3, replicas=2)', async () => {
   using folder = temporaryFolder();
   await using nodes = new Nodes(folder.path, await freeBasePort());
   await nodes.start();

@@ -16,7 +16,7 @@ const RECORDS = 30_000;
 const TRIES_MAX = 20;
 const ORIGIN = '0000000000001';
 
-/** Told now and then, so never or often as the machine is fast or slow. */
+/** Progress lines are printed periodically, so their number depends on the machine's speed. */
 const PROGRESS = expect.stringMatching(/^( {2}\S.*\n)*$/);
 
 let folder: TemporaryFolder;
@@ -63,7 +63,7 @@ async function interrupted(args: readonly string[], path: string, signal: NodeJS
   return status !== 0;
 }
 
-/** The same, as often as it takes to be in time. */
+/** Repeats that until the signal arrives in time. */
 async function interruptedInTime(
   args: readonly string[],
   { made, path, signal }: { made: string; path: string; signal: NodeJS.Signals },
@@ -85,7 +85,7 @@ describe('backup', () => {
       expect(made.stdout).toMatch(new RegExp(`^backup of ${summary.source} in backup\n$`));
       const verified = await run('verify-backup', 'backup');
       expect(verified).toMatchObject({ status: 0, stderr: PROGRESS });
-      expect(verified.stdout).toMatch(new RegExp(`^the backup of ${summary.source} is sound, made 2`));
+      expect(verified.stdout).toMatch(new RegExp(`^the backup of ${summary.source} is intact, created 2`));
       const restored = await run('restore', 'backup', '--to', 'restored');
       expect(restored).toMatchObject({ status: 0, stderr: PROGRESS });
       expect(restored.stdout).toMatch(/^restored is a data folder of node1, from the backup of node1 /);
@@ -197,7 +197,7 @@ describe('backup', () => {
   );
 
   test(
-    'restore: killed while it goes on, no node starts on what is there (moment=log/data.mdb)',
+    'restore: no node starts on the data of a killed restore (moment=log/data.mdb)',
     async () => {
       const moment = { made: 'cut', path: 'cut/log/data.mdb', signal: 'SIGKILL' } as const;
       await interruptedInTime(['restore', 'backup', '--to', 'cut'], moment);
@@ -243,7 +243,7 @@ describe('export', () => {
       expect(readFileSync(at('lines.json'), 'utf8')).toBe(exported.stdout);
       expectOneSentence(
         await run('export', '--data', 'data', '--partition', 'events', '--to', 'lines.json'),
-        'cannot write the file lines.json: it is there already, and nothing is written over',
+        'cannot write the file lines.json: it already exists and will not be overwritten',
       );
 
       await makeEmpty('other', 'node2');
@@ -286,11 +286,11 @@ describe('export', () => {
     );
     expectOneSentence(
       await run('import', '--data', 'fresh', 'missing.json'),
-      'cannot read the export missing.json: there is no such file',
+      'cannot read the export missing.json: no such file',
     );
     expectOneSentence(
       await run('import', '--data', 'fresh', 'tmp'),
-      'cannot read the export tmp: it is a folder, not a file',
+      'cannot read the export tmp: it is a directory',
     );
     expectOneSentence(
       await run('export', '--data', 'data', '--partition', 'none'),
@@ -343,15 +343,15 @@ describe('export', () => {
       stdout: '1 record of prices read, 1 of them new\n',
     });
     expect(await run('import', '--data', 'prices', 'old.json')).toMatchObject({
-      stdout: '1 record of prices read, 0 of them new; 1 present value kept, which --overwrite replaces\n',
+      stdout: '1 record of prices read, 0 of them new; 1 existing value kept (use --overwrite to replace)\n',
     });
     expect(await run('import', '--data', 'prices', '--overwrite', 'old.json')).toMatchObject({
-      stdout: '1 record of prices read, 1 of them new; 1 key had another value before\n',
+      stdout: '1 record of prices read, 1 of them new; 1 key overwritten\n',
     });
     remove('prices', 'today.json', 'old.json');
   });
 
-  test('check: a sound folder is said to be sound, what the disk has changed is named, and status 1', async () => {
+  test('check: intact data passes, and a corrupt record is reported with status 1', async () => {
     await makeEmpty('checked', 'node7');
     const lines = [
       { mendlog: 'partition', format: 1, partition: 'few', head: 3, trimmedTo: 0 },
@@ -366,7 +366,7 @@ describe('export', () => {
     expect(await run('import', '--data', 'checked', 'few.json')).toMatchObject({ status: 0 });
     expect(await run('check', '--data', 'checked')).toMatchObject({
       status: 0,
-      stdout: '3 records of node7, 141 bytes: all as written\n',
+      stdout: '3 records of node7, 141 bytes: no corruption found\n',
     });
     const path = at('checked/log/data.mdb');
     const file = readFileSync(path);
@@ -377,25 +377,25 @@ describe('export', () => {
     expect(await run('check', '--data', 'checked')).toMatchObject({
       status: 1,
       stdout:
-        '3 records of node7, 141 bytes: 1 thing found\n' +
-        `  the disk has changed record 2-${ORIGIN} of few: it comes back from another replica\n`,
+        '3 records of node7, 141 bytes: 1 problem found\n' +
+        `  record 2-${ORIGIN} of few is corrupt; it will be repaired from another replica\n`,
     });
     expectOneSentence(await run('check', '--data', 'none'), /none is no data folder of a node/);
     remove('checked', 'few.json');
   });
 
-  test('check and backup: a journal that a crash has left, and that is gone, is told of', async () => {
+  test('check and backup: a journal that is missing after a crash is reported', async () => {
     await makeEmpty('crashed', 'node8');
     const loseJournal = () => {
       writeMeta(at('crashed'), { ...readMeta(at('crashed')), hasJournal: true });
     };
-    const told = expect.stringContaining('the journal is damaged or missing');
+    const warning = expect.stringContaining('the journal is damaged or missing');
     loseJournal();
-    expect(await run('check', '--data', 'crashed')).toMatchObject({ status: 1, stdout: told });
+    expect(await run('check', '--data', 'crashed')).toMatchObject({ status: 1, stdout: warning });
     loseJournal();
     expect(await run('backup', '--data', 'crashed', '--to', 'of-crashed')).toMatchObject({
       status: 0,
-      stderr: told,
+      stderr: warning,
     });
     remove('crashed', 'of-crashed');
   });

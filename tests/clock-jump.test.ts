@@ -26,7 +26,7 @@ function partitionsOf(prefix: string): string[] {
   });
 }
 
-test('clock jump: records that are seconds old stay, whoever leads and writes, and the node is named (2 days ahead, behind)', async () => {
+test('clock jump: records that are seconds old stay, whichever node leads, and the node is named (2 days ahead, behind)', async () => {
   using folder = temporaryFolder();
   const shiftFile = join(folder.path, 'shift');
   const setClock = (aheadMs: number) => writeFileSync(shiftFile, String(aheadMs));
@@ -72,7 +72,7 @@ test('clock jump: records that are seconds old stay, whoever leads and writes, a
     setClock(0);
     await untilAll('UP', undefined);
   }
-  // Each node has had a turn of retention since, when it has trimmed what it leads of these.
+  // Wait for a retention pass on each node, shown by its trimming those of these partitions that it leads.
   for (const partitionId of partitionsOf('trimmed')) {
     await nodes.post('node1', '/api/partitions', { partitionId, retention: { maxRecords: 1 } });
     const { id } = await client.partition(partitionId).append('x');

@@ -1,4 +1,4 @@
-// What commands say to somebody whom a cluster does not let in.
+// Error messages of commands that a cluster does not authorise.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { createNode, type MendlogNode } from '@mendlog/node';
@@ -27,7 +27,7 @@ afterAll(async () => {
 const run = (args: readonly string[], env: NodeJS.ProcessEnv = {}) =>
   runMendlog(args, { env: { MENDLOG_CLUSTER: node.url, ...env } });
 
-test('closed cluster: who shows nothing, or what it does not know, is told what to do', async () => {
+test('closed cluster: a missing or unknown token gives an error with a remedy', async () => {
   for (const args of [['status'], ['append', 'orders', 'tea'], ['token', 'list']])
     expectOneSentence(
       await run(args),
@@ -41,7 +41,7 @@ test('closed cluster: who shows nothing, or what it does not know, is told what 
   );
 });
 
-test('closed cluster: a certificate that this machine does not trust is told as that', async () => {
+test('closed cluster: an untrusted certificate is reported as such', async () => {
   const MENDLOG_CLUSTER = node.url.replace('http:', 'https:');
   const args = ['status', '--secret-file', secretFile];
   expectOneSentence(
@@ -53,7 +53,7 @@ test('closed cluster: a certificate that this machine does not trust is told as 
   expect({ status, stdout }).toEqual({ status: 0, stdout: expect.stringContaining(MENDLOG_CLUSTER) });
 });
 
-test('closed cluster: of two tokens with one name the ids are told', async () => {
+test('closed cluster: an ambiguous token name is rejected with the matching ids', async () => {
   const owner = ['--secret-file', secretFile];
   for (let i = 0; i < 2; i++)
     expect(await run(['token', 'create', '--name', 'shop', '--read', '*', ...owner])).toMatchObject({
@@ -83,7 +83,7 @@ test('closed cluster: a token in a file stays until it has ended, and no other f
     });
     return readFileSync(file, 'utf8');
   };
-  expectOneSentence(await keep(secretFile), /holds something other than a token/);
+  expectOneSentence(await keep(secretFile), /does not contain a token/);
   expectOneSentence(await keep(join(folder.path, 'missing/token')), /^cannot write /);
   expect(await kept()).toBe(await kept());
   // By its name, which works only if there is one.

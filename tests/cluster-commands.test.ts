@@ -1,4 +1,4 @@
-// The commands that ask a running cluster, as a person or a script types them.
+// The commands for a running cluster, as a user or a script runs them.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
@@ -88,9 +88,13 @@ describe('append', () => {
     [
       'over the limit',
       `head -c 1100000 /dev/zero | tr '\\0' x`,
-      /^mendlog: line 3: it has [0-9]+ bytes, and a value holds 1048576; all lines before it are written$/m,
+      /^mendlog: line 3: the value has [0-9]+ bytes, but the limit is 1048576; all earlier lines were written$/m,
     ],
-    ['not UTF-8', `printf '\\xff'`, /^mendlog: line 3: it is not UTF-8; --format bytes stores any bytes/m],
+    [
+      'not UTF-8',
+      `printf '\\xff'`,
+      /^mendlog: line 3: the value is not UTF-8; use --format bytes to store binary/m,
+    ],
   ])('append: a line that cannot be a record ends it, and is named (%s)', async (what, line, sentence) => {
     const name = what.replaceAll(' ', '-');
     const ending = await runScript(
@@ -100,7 +104,7 @@ describe('append', () => {
     expect(await valuesOf(name)).toEqual(['one', 'two']);
   });
 
-  test('append: Ctrl-C tells what is written, and that is there', async () => {
+  test('append: Ctrl-C reports how many records were written, and they are stored', async () => {
     await using command = startScript('yes "a line" | mendlog append endless --json');
     const partition = client.partition('endless');
     await eventually(
@@ -113,13 +117,13 @@ describe('append', () => {
     expect(stderr).toMatch(/^[0-9]+ records appended to endless in [^\n]+\n$/);
     const { written } = JSON.parse(stdout);
     // On a busy machine the last answers may come too late for it.
-    const [, unknown = '0'] = /; of ([0-9]+) more the outcome is unknown/.exec(stderr) ?? [];
+    const [, unknown = '0'] = /; ([0-9]+) more with unknown outcome/.exec(stderr) ?? [];
     const { length } = await valuesOf('endless');
     expect(length).toBeGreaterThanOrEqual(written);
     expect(length).toBeLessThanOrEqual(written + Number(unknown));
   });
 
-  test('append: a line that is refused is told at once, though the next one is long in coming', async () => {
+  test('append: a rejected line is reported without waiting for more input', async () => {
     await client.createPartition('single', { replicationFactor: 1 });
     writeFileSync(join(folder.path, 'quiet.log'), 'one\n');
     const ending = await runScript(
@@ -165,13 +169,13 @@ describe('read', () => {
     expect(stdout).toMatch(/^[\x20-\x7e]+\n$/);
   });
 
-  test('read: whoever has read enough ends it quietly', async () => {
+  test('read: a closed pipe ends the command silently', async () => {
     await client.partition('long').appendMany(Array.from({ length: 20_000 }, (_, i) => i));
     const ending = await runScript('mendlog scan long --raw | head -n 2');
     expect(ending).toMatchObject({ status: 0, stdout: '0\n1\n', stderr: '' });
   });
 
-  test('read: output that cannot be written is told', async () => {
+  test('read: a failure to write the output is reported', async () => {
     await client.partition('short').append(1);
     const { status, stderr } = await runScript('mendlog scan short >/dev/full');
     expect({ status, stderr }).toEqual({
@@ -206,11 +210,11 @@ async function partitionLedBy(node: string): Promise<string> {
 }
 
 describe('operating', () => {
-  test('partitions: a script that drops one says that it means it', async () => {
+  test('partitions: a script needs --yes to drop one', async () => {
     await client.partition('dear').append(1);
     expectOneSentence(
       await runMendlog(['partitions', 'drop', 'dear'], { env }),
-      '1 record of dear will be removed from all nodes, for good: say --yes if you mean it',
+      '1 record of dear will be permanently deleted from all nodes: pass --yes to confirm',
     );
     expect(await valuesOf('dear')).toEqual([1]);
   });
@@ -218,7 +222,7 @@ describe('operating', () => {
   test('cluster: a variable that is not set names none', async () => {
     expectOneSentence(
       await runMendlog(['status', '--cluster', ''], { env }),
-      '--cluster is empty: a URL looks like http://127.0.0.1:8080',
+      '--cluster is empty: expected a URL such as http://127.0.0.1:8080',
     );
   });
 
@@ -233,7 +237,7 @@ describe('operating', () => {
   });
 
   test(
-    'repair: what a node has missed is told, and brought to it',
+    'repair: missing records are reported and repaired',
     async () => {
       const name = await partitionLedBy('node1');
       await nodes.kill(['node3']);
@@ -241,7 +245,7 @@ describe('operating', () => {
       await client.partition(name).appendMany([1, 2, 3]);
       const hints = await runScript('mendlog hints --json');
       expect(hints.stdout).toContain('{"node":"node3","hints":3}');
-      expect(hints.stderr).toBe('node3 cannot be reached: hints there are left out\n');
+      expect(hints.stderr).toBe('node3 cannot be reached: hints stored there are not included\n');
       expect((await runScript('mendlog status')).stdout).toMatch(/^node3\tDOWN\t/m);
       // Without hints, and without the repair that a node gets when it returns.
       for (const path of ['/api/hints/drop', '/api/coordinator/pause'])

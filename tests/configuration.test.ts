@@ -1,4 +1,4 @@
-// Settings as the processes see them: which source wins, and what a wrong one is answered with.
+// Configuration in real processes: precedence of the sources, and errors for invalid settings.
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -57,8 +57,8 @@ describe('configuration', () => {
   });
 
   test.each([
-    [['--config', 'missing.json'], {}, 'cannot read the configuration missing.json: there is no such file'],
-    [['--config', '.'], {}, 'cannot read the configuration .: it is a folder, not a file'],
+    [['--config', 'missing.json'], {}, 'cannot read the configuration missing.json: no such file'],
+    [['--config', '.'], {}, 'cannot read the configuration .: it is a directory'],
     [[], {}, 'unknown key merkle.dept in mendlog.json: did you mean merkle.depth?'],
     [
       ['--config', 'good.json'],
@@ -101,7 +101,7 @@ describe('configuration', () => {
       await eventually(
         'the demo to serve on',
         () => demo.stdout + demo.stderr,
-        (said) => said.includes('goes on serving until Ctrl-C'),
+        (said) => said.includes('keeps serving until Ctrl-C'),
       );
       const nodes = await merkleHealth(`http://127.0.0.1:${basePort}`);
       const depths = nodes.map(({ node, depth }) => [node, depth]);

@@ -1,4 +1,4 @@
-// The demo as a user runs it: a story told by real processes, whose account of itself is checked from outside.
+// Runs the demo with real processes and checks its report independently.
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { bytesCodec, createClient } from '@mendlog/client';
@@ -12,7 +12,7 @@ import { temporaryFolder } from './support/temporary-folder.js';
 
 const TIMEOUT_MS = 120_000;
 const ROOT = /^[0-9a-f]{32}$/;
-/** Appends that the story keeps under way. */
+/** Number of appends that the demo keeps in flight. */
 const OUTSTANDING = 256;
 
 const FIELDS = [
@@ -32,8 +32,8 @@ function checkAccount({ status, signal, stdout, stderr }: Ending, lines: number)
   expect(hintsReplayed).toBeGreaterThan(0);
   expect(hintsStored).toBe(hintsDropped + hintsReplayed);
   expect(missingBeforeRepair).toBeGreaterThan(0);
-  // A write that was under way at the kill may have been flushed and have a hint all the same. One that the dead node
-  // coordinated may have been flushed by the two others alone: no hint is left of it, whether or not it was acknowledged.
+  // A write in flight at the kill may have been flushed and still have a hint. One that the killed node
+  // coordinated may have been flushed only by the other two, leaving no hint, acknowledged or not.
   const withoutHintMax = writtenTwiceMax(stdout) + OUTSTANDING;
   expect(missingBeforeRepair).toBeLessThanOrEqual(hintsDropped + withoutHintMax);
   expect(repairedByAntiEntropy).toBeGreaterThanOrEqual(missingBeforeRepair);
@@ -45,9 +45,9 @@ function checkAccount({ status, signal, stdout, stderr }: Ending, lines: number)
   expect(account.seconds).toBeGreaterThan(0);
 }
 
-/** How often the story says that it wrote a line anew because it could not know what became of it. */
+/** Returns how many lines the demo reports as retried after an unknown outcome. */
 function writtenTwiceMax(stdout: string): number {
-  return Number(/^ *([0-9]+) lines? of unknown outcome/m.exec(stdout)?.[1] ?? 0);
+  return Number(/^ *([0-9]+) lines? retried after an unknown outcome/m.exec(stdout)?.[1] ?? 0);
 }
 
 describe('demo', () => {
@@ -89,7 +89,7 @@ describe('demo', () => {
       const again = await runMendlog(['demo', ...options, '--input', ...inputs]);
       expect(again).toMatchObject({
         status: 1,
-        stderr: expect.stringMatching(/^mendlog: .* earlier run .*\n$/),
+        stderr: expect.stringMatching(/^mendlog: .* earlier run: .*\n$/),
       });
       await expectNothingRuns(basePort);
 

@@ -1,4 +1,4 @@
-// `mendlog dev` as somebody uses it who writes an app: the program that it shows runs, and its data is there the next time.
+// `mendlog dev`: the sample program that it prints runs, and its data survives a restart.
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -41,13 +41,13 @@ test('dev: the program that it shows runs, and data and token stay (open, closed
   using folder = temporaryFolder();
   const inData = (name: string) => join(folder.path, 'mendlog-data', name);
   const open = await startDev(folder.path, '--open');
-  expect(open.stdout).toContain('Their data is in mendlog-data, and stays there.');
+  expect(open.stdout).toContain('Their data is in mendlog-data, and persists across restarts.');
   expect(open.stdout).not.toContain('mendlog_');
   await open.expectProgramToPrint('1 hello\n');
   await open.stop();
 
   const closed = await startDev(folder.path);
-  expect(closed.stdout).toContain('Their data is as it was left in mendlog-data, and stays there.');
+  expect(closed.stdout).toContain('Their data was loaded from mendlog-data, and persists across restarts.');
   expect(await closed.statuses({ authorization: `Bearer ${closed.token}` })).toEqual([200, 200, 200, 200]);
   expect(await closed.statuses()).toEqual([401, 401, 401, 401]);
   await closed.expectProgramToPrint('1 hello\n2 hello\n');
@@ -79,7 +79,7 @@ test('dev: a secret that is given is used, and asked for when it is left out', a
   expect(readFileSync(join(data, '.gitignore'), 'utf8')).toBe('theirs\n/secret\n/token\n');
 });
 
-test('dev: with --exit its story is told on data of its own, and nothing is left of that', async () => {
+test('dev: with --exit the demo runs on temporary data, which is removed', async () => {
   using folder = temporaryFolder();
   using temporary = temporaryFolder();
   const basePort = await freeBasePort();

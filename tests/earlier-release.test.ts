@@ -80,7 +80,7 @@ test.each([
     await everyChange(cluster.urlOf(id), `changed-by-${id}`);
   }
 
-  // One is away meanwhile, and is brought what it missed.
+  // One node is down meanwhile, and catches up afterwards.
   const { service } = cluster.node('n1');
   await cluster.stop('n3');
   await service.createPartition('created', { retention: { maxRecords: 1000 } });

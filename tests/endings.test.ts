@@ -1,4 +1,4 @@
-// How the demo ends before its time: asked to by a terminal, by a closed pipe, or not asked at all.
+// Early termination of the demo: by a signal, by a closed pipe, or by being killed.
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -18,7 +18,7 @@ const MOMENTS = {
   writing: 'Input: ',
   'node3 dead': '2. node3 killed',
   healing: '4. node3 is back',
-  'serving on': 'goes on serving until Ctrl-C',
+  'serving on': 'keeps serving until Ctrl-C',
 };
 
 async function untilSaid(command: Command, text: string): Promise<void> {

@@ -48,7 +48,7 @@ describe('settings', () => {
     expect(readdirSync(join(cwd, '~/data'))).toContain('meta.json');
   });
 
-  test('settings: a file in another encoding is told with its line', async () => {
+  test('settings: a file in another encoding is reported with the offending line', async () => {
     using folder = temporaryFolder();
     const cwd = folder.path;
     writeFileSync(join(cwd, 'mendlog.json'), Buffer.from('{\n"dataDir": "Donn\u00e9es"}', 'latin1'));

@@ -15,7 +15,7 @@ const PARTITIONS = ['app', 'auth', 'billing', 'cron', 'db', 'edge', 'jobs', 'mai
 const PER_PHASE = 1000;
 const NOTHING_WRONG = { missing: [], altered: [], strange: [] };
 
-/** The coordinator of a partition is the first of its primaries while all are alive. */
+/** While all nodes are up, a partition's coordinator is its first replica. */
 function coordinatedBy(nodeId: string): string[] {
   return PARTITIONS.filter((name) => preferenceList(name, NODE_IDS, 3).primaries[0] === nodeId);
 }
@@ -95,7 +95,7 @@ describe('kill during writes', () => {
       console.log(`all at once: ${writer.account}`);
 
       await nodes.start();
-      // A client of its own: the other one may pause for a second before it tries to connect again.
+      // Use a new client: the old one may back off for a second before it reconnects.
       await using client = createClient({ nodes: Object.values(nodes.urls) });
       // A quorum has it already, before hints and anti-entropy have brought it everywhere.
       expect(await writer.compare(client)).toMatchObject(NOTHING_WRONG);

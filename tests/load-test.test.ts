@@ -27,7 +27,7 @@ describe('load test', () => {
     const basePort = await freeBasePort();
     expectOneSentence(
       await runMendlog(['load-test', '--base-port', String(basePort)]),
-      `no cluster answers at http://127.0.0.1:${basePort}: start one with npm start, or name its first port with --base-port`,
+      `no cluster found at http://127.0.0.1:${basePort}: start one with npm start, or specify its first port with --base-port`,
     );
   });
 
@@ -40,7 +40,7 @@ describe('load test', () => {
         ['run', '--silent', 'load-test', '--', '--base-port', String(basePort)],
         { cwd: resolve(import.meta.dirname, '..') },
       );
-      expectOneSentence(await command.ended, /^no cluster answers at http:\/\/127\.0\.0\.1:/);
+      expectOneSentence(await command.ended, /^no cluster found at http:\/\/127\.0\.0\.1:/);
     },
     TIMEOUT_MS,
   );

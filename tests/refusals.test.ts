@@ -21,7 +21,7 @@ interface Meta {
 
 let folder: TemporaryFolder;
 let basePort: number;
-/** Of a data folder that node1 has made. */
+/** The meta.json of a data directory created by node1. */
 let meta: Meta;
 
 const at = (name: string) => join(folder.path, name);
@@ -74,12 +74,12 @@ describe('arguments', () => {
     [['fly'], "unknown command 'fly'; see mendlog --help"],
     [['--wings'], "unknown option '--wings'; see mendlog --help"],
     [['demo', '--wings'], "unknown option '--wings'; see mendlog --help"],
-    [['demo', 'x.log'], "'x.log' belongs to no option; see mendlog --help"],
-    [['import', 'a', 'b'], "'b' belongs to no option; see mendlog --help"],
+    [['demo', 'x.log'], "unexpected argument 'x.log'; see mendlog --help"],
+    [['import', 'a', 'b'], "unexpected argument 'b'; see mendlog --help"],
     [['demo', '--input'], "option '--input <file...>' argument missing; see mendlog --help"],
-    [['demo', '--base-port', '0'], /a port is a number from 1 to 65528; see mendlog --help$/],
-    [['demo', '--base-port', '65529'], /a port is a number from 1 to 65528; see mendlog --help$/],
-    [['demo', '--base-port', 'http'], /a port is a number from 1 to 65528; see mendlog --help$/],
+    [['demo', '--base-port', '0'], /expected a port from 1 to 65528; see mendlog --help$/],
+    [['demo', '--base-port', '65529'], /expected a port from 1 to 65528; see mendlog --help$/],
+    [['demo', '--base-port', 'http'], /expected a port from 1 to 65528; see mendlog --help$/],
     [
       ['serve', '--id', 'n', '--data', 'd', '--listen', 'here'],
       /^--listen is "[^"]+": expected an address such as 127\.0\.0\.1:8081/,
@@ -117,10 +117,10 @@ describe('arguments', () => {
 
 describe('input', () => {
   test.each([
-    ['missing.log', 'cannot read the input file missing.log: there is no such file'],
-    ['good.log/x', 'cannot read the input file good.log/x: there is no such file'],
-    ['folder', 'cannot read the input file folder: it is a folder, not a file'],
-    ['long.log', 'long.log has a line of 1048577 bytes, and a record holds 1048576'],
+    ['missing.log', 'cannot read the input file missing.log: no such file'],
+    ['good.log/x', 'cannot read the input file good.log/x: no such file'],
+    ['folder', 'cannot read the input file folder: it is a directory'],
+    ['long.log', 'long.log has a line of 1048577 bytes, but the record size limit is 1048576'],
   ])('input: a file that cannot be written to the log is named (%s)', async (name, sentence) => {
     expectOneSentence(await demo('--input', 'good.log', name), sentence);
   });
@@ -132,8 +132,8 @@ describe('input', () => {
 
 describe('secret', () => {
   test.each([
-    ['missing-secret', 'cannot read the secret file missing-secret: there is no such file'],
-    ['folder', 'cannot read the secret file folder: it is a folder, not a file'],
+    ['missing-secret', 'cannot read the secret file missing-secret: no such file'],
+    ['folder', 'cannot read the secret file folder: it is a directory'],
     ['short-secret', 'the cluster secret has 5 bytes, and at least 16 are needed'],
     ['empty-secret', 'the cluster secret has 0 bytes, and at least 16 are needed'],
   ])('secret: a file without a good one is refused (%s)', async (name, sentence) => {
@@ -156,7 +156,7 @@ describe('ports', () => {
       const ending = await demo('--input', 'good.log', '--data', 'data-of-no-demo');
       expectOneSentence(
         ending,
-        `port ${basePort + offset} is taken; stop what uses it, or choose others with --base-port`,
+        `port ${basePort + offset} is already in use; free it, or choose other ports with --base-port`,
       );
       expect(readdirSync(folder.path)).not.toContain('data-of-no-demo');
     },

@@ -1,4 +1,4 @@
-// A node falls silent (SIGSTOP) with writes on their way to it: whoever ends meanwhile keeps its hints, and clients go elsewhere.
+// A node is paused with writes in flight: a peer that shuts down keeps its hints, and clients fail over.
 import { createClient } from '@mendlog/client';
 import { preferenceList } from '@mendlog/core';
 import type { HintStats } from '@mendlog/node';
@@ -9,7 +9,7 @@ import { temporaryFolder } from './support/temporary-folder.js';
 
 const TIMEOUT_MS = 60_000;
 
-/** A partition of which this node is the first primary. */
+/** Returns a partition whose first replica is this node. */
 function partitionOf(nodeId: string): string {
   const names = Array.from({ length: 100 }, (_, i) => `p${i}`);
   return names.find((name) => preferenceList(name, NODE_IDS, 3).primaries[0] === nodeId) ?? '';

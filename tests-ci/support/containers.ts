@@ -7,7 +7,7 @@ import { type Command, type Ending, startCommand } from '../../tests/support/com
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const OPS = join(ROOT, 'ops');
-/** Of the user `node` in the images of Node.js. */
+/** The id of the user `node` in the Node.js images. */
 const USER = 1000;
 const SUBNET = '10.77.0';
 
@@ -92,7 +92,7 @@ export class Containers implements Disposable {
     return await command.ended;
   }
 
-  /** What a program prints, run where this service is, or `outside`. Rejects with what it says where it fails. */
+  /** Runs a program in a service's network, or `outside`. Returns its output or rejects with its error. */
   async ask(from: string, ...program: string[]): Promise<string> {
     await using command = this.#startIn(from, program);
     const { status, stdout, stderr } = await command.ended;
@@ -153,7 +153,7 @@ function ip(...args: string[]): void {
   run('ip', args);
 }
 
-/** Returns what it prints. Throws what it says where it fails. */
+/** Returns the command's output, or throws its error message. */
 function run(program: string, args: readonly string[], input = ''): string {
   const { status, stdout, stderr, error } = spawnSync(program, args, { input, encoding: 'utf8' });
   if (error !== undefined) throw error;

@@ -20,9 +20,9 @@ typedef ssize_t (*writes)(int, const void *, size_t, off_t);
 
 /** 0 where this write is to work, else its errno. */
 static int failure(int file, off_t at, int *is_kept) {
-  const char *told = getenv("FAILING_WRITES");
-  if (told == NULL) return 0;
-  FILE *order = fopen(told, "r");
+  const char *control_file = getenv("FAILING_WRITES");
+  if (control_file == NULL) return 0;
+  FILE *order = fopen(control_file, "r");
   if (order == NULL) return 0;
   char part[256] = "", how[16] = "";
   int number = 0;

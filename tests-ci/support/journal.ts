@@ -14,7 +14,7 @@ interface Operation {
   /** Offset of a write, length of a truncate, where a flush began in the journal. */
   readonly number: number;
   readonly data: Buffer;
-  /** Where it lies in the journal. */
+  /** Offset of this operation in the journal. */
   readonly at: number;
 }
 

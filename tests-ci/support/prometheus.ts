@@ -149,7 +149,7 @@ export class Prometheus implements AsyncDisposable {
   }
 }
 
-/** Runs promtool in the folder of the configuration. Throws what it says where it is not content. */
+/** Runs promtool in the configuration directory. Throws its output if it fails. */
 export function promtool(...args: string[]): void {
   const { status, stdout, stderr, error } = spawnSync('promtool', args, {
     cwd: PROMETHEUS_FOLDER,

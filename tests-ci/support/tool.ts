@@ -6,7 +6,7 @@ export interface ToolEnding {
   readonly output: string;
 }
 
-/** Runs a tool to its end. Rejects where it is not there. */
+/** Runs a tool to completion. Rejects if it is not installed. */
 export async function runTool(
   name: string,
   args: readonly string[],

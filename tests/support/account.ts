@@ -1,10 +1,10 @@
-// How a command may end that cannot do what it was asked: one sentence, and nothing left behind.
+// Assertions for a failed command: a one-line error, and no process or port left behind.
 import { expect } from 'vitest';
 import type { Ending } from './command.js';
 import { areFree } from './ports.js';
 import { processesWith } from './processes.js';
 
-/** Status 1 and one sentence on standard error, which this is or which matches this. */
+/** Expects status 1 and a one-line error on stderr that equals or matches the given one. */
 export function expectOneSentence(ending: Ending, sentence: string | RegExp): void {
   const { status, signal, stderr } = ending;
   expect({ status, signal }, stderr).toEqual({ status: 1, signal: null });
@@ -14,7 +14,7 @@ export function expectOneSentence(ending: Ending, sentence: string | RegExp): vo
   );
 }
 
-/** No process of the cluster with this base port runs, and its ports can be had. */
+/** Expects that no process of the cluster is running and that its ports are free. */
 export async function expectNothingRuns(basePort: number): Promise<void> {
   // Each process of the cluster has the address of the first node among its arguments.
   expect(processesWith(`http://127.0.0.1:${basePort + 1}`)).toEqual([]);

@@ -37,7 +37,7 @@ export function mendlog(args: readonly string[], options: CommandOptions = {}): 
   return startCommand(process.execPath, [MAIN, ...args], options);
 }
 
-/** Starts any program in the same way. Of Mendlog's own variables it sees only those that are given here. */
+/** Starts any program in the same way. It sees only the MENDLOG_ variables given here. */
 export function startCommand(
   program: string,
   args: readonly string[],

@@ -7,7 +7,7 @@ export async function shownBy(dev: Command): Promise<{ token: string; program: s
   await eventually(
     'the cluster',
     () => dev.stdout + dev.stderr,
-    (text) => text.includes('Ctrl-C ends the nodes.\n'),
+    (text) => text.includes('Press Ctrl-C to stop the nodes.\n'),
   );
   const after = (words: string) => dev.stdout.split(`${words}:\n\n`)[1]?.split('\n\n')[0]?.trim() ?? '';
   return { token: after('token'), program: after('notes.mjs'), shell: after('in a shell') };

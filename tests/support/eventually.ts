@@ -21,7 +21,7 @@ export async function eventually<T>(
     } catch (error) {
       last = error;
     }
-    if (performance.now() > deadlineMs) throw new Error(`waited in vain for ${what}; last seen: ${last}`);
+    if (performance.now() > deadlineMs) throw new Error(`timed out waiting for ${what}; last seen: ${last}`);
     await delay(POLL_MS);
   }
 }

@@ -1,4 +1,4 @@
-// Three `mendlog serve` processes that can be killed and started again, and what a test asks of them over REST.
+// Three `mendlog serve` processes that a test can kill, restart and query over REST.
 import { join } from 'node:path';
 import type { Health, HintStats, Jobs, Summary } from '@mendlog/node';
 import { expect } from 'vitest';
@@ -70,7 +70,7 @@ export class Nodes implements AsyncDisposable {
     this.#commands.get(nodeId)?.kill(signal);
   }
 
-  /** SIGTERM: the node ends what is under way. */
+  /** Sends SIGTERM: the node finishes its in-flight requests. */
   async end(nodeId: NodeId): Promise<void> {
     const command = this.#commands.get(nodeId);
     command?.kill('SIGTERM');

@@ -4,7 +4,7 @@ import { createServer, type Server } from 'node:net';
 /** What one demo takes: the gateway's five and the nodes' three. */
 const PORTS_OF_A_CLUSTER = 8;
 
-/** Below the ports that systems give to outgoing connections, any of which could be taken at any moment. */
+/** Stays below the ephemeral range, where an outgoing connection could take a port at any time. */
 const FIRST = 15_000;
 const LAST = 32_000;
 const TRIES_MAX = 200;

@@ -44,7 +44,7 @@ export function writePage(
   writeFileSync(PAGE, updated);
 }
 
-/** What is another one each time: only its type and its form count. */
+/** Fields that change on every run. Only their type and format are compared. */
 const VARYING =
   /^(version|versions|timeMs|durationMs|rootHash|root|root1|root2|jobIds|createdAt|startedAt|finishedAt|expiresAt|nextAttemptAt|bytesExchanged|bytesSent|bytesReceived|oldestAgeMs|acks|cursor|next|id|token)$/;
 

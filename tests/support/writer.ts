@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, type Client, type ErrorCode, MendlogError } from '@mendlog/client';
 
-/** The record may be there or not: the caller cannot know. */
+/** The outcome is unknown: the record may or may not be stored. */
 const UNKNOWN: ReadonlySet<ErrorCode> = new Set(['WRITE_TIMEOUT', 'CONNECTION_LOST']);
 const REFUSED: ReadonlySet<ErrorCode> = new Set([
   'UNREACHABLE',
@@ -50,7 +50,7 @@ export class Writer {
     return `${this.#acknowledgedCount} acknowledged, ${this.#unknownCount} of unknown outcome, ${this.#refusedCount} refused`;
   }
 
-  /** Lets what is outstanding end. Rejects with whatever an append may never end with. */
+  /** Waits for the outstanding appends. Rejects if any failed with an unexpected error. */
   async stop(): Promise<void> {
     this.#stopped = true;
     await Promise.all(this.#workers);

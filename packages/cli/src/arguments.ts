@@ -1,4 +1,4 @@
-/** Arguments that are no mere text, as commander reads them: what is wrong with one is told in a sentence. */
+/** Argument parsers for commander. Each reports an invalid value in one sentence. */
 import { InvalidArgumentError } from 'commander';
 
 export function numberFrom(least: number, most: number): (text: string) => number {
@@ -19,7 +19,7 @@ export function integerFrom(least: number, most: number): (text: string) => numb
   };
 }
 
-/** Of an option that may be given more than once; each may hold several with commas between. */
+/** Collects the values of a repeatable option. Each occurrence may be a comma-separated list. */
 export function listed(text: string, before: readonly string[] = []): readonly string[] {
   return [...before, ...text.split(',').map((one) => one.trim())].filter((one) => one !== '');
 }
@@ -43,14 +43,14 @@ function durationOf(text: string): number | undefined {
 const ISO_TIME =
   /^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}(\.[0-9]+)?)?(Z|[+-][0-9]{2}:?[0-9]{2})$/;
 
-/** In milliseconds since 1970: a moment with its zone, or so long ago. */
+/** Parses an ISO time with a zone, or a duration before now, into milliseconds since the epoch. */
 export function pastTimeMs(text: string): number {
   const agoMs = durationOf(text);
   if (agoMs !== undefined) return Date.now() - agoMs;
   const timeMs = ISO_TIME.test(text) ? Date.parse(text) : Number.NaN;
   if (Number.isNaN(timeMs))
     throw new InvalidArgumentError(
-      'expected a time with its zone such as 2026-11-24T12:00:00Z, or how long ago it was, such as 15m',
+      'expected a time with a zone such as 2026-11-24T12:00:00Z, or an age such as 15m',
     );
   return timeMs;
 }

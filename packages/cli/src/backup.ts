@@ -1,4 +1,4 @@
-/** `mendlog backup`: a backup of a node that does not run; one that runs makes its own, by MendlogNode.backup(). */
+/** `mendlog backup`: backs up a stopped node. For a running node, use MendlogNode.backup(). */
 import type { BackupManifest } from '@mendlog/node/backup';
 import { Narrator } from './narrator.js';
 import { type FolderOptions, openStoppedNode } from './stopped-node.js';
@@ -21,7 +21,7 @@ export async function runBackup(options: BackupCommandOptions, signal: AbortSign
   return 0;
 }
 
-/** What a backup holds, for the middle of a sentence. */
+/** Summarises a backup as a phrase to embed in a sentence. */
 export function summaryOf({ nodeId, partitions, files, complete }: BackupManifest): string {
   const records = partitions.reduce((sum, partition) => sum + partition.records, 0);
   const bytes = files.reduce((sum, file) => sum + file.bytes, 0);

@@ -1,14 +1,14 @@
-/** `mendlog check`: everything that a node that does not run has on disk, against itself. */
+/** `mendlog check`: verifies the integrity of a stopped node's data. */
 import { formatVersion } from '@mendlog/core';
 import type { IntegrityFinding } from '@mendlog/node/storage';
 import { Narrator } from './narrator.js';
 import { type FolderOptions, openStoppedNode } from './stopped-node.js';
 import { bytesInWords, counted } from './words.js';
 
-/** Findings that are printed. */
+/** Maximum number of findings to print. */
 const SHOWN_MAX = 20;
 
-/** 1 where anything was found. An index that is wrong is marked, and made anew when the folder is opened next. */
+/** Returns 1 if anything is corrupt. A corrupt index is marked, and rebuilt when the store is next opened. */
 export async function runCheck(
   options: FolderOptions & { readonly partitions?: boolean },
   signal: AbortSignal,
@@ -29,13 +29,13 @@ export async function runCheck(
   narrator.clear();
   const checked = `${counted(records, 'record')} of ${node.nodeId}, ${bytesInWords(bytes)}`;
   if (isSound && atOpening.length === 0) {
-    process.stdout.write(`${checked}: all as written\n`);
+    process.stdout.write(`${checked}: no corruption found\n`);
     return 0;
   }
   const found = atOpening.length + counts.record + counts.entry + counts.index;
   const lines = [...atOpening, ...findings.map(inWords)].slice(0, SHOWN_MAX).map((text) => `  ${text}\n`);
   const more = found > lines.length ? `  and ${found - lines.length} more\n` : '';
-  process.stdout.write(`${checked}: ${counted(found, 'thing')} found\n${lines.join('')}${more}`);
+  process.stdout.write(`${checked}: ${counted(found, 'problem')} found\n${lines.join('')}${more}`);
   return 1;
 }
 
@@ -43,11 +43,11 @@ function inWords(finding: IntegrityFinding): string {
   switch (finding.kind) {
     case 'record': {
       const version = formatVersion(finding.version);
-      return `the disk has changed record ${version} of ${finding.partition}: it comes back from another replica`;
+      return `record ${version} of ${finding.partition} is corrupt; it will be repaired from another replica`;
     }
     case 'entry':
-      return `the disk has changed the table of entry ${finding.arrival} of the log`;
+      return `the table of log entry ${finding.arrival} is corrupt`;
     case 'index':
-      return `the index is made anew at the next start: ${finding.what}`;
+      return `the index will be rebuilt at the next start: ${finding.what}`;
   }
 }

@@ -1,9 +1,7 @@
 /**
- * A cluster of real processes on this machine: three nodes and a gateway, each a `mendlog` of its own.
- *
- * Each process ends with its parent, however that one ends: it watches its standard input, which the
- * system closes. It has a process group of its own, so that a Ctrl-C on the terminal reaches the parent
- * alone, which then ends the others in order.
+ * A local cluster of three nodes and a gateway, each a separate `mendlog` process. Each exits when its stdin
+ * closes, so none outlives the parent. Each has its own process group, so Ctrl-C reaches only the parent,
+ * which then shuts them down gracefully.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createServer } from 'node:net';
@@ -19,7 +17,7 @@ const START_TIMEOUT_MS = 20_000;
 const STOP_TIMEOUT_MS = 5000;
 const ERROR_TAIL_CHARS = 4000;
 
-/** The gateway's first port, one for each node, and four more of the gateway. */
+/** The gateway's main port, one port per node, and four more gateway ports. */
 const CLUSTER_PORTS = 8;
 export const NODE_IDS = ['node1', 'node2', 'node3'] as const;
 export type NodeId = (typeof NODE_IDS)[number];
@@ -30,7 +28,7 @@ export interface ClusterOptions {
   /** Passed on to every process. */
   readonly secretFile?: string | undefined;
   readonly configFile?: string | undefined;
-  /** Of the processes; this one's own where it is left out. */
+  /** Environment of the children. Defaults to that of this process. */
   readonly env?: NodeJS.ProcessEnv;
   readonly cwd?: string;
 }
@@ -58,7 +56,7 @@ export class ClusterProcesses {
     };
   }
 
-  /** Starts all four. Rejects with one sentence of the process that did not come up. */
+  /** Starts all four processes. Rejects with the error message of the one that failed to start. */
   async start(): Promise<void> {
     await Promise.all([...NODE_IDS.map((nodeId) => this.startNode(nodeId)), this.#startGateway()]);
   }
@@ -69,17 +67,17 @@ export class ClusterProcesses {
     await this.#spawn(nodeId, ['serve', '--id', nodeId, '--data', data, '--listen', listen]);
   }
 
-  /** Whether people may kill and start nodes from the console. */
+  /** Whether nodes can be killed and started from the console. */
   isControlled = false;
 
-  /** SIGKILL: no farewell, no flush. */
+  /** Sends SIGKILL: no graceful shutdown, no flush. */
   async kill(name: string): Promise<void> {
     const running = this.#running.get(name);
     running?.child.kill('SIGKILL');
     await running?.exited;
   }
 
-  /** Ends what runs, by force where it takes too long. Nothing starts after it. */
+  /** Stops all processes, with SIGKILL after a timeout. None can be started afterwards. */
   async stop(): Promise<void> {
     this.#stopped = true;
     await Promise.all(
@@ -143,19 +141,16 @@ export class ClusterProcesses {
     });
     this.#running.set(name, { child, exited });
     await new Promise<void>((resolve, reject) => {
-      const timer = setTimeout(
-        () => reject(startFailure(name, 'it did not come up in time')),
-        START_TIMEOUT_MS,
-      );
+      const timer = setTimeout(() => reject(startFailure(name, 'startup timed out')), START_TIMEOUT_MS);
       child.stdout?.on('data', () => {
         clearTimeout(timer);
         resolve();
       });
       child.once('error', (error) => reject(startFailure(name, error.message)));
-      // Once its output has ended too: the sentence may come after the process.
+      // Wait for 'close', not 'exit': the error message may arrive after the process has exited.
       child.once('close', () => {
         clearTimeout(timer);
-        reject(startFailure(name, sentenceOf(errors)));
+        reject(startFailure(name, errorMessageIn(errors)));
       });
     });
   }
@@ -165,16 +160,16 @@ function startFailure(name: string, why: string): MendlogError {
   return new MendlogError('BAD_CONFIG', `${name} did not start: ${why}`);
 }
 
-/** The sentence that a process left on standard error, without its log lines. */
-function sentenceOf(errors: string): string {
+/** Extracts the error message from a process's stderr, ignoring log lines. */
+function errorMessageIn(errors: string): string {
   const sentence = errors.split('\n').findLast((line) => line.startsWith('mendlog: '));
-  return sentence?.slice('mendlog: '.length) ?? 'it ended without a word';
+  return sentence?.slice('mendlog: '.length) ?? 'it exited without an error message';
 }
 
-/** Below the ports that systems give to outgoing connections, any of which could be taken at any moment. */
+/** Stays below the ephemeral range, where an outgoing connection could take a port at any time. */
 const SEARCH = { first: 15_000, last: 32_000, triesMax: 200 };
 
-/** The first of a cluster's eight consecutive ports, all of them free just now. */
+/** Returns the first of eight consecutive ports that are currently free. */
 export async function findFreeBasePort(): Promise<number> {
   const places = Math.floor((SEARCH.last - SEARCH.first) / CLUSTER_PORTS);
   const start = Math.floor(Math.random() * places);
@@ -184,13 +179,13 @@ export async function findFreeBasePort(): Promise<number> {
       await checkPortsAreFree(basePort);
       return basePort;
     } catch {
-      // Somebody uses one of them: the next eight may be free.
+      // One of these ports is in use: try the next eight.
     }
   }
   throw new MendlogError('BAD_CONFIG', `no ${CLUSTER_PORTS} consecutive free ports were found`);
 }
 
-/** Rejects with BAD_CONFIG and one sentence that names a port of the cluster's eight which is taken. */
+/** Rejects with BAD_CONFIG, naming the port, if any of the cluster's eight ports is in use. */
 export async function checkPortsAreFree(basePort: number): Promise<void> {
   for (let offset = 0; offset < CLUSTER_PORTS; offset++) await checkPortIsFree(basePort + offset);
 }
@@ -201,7 +196,7 @@ async function checkPortIsFree(port: number): Promise<void> {
     probe.once('error', (cause) => {
       const taken = 'code' in cause && cause.code === 'EADDRINUSE';
       const why = taken
-        ? 'is taken; stop what uses it, or choose others with --base-port'
+        ? 'is already in use; free it, or choose other ports with --base-port'
         : `cannot be used: ${cause.message}`;
       reject(new MendlogError('BAD_CONFIG', `port ${port} ${why}`, { cause }));
     });

@@ -1,20 +1,20 @@
-/** `mendlog completion SHELL`: what a shell needs to complete commands and options. */
+/** `mendlog completion SHELL`: prints a shell completion script. */
 import completionOf from '@bomb.sh/tab/commander';
 import type { Command } from 'commander';
 
 const NAME = 'completion';
 const HELP = `
-Add it to what your shell reads when it starts:
+Load it from your shell's startup file:
   echo 'source <(mendlog completion bash)' >>~/.bashrc
   echo 'source <(mendlog completion zsh)' >>~/.zshrc
   mendlog completion fish >~/.config/fish/completions/mendlog.fish
-For bash, its package bash-completion has to be installed.`;
+Bash requires the bash-completion package.`;
 
-/** After all other commands: it looks at those that are there. */
+/** Call this last: completion covers only the commands registered so far. */
 export function addCompletion(program: Command): void {
   completionOf(program, { completionCommandName: NAME });
   program.commands
     .find((command) => command.name() === NAME)
-    ?.description('print what a shell needs to complete commands and options')
+    ?.description('print a shell completion script')
     .addHelpText('after', HELP);
 }

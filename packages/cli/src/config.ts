@@ -18,7 +18,7 @@ import { whyUnreadable } from './file-errors.js';
 const DEFAULT_FILE = 'mendlog.json';
 const FILE_BYTES_MAX = 1024 * 1024;
 
-/** What was given on the command line: undefined is an option that was not. */
+/** Settings from the command line. Omitted options are undefined. */
 export type GivenSettings = Readonly<Partial<Record<SettingKey, unknown>>>;
 
 /** Throws BAD_CONFIG with one sentence that says what is wrong and where. */
@@ -52,7 +52,7 @@ function readFile(file: string): Source {
   return withPaths(settingsOfFile(text, file), (name) => resolve(folder, pathAsMeant(name, folder)));
 }
 
-/** The first line that cannot be read: mostly a letter with an accent, in the encoding of an old editor. */
+/** Names the first line that is not UTF-8, typically because of an accent in a legacy encoding. */
 function lineWithoutText(bytes: Uint8Array): string {
   const lines = Buffer.from(bytes).toString('latin1').split('\n');
   const at = lines.findIndex((line) => textOf(Buffer.from(line, 'latin1')) === undefined);

@@ -1,4 +1,4 @@
-/** What a person types at a question. */
+/** Reads the reply to an interactive prompt. */
 import { createInterface } from 'node:readline';
 import { Interrupted } from './interrupt.js';
 
@@ -8,7 +8,7 @@ export interface Dialogue {
   readonly signal: AbortSignal;
 }
 
-/** Undefined after Ctrl-D. Rejects with Interrupted after Ctrl-C, which is a mere key while a terminal asks. */
+/** Returns undefined on Ctrl-D. Rejects with Interrupted on Ctrl-C, which raises no signal at a prompt. */
 export async function typedAnswer(
   question: string,
   { input, output, signal }: Dialogue,
@@ -25,7 +25,7 @@ export async function typedAnswer(
     return typed;
   } finally {
     terminal.close();
-    // What comes next stands in a line of its own.
+    // Start further output on a new line.
     if (typed === undefined) output.write('\n');
   }
 }

@@ -1,35 +1,32 @@
-/**
- * What a command shows to a cluster that wants to know who asks: the token in MENDLOG_TOKEN, else a proof of the cluster
- * secret, which does not leave this machine where others could read it on the way.
- */
+/** Credentials for a cluster: MENDLOG_TOKEN, or else a proof of the secret (only over TLS or loopback). */
 import { MendlogError, secretReadings } from '@mendlog/core';
 import { isLoopback, ownerProof } from '@mendlog/node/config';
 
 export interface Credentials {
   readonly token?: string | undefined;
   readonly secret?: string | Uint8Array | undefined;
-  /** Whoever names an address means it to get the token, also without TLS; one that the settings have may not be meant so. */
+  /** The user gave the address explicitly. Only then is the token sent to a remote host without TLS. */
   readonly isNamed?: boolean;
 }
 
 const VARIABLE = 'MENDLOG_TOKEN';
 
-/** A token says less than the secret: who has both means the token. */
+/** A token grants less than the secret, so it takes precedence when both are set. */
 export function credentialsWith(secret: Credentials['secret']): Credentials {
   const token = process.env[VARIABLE]?.trim();
   return token ? { token, secret } : { secret };
 }
 
-/** For the Authorization header of a request. */
+/** Returns the Authorization header for a request, if one may be sent. */
 export function authorizationFor(url: string, { token, secret, isNamed }: Credentials): string | undefined {
   const { protocol, hostname } = new URL(url);
-  const isInTheClear = protocol === 'http:' && !isLoopback(hostname);
-  if (token !== undefined) return isInTheClear && !isNamed ? undefined : `Bearer ${token}`;
-  if (secret === undefined || isInTheClear) return undefined;
+  const isPlaintext = protocol === 'http:' && !isLoopback(hostname);
+  if (token !== undefined) return isPlaintext && !isNamed ? undefined : `Bearer ${token}`;
+  if (secret === undefined || isPlaintext) return undefined;
   return `Bearer ${ownerProof(secretReadings(secret).meant)}`;
 }
 
-/** For somebody who has shown nothing to a closed cluster. */
+/** The error for a command without credentials on a cluster that requires a token. */
 export function needsToken(url: string): MendlogError {
   return new MendlogError(
     'UNAUTHORIZED',

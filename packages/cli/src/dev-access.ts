@@ -1,4 +1,4 @@
-/** The secret and the token of `mendlog dev`: the first start makes them, and they stay beside the data. */
+/** The secret and token of `mendlog dev`, created on first start and stored in the data directory. */
 import { randomBytes } from 'node:crypto';
 import { appendFileSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,7 +6,7 @@ import { createClient } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import type { ClusterProcesses } from './cluster-processes.js';
 import { writePrivateFile } from './private-file.js';
-import { restCall, showCredentials } from './rest-call.js';
+import { restCall, useCredentials } from './rest-call.js';
 import { keptToken } from './saved-token.js';
 import { readSecret } from './secret.js';
 import { whileStarting } from './startup-notice.js';
@@ -15,7 +15,7 @@ const SECRET_BYTES = 32;
 const ALL = ['*'];
 const EVERYTHING = { read: ALL, append: ALL, put: ALL, delete: ALL, administer: ALL, operate: true };
 
-/** The folder usually lies in a project, whose repository must get neither secret nor token. */
+/** The data directory is usually inside a project, and the secret and token must not be committed. */
 export function keepOutOfGit(dataDir: string): void {
   const file = join(dataDir, '.gitignore');
   if (existsSync(file) && /^(\*|\/token)$/m.test(readFileSync(file, 'utf8'))) return;
@@ -23,8 +23,8 @@ export function keepOutOfGit(dataDir: string): void {
 }
 
 /**
- * An open cluster gets a secret too, since data cannot change its secret and may be closed later. Undefined for data of the
- * development key, which can only be served open.
+ * An open cluster also gets a secret, because it may require tokens later and the secret of existing data
+ * cannot change. Returns undefined for data written with the development key, which can only be served open.
  */
 export function devSecretFile(
   dataDir: string,
@@ -36,11 +36,11 @@ export function devSecretFile(
   if (open) return undefined;
   throw new MendlogError(
     'BAD_CONFIG',
-    `tokens need the secret of the data in ${dataDir}: give it with --secret-file, or start with --open if it was made without one`,
+    `tokens need the secret of the data in ${dataDir}: give it with --secret-file, or start with --open if it was created without one`,
   );
 }
 
-/** A token that allows everything. Resolves when each of the four processes takes it. */
+/** Returns a token with all permissions, once all four processes accept it. */
 export async function devToken(
   { gatewayUrl, nodeUrls }: ClusterProcesses,
   { dataDir, secretFile }: { dataDir: string; secretFile: string | undefined },
@@ -49,7 +49,7 @@ export async function devToken(
   const nodes = Object.values(nodeUrls);
   await using owner = createClient({ nodes, secret: readSecret(secretFile) });
   const { token } = await keptToken(owner, join(dataDir, 'token'), { name: 'dev', ...EVERYTHING, signal });
-  showCredentials({ token });
+  useCredentials({ token });
   for (const url of [...nodes, gatewayUrl])
     await whileStarting('UNAUTHORIZED', signal, () => restCall(`${url}/api/tokens`, { signal }));
   return token;

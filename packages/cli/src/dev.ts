@@ -1,4 +1,4 @@
-/** `mendlog dev`: three nodes on this machine for an app that is being written, with data that stays. */
+/** `mendlog dev`: a local three-node cluster with persistent data, for application development. */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
@@ -22,7 +22,7 @@ export async function runDev(
   { exit, open = false, ...options }: DevOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  if (exit) return await runStory(options, signal);
+  if (exit) return await runTemporaryDemo(options, signal);
   const local = await localCluster(options, signal);
   const dataDir = resolve(local.dataDir ?? DATA_DEFAULT);
   const isNew = !NODE_IDS.some((id) => existsSync(join(dataDir, id)));
@@ -38,7 +38,7 @@ export async function runDev(
       ? undefined
       : await unlessAborted(signal, devToken(cluster, { dataDir, secretFile }, signal));
     cluster.isControlled = true;
-    tell(cluster, { dataDir, isNew, token });
+    printInstructions(cluster, { dataDir, isNew, token });
     await untilStopped(signal, { withStdin: false });
     throw signal.reason;
   } finally {
@@ -46,8 +46,8 @@ export async function runDev(
   }
 }
 
-/** On data of its own, whatever the settings say: it writes logs of this machine, and kills a node. */
-async function runStory(options: DevOptions, signal: AbortSignal): Promise<number> {
+/** Always uses temporary data, whatever the configuration: the demo writes local logs and kills a node. */
+async function runTemporaryDemo(options: DevOptions, signal: AbortSignal): Promise<number> {
   const data = mkdtempSync(join(tmpdir(), 'mendlog-'));
   try {
     return await runDemo({ ...options, data, exit: true }, signal);
@@ -56,17 +56,17 @@ async function runStory(options: DevOptions, signal: AbortSignal): Promise<numbe
   }
 }
 
-function tell(
+function printInstructions(
   cluster: ClusterProcesses,
   { dataDir, isNew, token }: { dataDir: string; isNew: boolean; token: string | undefined },
 ): void {
   const narrator = new Narrator();
   const folder = relative('', dataDir) || dataDir;
-  const data = isNew ? 'is in' : 'is as it was left in';
+  const data = isNew ? 'is in' : 'was loaded from';
   const access =
     token === undefined
       ? {
-          line: 'No token is needed: everybody on this machine can read and change everything.',
+          line: 'No token is needed: anyone on this machine has full access.',
           option: '',
           variable: '',
           header: '',
@@ -80,7 +80,7 @@ function tell(
   narrator.say(`Open ${cluster.gatewayUrl} to watch the cluster, and to kill a node.
 ${access.line}
 
-Three nodes are up. Their data ${data} ${folder}, and stays there.
+Three nodes are up. Their data ${data} ${folder}, and persists across restarts.
 
   API      ${cluster.gatewayUrl}
   node1    ${cluster.nodeUrls.node1}
@@ -101,5 +101,5 @@ Read the notes in a shell:
   npx --no mendlog scan notes
   curl $MENDLOG_CLUSTER/api/scan/notes${access.header}
 
-Ctrl-C ends the nodes.`);
+Press Ctrl-C to stop the nodes.`);
 }

@@ -1,4 +1,4 @@
-/** How commands that ask a running cluster end, for scripts. docs/cli.md lists the numbers: they are stable. */
+/** Exit statuses of the cluster commands. They are stable, and listed in docs/cli.md. */
 import type { MendlogError } from '@mendlog/core';
 
 const FAILED = 1;
@@ -6,7 +6,7 @@ const NOT_FOUND = 2;
 const OUTCOME_UNKNOWN = 3;
 export const TRY_AGAIN = 4;
 
-/** `details.isPartlyWritten` tells of a command with several writes: to make it again would write some of them twice. */
+/** `details.isPartlyWritten` means that some writes may have succeeded, so a rerun could duplicate them. */
 export function exitStatusOf(error: MendlogError): number {
   if (error.code === 'NOT_FOUND') return NOT_FOUND;
   if (isOutcomeUnknown(error)) return OUTCOME_UNKNOWN;
@@ -14,7 +14,7 @@ export function exitStatusOf(error: MendlogError): number {
   return error.details.isPartlyWritten === true ? OUTCOME_UNKNOWN : TRY_AGAIN;
 }
 
-/** Whether a write that failed so may be there all the same. */
+/** Whether a write that failed with this error may still have been applied. */
 export function isOutcomeUnknown({ code }: MendlogError): boolean {
   return code === 'WRITE_TIMEOUT' || code === 'CONNECTION_LOST' || code === 'INTERNAL';
 }

@@ -1,4 +1,4 @@
-/** `mendlog export`: a partition as lines of JSON, on standard output or in a file. */
+/** `mendlog export`: writes a partition as JSON Lines to stdout or a file. */
 import { exportPartition } from '@mendlog/node/backup';
 import { Narrator } from './narrator.js';
 import { writingTo } from './output.js';

@@ -1,11 +1,11 @@
-/** Why a file cannot be read, in words for the end of a sentence. */
+/** Describes why a file cannot be read, as a phrase to end an error message. */
 import { codeOf, messageOf } from '@mendlog/core';
 
 const REASONS: Readonly<Record<string, string>> = {
-  EACCES: 'this user may not read it',
-  EISDIR: 'it is a folder, not a file',
-  ENOENT: 'there is no such file',
-  ENOTDIR: 'there is no such file',
+  EACCES: 'permission denied',
+  EISDIR: 'it is a directory',
+  ENOENT: 'no such file',
+  ENOTDIR: 'no such file',
 };
 
 export function whyUnreadable(cause: unknown): string {

@@ -1,13 +1,13 @@
-/** A cluster of the demo's shape that runs already: found by its first port. */
+/** Finds a running local cluster, laid out like the demo's, by its base port. */
 import { type Client, type ClientOptions, createClient } from '@mendlog/client';
 import { codeOf, MendlogError } from '@mendlog/core';
 import type { Health } from '@mendlog/node';
 import { credentialsWith, needsToken } from './credentials.js';
-import { restCall, showCredentials } from './rest-call.js';
+import { restCall, useCredentials } from './rest-call.js';
 
 const HOST = '127.0.0.1';
-/** The gateway, then the nodes: any of them knows the others. */
-const PORTS_ASKED = 4;
+/** The gateway's port, then those of the nodes. Any of them can list the others. */
+const PORTS_PROBED = 4;
 const TIMEOUT_MS = 5000;
 
 export interface RunningCluster {
@@ -15,39 +15,39 @@ export interface RunningCluster {
   readonly client: Client;
 }
 
-/** Rejects with UNREACHABLE, UNAUTHORIZED, or UNAVAILABLE where no quorum is alive; the client is the caller's to close. */
+/** Rejects with UNREACHABLE, UNAUTHORIZED, or UNAVAILABLE (no quorum). The caller must close the client. */
 export async function findCluster(
   basePort: number,
   { signal, secret, consistency }: Pick<ClientOptions, 'consistency' | 'secret'> & { signal: AbortSignal },
 ): Promise<RunningCluster> {
   const credentials = credentialsWith(secret);
-  showCredentials(credentials);
-  for (let port = basePort; port < basePort + PORTS_ASKED; port++) {
+  useCredentials(credentials);
+  for (let port = basePort; port < basePort + PORTS_PROBED; port++) {
     const url = `http://${HOST}:${port}`;
     const health = await healthAt(url, signal);
     signal.throwIfAborted();
     if (health === undefined) continue;
     if (health.status === 'DOWN')
       throw new MendlogError('UNAVAILABLE', `the cluster at ${url} is DOWN: too few of its nodes are alive`);
-    // Only those who may observe the cluster are told its nodes.
-    const isTold = health.nodes.length > 0;
-    if (!isTold && credentials.token === undefined) throw needsToken(url);
-    const nodes = isTold ? health.nodes.map((node) => node.url) : [url];
+    // The node list is returned only to callers with the observe permission.
+    const hasNodes = health.nodes.length > 0;
+    if (!hasNodes && credentials.token === undefined) throw needsToken(url);
+    const nodes = hasNodes ? health.nodes.map((node) => node.url) : [url];
     return { url, client: createClient({ nodes, consistency, ...credentials }) };
   }
   throw new MendlogError(
     'UNREACHABLE',
-    `no cluster answers at http://${HOST}:${basePort}: start one with npm start, or name its first port with --base-port`,
+    `no cluster found at http://${HOST}:${basePort}: start one with npm start, or specify its first port with --base-port`,
   );
 }
 
-/** Undefined where nobody answers, or somebody else. */
+/** Returns undefined if nothing responds, or if the server is not Mendlog. */
 async function healthAt(url: string, signal: AbortSignal): Promise<Health | undefined> {
-  const answer = await restCall<Health>(`${url}/api/health`, { signal, timeoutMs: TIMEOUT_MS }).catch(
+  const response = await restCall<Health>(`${url}/api/health`, { signal, timeoutMs: TIMEOUT_MS }).catch(
     (thrown: unknown) => {
       if (codeOf(thrown) === 'UNAUTHORIZED') throw thrown;
       return undefined;
     },
   );
-  return Array.isArray(answer?.nodes) ? answer : undefined;
+  return Array.isArray(response?.nodes) ? response : undefined;
 }

@@ -1,4 +1,4 @@
-/** What a command asks of the gateway, over REST as any user would, with waiting until a state is there. */
+/** REST calls to the gateway for the demo and the integration test, with helpers that poll for a state. */
 import { MendlogError } from '@mendlog/core';
 import type { Health, HintStats, Jobs, Partitions, Preview, Summary } from '@mendlog/node';
 import { restCall } from './rest-call.js';
@@ -11,7 +11,7 @@ const WAIT_MAX_MS = 60_000;
 export class GatewayApi {
   readonly #url: string;
   readonly #signal: AbortSignal;
-  /** Jobs of earlier runs on the same data are none of this one's. */
+  /** Used to ignore the jobs of earlier runs on the same data. */
   readonly #since = new Date().toISOString();
 
   constructor(url: string, signal: AbortSignal) {
@@ -21,7 +21,7 @@ export class GatewayApi {
 
   async waitForHealth(status: Health['status']): Promise<void> {
     await this.#until(`the cluster to be ${status}`, async () => {
-      const health = await this.#ask<Health>('GET', '/api/health');
+      const health = await this.#request<Health>('GET', '/api/health');
       // A node may still be finding its peers when the gateway has found them all.
       const views = await Promise.all(
         health.nodes
@@ -34,7 +34,7 @@ export class GatewayApi {
     });
   }
 
-  /** Hints are written behind the answers to the last writes: waits until their number stands. */
+  /** Waits until the hint count is stable: hints are stored after the writes are acknowledged. */
   async waitForStableHints(): Promise<number> {
     let before = -1;
     return await this.#until('the hints to be counted', async () => {
@@ -54,21 +54,22 @@ export class GatewayApi {
   }
 
   async hintStats(): Promise<HintStats> {
-    return await this.#ask<HintStats>('GET', '/api/hints/stats');
+    return await this.#request<HintStats>('GET', '/api/hints/stats');
   }
 
   async dropHints(target: string, fraction: number): Promise<number> {
-    return (await this.#ask<{ dropped: number }>('POST', '/api/hints/drop', { target, fraction })).dropped;
+    return (await this.#request<{ dropped: number }>('POST', '/api/hints/drop', { target, fraction }))
+      .dropped;
   }
 
-  /** Records that one node lacks and another holds, without moving any. */
+  /** Counts the records that a node is missing, without repairing them. */
   async missingOn(nodeId: string): Promise<number> {
     return [...(await this.missingByPartition(nodeId)).values()].reduce((sum, missing) => sum + missing, 0);
   }
 
-  /** Per partition, the most records that any peer holds more than this node. */
+  /** Per partition, the largest number of records that this node is missing relative to any one peer. */
   async missingByPartition(nodeId: string): Promise<Map<string, number>> {
-    const { pairs } = await this.#ask<Preview>('GET', '/api/coordinator/preview');
+    const { pairs } = await this.#request<Preview>('GET', '/api/coordinator/preview');
     const worst = new Map<string, number>();
     for (const pair of pairs) {
       if (pair.peer === nodeId)
@@ -77,23 +78,22 @@ export class GatewayApi {
     return worst;
   }
 
-  /** Partitions that are there already. */
   async partitionNames(): Promise<ReadonlySet<string>> {
-    const { partitions } = await this.#ask<Partitions>('GET', '/api/partitions?limit=1000');
+    const { partitions } = await this.#request<Partitions>('GET', '/api/partitions?limit=1000');
     return new Set(partitions.map(({ partitionId }) => partitionId));
   }
 
-  /** Jobs wait on all nodes that are alive now. */
+  /** Pauses repair jobs on all nodes that are currently up. */
   async pauseAntiEntropy(): Promise<void> {
-    await this.#ask('POST', '/api/coordinator/pause', {});
+    await this.#request('POST', '/api/coordinator/pause', {});
   }
 
-  /** Lets jobs run again, triggers one for each partition, and waits until every job is done. */
+  /** Resumes repair jobs, triggers one per partition, and waits for all of them to finish. */
   async reconcile(onProgress: (left: number) => void): Promise<Job[]> {
-    await this.#ask('POST', '/api/coordinator/resume', {});
-    const { jobIds } = await this.#ask<{ jobIds: string[] }>('POST', '/api/coordinator/trigger', {});
+    await this.#request('POST', '/api/coordinator/resume', {});
+    const { jobIds } = await this.#request<{ jobIds: string[] }>('POST', '/api/coordinator/trigger', {});
     return await this.#until('the jobs to end', async () => {
-      const { jobs } = await this.#ask<Jobs>('GET', '/api/coordinator/jobs?limit=1000');
+      const { jobs } = await this.#request<Jobs>('GET', '/api/coordinator/jobs?limit=1000');
       const own = jobs.filter((job) => job.createdAt >= this.#since);
       const ended = own.filter((job) => job.finishedAt !== null);
       onProgress(own.length - ended.length);
@@ -104,19 +104,19 @@ export class GatewayApi {
     });
   }
 
-  /** Whether reading the record at ALL has brought it to a replica that lacked it. */
+  /** Reads a record at ALL and returns whether that caused a read repair. */
   async readRepairs(partition: string, version: string): Promise<boolean> {
     const path = `/api/read/${partition}/${version}?consistency=ALL`;
-    return (await this.#ask<{ repaired: boolean }>('GET', path)).repaired;
+    return (await this.#request<{ repaired: boolean }>('GET', path)).repaired;
   }
 
   async roots(): Promise<Record<string, string>> {
-    const summaries = await this.#ask<Summary[]>('GET', '/api/cluster/summary');
+    const summaries = await this.#request<Summary[]>('GET', '/api/cluster/summary');
     return Object.fromEntries(summaries.map(({ node, root }) => [node, root]));
   }
 
-  async #ask<Answer extends object>(method: string, path: string, body?: unknown): Promise<Answer> {
-    return await restCall<Answer>(`${this.#url}${path}`, { method, body, signal: this.#signal });
+  async #request<Body extends object>(method: string, path: string, body?: unknown): Promise<Body> {
+    return await restCall<Body>(`${this.#url}${path}`, { method, body, signal: this.#signal });
   }
 
   /** Polls until there is a result other than undefined and false. */
@@ -128,6 +128,6 @@ export class GatewayApi {
       if (result !== undefined && result !== false) return result;
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }
-    throw new MendlogError('INTERNAL', `waited in vain for ${what}`);
+    throw new MendlogError('INTERNAL', `timed out waiting for ${what}`);
   }
 }

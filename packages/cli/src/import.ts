@@ -1,4 +1,4 @@
-/** `mendlog import`: brings an exported partition into the store of a node that does not run. */
+/** `mendlog import`: imports an exported partition into a stopped node. */
 import { once } from 'node:events';
 import { createReadStream } from 'node:fs';
 import { addAbortSignal, type Readable } from 'node:stream';
@@ -38,10 +38,10 @@ function inWords(result: ImportResult): string {
   const { partition, records, added, kept, replaced, trimmedTo, fencedTo } = result;
   return [
     `${counted(records, 'record')} of ${partition} read, ${added} of them new`,
-    replaced > 0 ? `; ${counted(replaced, 'key')} had another value before` : '',
-    kept > 0 ? `; ${counted(kept, 'present value')} kept, which --overwrite replaces` : '',
-    trimmedTo > 0 ? `; what lies at or below ${trimmedTo} is trimmed here and was left out` : '',
-    fencedTo > 0 ? `; new records at or below ${fencedTo} come too late (FENCED) and were left out` : '',
+    replaced > 0 ? `; ${counted(replaced, 'key')} overwritten` : '',
+    kept > 0 ? `; ${counted(kept, 'existing value')} kept (use --overwrite to replace)` : '',
+    trimmedTo > 0 ? `; records at or below ${trimmedTo} were skipped (already trimmed)` : '',
+    fencedTo > 0 ? `; new records at or below ${fencedTo} were skipped (FENCED)` : '',
   ].join('');
 }
 
@@ -49,7 +49,7 @@ async function opened(path: string): Promise<Readable> {
   const stream = createReadStream(path);
   try {
     await once(stream, 'ready');
-    // A folder can be opened, and not read.
+    // Opening a directory succeeds; only reading it fails.
     await once(stream, 'readable');
     return stream;
   } catch (cause) {

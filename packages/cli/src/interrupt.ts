@@ -1,16 +1,15 @@
 /**
- * Signals as an AbortSignal. Repeated ones change nothing: under npm a Ctrl-C arrives more than once.
- *
- * Standard output that nobody reads any more counts as one: `mendlog ... | head -1` ends like that.
+ * Exposes process signals, and a broken stdout pipe (`mendlog ... | head -1`), as an AbortSignal. Repeats are
+ * ignored: under npm, Ctrl-C arrives more than once.
  */
 import { codeOf, MendlogError, messageOf } from '@mendlog/core';
 
 const NUMBERS = { SIGHUP: 1, SIGINT: 2, SIGPIPE: 13, SIGTERM: 15 } as const;
 
 export class Interrupted extends Error {
-  /** What a shell expects of a process that a signal ended. */
+  /** The conventional exit status: 128 plus the signal number. */
   readonly exitStatus: number;
-  /** Nobody reads standard output any more. */
+  /** Whether the reader closed stdout (SIGPIPE). */
   readonly isUnread: boolean;
 
   constructor(signal: keyof typeof NUMBERS) {
@@ -20,14 +19,14 @@ export class Interrupted extends Error {
   }
 }
 
-/** Aborts, with an Interrupted as the reason, when the process is asked to end. */
+/** Returns a signal that aborts with an Interrupted error when the process is asked to terminate. */
 export function untilSignal(): AbortSignal {
   const controller = new AbortController();
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) {
     process.on(signal, () => controller.abort(new Interrupted(signal)));
   }
   process.stdout.on('error', (cause) => {
-    // A node whose output goes to a full disk serves on.
+    // A node keeps serving if its stdout goes to a full disk.
     const failure = outputFailure('standard output', cause);
     if (failure instanceof Interrupted) controller.abort(failure);
   });
@@ -35,13 +34,13 @@ export function untilSignal(): AbortSignal {
 }
 
 const REASONS: Readonly<Record<string, string>> = {
-  EACCES: 'this user may not write there',
+  EACCES: 'permission denied',
   EDQUOT: 'the disk is full',
-  ENOENT: 'there is no such folder',
+  ENOENT: 'no such directory',
   ENOSPC: 'the disk is full',
 };
 
-/** What ends a command whose output cannot be written. */
+/** Returns the error for a failed write of a command's output. */
 export function outputFailure(what: string, cause: unknown): Error {
   const code = codeOf(cause);
   if (code === 'EPIPE') return new Interrupted('SIGPIPE');
@@ -49,7 +48,7 @@ export function outputFailure(what: string, cause: unknown): Error {
   return new MendlogError('BAD_CONFIG', `cannot write ${what}: ${reason}`, { cause });
 }
 
-/** The work's outcome, or the signal's reason as a rejection if that comes first. */
+/** Settles like `work`, or rejects with the signal's reason if the signal aborts first. */
 export async function unlessAborted<Result>(signal: AbortSignal, work: Promise<Result>): Promise<Result> {
   const over = new AbortController();
   const aborted = new Promise<never>((_, reject) => {
@@ -63,7 +62,7 @@ export async function unlessAborted<Result>(signal: AbortSignal, work: Promise<R
   }
 }
 
-/** Resolves when the signal aborts, or when standard input ends, where that is asked for. */
+/** Resolves when the signal aborts or, with `withStdin`, when stdin closes. */
 export async function untilStopped(signal: AbortSignal, options: { withStdin: boolean }): Promise<void> {
   if (signal.aborted) return;
   await new Promise<void>((resolve) => {

@@ -1,4 +1,4 @@
-/** What commands need that start a cluster on this machine: its settings, checked before anything starts. */
+/** Loads and validates the settings of commands that start a local cluster. */
 import type { Config } from '@mendlog/node/config';
 import { type ClusterOptions, ClusterProcesses, checkPortsAreFree } from './cluster-processes.js';
 import { readConfig } from './config.js';
@@ -13,14 +13,14 @@ export interface LocalClusterOptions {
 }
 
 export interface LocalCluster {
-  /** Where the settings have the data, if they say so. */
+  /** The configured data directory, if any. */
   readonly dataDir: string | undefined;
   readonly secretFile: string | undefined;
-  /** Not started yet. */
+  /** Creates the cluster without starting it. */
   clusterIn(dataDir: string, options?: Pick<ClusterOptions, 'secretFile' | 'env'>): ClusterProcesses;
 }
 
-/** A taken port, or a wrong secret, leaves no folder and no process behind. */
+/** Checks the ports and the secret first, so that a failure leaves no directory or process behind. */
 export async function localCluster(
   { basePort, data, secretFile, config: configFile }: LocalClusterOptions,
   signal: AbortSignal,

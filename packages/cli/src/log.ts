@@ -5,7 +5,7 @@ import { destination, pino } from 'pino';
 
 const LEVELS: readonly string[] = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'];
 
-/** Throws BAD_CONFIG for a MENDLOG_LOG_LEVEL that is none. */
+/** Throws BAD_CONFIG if MENDLOG_LOG_LEVEL is invalid. */
 export function processLog(name: string): Log {
   const level = process.env.MENDLOG_LOG_LEVEL ?? 'info';
   if (!LEVELS.includes(level)) {

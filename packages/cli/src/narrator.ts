@@ -1,4 +1,4 @@
-/** Tells the story, on standard output unless told: finished lines everywhere, a moving one on a terminal. */
+/** Prints messages, to stdout by default, with an in-place progress line on a terminal. */
 
 export class Narrator {
   readonly #out: NodeJS.WriteStream;
@@ -7,17 +7,17 @@ export class Narrator {
 
   constructor(out: NodeJS.WriteStream = process.stdout) {
     this.#out = out;
-    // A dumb one, as in an editor, shows what moves the cursor as letters.
+    // A dumb terminal, such as an editor's, prints cursor movements literally.
     this.#isTerminal = out.isTTY && process.env.TERM !== 'dumb';
   }
 
-  /** A line that stays. */
+  /** Prints a permanent line. */
   say(text: string): void {
     this.clear();
     this.#out.write(`${text}\n`);
   }
 
-  /** What is going on just now. Without a terminal, one line every two seconds. */
+  /** Shows throttled progress. Without a terminal, prints one line every two seconds. */
   progress(text: string): void {
     const nowMs = performance.now();
     if (nowMs - this.#lastShownMs < (this.#isTerminal ? 100 : 2000)) return;
@@ -25,20 +25,20 @@ export class Narrator {
     this.live(text);
   }
 
-  /** What is going on, as often as it is called: on a terminal one moving line, elsewhere a line each time. */
+  /** Shows unthrottled progress: in place on a terminal, otherwise one line per call. */
   live(text: string): void {
     this.#out.write(this.#isTerminal ? `\r\x1b[K${this.#cut(`  ${text}`)}` : `  ${text}\n`);
   }
 
-  /** Takes the moving line away. */
+  /** Erases the progress line. */
   clear(): void {
     if (this.#isTerminal) this.#out.write('\r\x1b[K');
     this.#lastShownMs = performance.now();
   }
 
-  /** A line that goes on in the next row could not be taken away again. */
+  /** Truncates to the terminal width, because a wrapped line could not be erased. */
   #cut(line: string): string {
-    const room = (this.#out.columns || Number.POSITIVE_INFINITY) - 1;
-    return line.length <= room ? line : line.slice(0, Math.max(room, 0));
+    const width = (this.#out.columns || Number.POSITIVE_INFINITY) - 1;
+    return line.length <= width ? line : line.slice(0, Math.max(width, 0));
   }
 }

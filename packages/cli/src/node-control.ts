@@ -1,17 +1,14 @@
-/**
- * How people kill and start the nodes of `mendlog dev` and `npm start` from the console: the page asks the gateway, and the
- * gateway its parent, which has started the nodes.
- */
+/** Lets the console kill and start local nodes: the gateway forwards requests to its parent over IPC. */
 import type { ChildProcess } from 'node:child_process';
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { Processes, Supervisor } from '@mendlog/node';
 
-type Asked = { readonly id: number; readonly what: keyof Supervisor; readonly node: string };
-type Answered = { readonly id: number; readonly processes?: Processes['processes']; readonly error?: string };
+type ControlRequest = { readonly id: number; readonly what: keyof Supervisor; readonly node: string };
+type Reply = { readonly id: number; readonly processes?: Processes['processes']; readonly error?: string };
 
-/** In the parent: does what the gateway is asked for. */
+/** Runs in the parent: handles the requests that the gateway forwards. */
 export function controlNodes(gateway: ChildProcess, supervisor: Supervisor): void {
-  const carryOut = async ({ id, what, node }: Asked): Promise<Answered> => {
+  const handle = async ({ id, what, node }: ControlRequest): Promise<Reply> => {
     try {
       if (what !== 'list') await supervisor[what](node);
       return { id, processes: await supervisor.list() };
@@ -19,35 +16,35 @@ export function controlNodes(gateway: ChildProcess, supervisor: Supervisor): voi
       return { id, error: toMendlogError(thrown).message };
     }
   };
-  gateway.on('message', (asked: Asked) => {
-    // It may have ended meanwhile.
-    void carryOut(asked).then((answer) => gateway.connected && gateway.send(answer));
+  gateway.on('message', (request: ControlRequest) => {
+    // The gateway may have exited in the meantime.
+    void handle(request).then((reply) => gateway.connected && gateway.send(reply));
   });
 }
 
-/** In the gateway; undefined where nobody has started it that way. */
+/** Runs in the gateway. Returns undefined if it has no IPC channel. */
 export function parentSupervisor(): Supervisor | undefined {
   if (process.send === undefined) return undefined;
-  // It does not keep the process.
+  // The channel must not keep the process alive.
   process.channel?.unref();
-  const waiting = new Map<number, (answer: Answered) => void>();
+  const waiting = new Map<number, (reply: Reply) => void>();
   let next = 1;
-  process.on('message', (answer: Answered) => {
-    waiting.get(answer.id)?.(answer);
-    waiting.delete(answer.id);
+  process.on('message', (reply: Reply) => {
+    waiting.get(reply.id)?.(reply);
+    waiting.delete(reply.id);
   });
-  const ask = async (what: keyof Supervisor, node = ''): Promise<Processes['processes']> => {
+  const send = async (what: keyof Supervisor, node = ''): Promise<Processes['processes']> => {
     const id = next++;
-    const answer = await new Promise<Answered>((resolve) => {
+    const reply = await new Promise<Reply>((resolve) => {
       waiting.set(id, resolve);
       process.send?.({ id, what, node });
     });
-    if (answer.error !== undefined) throw new MendlogError('BAD_REQUEST', answer.error);
-    return answer.processes ?? [];
+    if (reply.error !== undefined) throw new MendlogError('BAD_REQUEST', reply.error);
+    return reply.processes ?? [];
   };
   return {
-    list: () => ask('list'),
-    kill: async (node) => void (await ask('kill', node)),
-    start: async (node) => void (await ask('start', node)),
+    list: () => send('list'),
+    kill: async (node) => void (await send('kill', node)),
+    start: async (node) => void (await send('start', node)),
   };
 }

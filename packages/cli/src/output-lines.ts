@@ -1,7 +1,4 @@
-/**
- * Lines on standard output: gathered while many come, and out at the end of the turn in which the last one came, so that
- * whoever follows a quiet partition sees each at once. Waits for a reader who is slower.
- */
+/** Buffers lines for stdout, with backpressure. Flushes every event-loop iteration, so none is delayed. */
 import { once } from 'node:events';
 import { outputFailure } from './interrupt.js';
 
@@ -18,7 +15,7 @@ export class OutputLines {
     this.#signal = signal;
   }
 
-  /** Resolves when more may come; rejects with the signal's reason, which is that nobody reads any more as well. */
+  /** Resolves when ready for more. Rejects with the signal's reason, which includes a broken pipe. */
   async add(line: string | Uint8Array): Promise<void> {
     if (typeof line === 'string') this.#text += `${line}\n`;
     else {
@@ -40,7 +37,7 @@ export class OutputLines {
     if (process.stdout.writableNeedDrain) await this.#drained();
   }
 
-  /** To be called after the last one: rejects where it could not be written. */
+  /** Call after the last line. Rejects if the output could not be written. */
   async end(): Promise<void> {
     await new Promise<void>((resolve, reject) => {
       process.stdout.write(this.#take(), (cause) => {

@@ -1,4 +1,4 @@
-/** Where lines go: standard output, a file that is made, or what else has a name, such as a pipe. */
+/** Writes output to stdout, a new file, or a special file such as a named pipe. */
 import { statSync } from 'node:fs';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { codeOf, MendlogError } from '@mendlog/core';
@@ -7,8 +7,8 @@ import { outputFailure, unlessAborted } from './interrupt.js';
 type Write = (chunk: string) => Promise<void>;
 
 /**
- * Nothing is written over, and a file is flushed at the end. One that takes no more is removed; where `work` fails, what
- * was written until then stays.
+ * Never overwrites a file, and flushes it at the end. If a write fails, the file is removed. If `work` fails,
+ * the partial output is kept.
  */
 export async function writingTo(
   path: string | undefined,
@@ -19,20 +19,20 @@ export async function writingTo(
     await work((chunk) => unlessAborted(signal, toStandardOutput(chunk)));
     return;
   }
-  const isThere = isDevice(path);
-  const file = await opened(path, isThere ? 'w' : 'wx');
+  const isSpecial = isDevice(path);
+  const file = await opened(path, isSpecial ? 'w' : 'wx');
   const unlessFull = async (writing: Promise<void>) => {
     try {
       await writing;
     } catch (cause) {
-      if (!isThere) await rm(path, { force: true });
+      if (!isSpecial) await rm(path, { force: true });
       throw outputFailure(path, cause);
     }
   };
   try {
     await work((chunk) => unlessFull(file.writeFile(chunk)));
     // A pipe cannot be flushed.
-    if (!isThere) await unlessFull(file.sync());
+    if (!isSpecial) await unlessFull(file.sync());
   } finally {
     await file.close();
   }
@@ -47,7 +47,7 @@ function toStandardOutput(chunk: string): Promise<void> {
   });
 }
 
-/** Whether it is there and neither a file nor a folder: writing to it writes nothing over. */
+/** Whether the path exists and is neither a file nor a directory, so that writing overwrites nothing. */
 function isDevice(path: string): boolean {
   const found = statSync(path, { throwIfNoEntry: false });
   return found !== undefined && !found.isFile() && !found.isDirectory();
@@ -60,7 +60,7 @@ async function opened(path: string, flags: 'w' | 'wx'): Promise<FileHandle> {
     if (codeOf(cause) !== 'EEXIST') throw outputFailure(`the file ${path}`, cause);
     throw new MendlogError(
       'BAD_CONFIG',
-      `cannot write the file ${path}: it is there already, and nothing is written over`,
+      `cannot write the file ${path}: it already exists and will not be overwritten`,
       { cause },
     );
   }

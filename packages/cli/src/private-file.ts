@@ -1,10 +1,10 @@
-/** Files with a secret or a token: their owner alone reads them, and a crash leaves one whole or not at all. */
+/** Secret and token files: readable only by their owner, and written atomically. */
 import { randomUUID } from 'node:crypto';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { codeOf, MendlogError, messageOf } from '@mendlog/core';
 import { whyUnreadable } from './file-errors.js';
 
-/** Empty where there is no such file. Throws BAD_CONFIG. */
+/** Returns an empty string if the file does not exist. Throws BAD_CONFIG. */
 export function readPrivateFile(file: string): string {
   try {
     return readFileSync(file, 'utf8').trim();
@@ -14,7 +14,7 @@ export function readPrivateFile(file: string): string {
   }
 }
 
-/** Throws BAD_CONFIG. */
+/** Replaces the file atomically. Throws BAD_CONFIG. */
 export function writePrivateFile(file: string, line: string): void {
   const draft = `${file}.${randomUUID()}`;
   try {

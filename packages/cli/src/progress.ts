@@ -1,4 +1,4 @@
-/** A moving line on standard error while something takes long: how much is done, how fast, and how long it will take. */
+/** A progress bar on stderr, with count, rate and estimated time remaining. */
 import { Narrator } from './narrator.js';
 
 const BAR_CHARACTERS = 20;
@@ -8,7 +8,7 @@ export class Progress implements Disposable {
   readonly #narrator: Narrator | undefined;
   readonly #beganMs = performance.now();
 
-  /** `what` is counted, such as records. Where standard error is no terminal nothing is shown. */
+  /** `what` names the unit, such as records. Nothing is shown unless stderr is a terminal. */
   constructor(what: string) {
     this.#what = what;
     const isShown = process.stderr.isTTY && process.env.TERM !== 'dumb';
@@ -19,13 +19,13 @@ export class Progress implements Disposable {
     return this.#narrator !== undefined;
   }
 
-  /** `share`, from 0 to 1, is how much of the whole that is, where it is known. */
+  /** `share` is the completed fraction, from 0 to 1, if known. */
   show(count: number, share?: number): void {
     if (this.#narrator === undefined) return;
     const seconds = (performance.now() - this.#beganMs) / 1000;
-    const told = `${count.toLocaleString('en')} ${this.#what}, ${Math.round(count / seconds).toLocaleString('en')}/s`;
+    const text = `${count.toLocaleString('en')} ${this.#what}, ${Math.round(count / seconds).toLocaleString('en')}/s`;
     this.#narrator.progress(
-      share === undefined ? told : `${barOf(share)} ${told}${timeLeft(share, seconds)}`,
+      share === undefined ? text : `${barOf(share)} ${text}${timeLeft(share, seconds)}`,
     );
   }
 

@@ -1,4 +1,4 @@
-/** One question to a node or gateway over REST, for what a client does not ask. */
+/** REST requests to a node or gateway, for operations that the client library does not cover. */
 import { isErrorCode, MendlogError, messageOf } from '@mendlog/core';
 import { authorizationFor, type Credentials } from './credentials.js';
 
@@ -10,21 +10,21 @@ export interface RestCall {
 }
 
 const TIMEOUT_MS = 10_000;
-/** What OpenSSL says of a certificate whose issuer it does not know. */
+/** OpenSSL's error codes for a certificate with an unknown issuer. */
 const UNTRUSTED = /SELF_SIGNED_CERT|UNABLE_TO_(VERIFY|GET_ISSUER)/;
-let shown: Credentials = {};
+let currentCredentials: Credentials = {};
 
-/** From now on, by this process. */
-export function showCredentials(credentials: Credentials): void {
-  shown = credentials;
+/** Sets the credentials for all later requests of this process. */
+export function useCredentials(credentials: Credentials): void {
+  currentCredentials = credentials;
 }
 
-/** Rejects with the error that is answered, or with UNREACHABLE. */
-export async function restCall<Answer extends object>(
+/** Rejects with the error that the server returns, or with UNREACHABLE. */
+export async function restCall<Body extends object>(
   url: string,
   { method = 'GET', body, signal, timeoutMs = TIMEOUT_MS }: RestCall,
-): Promise<Answer> {
-  const authorization = authorizationFor(url, shown);
+): Promise<Body> {
+  const authorization = authorizationFor(url, currentCredentials);
   let response: Response;
   let text: string;
   try {
@@ -44,30 +44,30 @@ export async function restCall<Answer extends object>(
         `this machine does not trust the certificate of ${origin}: set NODE_EXTRA_CA_CERTS to the file of its issuer`,
         { cause },
       );
-    throw new MendlogError('UNREACHABLE', `${origin} does not answer: ${reasonOf(cause)}`, { cause });
+    throw new MendlogError('UNREACHABLE', `cannot reach ${origin}: ${reasonOf(cause)}`, { cause });
   }
-  const answer = parsed(text);
-  if (answer === undefined)
+  const result = parsed(text);
+  if (result === undefined)
     throw new MendlogError(
       'UNREACHABLE',
-      `${new URL(url).origin} answers, and is no node or gateway of Mendlog`,
+      `${new URL(url).origin} responded, but is not a Mendlog node or gateway`,
     );
-  // A cluster that is DOWN answers its health with 503, and that is an answer.
-  if (!('code' in answer)) return answer as Answer;
-  const { code, detail } = answer as { code: unknown; detail?: unknown };
+  // Ignore the HTTP status: a cluster that is DOWN returns a valid health report with 503.
+  if (!('code' in result)) return result as Body;
+  const { code, detail } = result as { code: unknown; detail?: unknown };
   throw new MendlogError(isErrorCode(code) ? code : 'INTERNAL', String(detail));
 }
 
 function parsed(text: string): object | undefined {
   try {
-    const answer: unknown = JSON.parse(text);
-    return typeof answer === 'object' && answer !== null ? answer : undefined;
+    const result: unknown = JSON.parse(text);
+    return typeof result === 'object' && result !== null ? result : undefined;
   } catch {
     return undefined;
   }
 }
 
-/** What fetch says itself is "fetch failed". */
+/** Unwraps the cause, because fetch's own message is only "fetch failed". */
 function causeOf(thrown: unknown): unknown {
   return thrown instanceof Error && thrown.cause !== undefined ? thrown.cause : thrown;
 }
@@ -79,5 +79,5 @@ function codeOf(thrown: unknown): string | undefined {
 
 function reasonOf(thrown: unknown): string {
   const code = codeOf(thrown);
-  return code === 'ECONNREFUSED' ? 'nobody listens there' : messageOf(causeOf(thrown)) || String(code);
+  return code === 'ECONNREFUSED' ? 'connection refused' : messageOf(causeOf(thrown)) || String(code);
 }

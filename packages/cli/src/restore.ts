@@ -1,4 +1,4 @@
-/** `mendlog restore`: makes a data folder of a backup. */
+/** `mendlog restore`: restores a backup into a new data directory. */
 import { restoreBackup } from '@mendlog/node/backup';
 import { summaryOf } from './backup.js';
 import { Narrator } from './narrator.js';

@@ -1,4 +1,4 @@
-/** `mendlog gateway`: a gateway until it is asked to end. */
+/** `mendlog gateway`: runs a gateway until it is stopped. */
 import { createGateway } from '@mendlog/node';
 import { gatewayOptionsOf, peersFromText } from '@mendlog/node/config';
 import { readConfig } from './config.js';
@@ -10,7 +10,7 @@ import { shownUrl } from './words.js';
 
 export interface GatewayCommandOptions {
   readonly listen?: readonly string[];
-  /** Each as it was typed, such as `node1=http://127.0.0.1:8081`. */
+  /** Unparsed --peer values, such as `node1=http://127.0.0.1:8081`. */
   readonly peer?: readonly string[];
   readonly secretFile?: string;
   readonly config?: string;
@@ -28,7 +28,7 @@ export async function runGateway(options: GatewayCommandOptions, signal: AbortSi
     ...gatewayOptions,
     secret: readSecret(config.secretFile),
     log: processLog('gateway'),
-    // Process managers have a channel to it too, and answer nothing.
+    // Process managers also open an IPC channel, but would never respond on it.
     supervisor: options.stopWithStdin ? parentSupervisor() : undefined,
   });
   const urls = gateway.urls.map((url) => shownUrl(url, gatewayOptions.tls !== undefined));

@@ -1,4 +1,4 @@
-/** Runs a command to its end: by itself, by a signal, or with one sentence that says why not. */
+/** Runs a command, handles signals, prints any error as one line, and sets the exit status. */
 import { type MendlogError, toMendlogError } from '@mendlog/core';
 import { Interrupted, outputFailure, untilSignal } from './interrupt.js';
 import { safeText } from './terminal-text.js';
@@ -6,9 +6,9 @@ import { safeText } from './terminal-text.js';
 export type CommandRun = (signal: AbortSignal) => Promise<number>;
 
 export interface Ending {
-  /** Of a command that has failed; 1 unless told. */
+  /** Returns the exit status for an error. Defaults to 1. */
   readonly statusOf?: (error: MendlogError) => number;
-  /** Of one whose output nobody reads any more; what a shell expects unless told. */
+  /** Exit status after a broken stdout pipe. Defaults to 141 (SIGPIPE). */
   readonly unreadStatus?: number;
 }
 
@@ -19,7 +19,7 @@ export async function run(command: CommandRun, { statusOf, unreadStatus }: Endin
     const { errored } = process.stdout;
     if (errored) throw outputFailure('standard output', errored);
   } catch (thrown) {
-    // What fails after a signal fails because of it.
+    // Attribute any failure after a signal to that signal.
     const cause = signal.aborted ? signal.reason : thrown;
     if (cause instanceof Interrupted) {
       process.exitCode = (cause.isUnread ? unreadStatus : undefined) ?? cause.exitStatus;

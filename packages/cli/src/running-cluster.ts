@@ -1,6 +1,6 @@
 /**
- * The running cluster that a command is for. The first of these that is given names it: `--cluster`, MENDLOG_CLUSTER, the
- * `peers` of the settings, as a node's machine has them, and the ports on which `npm start` serves.
+ * Connects to the cluster that a command targets. In order of precedence: `--cluster`, MENDLOG_CLUSTER,
+ * `peers` in the configuration (as on a node's machine), and the ports of `npm start`.
  */
 import { type Client, type ClientOptions, createClient } from '@mendlog/client';
 import { type ErrorCode, MendlogError, toMendlogError } from '@mendlog/core';
@@ -8,7 +8,7 @@ import type { Health } from '@mendlog/node';
 import { listed } from './arguments.js';
 import { readConfig } from './config.js';
 import { authorizationFor, credentialsWith, needsToken } from './credentials.js';
-import { restCall, showCredentials } from './rest-call.js';
+import { restCall, useCredentials } from './rest-call.js';
 import { readSecret } from './secret.js';
 
 export interface ClusterOptions {
@@ -19,7 +19,7 @@ export interface ClusterOptions {
 }
 
 export interface RunningCluster extends AsyncDisposable {
-  /** Of the node or gateway that has answered first. */
+  /** URL of the node or gateway that responded first. */
   readonly url: string;
   readonly health: Health;
   readonly client: Client;
@@ -30,11 +30,11 @@ const VARIABLE = 'MENDLOG_CLUSTER';
 const LOCAL_PORTS = 4;
 const HEALTH_TIMEOUT_MS = 5000;
 const HINTS: Partial<Record<ErrorCode, string>> = {
-  UNREACHABLE: 'start one with mendlog dev, or name its address with --cluster',
-  UNAUTHORIZED: 'whoever has the cluster secret can make another with mendlog token create',
+  UNREACHABLE: 'start one with mendlog dev, or specify its address with --cluster',
+  UNAUTHORIZED: 'create a new token with mendlog token create, using the cluster secret',
 };
 
-/** Rejects with UNREACHABLE where nobody answers. */
+/** Rejects with UNREACHABLE if no address responds. */
 export async function runningCluster(
   options: ClusterOptions,
   signal: AbortSignal,
@@ -42,9 +42,9 @@ export async function runningCluster(
 ): Promise<RunningCluster> {
   const { secretFile, cluster } = options;
   const config = readConfig({ secretFile }, options.config);
-  // A variable that is not set, most likely: no other cluster is meant.
+  // Most likely an unset shell variable: do not fall back to a different cluster.
   if (cluster?.length === 0)
-    throw new MendlogError('BAD_CONFIG', '--cluster is empty: a URL looks like http://127.0.0.1:8080');
+    throw new MendlogError('BAD_CONFIG', '--cluster is empty: expected a URL such as http://127.0.0.1:8080');
   const given = cluster ?? listed(process.env[VARIABLE] ?? '');
   const urls =
     given.length > 0
@@ -52,19 +52,19 @@ export async function runningCluster(
       : (config.peers && Object.values(config.peers)) || localUrls(config['ports.base']);
   const credentials = credentialsWith(readSecret(config.secretFile));
   const isNamed = given.length > 0;
-  showCredentials({ ...credentials, isNamed });
-  const { url, health } = await firstToAnswer(urls, signal);
+  useCredentials({ ...credentials, isNamed });
+  const { url, health } = await firstToRespond(urls, signal);
   const { token, secret } = credentials;
-  const isStranger = secret === undefined && authorizationFor(url, { token, isNamed }) === undefined;
-  if (isStranger && health.nodes.length === 0)
+  const isAnonymous = secret === undefined && authorizationFor(url, { token, isNamed }) === undefined;
+  if (isAnonymous && health.nodes.length === 0)
     throw token === undefined
       ? needsToken(url)
       : new MendlogError(
           'UNAUTHORIZED',
-          `the token would go to ${url} in the clear: give the secret with --secret-file, or name the address with --cluster`,
+          `refusing to send the token to ${url} without TLS: pass the secret with --secret-file, or the address with --cluster`,
         );
-  // Only what has answered: a client waits for the others.
-  const client = createClient({ nodes: [url], ...(isStranger ? {} : credentials), timeoutMs });
+  // Use only the address that responded: the client would wait for the others.
+  const client = createClient({ nodes: [url], ...(isAnonymous ? {} : credentials), timeoutMs });
   return { url, health, client, [Symbol.asyncDispose]: () => client.close() };
 }
 
@@ -72,26 +72,26 @@ function localUrls(basePort: number): string[] {
   return Array.from({ length: LOCAL_PORTS }, (_, i) => `http://127.0.0.1:${basePort + i}`);
 }
 
-/** `localhost:8080` is one too. */
+/** Also accepts an address without a scheme, such as `localhost:8080`. */
 function urlOf(text: string): string {
   const url = /^[a-z]+:\/\//.test(text) ? text : `http://${text}`;
   if (/^https?:/.test(url) && URL.canParse(url)) return url.replace(/\/+$/, '');
-  throw new MendlogError('BAD_CONFIG', `--cluster is ${text}: a URL looks like http://127.0.0.1:8080`);
+  throw new MendlogError('BAD_CONFIG', `--cluster is ${text}: expected a URL such as http://127.0.0.1:8080`);
 }
 
-async function firstToAnswer(
+async function firstToRespond(
   urls: readonly string[],
   signal: AbortSignal,
 ): Promise<{ readonly url: string; readonly health: Health }> {
-  // A question that nobody answers would keep the process.
+  // Abort the remaining requests, which would keep the process alive.
   const found = new AbortController();
   const how = { signal: AbortSignal.any([signal, found.signal]), timeoutMs: HEALTH_TIMEOUT_MS };
-  const asked = urls.map(async (url) => {
+  const requests = urls.map(async (url) => {
     const health = await restCall<Health>(`${url}/api/health`, how);
     return { url, health };
   });
   try {
-    return await Promise.any(asked);
+    return await Promise.any(requests);
   } catch (thrown) {
     signal.throwIfAborted();
     const [first] = thrown instanceof AggregateError ? thrown.errors : [thrown];

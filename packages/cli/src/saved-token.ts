@@ -1,10 +1,10 @@
-/** A token in a file, for what runs at each start of a cluster: it is made once, and again when it has ended. */
+/** Keeps a token in a file, for startup scripts. It is created once, and again when no longer valid. */
 import type { Client, CreateTokenOptions, Token } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import { readPrivateFile, writePrivateFile } from './private-file.js';
 import { whileStarting } from './startup-notice.js';
 
-/** A valid token stays as it is, whatever it allows. Rejects with BAD_CONFIG where the file holds something else. */
+/** Keeps a valid token, whatever its permissions. Rejects with BAD_CONFIG if the file is not a token. */
 export async function keptToken(
   client: Client,
   file: string,
@@ -14,12 +14,12 @@ export async function keptToken(
   const token = readPrivateFile(file);
   const [, keptId] = /^mendlog_([0-9a-f]{12})_[0-9a-f]{40}$/.exec(token) ?? [];
   if (token !== '' && keptId === undefined)
-    throw new MendlogError('BAD_CONFIG', `${file} holds something other than a token: move it away`);
+    throw new MendlogError('BAD_CONFIG', `${file} does not contain a token: move or delete it`);
   const kept = (await client.tokens({ signal })).find(({ id }) => id === keptId);
   if (kept?.state === 'valid') return { ...kept, token };
-  // A file that cannot be written fails here, before there is a token that nobody has.
+  // Check that the file is writable first, to avoid creating a token that cannot be saved.
   writePrivateFile(file, token);
-  const made = await whileStarting('UNAVAILABLE', signal, () => client.createToken(name, options));
-  writePrivateFile(file, made.token);
-  return made;
+  const created = await whileStarting('UNAVAILABLE', signal, () => client.createToken(name, options));
+  writePrivateFile(file, created.token);
+  return created;
 }

@@ -1,11 +1,11 @@
-/** Where the cluster secret comes from: a file, else the environment, else nowhere (the development key). */
+/** Reads the cluster secret from a file or the environment. Without one, the development key is used. */
 import { readFileSync } from 'node:fs';
 import { MendlogError, type SecretReadings } from '@mendlog/core';
 import { clusterSecrets } from '@mendlog/node/config';
 import { whyUnreadable } from './file-errors.js';
 
 const VARIABLE = 'MENDLOG_CLUSTER_SECRET';
-/** Stands for bytes that are no text: all of them look the same in a variable that Node.js has read. */
+/** Node.js decodes every invalid UTF-8 byte in an environment variable to this character. */
 const UNDECODED = '\ufffd';
 
 /** The bytes of a file, or the text of the variable. Throws BAD_CONFIG. */
@@ -24,7 +24,7 @@ export function readSecret(secretFile: string | undefined): string | Uint8Array 
   }
 }
 
-/** Every reading of the secret for a command that works on folders. Throws BAD_CONFIG for one that every process would refuse. */
+/** Returns all interpretations of the secret, for offline commands. Throws BAD_CONFIG if it is invalid. */
 export function readSecrets(secretFile: string | undefined): SecretReadings {
   return clusterSecrets(readSecret(secretFile), '127.0.0.1');
 }
@@ -34,10 +34,10 @@ function secretOfEnvironment(): string | Uint8Array | undefined {
   return text?.includes(UNDECODED) ? (bytesOfVariable(VARIABLE) ?? text) : text;
 }
 
-/** As this process was given it; undefined where the system does not tell, or it was set since. */
+/** Returns a variable's raw bytes at process start, or undefined if /proc does not have them. */
 function bytesOfVariable(name: string): Uint8Array | undefined {
   try {
-    // Each variable ends with a zero; one more before the first makes them alike.
+    // Entries end with NUL. Prepend one so that the first entry matches like the rest.
     const environment = Buffer.concat([Buffer.of(0), readFileSync('/proc/self/environ')]);
     const begin = `\0${name}=`;
     const at = environment.indexOf(begin);

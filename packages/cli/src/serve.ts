@@ -1,4 +1,4 @@
-/** `mendlog serve`: one node until it is asked to end. */
+/** `mendlog serve`: runs one node until it is stopped. */
 import { createNode, letHeapGrow } from '@mendlog/node';
 import { nodeOptionsOf, peersFromText } from '@mendlog/node/config';
 import { readConfig } from './config.js';
@@ -11,7 +11,7 @@ export interface ServeOptions {
   readonly id?: string;
   readonly data?: string;
   readonly listen?: string;
-  /** Each as it was typed, such as `node1=http://127.0.0.1:8081`. */
+  /** Unparsed --peer values, such as `node1=http://127.0.0.1:8081`. */
   readonly peer?: readonly string[];
   readonly secretFile?: string;
   readonly config?: string;

@@ -1,16 +1,16 @@
-/** A cluster that has just started refuses some calls until its processes have heard from each other. */
+/** A cluster that has just started rejects some requests until its processes have connected. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { codeOf, type ErrorCode } from '@mendlog/core';
 
 const PAUSE_MS = 50;
 const WAIT_MS_MAX = 10_000;
 
-/** Repeats a call while it is refused with this code, for ten seconds at most. */
-export async function whileStarting<Answer>(
+/** Retries a call for up to ten seconds while it fails with the given code. */
+export async function whileStarting<Result>(
   refusal: ErrorCode,
   signal: AbortSignal,
-  call: () => Promise<Answer>,
-): Promise<Answer> {
+  call: () => Promise<Result>,
+): Promise<Result> {
   const deadlineMs = performance.now() + WAIT_MS_MAX;
   for (;;) {
     try {

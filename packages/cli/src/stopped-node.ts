@@ -1,4 +1,4 @@
-/** The store of a node that does not run, for commands that work on its folder. */
+/** Opens the store of a stopped node, for offline commands. */
 import { messageOf } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { dataDirOf } from '@mendlog/node/config';
@@ -17,7 +17,7 @@ export interface StoppedNode extends AsyncDisposable {
   readonly store: LmdbStore;
 }
 
-/** Throws BAD_CONFIG where there is no data folder or it is of another secret, and DATA_DIR_LOCKED while the node runs. */
+/** Throws BAD_CONFIG for a missing data directory or a wrong secret, and DATA_DIR_LOCKED if it is in use. */
 export function openStoppedNode(options: FolderOptions, onDamage = warn): StoppedNode {
   const storeOptions = storeOptionsOf(options, onDamage);
   const { format } = readMeta(storeOptions.dataDir);

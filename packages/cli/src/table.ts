@@ -1,7 +1,7 @@
-/** Lists: a table for a person, columns with tabs between for a script, and one JSON object a line with `--json`. */
+/** Prints rows as a table on a terminal, tab-separated in a pipe, or as JSON Lines with `--json`. */
 import { safeJson, safeText } from './terminal-text.js';
 
-/** What each column shows, by its heading. */
+/** Maps each column heading to a function that returns the cell. */
 export type Columns<Row> = Readonly<Record<string, (row: Row) => string | number | undefined>>;
 
 export function printRows<Row extends object>(

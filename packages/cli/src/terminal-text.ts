@@ -1,12 +1,12 @@
 /**
- * What others have stored, as text that does nothing to a terminal: it could hold sequences that move the cursor, set the
- * title or type a command. JSON escapes the older control characters; these are the ones that it leaves as they are, with
- * the marks that turn the direction of writing.
+ * Escapes stored text for a terminal, where escape sequences could move the cursor, set the title or inject a
+ * command. JSON escapes only the C0 controls. This pattern also matches the other control characters, line
+ * and paragraph separators, and bidirectional marks.
  */
 
 const LEFT_BY_JSON = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu;
 
-/** JSON text of one line, with the same meaning and none of them. */
+/** Escapes those characters in single-line JSON without changing its meaning. */
 export function safeJson(json: string): string {
   return json.replace(
     LEFT_BY_JSON,
@@ -14,7 +14,7 @@ export function safeJson(json: string): string {
   );
 }
 
-/** Text as it is, but for what a terminal would act on: that is escaped as in JSON. */
+/** Escapes control characters as JSON does, and leaves all other text unchanged. */
 export function safeText(text: string): string {
   const escaped = safeJson(JSON.stringify(text)).slice(1, -1);
   return escaped.replace(/\\(["\\])/g, '$1');

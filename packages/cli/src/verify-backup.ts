@@ -1,4 +1,4 @@
-/** `mendlog verify-backup`: reads a backup whole, and changes nothing. */
+/** `mendlog verify-backup`: reads and verifies a whole backup without modifying it. */
 import { loadKernel } from '@mendlog/merkle';
 import { type VerifyProgress, verifyBackup } from '@mendlog/node/backup';
 import { secretOfFolder } from '@mendlog/node/storage';
@@ -29,7 +29,7 @@ export async function runVerifyBackup(
     onProgress: (progress) => narrator.progress(progressInWords(progress)),
   });
   narrator.clear();
-  process.stdout.write(`the backup of ${summaryOf(manifest)} is sound, made ${manifest.madeAt}\n`);
+  process.stdout.write(`the backup of ${summaryOf(manifest)} is intact, created ${manifest.madeAt}\n`);
   return 0;
 }
 

@@ -1,4 +1,4 @@
-/** Numbers in sentences. */
+/** Formats numbers and URLs for messages. */
 
 const UNITS = ['bytes', 'KiB', 'MiB', 'GiB', 'TiB'] as const;
 
@@ -21,6 +21,6 @@ export function percentOf(part: number, whole: number): string {
   return `${whole === 0 ? 100 : Math.min(100, Math.floor((100 * part) / whole))} %`;
 }
 
-/** Nodes with a certificate speak HTTPS and HTTP on one port: people are told of HTTPS. */
+/** A node with a certificate serves HTTPS and HTTP on one port. Show users the HTTPS URL. */
 export const shownUrl = (url: string, isSecured: boolean): string =>
   isSecured ? url.replace(/^http:/, 'https:') : url;

@@ -1,11 +1,11 @@
 /**
- * What was written, and whether it is all there: every acknowledged line under its version, byte
- * for byte, and nothing that was never written.
+ * Tracks writes and verifies them: every acknowledged line must be stored byte for byte under its version,
+ * and nothing may be stored that was never written.
  */
 import { bytesCodec, type Client, MendlogError } from '@mendlog/client';
 
 const OUTSTANDING_MAX = 256;
-/** How often a line whose outcome is unknown is written anew. */
+/** Maximum number of attempts per line. */
 const ATTEMPTS_MAX = 5;
 
 /** Lines to append to one partition. */
@@ -18,14 +18,14 @@ export interface Comparison {
   readonly read: number;
   readonly missing: number;
   readonly altered: number;
-  /** Records that no acknowledged line accounts for, nor one whose outcome was unknown. */
-  readonly strange: number;
+  /** Records that match neither an acknowledged write nor one with an unknown outcome. */
+  readonly unexpected: number;
 }
 
 export class Written {
   /** Per partition, acknowledged lines by version. */
   readonly #acknowledged = new Map<string, Map<string, Uint8Array>>();
-  /** Per partition, lines of attempts with an unknown outcome: each may be there once more. */
+  /** Per partition, lines of attempts with an unknown outcome. Each may be stored as a duplicate. */
   readonly #unknown = new Map<string, Uint8Array[]>();
   readonly #client: Client;
   #acknowledgedCount = 0;
@@ -38,12 +38,12 @@ export class Written {
     return this.#acknowledgedCount;
   }
 
-  /** Appends of unknown outcome: each was made once more, and its line may be there twice. */
+  /** Number of appends with an unknown outcome. Each was retried, so it may be duplicated. */
   get unknownOutcomes(): number {
     return [...this.#unknown.values()].reduce((sum, lines) => sum + lines.length, 0);
   }
 
-  /** Appends the lines from the share `from` to the share `to` of each file, many at a time. */
+  /** Concurrently appends each file's lines between the fractions `from` and `to`. */
   async write(
     files: readonly Lines[],
     from: number,
@@ -51,15 +51,15 @@ export class Written {
     onProgress: (done: number) => void,
   ): Promise<number> {
     let done = 0;
-    const turns = files.map((file) => ({
+    const cursors = files.map((file) => ({
       file,
       next: Math.round(file.lines.length * from),
       end: Math.round(file.lines.length * to),
     }));
     const workers = Array.from({ length: OUTSTANDING_MAX }, async (_, worker) => {
-      for (let turn = worker; ; turn++) {
-        const open = turns.filter(({ next, end }) => next < end);
-        const mine = open[turn % open.length];
+      for (let round = worker; ; round++) {
+        const open = cursors.filter(({ next, end }) => next < end);
+        const mine = open[round % open.length];
         if (mine === undefined) return;
         const line = mine.file.lines[mine.next++];
         if (line === undefined) continue;
@@ -76,12 +76,12 @@ export class Written {
     return this.#acknowledged.get(partition) ?? new Map();
   }
 
-  /** Reads all partitions at a client's level, by default through the one that wrote, and compares. */
+  /** Reads all partitions, by default with the client that wrote them, and compares them with the writes. */
   async compare(onProgress: (read: number) => void, client = this.#client): Promise<Comparison> {
     let read = 0;
     let missing = 0;
     let altered = 0;
-    let strange = 0;
+    let unexpected = 0;
     for (const [partition, expected] of this.#acknowledged) {
       const open = new Map(expected);
       const unknown = (this.#unknown.get(partition) ?? []).map((line) => Buffer.from(line));
@@ -94,12 +94,12 @@ export class Written {
           continue;
         }
         const accounted = unknown.findIndex((candidate) => candidate.equals(value));
-        if (accounted === -1) strange++;
+        if (accounted === -1) unexpected++;
         else unknown.splice(accounted, 1);
       }
       missing += open.size;
     }
-    return { read, missing, altered, strange };
+    return { read, missing, altered, unexpected };
   }
 
   async #append(partition: string, line: Uint8Array): Promise<void> {

@@ -1,4 +1,4 @@
-// Arguments that a person writes with a unit.
+// Parsing of arguments with units.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { byteCount, durationMs, listed, pastTimeMs } from '../src/arguments.js';
 
@@ -19,7 +19,7 @@ test('arguments: units are what they are elsewhere', () => {
 test.each([
   [durationMs, ['7', '0d', 'week', '', '-1d']],
   [byteCount, ['1.5G', 'much', '', '999999999999999T']],
-  // Whoever reads the second could mean another zone.
+  // The second is ambiguous, because it has no time zone.
   [pastTimeMs, ['yesterday', '2026-11-24T12:00:00', '24.11.2026', '2026-13-24T12:00:00Z']],
 ])('arguments: what is unclear is refused (%o)', (read, texts) => {
   for (const text of texts) expect(() => read(text), text).toThrow(/^expected /);

@@ -1,4 +1,4 @@
-// Jobs of a repair, as the nodes list them while they run, end and are forgotten.
+// Waiting for repair jobs while they run, finish and are evicted from the nodes' lists.
 import { expect, test } from 'vitest';
 import { endedJobs } from '../src/operating/ended-jobs.js';
 import type { ShownJob } from '../src/operating/jobs.js';

@@ -1,4 +1,4 @@
-// A process manager, such as PM2, has a channel to the gateway that it starts, and answers nothing over it.
+// A process manager such as PM2 opens an IPC channel to the gateway, but never responds on it.
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';

@@ -1,4 +1,4 @@
-// What the help of a command shows works as it stands there, on a real cluster.
+// Runs every example in the CLI help, verbatim, against a real cluster.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command } from 'commander';
@@ -11,7 +11,7 @@ import { addClusterCommands } from '../src/cluster-commands.js';
 
 const TIMEOUT_MS = 240_000;
 
-/** Of each command without others below it, in the order in which the help lists them. */
+/** Returns the examples of each leaf command, in the order of the help. */
 function examplesBelow(command: Command): string[][] {
   if (command.commands.length > 0) return command.commands.flatMap(examplesBelow);
   let help = '';
@@ -38,7 +38,7 @@ test(
     await nodes.start();
     writeFileSync(join(folder.path, 'app.log'), 'started\nended\n');
     const env = { MENDLOG_CLUSTER: nodes.urls.node2 };
-    // Those that follow a partition end only with Ctrl-C.
+    // Commands that follow a partition exit only on Ctrl-C.
     for (const example of examples.flat().filter((line) => !line.includes(' -f '))) {
       const line = example.replace('http://127.0.0.1:8080', nodes.urls.node1);
       const script = `set -euo pipefail; mendlog() { '${process.execPath}' '${MAIN}' "$@"; }\n${line}`;

@@ -1,4 +1,4 @@
-// Lines are the same however the stream that brings them is cut.
+// Line splitting does not depend on how the stream is chunked.
 import { LIMITS } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { inputLines } from '../src/records/input-lines.js';
@@ -24,7 +24,7 @@ test('lines: line ends of every kind, a mark at the beginning and none at the en
   }
   expect(await linesOf([])).toEqual([]);
   expect(await linesOf([Buffer.from('\n')])).toEqual(['']);
-  // Only the first line has a mark that means nothing.
+  // A byte-order mark is dropped only from the first line.
   expect(await linesOf([Buffer.from('a\n'), Buffer.from('\ufeffb\n')])).toEqual(['a', '\ufeffb']);
 });
 

@@ -23,7 +23,7 @@ describe('input', () => {
     expect(file?.partition).toBe('a_b.log');
   });
 
-  it('partitions: two files of one name are told apart', () => {
+  it('partitions: two files with the same name get different partitions', () => {
     const path = join(folder, 'same.log');
     writeFileSync(path, 'x\n');
     expect(readInputs([path, path]).map(({ partition }) => partition)).toEqual(['same.log', 'same.log-2']);
@@ -35,7 +35,7 @@ describe('input', () => {
     ['UTF-16 without a mark', Buffer.from('one\ntwo\n', 'utf16le')],
     ['UTF-16 in gzip', gzipSync(Buffer.from('\ufeffone\ntwo\n', 'utf16le'))],
     ['a byte-order mark', Buffer.from('\ufeffone\ntwo\n')],
-  ])('lines: those of a log that was packed, or is not UTF-8, are the same (%s)', (_, bytes) => {
+  ])('lines: compressed and UTF-16 logs are decoded (%s)', (_, bytes) => {
     const path = join(folder, 'packed.log');
     writeFileSync(path, bytes);
     const [file] = readInputs([path]);
@@ -54,17 +54,21 @@ describe('input', () => {
     [
       'cut.log.gz',
       gzipSync('one\ntwo\n').subarray(0, 20),
-      /cut\.log\.gz: it cannot be unpacked: unexpected end/,
+      /cut\.log\.gz: it cannot be decompressed: unexpected end/,
     ],
-    ['log.xz', Buffer.from('fd377a585a000004', 'hex'), /log\.xz: it is packed with xz: unpack it first$/],
-    ['odd.log', Buffer.from('fffe00', 'hex'), /odd\.log: it begins as UTF-16, and is not$/],
-  ])('refusals: a file whose lines cannot be had is named with the cause (%s)', (name, bytes, why) => {
+    [
+      'log.xz',
+      Buffer.from('fd377a585a000004', 'hex'),
+      /log\.xz: it is compressed with xz: decompress it first$/,
+    ],
+    ['odd.log', Buffer.from('fffe00', 'hex'), /odd\.log: it starts like UTF-16 but is not valid UTF-16$/],
+  ])('refusals: an unreadable file is named with the cause (%s)', (name, bytes, why) => {
     const path = join(folder, name);
     writeFileSync(path, bytes);
     expect(() => readInputs([path])).toThrow(why);
   });
 
-  it('found logs: one whose lines cannot be had is left out', () => {
+  it('found logs: an unreadable log is skipped', () => {
     const logs = join(folder, '_logs');
     mkdirSync(logs);
     writeFileSync(join(logs, 'good.log'), 'one\n');
@@ -86,11 +90,11 @@ describe('input', () => {
   it('refusals: a file that this user may not read is named', () => {
     const secret = join(folder, 'secret.log');
     writeFileSync(secret, 'x\n', { mode: 0o000 });
-    // Root may read everything, so it becomes somebody else for a moment.
+    // Root can read everything, so switch to another user temporarily.
     const isRoot = process.geteuid?.() === 0;
     if (isRoot) process.seteuid?.(NOBODY);
     try {
-      expect(() => readInputs([secret])).toThrow(/secret\.log: this user may not read it$/);
+      expect(() => readInputs([secret])).toThrow(/secret\.log: permission denied$/);
     } finally {
       if (isRoot) process.seteuid?.(0);
     }

@@ -1,4 +1,4 @@
-// Lines against a cluster that refuses some of them, for a while or for good.
+// Appending lines to a cluster that rejects some of them, temporarily or permanently.
 import { MendlogError, type WriteResult } from '@mendlog/client';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { LineAppender } from '../src/records/line-appender.js';
@@ -8,12 +8,12 @@ afterEach(() => void vi.useRealTimers());
 
 const RESULT: WriteResult = { version: '1-0k3v9x2m7q1ab', id: 1, acks: 2 };
 
-/** `answer` throws what an append is refused with. */
-function appenderOf(answer: (text: string) => unknown, onEnough = () => {}) {
+/** `respond` throws to reject an append. */
+function appenderOf(respond: (text: string) => unknown, onEnough = () => {}) {
   const stored: string[] = [];
   const append = async (value: Uint8Array) => {
     const text: string = JSON.parse(Buffer.from(value).toString());
-    await answer(text);
+    await respond(text);
     stored.push(text);
     return RESULT;
   };
@@ -37,7 +37,7 @@ test('lines: one that a busy cluster refuses is sent again until it is taken (re
   expect(appender).toMatchObject({ written: 3, failed: undefined, mayProceed: true });
 });
 
-test('lines: the first that fails is the one that is told, and nothing goes on after it', async () => {
+test('lines: the first failure is reported, and stops the input', async () => {
   const onEnough = vi.fn();
   const { appender, stored } = appenderOf((text) => {
     if (Number(text) >= 3) throw new MendlogError(text === '3' ? 'UNAVAILABLE' : 'WRITE_TIMEOUT', text);
@@ -48,13 +48,13 @@ test('lines: the first that fails is the one that is told, and nothing goes on a
   await ended;
   expect(stored).toEqual(['1', '2']);
   expect(appender).toMatchObject({ written: 2, mayProceed: false, failed: { number: 3, recordsBefore: 2 } });
-  // Two timeouts: those lines may be there.
+  // Two timeouts: those lines may have been written.
   expect(appender.inDoubt).toBe(2);
-  // Nobody has to ask for it: the next line may be long in coming.
+  // The failure is signalled immediately, because the next line may take a long time.
   expect(onEnough).toHaveBeenCalledOnce();
 });
 
-test('lines: after a stop, answers that do not come are waited for only a little', async () => {
+test('lines: after a stop, missing responses are awaited only briefly', async () => {
   const { appender } = appenderOf(async (text) => {
     if (text === '2') await new Promise(() => {});
   });
@@ -81,14 +81,14 @@ test('lines: a cluster that takes nothing is given up after a while', async () =
   expect(Date.now() - beganMs).toBeGreaterThan(10_000);
 });
 
-test('lines: only so many are under way', async () => {
+test('lines: the number in flight is bounded', async () => {
   const { appender } = appenderOf(() => {});
   let count = 0;
   for (; !appender.isFull; count++) appender.append(Buffer.from('x'));
   expect(count).toBeLessThan(10_000);
-  await appender.room();
+  await appender.waitForCapacity();
   expect(appender.isFull).toBe(false);
-  // Few of the longest ones are as much.
+  // A few very long lines reach the byte limit.
   for (count = 0; !appender.isFull; count++) appender.append(Buffer.alloc(1_000_000, 'x'));
   expect(count).toBeLessThan(20);
   await appender.allEnded();

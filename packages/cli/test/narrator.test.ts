@@ -1,11 +1,11 @@
-// What moves on a terminal stays in one row of it, and goes away again.
+// The progress line fits one terminal row and is erased afterwards.
 import { Writable } from 'node:stream';
 import { afterEach, expect, it, vi } from 'vitest';
 import { Narrator } from '../src/narrator.js';
 
 afterEach(() => vi.unstubAllEnvs());
 
-/** What a terminal of so many columns is sent. */
+/** Captures the output sent to a terminal of the given width. */
 function toldOn(columns: number, tell: (narrator: Narrator) => void): string {
   let text = '';
   const out = new Writable({

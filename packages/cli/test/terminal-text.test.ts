@@ -1,4 +1,4 @@
-// What others have stored does nothing to a terminal, and JSON keeps its meaning.
+// Stored text cannot control the terminal, and escaped JSON keeps its meaning.
 import { expect, test } from 'vitest';
 import { rawValue, shownValue, valueForPerson } from '../src/records/shown-value.js';
 import { safeJson, safeText } from '../src/terminal-text.js';

@@ -1,4 +1,4 @@
-// What the keys of a terminal mean at a question.
+// Key handling at an interactive prompt.
 import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
 import { typedAnswer } from '../src/confirm-prompt.js';

@@ -1,4 +1,4 @@
-/** `mendlog demo`: starts a cluster of processes, tells the story on it, and serves on. */
+/** `mendlog demo`: starts a local cluster, runs the failure scenario on it, and keeps serving. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -9,7 +9,7 @@ import { unlessAborted, untilStopped } from '../interrupt.js';
 import { type LocalClusterOptions, localCluster } from '../local-cluster.js';
 import { Narrator } from '../narrator.js';
 import { findInputs, readInputs } from './input.js';
-import { type StoryResult, tellStory } from './story.js';
+import { runScenario, type StoryResult } from './story.js';
 
 export interface DemoOptions extends LocalClusterOptions {
   readonly input?: readonly string[];
@@ -17,7 +17,7 @@ export interface DemoOptions extends LocalClusterOptions {
   readonly json?: boolean;
 }
 
-/** Returns the exit status: 0 only where the replicas are equal and nothing acknowledged is missing or altered. */
+/** Returns 0 only if the replicas are equal and no acknowledged record is missing or altered. */
 export async function runDemo(options: DemoOptions, signal: AbortSignal): Promise<number> {
   const narrator = new Narrator();
   narrator.say('Mendlog: three nodes, one of them about to die.');
@@ -33,12 +33,12 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
     const client = createClient({ nodes: Object.values(cluster.nodeUrls) });
     let result: StoryResult;
     try {
-      // A signal in the middle of the story ends the client, and with it whatever waits for an answer.
-      result = await unlessAborted(signal, tellStory({ cluster, client, files, narrator, signal }));
+      // A signal during the scenario closes the client, which aborts its pending requests.
+      result = await unlessAborted(signal, runScenario({ cluster, client, files, narrator, signal }));
     } finally {
       await client.close();
     }
-    if (!options.exit) tellCommands(narrator, cluster, files[0]?.partition ?? 'events');
+    if (!options.exit) printExamples(narrator, cluster, files[0]?.partition ?? 'events');
     if (options.json) process.stdout.write(`${JSON.stringify(result)}\n`);
     if (!options.exit) {
       cluster.isControlled = true;
@@ -52,10 +52,10 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
   }
 }
 
-function tellCommands(narrator: Narrator, cluster: ClusterProcesses, partition: string): void {
+function printExamples(narrator: Narrator, cluster: ClusterProcesses, partition: string): void {
   const url = cluster.gatewayUrl;
   narrator.say('');
-  narrator.say(`The cluster goes on serving until Ctrl-C. Kill a node yourself at ${url}, or try:`);
+  narrator.say(`The cluster keeps serving until Ctrl-C. Kill a node yourself at ${url}, or try:`);
   narrator.say(`  curl ${url}/api/health`);
   narrator.say(`  curl -X POST ${url}/api/write -d '{"partitionId":"notes","message":"hello"}'`);
   narrator.say(`  curl ${url}/api/read/notes/1`);

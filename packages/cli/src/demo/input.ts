@@ -11,7 +11,7 @@ import { whyUnreadable } from '../file-errors.js';
 import type { Lines } from '../written.js';
 import { logText } from './log-text.js';
 
-/** The partition is the file's name, as far as such a name allows, and unique among the inputs. */
+/** The partition is named after the file, sanitised and made unique among the inputs. */
 export interface InputFile extends Lines {
   readonly path: string;
 }
@@ -23,7 +23,7 @@ const FOUND_FILES_MAX = 8;
 const FOUND_FILE_BYTES_MAX = 8 * 1024 * 1024;
 const LF = 10;
 
-/** Reads the files that were asked for; among others an empty one is no mistake. Throws BAD_REQUEST with one sentence. */
+/** Reads the given files, skipping empty ones. Throws BAD_REQUEST if one is unreadable or all are empty. */
 export function readInputs(paths: readonly string[]): InputFile[] {
   const names = new Map<string, number>();
   const files = paths.map((path) => ({ path, lines: readLines(pathAsMeant(path)) }));
@@ -42,7 +42,7 @@ export function readInputs(paths: readonly string[]): InputFile[] {
   });
 }
 
-/** The system's logs, and npm's own where there are few. Throws BAD_REQUEST where there is none. */
+/** Finds system logs, plus npm's if there are too few. Throws BAD_REQUEST if there are none. */
 export function findInputs(systemFolders: readonly string[] = SYSTEM_FOLDERS): InputFile[] {
   const npmCache = process.env.npm_config_cache ?? join(homedir(), '.npm');
   const found: string[] = [];
@@ -50,12 +50,12 @@ export function findInputs(systemFolders: readonly string[] = SYSTEM_FOLDERS): I
     if (found.length < FOUND_FILES_MIN) found.push(...logFilesIn(folder).slice(0, FOUND_FILES_MAX));
   }
   if (found.length === 0) {
-    throw new MendlogError('BAD_REQUEST', 'no log was found on this machine: name one with --input FILE');
+    throw new MendlogError('BAD_REQUEST', 'no log was found on this machine: specify one with --input FILE');
   }
   return readInputs(found.slice(0, FOUND_FILES_MAX));
 }
 
-/** With lines that can be had, and not huge; the largest first, as they tell most. */
+/** Returns the readable, non-empty log files within the size limit, largest first. */
 function logFilesIn(folder: string): string[] {
   const sizes = new Map<string, number>();
   for (const name of namesIn(folder)) {
@@ -66,7 +66,7 @@ function logFilesIn(folder: string): string[] {
       if (size > FOUND_FILE_BYTES_MAX || readLines(path).length === 0) continue;
       sizes.set(path, size);
     } catch {
-      // Nobody has named it: one that this user may not read, or that is none inside, is none for the demo.
+      // The user did not ask for this file, so skip it if it is unreadable or not a usable log.
     }
   }
   return [...sizes].sort(([, a], [, b]) => b - a).map(([path]) => path);
@@ -87,14 +87,14 @@ function readLines(path: string): Uint8Array[] {
   if (tooLong === undefined) return lines;
   throw new MendlogError(
     'BAD_REQUEST',
-    `${path} has a line of ${tooLong.length} bytes, and a record holds ${LIMITS.valueBytesMax}`,
+    `${path} has a line of ${tooLong.length} bytes, but the record size limit is ${LIMITS.valueBytesMax}`,
   );
 }
 
 function readInput(path: string): Uint8Array {
   try {
     if (statSync(path).size > FILE_BYTES_MAX)
-      throw new Error('it is larger than 1 GiB, more than this demo reads');
+      throw new Error('it is larger than 1 GiB, the limit of the demo');
     return logText(readFileSync(path), FILE_BYTES_MAX);
   } catch (cause) {
     throw new MendlogError('BAD_REQUEST', `cannot read the input file ${path}: ${whyUnreadable(cause)}`, {

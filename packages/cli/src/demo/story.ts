@@ -1,4 +1,4 @@
-/** The story of the demo: write, kill, write on, lose hints, return, replay, compare, repair, prove. */
+/** The demo scenario: write, kill a node, keep writing, drop hints, restart, replay, repair and verify. */
 import { type Client, MendlogError } from '@mendlog/client';
 import type { ClusterProcesses } from '../cluster-processes.js';
 import { GatewayApi } from '../gateway-api.js';
@@ -34,19 +34,19 @@ const VICTIM = 'node3';
 const SHARE_BEFORE_KILL = 0.6;
 const SHARE_OF_HINTS_DROPPED = 0.5;
 
-export async function tellStory({ cluster, client, files, narrator, signal }: Stage): Promise<StoryResult> {
+export async function runScenario({ cluster, client, files, narrator, signal }: Stage): Promise<StoryResult> {
   const startedMs = performance.now();
   const lines = files.reduce((sum, file) => sum + file.lines.length, 0);
   const api = new GatewayApi(cluster.gatewayUrl, signal);
   const written = new Written(client);
 
   await api.waitForHealth('UP');
-  const there = await api.partitionNames();
-  const again = files.find(({ partition }) => there.has(partition));
-  if (again !== undefined) {
+  const existing = await api.partitionNames();
+  const duplicate = files.find(({ partition }) => existing.has(partition));
+  if (duplicate !== undefined) {
     throw new MendlogError(
       'BAD_REQUEST',
-      `the data folder holds ${again.partition} of an earlier run already: name another one with --data`,
+      `the data directory already contains ${duplicate.partition} from an earlier run: choose another with --data`,
     );
   }
   narrator.say(
@@ -63,16 +63,16 @@ export async function tellStory({ cluster, client, files, narrator, signal }: St
     return `${counted(done, 'line')} acknowledged at QUORUM in ${seconds.toFixed(2)} s (${Math.round(done / seconds)} lines/s, each flushed on two nodes or three)`;
   };
 
-  // Left alone, the cluster would mend itself before the story could show what was missing.
+  // Otherwise the cluster would repair itself before the demo could show what is missing.
   await api.pauseAntiEntropy();
   narrator.say(`1. ${await write(0, SHARE_BEFORE_KILL)}`);
   await cluster.kill(VICTIM);
-  narrator.say(`2. ${VICTIM} killed with SIGKILL; writes go on`);
+  narrator.say(`2. ${VICTIM} killed with SIGKILL; writes continue`);
   narrator.say(`   ${await write(SHARE_BEFORE_KILL, 1)}`);
   const { unknownOutcomes } = written;
   if (unknownOutcomes > 0)
     narrator.say(
-      `   ${counted(unknownOutcomes, 'line')} of unknown outcome written once more; may be there twice`,
+      `   ${counted(unknownOutcomes, 'line')} retried after an unknown outcome; duplicates are possible`,
     );
 
   const pending = await api.waitForStableHints();
@@ -84,13 +84,13 @@ export async function tellStory({ cluster, client, files, narrator, signal }: St
   await cluster.startNode(VICTIM);
   await api.waitForHealth('UP');
   await api.pauseAntiEntropy();
-  const hints = await api.waitUntilHintsAreReplayed((left) => narrator.progress(`${left} hints wait`));
+  const hints = await api.waitUntilHintsAreReplayed((left) => narrator.progress(`${left} hints pending`));
   narrator.say(`4. ${VICTIM} is back: ${counted(hints.replayed, 'hint')} replayed`);
 
   const missing = await api.missingOn(VICTIM);
   narrator.say(`5. digests compared: ${VICTIM} lacks exactly ${counted(missing, 'record')}`);
   const repairedBefore = performance.now();
-  const jobs = await api.reconcile((left) => narrator.progress(`${left} jobs wait`));
+  const jobs = await api.reconcile((left) => narrator.progress(`${left} jobs pending`));
   const repaired = jobs.reduce((sum, job) => sum + job.recordsRepaired, 0);
   const bytes = jobs.reduce((sum, job) => sum + job.bytesSent + job.bytesReceived, 0);
   narrator.say(
@@ -103,9 +103,9 @@ export async function tellStory({ cluster, client, files, narrator, signal }: St
   narrator.say(equal ? '7. the roots of the three nodes are equal' : '7. the roots DIFFER');
 
   const comparison = await written.compare((n) => narrator.progress(`${n} records read back`));
-  const missingAfterHeal = comparison.missing + comparison.altered + comparison.strange;
+  const missingAfterHeal = comparison.missing + comparison.altered + comparison.unexpected;
   narrator.say(
-    `8. ${counted(comparison.read, 'record')} read back at QUORUM: ${comparison.missing} missing, ${comparison.altered} altered, ${comparison.strange} never written`,
+    `8. ${counted(comparison.read, 'record')} read back at QUORUM: ${comparison.missing} missing, ${comparison.altered} altered, ${comparison.unexpected} never written`,
   );
 
   return {

@@ -1,15 +1,15 @@
-/** Lines to write: of every length from none to some thousand bytes, with bytes that are no text. */
+/** Generates test lines of zero to a few thousand bytes, including invalid UTF-8. */
 import type { Lines } from '../written.js';
 
-export function madeLines(partitions: readonly string[], linesEach: number): Lines[] {
+export function generateLines(partitions: readonly string[], linesEach: number): Lines[] {
   return partitions.map((partition) => ({
     partition,
-    lines: Array.from({ length: linesEach }, (_, i) => madeLine(partition, i)),
+    lines: Array.from({ length: linesEach }, (_, i) => generateLine(partition, i)),
   }));
 }
 
-function madeLine(partition: string, i: number): Uint8Array {
-  // Empty ones are records too, and may be equal; all others differ.
+function generateLine(partition: string, i: number): Uint8Array {
+  // Empty lines are valid records. All other lines are unique.
   if (i % 97 === 0) return new Uint8Array(0);
   const length = i % 89 === 0 ? 3000 : i % 160;
   return Buffer.concat([

@@ -1,4 +1,4 @@
-/** `mendlog integration-test`: a cluster of its own, on free ports and in a temporary folder, that must heal. */
+/** `mendlog integration-test`: checks that a temporary cluster on free ports recovers from failures. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,15 +10,15 @@ import { Narrator } from '../narrator.js';
 import { playScenario } from './scenario.js';
 import { StepFailed, Steps } from './steps.js';
 
-/** Returns 0 only where every step holds. */
+/** Returns 0 if every step passes. */
 export async function runIntegrationTest(signal: AbortSignal): Promise<number> {
   const narrator = new Narrator();
-  narrator.say('Mendlog: an integration test on a cluster of its own.');
+  narrator.say('Mendlog: an integration test on a temporary cluster.');
   const steps = new Steps(narrator);
   const startedMs = performance.now();
   const basePort = await unlessAborted(signal, findFreeBasePort());
   const dataDir = mkdtempSync(join(tmpdir(), 'mendlog-'));
-  // In its own folder and without our variables, so that no settings of this machine change the test.
+  // Use a separate working directory and no MENDLOG_ variables, so local settings cannot affect the test.
   const cluster = new ClusterProcesses({
     basePort,
     dataDir,

@@ -1,4 +1,4 @@
-/** What one replica holds, read from its data folder with nobody else to ask, while the cluster is down. */
+/** Reads a replica's records directly from its data directory while the cluster is down. */
 import { createHash } from 'node:crypto';
 import {
   decodeFrame,
@@ -44,7 +44,7 @@ export function digestOf(value: Uint8Array): string {
   return createHash('sha256').update(value).digest('base64');
 }
 
-/** Records that one of the two lacks or holds with other bytes. */
+/** Returns the records that are missing from either replica or differ between them. */
 export function differences(one: ReplicaRecords, other: ReplicaRecords): string[] {
   const names = new Set([...one.keys(), ...other.keys()]);
   return [...names].filter((name) => one.get(name) !== other.get(name));

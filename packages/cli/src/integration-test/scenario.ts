@@ -1,14 +1,14 @@
 /**
- * The scenario: a replica dies, falls behind, and is brought up to date in all three ways, read repair,
- * hints and anti-entropy; then everything dies at once. What each replica holds is compared record by
- * record, by reading it alone.
+ * The scenario: a replica is killed, falls behind, and catches up through hints, read repair and
+ * anti-entropy. Then all nodes are killed at once. The replicas are read separately and compared record by
+ * record.
  */
 import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
 import { type ClusterProcesses, NODE_IDS } from '../cluster-processes.js';
 import type { GatewayApi } from '../gateway-api.js';
 import { Written } from '../written.js';
-import { madeLines } from './generated-lines.js';
+import { generateLines } from './generated-lines.js';
 import { differences, digestOf, type ReplicaRecords, readReplica, recordName } from './replica-records.js';
 import { must, type Steps } from './steps.js';
 
@@ -28,7 +28,7 @@ const SHARE_OF_HINTS_DROPPED = 0.5;
 const READS_AT_ONCE = 16;
 
 export async function playScenario({ cluster, dataDir, api, client, steps }: Stage): Promise<void> {
-  const lines = madeLines(PARTITIONS, LINES_EACH);
+  const lines = generateLines(PARTITIONS, LINES_EACH);
   const written = new Written(client);
   const write = async (from: number, to: number) => {
     const startedMs = performance.now();
@@ -42,12 +42,12 @@ export async function playScenario({ cluster, dataDir, api, client, steps }: Sta
   await steps.step('three nodes and a gateway come up', async () => {
     await cluster.start();
     await api.waitForHealth('UP');
-    // Left alone, the cluster would mend itself before a step could show what was missing.
+    // Otherwise the cluster would repair itself before a step could measure what is missing.
     await api.pauseAntiEntropy();
     return `gateway ${cluster.gatewayUrl}`;
   });
   await steps.step('writes are acknowledged', () => write(0, SHARE_BEFORE_KILL));
-  await steps.step(`writes go on with ${VICTIM} killed by SIGKILL`, async () => {
+  await steps.step(`writes continue with ${VICTIM} killed by SIGKILL`, async () => {
     await cluster.kill(VICTIM);
     const wrote = await write(SHARE_BEFORE_KILL, 1);
     must(written.acknowledged === PARTITIONS.length * LINES_EACH, 'not every record was acknowledged');
@@ -72,7 +72,7 @@ export async function playScenario({ cluster, dataDir, api, client, steps }: Sta
   await steps.step('reads at ALL repair what they read on the stale replica', async () => {
     const byPartition = [...(await api.missingByPartition(VICTIM))].sort(([, a], [, b]) => b - a);
     const partition = byPartition[0]?.[0] ?? '';
-    // The rest is for anti-entropy. Not every other record: of the hints it may be every other that was dropped.
+    // Leave the rest to anti-entropy. Read every third record: every second hint may have been dropped.
     const versions = [...written.acknowledgedIn(partition).keys()].filter((_, i) => i % 3 === 0);
     const repaired = await countRepairs(api, partition, versions);
     const left = await api.missingOn(VICTIM);
@@ -83,7 +83,7 @@ export async function playScenario({ cluster, dataDir, api, client, steps }: Sta
     missing = left;
     return `${read}, ${repaired} repaired, ${left} still missing`;
   });
-  await steps.step('reconciliation brings exactly the missing records', async () => {
+  await steps.step('reconciliation copies exactly the missing records', async () => {
     const jobs = await api.reconcile(() => {});
     const repaired = jobs.reduce((sum, job) => sum + job.recordsRepaired, 0);
     const bytes = jobs.reduce((sum, job) => sum + job.bytesSent + job.bytesReceived, 0);
@@ -104,11 +104,11 @@ export async function playScenario({ cluster, dataDir, api, client, steps }: Sta
     await api.waitForHealth('UP');
     const root = await equalRoot(api);
     must(root === roots, `the root was ${roots} and is ${root}`);
-    // A client of its own: the other one may pause for a second before it connects again.
+    // Use a new client: the old one may back off for a second before it reconnects.
     await using reader = createClient({ nodes: Object.values(cluster.nodeUrls) });
     return await readBack(written, reader);
   });
-  await steps.step('ended in order they hold the same records, each read alone', async () => {
+  await steps.step('after a graceful shutdown they hold the same records, each read alone', async () => {
     await cluster.stop();
     return await compareReplicas(dataDir, written);
   });
@@ -131,19 +131,19 @@ async function countRepairs(
 async function equalRoot(api: GatewayApi): Promise<string> {
   const roots = Object.entries(await api.roots());
   const distinct = new Set(roots.map(([, root]) => root));
-  const said = roots.map(([nodeId, root]) => `${nodeId} ${root}`).join(', ');
-  must(roots.length === NODE_IDS.length && distinct.size === 1, `the roots differ: ${said}`);
+  const summary = roots.map(([nodeId, root]) => `${nodeId} ${root}`).join(', ');
+  must(roots.length === NODE_IDS.length && distinct.size === 1, `the roots differ: ${summary}`);
   return [...distinct].join();
 }
 
 async function readBack(written: Written, client: Client): Promise<string> {
-  const { read, missing, altered, strange } = await written.compare(() => {}, client);
-  const said = `${read} read, ${missing} missing, ${altered} altered, ${strange} never written`;
-  must(missing + altered + strange === 0, said);
-  return said;
+  const { read, missing, altered, unexpected } = await written.compare(() => {}, client);
+  const summary = `${read} read, ${missing} missing, ${altered} altered, ${unexpected} never written`;
+  must(missing + altered + unexpected === 0, summary);
+  return summary;
 }
 
-/** Each replica against the first, and the first against what was acknowledged. */
+/** Compares each replica with the first, and the first with the acknowledged writes. */
 async function compareReplicas(dataDir: string, written: Written): Promise<string> {
   const replicas: ReplicaRecords[] = [];
   for (const nodeId of NODE_IDS) replicas.push(await readReplica(join(dataDir, nodeId), PARTITIONS));

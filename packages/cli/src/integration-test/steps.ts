@@ -1,10 +1,10 @@
-/** The steps of a test: each is said with ok or FAIL and what was measured; the first that fails ends it. */
+/** Runs test steps, printing ok or FAIL and a measurement for each. The first failure ends the test. */
 import { toMendlogError } from '@mendlog/core';
 import type { Narrator } from '../narrator.js';
 
 export class StepFailed extends Error {}
 
-/** Throws StepFailed, with what is wrong, unless it holds. */
+/** Throws StepFailed with the given message unless the condition holds. */
 export function must(holds: boolean, wrong: string): void {
   if (!holds) throw new StepFailed(wrong);
 }
@@ -21,7 +21,7 @@ export class Steps {
     return this.#passed;
   }
 
-  /** Runs a step, which returns what it measured in words. */
+  /** Runs a step. The action returns a description of what it measured. */
   async step(name: string, action: () => Promise<string>): Promise<void> {
     const startedMs = performance.now();
     const took = () => `${((performance.now() - startedMs) / 1000).toFixed(2)} s`;

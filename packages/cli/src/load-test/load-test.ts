@@ -1,4 +1,4 @@
-/** `mendlog load-test`: loads a running cluster and says how fast it was, and what failed. */
+/** `mendlog load-test`: puts load on a running cluster and reports throughput, latency and errors. */
 import type { ConsistencyLevel, LatencyHistogram, LatencySummary } from '@mendlog/core';
 import { readConfig } from '../config.js';
 import { findCluster } from '../find-cluster.js';
@@ -23,7 +23,7 @@ interface CallResult {
 
 const LIVE_INTERVAL_MS = 1000;
 
-/** Returns 0 where records were acknowledged and none that was read was missing or altered. */
+/** Returns 0 if any write was acknowledged and no read found a record missing or altered. */
 export async function runLoadTest(options: LoadTestOptions, signal: AbortSignal): Promise<number> {
   const narrator = new Narrator();
   const { basePort, secretFile } = options;
@@ -32,7 +32,7 @@ export async function runLoadTest(options: LoadTestOptions, signal: AbortSignal)
   const { seconds, writers, valueBytes, partitions, consistency, readShare } = options;
   const { url, client } = await findCluster(config['ports.base'], { consistency, secret, signal });
   narrator.say(
-    `${writers} writers, each awaiting one call after another for ${seconds} s: values of ${valueBytes} bytes, ${partitions} partitions, ${consistency}, ${Math.round(readShare * 100)} % reads, against ${url}`,
+    `${writers} concurrent writers for ${seconds} s: values of ${valueBytes} bytes, ${partitions} partitions, ${consistency}, ${Math.round(readShare * 100)} % reads, against ${url}`,
   );
   const load = new Load(client, options);
   const startedMs = performance.now();
@@ -51,7 +51,7 @@ export async function runLoadTest(options: LoadTestOptions, signal: AbortSignal)
     await client.close();
   }
 
-  // As it is told: whoever divides gets the same rates.
+  // Round first, so that the printed rates equal the printed counts divided by the printed duration.
   const ranSeconds = rounded(elapsedSeconds());
   const writes = callResult(load.writes, ranSeconds);
   const reads = callResult(load.reads, ranSeconds);
@@ -59,8 +59,8 @@ export async function runLoadTest(options: LoadTestOptions, signal: AbortSignal)
   narrator.say(`${writes.count} writes acknowledged at ${consistency} in ${ranSeconds.toFixed(2)} s:`);
   narrator.say(callLine('writes', writes));
   if (readShare > 0) narrator.say(callLine('reads', reads));
-  const told = Object.entries(errors).map(([code, count]) => `${code} ${count}`);
-  narrator.say(`  errors: ${told.length === 0 ? 'none' : told.join(', ')}`);
+  const errorCounts = Object.entries(errors).map(([code, count]) => `${code} ${count}`);
+  narrator.say(`  errors: ${errorCounts.length === 0 ? 'none' : errorCounts.join(', ')}`);
   if (options.json) {
     const parameters = { writers, valueBytes, partitions, consistency, readShare };
     process.stdout.write(

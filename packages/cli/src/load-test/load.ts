@@ -1,8 +1,6 @@
 /**
- * The load: writers that each await one call after another, and what became of the calls.
- *
- * A writer remembers the last few records that it wrote, and reads one of them now and then. A record
- * that is not found, or not as it was written, counts as an error of its own.
+ * Closed-loop load generator: each writer has one request in flight. It remembers its last few records and
+ * occasionally reads one back; a missing or altered record counts as an error.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, type Client, type Partition } from '@mendlog/client';
@@ -12,14 +10,14 @@ export interface LoadOptions {
   readonly writers: number;
   readonly valueBytes: number;
   readonly partitions: number;
-  /** From 0 to 1: how many of the calls are reads. */
+  /** Fraction of requests that are reads, from 0 to 1. */
   readonly readShare: number;
 }
 
 const REMEMBERED_MAX = 32;
-/** After a failed call, so that a dead cluster is not asked a million times. */
+/** Backoff after a failed request, to avoid a busy loop against a dead cluster. */
 const PAUSE_AFTER_ERROR_MS = 20;
-/** Bytes of a value that tell it from all others, where it has that many. */
+/** Length of the unique number at the start of each value that is long enough. */
 const NUMBER_BYTES = 8;
 
 interface Remembered {
@@ -31,9 +29,9 @@ interface Remembered {
 export class Load {
   readonly writes = new LatencyHistogram();
   readonly reads = new LatencyHistogram();
-  /** Writes since somebody last cleared it. */
+  /** Write latencies since the caller last cleared this histogram. */
   readonly latest = new LatencyHistogram();
-  /** By code; MISSING and ALTERED are records that a read did not find as they were acknowledged. */
+  /** Error counts by code. MISSING and ALTERED count reads that did not return the acknowledged record. */
   readonly errors = new Map<string, number>();
   readonly #options: LoadOptions;
   readonly #partitions: readonly Partition<Uint8Array>[];
@@ -53,7 +51,7 @@ export class Load {
     return [...this.errors.values()].reduce((sum, count) => sum + count, 0);
   }
 
-  /** Resolves when every writer has ended its last call after `stop`. */
+  /** Resolves after `stop`, once every writer has finished its last request. */
   async run(): Promise<void> {
     await Promise.all(Array.from({ length: this.#options.writers }, () => this.#work()));
   }
@@ -79,7 +77,7 @@ export class Load {
   async #write(remembered: Remembered[]): Promise<void> {
     const number = this.#next++;
     const partition = this.#partitions[Number(number % BigInt(this.#partitions.length))];
-    if (partition === undefined) throw new TypeError('partitions is 0: a record belongs to one');
+    if (partition === undefined) throw new TypeError('partitions is 0: at least one is required');
     const value = Buffer.from(this.#filler);
     if (value.length >= NUMBER_BYTES) value.writeBigUInt64LE(number);
     const startedMs = performance.now();

@@ -1,17 +1,17 @@
-/** Waits until comparisons that were asked for have ended, which takes as long as there is something to repair. */
+/** Waits for repair jobs to finish. There is no timeout: it takes as long as the repair does. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { Progress } from '../progress.js';
 import type { ShownJob } from './jobs.js';
 
 const POLL_MS = 200;
 const POLL_MS_MAX = 5000;
-/** What keeps the jobs is told once none has run for so long. */
+/** After this long without progress, prints what the jobs are waiting for. */
 const SILENCE_MS = 2000;
 
 export interface EndedJobs {
-  /** As they have ended. */
+  /** The final state of each job. */
   readonly ended: readonly ShownJob[];
-  /** Jobs that were gone before they were seen to end: a node keeps only the latest. */
+  /** Number of jobs evicted before they were seen to finish: a node keeps only the latest. */
   readonly unseen: number;
 }
 
@@ -24,7 +24,7 @@ export async function endedJobs(
   const ended = new Map<string, ShownJob>();
   let openBefore = 0;
   let movedMs = beganMs;
-  let told: string | undefined;
+  let reported: string | undefined;
   for (;;) {
     const jobs = (await allJobs()).filter(({ id }) => jobIds.has(id));
     for (const job of jobs) if (job.finishedAt !== null) ended.set(job.id, job);
@@ -38,12 +38,12 @@ export async function endedJobs(
     if (open.length !== openBefore || open.some(({ status }) => status === 'RUNNING')) movedMs = nowMs;
     openBefore = open.length;
     const why = `${first.partitionId} waits for ${first.waitingFor}`;
-    if (nowMs - movedMs >= SILENCE_MS && why !== told) {
+    if (nowMs - movedMs >= SILENCE_MS && why !== reported) {
       progress.clear();
       process.stderr.write(`${why}\n`);
-      told = why;
+      reported = why;
     }
-    // Each answer lists all jobs: what takes long is asked for less often.
+    // Each response lists all jobs, so poll less often as the wait grows.
     const pauseMs = Math.min(Math.max(POLL_MS, (nowMs - beganMs) / 10), POLL_MS_MAX);
     await delay(pauseMs, undefined, { signal });
   }

@@ -1,7 +1,4 @@
-/**
- * Questions that each node answers for itself, such as for its jobs. A gateway asks all of them; where a node's address is
- * given, the others are asked from here.
- */
+/** Sends a per-node request, such as for jobs, to all nodes: through a gateway, or to each directly. */
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { Health } from '@mendlog/node';
 import { type RestCall, restCall } from '../rest-call.js';
@@ -12,13 +9,13 @@ interface Kernels {
 }
 
 export class EveryNode {
-  /** Each speaks for itself, or one for all. */
-  readonly #speakers: readonly string[];
+  /** One URL per node, or a single URL that covers all nodes. */
+  readonly #urls: readonly string[];
   readonly #signal: AbortSignal;
   readonly #missing: Set<string>;
 
-  private constructor(speakers: readonly string[], missing: Iterable<string>, signal: AbortSignal) {
-    this.#speakers = speakers;
+  private constructor(urls: readonly string[], missing: Iterable<string>, signal: AbortSignal) {
+    this.#urls = urls;
     this.#missing = new Set(missing);
     this.#signal = signal;
   }
@@ -28,24 +25,24 @@ export class EveryNode {
     signal: AbortSignal,
   ): Promise<EveryNode> {
     const down = health.nodes.filter(({ status }) => status === 'DOWN').map(({ id }) => id);
-    // The cheapest question that a gateway answers for all, and a node for itself.
+    // The cheapest request that shows whether this URL responds for all nodes or only for itself.
     const { nodes, unreachable = [] } = await restCall<Kernels>(`${url}/api/merkle/health`, { signal });
-    const isForAll = nodes.length + unreachable.length >= health.nodes.length;
+    const coversAllNodes = nodes.length + unreachable.length >= health.nodes.length;
     const alive = health.nodes.filter(({ id }) => !down.includes(id));
-    return new EveryNode(isForAll ? [url] : alive.map((node) => node.url), down, signal);
+    return new EveryNode(coversAllNodes ? [url] : alive.map((node) => node.url), down, signal);
   }
 
-  /** Nodes of which no answer tells; those that an answer names as such are among them. */
+  /** The nodes that no response covers, including those that a response lists as unreachable. */
   get missing(): readonly string[] {
     return [...this.#missing].sort();
   }
 
-  /** Rejects with UNREACHABLE where nobody answers, and with what is refused. */
-  async ask<Answer extends object>(path: string, call: Omit<RestCall, 'signal'> = {}): Promise<Answer[]> {
-    const answers = await Promise.all(
-      this.#speakers.map(async (url) => {
+  /** Rejects with UNREACHABLE if no node responds, or with the error that a node returns. */
+  async request<Body extends object>(path: string, call: Omit<RestCall, 'signal'> = {}): Promise<Body[]> {
+    const responses = await Promise.all(
+      this.#urls.map(async (url) => {
         try {
-          return [await restCall<Answer>(`${url}${path}`, { ...call, signal: this.#signal })];
+          return [await restCall<Body>(`${url}${path}`, { ...call, signal: this.#signal })];
         } catch (thrown) {
           const error = toMendlogError(thrown);
           if (error.code !== 'UNREACHABLE') throw error;
@@ -54,18 +51,21 @@ export class EveryNode {
         }
       }),
     );
-    for (const answer of answers.flat()) for (const node of unreachableIn(answer)) this.#missing.add(node);
-    if (answers.flat().length > 0) return answers.flat();
-    throw new MendlogError('UNREACHABLE', `none of ${this.#speakers.join(', ')} answers`);
+    for (const response of responses.flat())
+      for (const node of unreachableIn(response)) this.#missing.add(node);
+    if (responses.flat().length > 0) return responses.flat();
+    throw new MendlogError('UNREACHABLE', `no response from any of ${this.#urls.join(', ')}`);
   }
 
-  /** Tells a person, and the log of a script, that a list has gaps. */
-  tellMissing(what: string): void {
+  /** Warns on stderr that the results are incomplete. */
+  warnUnreachable(what: string): void {
     if (this.missing.length > 0)
-      process.stderr.write(`${this.missing.join(', ')} cannot be reached: ${what} there are left out\n`);
+      process.stderr.write(
+        `${this.missing.join(', ')} cannot be reached: ${what} stored there are not included\n`,
+      );
   }
 }
 
-function unreachableIn(answer: object): readonly string[] {
-  return 'unreachable' in answer && Array.isArray(answer.unreachable) ? answer.unreachable : [];
+function unreachableIn(response: object): readonly string[] {
+  return 'unreachable' in response && Array.isArray(response.unreachable) ? response.unreachable : [];
 }

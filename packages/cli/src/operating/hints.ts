@@ -1,4 +1,4 @@
-/** `mendlog hints`: how many writes are kept for nodes that were away, by node. */
+/** `mendlog hints`: counts the pending hints for each target node. */
 import type { HintStats } from '@mendlog/node';
 import { type ClusterOptions, runningCluster } from '../running-cluster.js';
 import { printRows } from '../table.js';
@@ -8,11 +8,11 @@ export async function runHints(options: ClusterOptions, signal: AbortSignal): Pr
   await using cluster = await runningCluster(options, signal);
   const nodes = await EveryNode.of(cluster, signal);
   const pending = new Map(cluster.health.nodes.map(({ id }) => [id, 0]));
-  for (const { byTarget } of await nodes.ask<HintStats>('/api/hints/stats'))
+  for (const { byTarget } of await nodes.request<HintStats>('/api/hints/stats'))
     for (const [target, count] of Object.entries(byTarget))
       pending.set(target, (pending.get(target) ?? 0) + count);
   const rows = [...pending].map(([node, hints]) => ({ node, hints }));
   printRows(rows, { node: ({ node }) => node, hints: ({ hints }) => hints }, options);
-  nodes.tellMissing('hints');
+  nodes.warnUnreachable('hints');
   return 0;
 }

@@ -1,4 +1,4 @@
-/** `mendlog jobs`: the comparisons of partitions between nodes, newest first. */
+/** `mendlog jobs`: lists repair jobs, newest first. */
 import type { JobStatus } from '@mendlog/core';
 import type { Jobs } from '@mendlog/node';
 import { type ClusterOptions, runningCluster } from '../running-cluster.js';
@@ -17,10 +17,10 @@ export async function runJobs(options: JobsCommandOptions, signal: AbortSignal):
   await using cluster = await runningCluster(options, signal);
   const nodes = await EveryNode.of(cluster, signal);
   const query = `limit=${limit}${status === undefined ? '' : `&status=${status}`}`;
-  const pages = await nodes.ask<Jobs>(`/api/coordinator/jobs?${query}`);
+  const pages = await nodes.request<Jobs>(`/api/coordinator/jobs?${query}`);
   const jobs = pages.flatMap((page) => page.jobs).sort((a, b) => (a.createdAt < b.createdAt ? 1 : -1));
   printRows(jobs.slice(0, limit), COLUMNS, options);
-  nodes.tellMissing('jobs');
+  nodes.warnUnreachable('jobs');
   return 0;
 }
 
@@ -31,5 +31,5 @@ const COLUMNS = {
   reason: ({ reason }: ShownJob) => reason,
   nodes: ({ nodes }: ShownJob) => nodes.join(','),
   repaired: ({ recordsRepaired }: ShownJob) => recordsRepaired,
-  trouble: ({ error, waitingFor }: ShownJob) => error ?? waitingFor ?? '',
+  problem: ({ error, waitingFor }: ShownJob) => error ?? waitingFor ?? '',
 };

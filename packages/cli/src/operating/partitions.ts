@@ -1,4 +1,4 @@
-/** `mendlog partitions`: which there are, and their changes. */
+/** `mendlog partitions`: lists and manages partitions. */
 import type { PartitionDetails, PartitionTotals } from '@mendlog/client';
 import { type ConsistencyLevel, MendlogError } from '@mendlog/core';
 import { typedAnswer } from '../confirm-prompt.js';
@@ -75,7 +75,7 @@ export async function runDrop(
   const partition = cluster.client.partition(name);
   const { records } = await foundPartition(partition, signal);
   if (options.yes !== true)
-    await confirm(name, `${counted(records, 'record')} of ${name} will be removed`, signal);
+    await confirm(name, `${counted(records, 'record')} of ${name} will be permanently deleted`, signal);
   await partition.drop({ signal });
   process.stderr.write(`${name} dropped, with ${counted(records, 'record')}\n`);
   return 0;
@@ -87,15 +87,15 @@ function settingsOf({ consistency, maxAge: maxAgeMs, maxRecords, maxBytes }: Set
   return { consistency, ...(isLimited ? { retention: limits } : {}) };
 }
 
-/** Whoever is at a terminal types the name; a script says that it means it. */
+/** Requires the user to type the partition name. Scripts must pass --yes instead. */
 async function confirm(name: string, what: string, signal: AbortSignal): Promise<void> {
   const { stdin, stderr } = process;
   if (!stdin.isTTY || !stderr.isTTY)
-    throw new MendlogError('BAD_REQUEST', `${what} from all nodes, for good: say --yes if you mean it`);
-  const question = `${what} from all nodes, for good. Type its name to go on: `;
-  const typed = await typedAnswer(question, { input: stdin, output: stderr, signal });
+    throw new MendlogError('BAD_REQUEST', `${what} from all nodes: pass --yes to confirm`);
+  const prompt = `${what} from all nodes. Type the partition name to confirm: `;
+  const typed = await typedAnswer(prompt, { input: stdin, output: stderr, signal });
   if (typed?.trim() !== name)
-    throw new MendlogError('BAD_REQUEST', 'its name was not typed: nothing is dropped');
+    throw new MendlogError('BAD_REQUEST', 'the name did not match: nothing was dropped');
 }
 
 const TOTALS = {

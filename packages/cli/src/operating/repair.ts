@@ -1,7 +1,4 @@
-/**
- * `mendlog repair`: has the nodes compare their partitions now, or one of them, and waits until each holds what the others
- * hold. With --preview it only tells what is missing where.
- */
+/** `mendlog repair`: runs anti-entropy and waits for it, or with --preview only reports missing records. */
 import { MendlogError } from '@mendlog/core';
 import type { Jobs, Preview } from '@mendlog/node';
 import { foundPartition } from '../found-partition.js';
@@ -18,7 +15,7 @@ export interface RepairCommandOptions extends ClusterOptions {
 }
 
 const PAGE_JOBS = 1000;
-/** A preview compares all partitions before it answers, and fetch waits for no answer longer than 300 s. */
+/** A preview responds only after comparing all partitions, and fetch waits at most 300 s. */
 const PREVIEW_TIMEOUT_MS = 290_000;
 
 export async function runRepair(
@@ -31,7 +28,7 @@ export async function runRepair(
   const nodes = await EveryNode.of(cluster, signal);
   if (options.preview) await preview(nodes, partition, options);
   else await repair(cluster, { nodes, partition, options, signal });
-  nodes.tellMissing('records');
+  nodes.warnUnreachable('records');
   return 0;
 }
 
@@ -41,14 +38,14 @@ async function preview(
   options: RepairCommandOptions,
 ): Promise<void> {
   const query = partitionId === undefined ? '' : `?partitionId=${partitionId}`;
-  const answers = await nodes.ask<Preview>(`/api/coordinator/preview${query}`, {
+  const responses = await nodes.request<Preview>(`/api/coordinator/preview${query}`, {
     timeoutMs: PREVIEW_TIMEOUT_MS,
   });
   const missing = new Map<string, { partition: string; node: string; missing: number }>();
-  for (const { partitionId: partition, peer, missingOnPeer } of answers.flatMap(({ pairs }) => pairs)) {
+  for (const { partitionId: partition, peer, missingOnPeer } of responses.flatMap(({ pairs }) => pairs)) {
     const name = JSON.stringify([partition, peer]);
     const known = missing.get(name)?.missing ?? 0;
-    // Each pair of nodes was compared: the most that any other holds more is what this one lacks at least.
+    // Nodes are compared in pairs, so the largest difference is a lower bound on what a node is missing.
     if (missingOnPeer > known) missing.set(name, { partition, node: peer, missing: missingOnPeer });
   }
   const columns = {
@@ -57,7 +54,7 @@ async function preview(
     missing: (row: { missing: number }) => row.missing,
   };
   printRows([...missing.values()], columns, options);
-  if (missing.size === 0) process.stderr.write('No node lacks a record that another one holds.\n');
+  if (missing.size === 0) process.stderr.write('No replica is missing any records.\n');
 }
 
 interface Repair {
@@ -70,15 +67,15 @@ interface Repair {
 async function repair({ url }: RunningCluster, { nodes, partition, options, signal }: Repair): Promise<void> {
   const call = { method: 'POST', body: partition === undefined ? {} : { partitionId: partition } } as const;
   const path = '/api/coordinator/trigger';
-  // For one partition any node has the one that leads it do it.
+  // For a single partition, any node forwards the request to the node that leads it.
   const triggered =
     partition === undefined
-      ? await nodes.ask<{ jobIds: string[] }>(path, call)
+      ? await nodes.request<{ jobIds: string[] }>(path, call)
       : [await restCall<{ jobIds: string[] }>(`${url}${path}`, { ...call, signal })];
-  const jobIds = new Set(triggered.flatMap((answer) => answer.jobIds));
+  const jobIds = new Set(triggered.flatMap((response) => response.jobIds));
   const missingBefore = nodes.missing.length;
   const { ended, unseen } = await endedJobs(jobIds, { allJobs: () => allJobs(nodes), signal });
-  // Those of a node that went away meanwhile may not have ended at all.
+  // Jobs on a node that has since become unreachable may not have finished.
   const lost = nodes.missing.length > missingBefore ? unseen : 0;
   const records = ended.reduce((sum, { recordsRepaired }) => sum + recordsRepaired, 0);
   const failures = ended.filter(({ status }) => status !== 'COMPLETED');
@@ -90,7 +87,7 @@ async function repair({ url }: RunningCluster, { nodes, partition, options, sign
     );
   if (unseen > lost)
     process.stderr.write(
-      `The nodes have forgotten how ${counted(unseen, 'comparison')} ended: --preview tells what is missing\n`,
+      `The outcome of ${counted(unseen, 'job')} is no longer available: use --preview to see what is missing\n`,
     );
   if (failed === 0) return;
   const [first] = failures;
@@ -105,9 +102,9 @@ async function allJobs(nodes: EveryNode): Promise<ShownJob[]> {
   let cursor: string | undefined;
   do {
     const from = cursor === undefined ? '' : `&cursor=${encodeURIComponent(cursor)}`;
-    const pages = await nodes.ask<Jobs>(`/api/coordinator/jobs?limit=${PAGE_JOBS}${from}`);
+    const pages = await nodes.request<Jobs>(`/api/coordinator/jobs?limit=${PAGE_JOBS}${from}`);
     jobs.push(...pages.flatMap((page) => page.jobs));
-    // Pages go back in time: the newest end is where all of them go on without a gap.
+    // Pages go back in time, so resuming all nodes from the newest cursor leaves no gap.
     cursor = pages
       .flatMap(({ next }) => next ?? [])
       .sort()

@@ -1,4 +1,4 @@
-/** `mendlog status`: whether the cluster can serve, and each node with what is wrong there. */
+/** `mendlog status`: shows the health of the cluster and the problems of each node. */
 import type { Health } from '@mendlog/node';
 import { TRY_AGAIN } from '../exit-status.js';
 import { type ClusterOptions, runningCluster } from '../running-cluster.js';
@@ -16,9 +16,9 @@ export async function runStatus(options: ClusterOptions, signal: AbortSignal): P
     const isSecured = url.startsWith('https:');
     const nodes = health.nodes.map((node) => ({ ...node, url: shownUrl(node.url, isSecured) }));
     printRows(nodes, COLUMNS, options);
-    // The proof of the secret is not shown in the clear.
+    // The proof of the secret is never sent in plaintext, so the node list may be missing.
     if (nodes.length === 0)
-      process.stderr.write(`${health.status}; its nodes are told over HTTPS, or on their own machines\n`);
+      process.stderr.write(`${health.status}; to list the nodes, use HTTPS or run this command on a node\n`);
   }
   return health.status === 'DOWN' ? TRY_AGAIN : 0;
 }
@@ -29,10 +29,11 @@ const COLUMNS = {
   url: ({ url }: NodeHealth) => url,
   partitions: ({ partitions }: NodeHealth) => partitions,
   records: ({ records }: NodeHealth) => records,
-  trouble: (node: NodeHealth) => troubles(node).join('; '),
+  problem: (node: NodeHealth) => problems(node).join('; '),
 };
 
-function troubles({
+/** These phrases are part of the piped output, which stays the same across releases. */
+function problems({
   withoutVote,
   clockAheadMs = 0,
   disk,

@@ -1,4 +1,4 @@
-/** `mendlog token`: who may do what. */
+/** `mendlog token`: creates, lists and revokes access tokens. */
 import type { Token } from '@mendlog/client';
 import { CLUSTER_OPERATIONS, MendlogError, PARTITION_OPERATIONS } from '@mendlog/core';
 import { type ClusterOptions, runningCluster } from '../running-cluster.js';
@@ -16,7 +16,7 @@ export interface CreateCommandOptions extends ClusterOptions {
   readonly observe?: boolean;
   readonly operate?: boolean;
   readonly prefix?: string;
-  /** From now on, in milliseconds. */
+  /** Lifetime in milliseconds. */
   readonly expires?: number;
   readonly keep?: string;
 }
@@ -25,7 +25,7 @@ export interface CreateCommandOptions extends ClusterOptions {
 export async function runCreate(options: CreateCommandOptions, signal: AbortSignal): Promise<number> {
   await using cluster = await runningCluster(options, signal);
   const { name = 'unnamed', read, append, put, administer, observe, operate } = options;
-  const asked = {
+  const request = {
     read,
     append,
     put,
@@ -38,16 +38,16 @@ export async function runCreate(options: CreateCommandOptions, signal: AbortSign
     signal,
   };
   if (options.keep !== undefined) {
-    const { token: _, ...facts } = await keptToken(cluster.client, options.keep, { name, ...asked });
-    printRows([facts], COLUMNS, options);
+    const { token: _, ...info } = await keptToken(cluster.client, options.keep, { name, ...request });
+    printRows([info], COLUMNS, options);
     return 0;
   }
-  const { token, ...facts } = await cluster.client.createToken(name, asked);
+  const { token, ...info } = await cluster.client.createToken(name, request);
   if (options.json) {
-    process.stdout.write(`${safeJson(JSON.stringify({ ...facts, token }))}\n`);
+    process.stdout.write(`${safeJson(JSON.stringify({ ...info, token }))}\n`);
     return 0;
   }
-  process.stderr.write(`${facts.id} ends ${facts.expiresAt.toISOString()}. Its token is shown this once:\n`);
+  process.stderr.write(`${info.id} expires ${info.expiresAt.toISOString()}. The token is shown only once:\n`);
   process.stdout.write(`${token}\n`);
   return 0;
 }
@@ -81,15 +81,15 @@ const COLUMNS = {
   id: ({ id }: Token) => id,
   name: ({ name }: Token) => name,
   state: ({ state }: Token) => state,
-  ends: ({ expiresAt }: Token) => expiresAt.toISOString(),
+  expires: ({ expiresAt }: Token) => expiresAt.toISOString(),
   prefix: ({ prefix }: Token) => prefix,
-  may: (token: Token) => grantsOf(token).join(' '),
+  permissions: (token: Token) => grantsOf(token).join(' '),
 };
 
 function grantsOf(token: Token): string[] {
-  const ofPartitions = PARTITION_OPERATIONS.flatMap((operation) =>
+  const partitionGrants = PARTITION_OPERATIONS.flatMap((operation) =>
     token[operation] === undefined ? [] : `${operation}=${token[operation].join(',')}`,
   );
-  const ofCluster = CLUSTER_OPERATIONS.filter((operation) => token[operation] === true);
-  return [...ofPartitions, ...ofCluster];
+  const clusterGrants = CLUSTER_OPERATIONS.filter((operation) => token[operation] === true);
+  return [...partitionGrants, ...clusterGrants];
 }

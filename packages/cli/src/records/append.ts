@@ -1,4 +1,4 @@
-/** `mendlog append`: the values of the command line, else a record for each line of standard input. */
+/** `mendlog append`: appends the values on the command line, or one record per line of stdin. */
 import { fstatSync } from 'node:fs';
 import { bytesCodec, type Partition } from '@mendlog/client';
 import { MendlogError, messageOf, type WriteLevel } from '@mendlog/core';
@@ -16,7 +16,7 @@ export interface AppendCommandOptions extends ClusterOptions {
   readonly consistency?: WriteLevel;
 }
 
-/** Of an attempt: nobody waits for a single line, and one that was given up may be written or not. */
+/** Timeout per attempt. It is generous: latency is unimportant, and a timeout leaves the outcome unknown. */
 const TIMEOUT_MS = 20_000;
 
 export async function runAppend(
@@ -49,8 +49,9 @@ async function appendInput(
   signal: AbortSignal,
 ): Promise<number> {
   const { stdin } = process;
-  if (stdin.isTTY) process.stderr.write('Each line that you type becomes a record. Ctrl-D ends.\n');
-  // Whoever follows a log may wait long for the next line: the reading ends at once.
+  if (stdin.isTTY)
+    process.stderr.write('Each line that you type becomes a record. Press Ctrl-D to finish.\n');
+  // When following a log the next line may take a long time, so stop reading immediately.
   const appender = new LineAppender(partition, { ...options, onEnough: () => stdin.destroy() });
   const stop = () => appender.stop();
   signal.addEventListener('abort', stop);
@@ -59,7 +60,7 @@ async function appendInput(
   try {
     await appendLines(appender);
   } catch (cause) {
-    // Otherwise it was ended from here.
+    // Otherwise the error comes from our own stdin.destroy().
     if (appender.mayProceed)
       unreadable = new MendlogError('BAD_REQUEST', `cannot read standard input: ${messageOf(cause)}`, {
         cause,
@@ -69,7 +70,7 @@ async function appendInput(
   signal.removeEventListener('abort', stop);
   stdin.destroy();
   const seconds = Math.round(performance.now() - beganMs) / 1000;
-  // What is written stands before what went wrong, so that both can be read.
+  // Report what was written before throwing, so that the user sees both.
   report(partition.name, appender, { seconds, json: options.json ?? false });
   signal.throwIfAborted();
   const error = failureOf(appender) ?? unreadable;
@@ -83,7 +84,7 @@ async function appendLines(appender: LineAppender): Promise<void> {
   using progress = new Progress('records');
   for await (const lines of inputLines(process.stdin)) {
     for (const line of lines) {
-      if (appender.isFull) await appender.room();
+      if (appender.isFull) await appender.waitForCapacity();
       if (!appender.mayProceed) return;
       appender.append(line);
       read += line.length + 1;
@@ -103,7 +104,7 @@ function report(name: string, { written, failed, inDoubt }: LineAppender, { seco
     process.stdout.write(`${JSON.stringify({ written, seconds, ...failure })}\n`);
   }
   const perSecond = Math.round(written / Math.max(seconds, 0.001));
-  const doubt = inDoubt > 0 ? `; of ${inDoubt} more the outcome is unknown` : '';
+  const doubt = inDoubt > 0 ? `; ${inDoubt} more with unknown outcome` : '';
   process.stderr.write(
     `${counted(written, 'record')} appended to ${name} in ${seconds.toFixed(1)} s, ${perSecond}/s${doubt}\n`,
   );
@@ -113,11 +114,11 @@ function failureOf({ written, failed, inDoubt }: LineAppender): MendlogError | u
   if (failed === undefined) return undefined;
   const { error, number, recordsBefore } = failed;
   const behind = written - recordsBefore;
-  const facts = [
+  const parts = [
     `line ${number}: ${error.message}`,
-    ...(number > 1 ? ['all lines before it are written'] : []),
-    ...(behind > 0 ? [`lines behind it that are written: ${behind}`] : []),
+    ...(number > 1 ? ['all earlier lines were written'] : []),
+    ...(behind > 0 ? [`later lines written: ${behind}`] : []),
   ];
   const details = { isPartlyWritten: written + inDoubt > 0 };
-  return new MendlogError(error.code, facts.join('; '), { cause: error, details });
+  return new MendlogError(error.code, parts.join('; '), { cause: error, details });
 }

@@ -1,6 +1,6 @@
 /**
- * The lines of a stream, a block at a time: a million of them one by one would cost more than to send them. A line ends
- * with LF or CRLF, the last one also without; a byte-order mark at the very beginning belongs to none.
+ * Splits a stream into batches of lines: yielding them one by one would cost more than sending them. Lines
+ * end with LF or CRLF, which is optional on the last line. A leading byte-order mark is dropped.
  */
 import { LIMITS } from '@mendlog/core';
 
@@ -8,7 +8,7 @@ const LF = 10;
 const CR = 13;
 const MARK = Buffer.of(0xef, 0xbb, 0xbf);
 
-/** One that is over the limit ends the input, and is given as far as it was read. */
+/** A line over the size limit ends the input, and is yielded as far as it was read. */
 export async function* inputLines(
   input: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array[], void, undefined> {

@@ -1,10 +1,10 @@
 /**
- * Appends lines as fast as the client does, with a bounded number under way. They keep their order, which costs nothing
- * here: of one partition the batches are full either way.
+ * Appends lines at full speed, with a bounded number in flight. Order is preserved at no cost, because the
+ * batches of a single partition are full either way.
  *
- * A line that nobody has taken since the cluster is busy, or too much of it is away, is sent again for a while. (So it may
- * stand behind lines that were sent after it.) The first line that fails for good ends it: those under way are waited for,
- * so that it can be said which are written.
+ * A line rejected because the cluster is busy or unavailable is retried for a while, so it may end up after
+ * later lines. The first permanent failure stops the input. In-flight appends are then awaited, so that the
+ * report of what was written is accurate.
  */
 import type { AppendOptions, Partition } from '@mendlog/client';
 import { type MendlogError, toMendlogError, type WriteLevel } from '@mendlog/core';
@@ -12,9 +12,9 @@ import { isOutcomeUnknown } from '../exit-status.js';
 import { storedValue, type ValueFormat } from './value-format.js';
 
 interface Line {
-  /** The first is 1. */
+  /** 1-based line number. */
   readonly number: number;
-  /** That the lines before it are to become: an empty one may be none. */
+  /** Number of records produced by earlier lines. An empty line may produce none. */
   readonly recordsBefore: number;
 }
 
@@ -24,12 +24,12 @@ export interface FailedLine extends Line {
 
 const IN_FLIGHT_MAX = 4096;
 const IN_FLIGHT_BYTES_MAX = 16 * 1024 * 1024;
-const PATIENCE_MS = 15_000;
+const RETRY_WINDOW_MS = 15_000;
 const PAUSE_MS = 100;
-/** A node that asks for more is not waited for so long. */
+/** Upper bound on the retry delay that a node can request. */
 const PAUSE_MS_MAX = 2000;
-/** After a stop, for the answers to what was sent. */
-const FAREWELL_MS = 2000;
+/** How long to wait for in-flight appends after a stop. */
+const DRAIN_MS = 2000;
 
 export interface LineAppenderOptions {
   readonly format: ValueFormat;
@@ -46,13 +46,13 @@ export class LineAppender {
   #written = 0;
   #lines = 0;
   #records = 0;
-  /** Records that have failed, and may be written all the same. */
+  /** Number of failed appends that may still have been applied. */
   #unknown = 0;
   #failed: FailedLine | undefined;
   #inFlight = 0;
   #inFlightBytes = 0;
   #isStopped = false;
-  #farewell: NodeJS.Timeout | undefined;
+  #drainTimer: NodeJS.Timeout | undefined;
   #isOver = false;
   #waiting: { readonly until: () => boolean; readonly resolve: () => void } | undefined;
 
@@ -71,12 +71,12 @@ export class LineAppender {
     return this.#written;
   }
 
-  /** Records that may be written or not. */
+  /** Number of records whose outcome is unknown. */
   get inDoubt(): number {
     return this.#inFlight + this.#unknown;
   }
 
-  /** The first one in the order of the lines: all before it are written once all have ended. */
+  /** The earliest failed line. Once all appends have settled, every line before it is written. */
   get failed(): FailedLine | undefined {
     return this.#failed;
   }
@@ -85,21 +85,21 @@ export class LineAppender {
     return this.#failed === undefined && !this.#isStopped;
   }
 
-  /** Nothing is sent a second time from now on, and what is under way is waited for only a little longer. */
+  /** Stops retrying, and waits at most DRAIN_MS for in-flight appends. */
   stop(): void {
-    const wasGoingOn = this.mayProceed;
+    const wasRunning = this.mayProceed;
     this.#isStopped = true;
-    this.#farewell = setTimeout(() => {
+    this.#drainTimer = setTimeout(() => {
       this.#isOver = true;
-      this.#look();
-    }, FAREWELL_MS);
-    this.#look();
-    if (wasGoingOn) this.#onEnough?.();
+      this.#wakeWaiter();
+    }, DRAIN_MS);
+    this.#wakeWaiter();
+    if (wasRunning) this.#onEnough?.();
   }
 
   append(line: Uint8Array): void {
     const at = { number: ++this.#lines, recordsBefore: this.#records };
-    // Those who write JSON by lines end a text with an empty one, or part it so.
+    // JSON Lines input often has blank lines at the end or as separators.
     if (line.length === 0 && this.#format === 'json') return;
     let value: Uint8Array;
     try {
@@ -113,7 +113,7 @@ export class LineAppender {
     this.#inFlightBytes += value.length;
     this.#partition.append(value, this.#how).then(
       () => this.#end(value),
-      (thrown) => void this.#again(at, value, toMendlogError(thrown)),
+      (thrown) => void this.#retry(at, value, toMendlogError(thrown)),
     );
   }
 
@@ -121,8 +121,8 @@ export class LineAppender {
     return this.#inFlight >= IN_FLIGHT_MAX || this.#inFlightBytes >= IN_FLIGHT_BYTES_MAX;
   }
 
-  /** Resolves once half of what may be under way has ended, or nothing more is to be sent. */
-  async room(): Promise<void> {
+  /** Resolves once in-flight appends are down to half the limit, or the appender has stopped. */
+  async waitForCapacity(): Promise<void> {
     await this.#until(
       () =>
         !this.mayProceed ||
@@ -133,13 +133,13 @@ export class LineAppender {
   /** Resolves once the outcome of all is known, or a while after a stop. */
   async allEnded(): Promise<void> {
     await this.#until(() => this.#inFlight === 0 || this.#isOver);
-    clearTimeout(this.#farewell);
+    clearTimeout(this.#drainTimer);
   }
 
-  async #again(line: Line, value: Uint8Array, refusal: MendlogError): Promise<void> {
+  async #retry(line: Line, value: Uint8Array, refusal: MendlogError): Promise<void> {
     const beganMs = performance.now();
     let error = refusal;
-    while (error.retryable && this.mayProceed && performance.now() - beganMs < PATIENCE_MS) {
+    while (error.retryable && this.mayProceed && performance.now() - beganMs < RETRY_WINDOW_MS) {
       const pauseMs = pauseAfter(error);
       await new Promise((resolve) => setTimeout(resolve, pauseMs));
       try {
@@ -152,34 +152,34 @@ export class LineAppender {
     }
     if (isOutcomeUnknown(error)) this.#unknown++;
     this.#fail(line, error);
-    this.#leave(value);
+    this.#release(value);
   }
 
   #fail(line: Line, thrown: unknown): void {
-    const wasGoingOn = this.mayProceed;
+    const wasRunning = this.mayProceed;
     if (this.#failed === undefined || line.number < this.#failed.number)
       this.#failed = { ...line, error: toMendlogError(thrown) };
-    if (wasGoingOn) this.#onEnough?.();
+    if (wasRunning) this.#onEnough?.();
   }
 
   #end(value: Uint8Array): void {
     this.#written++;
-    this.#leave(value);
+    this.#release(value);
   }
 
-  #leave(value: Uint8Array): void {
+  #release(value: Uint8Array): void {
     this.#inFlight--;
     this.#inFlightBytes -= value.length;
-    this.#look();
+    this.#wakeWaiter();
   }
 
-  #look(): void {
+  #wakeWaiter(): void {
     if (this.#waiting?.until() !== true) return;
     this.#waiting.resolve();
     this.#waiting = undefined;
   }
 
-  /** One may wait. */
+  /** Supports only one waiter at a time. */
   async #until(until: () => boolean): Promise<void> {
     if (until()) return;
     await new Promise<void>((resolve) => {
@@ -188,7 +188,7 @@ export class LineAppender {
   }
 }
 
-/** A busy node may say when it wants to be asked again. */
+/** Honours the retry delay that a busy node requests, within bounds. */
 function pauseAfter({ details: { retryAfterMs } }: MendlogError): number {
   return typeof retryAfterMs === 'number'
     ? Math.min(Math.max(retryAfterMs, PAUSE_MS), PAUSE_MS_MAX)

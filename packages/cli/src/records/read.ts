@@ -17,8 +17,8 @@ export async function runRead(
   signal: AbortSignal,
 ): Promise<number> {
   const { consistency } = options;
-  const ask = (partition: Partition<Uint8Array>) => partition.read(id, { consistency, signal });
-  return await print(name, { what: `record ${id}`, ask }, options, signal);
+  const read = (partition: Partition<Uint8Array>) => partition.read(id, { consistency, signal });
+  return await print(name, { what: `record ${id}`, read }, options, signal);
 }
 
 export async function runGet(
@@ -28,25 +28,25 @@ export async function runGet(
   signal: AbortSignal,
 ): Promise<number> {
   const { consistency } = options;
-  const ask = (partition: Partition<Uint8Array>) => partition.get(key, { consistency, signal });
-  return await print(name, { what: `key ${key}`, ask }, options, signal);
+  const read = (partition: Partition<Uint8Array>) => partition.get(key, { consistency, signal });
+  return await print(name, { what: `key ${key}`, read }, options, signal);
 }
 
-interface Question {
+interface Lookup {
   readonly what: string;
-  readonly ask: (partition: Partition<Uint8Array>) => Promise<ReadRecord<Uint8Array> | undefined>;
+  readonly read: (partition: Partition<Uint8Array>) => Promise<ReadRecord<Uint8Array> | undefined>;
 }
 
 async function print(
   name: string,
-  { what, ask }: Question,
+  { what, read }: Lookup,
   options: ReadCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
   await using cluster = await runningCluster(options, signal);
-  const record = await ask(cluster.client.partition(name, { codec: bytesCodec }));
+  const record = await read(cluster.client.partition(name, { codec: bytesCodec }));
   if (record === undefined) throw new MendlogError('NOT_FOUND', `partition ${name} has no ${what}`);
-  // Alone it comes without a line end, so that a stored file comes back as it was.
+  // Omit the trailing newline, so that a stored file is returned byte for byte.
   if (options.raw && !options.json && !process.stdout.isTTY) process.stdout.write(rawValue(record.value));
   else {
     const lines = new RecordLines(options, signal);

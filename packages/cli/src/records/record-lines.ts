@@ -1,9 +1,9 @@
 /**
- * Records, a line each:
+ * Prints one record per line:
  *
  *   --json       {"version":"7-0k3v9x2m7q1ab","id":7,"time":"2026-11-24T12:00:00.000Z","value":"hello"}
- *   in a pipe    version, time, key and value as JSON, with tabs between
- *   a terminal   id, local time, key and value, with what a terminal would act on escaped
+ *   in a pipe    version, time, key and value as JSON, separated by tabs
+ *   a terminal   id, local time, key and value, with control characters escaped
  *   --raw        the value alone
  */
 import { OutputLines } from '../output-lines.js';
@@ -15,7 +15,7 @@ export interface PrintedRecord {
   readonly id: number;
   readonly timeMs: number;
   readonly key?: string;
-  /** Undefined where the key was deleted. */
+  /** Undefined if the key was deleted. */
   readonly value?: Uint8Array;
 }
 
@@ -48,8 +48,8 @@ export class RecordLines {
 const NO_VALUE = new Uint8Array(0);
 
 function jsonLine({ version, id, timeMs, key, value }: PrintedRecord): string {
-  const facts = JSON.stringify({ version, id, time: isoTime(timeMs), key });
-  return `${safeJson(facts).slice(0, -1)},${valueMember(value)}}`;
+  const fields = JSON.stringify({ version, id, time: isoTime(timeMs), key });
+  return `${safeJson(fields).slice(0, -1)},${valueMember(value)}}`;
 }
 
 function valueMember(value: Uint8Array | undefined): string {

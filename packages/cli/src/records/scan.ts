@@ -1,4 +1,4 @@
-/** `mendlog scan`: the records of a range, and `mendlog tail` without -f the last ones. */
+/** `mendlog scan`: prints a range of records. */
 import { fstatSync } from 'node:fs';
 import { bytesCodec, type Partition } from '@mendlog/client';
 import type { ConsistencyLevel } from '@mendlog/core';
@@ -28,7 +28,7 @@ export async function runScan(
   const lines = new RecordLines(options, signal);
   const partition = cluster.client.partition(name, { codec: bytesCodec });
   const range = { from, to, fromTimeMs, toTimeMs, limit, reverse, consistency, signal };
-  // What goes into a file takes long without a sign of it.
+  // Output redirected to a file would otherwise show no sign of progress.
   using progress = fstatSync(1).isFile() ? new Progress('records') : undefined;
   const total = progress?.isShown ? await expectedCount(partition, options, signal) : undefined;
   let count = 0;
@@ -42,7 +42,7 @@ export async function runScan(
   return 0;
 }
 
-/** Undefined where only a part is asked for, since nobody knows how much that is, and where nobody answers. */
+/** Returns undefined for a partial range, whose size is unknown, or if the lookup fails. */
 async function expectedCount(
   partition: Partition<Uint8Array>,
   { from, to, fromTime, toTime, limit = Number.POSITIVE_INFINITY }: ScanCommandOptions,

@@ -1,4 +1,4 @@
-/** `mendlog tail`: the last records of a partition, and with -f those that follow. */
+/** `mendlog tail`: prints the last records of a partition and, with -f, follows new ones. */
 import { bytesCodec, type Partition } from '@mendlog/client';
 import { foundPartition } from '../found-partition.js';
 import { type ClusterOptions, runningCluster } from '../running-cluster.js';
@@ -25,7 +25,7 @@ export async function runTail(
     await lines.end();
     return 0;
   }
-  // It begins before the last ones are read, so that none is missed between.
+  // Subscribe before reading the last records, so that none is missed in between.
   let begun = () => {};
   const hasBegun = new Promise<void>((resolve) => {
     begun = resolve;
@@ -43,7 +43,7 @@ export async function runTail(
   }
 }
 
-/** In the order of their versions. */
+/** Returns the last records in version order. */
 async function lastOf(
   partition: Partition<Uint8Array>,
   limit: number,

@@ -1,36 +1,36 @@
-/** What a person or a script gives as a value, as the bytes that are stored. */
+/** Converts input values to the bytes that are stored. */
 import { isUtf8 } from 'node:buffer';
 import { LIMITS, MendlogError } from '@mendlog/core';
 
 /**
- * text: a JSON text value, which the client's usual codec reads as a string. json: a JSON value, stored as it is written.
- * bytes: as they are.
+ * text: stored as a JSON string, which the client's default codec decodes. json: validated and stored
+ * verbatim. bytes: stored unchanged.
  */
 export const VALUE_FORMATS = ['text', 'json', 'bytes'] as const;
 export type ValueFormat = (typeof VALUE_FORMATS)[number];
 
-/** Throws BAD_REQUEST or TOO_LARGE with why this is no value. */
+/** Throws BAD_REQUEST or TOO_LARGE if the value is invalid. */
 export function storedValue(given: Uint8Array, format: ValueFormat): Uint8Array {
-  // What is too long already may have been cut, and no JSON for that reason alone.
+  // Oversized input may have been truncated, so do not report it as invalid JSON.
   const isTooLong = given.length > LIMITS.valueBytesMax;
   const value = format === 'bytes' || isTooLong ? given : Buffer.from(jsonOf(given, format));
   if (value.length <= LIMITS.valueBytesMax) return value;
   throw new MendlogError(
     'TOO_LARGE',
-    `it has ${value.length} bytes, and a value holds ${LIMITS.valueBytesMax}`,
+    `the value has ${value.length} bytes, but the limit is ${LIMITS.valueBytesMax}`,
   );
 }
 
 function jsonOf(given: Uint8Array, format: 'text' | 'json'): string {
   if (!isUtf8(given))
-    throw new MendlogError('BAD_REQUEST', 'it is not UTF-8; --format bytes stores any bytes as they are');
+    throw new MendlogError('BAD_REQUEST', 'the value is not UTF-8; use --format bytes to store binary data');
   const text = Buffer.from(given.buffer, given.byteOffset, given.byteLength).toString('utf8');
   if (format === 'text') return JSON.stringify(text);
   try {
     JSON.parse(text);
     return text;
   } catch (cause) {
-    throw new MendlogError('BAD_REQUEST', 'it is not JSON; without --format json it is stored as text', {
+    throw new MendlogError('BAD_REQUEST', 'the value is not JSON; omit --format json to store it as text', {
       cause,
     });
   }

@@ -13,7 +13,7 @@ export interface PutCommandOptions extends WriteCommandOptions {
   readonly format: ValueFormat;
 }
 
-/** Without a value, standard input is it, as a whole. */
+/** Without a value argument, stores all of stdin. */
 export async function runPut(
   [name, key, value]: readonly [name: string, key: string, value: string | undefined],
   options: PutCommandOptions,
@@ -27,9 +27,9 @@ export async function runPut(
   return 0;
 }
 
-/** No more of it than shows that it is no value. */
+/** Reads stdin, stopping as soon as it exceeds the value size limit. */
 async function standardInput(signal: AbortSignal): Promise<Uint8Array> {
-  if (process.stdin.isTTY) process.stderr.write('Type the value. Ctrl-D ends it.\n');
+  if (process.stdin.isTTY) process.stderr.write('Type the value. Press Ctrl-D to finish.\n');
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of addAbortSignal(signal, process.stdin)) {
@@ -52,7 +52,7 @@ export async function runDelete(
   return 0;
 }
 
-/** The version names the record for good, so a script may want it. */
+/** Prints the version, which identifies the record permanently, for use in scripts. */
 export function printWritten({ version, id, acks }: WriteResult, { json = false }: ClusterOptions): void {
   process.stdout.write(`${json ? JSON.stringify({ version, id, acks }) : version}\n`);
 }

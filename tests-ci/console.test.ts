@@ -37,7 +37,7 @@ afterAll(async () => {
   folder[Symbol.dispose]();
 });
 
-/** What the page complains of fails the test. */
+/** Opens a page. Any page error or console error fails the test. */
 async function openPage(
   address: string,
   options: BrowserContextOptions = {},
@@ -58,8 +58,8 @@ async function openPage(
 }
 
 async function signIn(page: Page): Promise<void> {
-  await page.getByLabel('This cluster asks for a token').fill(devToken);
-  await page.getByRole('button', { name: 'Enter' }).click();
+  await page.getByLabel('Access token').fill(devToken);
+  await page.getByRole('button', { name: 'Sign in' }).click();
   await page.getByRole('link', { name: 'Access', exact: true }).waitFor();
 }
 
@@ -96,11 +96,11 @@ test(
     await page.getByText('All nodes are up').waitFor();
     await page.getByRole('link', { name: 'Healing', exact: true }).first().click();
     await page.getByText(/All replicas are equal/).waitFor();
-    await page.getByText('Nodes get what they missed').waitFor();
+    await page.getByText('Hints are replayed as soon as').waitFor();
     expect(await page.locator('.replica.equal').count()).toBe(3);
 
     await page.getByRole('button', { name: 'Compare' }).click();
-    await page.getByText('hold the same').waitFor();
+    await page.getByText('are in sync').waitFor();
   },
   TIMEOUT_MS,
 );
@@ -116,7 +116,7 @@ test(
     await orders.append({ item: 'tea' });
     await orders.append(hostile);
     await page.reload();
-    await page.getByLabel('Find').fill('ORD');
+    await page.getByLabel('Search').fill('ORD');
     await page.getByRole('link', { name: 'orders' }).click();
     await page.getByText(hostile).waitFor();
     await page.getByText('{"item":"tea"}').click();
@@ -124,14 +124,14 @@ test(
     await orders.append('fresh');
     await page.getByText('fresh').waitFor();
     await page.getByRole('button', { name: 'Pause' }).click();
-    await page.getByLabel('With this text').fill('tea');
+    await page.getByLabel('Search').fill('tea');
     await expect.poll(() => page.locator('.records li').count()).toBe(1);
     expect(await page.title()).toBe('orders - Mendlog');
 
     await page.getByRole('button', { name: 'Drop' }).click();
-    const sure = page.getByRole('button', { name: 'Drop it' });
+    const sure = page.getByRole('button', { name: 'Drop partition' });
     expect(await sure.isDisabled()).toBe(true);
-    await page.getByLabel('Type the name').fill('orders');
+    await page.getByLabel('Type the partition name').fill('orders');
     await sure.click();
     await page.getByRole('heading', { name: 'Partitions', level: 2 }).waitFor();
     expect(await orders.details()).toBeUndefined();
@@ -180,13 +180,13 @@ test(
     const { token, id } = await owner.createToken('reader', { read: ['orders'] });
 
     await using page = await openPage(`http://127.0.0.1:${port}/logs`);
-    const field = page.getByLabel('This cluster asks for a token');
+    const field = page.getByLabel('Access token');
     await field.fill('mendlog_wrong');
-    await page.getByRole('button', { name: 'Enter' }).click();
+    await page.getByRole('button', { name: 'Sign in' }).click();
     await page.getByText('does not know the token').waitFor();
     await expectAccessible(page);
     await field.fill(token);
-    await page.getByRole('button', { name: 'Enter' }).click();
+    await page.getByRole('button', { name: 'Sign in' }).click();
     await page.getByRole('link', { name: 'orders' }).click();
     await page.getByText('for your eyes').waitFor();
     for (const name of ['Drop', 'Trim', 'Options'])

@@ -1,9 +1,9 @@
-// Builds the page into packages/node/page, which is in git: whoever installs from there needs no bundler.
+// Builds into packages/node/page, which is checked in so that installing from git needs no bundler.
 import { defineConfig } from 'vite';
 
 export default defineConfig({
   root: import.meta.dirname,
-  // It works below any path.
+  // Relative URLs let the console be served under any path.
   base: './',
   publicDir: 'public',
   build: {

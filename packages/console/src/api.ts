@@ -1,15 +1,15 @@
-/** The cluster as any tRPC client asks it, over one WebSocket, with the token that was typed in. */
+/** The console's tRPC client: one WebSocket, authenticated with the token entered at sign-in. */
 import type { AppRouter } from '@mendlog/node';
 import { createTRPCClient, createWSClient, TRPCClientError, wsLink } from '@trpc/client';
 import type { inferRouterOutputs } from '@trpc/server';
 
-export type Answers = inferRouterOutputs<AppRouter>;
+export type Responses = inferRouterOutputs<AppRouter>;
 
 const TOKEN_KEY = 'mendlog-token';
-/** Beside the page, whatever path it is under. */
+/** Relative to the page, so that it works under any path. */
 const SOCKET_URL = new URL('trpc', document.baseURI).href.replace(/^http/, 'ws');
 
-/** For as long as the tab is open. */
+/** The token is kept until the tab is closed. */
 export const token = {
   get: () => sessionStorage.getItem(TOKEN_KEY) ?? '',
   set(text: string): void {
@@ -25,7 +25,7 @@ let { socket, client } = connect();
 function connect() {
   const socket = createWSClient({
     url: SOCKET_URL,
-    // Not in the address, which proxies write into their logs.
+    // Keep the token out of the URL, which proxies log.
     connectionParams: () => (token.get() === '' ? null : { authorization: `Bearer ${token.get()}` }),
     retryDelayMs: (attempt) => Math.min(500 * 2 ** attempt, 5000),
   });
@@ -39,15 +39,15 @@ export interface Failure {
   readonly message: string;
 }
 
-/** What the cluster says; of a connection that is lost, that. */
+/** Returns the error that the cluster reported, or UNREACHABLE if the connection was lost. */
 export function failureOf(thrown: unknown): Failure {
   if (thrown instanceof TRPCClientError) {
-    const told: unknown = thrown.data?.mendlog;
-    if (isFailure(told)) return told;
+    const error: unknown = thrown.data?.mendlog;
+    if (isFailure(error)) return error;
   }
-  return { code: 'UNREACHABLE', message: 'This process does not answer. It may have been stopped.' };
+  return { code: 'UNREACHABLE', message: 'The server is not responding. It may have been stopped.' };
 }
 
-function isFailure(told: unknown): told is Failure {
-  return typeof told === 'object' && told !== null && 'code' in told && 'message' in told;
+function isFailure(error: unknown): error is Failure {
+  return typeof error === 'object' && error !== null && 'code' in error && 'message' in error;
 }

@@ -1,20 +1,20 @@
-/** Values that are asked for again and again while somebody looks. A page that is hidden asks for nothing. */
+/** Polls a value while the page is visible. */
 import { useEffect, useState } from 'preact/hooks';
 import { type Failure, failureOf } from './api.ts';
 
 export interface Live<Value> {
-  /** The last one; it stays while nothing answers, and `failure` says why. */
+  /** The latest value. It is kept when a request fails, and `failure` holds the error. */
   readonly value: Value | undefined;
   readonly failure: Failure | undefined;
-  /** Asks at once. */
-  readonly again: () => void;
+  /** Fetches the value immediately. */
+  readonly refresh: () => void;
 }
 
-/** `key` says what is asked for: with another one the value is forgotten. */
-export function useLive<Value>(ask: () => Promise<Value>, everyMs: number, key = ''): Live<Value> {
+/** `key` identifies the query. When it changes, the previous value is discarded. */
+export function useLive<Value>(fetchValue: () => Promise<Value>, everyMs: number, key = ''): Live<Value> {
   const [state, setState] = useState<{ key: string; value?: Value; failure?: Failure }>({ key });
-  const [turn, setTurn] = useState(0);
-  // biome's rule of all dependencies does not fit: `ask` is a new function each time, and `key` stands for it.
+  const [epoch, setEpoch] = useState(0);
+  // `fetchValue` is not a dependency of the effect: it changes on every render, and `key` stands in for it.
   const current = state.key === key ? state : { key };
   useEffect(() => {
     let isOver = false;
@@ -22,7 +22,7 @@ export function useLive<Value>(ask: () => Promise<Value>, everyMs: number, key =
     const run = async () => {
       timer = undefined;
       try {
-        const value = await ask();
+        const value = await fetchValue();
         if (!isOver) setState({ key, value });
       } catch (thrown) {
         const failure = failureOf(thrown);
@@ -30,16 +30,20 @@ export function useLive<Value>(ask: () => Promise<Value>, everyMs: number, key =
       }
       if (!isOver && !document.hidden) timer = window.setTimeout(run, everyMs);
     };
-    const look = () => {
+    const onVisibilityChange = () => {
       if (!document.hidden && timer === undefined) void run();
     };
     void run();
-    document.addEventListener('visibilitychange', look);
+    document.addEventListener('visibilitychange', onVisibilityChange);
     return () => {
       isOver = true;
       window.clearTimeout(timer);
-      document.removeEventListener('visibilitychange', look);
+      document.removeEventListener('visibilitychange', onVisibilityChange);
     };
-  }, [key, everyMs, turn]);
-  return { value: current.value, failure: current.failure, again: () => setTurn((last) => last + 1) };
+  }, [key, everyMs, epoch]);
+  return {
+    value: current.value,
+    failure: current.failure,
+    refresh: () => setEpoch((last) => last + 1),
+  };
 }

@@ -1,4 +1,4 @@
-/** The console: a page for each question that people have about a cluster. */
+/** The console's entry point: sign-in, navigation and routing. */
 import { render } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import 'uplot/dist/uPlot.min.css';
@@ -13,7 +13,7 @@ import { PartitionsPage } from './pages/partitions.tsx';
 import { FailureNote } from './parts/basics.tsx';
 import { fetchGrants, PermissionsProvider, permissionsOf } from './permissions.ts';
 
-const STATUS_WORDS = { UP: 'All up', DEGRADED: 'Needs a look', DOWN: 'Down' } as const;
+const STATUS_WORDS = { UP: 'All up', DEGRADED: 'Degraded', DOWN: 'Down' } as const;
 
 function usePath(): readonly string[] {
   const read = () => location.hash.replace(/^#\/?/, '').split('/').map(decodeURIComponent);
@@ -36,38 +36,36 @@ function App() {
   };
   if (grants.value === undefined) {
     if (grants.failure?.code === 'UNAUTHORIZED')
-      return <SignIn why={shown === '' ? '' : grants.failure.message} enter={change} />;
+      return <SignIn why={shown === '' ? '' : grants.failure.message} signIn={change} />;
     return (
       <main>
         <FailureNote failure={grants.failure} />
-        <p role="status">
-          {grants.failure ? 'The page goes on by itself when there is an answer.' : 'Connecting…'}
-        </p>
+        <p role="status">{grants.failure ? 'Reconnecting automatically…' : 'Connecting…'}</p>
       </main>
     );
   }
   return (
     <PermissionsProvider value={permissions}>
       <Signed
-        leave={shown === '' ? undefined : () => change('')}
+        signOut={shown === '' ? undefined : () => change('')}
         isObserver={permissions.cluster('observe')}
       />
     </PermissionsProvider>
   );
 }
 
-function SignIn({ why, enter }: { why: string; enter: (token: string) => void }) {
+function SignIn({ why, signIn }: { why: string; signIn: (token: string) => void }) {
   const [typed, setTyped] = useState('');
   const submit = (event: Event) => {
     event.preventDefault();
-    enter(typed.trim());
+    signIn(typed.trim());
   };
   return (
     <main class="sign-in">
       <h1>Mendlog</h1>
       <form class="form tall" onSubmit={submit}>
         <label>
-          This cluster asks for a token
+          Access token
           <input
             type="password"
             value={typed}
@@ -83,18 +81,18 @@ function SignIn({ why, enter }: { why: string; enter: (token: string) => void })
         )}
         <div>
           <button type="submit" disabled={typed.trim() === ''}>
-            Enter
+            Sign in
           </button>
         </div>
         <p class="hint">
-          <code>mendlog token create</code> makes one. It is forgotten when you close this tab.
+          Create a token with <code>mendlog token create</code>. Closing this tab signs you out.
         </p>
       </form>
     </main>
   );
 }
 
-function Signed({ leave, isObserver }: { leave: (() => void) | undefined; isObserver: boolean }) {
+function Signed({ signOut, isObserver }: { signOut: (() => void) | undefined; isObserver: boolean }) {
   const [page = '', name] = usePath();
   const health = useLive(() => api().cluster.health.query(), 2000);
   const { value, failure } = health;
@@ -118,9 +116,9 @@ function Signed({ leave, isObserver }: { leave: (() => void) | undefined; isObse
           ))}
         </nav>
         {value && <span class={`status ${value.status.toLowerCase()}`}>{STATUS_WORDS[value.status]}</span>}
-        {leave && (
-          <button type="button" class="plain" onClick={leave}>
-            Leave
+        {signOut && (
+          <button type="button" class="plain" onClick={signOut}>
+            Sign out
           </button>
         )}
       </header>

@@ -1,4 +1,4 @@
-/** What the token of this page may do: the page offers nothing else. */
+/** The permissions of the current token. The console hides actions that it does not allow. */
 import {
   ALL_GRANTS,
   allowsCluster,
@@ -23,7 +23,7 @@ export function permissionsOf(grants: Grants): Permissions {
   };
 }
 
-/** Rejects where a token is needed, or this one has ended. */
+/** Rejects if a token is required, or if the current one is expired or revoked. */
 export async function fetchGrants(): Promise<Grants> {
   const { tokens } = await api().tokens.list.query();
   const [, id] = token.get().split('_');

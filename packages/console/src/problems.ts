@@ -1,9 +1,9 @@
-/** What is wrong with a cluster, each in a sentence, with what to do about it. */
-import type { Answers } from './api.ts';
+/** Turns cluster health into a list of problems, each with a remedy. */
+import type { Responses } from './api.ts';
 import { counted, listed } from './words.ts';
 
-type Health = Answers['cluster']['health'];
-type Replicas = Answers['cluster']['replicas'];
+type Health = Responses['cluster']['health'];
+type Replicas = Responses['cluster']['replicas'];
 
 export interface Problem {
   readonly what: string;
@@ -14,12 +14,12 @@ export interface Problem {
 const DISK_WORDS: Readonly<Record<string, string>> = {
   full: 'The disk of {} is full.',
   quota: 'The disk quota of {} is used up.',
-  failing: 'The disk of {} refuses writes.',
+  failing: 'The disk of {} is rejecting writes.',
 };
 
-/** Replicas differ by what is on its way: a node that lacks more than this, and more than that share, is behind. */
-const LACKED_MIN = 100;
-const LACKED_SHARE = 0.01;
+/** In-flight writes cause small differences, so a node counts as behind only above both thresholds. */
+const MISSING_MIN = 100;
+const MISSING_SHARE = 0.01;
 
 export function problemsOf({ status, nodes }: Health, replicas: Replicas | undefined): Problem[] {
   const problems: Problem[] = [];
@@ -27,21 +27,20 @@ export function problemsOf({ status, nodes }: Health, replicas: Replicas | undef
   if (status === 'DOWN')
     problems.push({
       what: 'Some partitions cannot be read or written.',
-      todo: 'Too few of their nodes are there for a majority.',
+      todo: 'Too few of their replicas are up to form a quorum.',
       isSevere: true,
     });
   if (down.length > 0) {
-    const [are, it, catches] =
-      down.length === 1 ? ['is', 'it', 'it then catches'] : ['are', 'them', 'they then catch'];
+    const [are, it] = down.length === 1 ? ['is', 'it'] : ['are', 'them'];
     problems.push({
       what: `${listed(down)} ${are} down.`,
-      todo: `Start ${it} again: ${catches} up by ${it === 'it' ? 'itself' : 'themselves'}.`,
+      todo: `Restart ${it}. Missed writes are repaired automatically.`,
     });
   }
-  for (const [node, lacked] of lackedBy(replicas))
+  for (const [node, missing] of missingByNode(replicas))
     problems.push({
       what: `${node} is catching up.`,
-      todo: `It lacks ${counted(lacked, 'record')}, and gets them by itself.`,
+      todo: `It is missing ${counted(missing, 'record')}, which will be repaired automatically.`,
     });
   for (const node of nodes) {
     const { id, disk, clockAheadMs, withoutVote, isSilent, isOpen, lostRecords, isIndexCorrupt } = node;
@@ -59,42 +58,42 @@ export function problemsOf({ status, nodes }: Health, replicas: Replicas | undef
       });
     if (disk !== undefined)
       problems.push({
-        what: (DISK_WORDS[disk] ?? 'The disk of {} refuses writes.').replace('{}', id),
-        todo: 'Free space, trim partitions, or replace the disk. Reads go on, and the other nodes take the writes.',
+        what: (DISK_WORDS[disk] ?? 'The disk of {} is rejecting writes.').replace('{}', id),
+        todo: 'Free space, trim partitions, or replace the disk. Reads continue, and other nodes accept the writes.',
         isSevere: true,
       });
     if (clockAheadMs !== undefined)
       problems.push({
         what: `The clock of ${id} is ${Math.abs(Math.round(clockAheadMs / 1000))} s ${clockAheadMs < 0 ? 'behind' : 'ahead'}.`,
-        todo: 'Set it right. No restart is needed.',
+        todo: 'Correct the clock. No restart is needed.',
       });
     if (withoutVote !== undefined)
       problems.push({
-        what: `${id} is catching up with ${withoutVote.partitions} partitions.`,
+        what: `${id} is recovering ${counted(withoutVote.partitions, 'partition')}.`,
         todo:
           withoutVote.waitsFor.length > 0
-            ? `It waits for ${listed(withoutVote.waitsFor)}.`
-            : 'It counts toward a majority again when it is done.',
+            ? `It is waiting for ${listed(withoutVote.waitsFor)}.`
+            : 'It counts toward quorums again once it has recovered.',
       });
-    if (isSilent) problems.push({ what: `${id} answers slowly.`, todo: 'Look at its CPU and memory.' });
+    if (isSilent) problems.push({ what: `${id} is responding slowly.`, todo: 'Check its CPU and memory.' });
     if (isOpen)
       problems.push({
-        what: `Whoever reaches ${id} can read and change everything.`,
+        what: `Anyone who can reach ${id} has full access.`,
         todo: 'Give your services tokens, and set access to tokens.',
       });
   }
   return problems;
 }
 
-/** Of the partitions that differ most. */
-function lackedBy(replicas: Replicas | undefined): [node: string, records: number][] {
-  const sums = new Map<string, { lacked: number; held: number }>();
-  for (const { records: most, replicas: ofOne } of replicas?.partitions ?? [])
-    for (const { node, records, state } of ofOne) {
-      const { lacked, held } = sums.get(node) ?? { lacked: 0, held: 0 };
-      sums.set(node, { lacked: lacked + (state === 'behind' ? most - records : 0), held: held + most });
+/** Returns the nodes that are behind, counting only the partitions that differ most. */
+function missingByNode(replicas: Replicas | undefined): [node: string, records: number][] {
+  const sums = new Map<string, { missing: number; held: number }>();
+  for (const { records: most, replicas: partitionReplicas } of replicas?.partitions ?? [])
+    for (const { node, records, state } of partitionReplicas) {
+      const { missing, held } = sums.get(node) ?? { missing: 0, held: 0 };
+      sums.set(node, { missing: missing + (state === 'behind' ? most - records : 0), held: held + most });
     }
-  return [...sums].flatMap(([node, { lacked, held }]) =>
-    lacked > LACKED_MIN && lacked > LACKED_SHARE * held ? [[node, lacked]] : [],
+  return [...sums].flatMap(([node, { missing, held }]) =>
+    missing > MISSING_MIN && missing > MISSING_SHARE * held ? [[node, missing]] : [],
   );
 }

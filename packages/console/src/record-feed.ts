@@ -1,25 +1,25 @@
-/** The records of a partition as a page shows them: the newest first, or from a time on, and those that follow. */
+/** Loads a partition's records, newest first, and polls for new ones. */
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
-import { type Answers, api, type Failure, failureOf } from './api.ts';
+import { api, type Failure, failureOf, type Responses } from './api.ts';
 
-export type Entry = Answers['records']['scan']['records'][number];
+export type Entry = Responses['records']['scan']['records'][number];
 
 const PAGE = 100;
-/** What is kept of a partition that is followed. */
+/** Maximum number of records kept while following. */
 const KEPT_MAX = 2000;
 const FOLLOW_MS = 1000;
 
 export interface Feed {
   /** The newest first. */
   readonly records: readonly Entry[];
-  /** There are older ones. */
+  /** Whether older records can be loaded. */
   readonly hasMore: boolean;
   readonly isLoading: boolean;
   readonly failure: Failure | undefined;
   readonly more: () => void;
 }
 
-/** `until` is the time of the newest that is shown; without one it goes on with what comes, unless paused. */
+/** Shows records up to the time `until`. Without it, follows new records unless paused. */
 export function useFeed(
   partitionId: string,
   { until, isPaused }: { until: number | undefined; isPaused: boolean },
@@ -41,9 +41,9 @@ export function useFeed(
         setNext(page.next);
         setFailure(undefined);
       } catch (thrown) {
-        const told = failureOf(thrown);
-        // It begins with its first record.
-        if (told.code !== 'NOT_FOUND') setFailure(told);
+        const error = failureOf(thrown);
+        // A partition does not exist until its first write.
+        if (error.code !== 'NOT_FOUND') setFailure(error);
       }
       setIsLoading(false);
     },
@@ -63,13 +63,13 @@ export function useFeed(
         if (fresh.length > 0) setRecords((before) => [...fresh, ...before].slice(0, KEPT_MAX));
         setFailure(undefined);
       } catch (thrown) {
-        const told = failureOf(thrown);
-        if (told.code !== 'NOT_FOUND') setFailure(told);
+        const error = failureOf(thrown);
+        if (error.code !== 'NOT_FOUND') setFailure(error);
       }
     };
-    let timer = window.setTimeout(async function turn() {
+    let timer = window.setTimeout(async function poll() {
       await follow();
-      timer = window.setTimeout(turn, FOLLOW_MS);
+      timer = window.setTimeout(poll, FOLLOW_MS);
     }, FOLLOW_MS);
     return () => window.clearTimeout(timer);
   }, [partitionId, until, isPaused]);

@@ -1,11 +1,11 @@
-/** Tokens: who may do what. */
+/** The Access page: lists, creates and revokes tokens. */
 import { CLUSTER_OPERATIONS, PARTITION_OPERATIONS } from '@mendlog/core';
 import { useState } from 'preact/hooks';
-import { type Answers, api } from '../api.ts';
+import { api, type Responses } from '../api.ts';
 import { useLive } from '../live.ts';
 import { Action, Card, Dialog, FailureNote, Time } from '../parts/basics.tsx';
 
-type Token = Answers['tokens']['list']['tokens'][number];
+type Token = Responses['tokens']['list']['tokens'][number];
 
 const DAY_MS = 24 * 3600 * 1000;
 
@@ -24,7 +24,7 @@ export function AccessPage() {
     >
       <FailureNote failure={tokens.value === undefined ? tokens.failure : undefined} />
       {tokens.value && all.length === 0 && (
-        <p>There are none. Each service can have its own, which allows what that service needs.</p>
+        <p>No tokens yet. Give each service its own, with only the permissions it needs.</p>
       )}
       {all.length > 0 && (
         <div class="wide">
@@ -32,8 +32,8 @@ export function AccessPage() {
             <thead>
               <tr>
                 <th scope="col">Name</th>
-                <th scope="col">May</th>
-                <th scope="col">Ends</th>
+                <th scope="col">Permissions</th>
+                <th scope="col">Expires</th>
                 <th scope="col">State</th>
                 <th scope="col">
                   <span class="unseen">Revoke</span>
@@ -58,7 +58,7 @@ export function AccessPage() {
                         kind="danger"
                         run={async () => {
                           await api().tokens.revoke.mutate({ id: token.id });
-                          tokens.again();
+                          tokens.refresh();
                         }}
                       />
                     )}
@@ -73,7 +73,7 @@ export function AccessPage() {
         <CreateDialog
           onClose={() => {
             setIsCreating(false);
-            tokens.again();
+            tokens.refresh();
           }}
         />
       )}
@@ -82,13 +82,13 @@ export function AccessPage() {
 }
 
 function grantsOf(token: Token): string {
-  const ofPartitions = PARTITION_OPERATIONS.flatMap((operation) => {
+  const partitionGrants = PARTITION_OPERATIONS.flatMap((operation) => {
     const patterns = token[operation] ?? [];
     return patterns.length === 0 ? [] : `${operation} ${patterns.join(', ')}`;
   });
-  const ofCluster = CLUSTER_OPERATIONS.filter((operation) => token[operation]);
+  const clusterGrants = CLUSTER_OPERATIONS.filter((operation) => token[operation]);
   const within = token.prefix === undefined ? [] : [`within ${token.prefix}`];
-  return [...ofPartitions, ...ofCluster, ...within].join('; ');
+  return [...partitionGrants, ...clusterGrants, ...within].join('; ');
 }
 
 function CreateDialog({ onClose }: { onClose: () => void }) {
@@ -97,7 +97,7 @@ function CreateDialog({ onClose }: { onClose: () => void }) {
   const [days, setDays] = useState('365');
   const [prefix, setPrefix] = useState('');
   const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set(['read']));
-  const [made, setMade] = useState('');
+  const [created, setCreated] = useState('');
   const toggle = (what: string) => {
     const after = new Set(chosen);
     if (!after.delete(what)) after.add(what);
@@ -116,14 +116,14 @@ function CreateDialog({ onClose }: { onClose: () => void }) {
       ...(prefix === '' ? {} : { prefix }),
       expiresAt: Date.now() + Number(days) * DAY_MS,
     });
-    setMade(token);
+    setCreated(token);
   };
-  if (made !== '')
+  if (created !== '')
     return (
-      <Dialog title="The new token" onClose={onClose}>
-        <p>Copy it now: it is shown this once.</p>
+      <Dialog title="Token created" onClose={onClose}>
+        <p>Copy it now: it is shown only once.</p>
         <p>
-          <code class="token">{made}</code>
+          <code class="token">{created}</code>
         </p>
       </Dialog>
     );
@@ -131,11 +131,11 @@ function CreateDialog({ onClose }: { onClose: () => void }) {
     <Dialog title="Create a token" onClose={onClose}>
       <div class="form tall">
         <label>
-          Who is it for?
+          Name
           <input type="text" value={name} onInput={({ currentTarget }) => setName(currentTarget.value)} />
         </label>
         <fieldset>
-          <legend>It may</legend>
+          <legend>Permissions</legend>
           {[...PARTITION_OPERATIONS, ...CLUSTER_OPERATIONS].map((operation) => (
             <label key={operation} class="choice">
               <input type="checkbox" checked={chosen.has(operation)} onChange={() => toggle(operation)} />
@@ -144,7 +144,7 @@ function CreateDialog({ onClose }: { onClose: () => void }) {
           ))}
         </fieldset>
         <label>
-          On these partitions (orders* stands for all that begin so)
+          Partitions (orders* matches every name that starts with orders)
           <input
             type="text"
             value={partitions}
@@ -152,11 +152,11 @@ function CreateDialog({ onClose }: { onClose: () => void }) {
           />
         </label>
         <label>
-          Under a prefix of its own (with tenant7. it sees tenant7.orders as orders)
+          Prefix (with tenant7. the token sees tenant7.orders as orders)
           <input type="text" value={prefix} onInput={({ currentTarget }) => setPrefix(currentTarget.value)} />
         </label>
         <label>
-          For so many days
+          Expires after (days)
           <input
             type="number"
             min="1"

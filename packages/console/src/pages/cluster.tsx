@@ -1,5 +1,5 @@
-/** How the cluster is: what is wrong, each node, and what they did in the last minutes. */
-import { type Answers, api } from '../api.ts';
+/** The Cluster page: current problems, node status and recent metrics. */
+import { api, type Responses } from '../api.ts';
 import { useLive } from '../live.ts';
 import { Action, Card, FailureNote, Time } from '../parts/basics.tsx';
 import { Legend, Plot } from '../parts/plot.tsx';
@@ -7,19 +7,19 @@ import { usePermissions } from '../permissions.ts';
 import { problemsOf } from '../problems.ts';
 import { bytes, number } from '../words.ts';
 
-type Health = Answers['cluster']['health'];
-type Replicas = Answers['cluster']['replicas'];
-type History = Answers['cluster']['history'];
+type Health = Responses['cluster']['health'];
+type Replicas = Responses['cluster']['replicas'];
+type History = Responses['cluster']['history'];
 type Point = History['nodes'][number]['points'][number];
 
 const PLOTS: readonly { title: string; unit: string; measure: (point: Point, seconds: number) => number }[] =
   [
-    { title: 'Records written', unit: 'a second', measure: ({ records }, seconds) => records / seconds },
-    { title: 'Reads', unit: 'a second', measure: ({ reads }, seconds) => reads / seconds },
-    { title: 'Slowest writes', unit: 'p99, ms', measure: ({ writeP99Ms }) => writeP99Ms },
-    { title: 'Slowest reads', unit: 'p99, ms', measure: ({ readP99Ms }) => readP99Ms },
-    { title: 'Failed calls', unit: 'a second', measure: ({ failed }, seconds) => failed / seconds },
-    { title: 'Read repairs', unit: 'a second', measure: ({ readRepairs }, seconds) => readRepairs / seconds },
+    { title: 'Records written', unit: 'per second', measure: ({ records }, seconds) => records / seconds },
+    { title: 'Reads', unit: 'per second', measure: ({ reads }, seconds) => reads / seconds },
+    { title: 'Write latency', unit: 'p99, ms', measure: ({ writeP99Ms }) => writeP99Ms },
+    { title: 'Read latency', unit: 'p99, ms', measure: ({ readP99Ms }) => readP99Ms },
+    { title: 'Failed requests', unit: 'per second', measure: ({ failed }, seconds) => failed / seconds },
+    { title: 'Read repairs', unit: 'per second', measure: (point, seconds) => point.readRepairs / seconds },
   ];
 
 export function ClusterPage({ health }: { health: Health }) {
@@ -31,10 +31,10 @@ export function ClusterPage({ health }: { health: Health }) {
     <>
       <Problems health={health} replicas={replicas.value} />
       <Card title="Nodes">
-        <Nodes health={health} history={history.value} running={running} changed={processes.again} />
+        <Nodes health={health} history={history.value} running={running} changed={processes.refresh} />
         {running.size > 0 && (
           <p class="hint">
-            Kill a node, go on writing, and start it again. <a href="#/healing">Healing</a> shows how it
+            Kill a node, keep writing, and start it again. <a href="#/healing">Healing</a> shows how it
             catches up.
           </p>
         )}
@@ -89,7 +89,7 @@ function Nodes({ health, history, running, changed }: NodesProps) {
           <tr>
             <th scope="col">Node</th>
             <th scope="col">State</th>
-            {isControlled && <th scope="col">Try it</th>}
+            {isControlled && <th scope="col">Actions</th>}
             <th scope="col" class="number">
               Partitions
             </th>
@@ -137,7 +137,7 @@ function Nodes({ health, history, running, changed }: NodesProps) {
   );
 }
 
-/** A process that has just begun is not a node yet. */
+/** Shows "starting" while the process is running but the node is not up yet. */
 function State({ isUp, isRunning }: { isUp: boolean; isRunning: boolean }) {
   if (isUp) return <span class="state up">up</span>;
   return isRunning ? <span class="state">starting</span> : <span class="state down">down</span>;

@@ -1,15 +1,15 @@
 /** Two replicas of a partition side by side: where they differ, and which records one of them lacks. */
 import { useState } from 'preact/hooks';
-import { type Answers, api } from '../api.ts';
+import { api, type Responses } from '../api.ts';
 import { useLive } from '../live.ts';
 import { Dialog, FailureNote } from '../parts/basics.tsx';
 import { counted, number } from '../words.ts';
 
-type Compared = Answers['cluster']['replicas']['partitions'][number];
-type Differences = Answers['merkle']['differences'];
+type Compared = Responses['cluster']['replicas']['partitions'][number];
+type Differences = Responses['merkle']['differences'];
 
-/** One that has most, and one that has not. */
-function mostTelling(replicas: Compared['replicas']): [string | undefined, string | undefined] {
+/** Picks an up-to-date replica and, if there is one, a replica that differs from it. */
+function defaultPair(replicas: Compared['replicas']): [string | undefined, string | undefined] {
   const first = replicas.find(({ state }) => state === 'equal') ?? replicas[0];
   const others = replicas.filter((replica) => replica !== first);
   const second = others.find(({ state }) => state === 'behind' || state === 'differs') ?? others[0];
@@ -18,7 +18,7 @@ function mostTelling(replicas: Compared['replicas']): [string | undefined, strin
 
 export function Comparison({ partition, onClose }: { partition: Compared | undefined; onClose: () => void }) {
   const nodes = partition?.replicas.map(({ node }) => node) ?? [];
-  const [[node1 = '', node2 = ''], setNodes] = useState(() => mostTelling(partition?.replicas ?? []));
+  const [[node1 = '', node2 = ''], setNodes] = useState(() => defaultPair(partition?.replicas ?? []));
   const partitionId = partition?.partitionId ?? '';
   const found = useLive(
     () => api().merkle.differences.query({ partitionId, node1, node2 }),
@@ -39,8 +39,8 @@ export function Comparison({ partition, onClose }: { partition: Compared | undef
   return (
     <Dialog title={`Compare ${partitionId}`} onClose={onClose}>
       <div class="form">
-        {choose('One node', node1, (node) => setNodes([node, node2]))}
-        {choose('The other', node2, (node) => setNodes([node1, node]))}
+        {choose('First node', node1, (node) => setNodes([node, node2]))}
+        {choose('Second node', node2, (node) => setNodes([node1, node]))}
       </div>
       <FailureNote failure={found.failure} />
       {found.value && found.value.ranges.length > 0 && (
@@ -49,7 +49,7 @@ export function Comparison({ partition, onClose }: { partition: Compared | undef
       {found.value && (
         <p role="status">
           {found.value.records.length === 0
-            ? `${node1} and ${node2} hold the same.`
+            ? `${node1} and ${node2} are in sync.`
             : `${node1} lacks ${counted(found.value.missingOnNode1, 'record')}, ${node2} lacks ${number(found.value.missingOnNode2)}.`}
         </p>
       )}
@@ -57,7 +57,7 @@ export function Comparison({ partition, onClose }: { partition: Compared | undef
         {found.value?.records.map(({ version, missingOn }) => (
           <li key={version}>
             <code>{version}</code>{' '}
-            {missingOn === undefined ? 'is another one on each' : `is missing on ${missingOn}`}
+            {missingOn === undefined ? 'differs between the nodes' : `is missing on ${missingOn}`}
           </li>
         ))}
       </ul>
@@ -65,7 +65,7 @@ export function Comparison({ partition, onClose }: { partition: Compared | undef
   );
 }
 
-/** Where in the partition they are, from its first record to its last. */
+/** Draws the differing ranges on a bar that spans the whole partition. */
 function Ranges({ ranges, head }: Pick<Differences, 'ranges'> & { head: number }) {
   const last = Math.max(head, ...ranges.map(({ to }) => to));
   const percent = (counter: number) => `${(100 * counter) / last}%`;

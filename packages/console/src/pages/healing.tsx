@@ -1,18 +1,18 @@
-/** What each replica lacks now, what waits for nodes that are away, and what is being repaired. */
+/** The Healing page: replica differences, pending hints and repair jobs. */
 import { useRef, useState } from 'preact/hooks';
-import { type Answers, api } from '../api.ts';
+import { api, type Responses } from '../api.ts';
 import { useLive } from '../live.ts';
 import { Action, Card, FailureNote, Time } from '../parts/basics.tsx';
 import { usePermissions } from '../permissions.ts';
 import { counted, duration, listed, number } from '../words.ts';
 import { Comparison } from './comparison.tsx';
 
-type Replicas = Answers['cluster']['replicas'];
+type Replicas = Responses['cluster']['replicas'];
 type Compared = Replicas['partitions'][number];
-type Job = Answers['antiEntropy']['jobs']['jobs'][number];
+type Job = Responses['antiEntropy']['jobs']['jobs'][number];
 
 const SHOWN_MAX = 30;
-const STATE_WORDS = { equal: 'equal', behind: 'lacks', differs: 'differs', unknown: 'no answer' } as const;
+const STATE_WORDS = { equal: 'equal', behind: 'lacks', differs: 'differs', unknown: 'no response' } as const;
 
 export function HealingPage() {
   const may = usePermissions();
@@ -39,7 +39,7 @@ export function HealingPage() {
         )}
         {value && value.total > SHOWN_MAX && (
           <p class="hint">
-            The {SHOWN_MAX} that lack most, or are largest, of {number(value.total)}.
+            Showing {SHOWN_MAX} of {number(value.total)} partitions: the furthest behind, then the largest.
           </p>
         )}
       </Card>
@@ -61,7 +61,7 @@ function Comparisons({ total, differing, partitions, unreachable = [] }: Replica
       (sum, { records: most, replicas }) =>
         sum +
         replicas.reduce(
-          (lacked, { records, state }) => lacked + (state === 'behind' ? most - records : 0),
+          (missing, { records, state }) => missing + (state === 'behind' ? most - records : 0),
           0,
         ),
       0,
@@ -71,12 +71,12 @@ function Comparisons({ total, differing, partitions, unreachable = [] }: Replica
   const away =
     unreachable.length === 0
       ? ''
-      : `${listed(unreachable)} ${unreachable.length === 1 ? 'does' : 'do'} not answer, and may lack records. `;
+      : `${listed(unreachable)} ${unreachable.length === 1 ? 'is' : 'are'} unreachable and may be missing records. `;
   const where = away === '' ? '' : ' on the other nodes';
   const found =
     differing === 0
       ? `All replicas${where} are equal.`
-      : `The replicas of ${counted(differing, 'partition')}${total > 1 ? ` of ${number(total)}` : ''}${where} differ. They are brought together by themselves${leftMs === undefined ? '' : `, in about ${duration(leftMs)}`}.`;
+      : `The replicas of ${counted(differing, 'partition')}${total > 1 ? ` of ${number(total)}` : ''}${where} differ. They will be repaired automatically${leftMs === undefined ? '' : `, in about ${duration(leftMs)}`}.`;
   return (
     <p role="status" class={isWhole ? 'note good' : 'note'}>
       {away}
@@ -85,13 +85,13 @@ function Comparisons({ total, differing, partitions, unreachable = [] }: Replica
   );
 }
 
-/** By how fast what is lacked became less since there was most of it. */
-function useTimeLeft(lacked: number): number | undefined {
-  const peak = useRef({ lacked: 0, ms: 0 });
+/** Estimates the time remaining from how fast the missing count has fallen since its peak. */
+function useTimeLeft(missing: number): number | undefined {
+  const peak = useRef({ missing: 0, ms: 0 });
   const nowMs = performance.now();
-  if (lacked === 0 || lacked >= peak.current.lacked) peak.current = { lacked, ms: nowMs };
-  const gone = peak.current.lacked - lacked;
-  return gone > 0 ? (lacked * (nowMs - peak.current.ms)) / gone : undefined;
+  if (missing === 0 || missing >= peak.current.missing) peak.current = { missing, ms: nowMs };
+  const gone = peak.current.missing - missing;
+  return gone > 0 ? (missing * (nowMs - peak.current.ms)) / gone : undefined;
 }
 
 function ReplicaTable({
@@ -162,23 +162,23 @@ function Hints() {
   const waiting = Object.entries(hints.value?.byTarget ?? {}).filter(([, count]) => count > 0);
   const { oldestAgeMs, unreachable = [] } = hints.value ?? {};
   return (
-    <Card title="Writes kept for nodes that are away">
+    <Card title="Hints (writes queued for unreachable nodes)">
       <FailureNote failure={hints.value === undefined ? hints.failure : undefined} />
       {hints.value && waiting.length === 0 && (
         <p>
           {unreachable.length === 0
-            ? 'None. Nodes get what they missed as soon as they are back.'
-            : `None here. What ${listed(unreachable)} may keep is not known now.`}
+            ? 'None. Hints are replayed as soon as a node is back.'
+            : `None on the reachable nodes. Hints stored on ${listed(unreachable)} are unknown.`}
         </p>
       )}
       {waiting.length > 0 && (
         <ul class="facts">
           {waiting.map(([node, count]) => (
             <li key={node}>
-              <strong>{counted(count, 'write')}</strong> {count === 1 ? 'waits' : 'wait'} for {node}
+              <strong>{counted(count, 'write')}</strong> pending for {node}
             </li>
           ))}
-          {oldestAgeMs != null && <li>The oldest waits for {duration(oldestAgeMs)}.</li>}
+          {oldestAgeMs != null && <li>The oldest has been pending for {duration(oldestAgeMs)}.</li>}
         </ul>
       )}
     </Card>
@@ -186,11 +186,11 @@ function Hints() {
 }
 
 const REASONS: Readonly<Record<string, string>> = {
-  scheduled: 'on schedule',
-  manual: 'asked for',
-  'hint-lost': 'more was missed than was kept',
-  divergence: 'a difference was seen',
-  'new-store': 'a node has a new disk',
+  scheduled: 'scheduled',
+  manual: 'manual',
+  'hint-lost': 'hints were lost',
+  divergence: 'replicas diverged',
+  'new-store': 'new store on a node',
 };
 
 function Jobs() {
@@ -198,7 +198,7 @@ function Jobs() {
   return (
     <Card title="Repairs">
       <FailureNote failure={jobs.value === undefined ? jobs.failure : undefined} />
-      {jobs.value?.jobs.length === 0 && <p>There was nothing to repair so far.</p>}
+      {jobs.value?.jobs.length === 0 && <p>No repairs yet.</p>}
       {(jobs.value?.jobs.length ?? 0) > 0 && (
         <div class="wide">
           <table>
@@ -209,8 +209,8 @@ function Jobs() {
                 <th scope="col" class="number">
                   Repaired
                 </th>
-                <th scope="col">Because</th>
-                <th scope="col">Since</th>
+                <th scope="col">Reason</th>
+                <th scope="col">Created</th>
               </tr>
             </thead>
             <tbody>
@@ -226,7 +226,7 @@ function Jobs() {
 }
 
 function JobRow({ partitionId, status, recordsRepaired, reason, createdAt, error, waitingFor }: Job) {
-  const detail = error ?? (waitingFor === null ? undefined : `waits for ${waitingFor}`);
+  const detail = error ?? (waitingFor === null ? undefined : `waiting for ${waitingFor}`);
   return (
     <tr>
       <th scope="row">{partitionId}</th>

@@ -1,6 +1,6 @@
-/** One partition: its options, its changes, and its records. */
+/** The page of one partition: its options, administrative actions and records. */
 import { useState } from 'preact/hooks';
-import { type Answers, api } from '../api.ts';
+import { api, type Responses } from '../api.ts';
 import { useLive } from '../live.ts';
 import { Action, Card, Dialog, FailureNote } from '../parts/basics.tsx';
 import { PartitionForm } from '../parts/partition-form.tsx';
@@ -8,7 +8,7 @@ import { usePermissions } from '../permissions.ts';
 import { bytes, counted, duration, number } from '../words.ts';
 import { Records } from './records.tsx';
 
-type Details = Answers['partitions']['get'];
+type Details = Responses['partitions']['get'];
 
 export function PartitionPage({ name }: { name: string }) {
   const may = usePermissions();
@@ -16,7 +16,7 @@ export function PartitionPage({ name }: { name: string }) {
   const [open, setOpen] = useState<'options' | 'trim' | 'drop'>();
   const close = () => {
     setOpen(undefined);
-    details.again();
+    details.refresh();
   };
   const { value, failure } = details;
   return (
@@ -44,10 +44,10 @@ export function PartitionPage({ name }: { name: string }) {
         }
       >
         <FailureNote failure={failure} />
-        {value && <Facts details={value} />}
+        {value && <Properties details={value} />}
       </Card>
       {may.partition('read', name) ? (
-        <Records key={name} partition={name} told={failure?.code} />
+        <Records key={name} partition={name} shownErrorCode={failure?.code} />
       ) : (
         <p class="note">Your token does not allow reading this partition.</p>
       )}
@@ -58,24 +58,24 @@ export function PartitionPage({ name }: { name: string }) {
   );
 }
 
-function Facts({ details }: { details: Details }) {
+function Properties({ details }: { details: Details }) {
   const { records, bytes: size, primaries, consistency, retention = {}, trimmedTo } = details;
   const kept = [
-    retention.maxAgeMs === undefined ? '' : `for ${duration(retention.maxAgeMs)}`,
-    retention.maxRecords === undefined ? '' : `the last ${number(retention.maxRecords)}`,
-    retention.maxBytes === undefined ? '' : `the last ${bytes(retention.maxBytes)}`,
+    retention.maxAgeMs === undefined ? '' : duration(retention.maxAgeMs),
+    retention.maxRecords === undefined ? '' : counted(retention.maxRecords, 'record'),
+    retention.maxBytes === undefined ? '' : bytes(retention.maxBytes),
   ].filter((text) => text !== '');
-  const facts: readonly (readonly [string, string])[] = [
+  const properties: readonly (readonly [string, string])[] = [
     ['Records', number(records)],
     ['Size', bytes(size)],
-    ['On', primaries.join(', ')],
-    ['Must answer', consistency ?? 'as the cluster does'],
-    ['Keeps', kept.length === 0 ? 'everything' : kept.join(', ')],
+    ['Replicas', primaries.join(', ')],
+    ['Consistency', consistency ?? 'cluster default'],
+    ['Retention', kept.length === 0 ? 'unlimited' : kept.join(', ')],
     ...(trimmedTo > 0 ? [['Trimmed up to', number(trimmedTo)] as const] : []),
   ];
   return (
     <dl>
-      {facts.map(([term, text]) => (
+      {properties.map(([term, text]) => (
         <div key={term}>
           <dt>{term}</dt>
           <dd>{text}</dd>
@@ -98,10 +98,10 @@ function TrimDialog({ details: { partitionId, head }, onClose }: ChangeProps) {
   };
   return (
     <Dialog title={`Trim ${partitionId}`} onClose={onClose}>
-      <p>Removes the oldest records from all nodes, for good.</p>
+      <p>Permanently deletes the oldest records from all nodes.</p>
       <div class="form tall">
         <label>
-          The last id that goes (the newest is {head})
+          Last id to delete (the newest is {head})
           <input
             type="number"
             min="1"
@@ -126,14 +126,14 @@ function DropDialog({ details: { partitionId, records }, onClose }: ChangeProps)
   };
   return (
     <Dialog title={`Drop ${partitionId}`} onClose={onClose}>
-      <p>Removes {counted(records, 'record')} and all options from all nodes, for good.</p>
+      <p>Permanently deletes {counted(records, 'record')} and all options from all nodes.</p>
       <div class="form tall">
         <label>
-          Type the name of the partition to go on
+          Type the partition name to confirm
           <input type="text" value={typed} onInput={({ currentTarget }) => setTyped(currentTarget.value)} />
         </label>
         <div>
-          <Action label="Drop it" kind="danger" run={drop} isOff={typed !== partitionId} />
+          <Action label="Drop partition" kind="danger" run={drop} isOff={typed !== partitionId} />
         </div>
       </div>
     </Dialog>

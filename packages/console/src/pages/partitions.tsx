@@ -1,20 +1,24 @@
-/** Which partitions there are: found by a part of their names, and sorted. */
+/** The Partitions page: a searchable, sortable list. */
 import { useEffect, useState } from 'preact/hooks';
-import { type Answers, api, type Failure, failureOf } from '../api.ts';
+import { api, type Failure, failureOf, type Responses } from '../api.ts';
 import { Card, FailureNote } from '../parts/basics.tsx';
 import { PartitionForm } from '../parts/partition-form.tsx';
 import { usePermissions } from '../permissions.ts';
 import { bytes, counted, number } from '../words.ts';
 
-type Totals = Answers['partitions']['list']['partitions'][number];
+type Totals = Responses['partitions']['list']['partitions'][number];
 type Column = 'partitionId' | 'records' | 'bytes';
 
 const PAGE = 1000;
 const SHOWN_MAX = 200;
 
-/** All of them, page by page. */
-function usePartitions(turn: number): { partitions: readonly Totals[]; isWhole: boolean; failure?: Failure } {
-  const [state, setState] = useState<ReturnType<typeof usePartitions>>({ partitions: [], isWhole: false });
+/** Loads all partitions, page by page. */
+function usePartitions(epoch: number): {
+  partitions: readonly Totals[];
+  isComplete: boolean;
+  failure?: Failure;
+} {
+  const [state, setState] = useState<ReturnType<typeof usePartitions>>({ partitions: [], isComplete: false });
   useEffect(() => {
     let isOver = false;
     const fetchAll = async () => {
@@ -25,7 +29,7 @@ function usePartitions(turn: number): { partitions: readonly Totals[]; isWhole: 
         partitions.push(...page.partitions);
         cursor = page.next;
         if (isOver) return;
-        setState({ partitions: [...partitions], isWhole: cursor === undefined });
+        setState({ partitions: [...partitions], isComplete: cursor === undefined });
       } while (cursor !== undefined);
     };
     fetchAll().catch((thrown: unknown) => {
@@ -34,17 +38,17 @@ function usePartitions(turn: number): { partitions: readonly Totals[]; isWhole: 
     return () => {
       isOver = true;
     };
-  }, [turn]);
+  }, [epoch]);
   return state;
 }
 
 export function PartitionsPage() {
   const may = usePermissions();
-  const [turn, setTurn] = useState(0);
+  const [epoch, setEpoch] = useState(0);
   const [wanted, setWanted] = useState('');
   const [column, setColumn] = useState<Column>('partitionId');
   const [isCreating, setIsCreating] = useState(false);
-  const { partitions, isWhole, failure } = usePartitions(turn);
+  const { partitions, isComplete, failure } = usePartitions(epoch);
   const found = partitions.filter(({ partitionId }) =>
     partitionId.toLowerCase().includes(wanted.toLowerCase()),
   );
@@ -75,11 +79,11 @@ export function PartitionsPage() {
     >
       <div class="form">
         <label>
-          Find
+          Search
           <input
             type="search"
             value={wanted}
-            placeholder="a part of the name"
+            placeholder="partition name"
             onInput={({ currentTarget }) => setWanted(currentTarget.value)}
           />
         </label>
@@ -89,9 +93,9 @@ export function PartitionsPage() {
         {found.length > SHOWN_MAX
           ? `The first ${SHOWN_MAX} of ${counted(found.length, 'partition')}`
           : counted(found.length, 'partition')}
-        {isWhole || failure ? '' : ', still loading'}
+        {isComplete || failure ? '' : ', still loading'}
       </p>
-      {isWhole && partitions.length === 0 && <p>There is none yet. One begins with its first record.</p>}
+      {isComplete && partitions.length === 0 && <p>No partitions yet. The first write creates one.</p>}
       {found.length > 0 && (
         <div class="wide">
           <table>
@@ -100,7 +104,7 @@ export function PartitionsPage() {
                 {heading('partitionId', 'Name')}
                 {heading('records', 'Records')}
                 {heading('bytes', 'Size')}
-                <th scope="col">On</th>
+                <th scope="col">Replicas</th>
               </tr>
             </thead>
             <tbody>
@@ -122,7 +126,7 @@ export function PartitionsPage() {
         <PartitionForm
           onClose={() => {
             setIsCreating(false);
-            setTurn(turn + 1);
+            setEpoch(epoch + 1);
           }}
         />
       )}

@@ -10,11 +10,11 @@ const SHORT_CHARS = 160;
 
 interface RecordsProps {
   readonly partition: string;
-  /** What the page says already. */
-  readonly told: string | undefined;
+  /** Code of the error that the page already shows, so that it is not repeated. */
+  readonly shownErrorCode: string | undefined;
 }
 
-export function Records({ partition, told }: RecordsProps) {
+export function Records({ partition, shownErrorCode }: RecordsProps) {
   const [isPaused, setIsPaused] = useState(false);
   const [wanted, setWanted] = useState('');
   const [until, setUntil] = useState<number>();
@@ -28,16 +28,17 @@ export function Records({ partition, told }: RecordsProps) {
       aside={
         until === undefined && (
           <button type="button" class="plain" aria-pressed={isPaused} onClick={() => setIsPaused(!isPaused)}>
-            {isPaused ? 'Go on' : 'Pause'}
+            {isPaused ? 'Resume' : 'Pause'}
           </button>
         )
       }
     >
       <div class="form">
         <label>
-          With this text
+          Search
           <input
             type="search"
+            aria-label="Search for records with this text"
             value={wanted}
             onInput={({ currentTarget }) => setWanted(currentTarget.value)}
           />
@@ -53,17 +54,15 @@ export function Records({ partition, told }: RecordsProps) {
           />
         </label>
         <label>
-          With this key
+          Key
           <input type="search" value={key} onChange={({ currentTarget }) => setKey(currentTarget.value)} />
         </label>
       </div>
-      {key !== '' && <OfKey partition={partition} name={key} />}
-      <FailureNote failure={feed.failure?.code === told ? undefined : feed.failure} />
+      {key !== '' && <KeyLookup partition={partition} name={key} />}
+      <FailureNote failure={feed.failure?.code === shownErrorCode ? undefined : feed.failure} />
       <p class="hint" role="status">
-        {isFollowing ? 'New records appear by themselves. ' : ''}
-        {wanted === ''
-          ? ''
-          : `${counted(found.length, 'record')} of the ${feed.records.length} that are loaded.`}
+        {isFollowing ? 'New records appear automatically. ' : ''}
+        {wanted === '' ? '' : `Showing ${found.length} of ${counted(feed.records.length, 'loaded record')}.`}
       </p>
       {!feed.isLoading && feed.failure === undefined && feed.records.length === 0 && (
         <p>There are no records{until === undefined ? ' yet' : ' that old'}.</p>
@@ -75,14 +74,14 @@ export function Records({ partition, told }: RecordsProps) {
       </ol>
       {feed.hasMore && (
         <button type="button" class="plain" disabled={feed.isLoading} onClick={feed.more}>
-          Older ones
+          Load older
         </button>
       )}
     </Card>
   );
 }
 
-function OfKey({ partition, name }: { partition: string; name: string }) {
+function KeyLookup({ partition, name }: { partition: string; name: string }) {
   const found = useLive(
     () => api().records.get.query({ partitionId: partition, key: name }),
     2000,
@@ -97,7 +96,7 @@ function OfKey({ partition, name }: { partition: string; name: string }) {
   );
 }
 
-/** JSON folds out; anything else is shown as the text that it is. */
+/** Shows one record. JSON and long text can be expanded. */
 function Record({ record }: { record: Entry }) {
   const { id, version, timeMs, key } = record;
   const text = textOf(record);
@@ -137,7 +136,7 @@ function asText(message: string): string | undefined {
   }
 }
 
-/** Of an object or a list, on lines of its own. */
+/** Pretty-prints a JSON object or array. Returns undefined for anything else. */
 function asJson(message: string | undefined): string | undefined {
   if (message === undefined || !/^\s*[[{]/.test(message)) return undefined;
   try {

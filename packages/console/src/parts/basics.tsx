@@ -1,10 +1,10 @@
-/** Small parts of many pages. */
+/** Small shared components. */
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { type Failure, failureOf } from '../api.ts';
 import { time } from '../words.ts';
 
-/** In the zone of whoever looks, with the exact one at hand. */
+/** Shows a time in the viewer's time zone, with the ISO timestamp as a tooltip. */
 export function Time({ at }: { at: number | string }) {
   const iso = new Date(at).toISOString();
   return (
@@ -50,7 +50,7 @@ interface ActionProps {
   readonly isOff?: boolean;
 }
 
-/** A button that waits for what it has begun, and says what went wrong. */
+/** A button that is disabled while its action runs, and shows the error if it fails. */
 export function Action({ label, run, kind = 'plain', isOff = false }: ActionProps) {
   const [state, setState] = useState<{ isBusy: boolean; failure?: Failure }>({ isBusy: false });
   const press = async () => {
@@ -82,7 +82,7 @@ export function Action({ label, run, kind = 'plain', isOff = false }: ActionProp
   );
 }
 
-/** In front of the page until it is closed. */
+/** A modal dialog. */
 export function Dialog({
   title,
   onClose,

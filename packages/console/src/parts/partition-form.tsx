@@ -1,15 +1,15 @@
 /** Creates a partition, or changes the options of one. */
 import { useState } from 'preact/hooks';
-import { type Answers, api } from '../api.ts';
+import { api, type Responses } from '../api.ts';
 import { Action, Dialog } from './basics.tsx';
 
-type Details = Answers['partitions']['get'];
+type Details = Responses['partitions']['get'];
 type Consistency = NonNullable<Details['consistency']>;
 
 const LEVELS: readonly Consistency[] = ['ONE', 'TWO', 'THREE', 'QUORUM', 'ALL'];
 const DAY_MS = 24 * 3600 * 1000;
 
-/** An empty field is no limit. */
+/** An empty field means no limit. */
 function amount(text: string, factor = 1): number | undefined {
   return text.trim() === '' ? undefined : Math.round(Number(text) * factor);
 }
@@ -52,17 +52,17 @@ export function PartitionForm({ details, onClose }: { details?: Details; onClose
             <input type="text" value={name} onInput={({ currentTarget }) => setName(currentTarget.value)} />
           </label>
         )}
-        {limit('Keep records for so many days', days, setDays)}
-        {limit('Keep so many records', records, setRecords)}
+        {limit('Retention (days)', days, setDays)}
+        {limit('Retention (records)', records, setRecords)}
         <label>
-          Replicas that must answer
+          Consistency
           <select
             value={level}
             onChange={({ currentTarget }) =>
               setLevel(LEVELS.find((one) => one === currentTarget.value) ?? '')
             }
           >
-            <option value="">as the cluster does</option>
+            <option value="">cluster default</option>
             {LEVELS.map((one) => (
               <option key={one}>{one}</option>
             ))}

@@ -1,4 +1,4 @@
-/** A line for each node over the last minutes. */
+/** A time-series chart with one line per node. */
 import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 import { short } from '../words.ts';
@@ -109,7 +109,7 @@ function dataOf(lines: readonly Line[], stepMs: number): uPlot.AlignedData {
   return [minutes, ...padded];
 }
 
-/** Which line is whose, once for all plots of a page. */
+/** One legend for all charts on a page. */
 export function Legend({ names }: { names: readonly string[] }) {
   return (
     <ul class="legend">

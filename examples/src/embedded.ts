@@ -15,7 +15,7 @@ const peers = Object.fromEntries(
   (await freePorts(3)).map((port, i) => [`node${i + 1}`, `http://127.0.0.1:${port}`]),
 );
 
-/** A service of somebody's own: it serves its pages, and appends to the log that it is a replica of. */
+/** An application service: it serves HTTP requests and logs each one through its embedded node. */
 async function startService(id: string): Promise<{ node: MendlogNode; url: string; stop(): Promise<void> }> {
   const node = await createNode({
     id,

@@ -14,7 +14,7 @@ export function overHttp(url: string): TrpcConnection {
 }
 
 export function overWebSocket(url: string): TrpcConnection {
-  // The client looks for the global one, which Node.js 20 lacks.
+  // The client needs a global WebSocket, which Node.js 20 lacks.
   if (!('WebSocket' in globalThis)) Object.assign(globalThis, { WebSocket });
   const client = createWSClient({ url: `${url.replace(/^http/, 'ws')}/trpc` });
   return {

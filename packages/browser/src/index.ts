@@ -1,16 +1,13 @@
-/**
- * A client for web pages: small, without Node.js, and with the calls of the usual client that a page needs. Values are JSON, as
- * they are there by default.
- */
+/** A small browser client with a subset of the Node.js client's methods. Values are stored as JSON. */
 import type { AppRouter } from '@mendlog/node';
 import { Caller } from './socket.js';
 
 export { type ErrorCode, MendlogError } from '@mendlog/core';
 
 export interface ClientOptions {
-  /** Of a node or gateway, or of a path that leads to one; the page's own site unless told. */
+  /** URL of a node or gateway, or of a path proxied to one. Defaults to the page's origin. */
   readonly url?: string | undefined;
-  /** Where the cluster asks for one. Whoever has the page can read it: give it what the page needs, and no more. */
+  /** Access token, if required. Anyone who loads the page can read it, so grant only what the page needs. */
   readonly token?: string | undefined;
   readonly timeoutMs?: number | undefined;
 }
@@ -31,20 +28,20 @@ export interface WriteResult {
 }
 
 export interface ScanOptions {
-  /** Version or counter of the first and the last record, both included. */
+  /** Inclusive bounds of the range, each a version or a counter. */
   readonly from?: string | undefined;
   readonly to?: string | undefined;
   readonly limit?: number | undefined;
-  /** From the last to the first. */
+  /** Returns the newest record first. */
   readonly reverse?: boolean | undefined;
 }
 
 export interface TailOptions {
-  /** Ends it. */
+  /** Stops the tail. */
   readonly signal?: AbortSignal | undefined;
-  /** Between two looks for new records. */
+  /** Polling interval in milliseconds. Defaults to 1000. */
   readonly everyMs?: number | undefined;
-  /** Called when it has begun: what is written from then on is seen. */
+  /** Called once the tail has started. Records written after that are delivered. */
   readonly onBegin?: (() => void) | undefined;
 }
 
@@ -77,12 +74,12 @@ export class BrowserPartition {
     return this.#write('delete', { key });
   }
 
-  /** The record that holds a key; undefined where none does. */
+  /** Returns the current record for a key, or undefined if there is none. */
   get(key: string): Promise<BrowserRecord | undefined> {
     return this.#find('get', { key });
   }
 
-  /** By version or counter. */
+  /** Returns the record with this version or counter, or undefined if there is none. */
   read(id: string | number): Promise<BrowserRecord | undefined> {
     return this.#find('read', { id: String(id) });
   }
@@ -103,7 +100,7 @@ export class BrowserPartition {
     }
   }
 
-  /** Records that are written from now on, in order of version, until the signal aborts. */
+  /** Yields new records in version order until the signal aborts. */
   async *tail({
     signal,
     everyMs = EVERY_MS,
@@ -125,18 +122,21 @@ export class BrowserPartition {
   }
 
   async #write(name: 'append' | 'put' | 'delete', input: object): Promise<WriteResult> {
-    const answer = await this.#caller.ask('mutation', `records.${name}`, {
+    const response = await this.#caller.call('mutation', `records.${name}`, {
       partitionId: this.name,
       ...input,
     });
-    const { version, id, acks } = answer as Output<typeof name>;
+    const { version, id, acks } = response as Output<typeof name>;
     return { version, id, acks };
   }
 
   async #find(name: 'get' | 'read', input: object): Promise<BrowserRecord | undefined> {
     try {
-      const answer = await this.#caller.ask('query', `records.${name}`, { partitionId: this.name, ...input });
-      const record = answer as Output<typeof name>;
+      const response = await this.#caller.call('query', `records.${name}`, {
+        partitionId: this.name,
+        ...input,
+      });
+      const record = response as Output<typeof name>;
       return record.deleted === true ? undefined : recordOf(record);
     } catch (thrown) {
       if (isNotFound(thrown)) return undefined;
@@ -146,10 +146,10 @@ export class BrowserPartition {
 
   async #page(range: object): Promise<Pick<Output<'scan'>, 'records' | 'next'>> {
     try {
-      const answer = await this.#caller.ask('query', 'records.scan', { partitionId: this.name, ...range });
-      return answer as Output<'scan'>;
+      const response = await this.#caller.call('query', 'records.scan', { partitionId: this.name, ...range });
+      return response as Output<'scan'>;
     } catch (thrown) {
-      // It begins with its first record.
+      // A partition does not exist until its first write.
       if (isNotFound(thrown)) return { records: [] };
       throw thrown;
     }
@@ -161,9 +161,9 @@ export interface BrowserClient {
   close(): void;
 }
 
-/** Connects with the first call. */
+/** Creates a client. It connects on the first call. */
 export function createClient(options: ClientOptions = {}): BrowserClient {
-  // Bundlers give pages this client as `mendlog/client` too: its token must not go to another address than was meant.
+  // Bundlers resolve `mendlog/client` to this client too. Ignoring `nodes` would misdirect the token.
   if ('nodes' in options || 'secret' in options)
     throw new TypeError(
       "the client for browsers takes url and token, not nodes or secret: in Node.js import from 'mendlog'",
@@ -175,17 +175,17 @@ export function createClient(options: ClientOptions = {}): BrowserClient {
 
 function textOf(value: unknown): string {
   const text = JSON.stringify(value);
-  if (text === undefined) throw new TypeError('this value has no JSON');
+  if (text === undefined) throw new TypeError('the value cannot be serialised as JSON');
   return text;
 }
 
-/** What is no JSON, as other programs may store, is text. */
+/** Values that are not JSON, which other programs may store, are returned as text. */
 function recordOf({ version, id, timeMs, key, message, messageBase64 }: Entry): BrowserRecord {
   let value: unknown = message ?? messageBase64;
   try {
     if (message !== undefined) value = JSON.parse(message);
   } catch {
-    // It stays text.
+    // Not JSON: keep the text.
   }
   return { version, id, timeMs, ...(key === undefined ? {} : { key }), value };
 }

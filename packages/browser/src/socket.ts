@@ -1,11 +1,11 @@
 /**
- * Calls over one WebSocket, as tRPC's own clients make them. Where none can be had, as behind some proxies, each call is an HTTP
- * request. A call that was on its way when the connection ended may have been carried out.
+ * Makes tRPC calls over one WebSocket, and falls back to HTTP if it cannot be opened, as behind some proxies.
+ * A call that was in flight when the connection closed may have been applied.
  */
 import { type ErrorShape, isErrorCode, MendlogError } from '@mendlog/core';
 
 export interface CallerOptions {
-  /** Of a node or gateway, or of a path that leads to one. */
+  /** URL of a node or gateway, or of a path proxied to one. */
   readonly url: string;
   readonly token?: string | undefined;
   readonly timeoutMs: number;
@@ -19,9 +19,9 @@ interface Waiting {
   readonly timer: ReturnType<typeof setTimeout>;
 }
 
-/** So long the first call waits for a WebSocket before it goes by HTTP. */
+/** How long the first call waits for the WebSocket before it falls back to HTTP. */
 const OPEN_MS = 3000;
-/** After one that could not be opened, HTTP is used for so long. */
+/** How long to use HTTP after a WebSocket fails to open. */
 const HTTP_MS = 30_000;
 
 export class Caller {
@@ -39,12 +39,12 @@ export class Caller {
   }
 
   /** Rejects with a MendlogError. */
-  async ask(kind: Kind, path: string, input: unknown): Promise<unknown> {
+  async call(kind: Kind, path: string, input: unknown): Promise<unknown> {
     if (this.#isClosed) throw new MendlogError('CLOSED', 'the client is closed');
     const socket = await this.#open();
     return socket === undefined
-      ? await this.#askByHttp(kind, path, input)
-      : await this.#askBySocket(socket, { kind, path, input });
+      ? await this.#callOverHttp(kind, path, input)
+      : await this.#callOverSocket(socket, { kind, path, input });
   }
 
   close(): void {
@@ -56,7 +56,7 @@ export class Caller {
     if (typeof WebSocket === 'undefined' || Date.now() < this.#httpUntilMs) return Promise.resolve(undefined);
     this.#socket ??= new Promise((resolve) => {
       const { token } = this.#options;
-      // The token is in the first message: addresses end up in logs.
+      // Send the token in the first message, because URLs end up in logs.
       const address = `${this.#base.replace(/^http/, 'ws')}/trpc${token === undefined ? '' : '?connectionParams=1'}`;
       const socket = new WebSocket(address);
       const timer = setTimeout(() => socket.close(), OPEN_MS);
@@ -74,16 +74,16 @@ export class Caller {
       socket.onclose = () => {
         clearTimeout(timer);
         this.#socket = undefined;
-        // After one that was open the next call opens another.
+        // If the socket had opened, the next call simply reconnects.
         if (!hasOpened) this.#httpUntilMs = Date.now() + HTTP_MS;
-        this.#loseAll();
+        this.#rejectPending();
         resolve(undefined);
       };
     });
     return this.#socket;
   }
 
-  #askBySocket(
+  #callOverSocket(
     socket: WebSocket,
     { kind, path, input }: { kind: Kind; path: string; input: unknown },
   ): Promise<unknown> {
@@ -91,7 +91,7 @@ export class Caller {
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
         this.#waiting.delete(id);
-        reject(new MendlogError('CONNECTION_LOST', `${this.#base} did not answer ${path} in time`));
+        reject(new MendlogError('CONNECTION_LOST', `${this.#base} did not respond to ${path} in time`));
       }, this.#options.timeoutMs);
       this.#waiting.set(id, { resolve, reject, timer });
       socket.send(JSON.stringify({ id, method: kind, params: { path, input } }));
@@ -110,22 +110,22 @@ export class Caller {
     else call.reject(errorIn(message.error));
   }
 
-  #loseAll(): void {
+  #rejectPending(): void {
     for (const { reject, timer } of this.#waiting.values()) {
       clearTimeout(timer);
       reject(
-        new MendlogError('CONNECTION_LOST', `the connection to ${this.#base} ended before the answer came`),
+        new MendlogError('CONNECTION_LOST', `the connection to ${this.#base} closed without a response`),
       );
     }
     this.#waiting.clear();
   }
 
-  async #askByHttp(kind: Kind, path: string, input: unknown): Promise<unknown> {
+  async #callOverHttp(kind: Kind, path: string, input: unknown): Promise<unknown> {
     const { token, timeoutMs } = this.#options;
     const text = JSON.stringify(input);
     const isQuery = kind === 'query';
     const address = `${this.#base}/trpc/${path}${isQuery && text !== undefined ? `?input=${encodeURIComponent(text)}` : ''}`;
-    let answer: { result?: { data?: unknown }; error?: unknown };
+    let body: { result?: { data?: unknown }; error?: unknown };
     try {
       const response = await fetch(address, {
         method: isQuery ? 'GET' : 'POST',
@@ -136,22 +136,22 @@ export class Caller {
         signal: AbortSignal.timeout(timeoutMs),
         ...(isQuery ? {} : { body: text ?? '{}' }),
       });
-      answer = await response.json();
+      body = await response.json();
     } catch (cause) {
-      // A query changes nothing, whatever became of it.
+      // A query has no side effects, so it is always safe to retry.
       const code = isQuery ? 'UNREACHABLE' : 'CONNECTION_LOST';
-      throw new MendlogError(code, `${this.#base} did not answer ${path}`, { cause });
+      throw new MendlogError(code, `${this.#base} did not respond to ${path}`, { cause });
     }
-    if (answer.error !== undefined) throw errorIn(answer.error);
-    return answer.result?.data;
+    if (body.error !== undefined) throw errorIn(body.error);
+    return body.result?.data;
   }
 }
 
-/** Of a process that is no node, or a later build with codes of its own, not much is known. */
+/** Falls back to INTERNAL for errors from other servers, or with a code from a later release. */
 function errorIn(error: unknown): MendlogError {
   const shape = shapeIn(error);
   return shape === undefined
-    ? new MendlogError('INTERNAL', 'the answer is an error without a known code')
+    ? new MendlogError('INTERNAL', 'the server returned an error with an unknown code')
     : MendlogError.fromShape(shape);
 }
 

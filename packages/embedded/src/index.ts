@@ -1,4 +1,4 @@
-/** `createNode` as the package `mendlog` has it. `client()` is added here, since `@mendlog/node` does not know the client. */
+/** `createNode` for the `mendlog` package. Adds `client()`, as `@mendlog/node` cannot import the client. */
 import { type Client, type ClientOptions, createClient, MendlogError } from '@mendlog/client';
 import {
   type MendlogNode as BareNode,
@@ -9,39 +9,39 @@ import {
 
 export interface MendlogNode extends BareNode {
   /**
-   * Makes a client that reaches this node without a socket, and is closed with it. It has the node's secret, so it may do
-   * everything unless a `token` says less. Each call makes another one: keep it. Throws BAD_CONFIG or CLOSED.
+   * Creates a new in-process client that is closed with this node; reuse it. It has full access through the
+   * node's secret unless a `token` restricts it. Throws BAD_CONFIG or CLOSED.
    */
   client(options?: Omit<ClientOptions, 'nodes' | 'secret'>): Client;
 }
 
 /**
- * Starts a node. Resolves when it listens and a majority of the nodes is alive and votes, or some seconds after it listens.
- * Rejects with BAD_CONFIG, DATA_DIR_LOCKED, DISK_FULL or FORMAT_UNKNOWN, and has then left nothing running.
+ * Starts a node. Resolves once it listens and a majority is up and in sync, or a few seconds after it
+ * listens. Rejects with BAD_CONFIG, DATA_DIR_LOCKED, DISK_FULL or FORMAT_UNKNOWN, leaving nothing running.
  */
 export function createNode(options: LoneNodeOptions): Promise<MendlogNode>;
 export function createNode(options: NodeOptions): Promise<MendlogNode>;
 export async function createNode(options: NodeOptions | LoneNodeOptions): Promise<MendlogNode> {
-  // Each branch is another overload: none takes the union.
+  // The branches select different overloads: neither accepts the union.
   const node = await (isLone(options) ? createBareNode(options) : createBareNode(options));
   const clients = new Set<Client>();
   let isClosed = false;
 
   const client: MendlogNode['client'] = (given = {}) => {
     if (isClosed) throw new MendlogError('CLOSED', `the node ${node.id} is closed`);
-    // A caller's token that turns out to be missing must not become the right to do everything.
+    // An explicit `token: undefined` must not fall back to the secret's full access.
     const secret = 'token' in given && given.token === undefined ? undefined : options.secret;
-    const made = createClient({ ...given, nodes: [node], secret });
-    clients.add(made);
-    return withClose(made, async () => {
-      clients.delete(made);
-      await made.close();
+    const created = createClient({ ...given, nodes: [node], secret });
+    clients.add(created);
+    return withClose(created, async () => {
+      clients.delete(created);
+      await created.close();
     });
   };
 
   return withClose({ ...node, client }, async () => {
     isClosed = true;
-    await Promise.all([...[...clients].map((made) => made.close()), node.close()]);
+    await Promise.all([...[...clients].map((created) => created.close()), node.close()]);
     clients.clear();
   });
 }

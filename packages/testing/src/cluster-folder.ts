@@ -1,6 +1,6 @@
 /**
- * The folder of a cluster, which goes when the cluster is closed, or else when the process ends. Of a process that was killed
- * the next one removes what it left: a folder whose lock nobody holds any more.
+ * A test cluster's temporary directory, removed when the cluster closes or the process exits. If the process
+ * is killed, a later one finds the directory unlocked and removes it.
  */
 import { accessSync, constants, mkdtempSync, readdirSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,8 +10,8 @@ import { type DataDirLock, lockDataDir } from '@mendlog/node/storage';
 
 const PREFIX = 'mendlog-cluster-';
 const IN_MEMORY = '/dev/shm';
-/** With less room there, as in most containers, the clusters of a few tests might fill it, and nodes reserve theirs. */
-const ROOM_BYTES = 2 * 1024 ** 3;
+/** Nodes reserve space, so a few test clusters could fill a smaller /dev/shm, as in most containers. */
+const FREE_BYTES_MIN = 2 * 1024 ** 3;
 const ATTEMPTS_MAX = 5;
 
 const open = new Set<ClusterFolder>();
@@ -28,7 +28,7 @@ export class ClusterFolder {
       try {
         return new ClusterFolder(mkdtempSync(join(parentFolder(), PREFIX)));
       } catch (cause) {
-        // Whoever removes what others left may take a new folder for one of those, until it is locked.
+        // Until it is locked, another process may mistake the new directory for an abandoned one.
         if (attempt >= ATTEMPTS_MAX) throw toMendlogError(cause);
       }
     }
@@ -49,7 +49,7 @@ export class ClusterFolder {
   }
 }
 
-/** What killed processes have left. */
+/** Removes the directories left by killed processes. */
 export function removeAbandoned(): void {
   const parent = parentFolder();
   for (const name of readdirSync(parent).filter((name) => name.startsWith(PREFIX))) {
@@ -59,22 +59,22 @@ export function removeAbandoned(): void {
       removeFolder(path);
       lock.release();
     } catch {
-      // It is in use, or somebody else's, or just being removed.
+      // The directory is in use, belongs to another user, or is already being removed.
     }
   }
 }
 
-/** Others may just look whether it is in use, which takes a file in it. */
+/** Retries, because another process that probes the lock creates a file in the directory. */
 function removeFolder(path: string): void {
   rmSync(path, { recursive: true, force: true, maxRetries: 5, retryDelay: 10 });
 }
 
-/** In memory, where flushes cost nothing: a test has no use for what outlives the machine. */
+/** Prefers tmpfs, where flushes are free: test data need not survive a reboot. */
 function parentFolder(): string {
   try {
     accessSync(IN_MEMORY, constants.W_OK);
     const { bavail, bsize } = statfsSync(IN_MEMORY);
-    if (bavail * bsize >= ROOM_BYTES) return IN_MEMORY;
+    if (bavail * bsize >= FREE_BYTES_MIN) return IN_MEMORY;
   } catch {
     // Other systems have no such folder.
   }

@@ -1,4 +1,4 @@
-/** One node of a cluster: a start after another, each on the disk that the one before has left. */
+/** One node of a test cluster. Each restart uses the data that the previous run left. */
 import { constants, cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { codeOf, toMendlogError } from '@mendlog/core';
@@ -6,7 +6,7 @@ import { createNode, type MendlogNode, type NodeOptions } from '@mendlog/node';
 import { freePort } from './free-port.js';
 import type { Network, NodeState } from './network.js';
 
-/** What nodes may be told in a test; the cluster decides the rest. */
+/** The node options that a test can set. The cluster sets the rest. */
 export type TestNodeOptions = Omit<
   NodeOptions,
   'id' | 'dataDir' | 'store' | 'notes' | 'listen' | 'peers' | 'secret' | 'plaintext'
@@ -15,7 +15,7 @@ export type TestNodeOptions = Omit<
 /** What a test sees of a node. */
 export interface TestNode {
   readonly id: string;
-  /** For REST and for clients; the same after each restart. */
+  /** URL for REST calls and clients. It stays the same across restarts. */
   readonly url: string;
   readonly state: NodeState;
 }
@@ -44,14 +44,14 @@ export class ClusterNode implements TestNode {
   }
 
   get url(): string {
-    return this.#network.doorOf(this.id);
+    return this.#network.clientUrlOf(this.id);
   }
 
   get state(): NodeState {
     return this.#network.stateOf(this.id);
   }
 
-  /** Of a node that was killed there is none. */
+  /** Undefined while the node is killed. */
   get node(): MendlogNode | undefined {
     return this.#node;
   }
@@ -84,8 +84,8 @@ export class ClusterNode implements TestNode {
   }
 
   /**
-   * On return nothing of it reaches anybody any more, and the next start has the disk as it was at this moment. What goes on of
-   * it in this process is closed in the background.
+   * Disconnects the node synchronously and copies its data directory for the next start. The old instance is
+   * closed in the background.
    */
   kill(): void {
     this.#network.setState(this.id, 'killed');
@@ -95,7 +95,7 @@ export class ClusterNode implements TestNode {
     this.#end(left);
   }
 
-  /** Resolves when nothing of it is left in this process. */
+  /** Resolves once all instances of this node have closed. */
   async close(): Promise<void> {
     this.#network.setState(this.id, 'killed');
     await this.#start?.catch(() => undefined);
@@ -107,7 +107,7 @@ export class ClusterNode implements TestNode {
     const node = this.#node;
     if (node === undefined) return;
     this.#node = undefined;
-    // What goes wrong in a node that is gone concerns nobody.
+    // Errors from a killed node are irrelevant.
     const ending = Promise.allSettled([node.close()]).then(() => {
       rmSync(dataDir, { recursive: true, force: true });
       this.#endings.delete(ending);

@@ -1,4 +1,4 @@
-/** A cluster in the process of a test: real nodes, on disks and connections that the test can take from them. */
+/** An in-process cluster of real nodes for tests, with fault injection. */
 import { type Client, createClient } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import { ClusterFolder, removeAbandoned } from './cluster-folder.js';
@@ -7,18 +7,18 @@ import { differences, notNoticed, untilNothingIsMissing } from './healing.js';
 import { Network, type NodeState } from './network.js';
 
 export interface ClusterOptions extends TestNodeOptions {
-  /** How many: 1 to 9, and 3 unless told. Their ids are node1, node2 and so on. */
+  /** Number of nodes, from 1 to 9. Defaults to 3. Their ids are node1, node2 and so on. */
   readonly nodes?: number | undefined;
 }
 
 const NODES_MAX = 9;
 const NOTICE_MS = 4000;
-/** Below the five seconds that Jest and Vitest give a test: else they would end it without the reason. */
+/** Below the 5 s default timeout of Jest and Vitest, so that a test fails with the actual reason. */
 const HEALING_MS = 4000;
-/** So that a call to a paused node goes to another one within those five seconds. */
+/** Lets a request to a paused node fail over within those five seconds. */
 const CLIENT_TIMEOUT_MS = 2000;
 
-/** Starts a cluster. Resolves when all nodes see each other. Rejects as createNode does, and has then left nothing. */
+/** Starts a cluster and waits until all nodes see each other. Rejects like createNode, after cleaning up. */
 export function startCluster(options: ClusterOptions = {}): Promise<TestCluster> {
   return TestCluster.start(options);
 }
@@ -50,7 +50,7 @@ export class TestCluster implements AsyncDisposable {
     this.#nodes = Array.from({ length: count }, (_, i) => new ClusterNode(`node${i + 1}`, place, options));
   }
 
-  /** Of all nodes. For others, with options of their own, there are `urls`. */
+  /** A client for all nodes. To create one with other options, use `urls`. */
   get client(): Client {
     this.#client ??= createClient({ nodes: this.urls, timeoutMs: CLIENT_TIMEOUT_MS });
     return this.#client;
@@ -60,27 +60,27 @@ export class TestCluster implements AsyncDisposable {
     return this.#nodes;
   }
 
-  /** For `createClient({ nodes })`, in the app that is tested; they stay the same. */
+  /** Node URLs for `createClient({ nodes })` in the application under test. They never change. */
   get urls(): readonly string[] {
     return this.#nodes.map(({ url }) => url);
   }
 
   /**
-   * As by SIGKILL: the node says nothing more and writes nothing more, from the moment of the call. Resolves when the others
-   * have noticed.
+   * Simulates SIGKILL: the node immediately stops responding and writing. Resolves once the other nodes have
+   * detected the failure.
    */
   async kill(id: string): Promise<void> {
     this.#expect(id, ['running', 'isolated', 'paused']).kill();
     await this.#untilNoticed();
   }
 
-  /** Starts a node that was killed, on the disk that it had then. Resolves when it votes again. */
+  /** Restarts a killed node with the data it had. Resolves once it is back in sync. */
   async restart(id: string): Promise<void> {
     await this.#expect(id, ['killed']).start();
     await this.#untilNoticed();
   }
 
-  /** As by SIGSTOP: connections to the node stay open, and nothing comes through. The others find out in a second or two. */
+  /** Simulates SIGSTOP: connections stay open but carry no data. Peers detect it in a second or two. */
   async pause(id: string): Promise<void> {
     this.#expect(id, ['running']);
     this.#network.setState(id, 'paused');
@@ -90,7 +90,7 @@ export class TestCluster implements AsyncDisposable {
     await this.#change(id, 'paused', 'running');
   }
 
-  /** Breaks the connections between the node and the others; clients still reach it. Resolves when all have noticed. */
+  /** Cuts the node off from its peers, but not from clients. Resolves once all nodes have detected it. */
   async isolate(id: string): Promise<void> {
     await this.#change(id, 'running', 'isolated');
   }
@@ -101,19 +101,19 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Resolves when all nodes hold the same; anti-entropy begins at once with what differs. Rejects with READ_TIMEOUT and the
-   * differences where that takes longer.
+   * Triggers anti-entropy for partitions that differ, and resolves once all replicas are equal. On timeout,
+   * rejects with READ_TIMEOUT and lists the differences.
    */
   async untilHealed({ timeoutMs = HEALING_MS }: { readonly timeoutMs?: number } = {}): Promise<void> {
     for (const { id } of this.#nodes) this.#expect(id, ['running']);
     const nodes = this.#nodes.flatMap(({ node }) => node ?? []);
-    await untilNothingIsMissing('the nodes do not hold the same', timeoutMs, async () => {
+    await untilNothingIsMissing('the replicas still differ', timeoutMs, async () => {
       const unseen = await notNoticed(this.#nodes);
       return unseen.length > 0 ? unseen : await differences(nodes);
     });
   }
 
-  /** Ends everything, and removes it from the disk. `await using` does so too. */
+  /** Stops all nodes and deletes their data. `await using` calls this too. */
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
@@ -138,14 +138,14 @@ export class TestCluster implements AsyncDisposable {
   }
 
   async #untilNoticed(): Promise<void> {
-    const what = 'the nodes do not know each other as they are';
+    const what = 'the nodes still disagree about which nodes are up';
     await untilNothingIsMissing(what, NOTICE_MS, () => notNoticed(this.#nodes));
   }
 
   #expect(id: string, states: readonly NodeState[]): ClusterNode {
     const node = this.#nodes.find((one) => one.id === id);
     if (node === undefined)
-      throw new TypeError(`there is no ${id}: the nodes are ${this.#nodes.map((one) => one.id).join(', ')}`);
+      throw new TypeError(`unknown node ${id}: the nodes are ${this.#nodes.map((one) => one.id).join(', ')}`);
     if (this.#closing !== undefined) throw new TypeError('the cluster is closed');
     if (node.isStarting) throw new TypeError(`${id} is starting: wait for restart('${id}') first`);
     if (!states.includes(node.state))
@@ -154,7 +154,7 @@ export class TestCluster implements AsyncDisposable {
   }
 }
 
-/** What ends each state. */
+/** How to leave each state, for error messages. */
 const NEXT_STEPS: Readonly<Record<NodeState, string>> = {
   running: "only kill('ID'), pause('ID') or isolate('ID') changes that",
   killed: "call restart('ID') first",

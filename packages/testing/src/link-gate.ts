@@ -1,30 +1,30 @@
-/** One way between two processes, for those whose bytes are to pass it. */
+/** Controls one direction of a link between two processes. */
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 
-/** hold: bytes wait; refuse: connections are broken, and no new one comes about. */
+/** hold: data is held back. refuse: connections are reset and new ones are rejected. */
 export type Passage = 'open' | 'hold' | 'refuse';
 
-/** Who waits until it is open are as many as connections at most, two each. */
+/** The set of waiters is bounded: at most two per connection. */
 export class LinkGate {
-  #passage: Passage = 'open';
+  #state: Passage = 'open';
   #delayMs = 0;
   readonly #waiting = new Set<() => void>();
 
   get isRefused(): boolean {
-    return this.#passage === 'refuse';
+    return this.#state === 'refuse';
   }
 
-  set(passage: Passage, delayMs = 0): void {
-    this.#passage = passage;
+  set(state: Passage, delayMs = 0): void {
+    this.#state = state;
     this.#delayMs = delayMs;
-    if (passage === 'hold') return;
+    if (state === 'hold') return;
     for (const go of this.#waiting) go();
     this.#waiting.clear();
   }
 
-  /** Resolves when what is to pass now has passed. */
+  /** Resolves after the configured delay, once the gate is not holding data. */
   async pass(): Promise<void> {
     if (this.#delayMs > 0) await systemRuntime.pause(this.#delayMs);
-    while (this.#passage === 'hold') await new Promise<void>((go) => this.#waiting.add(go));
+    while (this.#state === 'hold') await new Promise<void>((go) => this.#waiting.add(go));
   }
 }

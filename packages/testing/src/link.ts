@@ -1,7 +1,6 @@
 /**
- * The address of one node as seen from another one: a TCP proxy that passes bytes on as both ways allow. What is
- * held stays with the sender's side, whose buffers fill as they do on a real network; the end of a connection
- * waits its turn like bytes.
+ * A TCP proxy from one node to another, with a gate in each direction. Held data backs up into the sender's
+ * buffers, as on a real network. A close is queued behind the data before it.
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
@@ -12,23 +11,23 @@ export { LinkGate, type Passage } from './link-gate.js';
 const HOST = '127.0.0.1';
 const CONNECTIONS_MAX = 1000;
 
-export interface Ways {
-  /** From who connects to the node that is connected to. */
+export interface Gates {
+  /** The direction from the caller to the target node. */
   readonly out: LinkGate;
   readonly back: LinkGate;
 }
 
 export class Link {
   readonly #server: Server;
-  readonly #ways: Ways;
-  readonly #clientWays: Ways | undefined;
-  readonly #sockets = new Map<Socket, Ways>();
+  readonly #gates: Gates;
+  readonly #clientGates: Gates | undefined;
+  readonly #sockets = new Map<Socket, Gates>();
   #targetPort = 0;
 
-  /** `clientWays`: for connections that are not between nodes, which nodes tell this address too. */
-  constructor(ways: Ways, clientWays?: Ways) {
-    this.#ways = ways;
-    this.#clientWays = clientWays;
+  /** `clientGates` apply to clients, which also learn this address from the nodes. */
+  constructor(gates: Gates, clientGates?: Gates) {
+    this.#gates = gates;
+    this.#clientGates = clientGates;
     this.#server = createServer(
       { allowHalfOpen: true, noDelay: true },
       (socket) => void this.#accept(socket),
@@ -42,14 +41,14 @@ export class Link {
     return (this.#server.address() as AddressInfo).port;
   }
 
-  /** Where the node listens now; 0 while it does not run. */
+  /** Sets the node's current port, or 0 while it is stopped. */
   setTarget(port: number): void {
     this.#targetPort = port;
   }
 
-  /** Breaks what is connected, where a way says so. */
+  /** Destroys the connections whose gates are set to refuse. */
   enforce(): void {
-    for (const [socket, ways] of this.#sockets) if (isRefused(ways)) socket.destroy();
+    for (const [socket, gates] of this.#sockets) if (isRefused(gates)) socket.destroy();
   }
 
   close(): void {
@@ -58,40 +57,40 @@ export class Link {
   }
 
   async #accept(caller: Socket): Promise<void> {
-    this.#keep(caller, this.#ways);
-    const ways = await this.#waysOf(caller);
+    this.#track(caller, this.#gates);
+    const gates = await this.#gatesOf(caller);
     if (caller.destroyed) return;
-    if (this.#targetPort === 0 || isRefused(ways)) {
+    if (this.#targetPort === 0 || isRefused(gates)) {
       caller.resetAndDestroy();
       return;
     }
     const node = connect({ port: this.#targetPort, host: HOST, allowHalfOpen: true, noDelay: true });
-    this.#keep(caller, ways);
-    this.#keep(node, ways);
-    void passOn(caller, node, ways.out);
-    void passOn(node, caller, ways.back);
+    this.#track(caller, gates);
+    this.#track(node, gates);
+    void forward(caller, node, gates.out);
+    void forward(node, caller, gates.back);
   }
 
-  async #waysOf(caller: Socket): Promise<Ways> {
-    if (this.#clientWays === undefined || (await isNode(caller))) return this.#ways;
-    return this.#clientWays;
+  async #gatesOf(caller: Socket): Promise<Gates> {
+    if (this.#clientGates === undefined || (await isNode(caller))) return this.#gates;
+    return this.#clientGates;
   }
 
-  #keep(socket: Socket, ways: Ways): void {
+  #track(socket: Socket, gates: Gates): void {
     if (!this.#sockets.has(socket)) {
       socket.on('close', () => this.#sockets.delete(socket));
-      // Whoever reads from it is told too.
+      // The loop that reads the socket handles the error.
       socket.on('error', () => {});
     }
-    this.#sockets.set(socket, ways);
+    this.#sockets.set(socket, gates);
   }
 }
 
-function isRefused({ out, back }: Ways): boolean {
+function isRefused({ out, back }: Gates): boolean {
   return out.isRefused || back.isRefused;
 }
 
-/** A node proves with the first bytes that it knows the secret; on loopback clients do not. */
+/** Nodes send an Authorization header in their first bytes. Clients on loopback do not. */
 async function isNode(caller: Socket): Promise<boolean> {
   await new Promise((resolve) => caller.once('readable', resolve).once('close', resolve));
   const head: unknown = caller.read();
@@ -100,8 +99,8 @@ async function isNode(caller: Socket): Promise<boolean> {
   return /\r\nauthorization:/i.test(head.toString('latin1'));
 }
 
-/** Ends when the source does. Each end is passed on by the one that reads it, so that it too comes only when it may. */
-async function passOn(source: Socket, sink: Socket, gate: LinkGate): Promise<void> {
+/** Forwards data until the source ends. The close also passes through the gate. */
+async function forward(source: Socket, sink: Socket, gate: LinkGate): Promise<void> {
   try {
     // A source that has ended can still be written to.
     for await (const bytes of source.iterator({ destroyOnReturn: false })) {

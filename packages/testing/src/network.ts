@@ -1,21 +1,21 @@
 /**
- * The network of a cluster, and what passes on it. Each node has an address for clients, and each start of a node gets
- * addresses of its own for the others:
+ * The network of a test cluster. Each node has a fixed URL for clients, and gets new links to its peers on
+ * every start:
  *
- *   client --> door of node1 --> node1 --> link to node2 --> node2
+ *   client --> URL of node1 --> node1 --> link to node2 --> node2
  *
- * What was killed is so cut off for good, though it goes on in this process for a moment: nothing leads from it any more.
- * Nodes tell clients the addresses that they know. So clients come through links too, and are not cut off with the nodes.
+ * A killed instance therefore stays disconnected, although it runs in this process a little longer.
+ * Nodes advertise their peer addresses, so clients use links too. Isolating a node does not cut them off.
  */
 import { Link } from './link.js';
 import { LinkGate, type Passage } from './link-gate.js';
 
-/** isolated: without the others, and there for clients; paused: it says nothing to anybody. */
+/** isolated: cut off from its peers but reachable by clients. paused: responds to no one. */
 export type NodeState = 'running' | 'isolated' | 'paused' | 'killed';
 
 interface OpenLink {
   readonly link: Link;
-  /** Undefined where a node was killed that it was made for. */
+  /** The source node, or undefined once that instance has been killed. */
   from: string | undefined;
   readonly to: string;
   readonly forNodes: LinkGate;
@@ -28,34 +28,34 @@ export class Network {
   readonly #states = new Map<string, NodeState>();
   readonly #ports = new Map<string, number>();
   readonly #links = new Set<OpenLink>();
-  readonly #doors = new Map<string, string>();
+  readonly #clientUrls = new Map<string, string>();
 
   /** No node runs at first. */
   async open(ids: readonly string[]): Promise<void> {
     for (const id of ids) this.#states.set(id, 'killed');
-    await Promise.all(ids.map(async (id) => this.#doors.set(id, await this.#open(id, id))));
+    await Promise.all(ids.map(async (id) => this.#clientUrls.set(id, await this.#open(id, id))));
   }
 
-  /** Where clients find a node, whatever becomes of it. */
-  doorOf(id: string): string {
-    return this.#doors.get(id) ?? '';
+  /** Returns the node's URL for clients, which survives restarts. */
+  clientUrlOf(id: string): string {
+    return this.#clientUrls.get(id) ?? '';
   }
 
   stateOf(id: string): NodeState {
     return this.#states.get(id) ?? 'killed';
   }
 
-  /** The addresses of all nodes for one that starts, and is to listen on this port. */
+  /** Returns the peer URLs for a node that is about to start on this port. */
   async connect(id: string, port: number): Promise<Record<string, string>> {
     this.#ports.set(id, port);
     const urls = await Promise.all(
-      [...this.#doors].map(async ([to, door]) => [to, to === id ? door : await this.#open(id, to)]),
+      [...this.#clientUrls].map(async ([to, url]) => [to, to === id ? url : await this.#open(id, to)]),
     );
     this.setState(id, 'running');
     return Object.fromEntries(urls);
   }
 
-  /** Holds on return. */
+  /** Takes effect synchronously. */
   setState(id: string, state: NodeState): void {
     this.#states.set(id, state);
     if (state === 'killed') {
@@ -81,22 +81,22 @@ export class Network {
 
   #apply({ link, from, to, forNodes, forClients }: OpenLink): void {
     const [caller, called] = [from === undefined ? 'killed' : this.stateOf(from), this.stateOf(to)];
-    forNodes.set(passageBetween(caller, called));
-    forClients.set(passageBetween('running', called === 'isolated' ? 'running' : called));
+    forNodes.set(linkStateBetween(caller, called));
+    forClients.set(linkStateBetween('running', called === 'isolated' ? 'running' : called));
     link.setTarget(this.#ports.get(to) ?? 0);
     link.enforce();
   }
 }
 
-const PASSAGES: Readonly<Record<NodeState, Passage>> = {
+const LINK_STATES: Readonly<Record<NodeState, Passage>> = {
   running: 'open',
   paused: 'hold',
   isolated: 'refuse',
   killed: 'refuse',
 };
 
-/** The worse of what the two allow. */
-function passageBetween(caller: NodeState, called: NodeState): Passage {
-  const both = [PASSAGES[caller], PASSAGES[called]];
+/** Returns the more restrictive of the two nodes' link states. */
+function linkStateBetween(caller: NodeState, called: NodeState): Passage {
+  const both = [LINK_STATES[caller], LINK_STATES[called]];
   return both.find((one) => one === 'refuse') ?? both.find((one) => one === 'hold') ?? 'open';
 }

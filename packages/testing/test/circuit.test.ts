@@ -1,4 +1,4 @@
-// A node that clients reach and the other nodes do not is of no use to anybody: clients find that out by themselves.
+// Clients detect and avoid a node that they can reach but its peers cannot.
 import { type CircuitEvent, createClient } from '@mendlog/client';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
@@ -20,7 +20,7 @@ test.each(['put', 'append'] as const)(
     };
     expect(await failures()).toBe(0);
     await cluster.isolate('node1');
-    // Those that it coordinates fail until it has failed often enough.
+    // Writes that it coordinates fail until the circuit breaker opens.
     const counts: number[] = [];
     while (counts.length < 50 && counts.at(-1) !== 0) counts.push(await failures());
     expect(counts.at(-1)).toBe(0);

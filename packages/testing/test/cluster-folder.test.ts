@@ -1,4 +1,4 @@
-// Nothing stays on the disk: neither of a cluster that was closed, nor of a process that ended before it did that.
+// No data is left on disk, whether the cluster was closed or its process exited first.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// A cluster as the test of an app has it: nodes that are killed, paused and cut off, and no sleeps.
+// The test cluster as an application uses it: killing, pausing and isolating nodes, without sleeps.
 import { textCodec } from '@mendlog/client';
 import { startCluster, type TestCluster } from '@mendlog/testing';
 import { afterEach, describe, expect, test, vi } from 'vitest';
@@ -15,7 +15,7 @@ async function valuesOf(cluster: TestCluster): Promise<unknown[]> {
   return values;
 }
 
-/** The nodes that hold a partition; the first that is there coordinates it. */
+/** Returns a partition's replicas. The first one that is up coordinates it. */
 async function replicasOf(cluster: TestCluster, partition: string): Promise<string[]> {
   const response = await fetch(`${cluster.urls[0]}/api/partitions/${partition}`);
   const { primaries }: { primaries: string[] } = JSON.parse(await response.text());
@@ -146,7 +146,7 @@ describe('cluster', () => {
     const mistyped: object = { replicationfactor: 2 };
     await expect(startCluster(mistyped)).rejects.toThrow('did you mean replicationFactor?');
     await using cluster = await startCluster({ nodes: 1 });
-    await expect(cluster.kill('node2')).rejects.toThrow('there is no node2: the nodes are node1');
+    await expect(cluster.kill('node2')).rejects.toThrow('unknown node node2: the nodes are node1');
     await expect(cluster.restart('node1')).rejects.toThrow('node1 is running');
     await cluster.kill('node1');
     await expect(cluster.untilHealed()).rejects.toThrow("node1 is killed: call restart('node1') first");

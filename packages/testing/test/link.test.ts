@@ -1,15 +1,15 @@
-// The proxies between nodes: bytes pass, wait, are late or are cut off, each way by itself.
+// The proxies between nodes: each direction can pass, hold, delay or refuse data.
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { describe, expect, test } from 'vitest';
 import { Link, LinkGate } from '../src/link.js';
 
-/** A node that answers every piece with itself, through a link. */
+/** An echo server behind a link. */
 class Echo implements AsyncDisposable {
   readonly out = new LinkGate();
   readonly back = new LinkGate();
   readonly link = new Link({ out: this.out, back: this.back });
-  /** All that has come to the node. */
+  /** Everything the server has received. */
   heard = '';
   #port = 0;
   readonly #server: Server = createServer((socket) => {
@@ -83,7 +83,7 @@ describe('link', () => {
     socket.destroy();
   });
 
-  test('link: an answer is held while questions pass (way=back)', async () => {
+  test('link: responses are held while requests pass (way=back)', async () => {
     await using echo = await new Echo().start();
     const socket = await echo.call();
     await said(socket, 'a');
@@ -111,7 +111,7 @@ describe('link', () => {
     again.destroy();
   });
 
-  test('link: a node that does not run takes no connection', async () => {
+  test('link: a stopped node accepts no connections', async () => {
     await using echo = await new Echo().start();
     echo.link.setTarget(0);
     await echo.untilRefused();

@@ -1,4 +1,4 @@
-// Test files run side by side: what was free when a node chose its port may be somebody else's when it listens.
+// Test files run in parallel, so a port that a node chose may be taken before it listens.
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, test, vi } from 'vitest';

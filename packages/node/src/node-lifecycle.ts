@@ -1,4 +1,4 @@
-/** Startup and graceful shutdown of a node: storage, then replication, then the API. The simulator runs this on fake ports. */
+/** Starts and stops a node: storage, then replication, then the API. The simulator runs it on fake ports. */
 
 import type { DigestKernel } from '@mendlog/core';
 import { isLoopback } from '@mendlog/transport/psk';
@@ -98,7 +98,7 @@ export async function startNode<Server extends NodeServer>(
   const { token, psk } = connectionKey(kernel, secret);
   const server = ports.createServer({
     answers: handlers,
-    answersFor: (identity) => authorizedHandlers(identity, { runtime, answers: handlers, records }),
+    answersFor: (identity) => authorizedHandlers(identity, { runtime, handlers, records }),
     access: new Access({ mode, tokens, secret, peerToken: token }),
     limits: options.limits,
     certificates: options.tls,
@@ -123,7 +123,10 @@ export async function startNode<Server extends NodeServer>(
     if (nodes.get(options.id) === '') nodes.set(options.id, url);
     await joinCluster(replica);
     log.info('node listens', { node: options.id, url });
-    if (isOpen) log.warn('whoever reaches this node can read and change everything: see docs/access.md');
+    if (isOpen)
+      log.warn(
+        'access is open: anyone who can reach this node can read and change all data: see docs/access.md',
+      );
     return { url, replica, service: serviceOf(records, handlers), server, storage, close };
   } catch (error) {
     await close();

@@ -1,8 +1,7 @@
 /**
- * The store of a node: the one on LMDB in its data folder, or one that the caller has made, and closes.
+ * Opens a node's store: LMDB in its data directory, or a custom store that the caller creates and closes.
  *
- * Replication asks a store for the port of core, and for nothing else. What a node asks of the disk below it, an engine of
- * the caller's need not have.
+ * Replication uses only core's Store port. A custom engine need not provide the disk features in StoreDisk.
  */
 
 import { type DigestKernel, MendlogError, type SecretReadings, type Store } from '@mendlog/core';
@@ -23,7 +22,7 @@ import { openStore } from './storage/open-store.js';
 
 interface StoreDisk {
   readonly isIndexCorrupt: boolean;
-  /** Why it refuses writes; undefined while it takes them. */
+  /** Why the disk rejects writes, or undefined while it is writable. */
   readonly diskTrouble: DiskTrouble | undefined;
   /** Bytes that are flushed and not indexed yet. */
   readonly indexLagBytes: number;
@@ -33,9 +32,9 @@ interface StoreDisk {
 
 export interface NodeStore extends StoragePorts {
   readonly disk: StoreDisk;
-  /** The reading of the cluster secret that its tags are keyed with. */
+  /** The interpretation of the cluster secret that keys the record hashes. */
   readonly secret: Uint8Array;
-  /** To be called when nothing of the node uses it any more. */
+  /** Call only after the rest of the node has stopped using the store. */
   close(): Promise<void>;
 }
 
@@ -43,20 +42,17 @@ export interface StorageContext {
   readonly kernel: DigestKernel;
   readonly secrets: SecretReadings;
   readonly peerUrls: readonly string[];
-  /** Where the node listens, for whoever finds its folder in use. */
+  /** The node's listen address, reported to any process that finds the data directory locked. */
   readonly address: string | undefined;
   readonly log: Log;
 }
 
-/** Rejects with BAD_CONFIG, and with what opening a data folder throws. */
-export async function openNodeStore(options: NodeOptions, found: StorageContext): Promise<NodeStore> {
+/** Rejects with BAD_CONFIG, or with any error from opening the data directory. */
+export async function openNodeStore(options: NodeOptions, context: StorageContext): Promise<NodeStore> {
   const { store, dataDir } = options;
-  if (store !== undefined) return givenStore(store, options, found);
-  if (dataDir !== undefined) return await storeInFolder(dataDir, options, found);
-  throw new MendlogError(
-    'BAD_CONFIG',
-    'the node has no place for its records: name a dataDir, or give a store',
-  );
+  if (store !== undefined) return customStore(store, options, context);
+  if (dataDir !== undefined) return await storeInFolder(dataDir, options, context);
+  throw new MendlogError('BAD_CONFIG', 'no storage is configured: set dataDir or store');
 }
 
 async function storeInFolder(
@@ -66,7 +62,7 @@ async function storeInFolder(
 ): Promise<NodeStore> {
   const secret = await chooseSecret({ dataDir, peerUrls }, { kernel, secrets });
   await expectSameCluster(dataDir, peerUrls, connectionKey(kernel, secret));
-  const onDamage = (what: string): void => log.warn('the disk has damaged the store', { what });
+  const onDamage = (what: string): void => log.warn('detected corruption in the store', { what });
   const store = openStore({
     dataDir,
     nodeId: id,
@@ -78,7 +74,7 @@ async function storeInFolder(
     onJournalFailure: (error) =>
       log.warn('the journal could not be written or removed', { error, folder: dataDir }),
     onDiskTrouble: (reason) => {
-      if (reason === undefined) log.info('the disk takes writes again');
+      if (reason === undefined) log.info('the disk accepts writes again');
       else log.warn('the disk refuses writes', { reason, folder: dataDir });
     },
   });
@@ -92,14 +88,15 @@ async function storeInFolder(
     putTokens: (tokens) => keepTokens(dataDir, tokens),
   };
   const close = async (): Promise<void> => {
-    // The index knows a record's key even if its frame becomes corrupt. If this fails, the next start indexes the rest.
+    // The index keeps a record's key even if its frame is later corrupted. On failure, the next start indexes
+    // the rest.
     await store.indexed().catch(() => undefined);
     await store.close();
   };
   return { store, disk: store, lineage: store.lineage, notes, place: dataDir, secret, close };
 }
 
-/** Which node has a store that was given. */
+/** The ID of the node that is using each custom store. */
 const owners = new WeakMap<Store, string>();
 
 export const NO_DISK: StoreDisk = {
@@ -107,14 +104,11 @@ export const NO_DISK: StoreDisk = {
   indexLagBytes: 0,
   isIndexCorrupt: false,
   backup: async () => {
-    throw new MendlogError(
-      'BAD_CONFIG',
-      'this node was given its store, and makes backups of a dataDir only',
-    );
+    throw new MendlogError('BAD_CONFIG', 'backups require a dataDir, but this node uses a custom store');
   },
 };
 
-function givenStore(
+function customStore(
   store: Store,
   { id, notes = NO_NOTES }: NodeOptions,
   { kernel, secrets, log }: StorageContext,
@@ -123,7 +117,7 @@ function givenStore(
   if (owner !== undefined)
     throw new MendlogError(
       'BAD_CONFIG',
-      `the store is that of ${owner}, which runs: each node needs its own`,
+      `store is already in use by node ${owner}; each node needs its own store`,
     );
   const secret = longEnough(secrets.meant);
   const unwatch = checkStoreTags(store, { kernel, secret, log });
@@ -132,5 +126,5 @@ function givenStore(
     unwatch();
     owners.delete(store);
   };
-  return { store, disk: NO_DISK, notes, place: 'the store that it was given', secret, close };
+  return { store, disk: NO_DISK, notes, place: 'the custom store', secret, close };
 }

@@ -1,4 +1,4 @@
-/** `createNode`: a node on the real ports, which are LMDB, an HTTP server, WebSockets and the system clock. */
+/** `createNode`: runs a node on the production ports (LMDB, HTTP, WebSockets and the system clock). */
 
 import type { Duplex } from 'node:stream';
 import { loadKernel } from '@mendlog/merkle';
@@ -18,23 +18,25 @@ export interface MendlogNode extends AsyncDisposable {
   readonly url: string;
   readonly service: Service;
   /**
-   * REST, tRPC and WebSockets below a path of a server that is there already, beside the node's own address. Throws BAD_CONFIG.
+   * Returns a handler that mounts REST, tRPC and WebSockets under `path` on an existing HTTP server. The node
+   * also keeps serving its own address. Throws BAD_CONFIG.
    */
   handler(path: string): NodeHandler;
-  /** For `createClient({ nodes: [node] })`, which calls it. Undefined once the node is closed. */
+  /** Opens an in-process connection for `createClient({ nodes: [node] })`. Undefined after close(). */
   connect(): Duplex | undefined;
   /**
-   * Makes a backup of this node's data in an empty or missing folder, while it serves. Rejects with BAD_CONFIG,
-   * DISK_FULL, LOG_DAMAGED or CLOSED, and has then left nothing there.
+   * Writes an online backup of this node's data to an empty or missing directory. Rejects with BAD_CONFIG,
+   * DISK_FULL, LOG_DAMAGED or CLOSED, leaving nothing behind.
    */
   backup(folder: string, options?: BackupOptions): Promise<BackupManifest>;
-  /** Ends what is under way, flushes and frees the port. */
+  /** Drains in-flight writes, flushes the store and releases the port. */
   close(): Promise<void>;
 }
 
 /**
- * Starts a node. Resolves when it listens and a majority of the nodes is alive and votes, or some seconds after it listens.
- * Rejects with BAD_CONFIG, DATA_DIR_LOCKED, DISK_FULL or FORMAT_UNKNOWN, and has then left nothing running.
+ * Starts a node. Resolves once it is listening and a majority of nodes is up and in sync, or after waiting a
+ * few seconds for that. Rejects with BAD_CONFIG, DATA_DIR_LOCKED, DISK_FULL or FORMAT_UNKNOWN, leaving
+ * nothing running.
  */
 export function createNode(options: LoneNodeOptions): Promise<MendlogNode>;
 export function createNode(options: NodeOptions): Promise<MendlogNode>;
@@ -43,7 +45,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
   const { url, service, server, storage, close } = await startNode(options, {
     ...systemNetwork,
     kernel: loadKernel(),
-    openStorage: (found) => openNodeStore(options, found),
+    openStorage: (context) => openNodeStore(options, context),
     createServer: createApiServer,
   });
   return {
@@ -52,7 +54,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     service,
     handler: (path) => mountedHandler(path, server.requests),
     connect: () => server.connect(),
-    backup: (folder, how = {}) => storage.disk.backup(folder, how),
+    backup: (folder, backupOptions = {}) => storage.disk.backup(folder, backupOptions),
     close,
     [Symbol.asyncDispose]: close,
   };

@@ -1,4 +1,4 @@
-/** A node as a program finds it that embeds it: the calls that others make over the network, as plain functions. */
+/** The in-process API of an embedded node: the network calls as plain functions. */
 import type { PartitionOptions } from '@mendlog/core';
 import type { Health, Layout, Summary } from './calls/cluster/procedures.js';
 import type { NodeHandlers } from './calls/handler-table.js';
@@ -13,7 +13,7 @@ import type { peer } from './replication/protocol/peer-procedures.js';
 import type { RecordService } from './replication/protocol/record-service.js';
 import { LOCAL_CALLER } from './replication/protocol/request-caller.js';
 
-/** What a node does for its peers. */
+/** The calls that a node serves to its peers. */
 export type PeerService = Handlers<typeof peer>;
 
 interface Page {
@@ -25,7 +25,7 @@ export interface Service extends RecordService {
   layout(): Promise<Layout>;
   health(): Promise<Health>;
   summary(): Promise<Summary[]>;
-  /** The Prometheus text format. */
+  /** Returns the metrics in the Prometheus text format. */
   metrics(): Promise<string>;
 
   partitions(page: Page): Promise<Partitions>;
@@ -47,7 +47,7 @@ export interface Service extends RecordService {
   trigger(request: Trigger): Promise<string[]>;
   preview(partition: string | undefined): Promise<Preview>;
   cancel(jobId: string): Promise<void>;
-  /** Jobs wait while paused; those that run go on to their end. */
+  /** Pauses or resumes anti-entropy jobs. Running jobs continue to completion. */
   setPaused(paused: boolean): Promise<void>;
 }
 

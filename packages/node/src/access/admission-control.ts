@@ -1,26 +1,26 @@
 /**
- * How much one process works on at a time, over all its connections: calls, and bytes of their requests. A connection
- * has bounds of its own, and there may be a thousand of them. Where it gets tight, the least important is refused first:
- * the replay of hints, which loses nothing by waiting, then what clients ask for, and last what other nodes have begun
- * and would have to throw away. Heartbeats always pass: a busy node is not a dead one.
+ * Admission control: bounds the calls and request bytes in flight in one process. Per-connection limits are
+ * not enough, because there may be a thousand connections. Under load, the lowest priority is shed first:
+ * hint replay, which loses nothing by waiting, then client requests, and last peer requests, whose work would
+ * be wasted. Heartbeats are always admitted, so that a busy node is not mistaken for a dead one.
  */
 import { LIMITS, type MendlogError, tooMany } from '@mendlog/core';
 
 export interface AdmissionControlOptions {
-  /** More comes than goes: what can wait is to wait. */
+  /** True while work arrives faster than it completes. Hint replay is rejected during that time. */
   readonly isBusy: () => boolean;
   readonly callsMax?: number;
   readonly bytesMax?: number;
 }
 
-/** Of the bounds, what may be taken when a call of this kind comes. */
+/** The fraction of the limits that may be in use when a call of each kind is admitted. */
 const SHARE_MAX = { replay: 0.5, client: 0.75, peer: 1 } as const;
 type Kind = keyof typeof SHARE_MAX;
 
 const HEARTBEAT = 'peer.heartbeat';
 const REPLAY = 'peer.replay';
 
-const refusal = tooMany('calls');
+const overloadedError = tooMany('calls');
 
 export class AdmissionControl {
   readonly #isBusy: () => boolean;
@@ -29,7 +29,7 @@ export class AdmissionControl {
   #calls = 0;
   #bytes = 0;
   #refused = 0;
-  #full: MendlogError | undefined;
+  #sharedError: MendlogError | undefined;
 
   constructor(options: AdmissionControlOptions) {
     const { isBusy, callsMax = LIMITS.nodeCallsMax, bytesMax = LIMITS.nodeCallBytesMax } = options;
@@ -42,19 +42,19 @@ export class AdmissionControl {
     return this.#calls;
   }
 
-  /** Calls that were refused since the start. */
+  /** Calls rejected since startup. */
   get refused(): number {
     return this.#refused;
   }
 
-  /** Throws OVERLOADED; else `leave` is to be called with the same bytes when the call has ended. */
+  /** Throws OVERLOADED. Otherwise, call `leave` with the same byte count when the call ends. */
   enter(path: string, bytes: number): void {
     const kind = kindOf(path);
-    if (kind !== undefined && !this.#hasRoom(kind, bytes)) {
+    if (kind !== undefined && !this.#hasCapacity(kind, bytes)) {
       this.#refused++;
-      // One for all: see BoundedQueue.
-      this.#full ??= refusal(0);
-      throw this.#full;
+      // All rejected calls share one error object: see BoundedQueue.
+      this.#sharedError ??= overloadedError(0);
+      throw this.#sharedError;
     }
     this.#calls++;
     this.#bytes += bytes;
@@ -63,17 +63,17 @@ export class AdmissionControl {
   leave(bytes: number): void {
     this.#calls--;
     this.#bytes -= bytes;
-    this.#full = undefined;
+    this.#sharedError = undefined;
   }
 
-  #hasRoom(kind: Kind, bytes: number): boolean {
+  #hasCapacity(kind: Kind, bytes: number): boolean {
     if (kind === 'replay' && this.#isBusy()) return false;
     const share = SHARE_MAX[kind];
     return this.#calls < this.#callsMax * share && this.#bytes + bytes <= this.#bytesMax * share;
   }
 }
 
-/** Undefined: it always passes. */
+/** Returns undefined for calls that are always admitted. */
 function kindOf(path: string): Kind | undefined {
   if (!path.startsWith('peer.')) return 'client';
   if (path === HEARTBEAT) return undefined;

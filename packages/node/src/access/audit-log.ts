@@ -1,4 +1,4 @@
-/** A line of the log for each change of tokens, partitions and the cluster's state: who asked for it, and what came of it. */
+/** Audit log: records the caller and outcome of each change to tokens, partitions or cluster state. */
 import { toMendlogError } from '@mendlog/core';
 import type { Log } from '../common/log.js';
 import type { Identity } from '../replication/protocol/identity.js';
@@ -17,20 +17,20 @@ const AUDITED: ReadonlySet<string> = new Set([
   'antiEntropy.resume',
 ]);
 
-interface Asked {
+interface AuditedCall {
   readonly path: string;
   readonly input: unknown;
   readonly identity: Identity;
   readonly address: string | undefined;
 }
 
-/** What a node does for another one, or for a gateway, is told by whoever was asked first. */
-export function isAudited({ path, identity }: Pick<Asked, 'path' | 'identity'>): boolean {
+/** A forwarded call is audited only by the node or gateway that first received it. */
+export function isAudited({ path, identity }: Pick<AuditedCall, 'path' | 'identity'>): boolean {
   return AUDITED.has(path) && !identity.isPeer;
 }
 
-/** Inputs of these calls hold names and settings, no secret and no value. */
-export function logAudit(log: Log, { path, input, identity, address }: Asked, thrown?: unknown): void {
+/** Logging the input is safe: it holds names and settings, never secrets or record values. */
+export function logAudit(log: Log, { path, input, identity, address }: AuditedCall, thrown?: unknown): void {
   const { name, token } = identity;
   log.info('audit', {
     call: path,
@@ -42,14 +42,14 @@ export function logAudit(log: Log, { path, input, identity, address }: Asked, th
   });
 }
 
-/** Resolves to the answer, and tells what came of it. */
-export async function audited(log: Log, asked: Asked, answer: () => unknown): Promise<unknown> {
+/** Runs the handler and logs its outcome. */
+export async function audited(log: Log, call: AuditedCall, handle: () => unknown): Promise<unknown> {
   try {
-    const answered = await answer();
-    logAudit(log, asked);
-    return answered;
+    const result = await handle();
+    logAudit(log, call);
+    return result;
   } catch (thrown) {
-    logAudit(log, asked, thrown);
+    logAudit(log, call, thrown);
     throw thrown;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Finds out who asks, by the `Authorization` header of a request or a WebSocket handshake. A token and the proof of the cluster
- * secret are both bearer tokens; any other header is somebody else's, such as a proxy's, and counts as none.
+ * Authenticates a request or WebSocket handshake by its `Authorization` header. Access tokens and the proof
+ * of the cluster secret are both bearer tokens. Any other header, such as a proxy's, is ignored.
  */
 import { MendlogError } from '@mendlog/core';
 import { OWNER_PROOF, ownerProof } from '@mendlog/transport/psk';
@@ -8,34 +8,34 @@ import { carriesToken } from '../common/cluster-secret.js';
 import { ANYONE, type Identity, identityOf, NOBODY, OWNER, PEER } from '../replication/protocol/identity.js';
 import type { TokenStore } from '../replication/tokens/token-store.js';
 
-/** open: whoever reaches the port may do everything, unless a token says less. */
+/** `open`: requests without a token have full access. `tokens`: they are rejected. */
 export type AccessMode = 'open' | 'tokens';
 
 export interface AccessOptions {
   readonly mode: AccessMode;
   readonly tokens: Pick<TokenStore, 'recognize' | 'stateOf'>;
   readonly secret: Uint8Array;
-  /** What other nodes show. */
+  /** The bearer token that other nodes present. */
   readonly peerToken: string;
 }
 
-/** Throws BAD_CONFIG where everybody knows the secret that is above all tokens. */
+/** Throws BAD_CONFIG if tokens would rest on the public development key, which overrides them all. */
 export function accessMode(mode: AccessMode = 'open', secret: unknown): AccessMode {
   if (mode === 'open' || secret !== undefined) return mode;
   throw new MendlogError(
     'BAD_CONFIG',
-    'access by tokens needs a cluster secret, which makes the first of them: the development key is known to everybody',
+    'access "tokens" requires a cluster secret: the development key is public, so anyone could create tokens',
   );
 }
 
-const OURS = /^Bearer mendlog_/;
+const MENDLOG_BEARER = /^Bearer mendlog_/;
 const SCHEME = 'Bearer ';
 
 export class Access {
   readonly mode: AccessMode;
   readonly #options: AccessOptions;
   readonly #ownerProof: string;
-  /** By token: what answers it is made once. */
+  /** One identity per token, so that its handlers are built only once. */
   readonly #identities = new WeakMap<object, Identity>();
 
   constructor(options: AccessOptions) {
@@ -44,17 +44,17 @@ export class Access {
     this.#ownerProof = ownerProof(options.secret);
   }
 
-  /** Throws UNAUTHORIZED for a token that is none, or that has ended. */
+  /** Throws UNAUTHORIZED if the token is unknown, expired or revoked. */
   identify(authorization: string | undefined): Identity {
     const { peerToken, tokens } = this.#options;
     if (authorization === undefined) return this.#withoutToken;
     if (carriesToken(authorization, peerToken)) return PEER;
-    if (!OURS.test(authorization)) return this.#withoutToken;
+    if (!MENDLOG_BEARER.test(authorization)) return this.#withoutToken;
     if (carriesToken(authorization, this.#ownerProof)) return OWNER;
-    // Of another cluster's secret: where nobody asks for one, it does no harm.
+    // A proof of another cluster's secret is harmless in open mode.
     if (authorization.startsWith(`${SCHEME}${OWNER_PROOF}`) && this.mode === 'open') return ANYONE;
     const token = tokens.recognize(authorization.slice(SCHEME.length));
-    if (token === undefined) throw new MendlogError('UNAUTHORIZED', 'this cluster does not know the token');
+    if (token === undefined) throw new MendlogError('UNAUTHORIZED', 'the token is not known to this cluster');
     let identity = this.#identities.get(token);
     if (identity === undefined) {
       identity = identityOf(token);
@@ -68,7 +68,7 @@ export class Access {
     return token === undefined || this.#options.tokens.stateOf(token) === 'valid';
   }
 
-  /** A connection may outlive the token that it began with. Throws UNAUTHORIZED. */
+  /** Throws UNAUTHORIZED if the token has expired or been revoked since the connection was opened. */
   expectValid({ token }: Identity): void {
     if (token === undefined) return;
     const state = this.#options.tokens.stateOf(token);

@@ -1,8 +1,8 @@
-/** What limits count as one address. A host on IPv6 has a whole /64, and could take a new address for each request. */
+/** Rate-limit key of an IP address. IPv6 is keyed by /64, since a host can use any address in its /64. */
 
 const GROUPS = 8;
 const NETWORK_GROUPS = 4;
-/** How a socket that listens on both families names a caller on IPv4. All of these lie in one /64. */
+/** An IPv4 client as reported by a dual-stack socket. All such addresses share one /64. */
 const MAPPED = /^::ffff:(?=\d+\.)/;
 
 /** Takes an address as a socket reports it: in lower case, without leading zeros. */

@@ -1,15 +1,15 @@
 /**
- * How much each token, and each address without one, may ask for in a second. Whoever has used up more than that waits until it
- * has been earned again: a large request is taken, and those after it wait the longer.
+ * Rate limiter, keyed by token, or by IP address for anonymous requests. A caller over its limit is rejected
+ * until its budget refills. A large request is accepted, and later requests wait longer to compensate.
  */
 import { MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 
 export interface LimitOptions {
-  /** Of one token or address; 0: without a limit. */
+  /** Requests per second for each token, or each IP address without a token. 0 means unlimited. */
   readonly requestsPerSecond?: number | undefined;
   readonly bytesPerSecond?: number | undefined;
-  /** WebSockets that one address may have. */
+  /** Maximum number of open WebSockets per IP address. */
   readonly connectionsPerAddress?: number | undefined;
 }
 
@@ -17,26 +17,26 @@ export interface RateLimiterOptions extends Pick<LimitOptions, 'requestsPerSecon
   readonly nowMs?: () => number;
 }
 
-interface Spent {
-  /** Seconds of its allowance that are spent ahead. */
+interface Usage {
+  /** Outstanding usage, in seconds at the allowed rate. */
   requests: number;
   bytes: number;
   atMs: number;
 }
 
-/** A caller that has asked for nothing for so long may do so again: nothing has to be known of it. */
-const SPENDERS_MAX = 10_000;
-/** So much may be asked for at once, after a pause. */
+/** Beyond this many callers, the least recently seen is evicted and starts again with a full budget. */
+const KEYS_MAX = 10_000;
+/** Burst allowed after an idle period. */
 const BURST_SECONDS = 1;
-/** Ten tenths are a little less than one. */
+/** Tolerance for floating-point error: ten times 0.1 is slightly less than 1. */
 const ROUNDING_SECONDS = 1e-6;
 
 export class RateLimiter {
   readonly #requestsPerSecond: number;
   readonly #bytesPerSecond: number;
   readonly #nowMs: () => number;
-  /** The one that was asked for last is last. */
-  readonly #spenders = new Map<string, Spent>();
+  /** Ordered from least to most recently used. */
+  readonly #usageByKey = new Map<string, Usage>();
   #refused = 0;
 
   constructor({ requestsPerSecond, bytesPerSecond, nowMs = () => systemRuntime.now() }: RateLimiterOptions) {
@@ -45,56 +45,56 @@ export class RateLimiter {
     this.#nowMs = nowMs;
   }
 
-  /** Requests that were refused since the start. */
+  /** Requests rejected since startup. */
   get refused(): number {
     return this.#refused;
   }
 
-  /** Throws RATE_LIMITED, and nothing is spent then. */
-  spend(who: string, bytes: number): void {
+  /** Throws RATE_LIMITED, in which case nothing is charged. */
+  spend(key: string, bytes: number): void {
     if (!this.isLimited) return;
     const nowMs = this.#nowMs();
-    const spent = this.#spentBy(who, nowMs);
-    const aheadSeconds = Math.max(spent.requests, spent.bytes) - BURST_SECONDS;
-    if (aheadSeconds > -ROUNDING_SECONDS) {
+    const usage = this.#usageOf(key, nowMs);
+    const excessSeconds = Math.max(usage.requests, usage.bytes) - BURST_SECONDS;
+    if (excessSeconds > -ROUNDING_SECONDS) {
       this.#refused++;
-      throw this.#refusal(spent, aheadSeconds);
+      throw this.#limitError(usage, excessSeconds);
     }
-    spent.requests += 1 / this.#requestsPerSecond;
-    spent.bytes += bytes / this.#bytesPerSecond;
+    usage.requests += 1 / this.#requestsPerSecond;
+    usage.bytes += bytes / this.#bytesPerSecond;
   }
 
-  /** What could not be known before. */
-  charge(who: string, bytes: number): void {
-    if (this.isLimited) this.#spentBy(who, this.#nowMs()).bytes += bytes / this.#bytesPerSecond;
+  /** Charges for bytes that were not known when the request was admitted. */
+  charge(key: string, bytes: number): void {
+    if (this.isLimited) this.#usageOf(key, this.#nowMs()).bytes += bytes / this.#bytesPerSecond;
   }
 
   get isLimited(): boolean {
     return Number.isFinite(this.#requestsPerSecond) || Number.isFinite(this.#bytesPerSecond);
   }
 
-  #spentBy(who: string, nowMs: number): Spent {
-    const spent = this.#spenders.get(who) ?? { requests: 0, bytes: 0, atMs: nowMs };
-    this.#spenders.delete(who);
-    this.#spenders.set(who, spent);
-    if (this.#spenders.size > SPENDERS_MAX) {
-      const [longest] = this.#spenders.keys();
-      if (longest !== undefined) this.#spenders.delete(longest);
+  #usageOf(key: string, nowMs: number): Usage {
+    const usage = this.#usageByKey.get(key) ?? { requests: 0, bytes: 0, atMs: nowMs };
+    this.#usageByKey.delete(key);
+    this.#usageByKey.set(key, usage);
+    if (this.#usageByKey.size > KEYS_MAX) {
+      const [oldest] = this.#usageByKey.keys();
+      if (oldest !== undefined) this.#usageByKey.delete(oldest);
     }
-    const earned = (nowMs - spent.atMs) / 1000;
-    spent.requests = Math.max(0, spent.requests - earned);
-    spent.bytes = Math.max(0, spent.bytes - earned);
-    spent.atMs = nowMs;
-    return spent;
+    const refilled = (nowMs - usage.atMs) / 1000;
+    usage.requests = Math.max(0, usage.requests - refilled);
+    usage.bytes = Math.max(0, usage.bytes - refilled);
+    usage.atMs = nowMs;
+    return usage;
   }
 
-  #refusal({ requests, bytes }: Spent, aheadSeconds: number): MendlogError {
+  #limitError({ requests, bytes }: Usage, excessSeconds: number): MendlogError {
     const limit =
       requests >= bytes
-        ? `${this.#requestsPerSecond} requests a second`
-        : `${this.#bytesPerSecond} bytes a second`;
-    const retryAfterMs = Math.ceil(Math.max(0, aheadSeconds) * 1000) + 1;
-    return new MendlogError('RATE_LIMITED', `the limit is ${limit} for each token or address`, {
+        ? `${this.#requestsPerSecond} requests per second`
+        : `${this.#bytesPerSecond} bytes per second`;
+    const retryAfterMs = Math.ceil(Math.max(0, excessSeconds) * 1000) + 1;
+    return new MendlogError('RATE_LIMITED', `rate limit exceeded: ${limit} per token or address`, {
       details: { retryAfterMs },
     });
   }

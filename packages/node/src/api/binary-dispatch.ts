@@ -1,9 +1,15 @@
-/** Answers a call of a binary connection by its declaration. */
+/** Dispatches calls on binary connections according to their declarations. */
 
 import { MendlogError } from '@mendlog/core';
 import type { ServedConnectionsOptions } from '@mendlog/transport/served-connections';
 import { binaryCalls } from '../calls/all-calls.js';
-import { type Asked, admit, type CallContext, handleAdmitted, type Shapes } from '../calls/call-pipeline.js';
+import {
+  admit,
+  type CallContext,
+  type CallRequest,
+  handleAdmitted,
+  type Shapes,
+} from '../calls/call-pipeline.js';
 import { errorShapeOf } from '../calls/error-shape.js';
 import type { Needs } from '../replication/protocol/identity.js';
 import { callContext, type ServerContext } from './call-context.js';
@@ -20,7 +26,7 @@ const declaredCalls: ReadonlyMap<string, Declared> = new Map(
   ),
 );
 
-export interface IncomingCall extends Asked {
+export interface IncomingCall extends CallRequest {
   readonly type: Declared['type'];
 }
 
@@ -32,7 +38,7 @@ export function binaryEndpoint(
   return {
     admit: (request) => guard.refusalOfConnection(request),
     isPeer: (request) => guard.isPeer(request),
-    isRevoked: (request) => guard.isOver(request),
+    isRevoked: (request) => guard.isRevoked(request),
     handlerFor(request) {
       const caller = guard.callerOf(request);
       return (call) => dispatchCall(callContext(server, caller, call), call);
@@ -45,13 +51,13 @@ export function binaryEndpoint(
   };
 }
 
-/** Resolves to the answer; of a subscription, to its items. Throws NOT_FOUND, and as admit() and handleAdmitted(). */
-export async function dispatchCall(ctx: CallContext, asked: IncomingCall): Promise<unknown> {
-  const { type, path } = asked;
+/** Resolves to the response or subscription items. Throws NOT_FOUND; see also admit(), handleAdmitted(). */
+export async function dispatchCall(ctx: CallContext, call: IncomingCall): Promise<unknown> {
+  const { type, path } = call;
   const declared = declaredCalls.get(path);
-  if (declared?.type !== type) throw new MendlogError('NOT_FOUND', `there is no ${type} ${path}`);
+  if (declared?.type !== type) throw new MendlogError('NOT_FOUND', `unknown ${type} ${path}`);
   if (path.startsWith('peer.') && !ctx.identity.isPeer)
-    throw new MendlogError('UNAUTHORIZED', 'the peer procedures need the cluster secret');
+    throw new MendlogError('UNAUTHORIZED', 'peer procedures require the cluster secret');
   admit(ctx, path, declared.needs);
-  return await handleAdmitted(ctx, asked, declared);
+  return await handleAdmitted(ctx, call, declared);
 }

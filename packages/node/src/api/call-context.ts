@@ -15,7 +15,7 @@ export function callContext(
   return {
     identity: caller.identity,
     address: caller.address,
-    answers: caller.answers,
+    handlers: caller.handlers,
     refusal: caller.refusal,
     spend: caller.spend,
     abandonment: request.abandonment,

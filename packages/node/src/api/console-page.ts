@@ -1,6 +1,6 @@
 /**
- * The console: a page for people, at `/` for whoever asks for HTML. It comes from packages/console, built, and asks for
- * nothing that other clients could not ask for. Its addresses are relative, so that it works below any path.
+ * Serves the web console (built from packages/console) at `/` to requests that accept HTML. The console uses
+ * only the public API. Its URLs are relative, so it works under any path prefix.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -8,10 +8,10 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 
-interface Sent {
+interface Asset {
   readonly type: string;
   readonly gzip: Buffer;
-  readonly tag: string;
+  readonly etag: string;
 }
 
 const FILES: Readonly<Record<string, { readonly url: URL; readonly type: string }>> = {
@@ -30,7 +30,7 @@ const FILES: Readonly<Record<string, { readonly url: URL; readonly type: string 
   },
 };
 
-/** What is stored is text to the page, and could not run if it were not. */
+/** Defense in depth: the console renders stored data as text, and this policy would stop it from running. */
 const POLICY = [
   "default-src 'none'",
   "script-src 'self'",
@@ -42,26 +42,26 @@ const POLICY = [
   "frame-ancestors 'none'",
 ].join('; ');
 
-/** Read when somebody first asks. */
-const read = new Map<string, Sent>();
+/** Files are loaded on first request. */
+const cache = new Map<string, Asset>();
 
-/** Whether the request was for the page, which has been sent then. */
+/** Returns true if the request was for a console file and has been served. */
 export function serveConsole(request: IncomingMessage, response: ServerResponse): boolean {
   const { method, headers } = request;
   const path = (request.url ?? '/').replace(/[?#].*$/s, '');
   const file = Object.hasOwn(FILES, path) ? FILES[path] : undefined;
   if (file === undefined || (method !== 'GET' && method !== 'HEAD')) return false;
-  // Programs that ask for / are told as before that there is nothing.
+  // Clients that do not accept HTML still get NOT_FOUND for /.
   if (path === '/' && !(headers.accept ?? '').includes('text/html')) return false;
-  const sent = sentFor(path, file);
-  if (sent === undefined) return false;
-  const { type, gzip, tag } = sent;
-  response.setHeader('etag', tag);
+  const asset = loadAsset(path, file);
+  if (asset === undefined) return false;
+  const { type, gzip, etag } = asset;
+  response.setHeader('etag', etag);
   response.setHeader('cache-control', 'no-cache');
   response.setHeader('content-security-policy', POLICY);
   response.setHeader('x-content-type-options', 'nosniff');
   response.setHeader('referrer-policy', 'no-referrer');
-  if (headers['if-none-match'] === tag) {
+  if (headers['if-none-match'] === etag) {
     response.writeHead(304).end();
     return true;
   }
@@ -74,19 +74,19 @@ export function serveConsole(request: IncomingMessage, response: ServerResponse)
   return true;
 }
 
-/** Undefined where the file cannot be read, as where an app is bundled into one: it has no console then, and serves on. */
-function sentFor(path: string, { url, type }: { url: URL; type: string }): Sent | undefined {
-  let sent = read.get(path);
-  if (sent === undefined) {
+/** Returns undefined if the file is unreadable, as in a bundled app. The node then runs without a console. */
+function loadAsset(path: string, { url, type }: { url: URL; type: string }): Asset | undefined {
+  let asset = cache.get(path);
+  if (asset === undefined) {
     let bytes: Buffer;
     try {
       bytes = readFileSync(fileURLToPath(url));
     } catch {
       return undefined;
     }
-    const tag = `"${createHash('sha256').update(bytes).digest('hex').slice(0, 16)}"`;
-    sent = { type, gzip: gzipSync(bytes, { level: 9 }), tag };
-    read.set(path, sent);
+    const etag = `"${createHash('sha256').update(bytes).digest('hex').slice(0, 16)}"`;
+    asset = { type, gzip: gzipSync(bytes, { level: 9 }), etag };
+    cache.set(path, asset);
   }
-  return sent;
+  return asset;
 }

@@ -1,19 +1,19 @@
-/** What a browser has to be told before it lets the page of an allowed site call this process, and read its answers (CORS). */
+/** CORS and security headers for responses to browsers. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
-/** How long a browser need not ask again. */
+/** How long a browser may cache a preflight response, in seconds. */
 const PREFLIGHT_S = '600';
 
-/** `origin` is that of the page, where it is allowed and not of this process's own. */
+/** `origin` is the origin of the calling page if it is an allowed cross-origin caller. */
 export function letRead(response: ServerResponse, origin: string | undefined): void {
-  // What a browser keeps of one site's answer is not to be shown to another one.
+  // A response cached for one origin must not be served to another.
   response.setHeader('vary', 'origin');
   if (origin === undefined) return;
   response.setHeader('access-control-allow-origin', origin);
   response.setHeader('access-control-expose-headers', 'allow, retry-after');
 }
 
-/** Whether the request was the question that a browser asks before some of a page's requests. */
+/** Returns true if the request was a CORS preflight and has been served. */
 export function servePreflight({ headers, method }: IncomingMessage, response: ServerResponse): boolean {
   if (method !== 'OPTIONS' || headers['access-control-request-method'] === undefined) return false;
   response.writeHead(204, {
@@ -26,7 +26,7 @@ export function servePreflight({ headers, method }: IncomingMessage, response: S
   return true;
 }
 
-/** Only browsers say where a request comes from, and only they need to be told what not to do with the answer. */
+/** Security headers matter only to browsers, which are recognized by `Sec-Fetch-Site`. */
 export function protectReader({ headers }: IncomingMessage, response: ServerResponse): void {
   if (headers['sec-fetch-site'] === undefined) return;
   response.setHeader('x-content-type-options', 'nosniff');

@@ -1,6 +1,6 @@
 /**
- * Errors as HTTP carries them: problem details (RFC 9457) with the stable code beside them, and which of
- * them a route may answer with, for the OpenAPI document.
+ * HTTP error responses: problem details (RFC 9457) plus the stable error code. Also lists the errors that
+ * each route can return, for the OpenAPI document.
  */
 import { ERROR_CODES, type ErrorCode, type ErrorShape } from '@mendlog/core';
 import { z } from 'zod';
@@ -15,7 +15,7 @@ export const ProblemOutput = z.looseObject({
   code: z.enum(Object.keys(ERROR_CODES)),
 });
 
-/** What any request may meet: bad input, a missing permission, a limit, a page of another site, a process that is busy or closes, a node that cannot be asked or dies meanwhile. */
+/** Errors that any route can return: bad input, access control, limits, shutdown and node failures. */
 const ANY_ROUTE: readonly ErrorCode[] = [
   'BAD_REQUEST',
   'UNAUTHORIZED',
@@ -29,7 +29,7 @@ const ANY_ROUTE: readonly ErrorCode[] = [
 ];
 const ANY_BODY: readonly ErrorCode[] = ['TOO_LARGE', 'UNSUPPORTED_MEDIA_TYPE'];
 
-/** The codes of a route by their status, ascending. `own` are those that only some routes have. */
+/** Groups a route's error codes by ascending status. `own` lists the route-specific codes. */
 export function codesByStatus(hasBody: boolean, own: readonly ErrorCode[]): Map<number, ErrorCode[]> {
   const codes = new Set([...ANY_ROUTE, ...(hasBody ? ANY_BODY : []), ...own]);
   const byStatus = new Map<number, ErrorCode[]>();
@@ -49,7 +49,7 @@ export function problemOf(error: ErrorShape, status = statusOf(error.code)): z.i
   };
 }
 
-/** `Retry-After` of HTTP (RFC 9110), in seconds, of whoever is to come again later; undefined for any other error. */
+/** The `Retry-After` header (RFC 9110) in seconds, or undefined if the error is not due to load. */
 export function retryAfterOf({ code, details }: ErrorShape): string | undefined {
   if (code !== 'OVERLOADED' && code !== 'RATE_LIMITED') return undefined;
   const retryAfterMs = details?.retryAfterMs;

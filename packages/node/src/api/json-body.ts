@@ -1,9 +1,9 @@
 /**
- * Reads the JSON object of a request. Refuses what it would have to guess at: other media types, other
- * encodings, bytes that are not UTF-8, anything but an object.
+ * Reads a request body as a JSON object. Rejects other media types and encodings, invalid UTF-8 and
+ * non-object values rather than guessing.
  *
- * A body without a media type, or with one that senders put there by themselves (curl: a form; fetch:
- * text), is taken for JSON. A file in UTF-16, which cannot be anything else, is read as that.
+ * A body with no media type, or with a client's default type (form data for curl, text for fetch), is treated
+ * as JSON. A body that is unambiguously UTF-16 is decoded as such.
  */
 import type { IncomingMessage } from 'node:http';
 import { LIMITS, MendlogError, textOf } from '@mendlog/core';
@@ -11,14 +11,14 @@ import { duplicateKeyOf } from '../common/json-duplicate-key.js';
 import { jsonSyntaxError, TYPED_CHARACTERS_MAX } from '../common/json-syntax-error.js';
 
 const JSON_TYPE = /^application\/(?:[\w.+-]+\+)?json$/;
-const TAKEN_FOR_JSON = ['', 'text/plain', 'application/x-www-form-urlencoded'];
+const TREATED_AS_JSON = ['', 'text/plain', 'application/x-www-form-urlencoded'];
 const UTF8_NAMES = ['utf-8', 'utf8', 'us-ascii'];
 
 export function hasBody({ headers }: IncomingMessage): boolean {
   return Number(headers['content-length'] ?? 0) !== 0 || headers['transfer-encoding'] !== undefined;
 }
 
-/** Undefined where there is no body. Throws BAD_REQUEST, TOO_LARGE and UNSUPPORTED_MEDIA_TYPE. */
+/** Returns undefined if there is no body. Throws BAD_REQUEST, TOO_LARGE and UNSUPPORTED_MEDIA_TYPE. */
 export async function readJsonBody(request: IncomingMessage): Promise<Record<string, unknown> | undefined> {
   if (!hasBody(request)) return undefined;
   checkType(request);
@@ -37,22 +37,21 @@ function isObject(json: unknown): json is Record<string, unknown> {
 export async function readBody(request: IncomingMessage): Promise<Buffer> {
   if (Number(request.headers['content-length'] ?? 0) > LIMITS.jsonBodyBytesMax) throw tooLarge();
   if (request.readableEnded || request.destroyed) {
-    const why =
-      'the body was read before it came here: have the handler of the node before parsers of bodies';
-    throw new MendlogError('BAD_REQUEST', why);
+    const reason = 'the request body was already consumed; mount the node handler before any body parser';
+    throw new MendlogError('BAD_REQUEST', reason);
   }
-  // An async iterator over the request would cost more than all the rest of a small call.
+  // An async iterator over the request would cost more than the rest of a small call.
   return await new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     let length = 0;
-    const take = (chunk: Buffer) => {
+    const onData = (chunk: Buffer) => {
       length += chunk.length;
       chunks.push(chunk);
       if (length <= LIMITS.jsonBodyBytesMax) return;
-      request.off('data', take);
+      request.off('data', onData);
       reject(tooLarge());
     };
-    request.on('data', take);
+    request.on('data', onData);
     let hasEnded = false;
     request.on('end', () => {
       hasEnded = true;
@@ -60,7 +59,7 @@ export async function readBody(request: IncomingMessage): Promise<Buffer> {
     });
     request.on('error', reject);
     request.on('close', () => {
-      if (!hasEnded) reject(new MendlogError('CONNECTION_LOST', 'the request broke off'));
+      if (!hasEnded) reject(new MendlogError('CONNECTION_LOST', 'the request was aborted'));
     });
   });
 }
@@ -69,29 +68,29 @@ function checkType(request: IncomingMessage): void {
   const { headers } = request;
   if (headers['content-type'] === 'application/json' && headers['content-encoding'] === undefined) return;
   const type = ((headers['content-type'] ?? '').toLowerCase().split(';')[0] ?? '').trim();
-  if (!JSON_TYPE.test(type) && !TAKEN_FOR_JSON.includes(type))
-    throw unsupported(`a body is application/json, not ${type.slice(0, 100)}`);
+  if (!JSON_TYPE.test(type) && !TREATED_AS_JSON.includes(type))
+    throw unsupported(`the body must be application/json, not ${type.slice(0, 100)}`);
   checkEncoding(request);
 }
 
-/** Throws UNSUPPORTED_MEDIA_TYPE where the bytes are not plain UTF-8. */
+/** Throws UNSUPPORTED_MEDIA_TYPE unless the headers describe uncompressed UTF-8. */
 export function checkEncoding({ headers }: IncomingMessage): void {
   const [, ...parameters] = (headers['content-type'] ?? '').toLowerCase().split(/\s*;\s*/);
   const charset = parameters.find((parameter) => parameter.startsWith('charset='))?.slice('charset='.length);
   if (charset !== undefined && !UTF8_NAMES.includes(charset.replaceAll('"', '').trim()))
-    throw unsupported(`a body is UTF-8, not ${charset.slice(0, 100)}`);
+    throw unsupported(`the body must be UTF-8, not ${charset.slice(0, 100)}`);
   const encoding = headers['content-encoding'] ?? 'identity';
   if (encoding.toLowerCase() !== 'identity')
-    throw unsupported(`a body is sent as it is, not encoded as ${encoding.slice(0, 100)}`);
+    throw unsupported(`unsupported content encoding ${encoding.slice(0, 100)}; send the body uncompressed`);
 }
 
-/** Wrong bytes must not be stored as the characters that stand for them. Throws BAD_REQUEST. */
+/** Throws BAD_REQUEST on invalid bytes, so that they are never stored as replacement characters. */
 export function textOfBody(bytes: Buffer): string {
   const text = textOf(bytes);
   if (text !== undefined) return text;
   throw new MendlogError(
     'BAD_REQUEST',
-    'the body is not UTF-8: save text with that encoding, and send other bytes as messageBase64',
+    'the body is not UTF-8: encode text as UTF-8, and send binary data as messageBase64',
   );
 }
 
@@ -100,7 +99,7 @@ function parse(bytes: Buffer): unknown {
   const body = parsed(text);
   const repeated = text.length > TYPED_CHARACTERS_MAX ? undefined : duplicateKeyOf(text);
   if (repeated !== undefined)
-    throw new MendlogError('BAD_REQUEST', `${repeated.slice(0, 100)} stands twice in the body: say it once`);
+    throw new MendlogError('BAD_REQUEST', `duplicate key ${repeated.slice(0, 100)} in the body`);
   return body;
 }
 
@@ -108,15 +107,15 @@ function parsed(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (cause) {
-    const why = jsonSyntaxError(text);
-    throw new MendlogError('BAD_REQUEST', `the body is not JSON${why === undefined ? '' : `: ${why}`}`, {
+    const reason = jsonSyntaxError(text);
+    throw new MendlogError('BAD_REQUEST', `the body is not JSON${why === undefined ? '' : `: ${reason}`}`, {
       cause,
     });
   }
 }
 
 function tooLarge(): MendlogError {
-  return new MendlogError('TOO_LARGE', `a body is limited to ${LIMITS.jsonBodyBytesMax} bytes`);
+  return new MendlogError('TOO_LARGE', `the body exceeds the limit of ${LIMITS.jsonBodyBytesMax} bytes`);
 }
 
 function unsupported(message: string): MendlogError {

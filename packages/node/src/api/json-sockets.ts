@@ -1,6 +1,6 @@
 /**
- * The WebSocket of standard tRPC clients. Its connections have the room of clients together with the binary ones, and one
- * whose other side is gone ends: each is pinged now and then, by frames that every WebSocket answers by itself.
+ * WebSocket endpoint for standard tRPC clients. It shares the client connection limit with the binary
+ * endpoint. Dead connections are detected with ping frames, to which every WebSocket replies automatically.
  */
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
@@ -17,21 +17,21 @@ import { rawResponse } from './malformed-request.js';
 export interface JsonSocketsOptions {
   readonly createContext: (options: CreateWSSContextFnOptions) => CallContext | Promise<CallContext>;
   readonly faults: ConnectionFaults;
-  /** Connections of clients that are not these. */
+  /** The number of client connections on the binary endpoint. */
   readonly otherClients: () => number;
   readonly connectionsMax?: number | undefined;
   readonly pingMs?: number | undefined;
 }
 
 const PING_MS = 10_000;
-/** Pings in a row that may stay without an answer. */
-const SILENT_PINGS_MAX = 2;
+/** Consecutive missed pings before a connection is closed. */
+const MISSED_PINGS_MAX = 2;
 
 export class JsonSockets {
   readonly #options: JsonSocketsOptions;
   readonly #server = new WebSocketServer({ noServer: true, maxPayload: LIMITS.jsonBodyBytesMax });
-  /** Pings since each was last heard of. */
-  readonly #silent = new Map<WebSocket, number>();
+  /** Pings sent since each socket was last active. */
+  readonly #missedPings = new Map<WebSocket, number>();
   readonly #requests = new WeakMap<WebSocket, IncomingMessage>();
   readonly #timer: Timer;
 
@@ -39,7 +39,7 @@ export class JsonSockets {
     this.#options = options;
     applyWSSHandler({ wss: this.#server, router, createContext: options.createContext });
     this.#timer = systemRuntime.setInterval(
-      // What arrived while this process was busy is read before anyone is taken for silent.
+      // Read pending input first, so that a stall in this process does not make clients look dead.
       () => systemRuntime.setImmediate(() => this.#ping()),
       options.pingMs ?? PING_MS,
     );
@@ -47,7 +47,7 @@ export class JsonSockets {
   }
 
   get connections(): number {
-    return this.#silent.size;
+    return this.#missedPings.size;
   }
 
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
@@ -55,45 +55,45 @@ export class JsonSockets {
     const { remoteAddress } = request.socket;
     if (this.connections + otherClients() >= connectionsMax) {
       faults.record('too-many-connections', remoteAddress);
-      socket.end(rawResponse(503, 'text/plain', `there are ${connectionsMax} connections already\n`));
+      socket.end(rawResponse(503, 'text/plain', `too many connections (limit ${connectionsMax})\n`));
       return;
     }
     this.#server.handleUpgrade(request, socket, head, (webSocket) => {
-      const heard = () => this.#silent.set(webSocket, 0);
-      heard();
+      const markAlive = () => this.#missedPings.set(webSocket, 0);
+      markAlive();
       this.#requests.set(webSocket, request);
-      webSocket.on('pong', heard);
-      webSocket.on('message', heard);
-      webSocket.on('close', () => this.#silent.delete(webSocket));
+      webSocket.on('pong', markAlive);
+      webSocket.on('message', markAlive);
+      webSocket.on('close', () => this.#missedPings.delete(webSocket));
       this.#server.emit('connection', webSocket, request);
     });
   }
 
-  /** Ends those of which this is true, by the request that each began with. */
-  endWhere(isOver: (request: IncomingMessage) => boolean): void {
-    for (const webSocket of this.#silent.keys()) {
+  /** Closes the connections whose handshake request matches the predicate. */
+  closeWhere(shouldClose: (request: IncomingMessage) => boolean): void {
+    for (const webSocket of this.#missedPings.keys()) {
       const request = this.#requests.get(webSocket);
       const isOpen = webSocket.readyState === webSocket.OPEN;
-      if (!isOpen || request === undefined || !isOver(request)) continue;
+      if (!isOpen || request === undefined || !shouldClose(request)) continue;
       this.#options.faults.record('no-token', request.socket.remoteAddress);
-      webSocket.close(1008, 'the token has ended');
+      webSocket.close(1008, 'the token is expired or revoked');
     }
   }
 
   close(): void {
     systemRuntime.clearInterval(this.#timer);
-    for (const webSocket of this.#silent.keys()) webSocket.terminate();
+    for (const webSocket of this.#missedPings.keys()) webSocket.terminate();
     this.#server.close();
   }
 
   #ping(): void {
-    for (const [webSocket, pings] of this.#silent) {
-      if (pings >= SILENT_PINGS_MAX) {
+    for (const [webSocket, pings] of this.#missedPings) {
+      if (pings >= MISSED_PINGS_MAX) {
         this.#options.faults.record('silent', undefined);
         webSocket.terminate();
         continue;
       }
-      this.#silent.set(webSocket, pings + 1);
+      this.#missedPings.set(webSocket, pings + 1);
       webSocket.ping();
     }
   }

@@ -1,4 +1,4 @@
-/** Connections of clients in the same process: they come in as all others do, and no network carries them. */
+/** In-process client connections. They take the normal request path, without a network socket. */
 import { createServer } from 'node:http';
 import { type Duplex, duplexPair } from 'node:stream';
 import type { RequestRouter } from './request-router.js';
@@ -13,7 +13,7 @@ export class LocalConnections {
     this.#server.on('upgrade', upgrade);
   }
 
-  /** The client's end. Undefined once this is closed. */
+  /** Returns the client's end of a new connection, or undefined after close(). */
   connect(): Duplex | undefined {
     if (this.#isClosed) return undefined;
     const [near, far] = duplexPair();

@@ -1,9 +1,9 @@
-/** The answer to bytes that Node.js could not read as a request: a problem like every other, then the end. */
+/** Responds to requests that Node.js cannot parse with problem details, then closes the connection. */
 import type { Duplex } from 'node:stream';
 import type { ErrorShape, MendlogError } from '@mendlog/core';
 import { PROBLEM_TYPE, problemOf } from './error-responses.js';
 
-/** Refuses the handshake of a WebSocket. */
+/** Rejects a WebSocket handshake. */
 export function refuseSocket(error: MendlogError, socket: Duplex): void {
   const problem = problemOf(error.toShape());
   socket.end(rawResponse(problem.status, PROBLEM_TYPE, `${JSON.stringify(problem)}\n`));
@@ -18,7 +18,7 @@ export function refuseRequest(error: Error, socket: Duplex): void {
   socket.end(rawResponse(problem.status, PROBLEM_TYPE, `${JSON.stringify(problem)}\n`));
 }
 
-/** An answer without a ServerResponse, on a connection that ends with it. */
+/** Formats an HTTP response, with `connection: close`, for a socket that has no ServerResponse. */
 export function rawResponse(status: number, type: string, body: string): string {
   const head = [
     `HTTP/1.1 ${status} ${REASONS[status] ?? 'Refused'}`,
@@ -42,12 +42,12 @@ const REASONS: Readonly<Record<number, string>> = {
 function refusalOf(code: unknown): [ErrorShape, number?] {
   switch (code) {
     case 'HPE_HEADER_OVERFLOW':
-      return [{ code: 'TOO_LARGE', message: 'the head of the request is over its limit' }, 431];
+      return [{ code: 'TOO_LARGE', message: 'the request headers are too large' }, 431];
     case 'HPE_CHUNK_EXTENSIONS_OVERFLOW':
-      return [{ code: 'TOO_LARGE', message: 'the chunk extensions are over their limit' }];
+      return [{ code: 'TOO_LARGE', message: 'the chunk extensions are too large' }];
     case 'ERR_HTTP_REQUEST_TIMEOUT':
       return [{ code: 'REQUEST_TIMEOUT', message: 'the request took too long to arrive' }];
     default:
-      return [{ code: 'BAD_REQUEST', message: 'this is not an HTTP request' }];
+      return [{ code: 'BAD_REQUEST', message: 'malformed HTTP request' }];
   }
 }

@@ -1,13 +1,13 @@
-/** What a node answers, for a server that is there already: below a path of its own. */
+/** Mounts a node's API under a path prefix of an existing HTTP server. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
 import type { RequestRouter } from './request-router.js';
 
 export interface NodeHandler {
-  /** Answers what is asked below the path. The rest is for `next`; without one it is not found. */
+  /** Handles requests under the prefix. Others go to `next`, or get a 404 if there is no `next`. */
   (request: IncomingMessage, response: ServerResponse, next?: (error?: unknown) => void): void;
-  /** For the event `upgrade` of the server. False where the path is another one: the socket is somebody else's then. */
+  /** Handles the server's `upgrade` event. Returns false, leaving the socket untouched, for other paths. */
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): boolean;
 }
 
@@ -17,18 +17,18 @@ export function mountedHandler(
   requests: Pick<RequestRouter, 'answer' | 'upgrade'>,
 ): NodeHandler {
   if (typeof path !== 'string' || !/^(\/[\w.~-]+)*\/?$/.test(path))
-    throw new MendlogError('BAD_CONFIG', `a handler cannot be under "${path}": a path looks like /mendlog`);
+    throw new MendlogError('BAD_CONFIG', `invalid handler path "${path}": expected a path like /mendlog`);
   const prefix = path.replace(/\/$/, '');
-  /** What is asked below the path; undefined where it is not. */
-  const below = ({ url = '/' }: IncomingMessage): string | undefined => {
+  /** Returns the URL relative to the prefix, or undefined if it is outside the prefix. */
+  const relativeUrl = ({ url = '/' }: IncomingMessage): string | undefined => {
     const rest = url.startsWith(prefix) ? url.slice(prefix.length) : undefined;
     if (rest === undefined || rest.startsWith('/')) return rest;
     return rest === '' || rest.startsWith('?') ? `/${rest}` : undefined;
   };
   const handler = (request: IncomingMessage, response: ServerResponse, next?: () => void): void => {
-    const url = below(request);
-    if (url === '/' && request.url === prefix && isOfBrowser(request)) {
-      // The addresses on the page are relative to this one.
+    const url = relativeUrl(request);
+    if (url === '/' && request.url === prefix && acceptsHtml(request)) {
+      // The console's relative URLs need the trailing slash.
       response.writeHead(308, { location: `${prefix}/` }).end();
     } else if (url !== undefined) {
       request.url = url;
@@ -37,7 +37,7 @@ export function mountedHandler(
     else response.writeHead(404).end();
   };
   const upgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): boolean => {
-    const url = below(request);
+    const url = relativeUrl(request);
     if (url === undefined) return false;
     request.url = url;
     requests.upgrade(request, socket, head);
@@ -46,6 +46,6 @@ export function mountedHandler(
   return Object.assign(handler, { upgrade });
 }
 
-function isOfBrowser({ headers }: IncomingMessage): boolean {
+function acceptsHtml({ headers }: IncomingMessage): boolean {
   return (headers.accept ?? '').includes('text/html');
 }

@@ -1,4 +1,4 @@
-/** The OpenAPI 3.1 document, made from the table of routes and the schemas that check them. */
+/** Generates the OpenAPI 3.1 document from the route table and its schemas. */
 import { z } from 'zod';
 import { VERSION } from '../common/version.js';
 import { codesByStatus, PROBLEM_TYPE, ProblemOutput } from './error-responses.js';
@@ -40,8 +40,8 @@ function operation(route: Route): JsonSchema {
   const inPath = names.filter((name) => route.path.includes(`:${name}`));
   const hasBody = carriesBody(route);
   const { linesAs } = route;
-  const isAlone = hasBody && linesAs === undefined;
-  const inQuery = isAlone ? [] : names.filter((name) => !inPath.includes(name) && name !== linesAs);
+  const isBodyOnly = hasBody && linesAs === undefined;
+  const inQuery = isBodyOnly ? [] : names.filter((name) => !inPath.includes(name) && name !== linesAs);
   const parameters = [...inPath, ...inQuery].map((name) => ({
     name,
     in: inPath.includes(name) ? 'path' : 'query',
@@ -69,7 +69,7 @@ function operation(route: Route): JsonSchema {
   return {
     operationId: `${route.method.toLowerCase()}${route.path.replace(/[^A-Za-z]+(.)?/g, (_, next) => (next ?? '').toUpperCase())}`,
     summary: route.summary,
-    // A process may be open to all.
+    // The token is optional, because the process may run in open mode.
     ...(route.needs === 'nothing' ? {} : { security: [{}, { token: [] }] }),
     ...(parameters.length > 0 ? { parameters } : {}),
     ...body,
@@ -84,7 +84,7 @@ function carriesBody({ method }: Route): boolean {
   return method === 'POST' || method === 'PUT';
 }
 
-/** A body need not repeat what the path says. */
+/** The body need not repeat path parameters. */
 function withoutProperties(schema: ObjectSchema, names: readonly string[]): ObjectSchema {
   const properties = Object.entries(schema.properties ?? {}).filter(([name]) => !names.includes(name));
   const required = schema.required?.filter((name) => !names.includes(name)) ?? [];
@@ -95,8 +95,8 @@ function withoutProperties(schema: ObjectSchema, names: readonly string[]): Obje
   };
 }
 
-/** Each status with the codes that it may carry. A route whose status depends on its answer may answer 503 with it. */
-function problemResponses(route: Route, answer: JsonSchema): JsonSchema {
+/** Lists the error codes for each status. A route with `statusOf` can also send its normal body with 503. */
+function problemResponses(route: Route, successContent: JsonSchema): JsonSchema {
   const responses: JsonSchema = {};
   for (const [status, codes] of codesByStatus(carriesBody(route), route.errors)) {
     const schema = {
@@ -106,7 +106,7 @@ function problemResponses(route: Route, answer: JsonSchema): JsonSchema {
     responses[status] = {
       description: codes.join(', '),
       content: {
-        ...(status === 503 && route.statusOf !== undefined ? answer : {}),
+        ...(status === 503 && route.statusOf !== undefined ? successContent : {}),
         [PROBLEM_TYPE]: { schema },
       },
     };

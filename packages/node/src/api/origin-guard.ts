@@ -1,11 +1,11 @@
 /**
- * Keeps pages of other sites out. A browser lets any page that somebody opens send requests to any address that the
- * person's machine can reach, a node on loopback included. Two headers tell such a request from others:
+ * Blocks cross-site requests. Any web page can make the browser send requests to any address that the user's
+ * machine can reach, including a node on loopback. Two headers identify such requests:
  *
- *   Origin   the site of the page. Browsers set it on every request that changes something, on every WebSocket, and on
- *            every read whose answer the page could see; other programs send none.
- *   Host     the name that was asked for. A site that has its own name lead to 127.0.0.1 (DNS rebinding) is of one
- *            origin with the node, but it can't give the node's names as its own, nor an address in numbers.
+ *   Origin   The page's site. Browsers set it on every state-changing request, every WebSocket and every
+ *            read whose response the page could see. Other clients do not send it.
+ *   Host     The requested name. A site that points its own name at 127.0.0.1 (DNS rebinding) shares an
+ *            origin with the node, but cannot present one of the node's names or a numeric address.
  */
 import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
@@ -14,96 +14,96 @@ import { MendlogError } from '@mendlog/core';
 import { isLoopback } from '@mendlog/transport/psk';
 
 export interface SiteOptions {
-  /** Sites whose pages may call this process, such as `https://app.example.com`. */
+  /** Origins allowed to call this process from a browser, such as `https://app.example.com`. */
   readonly allowedOrigins?: readonly string[] | undefined;
-  /** Names that it may be asked by over HTTP, beside those in the URLs of the cluster. */
+  /** Host names accepted in HTTP requests, in addition to those in the cluster's URLs. */
   readonly allowedHosts?: readonly string[] | undefined;
 }
 
-type Asked = Pick<IncomingMessage, 'headers' | 'method'> & {
+type CheckedRequest = Pick<IncomingMessage, 'headers' | 'method'> & {
   readonly socket: Pick<IncomingMessage['socket'], 'localAddress'>;
 };
 
 export class OriginGuard {
   readonly #origins: ReadonlySet<string>;
   readonly #hosts: ReadonlySet<string>;
-  /** The last Host header that was let in, whoever asked: most requests have the same. */
-  #usualHost: string | undefined;
+  /** The last Host header that is valid on any interface. Most requests repeat it. */
+  #lastValidHost: string | undefined;
 
-  /** `urls` are those of the cluster: a node is known by the name in its own. */
+  /** `urls` are the cluster's node URLs, whose host names are always accepted. */
   constructor({ allowedOrigins = [], allowedHosts = [] }: SiteOptions, urls: Iterable<string>) {
     this.#origins = new Set(allowedOrigins.map(originOf));
     const inUrls = [...urls].filter((url) => URL.canParse(url)).map((url) => new URL(url).hostname);
     this.#hosts = new Set([hostname(), ...allowedHosts, ...inUrls].map((name) => name.toLowerCase()));
   }
 
-  /** Why an HTTP request is refused. */
-  refusalOf(request: Asked): MendlogError | undefined {
+  /** Returns the error to reject an HTTP request with, if any. */
+  refusalOf(request: CheckedRequest): MendlogError | undefined {
     return this.#refusalOfHost(request) ?? this.#refusalOfOrigin(request);
   }
 
-  /** The same of a WebSocket. What comes without an origin is no browser, by whatever name it asks. */
-  refusalOfSocket(request: Asked): MendlogError | undefined {
+  /** Like refusalOf(), for a WebSocket. Without an Origin it is not from a browser, so any Host is fine. */
+  refusalOfSocket(request: CheckedRequest): MendlogError | undefined {
     return request.headers.origin === undefined ? undefined : this.refusalOf(request);
   }
 
-  /** The site of the page that asks, where it may read the answer though it is not one of this process's own. */
-  foreignOriginOf({ headers: { origin } }: Asked): string | undefined {
+  /** Returns the request's origin if it is listed in `allowedOrigins`. */
+  foreignOriginOf({ headers: { origin } }: CheckedRequest): string | undefined {
     return origin !== undefined && this.#origins.has(origin.toLowerCase()) ? origin : undefined;
   }
 
-  #refusalOfHost({ headers, socket }: Asked): MendlogError | undefined {
-    // Only HTTP/1.0 can do without, and no browser speaks it.
-    if (headers.host === undefined || headers.host === this.#usualHost) return undefined;
+  #refusalOfHost({ headers, socket }: CheckedRequest): MendlogError | undefined {
+    // Only HTTP/1.0 may omit Host, and no browser uses it.
+    if (headers.host === undefined || headers.host === this.#lastValidHost) return undefined;
     const name = nameIn(headers.host);
-    // No site can have these: they are numbers, or lead to the machine that asks.
+    // No other site can own these names: they are numeric, local or configured.
     if (isIP(name) !== 0 || name === 'localhost' || name.endsWith('.localhost') || this.#hosts.has(name)) {
-      this.#usualHost = headers.host;
+      this.#lastValidHost = headers.host;
       return undefined;
     }
-    // Nor, in public, a name without a dot, such as containers give each other.
+    // Nor can a public site own a name without a dot, such as a container name.
     if (name !== '' && !name.includes('.') && !isLoopback(socket.localAddress ?? '')) return undefined;
     return new MendlogError(
       'FORBIDDEN',
-      `this process is not known as ${shown(headers.host)}: name it in http.allowedHosts`,
+      `host ${truncated(headers.host)} is not allowed: add it to http.allowedHosts`,
     );
   }
 
-  #refusalOfOrigin(request: Asked): MendlogError | undefined {
+  #refusalOfOrigin(request: CheckedRequest): MendlogError | undefined {
     const { headers, method } = request;
     const { origin, host = '' } = headers;
     if (origin === undefined) {
       const site = headers['sec-fetch-site'];
       if (site !== 'cross-site' && site !== 'same-site') return undefined;
-      // Somebody follows a link: the answer is shown to that person, and to no page.
+      // The user followed a link: the response is shown to the user, and no page can read it.
       if (headers['sec-fetch-dest'] === 'document' && (method === 'GET' || method === 'HEAD'))
         return undefined;
       return forbidden('another site');
     }
-    if (isOfHost(origin, host) || this.foreignOriginOf(request) !== undefined) return undefined;
-    return origin === 'null' ? forbiddenFile() : forbidden(shown(origin));
+    if (isSameOrigin(origin, host) || this.foreignOriginOf(request) !== undefined) return undefined;
+    return origin === 'null' ? forbiddenFile() : forbidden(truncated(origin));
   }
 }
 
-/** An origin as browsers write it. Throws BAD_CONFIG. */
+/** Normalizes an origin to the form that browsers send. Throws BAD_CONFIG. */
 export function originOf(text: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   const isOrigin = url !== undefined && /^[a-z][a-z0-9+.-]*:\/\/[^/?#@*]+\/?$/i.test(text);
   if (!isOrigin)
-    throw new MendlogError('BAD_CONFIG', `"${text}" is no origin: one looks like https://app.example.com`);
-  // Of schemes that browsers add themselves, such as chrome-extension:, URL knows no origin.
+    throw new MendlogError('BAD_CONFIG', `invalid origin "${text}": expected e.g. https://app.example.com`);
+  // URL reports no origin for browser-specific schemes such as chrome-extension:.
   return (url.origin === 'null' ? text.replace(/\/$/, '') : url.origin).toLowerCase();
 }
 
-function isOfHost(origin: string, host: string): boolean {
+function isSameOrigin(origin: string, host: string): boolean {
   const url = URL.canParse(origin) ? new URL(origin) : undefined;
   if (url === undefined || !/^https?:$/.test(url.protocol)) return false;
-  // The port that a scheme has by itself may be there or not.
-  const asked = `${url.protocol}//${host}`;
-  return URL.canParse(asked) && new URL(asked).host === url.host;
+  // The scheme's default port is optional.
+  const requested = `${url.protocol}//${host}`;
+  return URL.canParse(requested) && new URL(requested).host === url.host;
 }
 
-/** The name or address in a Host header, without its port; empty where it holds more than that. */
+/** Returns the name or address in a Host header without the port, or '' if the header is malformed. */
 function nameIn(host: string): string {
   const url = `http://${host}`;
   if (!/^[^/?#@\\\s]+$/.test(host) || !URL.canParse(url)) return '';
@@ -113,18 +113,18 @@ function nameIn(host: string): string {
 function forbidden(site: string): MendlogError {
   return new MendlogError(
     'FORBIDDEN',
-    `pages of ${site} may not call this process: name their origin in http.allowedOrigins`,
+    `requests from ${site} are not allowed: add the origin to http.allowedOrigins`,
   );
 }
 
-/** What has no origin cannot be let in by its name. */
+/** A page with the origin "null" cannot be added to the allow list. */
 function forbiddenFile(): MendlogError {
   return new MendlogError(
     'FORBIDDEN',
-    'a page without an origin, such as a file that was opened, may not call this process: serve it over HTTP, and name that address in http.allowedOrigins',
+    'requests from a page without an origin, such as a local file, are not allowed: serve it over HTTP and add its origin to http.allowedOrigins',
   );
 }
 
-function shown(text: string): string {
+function truncated(text: string): string {
   return text.length <= 100 ? text : `${text.slice(0, 100)}...`;
 }

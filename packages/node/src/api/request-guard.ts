@@ -1,4 +1,4 @@
-/** Finds out for each request, and each connection, who asks, what answers that one, and how much it may ask for. */
+/** Authenticates each request and connection, selects the caller's handlers and applies rate limits. */
 
 import type { IncomingHttpHeaders } from 'node:http';
 import { TLSSocket } from 'node:tls';
@@ -17,12 +17,12 @@ import { ANYONE, type Identity, NOBODY, PEER } from '../replication/protocol/ide
 
 export interface RequestGuardOptions {
   readonly answers: NodeHandlers | GatewayHandlers;
-  /** What other nodes show. */
+  /** The bearer token that other nodes present. */
   readonly token: string;
   readonly plaintext?: PlaintextFrom | undefined;
-  /** Everybody may do everything unless this says less. */
+  /** Access control. If omitted, every caller has full access. */
   readonly access?: Access | undefined;
-  /** The answers for somebody who may not do everything. */
+  /** Returns the handlers restricted to an identity's permissions. */
   readonly answersFor?: ((identity: Identity) => NodeHandlers | GatewayHandlers) | undefined;
   readonly limits?: LimitOptions | undefined;
 }
@@ -37,96 +37,96 @@ interface Closable {
   once(event: 'close', listener: () => void): unknown;
 }
 
-export type CallerContext = Pick<CallContext, 'answers' | 'identity' | 'address' | 'refusal' | 'spend'>;
+export type CallerContext = Pick<CallContext, 'handlers' | 'identity' | 'address' | 'refusal' | 'spend'>;
 
 const WRONG_SECRET: Refusal = {
   reason: 'wrong-secret',
   status: '401 Unauthorized',
-  why: 'this node has another cluster secret',
+  why: 'this node has a different cluster secret',
 };
 
 const PLAINTEXT: Refusal = {
   reason: 'plaintext',
   status: '401 Unauthorized',
-  why: 'off loopback this endpoint needs TLS with the cluster secret: give the client its secret',
+  why: 'non-loopback connections require TLS with the cluster secret: set the secret option of the client',
 };
 
 export class RequestGuard {
   readonly #options: RequestGuardOptions;
-  readonly #allowances: RateLimiter;
-  readonly #answers: HandlerTable;
-  /** WebSockets of clients, by address. */
+  readonly #rateLimiter: RateLimiter;
+  readonly #handlers: HandlerTable;
+  /** Open client WebSockets, by address. */
   readonly #connections = new Map<string, number>();
-  /** How much of what a socket has brought is paid for. */
-  readonly #paidBytes = new WeakMap<GuardedRequest['socket'], number>();
-  /** Who has begun a connection. */
+  /** Bytes already charged to the rate limiter, by socket. */
+  readonly #chargedBytes = new WeakMap<GuardedRequest['socket'], number>();
+  /** The identity that opened each connection. */
   readonly #callers = new WeakMap<GuardedRequest, Identity>();
-  readonly #answersOf = new WeakMap<Identity, HandlerTable>();
+  readonly #handlersByIdentity = new WeakMap<Identity, HandlerTable>();
 
   constructor(options: RequestGuardOptions, clock: Clock) {
     this.#options = options;
-    this.#allowances = new RateLimiter({ ...options.limits, nowMs: () => clock.now() });
-    this.#answers = handlerTableOf(options.answers);
+    this.#rateLimiter = new RateLimiter({ ...options.limits, nowMs: () => clock.now() });
+    this.#handlers = handlerTableOf(options.answers);
   }
 
-  /** `shown` is what the request has in its Authorization header, or what came in place of one. */
+  /** `authorization` is the Authorization header, or the connection parameter that replaces it. */
   callerOf(
     request: GuardedRequest,
-    shown = request.headers.authorization,
-    way: 'messages' | 'request' | 'socket' = 'messages',
+    authorization = request.headers.authorization,
+    channel: 'messages' | 'request' | 'socket' = 'messages',
   ): CallerContext {
     const address = request.socket.remoteAddress;
     try {
-      const identity = this.#identify(shown);
-      if (way !== 'request') this.#callers.set(request, identity);
-      const spend = this.#spending(identity, request, way);
-      return { identity, address, answers: this.#answersFor(identity), spend };
+      const identity = this.#identify(authorization);
+      if (channel !== 'request') this.#callers.set(request, identity);
+      const spend = this.#spendFor(identity, request, channel);
+      return { identity, address, handlers: this.#handlersFor(identity), spend };
     } catch (thrown) {
       const refusal = toMendlogError(thrown);
-      return { identity: NOBODY, address, answers: this.#answersFor(NOBODY), refusal, spend: () => {} };
+      return { identity: NOBODY, address, handlers: this.#handlersFor(NOBODY), refusal, spend: () => {} };
     }
   }
 
-  /** Why an HTTP request is not answered: where tokens are, they are not to be sent in the clear. */
+  /** Rejects plaintext HTTP from other machines in token mode, so that tokens are not sent in the clear. */
   refusalOf({ socket }: GuardedRequest): MendlogError | undefined {
     const { access, plaintext } = this.#options;
     const isOpen = access?.mode !== 'tokens' || plaintext === 'anywhere' || !isPlain(socket);
     if (isOpen) return undefined;
-    const what = 'off loopback this process speaks HTTPS alone, so that nobody reads a token on its way';
-    return new MendlogError('FORBIDDEN', what);
+    const message = 'non-loopback requests require HTTPS, so that tokens are not sent in the clear';
+    return new MendlogError('FORBIDDEN', message);
   }
 
   isPeer({ headers }: GuardedRequest): boolean {
     return carriesToken(headers.authorization, this.#options.token);
   }
 
-  /** Why a binary connection is not taken. */
+  /** Returns the reason to reject a binary connection, if any. */
   refusalOfConnection(request: GuardedRequest): Refusal | undefined {
     const { socket, headers } = request;
     if (isPlain(socket) && this.#options.plaintext !== 'anywhere') return PLAINTEXT;
-    const shown = headers.authorization;
+    const authorization = headers.authorization;
     if (this.isPeer(request)) return undefined;
-    if (shown !== undefined && !shown.startsWith('Bearer mendlog_')) return WRONG_SECRET;
+    if (authorization !== undefined && !authorization.startsWith('Bearer mendlog_')) return WRONG_SECRET;
     const { identity, refusal } = this.callerOf(request);
     if (refusal === undefined && identity !== NOBODY) return undefined;
     const why = refusal?.message ?? 'this cluster needs a token';
     return { reason: 'no-token', status: '401 Unauthorized', why };
   }
 
-  /** Whether the token has ended that a connection began with. */
-  isOver(request: GuardedRequest): boolean {
+  /** Whether the token that opened the connection has expired or been revoked. */
+  isRevoked(request: GuardedRequest): boolean {
     const identity = this.#callers.get(request);
     return identity !== undefined && this.#options.access?.isValid(identity) === false;
   }
 
-  /** Whether the address may have another WebSocket; it is counted until it ends. */
-  takesConnection(request: GuardedRequest): boolean {
-    const most = this.#options.limits?.connectionsPerAddress || Number.POSITIVE_INFINITY;
+  /** Returns false if the address is at its WebSocket limit. Otherwise counts the socket until it closes. */
+  admitConnection(request: GuardedRequest): boolean {
+    const limit = this.#options.limits?.connectionsPerAddress || Number.POSITIVE_INFINITY;
     const { socket } = request;
     const address = countedAddress(socket.remoteAddress);
     const open = this.#connections.get(address) ?? 0;
     if (this.isPeer(request)) return true;
-    if (open >= most) return false;
+    if (open >= limit) return false;
     this.#connections.set(address, open + 1);
     socket.once('close', () => {
       const left = (this.#connections.get(address) ?? 1) - 1;
@@ -136,48 +136,48 @@ export class RequestGuard {
     return true;
   }
 
-  #identify(shown: string | undefined): Identity {
+  #identify(authorization: string | undefined): Identity {
     const { access, token } = this.#options;
-    if (access !== undefined) return access.identify(shown);
-    return carriesToken(shown, token) ? PEER : ANYONE;
+    if (access !== undefined) return access.identify(authorization);
+    return carriesToken(authorization, token) ? PEER : ANYONE;
   }
 
-  #answersFor(identity: Identity): HandlerTable {
+  #handlersFor(identity: Identity): HandlerTable {
     const { answersFor } = this.#options;
-    if (answersFor === undefined) return this.#answers;
-    let table = this.#answersOf.get(identity);
+    if (answersFor === undefined) return this.#handlers;
+    let table = this.#handlersByIdentity.get(identity);
     if (table === undefined) {
-      const answers = answersFor(identity);
-      table = answers === this.#options.answers ? this.#answers : handlerTableOf(answers);
-      this.#answersOf.set(identity, table);
+      const handlers = answersFor(identity);
+      table = handlers === this.#options.answers ? this.#handlers : handlerTableOf(handlers);
+      this.#handlersByIdentity.set(identity, table);
     }
     return table;
   }
 
-  /** A message says how long it is, and a request unless it is sent in chunks; of the rest the socket knows what has come. */
-  #spending(
+  /** Charges the declared length, or the bytes read from the socket for chunked bodies and JSON sockets. */
+  #spendFor(
     identity: Identity,
     request: GuardedRequest,
-    way: 'messages' | 'request' | 'socket',
+    channel: 'messages' | 'request' | 'socket',
   ): CallerContext['spend'] {
     if (identity.isPeer) return () => {};
     const { socket, headers } = request;
-    const who = identity.token?.id ?? countedAddress(socket.remoteAddress);
-    const isChunked = way === 'request' && headers['transfer-encoding'] !== undefined;
+    const key = identity.token?.id ?? countedAddress(socket.remoteAddress);
+    const isChunked = channel === 'request' && headers['transfer-encoding'] !== undefined;
     const arrived = () => {
-      const bytes = socket.bytesRead - (this.#paidBytes.get(socket) ?? 0);
-      this.#paidBytes.set(socket, socket.bytesRead);
+      const bytes = socket.bytesRead - (this.#chargedBytes.get(socket) ?? 0);
+      this.#chargedBytes.set(socket, socket.bytesRead);
       return bytes;
     };
-    if (way === 'request' && this.#allowances.isLimited)
+    if (channel === 'request' && this.#rateLimiter.isLimited)
       request.once('close', () => {
         const bytes = arrived();
-        // The rest of it is paid for by the next one.
-        if (isChunked) this.#allowances.charge(who, bytes);
+        // Charge for the rest of the body, which counts against the caller's next request.
+        if (isChunked) this.#rateLimiter.charge(key, bytes);
       });
     return (bytes) => {
       this.#options.access?.expectValid(identity);
-      this.#allowances.spend(who, isChunked || way === 'socket' ? arrived() : bytes);
+      this.#rateLimiter.spend(key, isChunked || channel === 'socket' ? arrived() : bytes);
     };
   }
 }

@@ -1,9 +1,9 @@
 /**
- * Answers every request that a node or a gateway is sent, by what its path names:
+ * Routes the requests of a node or gateway by path:
  *
- *   /trpc/binary   WebSocket, binary: peers and our client
- *   /trpc          WebSocket, JSON: stock tRPC clients
- *   /trpc/...      HTTP, JSON: stock tRPC clients
+ *   /trpc/binary   WebSocket, binary: peers and the Mendlog client
+ *   /trpc          WebSocket, JSON: standard tRPC clients
+ *   /trpc/...      HTTP, JSON: standard tRPC clients
  *   anything else  REST
  */
 
@@ -45,14 +45,14 @@ export interface RouterOptions extends RequestGuardOptions {
 export interface RequestRouter {
   answer(request: IncomingMessage, response: ServerResponse): void;
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
-  /** Ends the WebSockets. */
+  /** Closes all WebSockets. */
   close(): void;
-  /** Connections that were ended for a fault, by reason. */
+  /** Counts connections closed because of a fault, by reason. */
   readonly faults: ConnectionFaults;
 }
 
-/** How long a connection outlives the token that it began with. */
-const END_MS = 500;
+/** How often connections are checked for an expired or revoked token. */
+const TOKEN_CHECK_MS = 500;
 
 export function createRequestRouter({ gate, sites, log, ...rest }: RouterOptions): RequestRouter {
   const guard = new RequestGuard(rest, systemRuntime);
@@ -60,10 +60,10 @@ export function createRequestRouter({ gate, sites, log, ...rest }: RouterOptions
   const contextOf = (
     request: IncomingMessage,
     abandonment: CallerAbandonment,
-    shown = request.headers.authorization,
-    way: 'request' | 'socket' = 'request',
+    authorization = request.headers.authorization,
+    channel: 'request' | 'socket' = 'request',
   ): CallContext =>
-    callContext(server, guard.callerOf(request, shown, way), {
+    callContext(server, guard.callerOf(request, authorization, channel), {
       abandonment,
       traceparent: isTraceparent(request.headers.traceparent) ? request.headers.traceparent : undefined,
       deadlineMs: Number.POSITIVE_INFINITY,
@@ -81,22 +81,22 @@ export function createRequestRouter({ gate, sites, log, ...rest }: RouterOptions
       };
     },
   });
-  const faults = new ConnectionFaults({ warn: (message, facts) => log.warn(message, facts) });
+  const faults = new ConnectionFaults({ warn: (message, fields) => log.warn(message, fields) });
   const binary = createBinaryAdapter({
     ...binaryEndpoint(guard, server),
     faults,
     otherClients: () => json.connections,
   });
   const json: JsonSockets = new JsonSockets({
-    // Of a call by itself its handler says nothing: its caller has gone with the connection.
+    // tRPC does not signal the cancellation of a single call here, only the loss of the connection.
     createContext: ({ req, info }) =>
       contextOf(req, abandonmentOf(info.signal), info.connectionParams?.authorization, 'socket'),
     faults,
     otherClients: () => binary.clients,
   });
-  const isOver = (request: IncomingMessage) => guard.isOver(request);
-  const ending = systemRuntime.setInterval(() => json.endWhere(isOver), END_MS);
-  ending.unref();
+  const isRevoked = (request: IncomingMessage) => guard.isRevoked(request);
+  const tokenCheck = systemRuntime.setInterval(() => json.closeWhere(isRevoked), TOKEN_CHECK_MS);
+  tokenCheck.unref();
 
   return {
     faults,
@@ -109,10 +109,10 @@ export function createRequestRouter({ gate, sites, log, ...rest }: RouterOptions
       }
       letRead(response, sites.foreignOriginOf(request));
       protectReader(request, response);
-      const inTheClear = guard.refusalOf(request);
-      if (inTheClear !== undefined) {
+      const plaintextError = guard.refusalOf(request);
+      if (plaintextError !== undefined) {
         faults.record('plaintext', request.socket.remoteAddress);
-        refuse(request, response, inTheClear);
+        refuse(request, response, plaintextError);
         return;
       }
       if (servePreflight(request, response)) return;
@@ -121,7 +121,7 @@ export function createRequestRouter({ gate, sites, log, ...rest }: RouterOptions
       else void serveRest(request, response, contextOf(request, disconnection(response)));
     },
     upgrade(request, socket, head) {
-      // A socket that breaks during the handshake has nobody else to notice.
+      // Nothing else handles socket errors during the handshake.
       socket.on('error', () => socket.destroy());
       const refusal = sites.refusalOfSocket(request);
       if (refusal !== undefined) {
@@ -130,31 +130,31 @@ export function createRequestRouter({ gate, sites, log, ...rest }: RouterOptions
         return;
       }
       const path = request.url?.split('?')[0];
-      // The binary endpoint looks for itself, and says so to its clients in its own words.
-      const inTheClear = path === '/trpc/binary' ? undefined : guard.refusalOf(request);
-      if (inTheClear !== undefined) {
+      // The binary endpoint does this check itself, and reports it in the format that its clients expect.
+      const plaintextError = path === '/trpc/binary' ? undefined : guard.refusalOf(request);
+      if (plaintextError !== undefined) {
         faults.record('plaintext', addressOf(socket));
-        refuseSocket(inTheClear, socket);
+        refuseSocket(plaintextError, socket);
         return;
       }
-      if (!guard.takesConnection(request)) {
+      if (!guard.admitConnection(request)) {
         faults.record('too-many-connections', addressOf(socket));
-        socket.end(rawResponse(429, 'text/plain', 'this address has as many connections as it may\n'));
+        socket.end(rawResponse(429, 'text/plain', 'too many connections from this address\n'));
         return;
       }
       if (path === '/trpc/binary') binary.handleUpgrade(request, socket, head);
       else if (path === '/trpc') json.handleUpgrade(request, socket, head);
-      else socket.end(rawResponse(404, 'text/plain', 'there is no WebSocket here\n'));
+      else socket.end(rawResponse(404, 'text/plain', 'no WebSocket endpoint at this path\n'));
     },
     close() {
-      systemRuntime.clearInterval(ending);
+      systemRuntime.clearInterval(tokenCheck);
       binary.close();
       json.close();
     },
   };
 }
 
-/** The client has gone before it has its answer. */
+/** Signals that the client disconnected before the response was sent. */
 function disconnection(response: ServerResponse): CallerAbandonment {
   const abandonment = new Abandonment();
   response.on('close', () => {

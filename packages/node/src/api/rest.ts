@@ -1,7 +1,4 @@
-/**
- * Answers REST requests by the table of routes. Errors are problem details (RFC 9457) with the stable
- * code beside them.
- */
+/** Serves REST from the route table. Errors are problem details (RFC 9457) plus the stable error code. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type ErrorShape, MendlogError } from '@mendlog/core';
@@ -18,7 +15,7 @@ const REFUSED_BODY_MS = 1000;
 const SHORT_BODY_BYTES = 64 * 1024;
 const DOCUMENT_PATH = '/openapi.json';
 
-/** Answers any request; never throws. */
+/** Responds to any request and never throws. */
 export async function serveRest(
   request: IncomingMessage,
   response: ServerResponse,
@@ -26,7 +23,7 @@ export async function serveRest(
 ): Promise<void> {
   try {
     const { path, query } = targetOf(request.url ?? '/');
-    // Node.js sends the head alone of an answer to HEAD.
+    // Node.js omits the body of a response to HEAD.
     const method = request.method === 'HEAD' ? 'GET' : (request.method ?? 'GET');
     if (path === DOCUMENT_PATH) {
       if (method !== 'GET') throw methodNotAllowed(path, ['GET']);
@@ -35,21 +32,21 @@ export async function serveRest(
     }
     const { route, parameters } = findRoute(method, path);
     await admitRequest(context, route.call, route.needs);
-    const given = await givenBy(request, query, route);
+    const given = await readInput(request, query, route);
     checkNotContradicted(parameters, given);
     const input = Object.assign(given, parameters);
-    const answer = await handleAdmitted(context, { path: route.call, input }, route.shapes);
-    const status = route.statusOf?.(answer) ?? route.status;
-    if (route.output === undefined) sendText(response, status, String(answer));
-    else sendJson(response, status, answer);
+    const result = await handleAdmitted(context, { path: route.call, input }, route.shapes);
+    const status = route.statusOf?.(result) ?? route.status;
+    if (route.output === undefined) sendText(response, status, String(result));
+    else sendJson(response, status, result);
   } catch (thrown) {
     refuse(request, response, thrown);
   }
 }
 
-/** Answers with what was thrown, also while the body is still on its way. */
+/** Sends an error response, even if the request body is still arriving. */
 export function refuse(request: IncomingMessage, response: ServerResponse, thrown: unknown): void {
-  // What is left of a refused body is thrown away, a long one for a while, so that its sender sees the answer.
+  // Drain the unread body (a long one only for a limited time), so that the client sees the response.
   if (!request.complete && Number(request.headers['content-length'] ?? Number.NaN) <= SHORT_BODY_BYTES)
     request.resume();
   else if (!request.complete) {
@@ -60,8 +57,8 @@ export function refuse(request: IncomingMessage, response: ServerResponse, throw
   sendProblem(response, errorShapeOf(thrown));
 }
 
-/** The input of a request beside what its path names: a query or a body, as the route has it. Throws BAD_REQUEST. */
-async function givenBy(
+/** Reads the input other than path parameters, from the query or the body. Throws BAD_REQUEST. */
+async function readInput(
   request: IncomingMessage,
   query: Record<string, string>,
   route: Route,
@@ -79,30 +76,28 @@ async function givenBy(
       'BAD_REQUEST',
       `${route.method} ${route.path} takes no query: ${inQuery} belongs in the body`,
     );
-  // It replaces what is there, and curl sends nothing for a file that it cannot read.
+  // PUT replaces existing state, and curl sends no body when it cannot read the file.
   if (body === undefined && route.method === 'PUT')
-    throw new MendlogError('BAD_REQUEST', `${route.method} ${route.path} needs a body, if only {}`);
+    throw new MendlogError('BAD_REQUEST', `${route.method} ${route.path} requires a body, even if only {}`);
   return body ?? {};
 }
 
-/**
- * Many senders put an empty object into every request. Options in it would be left out in silence. Throws BAD_REQUEST.
- */
+/** Allows `{}`, which many clients always send, but not options that would be ignored. Throws BAD_REQUEST. */
 async function refuseBody(request: IncomingMessage, { method, path }: Route): Promise<void> {
-  // What cannot be read cannot be meant for anything either.
+  // An unreadable body is rejected too.
   const [name] = await readJsonBody(request).then(
     (body) => Object.keys(body ?? {}),
-    () => ['what it asks for'],
+    () => ['the input'],
   );
   if (name !== undefined)
     throw new MendlogError('BAD_REQUEST', `${method} ${path} takes no body: ${name} belongs in the query`);
 }
 
-/** What the path names may be said again, but nothing else. Throws BAD_REQUEST. */
+/** A path parameter may be repeated in the input, but only with the same value. Throws BAD_REQUEST. */
 function checkNotContradicted(inPath: Record<string, string>, given: Record<string, unknown>): void {
   const name = Object.keys(inPath).find((name) => Object.hasOwn(given, name) && given[name] !== inPath[name]);
   if (name !== undefined)
-    throw new MendlogError('BAD_REQUEST', `${name} is one in the path and another one beside it`);
+    throw new MendlogError('BAD_REQUEST', `${name} in the path conflicts with ${name} in the query or body`);
 }
 
 function sendProblem(response: ServerResponse, error: ErrorShape): void {
@@ -121,7 +116,7 @@ function sendJson(response: ServerResponse, status: number, body: unknown, type 
     'content-type': `${type}; charset=utf-8`,
     'content-length': Buffer.byteLength(text),
   });
-  // As text it leaves with the head, in one piece.
+  // A string body is sent in the same write as the headers.
   response.end(text);
 }
 
@@ -130,7 +125,7 @@ function sendText(response: ServerResponse, status: number, text: string): void 
   response.end(text);
 }
 
-/** The routes by the number of their segments, which are cut once. */
+/** Routes with pre-split paths, indexed by segment count. */
 const ROUTES_BY_LENGTH = new Map<number, { route: Route; segments: readonly string[] }[]>();
 for (const route of ROUTES) {
   const segments = route.path.split('/');
@@ -143,8 +138,7 @@ function findRoute(method: string, path: string): { route: Route; parameters: Re
   const matching = (ROUTES_BY_LENGTH.get(given.length) ?? []).filter(({ segments }) =>
     segments.every((segment, i) => segment === given[i] || segment[0] === ':'),
   );
-  if (matching.length === 0)
-    throw new MendlogError('NOT_FOUND', `there is no path ${path}: /openapi.json lists all`);
+  if (matching.length === 0) throw new MendlogError('NOT_FOUND', `unknown path ${path}: see /openapi.json`);
   const found = matching.find(({ route }) => route.method === method);
   if (found !== undefined) return { route: found.route, parameters: parametersIn(found.segments, given) };
   throw methodNotAllowed(
@@ -166,14 +160,14 @@ function methodNotAllowed(path: string, methods: readonly string[]): MendlogErro
 }
 
 function targetOf(target: string): { path: string; query: Record<string, string> } {
-  // Nothing but a path, as most are.
+  // Fast path for the common case: no query and no escapes.
   if (/^\/[\w./~-]*$/.test(target)) return { path: target, query: {} };
   return { query: queryIn(target), path: pathIn(target) };
 }
 
-/** The parameters behind the path. Throws BAD_REQUEST, also where one is given twice. */
+/** Parses the query string. Throws BAD_REQUEST, also for a repeated parameter. */
 function queryIn(target: string): Record<string, string> {
-  // A path that begins with two slashes is no host.
+  // A leading // must not be parsed as a host.
   const url = target.startsWith('/') ? `http://node${target}` : target;
   if (!URL.canParse(url)) throw new MendlogError('BAD_REQUEST', 'the request target is not a path');
   const parameters = [...new URL(url).searchParams];
@@ -183,7 +177,7 @@ function queryIn(target: string): Record<string, string> {
   return query;
 }
 
-/** As it was sent: a URL takes the segments `.` and `..` away, which may be keys. */
+/** Returns the raw path. URL would remove the segments `.` and `..`, which are valid keys. */
 function pathIn(target: string): string {
   return target.replace(/^https?:\/\/[^/?#]*/i, '').replace(/[?#].*$/s, '') || '/';
 }
@@ -192,6 +186,6 @@ function decodeSegment(segment: string): string {
   try {
     return decodeURIComponent(segment);
   } catch (cause) {
-    throw new MendlogError('BAD_REQUEST', 'the path holds a broken percent escape', { cause });
+    throw new MendlogError('BAD_REQUEST', 'the path contains an invalid percent escape', { cause });
   }
 }

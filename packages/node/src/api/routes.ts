@@ -1,4 +1,4 @@
-/** The routes of REST, as the calls declare them. */
+/** The REST route table, derived from the call declarations. */
 import type { ErrorCode } from '@mendlog/core';
 import type { z } from 'zod';
 import { jsonCalls } from '../calls/all-calls.js';
@@ -11,7 +11,7 @@ export interface Route {
   readonly method: string;
   /** `:name` stands for one path segment. */
   readonly path: string;
-  /** What is asked there, such as `hints.stats`. */
+  /** The procedure path, such as `hints.stats`. */
   readonly call: string;
   readonly needs: Needs;
   readonly shapes: Shapes;
@@ -19,11 +19,11 @@ export interface Route {
   /** See JsonCall. */
   readonly linesAs?: string;
   readonly input?: z.ZodType;
-  /** Absent where the answer is text. */
+  /** Absent if the response is plain text. */
   readonly output?: z.ZodType;
   readonly status: number;
   readonly errors: readonly ErrorCode[];
-  readonly statusOf?: (answer: unknown) => number;
+  readonly statusOf?: (response: unknown) => number;
 }
 
 type Declared = JsonCall<z.ZodType, z.ZodType>;

@@ -1,4 +1,4 @@
-/** One HTTP server for everything that a node or a gateway serves, on one port with TLS and without. */
+/** The HTTP server of a node or gateway. It serves all APIs on one port, with and without TLS. */
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo, isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -12,30 +12,30 @@ import type { CertificateFiles } from './tls-certificates.js';
 import { type FirstBytes, serveTlsToo } from './tls-detection.js';
 
 export interface ApiServerOptions extends RouterOptions {
-  /** Of connections that speak TLS. */
+  /** The pre-shared key for TLS connections. */
   readonly psk: Uint8Array;
   /** For HTTPS. */
   readonly certificates?: CertificateFiles | undefined;
   readonly timeouts?: Partial<HttpTimeouts> | undefined;
 }
 
-/** How long a sender may take: what arrives more slowly is answered with REQUEST_TIMEOUT and cut. */
+/** Limits for receiving a request. A slower request gets REQUEST_TIMEOUT and is disconnected. */
 export interface HttpTimeouts {
-  /** For the head of a request. */
+  /** Time to receive the headers. */
   readonly headersMs: number;
-  /** For a whole request. */
+  /** Time to receive the whole request. */
   readonly requestMs: number;
 }
 
 export interface ApiServer {
-  /** Rejects with BAD_CONFIG where the address cannot be had. Returns the URL. */
+  /** Resolves to the URL. Rejects with BAD_CONFIG if the address cannot be bound. */
   listen(address: { host: string; port: number }): Promise<string>;
-  /** Of a client in this process. Undefined once the server is closed. */
+  /** Opens a connection for an in-process client. Returns undefined once the server is closed. */
   connect(): Duplex | undefined;
   close(): Promise<void>;
-  /** Connections that were ended for a fault, by reason. */
+  /** Counts connections closed because of a fault, by reason. */
   readonly faults: ConnectionFaults;
-  /** For requests that reach another server. */
+  /** Handlers for mounting the API on another HTTP server. */
   readonly requests: Pick<RequestRouter, 'answer' | 'upgrade'>;
 }
 
@@ -52,7 +52,7 @@ export function createApiServer({ psk, certificates, ...rest }: ApiServerOptions
       {
         headersTimeout: timeouts.headersMs,
         requestTimeout: timeouts.requestMs,
-        // Node.js looks only that often, every 30 s unless told.
+        // Node.js checks the timeouts only at this interval, which defaults to 30 s.
         connectionsCheckingInterval: Math.ceil(Math.min(timeouts.headersMs, timeouts.requestMs) / 10),
       },
       requests.answer,
@@ -111,12 +111,11 @@ function urlOf(host: string, port: number): string {
 
 function cannotListen(host: string, port: number, cause: Error): MendlogError {
   const code = 'code' in cause ? cause.code : undefined;
-  const why =
-    code === 'EADDRINUSE' ? 'the port is taken; stop what uses it or choose another' : cause.message;
-  return new MendlogError('BAD_CONFIG', `cannot listen on ${host}:${port}: ${why}`, { cause });
+  const reason = code === 'EADDRINUSE' ? 'the port is in use; free it or choose another' : cause.message;
+  return new MendlogError('BAD_CONFIG', `cannot listen on ${host}:${port}: ${reason}`, { cause });
 }
 
-/** Undefined for what is the network's fault. */
+/** Returns undefined for network errors, which are not the client's fault. */
 function faultOf(error: Error): FaultReason | undefined {
   const code = 'code' in error ? String(error.code) : '';
   if (code === 'ERR_HTTP_REQUEST_TIMEOUT') return 'handshake-timeout';

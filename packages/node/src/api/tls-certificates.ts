@@ -1,6 +1,6 @@
 /**
- * HTTPS from certificate files, on the port that has TLS with the cluster secret: which of the two it is, the client's cipher
- * suites say. Files that change are read again while the node runs, as those of certbot do every few weeks.
+ * HTTPS from certificate files. It shares a port with TLS-PSK (the cluster secret); the client's cipher
+ * suites select between them. Changed files, such as certbot renewals, are reloaded without a restart.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync, unwatchFile, watchFile } from 'node:fs';
@@ -10,19 +10,19 @@ import { pskServerOptions } from '@mendlog/transport/psk';
 import type { Log } from '../common/log.js';
 
 export interface CertificateFiles {
-  /** PEM, the certificates of its issuers behind it. */
+  /** The PEM certificate, followed by its chain. */
   readonly certFile: string;
   readonly keyFile: string;
-  /** Only clients with a certificate that one of these has issued are let in; those with the cluster secret need none. */
+  /** Requires a client certificate issued by one of these CAs, unless the client has the cluster secret. */
   readonly clientCaFile?: string | undefined;
 }
 
-const LOOK_MS = 5000;
+const POLL_MS = 5000;
 
-/** Throws BAD_CONFIG for files that cannot be read, or do not belong together. */
+/** Throws BAD_CONFIG if the files are unreadable or do not match. */
 export function tlsOptions(psk: Uint8Array, files: CertificateFiles | undefined): TlsOptions {
-  const ofSecret = pskServerOptions(psk);
-  if (files === undefined) return ofSecret;
+  const pskOptions = pskServerOptions(psk);
+  if (files === undefined) return pskOptions;
   const { certFile, keyFile, clientCaFile } = files;
   const [cert, key] = [readPem(certFile), readPem(keyFile)];
   try {
@@ -30,41 +30,41 @@ export function tlsOptions(psk: Uint8Array, files: CertificateFiles | undefined)
       throw new MendlogError('BAD_CONFIG', `${keyFile} is not the key of the certificate in ${certFile}`);
   } catch (cause) {
     if (cause instanceof MendlogError) throw cause;
-    const what = `${certFile} and ${keyFile} are no certificate and key in PEM: ${messageOf(cause)}`;
-    throw new MendlogError('BAD_CONFIG', what, { cause });
+    const message = `${certFile} and ${keyFile} are not a valid PEM certificate and key: ${messageOf(cause)}`;
+    throw new MendlogError('BAD_CONFIG', message, { cause });
   }
   const suites = DEFAULT_CIPHERS.split(':').filter((suite) => suite !== '!PSK');
   return {
-    pskCallback: ofSecret.pskCallback,
+    pskCallback: pskOptions.pskCallback,
     cert,
     key,
     minVersion: 'TLSv1.2',
-    ciphers: [...suites, ofSecret.ciphers].join(':'),
+    ciphers: [...suites, pskOptions.ciphers].join(':'),
     ...(clientCaFile === undefined
       ? {}
       : { ca: readPem(clientCaFile), requestCert: true, rejectUnauthorized: true }),
   };
 }
 
-/** Goes on with the old files where the new ones are no good. Returns what ends it. */
+/** Reloads on change; keeps the current certificate if the new one is invalid. Returns a stop function. */
 export function followFiles(
   server: Server,
   { psk, files, log }: { psk: Uint8Array; files: CertificateFiles; log: Log },
 ): () => void {
   const paths = [files.certFile, files.keyFile, files.clientCaFile].flatMap((path) => path ?? []);
-  const readAgain = () => {
+  const reload = () => {
     try {
       server.setSecureContext(tlsOptions(psk, files));
-      log.info('the certificate was read again', { file: files.certFile });
+      log.info('reloaded the TLS certificate', { file: files.certFile });
     } catch (thrown) {
-      log.warn('the new certificate is of no use: the one before serves on', {
+      log.warn('the new TLS certificate is invalid; keeping the current one', {
         error: toMendlogError(thrown).message,
       });
     }
   };
-  for (const path of paths) watchFile(path, { interval: LOOK_MS, persistent: false }, readAgain);
+  for (const path of paths) watchFile(path, { interval: POLL_MS, persistent: false }, reload);
   return () => {
-    for (const path of paths) unwatchFile(path, readAgain);
+    for (const path of paths) unwatchFile(path, reload);
   };
 }
 

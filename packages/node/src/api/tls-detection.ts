@@ -1,6 +1,6 @@
 /**
- * TLS and plain HTTP on one port: the first byte of a connection tells them apart, since a TLS handshake
- * begins with 0x16, and no HTTP request does. A connection that says nothing in time is ended.
+ * Serves TLS and plain HTTP on one port. The first byte distinguishes them: a TLS handshake starts with 0x16,
+ * and no HTTP request does. A connection that sends nothing before the timeout is closed.
  */
 
 import type { Server } from 'node:http';
@@ -15,25 +15,25 @@ export interface FirstByteOptions {
   readonly psk: Uint8Array;
   readonly certificates?: CertificateFiles | undefined;
   readonly log: Log;
-  /** For the first byte, and for the handshake of TLS. */
+  /** Timeout for the first byte, and for the TLS handshake. */
   readonly timeoutMs: number;
   readonly faults: ConnectionFaults;
 }
 
 export interface FirstBytes {
-  /** Ends the connections that are not HTTP yet, or speak TLS. */
+  /** Closes TLS connections and those that have not sent a byte yet. */
   close(): void;
 }
 
 const TLS_HANDSHAKE = 0x16;
 
-/** The HTTP server goes on listening, and serves what is inside TLS as it serves what is plain. */
+/** The HTTP server keeps the listening socket, and handles decrypted and plain streams alike. */
 export function serveTlsToo(
   server: Server,
   { psk, certificates, timeoutMs, faults, log }: FirstByteOptions,
 ): FirstBytes {
   const sockets = new Set<Socket>();
-  // What an HTTP server does with a connection is its own listener: it takes any stream, as node:https shows.
+  // An HTTP server's own `connection` listener accepts any stream, which is how node:https works too.
   const listeners = server.listeners('connection');
   server.removeAllListeners('connection');
   const serveHttp = (socket: Socket) => {
@@ -41,11 +41,11 @@ export function serveTlsToo(
   };
 
   const tls = createServer({ ...tlsOptions(psk, certificates), handshakeTimeout: timeoutMs }, serveHttp);
-  const unfollow = certificates && followFiles(tls, { psk, files: certificates, log });
+  const unwatch = certificates && followFiles(tls, { psk, files: certificates, log });
   tls.on('tlsClientError', (error, socket) => {
     const reason = faultOf(error);
     if (reason !== undefined) faults.record(reason, socket.remoteAddress);
-    // Not yet: the alert that tells the other side why is on its way out.
+    // Deferred, so that the TLS alert with the reason is sent first.
     systemRuntime.setImmediate(() => socket.destroy());
   });
 
@@ -81,13 +81,13 @@ export function serveTlsToo(
 
   return {
     close() {
-      unfollow?.();
+      unwatch?.();
       for (const socket of sockets) socket.destroy();
     },
   };
 }
 
-/** Undefined for what is the network's fault. */
+/** Returns undefined for network errors, which are not the client's fault. */
 function faultOf(error: Error): FaultReason | undefined {
   const code = 'code' in error ? String(error.code) : '';
   if (code === 'ERR_TLS_HANDSHAKE_TIMEOUT') return 'handshake-timeout';

@@ -1,4 +1,4 @@
-/** Every call, by its subject. */
+/** All RPC declarations, grouped by subject. */
 
 import type { CallsOf } from '../replication/protocol/handler-types.js';
 import { peer } from '../replication/protocol/peer-procedures.js';
@@ -13,7 +13,7 @@ import { processes } from './processes/procedures.js';
 import { records } from './records/procedures.js';
 import { tokens } from './tokens/procedures.js';
 
-/** In JSON: anyone asks them over HTTP and WebSocket, and REST is made of them. */
+/** JSON calls, available over HTTP and WebSocket. The REST routes are derived from them. */
 export const jsonCalls: JsonCalls = {
   records,
   partitions,
@@ -25,7 +25,7 @@ export const jsonCalls: JsonCalls = {
   processes,
 };
 
-/** Named, so that the declarations of whoever uses them name it too: written out they are a third of a megabyte. */
+/** Named so that declaration files refer to it: inlined, the type is a third of a megabyte. */
 type JsonCalls = {
   readonly records: typeof records;
   readonly partitions: typeof partitions;
@@ -37,7 +37,7 @@ type JsonCalls = {
   readonly processes: typeof processes;
 };
 
-/** Those of a binary connection: many records in one call for clients, and what nodes ask each other. */
+/** Calls on a binary connection: the JSON calls, plus record batches and node-to-node calls. */
 export const binaryCalls: JsonCalls & { readonly batches: typeof batches; readonly peer: typeof peer } = {
   ...jsonCalls,
   batches,
@@ -46,7 +46,7 @@ export const binaryCalls: JsonCalls & { readonly batches: typeof batches; readon
 
 export const router = t.router(jsonCalls);
 
-/** The type of the calls that anyone may make with a standard tRPC client: import it as a type only. */
+/** The router type for standard tRPC clients. Import it as a type only. */
 export type AppRouter = typeof router;
 
 /** The type of a binary connection's calls. */

@@ -1,4 +1,4 @@
-/** What all calls have in common, whatever way they come: their context, the gate, and what becomes of errors. */
+/** The steps that all calls share, on any transport: context, admission control and error handling. */
 
 import { callerGone, MendlogError, toMendlogError } from '@mendlog/core';
 import type { Clock } from '@mendlog/transport/runtime';
@@ -13,55 +13,53 @@ import { expectAllowed, type Identity, type Needs } from '../replication/protoco
 import { type CallerAbandonment, RequestCaller } from '../replication/protocol/request-caller.js';
 import { badInput, errorShapeOf } from './error-shape.js';
 
-/** What answers each call, by its path, such as `hints.stats`. */
+/** Handlers by procedure path, such as `hints.stats`. */
 export type HandlerTable = ReadonlyMap<string, (input: unknown, caller: RequestCaller) => unknown>;
 
 export interface CallContext {
   readonly clock: Clock;
-  readonly answers: HandlerTable;
+  readonly handlers: HandlerTable;
   readonly log: Log;
   readonly identity: Identity;
-  /** The span that the call is a part of. */
+  /** The parent span. */
   readonly traceparent?: string | undefined;
-  /** From where the request came. */
+  /** The caller's IP address. */
   readonly address?: string | undefined;
-  /** Why nothing is done for whoever asks. */
+  /** The authentication error, if any. Every call fails with it. */
   readonly refusal?: MendlogError | undefined;
-  /** Counts what is asked for. Throws RATE_LIMITED, and UNAUTHORIZED where the token has ended meanwhile. */
+  /** Charges the rate limiter. Throws RATE_LIMITED, or UNAUTHORIZED if the token is no longer valid. */
   readonly spend: (bytes: number) => void;
-  /** Whether anybody waits for the answer still, as far as the way it came can tell. */
+  /** Signals that the caller has stopped waiting, if the transport can detect that. */
   readonly abandonment: CallerAbandonment;
-  /** Of the request, as far as it is known. */
+  /** The request size, if known. */
   readonly bytes: number;
   readonly gate: AdmissionControl;
-  /** Until when the answer is waited for, in the time of `performance.now()`; Infinity where nobody has said. */
+  /** The caller's deadline on the `performance.now()` clock, or Infinity if there is none. */
   readonly deadlineMs: number;
 }
 
-export interface Asked {
+export interface CallRequest {
   /** Such as `hints.stats`. */
   readonly path: string;
   readonly input: unknown;
-  /** In its place, where it has yet to be read: that happens only if there is room for it. */
+  /** Reads the input lazily, in place of `input`. Called only if the call is admitted. */
   readonly readInput?: () => Promise<unknown>;
 }
 
 export interface Shapes {
   readonly input: z.ZodType;
-  /** Of calls in JSON: what they answer is checked. */
+  /** Validates the response. Only JSON calls have one. */
   readonly output?: z.ZodType;
 }
 
-/**
- * Asked before anything is done for a call, the reading of its body included. Throws UNAUTHORIZED, FORBIDDEN and RATE_LIMITED.
- */
+/** Runs before any other work, even reading the body. Throws UNAUTHORIZED, FORBIDDEN and RATE_LIMITED. */
 export function admit(ctx: CallContext, path: string, needs: Needs): void {
   const { identity, address, log, refusal, spend, bytes } = ctx;
   if (refusal !== undefined) throw refusal;
   try {
     expectAllowed(identity, needs);
   } catch (thrown) {
-    // No oftener than its limits let the token ask.
+    // Charge first, so that the rate limit also bounds audit log lines.
     if (identity.token !== undefined && isAudited({ path, identity })) {
       spend(bytes);
       logAudit(log, { path, input: undefined, identity, address }, thrown);
@@ -71,26 +69,26 @@ export function admit(ctx: CallContext, path: string, needs: Needs): void {
   spend(bytes);
 }
 
-const refusals = new RejectionDelay();
+const rejectionDelay = new RejectionDelay();
 
-/** The same over HTTP, where callers do not pace themselves. */
+/** Like admit(), but delays RATE_LIMITED, because HTTP clients do not pace themselves. */
 export async function admitRequest(ctx: CallContext, path: string, needs: Needs): Promise<void> {
   try {
     admit(ctx, path, needs);
   } catch (thrown) {
-    if (thrown instanceof MendlogError && thrown.code === 'RATE_LIMITED') await refusals.wait();
+    if (thrown instanceof MendlogError && thrown.code === 'RATE_LIMITED') await rejectionDelay.wait();
     throw thrown;
   }
 }
 
 /**
- * Answers a call that its caller may make. Throws OVERLOADED where there is no room for it, REQUEST_TIMEOUT where nobody waits
- * for it, and BAD_REQUEST. A MendlogError of the call, also one that came from another node, is thrown as it is. What
- * nobody foresaw is logged: the caller gets to see no more than that.
+ * Executes an authorized call. Throws OVERLOADED if admission control rejects it, REQUEST_TIMEOUT if the
+ * caller has stopped waiting, and BAD_REQUEST. A MendlogError from the handler or another node is rethrown
+ * unchanged. Unexpected errors are logged, and the caller sees only a generic message.
  */
 export async function handleAdmitted(
   ctx: CallContext,
-  { path, input, readInput }: Asked,
+  { path, input, readInput }: CallRequest,
   shapes: Shapes,
 ): Promise<unknown> {
   const { gate, bytes } = ctx;
@@ -108,10 +106,10 @@ export async function handleAdmitted(
   try {
     const read = compiled(shapes.input).safeParse(readInput === undefined ? input : await readInput());
     if (!read.success) throw badInput(read.error);
-    const answer = await answerOf(ctx, path, read.data, caller);
-    return shapes.output === undefined ? answer : fitting(shapes.output, answer);
+    const response = await invokeHandler(ctx, path, read.data, caller);
+    return shapes.output === undefined ? response : validateResponse(shapes.output, response);
   } catch (thrown) {
-    // What tRPC has found wrong with the request.
+    // tRPC rejected the request.
     if (thrown instanceof TRPCError) {
       failure = MendlogError.fromShape(errorShapeOf(thrown));
       throw thrown;
@@ -127,36 +125,36 @@ export async function handleAdmitted(
   }
 }
 
-/** What the process answers, or a promise of it. Throws NOT_FOUND where it has no answer to such calls. */
-function answerOf(
-  { answers, identity, address, log }: CallContext,
+/** Returns the handler's result, which may be a promise. Throws NOT_FOUND if there is no handler. */
+function invokeHandler(
+  { handlers, identity, address, log }: CallContext,
   path: string,
   input: unknown,
   caller: RequestCaller,
 ): unknown {
-  const answer = answers.get(path);
-  if (answer === undefined)
+  const handler = handlers.get(path);
+  if (handler === undefined)
     throw new MendlogError('NOT_FOUND', 'this process is a gateway and holds no replica');
-  if (!isAudited({ path, identity })) return answer(input, caller);
-  return audited(log, { path, input, identity, address }, () => answer(input, caller));
+  if (!isAudited({ path, identity })) return handler(input, caller);
+  return audited(log, { path, input, identity, address }, () => handler(input, caller));
 }
 
-/** An answer as its schema has it. One that does not fit is a fault of ours, not of the caller. */
-function fitting(schema: z.ZodType, answer: unknown): unknown {
-  const result = compiled(schema).safeParse(answer);
+/** Validates a response. A mismatch is an internal error, not the caller's. */
+function validateResponse(schema: z.ZodType, response: unknown): unknown {
+  const result = compiled(schema).safeParse(response);
   if (result.success) return result.data;
-  throw new Error('an answer does not fit its schema', { cause: result.error });
+  throw new Error('a response does not match its schema', { cause: result.error });
 }
 
 const compiledSchemas = new WeakMap<z.ZodType, z.ZodType>();
 
-/** When it is first used: most never are. */
+/** Compiles on first use, because most schemas are never used. */
 function compiled(schema: z.ZodType): z.ZodType {
   const known = compiledSchemas.get(schema);
   if (known !== undefined) return known;
-  const made = z.compile(schema);
-  compiledSchemas.set(schema, made);
-  return made;
+  const result = z.compile(schema);
+  compiledSchemas.set(schema, result);
+  return result;
 }
 
 export const t = initTRPC.context<CallContext>().create({

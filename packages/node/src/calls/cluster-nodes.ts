@@ -1,14 +1,14 @@
-/** The nodes as a gateway asks them: a replica of a partition, or all of them. It decides nothing about replication. */
+/** A gateway's view of the nodes: calls one replica or all nodes. It makes no replication decisions. */
 
 import { MendlogError, unlessUnreachable } from '@mendlog/core';
 import type { Peers } from '../replication/membership/peer-liveness.js';
 import type { Placement } from '../replication/membership/placement.js';
 import type { NodeCalls } from './all-calls.js';
 
-export interface AllResponses<Answer> {
-  /** In the order of the nodes. */
-  readonly answers: Answer[];
-  /** Those that could not be asked: a node that dies on the way is one of them. Absent where there is none. */
+export interface AllResponses<Result> {
+  /** In node order. */
+  readonly responses: Result[];
+  /** Nodes that could not be reached or failed during the call. Absent if there are none. */
   readonly unreachable?: string[];
 }
 
@@ -21,10 +21,10 @@ export class Nodes {
     this.#placement = placement;
   }
 
-  /** The id of the node to ask about a partition. Throws UNAVAILABLE. */
+  /** Returns the ID of the node that should coordinate a partition's calls. Throws UNAVAILABLE. */
   coordinatorOf(partition: string): string {
     const { peers } = this;
-    // Any node will do, since each knows the partition's own replicas; one of the usual ones saves a hop.
+    // Any node works, since each knows the partition's replicas, but a default replica saves a hop.
     const coordinator = peers.firstAlive([...this.#placement.replicaSet(partition), ...peers.nodeIds]);
     if (coordinator !== undefined) return coordinator;
     throw this.#noneReached();
@@ -38,13 +38,13 @@ export class Nodes {
     return this.peers.connectionTo(nodeId).call;
   }
 
-  /** Rejects with UNAVAILABLE where nobody answers. */
-  async askAll<Answer>(ask: (call: NodeCalls) => Promise<Answer>): Promise<AllResponses<Answer>> {
+  /** Rejects with UNAVAILABLE if no node responds. */
+  async callAll<Result>(send: (call: NodeCalls) => Promise<Result>): Promise<AllResponses<Result>> {
     const unreachable: string[] = [];
-    const answered = await Promise.all(
+    const results = await Promise.all(
       this.peers.nodeIds.map(async (nodeId) => {
         try {
-          return [await ask(this.callTo(nodeId))];
+          return [await send(this.callTo(nodeId))];
         } catch (thrown) {
           unlessUnreachable(thrown);
           unreachable.push(nodeId);
@@ -52,9 +52,9 @@ export class Nodes {
         }
       }),
     );
-    const answers = answered.flat();
-    if (answers.length === 0) throw this.#noneReached();
-    return { answers, ...(unreachable.length > 0 ? { unreachable: unreachable.sort() } : {}) };
+    const responses = results.flat();
+    if (responses.length === 0) throw this.#noneReached();
+    return { responses, ...(unreachable.length > 0 ? { unreachable: unreachable.sort() } : {}) };
   }
 
   #noneReached(): MendlogError {

@@ -1,4 +1,4 @@
-/** What a caller gets to see of anything that was thrown: a code, a sentence, facts; never a stack. */
+/** Converts a thrown value to the error that callers see: code, message and details, never a stack trace. */
 import { type ErrorCode, type ErrorShape, MendlogError } from '@mendlog/core';
 import { TRPCError } from '@trpc/server';
 import type { ZodError } from 'zod';
@@ -39,17 +39,17 @@ export function trpcCodeOf(error: MendlogError): TrpcCode {
 export function errorShapeOf(thrown: unknown): ErrorShape {
   if (thrown instanceof MendlogError) return thrown.toShape();
   if (thrown instanceof TRPCError) return shapeOfTrpcError(thrown);
-  return { code: 'INTERNAL', message: 'an internal error; the node has logged it' };
+  return { code: 'INTERNAL', message: 'internal error; see the node log' };
 }
 
 function shapeOfTrpcError(error: TRPCError): ErrorShape {
   if (error.cause instanceof MendlogError) return error.cause.toShape();
   const code = CODE_OF_TRPC_CODE[error.code];
-  if (code === undefined) return { code: 'INTERNAL', message: 'an internal error; the node has logged it' };
+  if (code === undefined) return { code: 'INTERNAL', message: 'internal error; see the node log' };
   return { code, message: error.message };
 }
 
-/** Names the first faults: an input of many may not be answered with as many sentences. */
+/** Reports only the first few issues, so that the message stays short for any input. */
 export function badInput(error: ZodError): MendlogError {
   const faults = error.issues
     .slice(0, ISSUES_NAMED_MAX)

@@ -1,4 +1,4 @@
-/** The answers of a process, as calls find them. */
+/** The handlers of a process, indexed for dispatch. */
 
 import type { Handlers } from '../replication/protocol/handler-types.js';
 import type { RequestCaller } from '../replication/protocol/request-caller.js';
@@ -12,11 +12,11 @@ export type NodeHandlers = {
 /** A gateway holds no replica. */
 export type GatewayHandlers = Omit<NodeHandlers, 'peer'>;
 
-export function handlerTableOf(answers: NodeHandlers | GatewayHandlers): HandlerTable {
+export function handlerTableOf(handlers: NodeHandlers | GatewayHandlers): HandlerTable {
   const table = new Map<string, (input: unknown, caller: RequestCaller) => unknown>();
-  // The declaration of the call has read the input, or is about to.
-  for (const [subject, calls] of Object.entries(answers))
-    for (const [name, answer] of Object.entries<(...asked: never[]) => unknown>(calls))
-      table.set(`${subject}.${name}`, (input, caller) => Reflect.apply(answer, undefined, [input, caller]));
+  // The input is validated against the call's declaration before the handler runs.
+  for (const [subject, calls] of Object.entries(handlers))
+    for (const [name, handler] of Object.entries<(...args: never[]) => unknown>(calls))
+      table.set(`${subject}.${name}`, (input, caller) => Reflect.apply(handler, undefined, [input, caller]));
   return table;
 }

@@ -1,6 +1,6 @@
 /**
- * A call in JSON, declared once: what it takes and answers, and where REST has it. It is a procedure of tRPC's too, for standard
- * clients. What answers it stands in a table of the same shape (Handlers).
+ * Declares a JSON call once: its input, output and REST route. The result is also a tRPC procedure for
+ * standard clients. Its handler is in a separate table of the same shape (Handlers).
  */
 import { type ErrorCode, MendlogError } from '@mendlog/core';
 import { getTRPCErrorFromUnknown, TRPCError } from '@trpc/server';
@@ -14,64 +14,64 @@ type Method = 'GET' | 'POST' | 'PUT' | 'DELETE';
 export type Place = `${Method} /${string}`;
 
 export interface JsonCall<Input extends z.ZodType, Output extends z.ZodType> {
-  /** In REST; what has no place there only tRPC clients ask. */
+  /** The REST route. Calls without one are available only over tRPC. */
   readonly at?: Place;
   readonly alsoAt?: Place;
-  /** The part of the input that is the lines of the body, which is no JSON: what is left is in the query. */
+  /** The input field that receives the lines of a plain-text body. Other fields come from the query. */
   readonly linesAs?: string;
   readonly summary: string;
-  /** What a token must allow for it; on which partitions is looked at by access/. */
+  /** The required permission. Per-partition grants are checked in authorization/. */
   readonly needs: Needs;
   readonly input: Input;
   readonly output: Output;
-  /** 200 unless told. */
+  /** Defaults to 200. */
   readonly status?: number;
-  /** A status that depends on the answer. */
-  readonly statusOf?: (answer: unknown) => number;
-  /** Beside those that any route may answer with (problems.ts). */
+  /** Computes the status from the response. */
+  readonly statusOf?: (response: unknown) => number;
+  /** Errors in addition to those of every route (api/error-responses.ts). */
   readonly errors?: readonly ErrorCode[];
 }
 
-/** What REST answers as it is, and not as JSON. */
+/** Marks a response that REST sends as plain text instead of JSON. */
 export const Text = z.string();
 
-interface AskedByTrpc {
+interface TrpcCall {
   readonly ctx: CallContext;
   readonly path: string;
   readonly getRawInput: () => Promise<unknown>;
 }
 
 /**
- * Answers as REST does. tRPC's own function would pass the call through middlewares, each of which copies it and its context
- * property by property: that costs more than storing the record.
+ * Handles a tRPC call the same way as a REST call. This bypasses tRPC's middlewares, each of which copies the
+ * call and its context property by property, which costs more than storing the record.
  */
-function answering(call: JsonCall<z.ZodType, z.ZodType>) {
-  return async ({ ctx, path, getRawInput }: AskedByTrpc) => {
+function trpcHandler(call: JsonCall<z.ZodType, z.ZodType>) {
+  return async ({ ctx, path, getRawInput }: TrpcCall) => {
     try {
       await admitRequest(ctx, path, call.needs);
       return await handleAdmitted(ctx, { path, input: undefined, readInput: getRawInput }, call);
     } catch (thrown) {
       if (!(thrown instanceof MendlogError)) throw getTRPCErrorFromUnknown(thrown);
-      // Standard clients expect the issues of zod as the message.
+      // Standard clients expect zod's issues as the message.
       const { message } = thrown.cause instanceof z.ZodError ? thrown.cause : thrown;
       throw new TRPCError({ code: trpcCodeOf(thrown), message, cause: thrown });
     }
   };
 }
 
-/** A procedure of tRPC's lends its definition and its types, and is not called. */
+/** A placeholder resolver: the tRPC procedure only supplies its definition and types. */
 function neverCalled<Output>(): Output {
-  throw new TypeError('a call is answered by its declaration');
+  throw new TypeError('the placeholder resolver must not be called');
 }
 
 export function query<Input extends z.ZodType, Output extends z.ZodType>(call: JsonCall<Input, Output>) {
   const built = t.procedure.input(call.input).query(neverCalled<z.output<Output>>);
-  const procedure: typeof built = Object.assign(answering(call), built);
+  const procedure: typeof built = Object.assign(trpcHandler(call), built);
   return Object.assign(procedure, { declared: { type: 'query', ...call } as const });
 }
 
 export function mutation<Input extends z.ZodType, Output extends z.ZodType>(call: JsonCall<Input, Output>) {
   const built = t.procedure.input(call.input).mutation(neverCalled<z.output<Output>>);
-  const procedure: typeof built = Object.assign(answering(call), built);
+  const procedure: typeof built = Object.assign(trpcHandler(call), built);
   return Object.assign(procedure, { declared: { type: 'mutation', ...call } as const });
 }

@@ -1,23 +1,23 @@
 /**
- * Times as people type and paste them into a query. What is certain is understood: the plus of a zone that the query
- * turned into a blank, a blank in place of the T, `+0100` as `date` prints it, and seconds since 1970 where milliseconds
- * would be long before the first record, or microseconds long after the last.
+ * Parses times as people type and paste them into a query. Accepts unambiguous variants: a zone's plus sign
+ * that URL decoding turned into a space, a space instead of the T, `+0100` as `date` prints it, and Unix
+ * seconds or microseconds if the value would be implausible as milliseconds.
  */
 import { z } from 'zod';
 
 const DATE_TIME =
   /^([0-9]{4}-[0-9]{2}-[0-9]{2})[Tt ]([0-9]{2}:[0-9]{2})(:[0-9]{2}(?:[.,][0-9]+)?)? ?(?:[Zz]|([+ -])([0-9]{2}):?([0-9]{2})?)$/;
 
-/** 20261124, 202611241200 or 20261124120000: a date, which as a number would be a time in 1970, or after 2600. */
+/** 20261124, 202611241200 or 20261124120000: a date, not milliseconds in 1970 or after 2600. */
 const DATE_IN_DIGITS =
   /^(?:19|20)[0-9]{2}(?:0[1-9]|1[0-2])(?:0[1-9]|[12][0-9]|3[01])(?:(?:[01][0-9]|2[0-3])[0-5][0-9](?:[0-5][0-9])?)?$/;
 
-/** The year 2001 in seconds, and 2286: in milliseconds both are in 1970. */
+/** The years 2001 to 2286 in seconds. As milliseconds, both would be in 1970. */
 const SECONDS = [1e9, 1e10] as const;
-/** The year 2001 in microseconds, and 2286. */
+/** The years 2001 to 2286 in microseconds. */
 const MICROSECONDS = [1e15, 1e16] as const;
 
-/** In the form that is checked: ISO 8601 with a zone, or milliseconds. What is neither stays as it was typed. */
+/** Normalizes to ISO 8601 with a zone, or to milliseconds. Anything else is left for the schema to reject. */
 function typedTime(typed: unknown): unknown {
   if (typeof typed === 'number') return inMilliseconds(typed);
   if (typeof typed !== 'string') return typed;
@@ -34,13 +34,13 @@ function typedTime(typed: unknown): unknown {
 function inMilliseconds(time: number): number {
   const isWithin = ([from, to]: readonly [number, number]) => time >= from && time < to;
   if (isWithin(SECONDS)) return Math.round(time * 1000);
-  // The highest number that a program may give is no time, and stays the highest.
+  // MAX_SAFE_INTEGER means "unbounded", so it is not scaled.
   if (isWithin(MICROSECONDS) && time < Number.MAX_SAFE_INTEGER) return Math.floor(time / 1000);
   return time;
 }
 
 const TIME_WANTED =
-  'a time has a date, a time of day and a zone, as 2026-11-24T12:00:00Z, or is a number of milliseconds since 1970';
+  'expected a date and time with a zone, such as 2026-11-24T12:00:00Z, or milliseconds since 1970';
 
 /** Milliseconds since 1970, or ISO 8601 with a zone, such as 2026-11-24T12:00:00Z. */
 export const Time = z
@@ -50,7 +50,7 @@ export const Time = z
       [
         z.iso.datetime({ offset: true }).transform((text) => Date.parse(text)),
         z.int().min(0, TIME_WANTED),
-        // What a program may give for the end of all times.
+        // Programs may pass a very large number to mean "unbounded".
         z
           .string()
           .regex(/^[0-9]{16}$/)

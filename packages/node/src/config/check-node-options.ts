@@ -1,6 +1,6 @@
 /**
- * Checks the options of createNode before anything is opened: JavaScript lets anything through, and a
- * node that began with half of what it needs would leave a folder that no other can use.
+ * Validates the options of createNode before anything is opened. JavaScript callers can pass anything, and a
+ * node started with incomplete options would leave behind an unusable data directory.
  */
 import { MendlogError, nearestName } from '@mendlog/core';
 import { checkNodeId, checkPeers } from '../common/peer-list.js';
@@ -17,12 +17,12 @@ type Sections =
   | 'retention'
   | 'tombstones'
   | 'scrub';
-/** The setting that an option is too: what the one may be, the other may be. Others have checks of their own. */
-type OptionFacts = SettingKey | 'other';
+/** The setting whose schema validates an option, or 'other' if the option is checked separately. */
+type OptionRule = SettingKey | 'other';
 type OptionTable = {
   readonly [Name in keyof Required<NodeOptions>]: Name extends Sections
-    ? { readonly [Inner in keyof NonNullable<NodeOptions[Name]>]-?: OptionFacts }
-    : OptionFacts;
+    ? { readonly [Inner in keyof NonNullable<NodeOptions[Name]>]-?: OptionRule }
+    : OptionRule;
 };
 
 const OPTIONS: OptionTable = {
@@ -64,66 +64,65 @@ const OPTIONS: OptionTable = {
   scrub: { bytesPerSecondMax: 'scrub.bytesPerSecondMax', pauseMs: 'scrub.pauseMs' },
 };
 
-/** Gives them back whole. Throws BAD_CONFIG with what is wrong and what was expected. */
+/** Returns the options with `id` and `listen` filled in. Throws BAD_CONFIG. */
 export function checkNodeOptions(options: NodeOptions | LoneNodeOptions): NodeOptions {
   const { dataDir, log, peers } = options;
   checkSection('', options, OPTIONS);
   for (const name of ['id', 'listen'] as const)
     if (options[name] === undefined && Object.keys(peers ?? {}).length > 0)
-      throw new MendlogError(
-        'BAD_CONFIG',
-        `${name} is not given: a node that has peers needs one of its own`,
-      );
+      throw new MendlogError('BAD_CONFIG', `${name} is required for a node with peers`);
   const { id = 'node1', listen = '127.0.0.1:0' } = options;
   checkNodeId(id, 'id');
   if (dataDir !== undefined && typeof dataDir !== 'string')
-    throw new MendlogError('BAD_CONFIG', `dataDir is ${dataDir}: expected the name of a folder`);
+    throw new MendlogError('BAD_CONFIG', `dataDir is ${dataDir}: expected a directory path`);
   checkStoreOptions(options);
   checkPeers(peers ?? {}, 'peers');
-  // Programs in plain JavaScript may say null for none.
+  // JavaScript callers may pass null for no logger.
   const calls = [log?.debug, log?.info, log?.warn];
   if (log !== undefined && log !== null && !calls.every((call) => typeof call === 'function'))
-    throw new MendlogError('BAD_CONFIG', 'log is no logger: it needs debug, info and warn, as pino() has');
+    throw new MendlogError(
+      'BAD_CONFIG',
+      'log must be a logger with debug, info and warn methods, like pino()',
+    );
   return { ...options, id, listen };
 }
 
-/** A node has one place for its records, and what concerns the disk below a data folder goes with that alone. */
+/** `store` and `dataDir` are mutually exclusive, and some options apply to only one of them. */
 function checkStoreOptions({ store, notes, dataDir, scrub, recover }: LoneNodeOptions | NodeOptions): void {
-  const refuse = (what: string) => {
-    throw new MendlogError('BAD_CONFIG', what);
+  const refuse = (message: string) => {
+    throw new MendlogError('BAD_CONFIG', message);
   };
   if (recover !== undefined && typeof recover !== 'boolean')
     refuse(`recover is ${JSON.stringify(recover)}: expected true or false`);
   if (store === undefined) {
-    if (notes !== undefined) refuse('notes belong to a store that you give: the folder dataDir has its own');
+    if (notes !== undefined) refuse('notes requires a custom store: a dataDir keeps its own metadata');
     return;
   }
   if (typeof store?.apply !== 'function')
-    refuse('store is no store: expected an engine that passes storeConformance');
-  if (dataDir !== undefined)
-    refuse('store and dataDir are two places for the same records: leave one of them out');
+    refuse('invalid store: expected an engine that passes storeConformance');
+  if (dataDir !== undefined) refuse('store and dataDir are mutually exclusive: remove one of them');
   if (recover === true) refuse('recover needs a dataDir: to recover a custom store, give it a new storeId');
-  if (scrub !== undefined) refuse('scrub checks the files of a dataDir, and not a store that you give');
+  if (scrub !== undefined) refuse('scrub requires a dataDir: it cannot check a custom store');
 }
 
-/** Each option has a name that there is, and a value that its setting may have. */
+/** Rejects unknown option names and values that the corresponding setting does not allow. */
 function checkSection(
   prefix: string,
   options: object,
-  table: Readonly<Record<string, OptionFacts | Readonly<Record<string, OptionFacts>>>>,
+  table: Readonly<Record<string, OptionRule | Readonly<Record<string, OptionRule>>>>,
 ): void {
   for (const [name, value] of Object.entries(options)) {
-    const facts = Object.hasOwn(table, name) ? table[name] : undefined;
-    if (facts === undefined) {
-      const meant = nearestName(name, Object.keys(table));
+    const rule = Object.hasOwn(table, name) ? table[name] : undefined;
+    if (rule === undefined) {
+      const suggestion = nearestName(name, Object.keys(table));
       throw new MendlogError(
         'BAD_CONFIG',
-        `there is no option ${prefix}${name}: did you mean ${prefix}${meant}?`,
+        `unknown option ${prefix}${name}: did you mean ${prefix}${suggestion}?`,
       );
     }
-    if (value === undefined || facts === 'other') continue;
-    if (typeof facts === 'string') checkOption(prefix + name, value, facts);
-    else if (typeof value === 'object' && value !== null) checkSection(`${prefix}${name}.`, value, facts);
+    if (value === undefined || rule === 'other') continue;
+    if (typeof rule === 'string') checkOption(prefix + name, value, rule);
+    else if (typeof value === 'object' && value !== null) checkSection(`${prefix}${name}.`, value, rule);
     else throw new MendlogError('BAD_CONFIG', `${prefix}${name} is ${String(value)}: expected an object`);
   }
 }

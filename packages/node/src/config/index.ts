@@ -1,5 +1,5 @@
 export { isLoopback, ownerProof } from '@mendlog/transport/psk';
-/** What can be checked before a node or a gateway starts, apart from them: it loads neither storage nor server. */
+/** Configuration checks that run before a node or gateway starts. Loads neither storage nor the server. */
 
 export { nearestName } from '@mendlog/core';
 export { clusterSecret, clusterSecrets } from '../common/cluster-secret.js';

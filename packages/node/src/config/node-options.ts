@@ -1,4 +1,4 @@
-/** What a node is told when it starts; config/check-node-options.ts checks it. */
+/** Options for `createNode`, validated by check-node-options.ts. */
 import type { ConsistencyLevel, HintPolicy, MerkleOptions, ReadRepairMode, Store } from '@mendlog/core';
 import type { AccessMode } from '../access/authentication.js';
 import type { LimitOptions } from '../access/rate-limiter.js';
@@ -12,24 +12,24 @@ import type { ScrubOptions } from '../replication/scrub/scrubber.js';
 
 export interface NodeOptions {
   readonly id: string;
-  /** Where the records lie, unless there is a `store`. Made where it is not there; one process at a time. */
+  /** The data directory, created if missing and locked to one process. Required unless `store` is set. */
   readonly dataDir?: string | undefined;
   /**
-   * Distrusts `dataDir` for this start: the node recovers from the other replicas, as after a lost disk, and keeps its records.
-   * Use it after a snapshot was rolled back, or if meta.json is lost.
+   * Treats `dataDir` as stale for this start: the node keeps its records but recovers from the other
+   * replicas, as after losing a disk. Use it after rolling back a snapshot, or if meta.json is lost.
    */
   readonly recover?: boolean | undefined;
-  /** An engine of your own in place of the one in `dataDir`. It is yours to close, after the node. */
+  /** A custom storage engine, used instead of `dataDir`. Close it yourself after closing the node. */
   readonly store?: Store | undefined;
-  /** What the node notes beside the records of that store; without them it forgets it when it ends. */
+  /** Persists node metadata for a custom `store`. Without it, the metadata is lost when the node stops. */
   readonly notes?: NodeNotes | undefined;
-  /** `host:port`; port 0 takes a free one. */
+  /** `host:port`. Port 0 selects a free port. */
   readonly listen: string;
-  /** URL by node id. This node's own may be left out. */
+  /** Node URLs by node ID. This node's own entry is optional. */
   readonly peers?: Readonly<Record<string, string>> | undefined;
   /**
-   * At least 16 bytes, the same on all nodes, as text or as the bytes of its file. Without one a development key is used, on
-   * loopback only.
+   * The cluster secret, as text or the bytes of its file: at least 16 bytes, identical on all nodes. Defaults
+   * to a development key, which is allowed only on loopback.
    */
   readonly secret?: string | Uint8Array | undefined;
   readonly replicationFactor?: number | undefined;
@@ -39,29 +39,29 @@ export interface NodeOptions {
   readonly hints?: Partial<HintPolicy> | undefined;
   readonly reconciliation?: { readonly intervalMs?: number } | undefined;
   readonly retention?: { readonly intervalMs?: number } | undefined;
-  /** Purges tombstones once all replicas have them: 0, never. */
+  /** Tombstones are purged once all replicas have them. An interval of 0 disables purging. */
   readonly tombstones?: { readonly purgeIntervalMs?: number } | undefined;
-  /** Checks what lies on disk, slowly: 0 bytes a second, not at all. */
+  /** The background check for on-disk corruption. A rate of 0 bytes per second disables it. */
   readonly scrub?: Partial<ScrubOptions> | undefined;
   readonly readRepair?: ReadRepairMode | undefined;
   readonly readRepairChance?: number | undefined;
-  /** For calls that name no level. */
+  /** The consistency level for calls that do not specify one. */
   readonly consistency?: ConsistencyLevel | undefined;
-  /** tokens: whoever has none is refused. open, unless told: whoever reaches the node may do everything. */
+  /** `tokens` rejects requests without a token. `open`, the default, gives them full access. */
   readonly access?: AccessMode | undefined;
   /** Certificate files for HTTPS, on the same port. */
   readonly tls?: CertificateFiles | undefined;
-  /** What one token, or one address without a token, may ask for. */
+  /** Rate and connection limits per token, or per IP address for anonymous requests. */
   readonly limits?: LimitOptions | undefined;
-  /** From where the binary endpoint takes connections without TLS: from loopback only, unless told. */
+  /** Where connections without TLS are accepted from. Defaults to `loopback`. */
   readonly plaintext?: PlaintextFrom | undefined;
   readonly httpTimeouts?: Partial<HttpTimeouts> | undefined;
-  /** Pages of which sites may call this node, and by which names it may be asked. */
+  /** The browser origins and host names that this node accepts. */
   readonly http?: SiteOptions | undefined;
   readonly log?: Log;
 }
 
-/** Those of a node without peers: it is node1, on a free port of loopback, unless told. */
+/** Options for a node without peers. Defaults to the ID `node1` and a free loopback port. */
 export interface LoneNodeOptions
   extends Omit<NodeOptions, 'id' | 'listen' | 'peers'>,
     Partial<Pick<NodeOptions, 'id' | 'listen'>> {

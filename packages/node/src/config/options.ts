@@ -1,4 +1,4 @@
-/** Settings as the options that createNode and createGateway take. */
+/** Converts settings to the options of createNode and createGateway. */
 import { MendlogError } from '@mendlog/core';
 import type { LimitOptions } from '../access/rate-limiter.js';
 import type { SiteOptions } from '../api/origin-guard.js';
@@ -8,13 +8,13 @@ import type { NodeOptions } from './node-options.js';
 import { optionOf, variableOf } from './read-config.js';
 import type { Config, SettingKey } from './settings.js';
 
-/** All but the secret and the log. Throws BAD_CONFIG where a setting is missing that has no default. */
+/** Omits the secret and the logger. Throws BAD_CONFIG if a required setting is missing. */
 export function nodeOptionsOf(config: Config): NodeOptions {
   const id = required(config, 'id');
   const dataDir = required(config, 'dataDir');
   const [listen, ...more] = [required(config, 'listen')].flat();
   if (listen === undefined || more.length > 0)
-    throw new MendlogError('BAD_CONFIG', 'a node listens on one address, and listen names several');
+    throw new MendlogError('BAD_CONFIG', 'listen has several addresses, but a node listens on only one');
   return {
     id,
     dataDir,
@@ -45,7 +45,7 @@ export function nodeOptionsOf(config: Config): NodeOptions {
   };
 }
 
-/** All but the secret and the log. Throws BAD_CONFIG where a setting is missing that has no default. */
+/** Omits the secret and the logger. Throws BAD_CONFIG if a required setting is missing. */
 export function gatewayOptionsOf(config: Config): GatewayOptions {
   return {
     listen: [required(config, 'listen')].flat(),
@@ -63,7 +63,7 @@ function httpOf(config: Config): SiteOptions {
   return { allowedOrigins: config['http.allowedOrigins'], allowedHosts: config['http.allowedHosts'] };
 }
 
-/** Throws BAD_CONFIG for half of a pair. */
+/** Throws BAD_CONFIG if only one of the certificate and the key is set. */
 function tlsOf(config: Config): CertificateFiles | undefined {
   if (config['tls.certFile'] === undefined && config['tls.keyFile'] === undefined) return undefined;
   return {
@@ -81,7 +81,7 @@ function limitsOf(config: Config): LimitOptions {
   };
 }
 
-/** Throws BAD_CONFIG where it is not set. */
+/** Throws BAD_CONFIG if it is not set. */
 export function dataDirOf(config: Config): string {
   return required(config, 'dataDir');
 }

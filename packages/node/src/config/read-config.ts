@@ -1,25 +1,24 @@
 /**
- * Settings from a file, the environment and the options of a command, checked, and merged into one.
+ * Reads, validates and merges settings from a file, the environment and command-line options.
  *
  *   options > environment > file > default
  *
- * Each source is checked on its own, also where a stronger one overrides it, so that a mistake is told
- * with the place where it was made.
+ * Each source is validated separately, even if overridden, so that an error names the source of the mistake.
  */
 import { MendlogError, messageOf, nearestName } from '@mendlog/core';
 import { duplicateKeyOf } from '../common/json-duplicate-key.js';
 import { BACKSLASH, jsonSyntaxError } from '../common/json-syntax-error.js';
 import { checkPeers, peersFromText } from '../common/peer-list.js';
-import { isOfPlatform } from './platform-variables.js';
+import { isPlatformVariable } from './platform-variables.js';
 import { type Config, factsOf, isSettingKey, SETTING_KEYS, type SettingKey, Settings } from './settings.js';
 
-/** Checked values by key. */
+/** Validated values by key. */
 export type Source = ReadonlyMap<SettingKey, unknown>;
 
 const PREFIX = 'MENDLOG_';
 /**
- * Variables that are no settings: the secret is in no file of settings, MENDLOG_CLUSTER is for commands that ask a running
- * cluster, and the others are for tests and tools.
+ * Variables that are not settings. The secret never goes in a configuration file, MENDLOG_CLUSTER is for
+ * commands that call a running cluster, and the others are for tests and tools.
  */
 const OTHER_VARIABLES: readonly string[] = [
   'MENDLOG_CLUSTER',
@@ -33,7 +32,7 @@ const OTHER_VARIABLES: readonly string[] = [
   'MENDLOG_DASHBOARDS',
 ];
 
-/** Settings that have an option of the command line. */
+/** Settings that have a command-line option. */
 const OPTIONS: Partial<Record<SettingKey, string>> = {
   id: '--id',
   dataDir: '--data',
@@ -47,7 +46,7 @@ export function optionOf(key: SettingKey): string {
   return OPTIONS[key] ?? `the option for ${key}`;
 }
 
-/** In a file they are relative to it; elsewhere to the working folder. */
+/** These paths are relative to the configuration file if set there, otherwise to the working directory. */
 export const PATH_KEYS: readonly SettingKey[] = [
   'dataDir',
   'secretFile',
@@ -63,27 +62,27 @@ export function variableOf(key: SettingKey): string {
   return PREFIX + key.replace(/[A-Z]/g, '_$&').replaceAll('.', '_').toUpperCase();
 }
 
-/** What a file holds. `name` is the file's, for messages. Throws BAD_CONFIG. */
+/** Parses a configuration file. `name` is used in error messages. Throws BAD_CONFIG. */
 export function settingsOfFile(text: string, name: string): Source {
   if (text.trim() === '') throw new MendlogError('BAD_CONFIG', `${name} is empty: write {} for no settings`);
   let content: unknown;
   try {
-    // Some editors put a byte-order mark before it.
+    // Some editors add a byte-order mark.
     content = JSON.parse(text.replace(/^\ufeff/, ''));
   } catch (cause) {
-    const why = jsonSyntaxError(text) ?? messageOf(cause).replaceAll('\n', ' ');
-    throw new MendlogError('BAD_CONFIG', `${name} is not JSON: ${why}`, { cause });
+    const reason = jsonSyntaxError(text) ?? messageOf(cause).replaceAll('\n', ' ');
+    throw new MendlogError('BAD_CONFIG', `${name} is not JSON: ${reason}`, { cause });
   }
-  if (!isSection(content)) throw new MendlogError('BAD_CONFIG', `${name} does not hold a JSON object`);
+  if (!isSection(content)) throw new MendlogError('BAD_CONFIG', `${name} does not contain a JSON object`);
   const repeated = duplicateKeyOf(text);
   if (repeated !== undefined)
-    throw new MendlogError('BAD_CONFIG', `${repeated} stands twice in ${name}: say it once`);
+    throw new MendlogError('BAD_CONFIG', `duplicate key ${repeated} in ${name}: remove one`);
   const found = new Map<SettingKey, unknown>();
   addSection(content, '', { found, name });
   return found;
 }
 
-/** What the MENDLOG_ variables say. Throws BAD_CONFIG. */
+/** Parses the MENDLOG_ environment variables. Throws BAD_CONFIG. */
 export function settingsOfEnvironment(env: Readonly<Record<string, string | undefined>>): Source {
   const keyOf = new Map(SETTING_KEYS.map((key) => [variableOf(key), key]));
   const found = new Map<SettingKey, unknown>();
@@ -91,7 +90,7 @@ export function settingsOfEnvironment(env: Readonly<Record<string, string | unde
     if (!variable.startsWith(PREFIX) || text === undefined || OTHER_VARIABLES.includes(variable)) continue;
     const key = keyOf.get(variable);
     if (key === undefined) {
-      if (isOfPlatform(variable, text)) continue;
+      if (isPlatformVariable(variable, text)) continue;
       const nearest = nearestName(variable, [
         ...keyOf.keys(),
         'MENDLOG_CLUSTER',
@@ -106,7 +105,7 @@ export function settingsOfEnvironment(env: Readonly<Record<string, string | unde
   return found;
 }
 
-/** What the options of a command say; `undefined` is an option that was not given. Throws BAD_CONFIG. */
+/** Validates command-line options, skipping those that are `undefined`. Throws BAD_CONFIG. */
 export function settingsOfOptions(options: Readonly<Partial<Record<SettingKey, unknown>>>): Source {
   const found = new Map<SettingKey, unknown>();
   for (const key of SETTING_KEYS) {
@@ -116,7 +115,7 @@ export function settingsOfOptions(options: Readonly<Partial<Record<SettingKey, u
   return found;
 }
 
-/** The first source is the strongest. */
+/** Earlier sources take precedence. */
 export function mergeSettings(sources: readonly Source[]): Config {
   const merged = new Map(sources.toReversed().flatMap((source) => [...source]));
   return Object.freeze(Settings.parse(Object.fromEntries(merged)));
@@ -137,8 +136,8 @@ function addSection(
   for (const [part, value] of Object.entries(section)) {
     const key = prefix + part;
     if (isSettingKey(key)) {
-      // Once in its section, and once with a dot.
-      if (found.has(key)) throw new MendlogError('BAD_CONFIG', `${key} stands twice in ${name}: say it once`);
+      // The key appears both nested and in dotted form.
+      if (found.has(key)) throw new MendlogError('BAD_CONFIG', `duplicate key ${key} in ${name}: remove one`);
       // JSON reads "C:\temp" as a tab and "emp".
       if (typeof value === 'string' && /[\b\f\n\r\t]/.test(value))
         throw new MendlogError('BAD_CONFIG', `${key} in ${name} is ${shownAs(value)}: ${BACKSLASH}`);
@@ -160,10 +159,10 @@ function checked(
   value: unknown,
   { where, shown = value }: { where: string; shown?: unknown },
 ): unknown {
-  // Absent is for the schema to fill; here something was said.
-  const isGood = value !== undefined && Settings.shape[key].safeParse(value).success;
-  if (isGood && key === 'peers') checkPeers(value, where);
-  if (isGood) return value;
+  // The schema would replace undefined with a default, but here it means that the value did not parse.
+  const isValid = value !== undefined && Settings.shape[key].safeParse(value).success;
+  if (isValid && key === 'peers') checkPeers(value, where);
+  if (isValid) return value;
   throw new MendlogError('BAD_CONFIG', `${where} is ${shownAs(shown)}: expected ${factsOf(key).expected}`);
 }
 
@@ -174,16 +173,16 @@ function shownAs(value: unknown): string {
   return json.length <= SHOWN_CHARACTERS_MAX ? json : `${json.slice(0, SHOWN_CHARACTERS_MAX)}...`;
 }
 
-/** Files from which a container takes its variables keep quotes and line ends that a shell would have taken away. */
+/** Strips quotes and whitespace, which container env files keep but a shell would remove. */
 export function withoutWrapping(text: string): string {
   const trimmed = text.trim();
   return /^(["']).*\1$/s.test(trimmed) && trimmed.length > 1 ? trimmed.slice(1, -1) : trimmed;
 }
 
-/** The value that a variable's text stands for; undefined where it stands for none. Throws BAD_CONFIG. */
+/** Parses a variable's text. Returns undefined if it is not a valid value. Throws BAD_CONFIG. */
 function valueFromText(given: string, key: SettingKey, variable: string): unknown {
   const { form } = factsOf(key);
-  // A name of a file or folder may have any form: whoever opens it knows whether it is there.
+  // A path may contain any characters, so it is used verbatim and checked when it is opened.
   const text = PATH_KEYS.includes(key) ? given : withoutWrapping(given);
   switch (form) {
     case 'text':

@@ -1,4 +1,4 @@
-/** Applies the defaults to the options that concern replication. */
+/** Applies defaults to the replication options. */
 
 import { hostname } from 'node:os';
 import { checkMerkleOptions, HINT_POLICY_DEFAULT, MERKLE_DEFAULT, responsesNeeded } from '@mendlog/core';

@@ -1,9 +1,9 @@
 /**
- * Every setting of the command line in one table: its key, what it may be, its default and its meaning.
- * docs/configuration.md shows the same table, and a test keeps the two alike.
+ * All settings in one table: key, allowed values, default and description. A test keeps the table in
+ * docs/configuration.md in sync with it.
  *
- * The keys are flat, with dots where mendlog.json has a section, so that a file, the environment and
- * the options of a command are three sources of one kind.
+ * Keys are flat, with dots for the sections of mendlog.json, so that the file, the environment and
+ * command-line options can be handled uniformly.
  */
 import {
   CONSISTENCY_LEVELS,
@@ -22,16 +22,16 @@ type SettingForm = 'text' | 'list' | 'number' | 'urls';
 
 export interface SettingFacts {
   readonly form: SettingForm;
-  /** For the end of "expected ...", and the table. */
+  /** Completes "expected ..." in errors, and appears in the documentation table. */
   readonly expected: string;
   readonly meaning: string;
 }
 
 const facts = z.registry<SettingFacts>();
 
-/** The longest wait that a timer of Node takes. */
+/** The longest delay that Node.js timers support. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
-/** Seven more ports follow the demo's first. */
+/** The demo uses seven more ports after the base port. */
 const BASE_PORT_MAX = 65_535 - 7;
 
 const text = (expected: string, meaning: string) =>
@@ -68,15 +68,15 @@ function isOrigin(text: string): boolean {
 }
 
 export const Settings = z.strictObject({
-  id: text('a name', 'id of this node (`serve`)'),
-  dataDir: text('a folder', 'data folder, made where it is not there (`serve`, demo)'),
+  id: text('a name', 'ID of this node (`serve`)'),
+  dataDir: text('a directory', 'data directory, created if missing (`serve`, demo)'),
   listen: z
     .union([Address, z.array(Address).min(1).max(100)])
     .optional()
     .register(facts, {
       form: 'list',
       expected: 'an address such as 127.0.0.1:8081, or a list of them',
-      meaning: 'where to listen: one address for `serve`, one or more for `gateway`',
+      meaning: 'listen addresses: one for `serve`, one or more for `gateway`',
     }),
   peers: z
     .record(z.string().min(1).max(100), z.url({ protocol: /^https?$/ }))
@@ -86,38 +86,35 @@ export const Settings = z.strictObject({
       expected: 'URLs by node id, such as {"node1": "http://127.0.0.1:8081"}',
       meaning: 'the nodes of the cluster (`serve`, `gateway`)',
     }),
-  secretFile: text('a file', 'file with the cluster secret; else `MENDLOG_CLUSTER_SECRET` holds it'),
+  secretFile: text('a file', 'cluster secret file; alternatively, set `MENDLOG_CLUSTER_SECRET`'),
   'transport.plaintext': oneOf(
     ['loopback', 'anywhere'],
     'loopback',
-    'from where binary connections need no TLS',
+    'where connections without TLS are accepted from',
   ),
   access: oneOf(['open', 'tokens'], 'open', 'whether callers need a token'),
-  'tls.certFile': text(
-    'a PEM file',
-    'certificate for HTTPS, with those of its issuers; read again when it changes',
-  ),
-  'tls.keyFile': text('a PEM file', 'its key'),
-  'tls.clientCaFile': text('a PEM file', 'lets only clients in that have a certificate of these issuers'),
+  'tls.certFile': text('a PEM file', 'HTTPS certificate and its chain; reloaded when it changes'),
+  'tls.keyFile': text('a PEM file', 'private key of the HTTPS certificate'),
+  'tls.clientCaFile': text('a PEM file', 'require client certificates issued by these CAs'),
   'limits.requestsPerSecond': integer(
     [0, 1_000_000],
     0,
-    'requests a second that one token, or one address without a token, may make; 0: as many as it likes',
+    'requests per second per token, or per address without a token; 0: unlimited',
   ),
   'limits.bytesPerSecond': integer(
     [0, 1_000_000_000_000],
     0,
-    'the same in bytes of its requests; 0: as many as it likes',
+    'request bytes per second per token or address; 0: unlimited',
   ),
   'limits.connectionsPerAddress': integer(
     [0, 1_000_000],
     0,
-    'WebSockets that one address may have open; 0: as many as there is room for',
+    'open WebSockets per address; 0: no per-address limit',
   ),
   'http.allowedOrigins': z.array(z.string().refine(isOrigin)).max(100).optional().register(facts, {
     form: 'list',
     expected: 'a list of origins such as https://app.example.com',
-    meaning: 'sites whose pages may call this process',
+    meaning: 'origins allowed to call this process from a browser',
   }),
   'http.allowedHosts': z
     .array(z.string().regex(/^[A-Za-z0-9._-]{1,253}$/))
@@ -126,23 +123,23 @@ export const Settings = z.strictObject({
     .register(facts, {
       form: 'list',
       expected: 'a list of names such as logs.example.com, without a port',
-      meaning: 'names by which HTTP requests may ask for this process',
+      meaning: 'additional host names accepted in HTTP requests',
     }),
-  'replication.factor': integer([1, 100], NODE_DEFAULTS.replicationFactor, 'replicas of a partition'),
+  'replication.factor': integer([1, 100], NODE_DEFAULTS.replicationFactor, 'replicas per partition'),
   'consistency.default': oneOf(
     CONSISTENCY_LEVELS,
     NODE_DEFAULTS.consistency,
-    'level of calls that name none',
+    'consistency level for calls that do not specify one',
   ),
   'readRepair.mode': oneOf(
     ['blocking', 'async', 'off'],
     NODE_DEFAULTS.readRepair,
-    'repair before the answer, after it, or not',
+    'repair before responding, after responding, or never',
   ),
   'readRepair.chance': z.number().min(0).max(1).default(NODE_DEFAULTS.readRepairChance).register(facts, {
     form: 'number',
     expected: 'a number from 0 to 1',
-    meaning: 'share of reads after which replicas beyond the level are checked too',
+    meaning: 'fraction of reads that also check replicas beyond the consistency level',
   }),
   'timeouts.writeMs': integer(
     [1, TIMER_MS_MAX],
@@ -152,7 +149,7 @@ export const Settings = z.strictObject({
   'timeouts.readMs': integer(
     [1, TIMER_MS_MAX],
     NODE_DEFAULTS.readTimeoutMs,
-    'how long a read waits for answers',
+    'how long a read waits for responses',
   ),
   'merkle.depth': integer(
     [0, MERKLE_DEPTH_MAX],
@@ -168,57 +165,53 @@ export const Settings = z.strictObject({
     .register(facts, {
       form: 'number',
       expected: `a multiple of ${DIGEST_LAYOUT.segmentSize}`,
-      meaning: 'records of one Merkle segment',
+      meaning: 'records per Merkle segment',
     }),
   'hints.expiryMs': integer(
     [1, Number.MAX_SAFE_INTEGER],
     HINT_POLICY_DEFAULT.expiryMs,
-    'age at which a hint is given up',
+    'age at which a hint expires',
   ),
   'hints.attemptsMax': integer(
     [1, 1_000_000],
     HINT_POLICY_DEFAULT.attemptsMax,
-    'failed replays after which a hint is given up',
+    'failed replays after which a hint is discarded',
   ),
   'hints.backoffMs': integer(
     [1, TIMER_MS_MAX],
     HINT_POLICY_DEFAULT.backoffMs,
-    'pause after the first failed replay; it doubles',
+    'delay after the first failed replay; doubles with each failure',
   ),
   'hints.backoffMaxMs': integer(
     [1, TIMER_MS_MAX],
     HINT_POLICY_DEFAULT.backoffMaxMs,
-    'longest pause between replays',
+    'maximum delay between replays',
   ),
   'reconciliation.intervalMs': integer(
     [0, TIMER_MS_MAX],
     NODE_DEFAULTS.reconciliationIntervalMs,
-    'time between comparisons of all partitions; 0: none, nor any by heartbeats',
+    'interval between comparisons of all partitions; 0 disables them and heartbeat comparisons',
   ),
   'retention.intervalMs': integer(
     [1, TIMER_MS_MAX],
     NODE_DEFAULTS.retentionIntervalMs,
-    'time between looks for records that retention no longer keeps',
+    'interval between retention passes',
   ),
   'tombstones.purgeIntervalMs': integer(
     [0, TIMER_MS_MAX],
     NODE_DEFAULTS.tombstonePurgeIntervalMs,
-    'time between looks for tombstones that may be purged; 0: none are',
+    'interval between tombstone purges; 0 disables purging',
   ),
   'scrub.bytesPerSecondMax': integer(
     [0, 1_000_000_000],
     NODE_DEFAULTS.scrubBytesPerSecondMax,
-    'bytes of records that a node checks on its disk in a second; 0: none',
+    'record bytes that a node scrubs per second; 0 disables scrubbing',
   ),
-  'scrub.pauseMs': integer(
-    [0, TIMER_MS_MAX],
-    NODE_DEFAULTS.scrubPauseMs,
-    'time between two checks of everything on disk',
-  ),
+  'scrub.pauseMs': integer([0, TIMER_MS_MAX], NODE_DEFAULTS.scrubPauseMs, 'pause between full scrub passes'),
   'ports.base': integer(
     [1, BASE_PORT_MAX],
     8080,
-    'first of the eight ports of the demo: gateway, three nodes, gateway',
+    'first of the eight demo ports: gateway, three nodes, gateway',
   ),
 });
 
@@ -234,6 +227,6 @@ export function isSettingKey(key: string): key is SettingKey {
 
 export function factsOf(key: SettingKey): SettingFacts {
   const known = facts.get(Settings.shape[key]);
-  if (known === undefined) throw new TypeError(`${key} has no facts`);
+  if (known === undefined) throw new TypeError(`${key} has no metadata`);
   return known;
 }

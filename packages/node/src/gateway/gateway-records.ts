@@ -1,4 +1,4 @@
-/** Records as a gateway serves them: from the replicas of their partitions. */
+/** A gateway's record service, which forwards each call to a replica of the partition. */
 import { decodeItems, encodePacked, formatVersion } from '@mendlog/core';
 import type { Nodes } from '../calls/cluster-nodes.js';
 import { readKeysByNode } from '../replication/coordinator/route-key-reads.js';
@@ -22,8 +22,8 @@ export function gatewayRecords(nodes: Nodes, placement: Placement): RecordServic
         },
       }),
 
-    readKeys: (questions, consistency, caller = LOCAL_CALLER) =>
-      readKeysByNode(questions, {
+    readKeys: (requests, consistency, caller = LOCAL_CALLER) =>
+      readKeysByNode(requests, {
         nodeOf: coordinatorOf,
         async ask(nodeId, groups) {
           const input = { packed: encodePacked(groups), consistency };

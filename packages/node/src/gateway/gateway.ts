@@ -1,4 +1,4 @@
-/** A gateway: the API of the cluster in a process of its own, which stores nothing. */
+/** A gateway: a separate process that serves the cluster's API and stores nothing. */
 
 import { type ClusterLayout, layoutChange, layoutText } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
@@ -34,26 +34,26 @@ import { chooseGatewaySecret } from '../startup/choose-secret.js';
 import { gatewayRecords } from './gateway-records.js';
 
 export interface GatewayOptions {
-  /** One or more `host:port`: every path answers on each of them. */
+  /** One or more `host:port` addresses, each of which serves the full API. */
   readonly listen: readonly string[];
-  /** URL by node id. */
+  /** Node URLs by node ID. */
   readonly nodes: Readonly<Record<string, string>>;
-  /** As text, or as the bytes of its file. */
+  /** The cluster secret, as text or the bytes of its file. */
   readonly secret?: string | Uint8Array | undefined;
   readonly replicationFactor?: number;
-  /** tokens: whoever has none is refused. open, unless told: whoever reaches the gateway may do everything. */
+  /** `tokens` rejects requests without a token. `open`, the default, gives them full access. */
   readonly access?: AccessMode | undefined;
   /** Certificate files for HTTPS, on the same port. */
   readonly tls?: CertificateFiles | undefined;
-  /** What one token, or one address without a token, may ask for. */
+  /** Rate and connection limits per token, or per IP address for anonymous requests. */
   readonly limits?: LimitOptions | undefined;
-  /** From where the binary endpoint takes connections without TLS: from loopback only, unless told. */
+  /** Where connections without TLS are accepted from. Defaults to `loopback`. */
   readonly plaintext?: PlaintextFrom;
   readonly httpTimeouts?: Partial<HttpTimeouts>;
-  /** Pages of which sites may call it, and by which names it may be asked. */
+  /** The browser origins and host names that this gateway accepts. */
   readonly http?: SiteOptions | undefined;
   readonly log?: Log;
-  /** Whoever has started the nodes, and lets people kill them to watch the cluster heal. */
+  /** Lets callers kill and restart nodes, to demonstrate recovery. */
   readonly supervisor?: Supervisor | undefined;
 }
 
@@ -62,10 +62,10 @@ export interface Gateway extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-/** A gateway is none of the nodes: it is the id of no one. */
+/** A gateway is not a cluster member, so its ID matches no node. */
 const NO_NODE = '';
 
-/** Resolves when it listens. Rejects with BAD_CONFIG, and has then left nothing running. */
+/** Resolves once the gateway is listening. Rejects with BAD_CONFIG, leaving nothing running. */
 export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   checkPeers(options.nodes, 'nodes');
   const addresses = options.listen.map(parseListen);
@@ -87,28 +87,28 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   const peers = new Peers<NodeCalls>({ ...systemNetwork, self: NO_NODE, nodes, token, psk, otherKeys, log });
   const clocks = new Clocks({ runtime, peers, log });
   warnOfOtherLayouts(peers, layout, log);
-  const asked = new Nodes(peers, placement);
-  const records = gatewayRecords(asked, placement);
+  const clusterNodes = new Nodes(peers, placement);
+  const records = gatewayRecords(clusterNodes, placement);
   const nowMs = () => clocks.stampMs();
   const tokens = new TokenStore({ peers, log, nowMs });
-  const answers = {
+  const handlers = {
     records: recordHandlers(runtime, records),
     batches: batchHandlers(records),
-    partitions: partitionsOnGateway(asked),
-    cluster: clusterOnGateway(asked, { runtime, placement, clocks }),
-    merkle: merkleOnGateway(asked),
-    hints: hintsOnGateway(asked),
-    antiEntropy: jobsOnGateway(asked),
+    partitions: partitionsOnGateway(clusterNodes),
+    cluster: clusterOnGateway(clusterNodes, { runtime, placement, clocks }),
+    merkle: merkleOnGateway(clusterNodes),
+    hints: hintsOnGateway(clusterNodes),
+    antiEntropy: jobsOnGateway(clusterNodes),
     tokens: tokenHandlers(runtime, tokens, nowMs),
     processes: processHandlers(options.supervisor),
   };
   const server = createApiServer({
-    answers,
-    answersFor: (identity) => authorizedHandlers(identity, { runtime, answers, records }),
+    answers: handlers,
+    answersFor: (identity) => authorizedHandlers(identity, { runtime, handlers, records }),
     access: new Access({ mode: access, tokens, secret, peerToken: token }),
     limits: options.limits,
     certificates: options.tls,
-    // What it passes on is for the nodes to refuse.
+    // The nodes apply their own admission control to forwarded calls.
     gate: new AdmissionControl({ isBusy: () => false }),
     token,
     psk,
@@ -134,12 +134,12 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   }
 }
 
-/** Of nodes that it was not given a gateway tells nothing, and with another factor it misjudges their health. */
+/** A gateway with a different layout omits unknown nodes or misjudges health by the wrong factor. */
 function warnOfOtherLayouts(peers: Peers, own: ClusterLayout, log: Log): void {
-  const told = new Set<string>();
+  const warned = new Set<string>();
   peers.onHeartbeat((nodeId, { layout }) => {
-    if (layout === undefined || told.has(nodeId) || layoutChange(layout, own) === 'none') return;
-    told.add(nodeId);
-    log.warn(`${nodeId} was started with ${layoutText(layout)}, and this gateway with ${layoutText(own)}`);
+    if (layout === undefined || warned.has(nodeId) || layoutChange(layout, own) === 'none') return;
+    warned.add(nodeId);
+    log.warn(`${nodeId} was started with ${layoutText(layout)}, but this gateway with ${layoutText(own)}`);
   });
 }

@@ -1,6 +1,6 @@
 /**
- * What a node has done in the last minutes, in steps of some seconds: enough for a look at it without Prometheus. A request is
- * counted once, whatever it brought.
+ * A node's activity over the last few minutes, in steps of a few seconds, for monitoring without Prometheus.
+ * Each request is recorded once, regardless of its size.
  */
 
 import { LatencyHistogram } from '@mendlog/core';
@@ -58,7 +58,7 @@ export class RecentHistory {
     return { stepMs: STEP_MS, points: [...this.#points] };
   }
 
-  /** Ends the steps that are over: nobody ticks while nothing happens. */
+  /** Closes the elapsed steps lazily, so that an idle node needs no timer. */
   #advance(): void {
     const steps = Math.floor((this.#nowMs() - this.#beganMs) / STEP_MS);
     if (steps === 0) return;

@@ -1,15 +1,15 @@
-/** How busy this process keeps its machine, and how much room its disk has, for whoever looks. */
+/** CPU usage and free disk space, sampled on demand. */
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { freeBytes } from '../storage/lmdb/store-error.js';
 
 export interface MachineLoad {
-  /** Processor cores in use, 0.5 for half of one, since somebody looked some seconds ago. */
+  /** CPU cores used since the previous sample; 0.5 is half a core. */
   readonly cores: number;
-  /** Where the node has a folder of its own. */
+  /** Absent if the node has no data directory. */
   readonly diskFreeBytes?: number;
 }
 
-/** Looks that follow each other closely get the same answer. */
+/** Calls within this window reuse the last CPU sample. */
 const WINDOW_MS = 4000;
 
 export function machineLoad(
@@ -31,7 +31,7 @@ export function machineLoad(
   };
 }
 
-/** A disk that cannot be asked is told elsewhere: here its bytes are left out. */
+/** Omits the value if the disk cannot be queried. Disk failures are reported elsewhere. */
 function diskFree(dataDir: string | undefined): Pick<MachineLoad, 'diskFreeBytes'> {
   if (dataDir === undefined) return {};
   try {

@@ -1,6 +1,6 @@
 /**
- * Merges the Prometheus texts of several nodes. Each sample carries its node's label already; a family
- * must stand together under one HELP and TYPE, so samples are gathered by family.
+ * Merges the Prometheus output of several nodes. Samples already carry a node label, but each metric family
+ * must appear under a single HELP and TYPE, so they are regrouped by family.
  */
 
 interface Family {

@@ -1,6 +1,6 @@
 /**
- * What a node counts, for Prometheus: only what has no state elsewhere. Each is counted once for a group,
- * a read or a job, never for each record.
+ * Prometheus counters and histograms for events that leave no state elsewhere. They are updated once per
+ * group, read or job, never per record.
  */
 
 import { CONSISTENCY_LEVELS, WRITE_LEVELS } from '@mendlog/core';
@@ -23,18 +23,18 @@ const LATENCY_BUCKETS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0
 /** Seconds; from a comparison of equal roots to the streaming of a whole partition. */
 const JOB_BUCKETS = [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300];
 
-/** Each sample of the event loop's delay wakes the process, which is most of what an idle node costs. */
+/** Each event-loop delay sample wakes the process, which is most of an idle node's CPU cost. */
 const LOOP_SAMPLE_MS = 50;
 
-let ofProcess: Registry | undefined;
+let sharedRegistry: Registry | undefined;
 
-/** Memory, CPU and collections of garbage: once for all nodes of a process, since what observes them never ends. */
+/** Memory, CPU and GC metrics. All nodes in a process share them, since the collectors cannot be stopped. */
 function processRegistry(): Registry {
-  if (ofProcess === undefined) {
-    ofProcess = new Registry();
-    collectDefaultMetrics({ register: ofProcess, eventLoopMonitoringPrecision: LOOP_SAMPLE_MS });
+  if (sharedRegistry === undefined) {
+    sharedRegistry = new Registry();
+    collectDefaultMetrics({ register: sharedRegistry, eventLoopMonitoringPrecision: LOOP_SAMPLE_MS });
   }
-  return ofProcess;
+  return sharedRegistry;
 }
 
 export class Metrics implements ReplicationMetrics {
@@ -42,24 +42,26 @@ export class Metrics implements ReplicationMetrics {
   readonly #registry = new Registry();
   readonly #jobsCompleted = this.#counter(
     'reconciliation_jobs_completed_total',
-    'Anti-entropy jobs that completed',
+    'Completed anti-entropy jobs',
   );
   readonly #jobsFailed = this.#counter(
     'mendlog_reconciliation_jobs_failed_total',
-    'Attempts of anti-entropy jobs that failed',
+    'Failed anti-entropy job attempts',
   );
   readonly #repairedRecords = this.#counter(
     'mendlog_records_repaired_total',
-    'Records that anti-entropy moved',
+    'Records repaired by anti-entropy',
   );
-  readonly #repairBytes = this.#counter('mendlog_repair_bytes_total', 'Bytes of anti-entropy', ['direction']);
+  readonly #repairBytes = this.#counter('mendlog_repair_bytes_total', 'Anti-entropy traffic in bytes', [
+    'direction',
+  ]);
   readonly #readRepairs = this.#counter(
     'read_repairs_triggered_total',
-    'Reads that found a replica lacking a record and repaired it',
+    'Reads that repaired a record missing from a replica',
   );
   readonly #comparisons = this.#counter(
     'merkle_tree_comparisons_total',
-    'Comparisons of this replica with another by digests',
+    'Digest comparisons between this replica and another',
   );
   readonly #writes = this.#counter(
     'mendlog_writes_total',
@@ -80,19 +82,19 @@ export class Metrics implements ReplicationMetrics {
   ]);
   readonly #writeSeconds = this.#histogram(
     'mendlog_write_seconds',
-    'Time from submission to acknowledgement',
+    'Write latency, from submission to acknowledgement',
     LATENCY_BUCKETS,
   );
-  readonly #readSeconds = this.#histogram('mendlog_read_seconds', 'Time of a read', LATENCY_BUCKETS);
+  readonly #readSeconds = this.#histogram('mendlog_read_seconds', 'Read latency', LATENCY_BUCKETS);
   readonly #jobSeconds = this.#histogram(
     'mendlog_reconciliation_job_seconds',
-    'Time of an attempt of an anti-entropy job',
+    'Duration of an anti-entropy job attempt',
     JOB_BUCKETS,
   );
 
   readonly #purges = this.#counter(
     'mendlog_tombstone_purges_total',
-    'Rounds of this node to purge the tombstones of a partition that it leads',
+    'Tombstone purge rounds led by this node',
     ['outcome'],
   );
 
@@ -100,7 +102,7 @@ export class Metrics implements ReplicationMetrics {
 
   constructor(nodeId: string) {
     this.#nodeId = nodeId;
-    // A series that begins with its first event hides that event from rate(): all begin at 0.
+    // Initialize every series to 0, because rate() misses the event that creates a series.
     for (const consistency of WRITE_LEVELS)
       for (const outcome of WRITE_OUTCOMES) this.#writes.inc({ outcome, consistency }, 0);
     for (const consistency of CONSISTENCY_LEVELS) {
@@ -110,12 +112,12 @@ export class Metrics implements ReplicationMetrics {
     for (const direction of ['sent', 'received']) this.#repairBytes.inc({ direction }, 0);
   }
 
-  /** Once: these parts are asked at each scrape. */
+  /** Call once. The sources are read on each scrape. */
   observe(sources: MetricSources): void {
     registerStateGauges(this.#registry, sources);
   }
 
-  /** One request. */
+  /** Records one write request. */
   wrote(counts: readonly CountedWrites[], seconds: number): void {
     const acknowledged = counts.filter(({ result }) => result === 'acknowledged');
     const written = acknowledged.reduce((sum, { records }) => sum + records, 0);
@@ -133,7 +135,7 @@ export class Metrics implements ReplicationMetrics {
     }
   }
 
-  /** One request. */
+  /** Records one read request. */
   read(counts: readonly CountedReads[], seconds: number): void {
     const count = (of: CountedReads['result']) =>
       counts.reduce((sum, { result, reads }) => sum + (result === of ? reads : 0), 0);
@@ -169,7 +171,6 @@ export class Metrics implements ReplicationMetrics {
     this.#purges.inc({ outcome });
   }
 
-  /** Of the last minutes. */
   get history(): History {
     return this.#recent.history;
   }

@@ -1,7 +1,6 @@
 /**
- * What Prometheus sees of a node's state. Nothing is kept up to date here: each part of the node is asked
- * when somebody scrapes. A peer or a status without anything to report is shown as 0, so that a graph
- * has a line before the first event and an alert has something to compare.
+ * Gauges of a node's state, read from its components on each scrape. A peer or status with nothing to report
+ * is exported as 0, so that graphs and alerts have a series before the first event.
  */
 
 import { Counter, Gauge, type Registry } from 'prom-client';
@@ -10,31 +9,30 @@ import type { HintSummary } from '../replication/hints/hint-counts.js';
 import type { RecoveryStatus } from '../replication/protocol/node-status.js';
 import type { ScrubCounts } from '../replication/scrub/scrubber.js';
 
-/** What a scrape asks the parts of a node. */
 export interface MetricSources {
   readonly kernel: string;
   hints(): HintSummary;
-  /** Milliseconds by target, where any hint waits. */
+  /** The age of the oldest hint for each target that has any. */
   hintAgesMs(): Readonly<Record<string, number>>;
   totals(): { partitions: number; records: number };
-  /** Undefined where the store votes on all partitions. */
+  /** Undefined if all partitions are in sync. */
   withoutVote(): RecoveryStatus | undefined;
   /** Why the disk refuses writes. */
   diskTrouble(): DiskTrouble | undefined;
   writeQueueBytes(): number;
   readQueueReads(): number;
   speculativeReads(): number;
-  /** Calls of this process: those that it works on, and those refused since its start. */
+  /** Calls in flight in this process, and calls rejected since startup. */
   calls(): { readonly inFlight: number; readonly refused: number };
   /** Bytes that are flushed and not in the index yet. */
   indexLagBytes(): number;
   jobs(): Readonly<Record<string, number>>;
-  /** How long the longest waiting job has waited; 0 where none waits. */
+  /** The age of the oldest pending job, or 0 if there is none. */
   oldestPendingJobMs(): number;
   unverifiedMs(): number;
   cachedTrees(): number;
   scrub(): ScrubCounts;
-  /** Connections that were ended since the start, by reason. */
+  /** Connections closed because of a fault since startup, by reason. */
   connectionFaults(): ReadonlyMap<string, number>;
   peers(): readonly { id: string; alive: boolean }[];
   clock(): { readonly aheadMs: number; readonly behindMs: number };
@@ -64,23 +62,21 @@ export function registerStateGauges(registry: Registry, sources: MetricSources):
         for (const [value, sample] of samples()) this.set({ [label]: value }, sample);
       },
     });
-  /** Every peer has a sample, those that the part does not speak of too. */
+  /** Fills in 0 for peers without a value. */
   const byPeer = (values: Readonly<Record<string, number>>): [string, number][] =>
     Object.entries({ ...Object.fromEntries(sources.peers().map(({ id }) => [id, 0])), ...values });
 
-  gauge('mendlog_index_lag_bytes', 'Bytes that are flushed and not indexed yet', () =>
-    sources.indexLagBytes(),
-  );
-  gauge('hints_pending', 'Hints that wait for their target', () => sources.hints().pending);
-  gaugeBy('target', 'mendlog_hints_pending_by_target', 'Hints that wait, by target', () =>
+  gauge('mendlog_index_lag_bytes', 'Bytes flushed but not yet indexed', () => sources.indexLagBytes());
+  gauge('hints_pending', 'Hints awaiting replay', () => sources.hints().pending);
+  gaugeBy('target', 'mendlog_hints_pending_by_target', 'Pending hints, by target', () =>
     byPeer(sources.hints().byTarget),
   );
-  gaugeBy('target', 'mendlog_hints_oldest_age_seconds', 'Age of the oldest hint that waits, by target', () =>
+  gaugeBy('target', 'mendlog_hints_oldest_age_seconds', 'Age of the oldest pending hint, by target', () =>
     byPeer(sources.hintAgesMs()).map(([target, ageMs]) => [target, ageMs / 1000]),
   );
   new Counter({
     name: 'mendlog_hints_total',
-    help: 'Hints since the start of this process, by what became of them',
+    help: 'Hints since startup, by state',
     labelNames: ['state'],
     registers: [registry],
     collect: function () {
@@ -92,28 +88,30 @@ export function registerStateGauges(registry: Registry, sources: MetricSources):
   });
   gauge('mendlog_partitions', 'Partitions on this replica', () => sources.totals().partitions);
   gauge('mendlog_records', 'Records on this replica', () => sources.totals().records);
-  gauge('mendlog_store_votes', '1 while the store of this node votes on all partitions', () =>
-    sources.withoutVote() === undefined ? 1 : 0,
+  gauge(
+    'mendlog_store_votes',
+    '1 if all partitions on this node are in sync, 0 while it is recovering',
+    () => (sources.withoutVote() === undefined ? 1 : 0),
   );
   gauge(
     'mendlog_partitions_without_vote',
-    'Partitions on which the store of this node, which is new, does not vote yet',
+    'Partitions that this node is still recovering',
     () => sources.withoutVote()?.partitions ?? 0,
   );
   gaugeBy('reason', 'mendlog_disk_refuses_writes', '1 while the disk refuses writes, by reason', () => {
     const trouble = sources.diskTrouble();
     return DISK_TROUBLES.map((reason) => [reason, reason === trouble ? 1 : 0]);
   });
-  gauge('mendlog_write_queue_bytes', 'Bytes that wait for a group commit', () => sources.writeQueueBytes());
-  gauge('mendlog_read_queue_reads', 'Reads of keys that wait for their turn', () => sources.readQueueReads());
-  gauge('mendlog_calls', 'Calls that this process works on', () => sources.calls().inFlight);
-  gauge('mendlog_merkle_cached_trees', 'Merkle trees that are kept', () => sources.cachedTrees());
-  gaugeBy('status', 'mendlog_jobs', 'Anti-entropy jobs that are kept, by status', () =>
+  gauge('mendlog_write_queue_bytes', 'Bytes queued for a group commit', () => sources.writeQueueBytes());
+  gauge('mendlog_read_queue_reads', 'Queued key reads', () => sources.readQueueReads());
+  gauge('mendlog_calls', 'Calls in flight in this process', () => sources.calls().inFlight);
+  gauge('mendlog_merkle_cached_trees', 'Cached Merkle trees', () => sources.cachedTrees());
+  gaugeBy('status', 'mendlog_jobs', 'Retained anti-entropy jobs, by status', () =>
     Object.entries(sources.jobs()),
   );
   gauge(
     'mendlog_reconciliation_oldest_pending_seconds',
-    'How long the longest waiting anti-entropy job has waited',
+    'Age of the oldest pending anti-entropy job',
     () => sources.oldestPendingJobMs() / 1000,
   );
   gauge(
@@ -123,7 +121,7 @@ export function registerStateGauges(registry: Registry, sources: MetricSources):
   );
   gauge(
     'mendlog_damaged_records',
-    'Records that the disk has changed, and that no other replica has given back yet',
+    'Corrupt records not yet repaired from another replica',
     () => sources.scrub().damaged,
   );
   const counter = (name: string, help: string, value: () => number): Counter =>
@@ -138,23 +136,19 @@ export function registerStateGauges(registry: Registry, sources: MetricSources):
     });
   counter(
     'mendlog_speculative_reads_total',
-    'Rounds of reads of keys that asked one replica more, since one was late',
+    'Key read rounds sent to an extra replica because one was slow',
     () => sources.speculativeReads(),
   );
   counter(
     'mendlog_calls_refused_total',
-    'Calls that were refused as OVERLOADED, since too many were under way',
+    'Calls rejected with OVERLOADED by admission control',
     () => sources.calls().refused,
   );
-  counter(
-    'mendlog_scrub_walks_total',
-    'Checks of everything on disk that ended',
-    () => sources.scrub().walks,
-  );
-  counter('mendlog_scrub_records_total', 'Records that the scrub has checked', () => sources.scrub().records);
+  counter('mendlog_scrub_walks_total', 'Completed scrub passes', () => sources.scrub().walks);
+  counter('mendlog_scrub_records_total', 'Records checked by the scrub', () => sources.scrub().records);
   new Counter({
     name: 'mendlog_scrub_findings_total',
-    help: 'What the scrub found to be changed by the disk, by kind',
+    help: 'Corruption found by the scrub, by kind',
     labelNames: ['kind'],
     registers: [registry],
     collect: function () {
@@ -164,7 +158,7 @@ export function registerStateGauges(registry: Registry, sources: MetricSources):
   });
   new Counter({
     name: 'mendlog_connection_faults_total',
-    help: 'Connections that were ended since they were no good, by reason',
+    help: 'Connections closed because of a fault, by reason',
     labelNames: ['reason'],
     registers: [registry],
     collect: function () {
@@ -174,18 +168,18 @@ export function registerStateGauges(registry: Registry, sources: MetricSources):
   });
   gauge(
     'mendlog_clock_ahead_seconds',
-    "How far the clock of this node is ahead of the others', where they are apart; below 0, behind",
+    'Clock skew relative to the other nodes: positive if ahead, negative if behind, 0 if they agree',
     () => sources.clock().aheadMs / 1000,
   );
   gauge(
     'mendlog_sure_time_behind_seconds',
-    'How far the time by which records grow old is behind the clock of this node',
+    'How far trusted time, which retention uses, lags the clock of this node',
     () => sources.clock().behindMs / 1000,
   );
   gaugeBy('peer', 'mendlog_peer_up', '1 while a peer is alive', () =>
     sources.peers().map(({ id, alive }) => [id, alive ? 1 : 0]),
   );
-  gaugeBy('kind', 'mendlog_kernel', 'Always 1; the label says which digest kernel computes', () => [
+  gaugeBy('kind', 'mendlog_kernel', 'Always 1; the label names the digest kernel in use', () => [
     [sources.kernel, 1],
   ]);
 }

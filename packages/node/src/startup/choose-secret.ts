@@ -1,6 +1,6 @@
 /**
- * Which reading of the cluster secret a process uses. All of a cluster have to use the same: where an earlier version read
- * it otherwise, what the nodes have stored is keyed with that, and so whoever joins them, a replaced disk too, goes on with it.
+ * Chooses how to interpret the cluster secret, which must be the same on all nodes. If an earlier release
+ * interpreted it differently, stored data is keyed that way, so new nodes and replaced disks must follow.
  */
 import type { DigestKernel, SecretReadings } from '@mendlog/core';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
@@ -13,7 +13,7 @@ interface Readings {
   readonly secrets: SecretReadings;
 }
 
-/** That of the node's data, else that of its peers. Throws BAD_CONFIG for a secret that is too short. */
+/** Prefers the interpretation used by the node's data, then its peers'. Throws BAD_CONFIG if too short. */
 export async function chooseSecret(
   { dataDir, peerUrls }: { dataDir: string; peerUrls: readonly string[] },
   readings: Readings,
@@ -23,7 +23,7 @@ export async function chooseSecret(
   return longEnough(secretOfFolder(dataDir, readings) ?? (await secretOfPeers(peerUrls, readings)) ?? meant);
 }
 
-/** That of the nodes, and those to try with nodes that come later: a gateway has no data that would tell. */
+/** Returns the nodes' interpretation, plus others to try with late nodes: a gateway has no data to check. */
 export async function chooseGatewaySecret(
   nodeUrls: readonly string[],
   readings: Readings,
@@ -35,21 +35,21 @@ export async function chooseGatewaySecret(
   return { secret, others: usable.filter((other) => other !== secret) };
 }
 
-/** Undefined where no node is there that takes any of them. */
+/** Returns undefined if no reachable node accepts any interpretation. */
 async function secretOfPeers(
   urls: readonly string[],
   { kernel, secrets: { meant, earlier } }: Readings,
 ): Promise<Uint8Array | undefined> {
   const attempts = [meant, ...earlier].flatMap((secret) =>
     urls.map(async (url) => {
-      if (await isTaken(url, connectionKey(kernel, secret))) return secret;
-      throw new Error(`${url} does not take it`);
+      if (await isAccepted(url, connectionKey(kernel, secret))) return secret;
+      throw new Error(`${url} rejected the secret`);
     }),
   );
   return await Promise.any(attempts).catch(() => undefined);
 }
 
-async function isTaken(url: string, key: ConnectionKey): Promise<boolean> {
+async function isAccepted(url: string, key: ConnectionKey): Promise<boolean> {
   let connection: Connection<NodeCalls> | undefined;
   const isOpen = await new Promise<boolean>((resolve) => {
     connection = new Connection({ url, ...key, onOpen: () => resolve(true), onClose: () => resolve(false) });

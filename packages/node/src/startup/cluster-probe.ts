@@ -7,7 +7,7 @@ import type { Heartbeat } from '../replication/protocol/heartbeat.js';
 import { clusterMismatch, storeHash } from '../replication/recovery/cluster-guard.js';
 import { readMeta, type StoreMeta } from '../storage/data-folder/meta.js';
 
-/** A peer that is slower is asked again with the first heartbeat. */
+/** A slower peer is checked later, on its first heartbeat. */
 const PROBE_MS = 500;
 
 /** Rejects with BAD_CONFIG if a majority of the nodes has another history. Only reads meta.json. */

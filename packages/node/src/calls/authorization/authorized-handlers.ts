@@ -1,4 +1,4 @@
-/** The answers of a process as a token gets them. Operations that concern the cluster are looked at before (identity.ts). */
+/** Restricts the handlers to a token's grants. Cluster-level permissions are checked earlier, by admit(). */
 
 import { ALL_GRANTS, allowsCluster } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -14,12 +14,12 @@ export function authorizedHandlers<All extends GatewayHandlers>(
   identity: Identity,
   {
     runtime,
-    answers,
+    handlers,
     records,
-  }: { readonly runtime: Runtime; readonly answers: All; readonly records: RecordService },
+  }: { readonly runtime: Runtime; readonly handlers: All; readonly records: RecordService },
 ): All | GatewayHandlers {
-  if (identity.grants === ALL_GRANTS) return answers;
-  const { cluster, partitions, merkle, hints, antiEntropy, tokens, processes } = answers;
+  if (identity.grants === ALL_GRANTS) return handlers;
+  const { cluster, partitions, merkle, hints, antiEntropy, tokens, processes } = handlers;
   const allowed = authorizedRecords(identity, records);
   return {
     merkle,
@@ -32,7 +32,7 @@ export function authorizedHandlers<All extends GatewayHandlers>(
     partitions: authorizedPartitions(identity, partitions),
     cluster: {
       ...cluster,
-      // Load balancers ask it without a token: which nodes and partitions there are is nobody else's business.
+      // Load balancers call this without a token, so node and partition details require `observe`.
       async health(input, caller) {
         const health = await cluster.health(input, caller);
         return allowsCluster(identity.grants, 'observe') ? health : { ...health, nodes: [] };

@@ -1,4 +1,4 @@
-/** Partitions as a token sees them: by the names that it gives them, and none that it may not use. */
+/** Partition handlers for a token: applies its name prefix and hides partitions that it cannot access. */
 import { seesPartition } from '@mendlog/core';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import { expectPartition, forbidden, type Identity } from '../../replication/protocol/identity.js';
@@ -7,9 +7,9 @@ import { fullName } from './authorized-records.js';
 
 type PartitionHandlers = Handlers<typeof partitions>;
 
-export function authorizedPartitions(identity: Identity, answers: PartitionHandlers): PartitionHandlers {
+export function authorizedPartitions(identity: Identity, handlers: PartitionHandlers): PartitionHandlers {
   const { grants, prefix } = identity;
-  const asSeen = <Named extends { readonly partitionId: string }>(named: Named): Named => ({
+  const withoutPrefix = <Named extends { readonly partitionId: string }>(named: Named): Named => ({
     ...named,
     partitionId: named.partitionId.slice(prefix.length),
   });
@@ -20,9 +20,11 @@ export function authorizedPartitions(identity: Identity, answers: PartitionHandl
 
   return {
     async list({ cursor = '', ...page }, caller) {
-      // A name is above its beginning.
-      const found = await answers.list({ ...page, cursor: prefix + cursor }, caller);
-      const own = found.partitions.filter(({ partitionId }) => partitionId.startsWith(prefix)).map(asSeen);
+      // Every name with the prefix sorts after the prefix itself.
+      const found = await handlers.list({ ...page, cursor: prefix + cursor }, caller);
+      const own = found.partitions
+        .filter(({ partitionId }) => partitionId.startsWith(prefix))
+        .map(withoutPrefix);
       const { next, ...rest } = found;
       return {
         ...rest,
@@ -32,11 +34,13 @@ export function authorizedPartitions(identity: Identity, answers: PartitionHandl
     },
     async get(input, caller) {
       if (!seesPartition(grants, input.partitionId)) throw forbidden(identity, 'read', input.partitionId);
-      return asSeen(await answers.get({ partitionId: fullName(identity, input.partitionId) }, caller));
+      return withoutPrefix(
+        await handlers.get({ partitionId: fullName(identity, input.partitionId) }, caller),
+      );
     },
-    create: async (input, caller) => asSeen(await answers.create(administered(input), caller)),
-    configure: async (input, caller) => asSeen(await answers.configure(administered(input), caller)),
-    trim: async (input, caller) => asSeen(await answers.trim(administered(input), caller)),
-    drop: async (input, caller) => asSeen(await answers.drop(administered(input), caller)),
+    create: async (input, caller) => withoutPrefix(await handlers.create(administered(input), caller)),
+    configure: async (input, caller) => withoutPrefix(await handlers.configure(administered(input), caller)),
+    trim: async (input, caller) => withoutPrefix(await handlers.trim(administered(input), caller)),
+    drop: async (input, caller) => withoutPrefix(await handlers.drop(administered(input), caller)),
   };
 }

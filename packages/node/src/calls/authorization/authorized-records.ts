@@ -1,4 +1,4 @@
-/** Records as a token may use them: by the names that it gives partitions, and no operation that it has not. */
+/** The record service for a token: applies its partition prefix and enforces its grants. */
 import {
   allowsPartition,
   checkPartitionName,
@@ -14,8 +14,8 @@ import type { RecordService } from '../../replication/protocol/record-service.js
 
 const WRITES = { append: 1, put: 2, delete: 4 } as const;
 const ALL_WRITES = 7;
-/** Partitions of which a token's writes are remembered. */
-const KNOWN_MAX = 10_000;
+/** Maximum number of partitions with cached write permissions, per token. */
+const CACHED_PARTITIONS_MAX = 10_000;
 
 export function authorizedRecords(identity: Identity, service: RecordService): RecordService {
   const readable = (partition: string) => {
@@ -25,7 +25,7 @@ export function authorizedRecords(identity: Identity, service: RecordService): R
 
   return {
     write: (groups, options, caller) =>
-      eachOrRefusal(
+      authorizeEach(
         groups,
         (group) => {
           checkDrafts(identity, group);
@@ -35,9 +35,9 @@ export function authorizedRecords(identity: Identity, service: RecordService): R
         },
         (allowed) => service.write(allowed, options, caller),
       ),
-    readKeys: (questions, level, caller) =>
-      eachOrRefusal(
-        questions,
+    readKeys: (requests, level, caller) =>
+      authorizeEach(
+        requests,
         ({ partition, key }) => ({ partition: readable(partition), key }),
         (allowed) => service.readKeys(allowed, level, caller),
       ),
@@ -54,39 +54,36 @@ export function authorizedRecords(identity: Identity, service: RecordService): R
 
 type Refused = { readonly ok: false; readonly error: ErrorShape };
 
-/** One outcome for each, in order: a request brings what many callers ask for, and one of them costs the others nothing. */
-async function eachOrRefusal<Asked, Outcome>(
-  asked: readonly Asked[],
-  allow: (one: Asked) => Asked,
-  ask: (allowed: Asked[]) => Promise<Outcome[]>,
+/** Returns one outcome per item, in order. A batch mixes callers, so a rejection must not fail the rest. */
+async function authorizeEach<Item, Outcome>(
+  items: readonly Item[],
+  allow: (item: Item) => Item,
+  execute: (allowed: Item[]) => Promise<Outcome[]>,
 ): Promise<(Outcome | Refused)[]> {
   const outcomes: (Outcome | Refused)[] = [];
-  const allowed: Asked[] = [];
-  const places: number[] = [];
-  for (const [i, one] of asked.entries()) {
+  const allowed: Item[] = [];
+  const indexes: number[] = [];
+  for (const [i, item] of items.entries()) {
     try {
-      allowed.push(allow(one));
-      places.push(i);
+      allowed.push(allow(item));
+      indexes.push(i);
     } catch (thrown) {
       outcomes[i] = { ok: false, error: toMendlogError(thrown).toShape() };
     }
   }
-  const answered = allowed.length === 0 ? [] : await ask(allowed);
-  for (const [i, outcome] of answered.entries()) outcomes[places[i] as number] = outcome;
+  const results = allowed.length === 0 ? [] : await execute(allowed);
+  for (const [i, outcome] of results.entries()) outcomes[indexes[i] as number] = outcome;
   return outcomes;
 }
 
-/** The name that the cluster has for a partition. Throws BAD_REQUEST where it is too long. */
+/** Returns the partition name with the token's prefix. Throws BAD_REQUEST if it is too long. */
 export function fullName({ prefix }: Identity, partition: string): string {
   const name = prefix + partition;
   if (prefix !== '') checkPartitionName(name);
   return name;
 }
 
-/**
- * Throws FORBIDDEN. What a token may write to a partition is worked out once, and looked at for each record: of as many as
- * come, that is the only cost.
- */
+/** Throws FORBIDDEN. Permissions are cached per partition, so each record costs only a bit test. */
 function checkDrafts(identity: Identity, { partition, bytes, ends }: PackedGroup): void {
   const allowed = allowedWrites(identity, partition);
   if (allowed === ALL_WRITES) return;
@@ -105,7 +102,7 @@ function allowedWrites(identity: Identity, partition: string): number {
     allowed = 0;
     for (const operation of ['append', 'put', 'delete'] as const)
       if (allowsPartition(identity.grants, operation, partition)) allowed |= WRITES[operation];
-    if (writes.size >= KNOWN_MAX) writes.clear();
+    if (writes.size >= CACHED_PARTITIONS_MAX) writes.clear();
     writes.set(partition, allowed);
   }
   return allowed;

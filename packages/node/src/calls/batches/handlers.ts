@@ -1,4 +1,4 @@
-/** What answers packed calls over records, on a node as on a gateway. */
+/** Handlers for packed record batches, on nodes and gateways. */
 import { decodePacked, encodeItems, itemsOf, LIMITS, MendlogError, parseRecordId } from '@mendlog/core';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import { packKeyOutcomes, packOutcomes } from '../../replication/protocol/packed-outcomes.js';
@@ -12,14 +12,14 @@ export function batchHandlers(service: RecordService): Handlers<typeof batches> 
     },
 
     async get({ packed, consistency }, caller) {
-      const questions = decodePacked(packed).flatMap((group) =>
+      const requests = decodePacked(packed).flatMap((group) =>
         [...itemsOf(group)].map((key) => ({ partition: group.partition, key })),
       );
-      if (questions.length > LIMITS.rangesMax) {
-        const message = `${questions.length} keys are over the limit of ${LIMITS.rangesMax} for one call`;
+      if (requests.length > LIMITS.rangesMax) {
+        const message = `${requests.length} keys exceed the limit of ${LIMITS.rangesMax} per call`;
         throw new MendlogError('TOO_LARGE', message);
       }
-      return packKeyOutcomes(await service.readKeys(questions, consistency, caller));
+      return packKeyOutcomes(await service.readKeys(requests, consistency, caller));
     },
 
     async read({ partition, ids, consistency }, caller) {

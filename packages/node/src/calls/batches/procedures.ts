@@ -1,4 +1,4 @@
-/** Records as our own client and gateways ask for them: many in one call, packed, over a binary connection. */
+/** Packed record batches, sent by the Mendlog client and gateways over a binary connection. */
 
 import { type ArrivalCursor, LIMITS, type Version } from '@mendlog/core';
 import { z } from 'zod';
@@ -21,19 +21,19 @@ const CursorShape = z.object({
   arrival: Counter,
   ordinal: z.int().min(0).max(0xffff),
 });
-/** From the first arrival on where it is left out. */
+/** If omitted, starts at the first arrival. */
 const after = CursorShape.optional();
 
 export interface TailItem {
   readonly packed: Uint8Array;
-  /** Of each record. */
+  /** One entry per record. */
   readonly arrivals: number[];
   readonly ordinals: number[];
   readonly cursor: ArrivalCursor;
 }
 
 export const batches = {
-  /** Which operations these are is seen record by record. */
+  /** Permissions are checked per record, since a batch can mix operations. */
   write: mutation(BatchWriteInput, 'token').answers<PackedOutcomes>(),
 
   /** Groups of record keys. */
@@ -66,17 +66,17 @@ export const batches = {
     readonly repaired: boolean;
   }>(),
 
-  /** Records as they arrive at this node, in pages, and nothing else until there are some. */
+  /** Streams pages of records as they arrive at this node. Sends nothing while there are none. */
   tail: subscription(
     z.object({
       partition: PartitionId,
       after,
-      /** Without the records of lower versions. */
+      /** Skips records with lower versions. */
       fromVersion: VersionShape.optional(),
     }),
     'read',
   ).answers<TailItem>(),
 
-  /** Where the arrivals of this node end now. */
+  /** Returns the current end of this node's arrival order. */
   tailEnd: query(z.object({ partition: PartitionId, after }), 'read').answers<TailEnd>(),
 };

@@ -1,4 +1,4 @@
-/** What answers calls about the cluster as a whole. */
+/** Handlers for cluster-wide calls. */
 
 import { type DigestKernel, type Store, TAG_BYTES } from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
@@ -51,17 +51,17 @@ export function clusterOnGateway(
     history: () => historyOf(peers),
     replicas: replicaComparison({ runtime, peers, placement }),
     summary: async () =>
-      (await nodes.askAll((call) => call.cluster.summary.query())).answers
+      (await nodes.callAll((call) => call.cluster.summary.query())).responses
         .flat()
         .sort((a, b) => (a.node < b.node ? -1 : 1)),
     async metrics() {
-      const { answers, unreachable = [] } = await nodes.askAll((call) => call.cluster.metrics.query());
-      return mergeMetricsTexts([...answers, reachability(peers.nodeIds, unreachable)]);
+      const { responses, unreachable = [] } = await nodes.callAll((call) => call.cluster.metrics.query());
+      return mergeMetricsTexts([...responses, reachability(peers.nodeIds, unreachable)]);
     },
   };
 }
 
-/** Of all nodes, whoever is asked. */
+/** Collects the history of all nodes, on a node or a gateway. */
 async function historyOf(peers: Peers<NodeCalls>, own?: () => NodeHistory): Promise<ClusterHistory> {
   const unreachable: string[] = [];
   const nodes = await Promise.all(
@@ -87,7 +87,7 @@ function layoutOf({ peers, placement }: Pick<ClusterSources, 'peers' | 'placemen
   };
 }
 
-/** Partitions by name; the root of the node is the keyed hash of all names and roots. */
+/** Partitions are sorted by name. The node's root is the keyed hash of all partition names and roots. */
 function summaryOf({ store, peers, kernel, secret }: ClusterSources): Summary {
   const partitions = heldPartitions(store)
     .sort((a, b) => (a.partition < b.partition ? -1 : 1))
@@ -103,9 +103,9 @@ function summaryOf({ store, peers, kernel, secret }: ClusterSources): Summary {
   return { node: peers.self, root: Buffer.from(root).toString('hex'), partitions };
 }
 
-/** Which nodes the other samples come from. */
+/** A gauge that shows which nodes contributed samples. */
 function reachability(nodeIds: readonly string[], unreachable: readonly string[]): string {
   const name = 'mendlog_gateway_node_up';
   const samples = nodeIds.map((node) => `${name}{node="${node}"} ${unreachable.includes(node) ? 0 : 1}\n`);
-  return `# HELP ${name} 1 for each node whose metrics are here\n# TYPE ${name} gauge\n${samples.join('')}`;
+  return `# HELP ${name} 1 if the gateway could scrape the node\n# TYPE ${name} gauge\n${samples.join('')}`;
 }

@@ -10,7 +10,7 @@ interface NodeHealth extends Partial<NodeTotals> {
   readonly url: string;
   readonly status: 'UP' | 'DOWN';
   readonly clockAheadMs?: number;
-  /** It is alive and did not answer in time. */
+  /** The node is alive but did not respond in time. */
   readonly isSilent?: true;
 }
 
@@ -21,19 +21,19 @@ export interface ClusterHealth {
 
 const TOTALS_TIMEOUT_MS = 1000;
 
-type AskedPeers = Pick<Peers, 'self' | 'nodeIds' | 'urlOf' | 'isAlive' | 'connectionTo'>;
+type HealthPeers = Pick<Peers, 'self' | 'nodeIds' | 'urlOf' | 'isAlive' | 'connectionTo'>;
 
 export interface HealthSources {
-  readonly peers: AskedPeers;
+  readonly peers: HealthPeers;
   readonly placement: Pick<Placement, 'replicationFactor'>;
   readonly clocks: Pick<Clocks, 'aheadMs'>;
-  /** Of this process, where it is a node. */
+  /** Totals of this process. Absent on a gateway. */
   readonly ownTotals?: () => NodeTotals;
 }
 
 /**
- * While every partition has a quorum that is alive and votes, the cluster is DEGRADED at worst, not DOWN. It is UP only where
- * every node has said that it votes and that its disk takes writes, no clock is wrong, and nothing is corrupt.
+ * The cluster is at worst DEGRADED while every partition has a quorum of live, in-sync replicas. It is UP
+ * only if every node reports being in sync with a writable disk, no clock is skewed and nothing is corrupt.
  */
 export async function healthOf({
   peers,
@@ -53,18 +53,18 @@ export async function healthOf({
   const out = nodes.filter(
     ({ status, withoutVote }) => status === 'DOWN' || withoutVote !== undefined,
   ).length;
-  const isSound =
+  const isHealthy =
     out === 0 &&
     nodes.every(({ disk, isSilent, clockAheadMs, lostRecords, isIndexCorrupt }) =>
       [disk, isSilent, clockAheadMs, lostRecords, isIndexCorrupt].every((problem) => problem === undefined),
     );
   const quorumEverywhere = out <= placement.replicationFactor - majorityOf(placement.replicationFactor);
-  return { status: isSound ? 'UP' : quorumEverywhere ? 'DEGRADED' : 'DOWN', nodes };
+  return { status: isHealthy ? 'UP' : quorumEverywhere ? 'DEGRADED' : 'DOWN', nodes };
 }
 
-/** Of a node that is alive and does not answer in time nothing is known. */
+/** A live node that does not respond in time is reported as silent, without totals. */
 async function totalsOf(
-  peers: AskedPeers,
+  peers: HealthPeers,
   nodeId: string,
 ): Promise<NodeTotals | { readonly isSilent: true }> {
   try {

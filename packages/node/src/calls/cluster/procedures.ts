@@ -1,4 +1,4 @@
-/** The cluster as a whole: its nodes, how they are, and what they hold. */
+/** Cluster-wide calls: layout, health and contents. */
 
 import { z } from 'zod';
 import { DISK_TROUBLES } from '../../common/disk-trouble.js';
@@ -14,33 +14,33 @@ const HealthReport = z.object({
       status: z.enum(['UP', 'DOWN']),
       partitions: z.int().optional(),
       records: z.int().optional(),
-      /** Its store is new: it votes on a partition when it has caught up. Absent where it votes on all. */
+      /** Present while the node is recovering. It joins a partition's quorums once it has caught up. */
       withoutVote: z
         .object({
-          /** Partitions that it holds, or is to hold, and does not vote on yet. */
+          /** The number of partitions that are not in sync yet. */
           partitions: z.int(),
-          /** Some of their names. */
+          /** The names of the first few. */
           first: z.array(PartitionId),
-          /** Nodes that it has still to hear of, or to catch up with. */
+          /** Nodes that it still has to contact or catch up with. */
           waitsFor: z.array(NodeId),
         })
         .optional(),
-      /** Its clock is so far ahead of the others'; below 0, behind. Absent where they agree. */
+      /** Clock skew relative to the other nodes; negative if behind. Absent if the clocks agree. */
       clockAheadMs: z.int().optional(),
-      /** Why its disk refuses writes, some or all. Absent while it takes them. */
+      /** Why the disk rejects some or all writes. Absent while it is writable. */
       disk: z.enum(DISK_TROUBLES).optional(),
-      /** Corrupt records of which no replica has an intact copy, and the first of them. Absent if there are none. */
+      /** Corrupt records with no intact copy on any replica, and the first few. Absent if there are none. */
       lostRecords: z
         .object({
           count: z.int(),
           first: z.array(z.object({ partitionId: PartitionId, version: z.string() })),
         })
         .optional(),
-      /** Its index is corrupt, and a restart rebuilds it. */
+      /** The index is corrupt. A restart rebuilds it. */
       isIndexCorrupt: z.literal(true).optional(),
-      /** Whoever reaches it from another machine may do everything: it asks for no token. Absent else. */
+      /** Present if other machines have full access to the node without a token. */
       isOpen: z.literal(true).optional(),
-      /** It is alive and did not answer in time: how it is, is not known. Absent else. */
+      /** Present if the node is alive but did not respond in time, so its state is unknown. */
       isSilent: z.literal(true).optional(),
     }),
   ),
@@ -54,9 +54,9 @@ const HistoryPointShape = z.object({
   reads: z.int(),
   /** Writes and reads that failed. */
   failed: z.int(),
-  /** Reads that found a replica lacking a record. */
+  /** Reads that triggered a read repair. */
   readRepairs: z.int(),
-  /** 0 where there was none. */
+  /** 0 if there were no requests. */
   writeP99Ms: z.number(),
   readP99Ms: z.number(),
 });
@@ -66,12 +66,12 @@ const HistoryShape = z.object({
       node: NodeId,
       version: z.string(),
       startedAt: z.string(),
-      /** Processor cores in use, 0.5 for half of one, over the last seconds. */
+      /** CPU cores used over the last few seconds; 0.5 is half a core. */
       cores: z.number(),
-      /** Of the disk with its data. Absent where it has no folder of its own. */
+      /** Free space on the data disk. Absent if the node has no data directory. */
       diskFreeBytes: z.int().optional(),
       stepMs: z.int(),
-      /** The oldest first. */
+      /** Oldest first. */
       points: z.array(HistoryPointShape).readonly(),
     }),
   ),
@@ -97,7 +97,7 @@ export type Summary = z.infer<typeof NodeSummary>;
 
 export const cluster = {
   layout: query({
-    summary: 'The nodes, their addresses, and how many hold a partition',
+    summary: 'Get the nodes, their addresses and the replication factor',
     needs: 'token',
     input: NoInput,
     output: LayoutShape,
@@ -105,15 +105,15 @@ export const cluster = {
 
   health: query({
     at: 'GET /api/health',
-    summary: 'Whether the cluster can serve, and each node',
+    summary: 'Get the health of the cluster and of each node',
     needs: 'nothing',
     input: NoInput,
     output: HealthReport,
-    statusOf: (answer) => (HealthReport.parse(answer).status === 'DOWN' ? 503 : 200),
+    statusOf: (response) => (HealthReport.parse(response).status === 'DOWN' ? 503 : 200),
   }),
 
   history: query({
-    summary: 'What each node has done in the last ten minutes',
+    summary: 'Get the activity of each node over the last ten minutes',
     needs: 'observe',
     input: NoInput,
     output: HistoryShape,
@@ -121,19 +121,19 @@ export const cluster = {
 
   replicas: query({
     at: 'GET /api/cluster/replicas',
-    summary: 'How the replicas of each partition compare',
+    summary: 'Compare the replicas of each partition',
     needs: 'observe',
     input: NoInput,
     output: z.object({
-      /** Partitions in all, and those whose replicas are not all equal. */
+      /** The number of partitions, and the number whose replicas differ. */
       total: z.int(),
       differing: z.int(),
-      /** Up to 200: those first that lack most, then the largest. */
+      /** Up to 200 partitions, ordered by missing records and then by size. */
       partitions: z
         .array(
           z.object({
             partitionId: PartitionId,
-            /** Of the replica that has most. */
+            /** The highest record count of any replica. */
             records: z.int(),
             replicas: z
               .array(
@@ -153,7 +153,7 @@ export const cluster = {
 
   summary: query({
     at: 'GET /api/cluster/summary',
-    summary: 'The digest of each node and of its partitions',
+    summary: 'Get the digest of each node and its partitions',
     needs: 'observe',
     input: NoInput,
     output: NodeSummary.array(),
@@ -162,7 +162,7 @@ export const cluster = {
   metrics: query({
     at: 'GET /metrics',
     alsoAt: 'GET /actuator/prometheus',
-    summary: 'Metrics in the Prometheus text format',
+    summary: 'Get metrics in the Prometheus text format',
     needs: 'observe',
     input: NoInput,
     output: Text,

@@ -1,33 +1,33 @@
-/** How the replicas of each partition compare, by their roots and counts: nothing is asked of the records. */
+/** Compares the replicas of each partition by root hash and record count, without reading records. */
 import type { Held } from '../../replication/protocol/node-status.js';
 
 interface ReplicaState {
   readonly node: string;
   readonly records: number;
-  /** behind: it has fewer records than another one. differs: as many, and not the same. */
+  /** `behind`: fewer records than another replica. `differs`: the same count but different records. */
   readonly state: 'equal' | 'behind' | 'differs' | 'unknown';
 }
 
 interface ComparedPartition {
   readonly partitionId: string;
-  /** Of the replica that has most. */
+  /** The highest record count of any replica. */
   readonly records: number;
   readonly replicas: readonly ReplicaState[];
 }
 
 export interface ComparedReplicas {
-  /** Partitions in all. */
+  /** The number of partitions. */
   readonly total: number;
-  /** Those whose replicas are not all equal. */
+  /** The number of partitions whose replicas differ. */
   readonly differing: number;
-  /** Those first that differ most, then the largest. */
+  /** Ordered by missing records, then by size. */
   readonly partitions: readonly ComparedPartition[];
 }
 
 interface Ranked {
   readonly partition: ComparedPartition;
-  /** Records that its replicas lack, at least. */
-  readonly lacks: number;
+  /** A lower bound on the records missing from its replicas. */
+  readonly missing: number;
 }
 
 export class ReplicaTable {
@@ -41,7 +41,7 @@ export class ReplicaTable {
     this.#replicaSet = replicaSet;
   }
 
-  /** What a node holds of these partitions now; of others it holds what it did. */
+  /** Updates a node's state for these partitions. Its other partitions are unchanged. */
   learn(node: string, partitions: readonly Held[]): void {
     if (!this.#held.has(node)) this.#changeAll();
     const held = this.#held.get(node) ?? new Map<string, Held>();
@@ -53,12 +53,11 @@ export class ReplicaTable {
     }
   }
 
-  /** Nothing is known of the node any more. */
   forget(node: string): void {
     if (this.#held.delete(node)) this.#changeAll();
   }
 
-  compared(most: number): ComparedReplicas {
+  compared(limit: number): ComparedReplicas {
     if (this.#changed.size > 0) {
       const same = this.#ranked.filter(({ partition }) => !this.#changed.has(partition.partitionId));
       this.#ranked = same
@@ -67,8 +66,8 @@ export class ReplicaTable {
       this.#changed.clear();
     }
     const total = this.#ranked.length;
-    const firstEqual = this.#ranked.findIndex(({ lacks }) => lacks === 0);
-    const partitions = this.#ranked.slice(0, most).map(({ partition }) => partition);
+    const firstEqual = this.#ranked.findIndex(({ missing }) => missing === 0);
+    const partitions = this.#ranked.slice(0, limit).map(({ partition }) => partition);
     return { total, differing: firstEqual < 0 ? total : firstEqual, partitions };
   }
 
@@ -76,28 +75,28 @@ export class ReplicaTable {
     for (const { partition } of this.#ranked) this.#changed.add(partition.partitionId);
   }
 
-  /** Undefined where nobody holds anything of it. */
+  /** Returns undefined if no node has records of the partition. */
   #compare(partitionId: string): Ranked | undefined {
     const [largest] = [...this.#held.values()]
       .flatMap((held) => held.get(partitionId) ?? [])
       .sort((a, b) => b.records - a.records);
     if (largest === undefined) return undefined;
-    let lacks = 0;
+    let missing = 0;
     const replicas = this.#replicaSet(partitionId).map((node): ReplicaState => {
       const held = this.#held.get(node);
       if (held === undefined) return { node, records: 0, state: 'unknown' };
       const { records = 0, root } = held.get(partitionId) ?? {};
       if (root === largest.root) return { node, records, state: 'equal' };
-      lacks += Math.max(1, largest.records - records);
+      missing += Math.max(1, largest.records - records);
       return { node, records, state: records < largest.records ? 'behind' : 'differs' };
     });
-    return { partition: { partitionId, records: largest.records, replicas }, lacks };
+    return { partition: { partitionId, records: largest.records, replicas }, missing };
   }
 }
 
 function byRank(a: Ranked, b: Ranked): number {
   return (
-    b.lacks - a.lacks ||
+    b.missing - a.missing ||
     b.partition.records - a.partition.records ||
     (a.partition.partitionId < b.partition.partitionId ? -1 : 1)
   );

@@ -1,4 +1,4 @@
-/** Compares the replicas of all partitions, for whoever looks: by what has changed, and once for all who ask within a moment. */
+/** Compares the replicas of all partitions on demand. Fetches only changes and caches the result briefly. */
 
 import { toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -12,41 +12,41 @@ export interface ReplicaSources {
   readonly runtime: Runtime;
   readonly peers: Peers<NodeCalls>;
   readonly placement: Placement;
-  /** Of this process, where it is a node. */
+  /** Changes on this process. Absent on a gateway. */
   readonly ownChanges?: (after: HeldCursor | undefined) => HeldChanges;
 }
 
-type Answer = ComparedReplicas & { readonly unreachable?: string[] };
+type Comparison = ComparedReplicas & { readonly unreachable?: string[] };
 
-const KEPT_MS = 1000;
-/** An answer that has cost much is good for longer: so long for each replica that had changed. */
-const KEPT_MS_A_CHANGE = 2;
-const KEPT_MS_MAX = 10_000;
+const CACHE_MS = 1000;
+/** Expensive results are cached longer: this long per changed replica. */
+const CACHE_MS_PER_CHANGE = 2;
+const CACHE_MS_MAX = 10_000;
 const PARTITIONS_MAX = 200;
-const IN_TIME = { timeoutMs: 2000 };
+const CALL_OPTIONS = { timeoutMs: 2000 };
 
-export function replicaComparison(sources: ReplicaSources): () => Promise<Answer> {
+export function replicaComparison(sources: ReplicaSources): () => Promise<Comparison> {
   const { runtime, peers, placement } = sources;
   const table = new ReplicaTable((partition) => placement.replicaSet(partition));
   const cursors = new Map<string, HeldCursor | undefined>();
-  let last: Promise<Answer> | undefined;
+  let last: Promise<Comparison> | undefined;
   let untilMs = 0;
 
-  const compare = async (): Promise<Answer> => {
+  const compare = async (): Promise<Comparison> => {
     untilMs = Number.POSITIVE_INFINITY;
     const unreachable: string[] = [];
     let changes = 0;
     await Promise.all(
       peers.nodeIds.map(async (id) => {
-        const told = await changesOf(sources, id, cursors.get(id)).catch(() => undefined);
-        cursors.set(id, told?.cursor);
-        if (told === undefined || told.isAll) table.forget(id);
-        if (told === undefined) unreachable.push(id);
-        else table.learn(id, told.partitions);
-        changes += told?.partitions.length ?? 0;
+        const report = await changesOf(sources, id, cursors.get(id)).catch(() => undefined);
+        cursors.set(id, report?.cursor);
+        if (report === undefined || report.isAll) table.forget(id);
+        if (report === undefined) unreachable.push(id);
+        else table.learn(id, report.partitions);
+        changes += report?.partitions.length ?? 0;
       }),
     );
-    untilMs = runtime.now() + Math.min(KEPT_MS_MAX, Math.max(KEPT_MS, KEPT_MS_A_CHANGE * changes));
+    untilMs = runtime.now() + Math.min(CACHE_MS_MAX, Math.max(CACHE_MS, CACHE_MS_PER_CHANGE * changes));
     return {
       ...table.compared(PARTITIONS_MAX),
       ...(unreachable.length > 0 ? { unreachable: unreachable.sort() } : {}),
@@ -67,11 +67,11 @@ async function changesOf(
   if (id === peers.self && ownChanges !== undefined) return ownChanges(after);
   const { peer, cluster } = peers.connectionTo(id).call;
   try {
-    return await peer.held.query({ after }, IN_TIME);
+    return await peer.held.query({ after }, CALL_OPTIONS);
   } catch (thrown) {
     if (toMendlogError(thrown).code !== 'NOT_FOUND') throw thrown;
-    // A node of an earlier release tells everything, each time.
-    const [summary] = await cluster.summary.query(undefined, IN_TIME);
+    // Nodes of earlier releases can only return their full state.
+    const [summary] = await cluster.summary.query(undefined, CALL_OPTIONS);
     return { cursor: undefined, isAll: true, partitions: summary?.partitions ?? [] };
   }
 }

@@ -1,4 +1,4 @@
-/** What answers calls about hints: the node that keeps them, a record each, page by page. */
+/** Handlers for hint calls. Pending hints are listed in pages, one entry per record. */
 
 import {
   formatVersion,
@@ -14,7 +14,7 @@ import type { NodeCalls } from '../all-calls.js';
 import type { Nodes } from '../cluster-nodes.js';
 import type { hints as declared, HintStats, HintsPage } from './procedures.js';
 
-type ShownHint = HintsPage['hints'][number];
+type HintEntry = HintsPage['hints'][number];
 
 export interface HintParts {
   readonly peers: Peers<NodeCalls>;
@@ -25,14 +25,14 @@ export function hintsOnNode({ peers, hints }: HintParts): Handlers<typeof declar
   return {
     stats: () => hints.stats(),
 
-    /** The cursor names the last one shown. */
+    /** The cursor identifies the last entry returned. */
     pending({ limit, cursor }) {
       const last = parseCursor(cursor);
-      const page: ShownHint[] = [];
+      const page: HintEntry[] = [];
       for (const hint of hints.pending(last)) {
         const isResumed = hint.target === last?.target && hint.sequence === last.sequence;
         const behind = isResumed ? last.record + 1 : 0;
-        for (const [i, item] of shown(hint, { node: peers.self, expiryMs: hints.expiryMs }).entries()) {
+        for (const [i, item] of entriesOf(hint, { node: peers.self, expiryMs: hints.expiryMs }).entries()) {
           if (i < behind) continue;
           page.push(item);
           if (page.length === limit) return { hints: page, next: `${hint.target}:${hint.sequence}:${i}` };
@@ -42,22 +42,22 @@ export function hintsOnNode({ peers, hints }: HintParts): Handlers<typeof declar
     },
 
     async drop({ target, fraction }) {
-      // Of a node that has left the cluster there may be hints still.
+      // Hints may remain for a node that has left the cluster.
       const targets = [...peers.nodeIds, ...Object.keys(hints.stats().byTarget)];
       if (target !== undefined && !targets.includes(target))
         throw new MendlogError(
           'NOT_FOUND',
-          `there is no node ${target}; the nodes are ${peers.nodeIds.join(', ')}`,
+          `unknown node ${target}; the nodes are ${peers.nodeIds.join(', ')}`,
         );
       return { dropped: await hints.drop(target, fraction) };
     },
   };
 }
 
-function shown(
+function entriesOf(
   hint: StoredHintBatch,
   { node, expiryMs }: { readonly node: string; readonly expiryMs: number },
-): ShownHint[] {
+): HintEntry[] {
   const { target, createdAtMs, attempts, nextAttemptAtMs } = hint;
   const times = {
     createdAt: new Date(createdAtMs).toISOString(),
@@ -73,37 +73,37 @@ function shown(
   );
 }
 
-interface ShownLast {
+interface HintCursor {
   readonly target: string;
   readonly sequence: number;
-  /** Which record of the hint. */
+  /** The index of the record within the hint. */
   readonly record: number;
 }
 
 /** Reads `target:sequence:record`; node ids may hold colons. Throws BAD_REQUEST. */
-function parseCursor(cursor: string | undefined): ShownLast | undefined {
+function parseCursor(cursor: string | undefined): HintCursor | undefined {
   if (cursor === undefined) return undefined;
   const match = /^(.+):([0-9]{1,15}):([0-9]{1,9})$/.exec(cursor);
-  if (match === null) throw foreignCursor();
+  if (match === null) throw invalidCursor();
   return { target: match[1] ?? '', sequence: Number(match[2]), record: Number(match[3]) };
 }
 
-function foreignCursor(): MendlogError {
-  return new MendlogError('BAD_REQUEST', 'the cursor is not one that a page of hints ended with');
+function invalidCursor(): MendlogError {
+  return new MendlogError('BAD_REQUEST', 'invalid cursor: pass the next field of the previous page of hints');
 }
 
 export function hintsOnGateway(nodes: Nodes): Handlers<typeof declared> {
   const { peers } = nodes;
   return {
     async stats() {
-      const { answers, ...rest } = await nodes.askAll((call) => call.hints.stats.query());
-      return { ...answers.reduce(sumOf), ...rest };
+      const { responses, ...rest } = await nodes.callAll((call) => call.hints.stats.query());
+      return { ...responses.reduce(sumOf), ...rest };
     },
 
-    /** Page by page, node after node: the cursor names the node whose page comes next. */
+    /** Pages through one node after another. The cursor names the node to continue with. */
     async pending({ limit, cursor }) {
       const [from, inner] = nodeAndCursor(peers, cursor);
-      const hints: ShownHint[] = [];
+      const hints: HintEntry[] = [];
       const unreachable: string[] = [];
       const pageWith = (next?: string): HintsPage => ({
         hints,
@@ -113,9 +113,9 @@ export function hintsOnGateway(nodes: Nodes): Handlers<typeof declared> {
       for (const nodeId of [...peers.nodeIds].sort()) {
         if (nodeId < from) continue;
         const resumes = nodeId === from && inner !== '';
-        const asked = { limit: limit - hints.length, ...(resumes ? { cursor: inner } : {}) };
+        const input = { limit: limit - hints.length, ...(resumes ? { cursor: inner } : {}) };
         const page = peers.isAlive(nodeId)
-          ? await nodes.callTo(nodeId).hints.pending.query(asked).catch(unlessUnreachable)
+          ? await nodes.callTo(nodeId).hints.pending.query(input).catch(unlessUnreachable)
           : undefined;
         if (page === undefined) {
           unreachable.push(nodeId);
@@ -127,18 +127,18 @@ export function hintsOnGateway(nodes: Nodes): Handlers<typeof declared> {
       return pageWith();
     },
 
-    async drop(asked) {
-      // Of a node that has left the cluster only some may have hints still, and the others do not know it.
-      const { answers } = await nodes.askAll((call) => call.hints.drop.mutate(asked).catch(notFound));
-      const known = answers.filter((answer) => 'dropped' in answer);
-      const [unknown] = answers.filter((answer) => answer instanceof MendlogError);
+    async drop(input) {
+      // A target that has left the cluster is known only to nodes that still have hints for it.
+      const { responses } = await nodes.callAll((call) => call.hints.drop.mutate(input).catch(notFound));
+      const known = responses.filter((response) => 'dropped' in response);
+      const [unknown] = responses.filter((response) => response instanceof MendlogError);
       if (known.length === 0 && unknown !== undefined) throw unknown;
       return { dropped: known.reduce((sum, { dropped }) => sum + dropped, 0) };
     },
   };
 }
 
-/** As an answer: what one node does not know another may. */
+/** Returns NOT_FOUND as a value, because another node may know the target. */
 function notFound(thrown: unknown): MendlogError {
   if (thrown instanceof MendlogError && thrown.code === 'NOT_FOUND') return thrown;
   throw thrown;
@@ -149,7 +149,7 @@ function nodeAndCursor(peers: Peers<NodeCalls>, cursor: string | undefined): [fr
   if (cursor === undefined) return ['', ''];
   const from = peers.nodeIds.find((nodeId) => cursor.startsWith(`${nodeId}/`));
   if (from !== undefined) return [from, cursor.slice(from.length + 1)];
-  throw foreignCursor();
+  throw invalidCursor();
 }
 
 function sumOf(a: HintStats, b: HintStats): HintStats {

@@ -1,4 +1,4 @@
-/** Hints: writes that are kept for a node that was away. */
+/** Hints: writes stored for later delivery to an unavailable replica. */
 import { z } from 'zod';
 import {
   NodeId,
@@ -26,7 +26,7 @@ export type HintStats = z.infer<typeof Stats>;
 const HintsPage = z.object({
   hints: z.array(
     z.object({
-      /** The coordinator that keeps the hint. */
+      /** The coordinator that stores the hint. */
       node: NodeId,
       target: NodeId,
       partitionId: PartitionId,
@@ -45,7 +45,7 @@ export type HintsPage = z.infer<typeof HintsPage>;
 export const hints = {
   pending: query({
     at: 'GET /api/hints/pending',
-    summary: 'Hints that wait for their target',
+    summary: 'List pending hints',
     needs: 'observe',
     input: PageInput,
     output: HintsPage,
@@ -53,7 +53,7 @@ export const hints = {
 
   stats: query({
     at: 'GET /api/hints/stats',
-    summary: 'What became of the hints',
+    summary: 'Get hint statistics',
     needs: 'observe',
     input: NoInput,
     output: Stats,
@@ -61,11 +61,11 @@ export const hints = {
 
   drop: mutation({
     at: 'POST /api/hints/drop',
-    summary: 'Throw pending hints away',
+    summary: 'Discard pending hints',
     needs: 'operate',
     input: z.strictObject({
       target: NodeId.optional(),
-      /** Which share of the pending hints goes. */
+      /** The fraction of pending hints to discard. */
       fraction: z.number().gt(0).max(1).default(1),
     }),
     output: z.object({ dropped: z.int() }),

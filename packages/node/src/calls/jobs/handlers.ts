@@ -1,11 +1,11 @@
-/** What answers calls about anti-entropy: the node that runs the jobs of a partition. */
+/** Handlers for anti-entropy calls. */
 import { type Job, MendlogError } from '@mendlog/core';
 import type { AntiEntropy } from '../../replication/anti-entropy/job-coordinator.js';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import type { Nodes } from '../cluster-nodes.js';
 import type { antiEntropy as declared, Jobs } from './procedures.js';
 
-type ShownJob = Jobs['jobs'][number];
+type JobEntry = Jobs['jobs'][number];
 
 export function jobsOnNode(antiEntropy: AntiEntropy): Handlers<typeof declared> {
   return {
@@ -13,11 +13,13 @@ export function jobsOnNode(antiEntropy: AntiEntropy): Handlers<typeof declared> 
       const matching = antiEntropy
         .list()
         .filter(({ job }) => status === undefined || job.status === status)
-        .map(({ job, waitingFor }) => shown(job, waitingFor))
+        .map(({ job, waitingFor }) => entryOf(job, waitingFor))
         .filter((job) => cursor === undefined || cursorOf(job) < cursor);
       return pageOf(matching, limit);
     },
-    trigger: async ({ partitionId, ...how }) => ({ jobIds: await antiEntropy.trigger(partitionId, how) }),
+    trigger: async ({ partitionId, ...options }) => ({
+      jobIds: await antiEntropy.trigger(partitionId, options),
+    }),
     async preview({ partitionId }) {
       const pairs = await antiEntropy.preview(partitionId);
       return { pairs: pairs.map(({ partition, ...pair }) => ({ partitionId: partition, ...pair })) };
@@ -31,7 +33,7 @@ export function jobsOnNode(antiEntropy: AntiEntropy): Handlers<typeof declared> 
   };
 }
 
-/** Jobs that run go on to their end. */
+/** Running jobs continue to completion. */
 function setPaused(antiEntropy: AntiEntropy, paused: boolean): { paused: boolean } {
   antiEntropy.setPaused(paused);
   return { paused };
@@ -40,50 +42,50 @@ function setPaused(antiEntropy: AntiEntropy, paused: boolean): { paused: boolean
 export function jobsOnGateway(nodes: Nodes): Handlers<typeof declared> {
   const { peers } = nodes;
   return {
-    async jobs(asked) {
-      const { answers, ...rest } = await nodes.askAll((call) => call.antiEntropy.jobs.query(asked));
-      return { ...merged(answers, asked.limit), ...rest };
+    async jobs(input) {
+      const { responses, ...rest } = await nodes.callAll((call) => call.antiEntropy.jobs.query(input));
+      return { ...merged(responses, input.limit), ...rest };
     },
 
-    async trigger(asked) {
-      if (asked.partitionId !== undefined)
-        return await nodes.replicaOf(asked.partitionId).antiEntropy.trigger.mutate(asked);
-      const { answers } = await nodes.askAll((call) => call.antiEntropy.trigger.mutate(asked));
-      return { jobIds: answers.flatMap(({ jobIds }) => jobIds) };
+    async trigger(input) {
+      if (input.partitionId !== undefined)
+        return await nodes.replicaOf(input.partitionId).antiEntropy.trigger.mutate(input);
+      const { responses } = await nodes.callAll((call) => call.antiEntropy.trigger.mutate(input));
+      return { jobIds: responses.flatMap(({ jobIds }) => jobIds) };
     },
 
-    async preview(asked) {
-      const { answers } = await nodes.askAll((call) => call.antiEntropy.preview.query(asked));
-      return { pairs: answers.flatMap(({ pairs }) => pairs) };
+    async preview(input) {
+      const { responses } = await nodes.callAll((call) => call.antiEntropy.preview.query(input));
+      return { pairs: responses.flatMap(({ pairs }) => pairs) };
     },
 
     /** Only the node that executes a job knows it. */
-    async cancel(asked) {
+    async cancel(input) {
       for (const nodeId of peers.nodeIds.filter((id) => peers.isAlive(id))) {
         try {
-          return await nodes.callTo(nodeId).antiEntropy.cancel.mutate(asked);
+          return await nodes.callTo(nodeId).antiEntropy.cancel.mutate(input);
         } catch (thrown) {
           if (!(thrown instanceof MendlogError) || thrown.code !== 'NOT_FOUND') throw thrown;
         }
       }
-      throw new MendlogError('NOT_FOUND', `there is no job ${asked.jobId}`);
+      throw new MendlogError('NOT_FOUND', `unknown job ${input.jobId}`);
     },
 
     async pause() {
-      await nodes.askAll((call) => call.antiEntropy.pause.mutate());
+      await nodes.callAll((call) => call.antiEntropy.pause.mutate());
       return { paused: true };
     },
     async resume() {
-      await nodes.askAll((call) => call.antiEntropy.resume.mutate());
+      await nodes.callAll((call) => call.antiEntropy.resume.mutate());
       return { paused: false };
     },
   };
 }
 
-function shown(job: Job, waitingFor: string | null): ShownJob {
+function entryOf(job: Job, waitingFor: string | null): JobEntry {
   return {
     id: job.id,
-    // The executing node is the first of those that are compared.
+    // The first node of a job executes it.
     node: job.nodes[0] ?? '',
     partitionId: job.partition,
     nodes: [...job.nodes],
@@ -107,19 +109,19 @@ function isoOrNull(timeMs: number | undefined): string | null {
   return timeMs === undefined ? null : new Date(timeMs).toISOString();
 }
 
-/** Where a job stands among all: pages are cut by it, and the pages of several nodes merge by it. */
-function cursorOf(job: Pick<ShownJob, 'createdAt' | 'id'>): string {
+/** A job's sort key, used for paging and for merging the pages of several nodes. */
+function cursorOf(job: Pick<JobEntry, 'createdAt' | 'id'>): string {
   return `${job.createdAt}_${job.id}`;
 }
 
-function pageOf(matching: readonly ShownJob[], limit: number, isMoreElsewhere = false): Jobs {
+function pageOf(matching: readonly JobEntry[], limit: number, isMoreElsewhere = false): Jobs {
   const jobs = matching.slice(0, limit);
   const last = jobs.at(-1);
   const isMore = matching.length > limit || isMoreElsewhere;
   return { jobs, ...(isMore && last !== undefined ? { next: cursorOf(last) } : {}) };
 }
 
-/** Newest first; the cursor is an order of creation, so the nodes' pages merge. */
+/** Merges the nodes' pages, newest first. Cursors sort by creation time on every node. */
 function merged(pages: readonly Jobs[], limit: number): Jobs {
   const all = pages.flatMap(({ jobs }) => jobs).sort((a, b) => (cursorOf(a) < cursorOf(b) ? 1 : -1));
   return pageOf(

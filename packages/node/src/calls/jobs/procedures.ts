@@ -1,4 +1,4 @@
-/** The jobs of anti-entropy: each compares a partition between nodes, and brings them what they lack. */
+/** Anti-entropy jobs: each compares a partition across replicas and copies the missing records. */
 import { JOB_REASONS, JOB_STATUSES } from '@mendlog/core';
 import { z } from 'zod';
 import { NodeId, NoInput, PageLimit, PartitionId, Unreachable } from '../../replication/protocol/schemas.js';
@@ -47,7 +47,7 @@ const TriggerShape = z.strictObject({
 export type Trigger = z.infer<typeof TriggerShape>;
 
 const PreviewShape = z.object({
-  /** Per pair of this node and a peer: how many records each lacks that the other holds. */
+  /** For each pair of this node and a peer, the number of records missing on each side. */
   pairs: z.array(
     z.object({
       partitionId: PartitionId,
@@ -65,7 +65,7 @@ const Paused = z.object({ paused: z.boolean() });
 export const antiEntropy = {
   jobs: query({
     at: 'GET /api/coordinator/jobs',
-    summary: 'Anti-entropy jobs, newest first',
+    summary: 'List anti-entropy jobs, newest first',
     needs: 'observe',
     input: JobsQueryShape,
     output: JobsPage,
@@ -83,7 +83,7 @@ export const antiEntropy = {
 
   preview: query({
     at: 'GET /api/coordinator/preview',
-    summary: 'What anti-entropy would move, without moving it',
+    summary: 'Preview the records that anti-entropy would repair',
     needs: 'observe',
     input: z.strictObject({ partitionId: PartitionId.optional() }),
     output: PreviewShape,
@@ -92,7 +92,7 @@ export const antiEntropy = {
 
   cancel: mutation({
     at: 'POST /api/coordinator/cancel',
-    summary: 'Take a waiting job back',
+    summary: 'Cancel a pending job',
     needs: 'operate',
     input: z.strictObject({ jobId: z.string().max(100) }),
     output: z.object({ cancelled: z.string() }),
@@ -101,7 +101,7 @@ export const antiEntropy = {
 
   pause: mutation({
     at: 'POST /api/coordinator/pause',
-    summary: 'Let jobs wait',
+    summary: 'Pause anti-entropy jobs',
     needs: 'operate',
     input: NoInput,
     output: Paused,
@@ -109,7 +109,7 @@ export const antiEntropy = {
 
   resume: mutation({
     at: 'POST /api/coordinator/resume',
-    summary: 'Let jobs run again',
+    summary: 'Resume anti-entropy jobs',
     needs: 'operate',
     input: NoInput,
     output: Paused,

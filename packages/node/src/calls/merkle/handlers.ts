@@ -1,4 +1,4 @@
-/** What answers calls about Merkle trees: the node that is asked about, whoever gets the call. */
+/** Handlers for Merkle tree calls. Each call is forwarded to the node that it names. */
 
 import { MendlogError, type Store, type VersionRange } from '@mendlog/core';
 import type { Peers } from '../../replication/membership/peer-liveness.js';
@@ -19,10 +19,11 @@ export interface MerkleParts {
   readonly merkle: MerkleService;
 }
 
-/** Throws BAD_REQUEST where both are one. */
+/** Throws BAD_REQUEST if both name the same node. */
 function twoNodes(peers: Peers<NodeCalls>, node1: string, node2: string): readonly [string, string] {
   const [first, second] = [nodeIdOf(peers, node1), nodeIdOf(peers, node2)];
-  if (first === second) throw new MendlogError('BAD_REQUEST', `both mean ${first}: name two nodes`);
+  if (first === second)
+    throw new MendlogError('BAD_REQUEST', `both nodes are ${first}: specify two different nodes`);
   return [first, second];
 }
 
@@ -54,12 +55,12 @@ export function merkleOnNode({ store, peers, merkle }: MerkleParts): Handlers<ty
             ranges: [{ partition: partitionId, range: { ...range, descending: false } }],
           });
           const [listing] = listings;
-          if (listing === undefined) throw new MendlogError('MALFORMED', `${node} lists nothing`);
+          if (listing === undefined) throw new MendlogError('MALFORMED', `${node} returned no listing`);
           return listing;
         },
       });
-      const sides = [listOn(nodes[0]), listOn(nodes[1])] as const;
-      const records = await differingRecords(differences, sides, DIFFERENCES_MAX);
+      const listers = [listOn(nodes[0]), listOn(nodes[1])] as const;
+      const records = await differingRecords(differences, listers, DIFFERENCES_MAX);
       const ranges = differences.slice(0, RANGES_MAX);
       return { partitionId, missingOnNode1, missingOnNode2, ranges, records };
     },
@@ -86,8 +87,8 @@ export function merkleOnGateway(nodes: Nodes): Handlers<typeof declared> {
     },
 
     async health() {
-      const { answers, ...rest } = await nodes.askAll((call) => call.merkle.health.query());
-      const all = answers.flatMap((answer) => answer.nodes).sort((a, b) => (a.node < b.node ? -1 : 1));
+      const { responses, ...rest } = await nodes.callAll((call) => call.merkle.health.query());
+      const all = responses.flatMap((response) => response.nodes).sort((a, b) => (a.node < b.node ? -1 : 1));
       return { status: 'UP', nodes: all, ...rest };
     },
   };

@@ -1,18 +1,18 @@
-/** Which node a caller means: by its id, by a URL whose host is its id, or by its address. */
+/** Resolves a node from its ID, its address or a URL whose host is its ID. */
 import { MendlogError } from '@mendlog/core';
 import { addressOf } from '../../common/peer-list.js';
 import type { Peers } from '../../replication/membership/peer-liveness.js';
 
-/** An id wins over an address. Throws NOT_FOUND. */
+/** An ID takes precedence over an address. Throws NOT_FOUND. */
 export function nodeIdOf(peers: Pick<Peers, 'nodeIds' | 'urlOf'>, nodeUrl: string): string {
   const url = urlFrom(nodeUrl);
-  const leadsThere = (id: string) => {
+  const hasSameAddress = (id: string) => {
     const other = urlFrom(peers.urlOf(id));
     return url !== undefined && other !== undefined && addressOf(other) === addressOf(url);
   };
   const found =
     peers.nodeIds.find((id) => id === nodeUrl || id.toLowerCase() === url?.hostname) ??
-    peers.nodeIds.find(leadsThere);
+    peers.nodeIds.find(hasSameAddress);
   if (found !== undefined) return found;
   throw new MendlogError(
     'NOT_FOUND',
@@ -20,7 +20,7 @@ export function nodeIdOf(peers: Pick<Peers, 'nodeIds' | 'urlOf'>, nodeUrl: strin
   );
 }
 
-/** An address may come without its scheme. */
+/** The scheme is optional. */
 function urlFrom(text: string): URL | undefined {
   const url = text.includes('://') ? text : `http://${text}`;
   return URL.canParse(url) ? new URL(url) : undefined;

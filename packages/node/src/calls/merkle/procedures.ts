@@ -1,4 +1,4 @@
-/** Merkle trees of partitions, and how two nodes compare by them. */
+/** Calls that build and compare the Merkle trees of partitions. */
 import { z } from 'zod';
 import {
   Counter,
@@ -20,7 +20,7 @@ const NodeUrl = z
 export const merkle = {
   build: mutation({
     at: 'POST /api/merkle/build',
-    summary: 'The Merkle tree of a partition on one node',
+    summary: 'Build the Merkle tree of a partition on one node',
     needs: 'operate',
     input: z.strictObject({ partitionId: PartitionId, nodeUrl: NodeUrl }),
     output: z.object({
@@ -63,20 +63,20 @@ export const merkle = {
 
   differences: query({
     at: 'GET /api/merkle/differences/:partitionId',
-    summary: 'Records that one of two nodes lacks, or has otherwise',
+    summary: 'List the records that are missing or different between two nodes',
     needs: 'operate',
     input: z.strictObject({ partitionId: PartitionId, node1: NodeUrl, node2: NodeUrl }),
     output: z.object({
       partitionId: PartitionId,
       missingOnNode1: z.int(),
       missingOnNode2: z.int(),
-      /** Where they are: ranges of counters, both ends included, up to 1,000. */
+      /** Up to 1,000 inclusive counter ranges that contain the differences. */
       ranges: z.array(z.object({ from: Counter, to: Counter })),
-      /** The first of them. */
+      /** The first differing records. */
       records: z.array(
         z.object({
           version: VersionText,
-          /** Absent where both have a record of this version, and not the same. */
+          /** Absent if both nodes have this version, with different contents. */
           missingOn: NodeId.optional(),
         }),
       ),
@@ -86,7 +86,7 @@ export const merkle = {
 
   health: query({
     at: 'GET /api/merkle/health',
-    summary: 'The digest kernel and the trees that are kept',
+    summary: 'Get the digest kernel and Merkle tree cache status',
     needs: 'observe',
     input: NoInput,
     output: z.object({

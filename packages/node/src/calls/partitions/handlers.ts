@@ -1,4 +1,4 @@
-/** What answers calls about partitions: a node from its catalog, a gateway from the nodes'. */
+/** Handlers for partition calls. A node uses its catalog; a gateway forwards to the nodes. */
 
 import { mergePartitions, type Store } from '@mendlog/core';
 import type { Catalog } from '../../replication/catalog/catalog.js';
@@ -25,11 +25,11 @@ export interface PartitionParts {
 export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partitions> {
   const { store, peers, catalog, changes } = parts;
 
-  /** Carried out by the node that coordinates the partition. */
-  const change = async (asked: PartitionChange): Promise<PartitionDetails> => {
-    const coordinator = coordinatorOf(parts, asked.partition);
-    if (coordinator === peers.self) return await changes.carryOut(asked);
-    return await peers.connectionTo(coordinator).call.peer.changePartition.mutate(asked);
+  /** Executes a change on the partition's coordinator. */
+  const change = async (input: PartitionChange): Promise<PartitionDetails> => {
+    const coordinator = coordinatorOf(parts, input.partition);
+    if (coordinator === peers.self) return await changes.carryOut(input);
+    return await peers.connectionTo(coordinator).call.peer.changePartition.mutate(input);
   };
 
   return {
@@ -58,13 +58,13 @@ export function partitionsOnGateway(nodes: Nodes): Handlers<typeof partitions> {
   const callsOf = (partition: string) => nodes.replicaOf(partition).partitions;
   return {
     async list(page) {
-      const { answers, ...rest } = await nodes.askAll((call) => call.partitions.list.query(page));
-      return { ...mergePartitions(answers, ({ partitionId }) => partitionId, page.limit), ...rest };
+      const { responses, ...rest } = await nodes.callAll((call) => call.partitions.list.query(page));
+      return { ...mergePartitions(responses, ({ partitionId }) => partitionId, page.limit), ...rest };
     },
-    get: (asked) => callsOf(asked.partitionId).get.query(asked),
-    create: (asked) => callsOf(asked.partitionId).create.mutate(asked),
-    configure: (asked) => callsOf(asked.partitionId).configure.mutate(asked),
-    trim: (asked) => callsOf(asked.partitionId).trim.mutate(asked),
-    drop: (asked) => callsOf(asked.partitionId).drop.mutate(asked),
+    get: (input) => callsOf(input.partitionId).get.query(input),
+    create: (input) => callsOf(input.partitionId).create.mutate(input),
+    configure: (input) => callsOf(input.partitionId).configure.mutate(input),
+    trim: (input) => callsOf(input.partitionId).trim.mutate(input),
+    drop: (input) => callsOf(input.partitionId).drop.mutate(input),
   };
 }

@@ -1,4 +1,4 @@
-/** Partitions: which there are, and their options. */
+/** Calls that list and administer partitions. */
 
 import type { ErrorCode } from '@mendlog/core';
 import { z } from 'zod';
@@ -16,13 +16,13 @@ import {
 } from '../../replication/protocol/schemas.js';
 import { mutation, query } from '../json-call.js';
 
-/** A change of a partition reads first, and may meet a replica that the trim or the options do not reach. */
+/** A partition change reads first, and may then fail to reach a replica with the trim or new options. */
 const CHANGE_ERRORS: readonly ErrorCode[] = ['READ_TIMEOUT', 'WRITE_TIMEOUT', 'DISK_FULL', 'DISK_FAILED'];
 
 const PartitionTotals = z.object({
   partitionId: PartitionId,
   records: z.int(),
-  /** Of values and their frames. */
+  /** The size of the values, including their frames. */
   bytes: z.int(),
   head: Counter,
   /** The trim watermark: records with a counter at or below it are gone. */
@@ -39,7 +39,7 @@ export type Partitions = z.infer<typeof PartitionsPage>;
 
 const Details = PartitionTotals.extend({
   replicationFactor: z.int(),
-  /** Absent where the partition follows the default of the node that coordinates. */
+  /** Absent if the partition uses the coordinator's default. */
   consistency: Level.optional(),
   retention: RetentionShape.optional(),
 });
@@ -47,7 +47,7 @@ const Details = PartitionTotals.extend({
 export const partitions = {
   list: query({
     at: 'GET /api/partitions',
-    summary: 'All partitions, in order of name',
+    summary: 'List partitions by name',
     needs: 'token',
     input: PageInput,
     output: PartitionsPage,
@@ -55,7 +55,7 @@ export const partitions = {
 
   create: mutation({
     at: 'POST /api/partitions',
-    summary: 'Create a partition with options of its own',
+    summary: 'Create a partition with custom options',
     needs: 'administer',
     input: z.strictObject({
       partitionId: PartitionId,
@@ -69,7 +69,7 @@ export const partitions = {
 
   get: query({
     at: 'GET /api/partitions/:partitionId',
-    summary: 'One partition and its options',
+    summary: 'Get a partition and its options',
     needs: 'token',
     input: PartitionInput,
     output: Details,
@@ -87,7 +87,7 @@ export const partitions = {
 
   drop: mutation({
     at: 'DELETE /api/partitions/:partitionId',
-    summary: 'Drop a partition: all its records and options',
+    summary: 'Drop a partition with all its records and options',
     needs: 'administer',
     input: PartitionInput,
     output: Details,
@@ -100,7 +100,7 @@ export const partitions = {
     needs: 'administer',
     input: z.strictObject({
       partitionId: PartitionId,
-      /** The highest counter that goes; above the last record's it stands for all of them. */
+      /** The highest counter to remove. A value beyond the last record removes all records. */
       to: Counter,
     }),
     output: Details,

@@ -1,18 +1,18 @@
-/** What answers calls about processes: whoever has started them. */
+/** Handlers for process calls, which delegate to the supervisor. */
 import { MendlogError } from '@mendlog/core';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import type { Processes, processes } from './procedures.js';
 
-/** Whoever started the nodes, and can end them. */
+/** The process that started the nodes and can kill and restart them. */
 export interface Supervisor {
   list(): Promise<Processes['processes']>;
-  /** Resolves when the node has ended. */
+  /** Resolves when the node has exited. */
   kill(node: string): Promise<void>;
-  /** Resolves when it listens. */
+  /** Resolves when the node is listening. */
   start(node: string): Promise<void>;
 }
 
-const NOBODY: Supervisor = {
+const NO_SUPERVISOR: Supervisor = {
   list: async () => [],
   kill: () => refuse(),
   start: () => refuse(),
@@ -22,7 +22,7 @@ async function refuse(): Promise<never> {
   throw new MendlogError('NOT_FOUND', 'these nodes were not started by mendlog dev or npm start');
 }
 
-export function processHandlers(supervisor = NOBODY): Handlers<typeof processes> {
+export function processHandlers(supervisor = NO_SUPERVISOR): Handlers<typeof processes> {
   const now = async () => ({ processes: await supervisor.list() });
   return {
     list: now,

@@ -1,4 +1,4 @@
-/** The processes of the nodes, where the cluster was started by `mendlog dev` or `npm start`: to watch it heal. */
+/** Kills and restarts the nodes of a `mendlog dev` or `npm start` cluster, to demonstrate recovery. */
 import { z } from 'zod';
 import { NodeId, NoInput } from '../../replication/protocol/schemas.js';
 import { mutation, query } from '../json-call.js';
@@ -11,21 +11,21 @@ const OneNode = z.strictObject({ node: NodeId });
 
 export const processes = {
   list: query({
-    summary: 'The nodes that can be killed and started here',
+    summary: 'List the nodes that can be killed and restarted',
     needs: 'observe',
     input: NoInput,
     output: Processes,
   }),
 
   kill: mutation({
-    summary: 'End a node by SIGKILL, as a power cut would',
+    summary: 'Kill a node with SIGKILL to simulate a crash',
     needs: 'operate',
     input: OneNode,
     output: Processes,
   }),
 
   start: mutation({
-    summary: 'Start a node that has ended',
+    summary: 'Start a stopped node',
     needs: 'operate',
     input: OneNode,
     output: Processes,

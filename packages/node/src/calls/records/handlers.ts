@@ -1,4 +1,4 @@
-/** What answers the calls over records in JSON, on a node as on a gateway. */
+/** Handlers for JSON record calls, on nodes and gateways. */
 
 import {
   type Draft,
@@ -29,7 +29,7 @@ import type { records } from './procedures.js';
 import { type CoalescingKey, RequestCoalescer } from './request-coalescer.js';
 
 export function recordHandlers(runtime: Runtime, service: RecordService): Handlers<typeof records> {
-  /** All of them, or none. */
+  /** Writes all drafts or none. */
   const writeAll = async (
     { partition, level }: CoalescingKey<WriteLevel>,
     drafts: readonly Draft[],
@@ -55,7 +55,7 @@ export function recordHandlers(runtime: Runtime, service: RecordService): Handle
   };
   const writes = new RequestCoalescer({
     runtime,
-    async ask(of: CoalescingKey<WriteLevel>, drafts: Draft[], caller) {
+    async execute(of: CoalescingKey<WriteLevel>, drafts: Draft[], caller) {
       const { first, writtenAt } = await writeAll(of, drafts, caller);
       return drafts.map((_, i) => writtenAt(first.id + i));
     },
@@ -65,15 +65,15 @@ export function recordHandlers(runtime: Runtime, service: RecordService): Handle
     { partitionId, consistency }: { partitionId: string; consistency?: WriteLevel | undefined },
     draft: Draft,
     caller: RequestCaller,
-  ) => writes.ask({ partition: partitionId, level: consistency }, draft, caller);
+  ) => writes.submit({ partition: partitionId, level: consistency }, draft, caller);
 
   const gets = new RequestCoalescer({
     runtime,
-    async ask({ partition, level }: CoalescingKey<Level>, keys: RecordKey[], caller) {
-      const questions = keys.map((key) => ({ partition, key }));
-      const outcomes = await service.readKeys(questions, level, caller);
+    async execute({ partition, level }: CoalescingKey<Level>, keys: RecordKey[], caller) {
+      const requests = keys.map((key) => ({ partition, key }));
+      const outcomes = await service.readKeys(requests, level, caller);
       if (keys.length > 1 && outcomes.some((outcome) => !outcome.ok && outcome.error.code === 'TOO_LARGE'))
-        throw new MendlogError('TOO_LARGE', 'the records of these keys are more than one answer holds');
+        throw new MendlogError('TOO_LARGE', 'the records for these keys exceed the response size limit');
       return outcomes;
     },
     bytesOf: (key) => key.length,
@@ -81,7 +81,7 @@ export function recordHandlers(runtime: Runtime, service: RecordService): Handle
 
   const reads = new RequestCoalescer({
     runtime,
-    ask: ({ partition, level }: CoalescingKey<Level>, ids: RecordId[], caller) =>
+    execute: ({ partition, level }: CoalescingKey<Level>, ids: RecordId[], caller) =>
       service.read(partition, ids, level, caller),
     bytesOf: () => 0,
   });
@@ -100,7 +100,7 @@ export function recordHandlers(runtime: Runtime, service: RecordService): Handle
       write(input, draftOf({ key: input.key, tombstone: true, value: new Uint8Array(0) }), caller),
 
     async get({ partitionId, key, consistency }, caller) {
-      const outcome = await gets.ask({ partition: partitionId, level: consistency }, putKey(key), caller);
+      const outcome = await gets.submit({ partition: partitionId, level: consistency }, putKey(key), caller);
       if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
       const record = outcome.frame && recordJson(outcome.frame);
       if (record === undefined || record.deleted === true)
@@ -111,16 +111,16 @@ export function recordHandlers(runtime: Runtime, service: RecordService): Handle
     async read(input, caller) {
       const { partitionId, consistency } = input;
       const of = { partition: partitionId, level: consistency };
-      const { frames, repaired } = await reads.ask(of, parseRecordId(input.id), caller);
+      const { frames, repaired } = await reads.submit(of, parseRecordId(input.id), caller);
       return { partitionId, ...theOnly(frames.map(recordJson), input), repaired };
     },
 
-    async scan({ partitionId, consistency, limit, reverse, ...asked }, caller) {
+    async scan({ partitionId, consistency, limit, reverse, ...bounds }, caller) {
       const from =
-        asked.from === undefined ? VERSION_LOWEST : { origin: ORIGIN_LOWEST, ...parseRecordId(asked.from) };
+        bounds.from === undefined ? VERSION_LOWEST : { origin: ORIGIN_LOWEST, ...parseRecordId(bounds.from) };
       const to =
-        asked.to === undefined ? VERSION_HIGHEST : { origin: ORIGIN_HIGHEST, ...parseRecordId(asked.to) };
-      const time = { fromMs: asked.fromTime, toMs: asked.toTime };
+        bounds.to === undefined ? VERSION_HIGHEST : { origin: ORIGIN_HIGHEST, ...parseRecordId(bounds.to) };
+      const time = { fromMs: bounds.fromTime, toMs: bounds.toTime };
       const range = { from, to, limit, descending: reverse, time };
       const page = await service.scan(partitionId, range, consistency, caller);
       if (!page.isKnown) throw new MendlogError('NOT_FOUND', `there is no partition ${partitionId}`);
@@ -137,7 +137,7 @@ function theOnly(found: readonly RecordJson[], input: { partitionId: string; id:
   if (found.length === 1) return record;
   throw new MendlogError(
     'AMBIGUOUS_ID',
-    `${found.length} records carry the counter ${input.id}: name one by its version`,
+    `${found.length} records have the counter ${input.id}: specify the full version`,
     { details: { versions: found.map(({ version }) => version) } },
   );
 }

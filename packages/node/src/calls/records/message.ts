@@ -1,4 +1,4 @@
-/** Values as JSON carries them: text where the bytes are UTF-8, base64 where they are not. */
+/** Record values in JSON: text if the bytes are valid UTF-8, otherwise base64. */
 import { formatVersion, frameIsTombstone, MendlogError, readFrame } from '@mendlog/core';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
@@ -33,11 +33,11 @@ export function valueBytes(input: {
   messageBase64?: string | undefined;
 }): Uint8Array {
   if (input.message !== undefined) {
-    // A lone surrogate has no UTF-8: it would be stored as another character.
+    // A lone surrogate cannot be encoded in UTF-8 and would be stored as a replacement character.
     if (!input.message.isWellFormed()) {
       throw new MendlogError(
         'BAD_REQUEST',
-        'the message holds half a surrogate pair; send such bytes as messageBase64',
+        'the message contains an unpaired surrogate; send binary data as messageBase64',
       );
     }
     return Buffer.from(input.message, 'utf8');

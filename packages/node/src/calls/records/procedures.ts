@@ -1,4 +1,4 @@
-/** Records in JSON: one at a time, and pages of a range. */
+/** JSON record calls: single records and paged range scans. */
 
 import { type ErrorCode, LIMITS } from '@mendlog/core';
 import { z } from 'zod';
@@ -17,7 +17,7 @@ import { Time } from '../time-input.js';
 const messageOfWrite = {
   /** The value as text. */
   message: z.string().optional(),
-  /** The value as bytes in base64; exactly one of the two is given. */
+  /** The value in base64. Exactly one of `message` and `messageBase64` is required. */
   messageBase64: z.base64().optional(),
 };
 
@@ -36,7 +36,7 @@ function withOneMessage<Input extends z.ZodType<MessageOfWrite>>(input: Input): 
 
 const messageOfRead = {
   message: z.string().optional(),
-  /** In place of `message` where the value is not UTF-8. */
+  /** Replaces `message` if the value is not UTF-8. */
   messageBase64: z.string().optional(),
 };
 
@@ -45,7 +45,7 @@ const Written = z.object({
   id: Counter,
   version: VersionText,
   acks: z.int(),
-  /** The level that was kept. */
+  /** The consistency level that was met. */
   consistency: z.string(),
 });
 
@@ -59,9 +59,9 @@ const KeyInput = z.strictObject({ partitionId: PartitionId, key: Key, consistenc
 const RecordJson = z.object({
   id: Counter,
   version: VersionText,
-  /** Of a record that was put. */
+  /** Present on keyed records. */
   key: z.string().optional(),
-  /** The key was deleted with this record, which has no value. */
+  /** Marks a tombstone: this record deleted the key and has no value. */
   deleted: z.literal(true).optional(),
   ...messageOfRead,
   timeMs: z.int(),
@@ -94,19 +94,19 @@ export const records = {
   appendMany: mutation({
     at: 'POST /api/write/:partitionId',
     linesAs: 'messages',
-    summary: 'Append a record for each line, or none',
+    summary: 'Append one record per line, all or nothing',
     needs: 'append',
     input: z.strictObject({
       partitionId: PartitionId,
       /** All are written, or none. */
       messages: z
         .array(z.string())
-        .min(1, 'there is no line')
-        .max(LIMITS.batchRecordsMax, `at most ${LIMITS.batchRecordsMax} records are written at once`)
+        .min(1, 'at least one line is required')
+        .max(LIMITS.batchRecordsMax, `at most ${LIMITS.batchRecordsMax} records can be written per request`)
         .meta({ examples: [['one', 'two']] }),
       consistency: WriteLevel.optional(),
     }),
-    /** `id` and `version` are those of the first record. The ids of the others follow it. */
+    /** `id` and `version` belong to the first record. The other records have consecutive IDs. */
     output: Written.extend({ records: z.int() }),
     status: 201,
     errors: WRITE_ERRORS,
@@ -130,7 +130,7 @@ export const records = {
 
   get: query({
     at: 'GET /api/keys/:partitionId/:key',
-    summary: 'Read the record that holds a key',
+    summary: 'Read the latest record for a key',
     needs: 'read',
     input: KeyInput,
     output: FoundRecord,
@@ -164,7 +164,7 @@ export const records = {
       /** First and last record id, both included. */
       from: RecordIdText.optional(),
       to: RecordIdText.optional(),
-      /** Only records that were written between these times, by the clocks of their coordinators. */
+      /** Restricts the scan to records written between these times, by their coordinators' clocks. */
       fromTime: Time,
       toTime: Time,
       limit: PageLimit.default(100),
@@ -180,8 +180,8 @@ export const records = {
       partitionId: PartitionId,
       records: z.array(RecordJson),
       /**
-       * `from` of the next page, or `to` where it is read in reverse; absent on the last one. A page may hold fewer
-       * records than the limit, even none.
+       * The `from` of the next page (`to` in reverse), absent on the last page. A page may hold fewer records
+       * than the limit, or none.
        */
       next: VersionText.optional(),
     }),

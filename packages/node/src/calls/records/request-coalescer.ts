@@ -1,6 +1,6 @@
 /**
- * What callers ask one by one within a turn of the event loop, of one partition and at one level, is asked together: one
- * message to its coordinator, one commit, one count. Other partitions keep nobody waiting.
+ * Batches requests for the same partition and consistency level that arrive in one event-loop iteration into
+ * one coordinator message, one commit and one metrics update. Partitions do not wait for each other.
  */
 
 import { callerGone, LIMITS, MendlogError, toMendlogError, type WriteLevel } from '@mendlog/core';
@@ -12,64 +12,64 @@ export interface CoalescingKey<Level extends WriteLevel> {
   readonly level: Level | undefined;
 }
 
-interface Asked<Item, Answer> {
+interface Pending<Item, Result> {
   readonly item: Item;
   readonly caller: RequestCaller;
-  readonly resolve: (answer: Answer) => void;
+  readonly resolve: (result: Result) => void;
   readonly reject: (error: MendlogError) => void;
 }
 
-interface Lane<Level extends WriteLevel, Item, Answer> {
+interface Lane<Level extends WriteLevel, Item, Result> {
   readonly of: CoalescingKey<Level>;
-  readonly asked: Asked<Item, Answer>[];
+  readonly pending: Pending<Item, Result>[];
 }
 
-export interface CoalescerOptions<Level extends WriteLevel, Item, Answer> {
+export interface CoalescerOptions<Level extends WriteLevel, Item, Result> {
   readonly runtime: Runtime;
-  /** One answer for each item, in order. */
-  readonly ask: (
+  /** Executes a batch and returns one result per item, in order. */
+  readonly execute: (
     of: CoalescingKey<Level>,
     items: Item[],
     caller: RequestCaller,
-  ) => Promise<readonly Answer[]>;
+  ) => Promise<readonly Result[]>;
   readonly bytesOf: (item: Item) => number;
 }
 
-export class RequestCoalescer<Level extends WriteLevel, Item, Answer> {
-  readonly #options: CoalescerOptions<Level, Item, Answer>;
-  readonly #lanes = new Map<string, Lane<Level, Item, Answer>>();
+export class RequestCoalescer<Level extends WriteLevel, Item, Result> {
+  readonly #options: CoalescerOptions<Level, Item, Result>;
+  readonly #lanes = new Map<string, Lane<Level, Item, Result>>();
 
-  constructor(options: CoalescerOptions<Level, Item, Answer>) {
+  constructor(options: CoalescerOptions<Level, Item, Result>) {
     this.#options = options;
   }
 
-  ask(of: CoalescingKey<Level>, item: Item, caller: RequestCaller): Promise<Answer> {
+  submit(of: CoalescingKey<Level>, item: Item, caller: RequestCaller): Promise<Result> {
     return new Promise((resolve, reject) => {
-      if (this.#lanes.size === 0) this.#options.runtime.setImmediate(() => this.#proceed());
+      if (this.#lanes.size === 0) this.#options.runtime.setImmediate(() => this.#flush());
       const name = `${String(of.level)} ${of.partition}`;
       let lane = this.#lanes.get(name);
       if (lane === undefined) {
-        lane = { of, asked: [] };
+        lane = { of, pending: [] };
         this.#lanes.set(name, lane);
       }
-      lane.asked.push({ item, caller, resolve, reject });
+      lane.pending.push({ item, caller, resolve, reject });
     });
   }
 
-  #proceed(): void {
+  #flush(): void {
     const lanes = [...this.#lanes.values()];
     this.#lanes.clear();
-    for (const { of, asked } of lanes) {
-      const waited = asked.filter(isWaitedFor);
+    for (const { of, pending } of lanes) {
+      const waited = pending.filter(isStillAwaited);
       for (const part of this.#parts(waited)) void this.#send(of, part);
     }
   }
 
-  /** As many as one message has room for. */
-  *#parts(asked: readonly Asked<Item, Answer>[]): Generator<Asked<Item, Answer>[]> {
-    let part: Asked<Item, Answer>[] = [];
+  /** Splits the requests into batches that each fit in one message. */
+  *#parts(pending: readonly Pending<Item, Result>[]): Generator<Pending<Item, Result>[]> {
+    let part: Pending<Item, Result>[] = [];
     let bytes = 0;
-    for (const one of asked) {
+    for (const one of pending) {
       const more = this.#options.bytesOf(one.item);
       if (part.length > 0 && (bytes + more > LIMITS.batchBytesTarget || part.length === LIMITS.rangesMax)) {
         yield part;
@@ -82,18 +82,18 @@ export class RequestCoalescer<Level extends WriteLevel, Item, Answer> {
     if (part.length > 0) yield part;
   }
 
-  async #send(of: CoalescingKey<Level>, part: readonly Asked<Item, Answer>[]): Promise<void> {
+  async #send(of: CoalescingKey<Level>, part: readonly Pending<Item, Result>[]): Promise<void> {
     try {
       const items = part.map(({ item }) => item);
-      const answers = await this.#options.ask(of, items, callerOf(this.#options.runtime, part));
+      const results = await this.#options.execute(of, items, callerOf(this.#options.runtime, part));
       for (const [i, { resolve, reject }] of part.entries()) {
-        const answer = answers[i];
-        if (answer === undefined) reject(new MendlogError('INTERNAL', 'a call was left without an answer'));
-        else resolve(answer);
+        const result = results[i];
+        if (result === undefined) reject(new MendlogError('INTERNAL', 'a batched call got no result'));
+        else resolve(result);
       }
     } catch (thrown) {
       const error = toMendlogError(thrown);
-      // One by one they may fit, and those can be had that do not lie beside one that no replica can read.
+      // Retry individually: each may fit on its own, and one unreadable record must not fail the others.
       const isShared = error.code === 'TOO_LARGE' || error.code === 'READ_TIMEOUT';
       if (isShared && part.length > 1) for (const one of part) void this.#send(of, [one]);
       else for (const { reject } of part) reject(error);
@@ -101,13 +101,13 @@ export class RequestCoalescer<Level extends WriteLevel, Item, Answer> {
   }
 }
 
-/** Nothing is asked for callers that have gone. */
-function isWaitedFor({ caller, reject }: Asked<unknown, never>): boolean {
+/** Rejects and filters out requests whose callers have cancelled. */
+function isStillAwaited({ caller, reject }: Pending<unknown, never>): boolean {
   if (caller.isCancelled) reject(callerGone());
   return !caller.isCancelled;
 }
 
-/** One that leaves takes nothing away from the others. */
+/** The combined caller is cancelled only when all its callers are. */
 function callerOf(clock: Clock, part: readonly { readonly caller: RequestCaller }[]): RequestCaller {
   const [first, second] = part;
   if (first !== undefined && second === undefined) return first.caller;

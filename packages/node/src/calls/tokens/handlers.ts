@@ -1,4 +1,4 @@
-/** What answers calls about tokens, on a node as on a gateway. */
+/** Handlers for token calls, on nodes and gateways. */
 
 import { type Grants, grantBeyond, grantsUnder, LIMITS, MendlogError, type TokenEntry } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -10,18 +10,18 @@ import { newToken } from '../../replication/tokens/token-text.js';
 import type { TokenFacts, tokens } from './procedures.js';
 
 const DAY_MS = 24 * 3600 * 1000;
-const LIFE_MS = 365 * DAY_MS;
-const LIFE_MS_MAX = 10 * LIFE_MS;
+const LIFETIME_MS = 365 * DAY_MS;
+const LIFETIME_MS_MAX = 10 * LIFETIME_MS;
 
 export function tokenHandlers(
   runtime: Runtime,
   store: TokenStore,
   nowMs: () => number,
 ): Handlers<typeof tokens> {
-  /** What its own list has, whoever made them. */
-  const isOwn = (token: TokenEntry, { token: asking }: Identity) =>
-    asking === undefined || token.id === asking.id || token.issuers.includes(asking.id);
-  const factsOf = (token: TokenEntry): TokenFacts => {
+  /** A token sees itself and its descendants. A caller without a token sees all tokens. */
+  const isOwn = (token: TokenEntry, { token: callerToken }: Identity) =>
+    callerToken === undefined || token.id === callerToken.id || token.issuers.includes(callerToken.id);
+  const describe = (token: TokenEntry): TokenFacts => {
     const { id, name, grants, prefix, issuers, createdMs, expiresMs } = token;
     const issuer = issuers.at(-1);
     return {
@@ -40,13 +40,13 @@ export function tokenHandlers(
     async create({ name, prefix = '', expiresAt, ...grants }, { identity }) {
       const createdMs = nowMs();
       checkGrants(identity, grants, prefix);
-      const lastMs = identity.token?.expiresMs ?? createdMs + LIFE_MS_MAX;
-      const expiresMs = expiresAt ?? Math.min(lastMs, createdMs + LIFE_MS);
-      if (expiresMs <= createdMs) throw new MendlogError('BAD_REQUEST', 'expiresAt has passed already');
+      const lastMs = identity.token?.expiresMs ?? createdMs + LIFETIME_MS_MAX;
+      const expiresMs = expiresAt ?? Math.min(lastMs, createdMs + LIFETIME_MS);
+      if (expiresMs <= createdMs) throw new MendlogError('BAD_REQUEST', 'expiresAt is in the past');
       if (expiresMs > lastMs)
         throw new MendlogError(
           'BAD_REQUEST',
-          `a token made here ends by ${new Date(lastMs).toISOString()} at the latest`,
+          `expiresAt must not be later than ${new Date(lastMs).toISOString()}`,
         );
       const issuers = issuersOf(identity);
       const [first] = issuers;
@@ -54,11 +54,11 @@ export function tokenHandlers(
       if (siblings.length >= LIMITS.tokensOfOneMax)
         throw new MendlogError(
           'OVERLOADED',
-          `${siblings.length} tokens come from one already, and each counts until a day after its end`,
+          `token limit reached: ${siblings.length} tokens descend from the same token, and each counts until a day after it expires`,
         );
-      const { text, ...made } = newToken(runtime);
+      const { text, ...generated } = newToken(runtime);
       const token = {
-        ...made,
+        ...generated,
         name,
         grants,
         prefix: identity.prefix + prefix,
@@ -68,40 +68,43 @@ export function tokenHandlers(
         revoked: false,
       };
       await store.add(token);
-      return { ...factsOf(token), token: text };
+      return { ...describe(token), token: text };
     },
 
     list: (_, { identity }) => ({
-      tokens: store.tokens.filter((token) => isOwn(token, identity)).map(factsOf),
+      tokens: store.tokens.filter((token) => isOwn(token, identity)).map(describe),
     }),
 
     async revoke({ id }, { identity }) {
       const token = store.find(id);
       if (token === undefined || !isOwn(token, identity))
-        throw new MendlogError('NOT_FOUND', `there is no token ${id}`);
+        throw new MendlogError('NOT_FOUND', `unknown token ${id}`);
       await store.revoke(token);
-      return factsOf(store.find(id) ?? token);
+      return describe(store.find(id) ?? token);
     },
   };
 }
 
-/** Throws BAD_REQUEST, and FORBIDDEN for what whoever asks may not do. */
+/** Throws BAD_REQUEST, or FORBIDDEN if the grants exceed the caller's own. */
 function checkGrants(identity: Identity, grants: Grants, prefix: string): void {
   if (Object.values(grants).every((grant) => grant === undefined || grant === false))
-    throw new MendlogError('BAD_REQUEST', 'the token would be of no use: name something that it may do');
-  // Those of its issuers are in front of it.
+    throw new MendlogError('BAD_REQUEST', 'the token has no permissions: grant at least one');
+  // The issuers' prefixes are prepended to the new one.
   if (identity.prefix.length + prefix.length >= PREFIX_CHARS_MAX)
-    throw new MendlogError('BAD_REQUEST', 'with this prefix no name of a partition would be short enough');
-  // What concerns the cluster shows the names of all partitions.
+    throw new MendlogError('BAD_REQUEST', 'the prefix is too long to leave space for a partition name');
+  // Cluster-level calls reveal the names of all partitions.
   if (identity.prefix + prefix !== '' && (grants.observe === true || grants.operate === true))
-    throw new MendlogError('BAD_REQUEST', 'a token with a prefix sees its own partitions, not the cluster');
+    throw new MendlogError('BAD_REQUEST', 'a token with a prefix cannot be granted observe or operate');
   const beyond = grantBeyond(identity.grants, grantsUnder(prefix, grants));
   if (beyond !== undefined)
-    throw new MendlogError('FORBIDDEN', `the token ${identity.name} may not give what it has not: ${beyond}`);
+    throw new MendlogError(
+      'FORBIDDEN',
+      `the token ${identity.name} cannot grant a permission that it lacks: ${beyond}`,
+    );
 }
 
 function issuersOf({ token }: Identity): readonly string[] {
   if (token === undefined) return [];
   if (token.issuers.length < ISSUERS_MAX) return [...token.issuers, token.id];
-  throw new MendlogError('BAD_REQUEST', `at most ${ISSUERS_MAX} tokens come from each other in a row`);
+  throw new MendlogError('BAD_REQUEST', `a token can have at most ${ISSUERS_MAX} issuers in its chain`);
 }

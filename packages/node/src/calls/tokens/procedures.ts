@@ -1,4 +1,4 @@
-/** Tokens: who may do what. */
+/** Calls that create, list and revoke access tokens. */
 
 import { z } from 'zod';
 import { NoInput } from '../../replication/protocol/schemas.js';
@@ -10,9 +10,9 @@ const TokenFacts = z.object({
   id: TokenId,
   name: TokenName,
   ...grantShape,
-  /** What the cluster has before the names of partitions that the token gives. */
+  /** Prepended to every partition name that the token uses. */
   prefix: z.string().optional(),
-  /** The token that made it; absent where the cluster secret did. */
+  /** The token that issued this one. Absent if it was issued with the cluster secret. */
   issuer: TokenId.optional(),
   createdAt: z.string(),
   expiresAt: z.string(),
@@ -24,7 +24,7 @@ const NewToken = z.strictObject({
   name: TokenName.meta({ examples: ['orders service'] }),
   ...grantShape,
   prefix: NamePrefix.optional().meta({ examples: ['tenant7.'] }),
-  /** A year from now unless told, or when the token ends that makes it. */
+  /** Defaults to one year from now, or the expiry of the issuing token if that is earlier. */
   expiresAt: Time,
 });
 export type NewTokenInput = z.input<typeof NewToken>;
@@ -32,10 +32,10 @@ export type NewTokenInput = z.input<typeof NewToken>;
 export const tokens = {
   create: mutation({
     at: 'POST /api/tokens',
-    summary: 'Make a token that may do no more than whoever asks',
+    summary: 'Create a token with at most the permissions of the caller',
     needs: 'token',
     input: NewToken,
-    /** `token` is shown this once. */
+    /** `token` is returned only here and cannot be retrieved later. */
     output: TokenFacts.extend({ token: z.string() }),
     status: 201,
     errors: ['WRITE_TIMEOUT', 'DISK_FULL', 'DISK_FAILED'],
@@ -43,7 +43,7 @@ export const tokens = {
 
   list: query({
     at: 'GET /api/tokens',
-    summary: 'The tokens that whoever asks may revoke',
+    summary: 'List the tokens that the caller can revoke',
     needs: 'token',
     input: NoInput,
     output: z.object({ tokens: z.array(TokenFacts) }),
@@ -51,7 +51,7 @@ export const tokens = {
 
   revoke: mutation({
     at: 'DELETE /api/tokens/:id',
-    summary: 'End a token, and those that it has made',
+    summary: 'Revoke a token and all tokens issued from it',
     needs: 'token',
     input: z.strictObject({ id: TokenId }),
     output: TokenFacts,

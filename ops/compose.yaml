@@ -5,7 +5,7 @@ name: mendlog
 
 x-mendlog: &mendlog
   image: mendlog
-  # There is none to pull: the service `secret` builds it.
+  # The image is not published: the `secret` service builds it.
   pull_policy: never
   depends_on:
     secret: { condition: service_completed_successfully }
@@ -14,12 +14,12 @@ x-environment: &environment
   MENDLOG_PEERS: node1=http://node1:8080,node2=http://node2:8080,node3=http://node3:8080
   MENDLOG_SECRET_FILE: /secret/cluster
   MENDLOG_ACCESS: ${MENDLOG_ACCESS:-tokens}
-  # Prometheus and the published port bring tokens without TLS. Neither leaves this machine.
+  # Prometheus and the published port send tokens without TLS. That traffic stays on this machine.
   MENDLOG_TRANSPORT_PLAINTEXT: anywhere
 
 services:
-  # The first start makes the cluster secret at random, and later ones keep it. So each cluster has one of its own, which is in
-  # no file of the checkout and no variable, and which only the containers that mount the volume can read.
+  # Generates a random cluster secret on the first start and keeps it afterwards. The secret is not in the
+  # checkout or the environment, and only containers that mount the volume can read it.
   secret:
     image: mendlog
     pull_policy: never
@@ -47,11 +47,11 @@ services:
   gateway:
     <<: *mendlog
     command: [gateway]
-    # Commands in this container ask the gateway, and show it the secret.
+    # CLI commands in this container call the gateway and authenticate with the secret.
     environment: { <<: *environment, MENDLOG_CLUSTER: "http://127.0.0.1:8080" }
     volumes: ["secret:/secret:ro"]
     ports: ["127.0.0.1:8080:8080"]
-    # Healthy when the cluster can serve, and not when the gateway alone answers.
+    # Healthy only if the cluster can serve requests, not merely if the gateway responds.
     healthcheck:
       test:
         [
@@ -61,7 +61,7 @@ services:
           "fetch('http://127.0.0.1:8080/api/health').then(({ ok }) => process.exit(ok ? 0 : 1))",
         ]
 
-  # One token for you, and one for Prometheus. That runs as another user, so its token is guarded by a volume of its own.
+  # Creates an admin token and a scrape token. Prometheus runs as another user, so its token has its own volume.
   tokens:
     <<: *mendlog
     depends_on:
@@ -90,7 +90,7 @@ services:
 
   grafana:
     image: grafana/grafana:12.2.1
-    # It finds Prometheus where its data source has it without containers too: on 127.0.0.1. Hence its port stands there.
+    # Shares Prometheus's network, since the data source points to 127.0.0.1. Port 3000 is published there.
     network_mode: service:prometheus
     environment:
       MENDLOG_DASHBOARDS: /dashboards

@@ -22,8 +22,8 @@ tests:
         exp_alerts:
           - exp_labels: { job: mendlog, node: node3, severity: warning }
             exp_annotations:
-              summary: node3 does not answer
-              description: Its records wait as hints on the other nodes, for three hours. Start it again before that.
+              summary: node3 is down
+              description: The other nodes keep hints for its writes for three hours. Restart it before they expire.
       - eval_time: 4m
         alertname: MendlogQuorumLost
       - eval_time: 4m
@@ -44,7 +44,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
-              summary: No majority of the nodes answers
+              summary: No majority of the nodes is up
               description: QUORUM writes and reads are refused until one more node is back.
 
   - name: one clock is two days ahead, then all are
@@ -64,8 +64,8 @@ tests:
         exp_alerts:
           - exp_labels: { node: node1, severity: critical }
             exp_annotations:
-              summary: The clock of node1 is 2d 0h 0m 0s off (ahead, unless below 0)
-              description: Set it right. With two nodes both are named, and one of them is wrong. Nothing is removed by a wrong clock.
+              summary: The clock of node1 is 2d 0h 0m 0s off (positive means ahead)
+              description: Correct the clock. In a two-node cluster both nodes alert if either is wrong. A wrong clock does not remove records.
       - eval_time: 1m
         alertname: MendlogClockJumped
       - eval_time: 10m
@@ -75,8 +75,8 @@ tests:
         exp_alerts:
           - exp_labels: { node: node1, severity: warning }
             exp_annotations:
-              summary: The clock of node1 went 2d 0h 0m 0s ahead at a stroke
-              description: No node was running for that long, or the clock is wrong. Retention by age follows slowly, so there is time to set it right.
+              summary: The clock of node1 jumped forward by 2d 0h 0m 0s
+              description: Either all nodes were stopped for that long, or the clock is wrong. Retention by age catches up slowly, so there is time to correct it.
 
   - name: a node that is up cannot be reached by one other
     interval: 15s
@@ -94,7 +94,7 @@ tests:
           - exp_labels: { node: node1, peer: node3, severity: warning }
             exp_annotations:
               summary: node1 cannot reach node3, which is up
-              description: The network between them is broken, their secrets differ, or the address leads elsewhere.
+              description: The network between them is broken, their secrets differ, or the peer address is wrong.
 
   - name: one write in ten is refused
     interval: 15s
@@ -110,7 +110,7 @@ tests:
           - exp_labels: { severity: critical }
             exp_annotations:
               summary: 10% of the writes are refused
-              description: Too few replicas are alive for their level, or a write queue is full. Nothing of them is written.
+              description: Too few replicas are alive for the consistency level, or a write queue is full. Refused writes are not stored.
 
   - name: hints are dropped, and an old job waits
     interval: 15s
@@ -127,15 +127,15 @@ tests:
         exp_alerts:
           - exp_labels: { node: node1, severity: warning }
             exp_annotations:
-              summary: Hints of node1 ended without replay
-              description: Jobs are queued for their partitions. See that these complete.
+              summary: Hints of node1 were discarded without replay
+              description: Repair jobs are queued for the affected partitions. Check that they complete.
       - eval_time: 15m
         alertname: MendlogRepairsWaiting
         exp_alerts:
           - exp_labels: { node: node2, severity: warning }
             exp_annotations:
               summary: A job on node2 has waited for 25m 0s
-              description: GET /api/coordinator/jobs?status=PENDING says what each waits for.
+              description: GET /api/coordinator/jobs?status=PENDING shows what each job is waiting for.
 
   - name: a store was replaced and cannot catch up
     interval: 1m
@@ -152,12 +152,12 @@ tests:
         exp_alerts:
           - exp_labels: { node: node2, severity: warning }
             exp_annotations:
-              summary: The store of node2 is new and has no vote yet
-              description: It catches up with every other primary, all of which have to be alive. GET /api/health says what is left.
+              summary: The store of node2 is still recovering
+              description: It must catch up with every other replica, so all of them have to be up. GET /api/health shows what remains.
       - eval_time: 50m
         alertname: MendlogStoreWithoutVote
 
-  - name: the disk changes records, and nobody gives them back
+  - name: records are corrupt, and no replica repairs them
     interval: 1m
     input_series:
       - series: mendlog_scrub_findings_total{node="node1", kind="record"}
@@ -172,8 +172,8 @@ tests:
         exp_alerts:
           - exp_labels: { node: node1, kind: record, severity: warning }
             exp_annotations:
-              summary: The disk of node1 has changed what was written (record)
-              description: Records come back from other replicas, and an index is made anew at the next start. Look at the disk.
+              summary: The disk of node1 has corrupt data (record)
+              description: Corrupt records are repaired from other replicas, and a corrupt index is rebuilt at the next start. Check the disk.
       - eval_time: 10m
         alertname: MendlogRecordsDamaged
       - eval_time: 25m
@@ -181,8 +181,8 @@ tests:
         exp_alerts:
           - exp_labels: { node: node1, severity: critical }
             exp_annotations:
-              summary: "2 records of node1 are damaged, and no replica gives them back"
-              description: See that the other replicas of their partitions are alive.
+              summary: "2 records of node1 are corrupt and have not been repaired"
+              description: Check that the other replicas of their partitions are up.
 
   - name: a disk is full, and another one fails
     interval: 15s
@@ -201,15 +201,15 @@ tests:
         exp_alerts:
           - exp_labels: { node: node1, reason: full, severity: critical }
             exp_annotations:
-              summary: node1 has no room on its disk (full)
-              description: It refuses writes and serves reads. Free some space or raise the quota; it goes on by itself.
+              summary: node1 is out of disk space (full)
+              description: It refuses writes and serves reads. Free some space or raise the quota; writes resume automatically.
       - eval_time: 4m
         alertname: MendlogDiskFailing
         exp_alerts:
           - exp_labels: { node: node2, reason: failing, severity: critical }
             exp_annotations:
               summary: The disk of node2 refuses writes with errors
-              description: Look at the disk and at the system's log. A new disk is filled by the other replicas.
+              description: Check the disk and the system log. A replacement disk is refilled from the other replicas.
   - name: data stays unverified on one node, and a busy node is not blamed
     interval: 15s
     input_series:

@@ -7,14 +7,14 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.node }} does not answer"
-          description: Its records wait as hints on the other nodes, for three hours. Start it again before that.
+          summary: "{{ $labels.node }} is down"
+          description: The other nodes keep hints for its writes for three hours. Restart it before they expire.
       - alert: MendlogQuorumLost
         expr: sum(up{job="mendlog"}) * 2 <= count(up{job="mendlog"})
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: No majority of the nodes answers
+          summary: No majority of the nodes is up
           description: QUORUM writes and reads are refused until one more node is back.
       - alert: MendlogPeerUnreachable
         expr: mendlog_peer_up == 0 and on (peer) label_replace(up{job="mendlog"} == 1, "peer", "$1", "node", "(.+)")
@@ -22,28 +22,28 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.node }} cannot reach {{ $labels.peer }}, which is up"
-          description: The network between them is broken, their secrets differ, or the address leads elsewhere.
+          description: The network between them is broken, their secrets differ, or the peer address is wrong.
       - alert: MendlogClockWrong
         expr: abs(mendlog_clock_ahead_seconds) > 0
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: The clock of {{ $labels.node }} is {{ $value | humanizeDuration }} off (ahead, unless below 0)
-          description: Set it right. With two nodes both are named, and one of them is wrong. Nothing is removed by a wrong clock.
+          summary: The clock of {{ $labels.node }} is {{ $value | humanizeDuration }} off (positive means ahead)
+          description: Correct the clock. In a two-node cluster both nodes alert if either is wrong. A wrong clock does not remove records.
       - alert: MendlogClockJumped
         expr: mendlog_sure_time_behind_seconds > 3600 unless mendlog_clock_ahead_seconds != 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: The clock of {{ $labels.node }} went {{ $value | humanizeDuration }} ahead at a stroke
-          description: No node was running for that long, or the clock is wrong. Retention by age follows slowly, so there is time to set it right.
+          summary: The clock of {{ $labels.node }} jumped forward by {{ $value | humanizeDuration }}
+          description: Either all nodes were stopped for that long, or the clock is wrong. Retention by age catches up slowly, so there is time to correct it.
       - alert: MendlogEventLoopLag
         expr: nodejs_eventloop_lag_p99_seconds{job="mendlog"} > 0.5
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.node }} is busy for {{ $value | humanizeDuration }} at a time"
-          description: Calls wait that long, and heartbeats with them. Give the node more CPU or less work.
+          summary: "{{ $labels.node }} has an event loop lag of {{ $value | humanizeDuration }} (p99)"
+          description: Calls and heartbeats are delayed by that long. Give the node more CPU or less work.
 
   - name: mendlog-writes-and-reads
     rules:
@@ -55,26 +55,26 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $value | humanizePercentage }} of the writes are refused"
-          description: Too few replicas are alive for their level, or a write queue is full. Nothing of them is written.
+          description: Too few replicas are alive for the consistency level, or a write queue is full. Refused writes are not stored.
       - alert: MendlogWriteOutcomesUnknown
         expr: sum by (node) (increase(mendlog_writes_total{outcome="unknown"}[5m])) > 0
         labels: { severity: warning }
         annotations:
           summary: Writes through {{ $labels.node }} ended with an unknown outcome
-          description: Too few replicas acknowledged in time. Look at the latencies and at the peers that it sees.
+          description: Too few replicas acknowledged in time. Check the latencies and which peers the node can reach.
       - alert: MendlogWritesSlow
         expr: histogram_quantile(0.99, sum by (le, node) (rate(mendlog_write_seconds_bucket[5m]))) > 1
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: Writes through {{ $labels.node }} take {{ $value | humanizeDuration }} (p99)
-          description: Look at its event loop lag, its disk, and the replicas that it waits for.
+          description: Check its event loop lag, its disk, and the replicas that it waits for.
       - alert: MendlogWriteQueueFilling
         expr: mendlog_write_queue_bytes > 32 * 1024 * 1024
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value | humanize1024 }}B wait for a group commit on {{ $labels.node }}"
+          summary: "{{ $value | humanize1024 }}B are queued for a group commit on {{ $labels.node }}"
           description: At 64 MiB it refuses writes with OVERLOADED.
       - alert: MendlogReadsFailing
         expr: >-
@@ -84,7 +84,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $value | humanizePercentage }} of the reads fail"
-          description: Too few replicas answer for their level.
+          description: Too few replicas respond to meet the consistency level.
 
   - name: mendlog-repair
     rules:
@@ -93,33 +93,33 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Hints for {{ $labels.target }} are {{ $value | humanizeDuration }} old
-          description: They expire after three hours; then anti-entropy has to find what the target lacks.
+          description: Hints expire after three hours. Anti-entropy then has to find the records that the target is missing.
       - alert: MendlogHintsLost
         expr: sum by (node) (increase(mendlog_hints_total{state=~"expired|dropped|failed"}[10m])) > 0
         labels: { severity: warning }
         annotations:
-          summary: Hints of {{ $labels.node }} ended without replay
-          description: Jobs are queued for their partitions. See that these complete.
+          summary: Hints of {{ $labels.node }} were discarded without replay
+          description: Repair jobs are queued for the affected partitions. Check that they complete.
       - alert: MendlogRepairsFailing
         expr: sum by (node) (increase(mendlog_reconciliation_jobs_failed_total[15m])) >= 3
         labels: { severity: warning }
         annotations:
-          summary: Anti-entropy jobs fail on {{ $labels.node }}
-          description: GET /api/coordinator/jobs?status=FAILED says why.
+          summary: Anti-entropy jobs are failing on {{ $labels.node }}
+          description: GET /api/coordinator/jobs?status=FAILED shows the errors.
       - alert: MendlogRepairsWaiting
         expr: mendlog_reconciliation_oldest_pending_seconds > 900
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: A job on {{ $labels.node }} has waited for {{ $value | humanizeDuration }}
-          description: GET /api/coordinator/jobs?status=PENDING says what each waits for.
+          description: GET /api/coordinator/jobs?status=PENDING shows what each job is waiting for.
       - alert: MendlogStoreWithoutVote
         expr: mendlog_store_votes == 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: The store of {{ $labels.node }} is new and has no vote yet
-          description: It catches up with every other primary, all of which have to be alive. GET /api/health says what is left.
+          summary: The store of {{ $labels.node }} is still recovering
+          description: It must catch up with every other replica, so all of them have to be up. GET /api/health shows what remains.
       - alert: MendlogDataUnverified
         expr: mendlog_unverified_age_seconds > 300
         for: 1m
@@ -135,25 +135,25 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.node }} has no room on its disk ({{ $labels.reason }})"
-          description: It refuses writes and serves reads. Free some space or raise the quota; it goes on by itself.
+          summary: "{{ $labels.node }} is out of disk space ({{ $labels.reason }})"
+          description: It refuses writes and serves reads. Free some space or raise the quota; writes resume automatically.
       - alert: MendlogDiskFailing
         expr: mendlog_disk_refuses_writes{reason="failing"} == 1
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: The disk of {{ $labels.node }} refuses writes with errors
-          description: Look at the disk and at the system's log. A new disk is filled by the other replicas.
+          description: Check the disk and the system log. A replacement disk is refilled from the other replicas.
       - alert: MendlogDiskChangedData
         expr: sum by (node, kind) (increase(mendlog_scrub_findings_total[1h])) > 0
         labels: { severity: warning }
         annotations:
-          summary: The disk of {{ $labels.node }} has changed what was written ({{ $labels.kind }})
-          description: Records come back from other replicas, and an index is made anew at the next start. Look at the disk.
+          summary: The disk of {{ $labels.node }} has corrupt data ({{ $labels.kind }})
+          description: Corrupt records are repaired from other replicas, and a corrupt index is rebuilt at the next start. Check the disk.
       - alert: MendlogRecordsDamaged
         expr: mendlog_damaged_records > 0
         for: 15m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value }} records of {{ $labels.node }} are damaged, and no replica gives them back"
-          description: See that the other replicas of their partitions are alive.
+          summary: "{{ $value }} records of {{ $labels.node }} are corrupt and have not been repaired"
+          description: Check that the other replicas of their partitions are up.

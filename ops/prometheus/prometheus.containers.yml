@@ -1,4 +1,4 @@
-# As prometheus.yml, with the token that compose.yaml makes.
+# Same as prometheus.yml, plus the token that compose.yaml creates.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -8,7 +8,7 @@ rule_files:
 
 scrape_configs:
   - job_name: mendlog
-    # Samples name their node themselves; this keeps that label, and gives it to `up` too.
+    # Samples already have a node label, so keep it. `up` gets its node label from targets.yml.
     honor_labels: true
     file_sd_configs:
       - files: [targets.yml]

@@ -1,6 +1,6 @@
-# Scrapes the nodes that targets.yml names: those of `npm start`.
+# Scrapes the nodes listed in targets.yml, which are those of `npm start`.
 #
-# The gateway is left out: its /metrics merges those of the nodes, so every series would be there twice.
+# The gateway is not scraped: its /metrics merges the nodes' metrics, which would duplicate every series.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -10,7 +10,7 @@ rule_files:
 
 scrape_configs:
   - job_name: mendlog
-    # Samples name their node themselves; this keeps that label, and gives it to `up` too.
+    # Samples already have a node label, so keep it. `up` gets its node label from targets.yml.
     honor_labels: true
     file_sd_configs:
       - files: [targets.yml]

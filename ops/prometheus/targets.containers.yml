@@ -1,4 +1,4 @@
-# Takes the place of targets.yml in compose.yaml.
+# Replaces targets.yml in compose.yaml.
 - targets: ["node1:8080"]
   labels: { node: node1 }
 - targets: ["node2:8080"]

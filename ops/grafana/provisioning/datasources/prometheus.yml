@@ -7,5 +7,5 @@ datasources:
     url: http://127.0.0.1:9090
     isDefault: true
     jsonData:
-      # Grafana derives $__rate_interval from it: the same as scrape_interval in prometheus.yml.
+      # Must match scrape_interval in prometheus.yml. Grafana derives $__rate_interval from it.
       timeInterval: 15s

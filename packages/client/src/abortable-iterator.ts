@@ -1,32 +1,32 @@
 /**
- * An async generator that ends as soon as its consumer leaves, also while it waits for its next value: a plain one answers
- * `return` only when that has come, which may be never.
+ * Wraps an async generator so that `return()` ends it immediately, even while it waits for a value. A plain
+ * generator handles `return()` only after the next value arrives, which may be never.
  */
 import { checkSignal } from './until-aborted.js';
 
 export function abortableIterator<Value>(
   signal: AbortSignal | undefined,
-  /** Is given a signal that aborts with the caller's, and when the consumer leaves. */
+  /** Receives a signal that aborts when the caller's signal does or the consumer stops iterating. */
   begin: (signal: AbortSignal) => AsyncGenerator<Value, void, undefined>,
 ): AsyncGenerator<Value, void, undefined> {
   checkSignal(signal);
-  const left = new AbortController();
-  const either = signal === undefined ? left.signal : AbortSignal.any([signal, left.signal]);
-  const values = begin(either);
-  // Whoever waits when the consumer leaves is told that there is no more, and not that something was aborted.
-  const unlessLeft = (thrown: unknown) => {
-    if (!left.signal.aborted) throw thrown;
+  const stopped = new AbortController();
+  const combined = signal === undefined ? stopped.signal : AbortSignal.any([signal, stopped.signal]);
+  const values = begin(combined);
+  // A `next()` that is pending when the consumer stops resolves as done, without an abort error.
+  const doneIfStopped = (thrown: unknown) => {
+    if (!stopped.signal.aborted) throw thrown;
     return { done: true, value: undefined } as const;
   };
   return {
-    next: () => values.next().catch(unlessLeft),
+    next: () => values.next().catch(doneIfStopped),
     return() {
-      left.abort();
-      return values.return().catch(unlessLeft);
+      stopped.abort();
+      return values.return().catch(doneIfStopped);
     },
     throw(thrown) {
-      left.abort();
-      return values.throw(thrown).catch(unlessLeft);
+      stopped.abort();
+      return values.throw(thrown).catch(doneIfStopped);
     },
     [Symbol.asyncIterator]() {
       return this;

@@ -3,7 +3,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 const POOL_KEYS = 512;
 const RANDOM_BYTES = 10;
 const COUNTER_MAX = 0xfff;
-/** The counter begins in the lower half: in one millisecond there is room for 2,048 keys at least. */
+/** The counter starts in the lower half of its range, which leaves at least 2,048 keys per millisecond. */
 const FIRST_MASK = 0x7ff;
 
 export class AppendKeys {
@@ -17,7 +17,7 @@ export class AppendKeys {
     this.#runtime = runtime;
   }
 
-  /** Above all keys before it, also where the clock goes back, or more keys are made than a millisecond has room for. */
+  /** Keys strictly increase, even if the clock goes back or the counter overflows within a millisecond. */
   make(nowMs: number): Uint8Array {
     if (this.#next === POOL_KEYS) {
       this.#pool = this.#runtime.randomBytes(POOL_KEYS * RANDOM_BYTES);
@@ -46,7 +46,7 @@ export class AppendKeys {
   }
 }
 
-/** One for all clients of the process. */
+/** All clients of a process share one generator. */
 const generators = new WeakMap<Runtime, AppendKeys>();
 
 export function newAppendKey(runtime: Runtime): Uint8Array {

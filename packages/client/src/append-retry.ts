@@ -1,8 +1,8 @@
 /**
- * Appends once, whatever becomes of the answers: a record carries a key of its own, and an attempt of which the
- * outcome is unknown is followed by another one with the same key. Of the attempts that were stored one stays.
- * An attempt that a node has refused because it was busy is sent again as the same one, when the node says; and so is
- * one that was refused for its version alone, since the next version lies above.
+ * Idempotent appends. Each record carries a unique append key, and an attempt with an unknown outcome is
+ * retried with the same key; only one of the stored attempts survives. An attempt rejected by an overloaded
+ * node is resent under the same attempt number after the delay the node requests. So is one rejected only for
+ * its version, because the next version will be higher.
  */
 import {
   type Backoff,
@@ -19,9 +19,9 @@ import type { WriteBatcher, WriteHow, WriteResult } from './write-batcher.js';
 
 export const SENDS_MAX = 4;
 const PAUSE: Backoff = { firstMs: 100, maxMs: Number.POSITIVE_INFINITY };
-/** A node that asks for more is not waited for so long. */
+/** Upper bound on the retry delay that a node can request. */
 const HINT_MS_MAX = 2000;
-/** With these nobody says that nothing was written. */
+/** Errors that do not guarantee that nothing was written. */
 const UNKNOWN: ReadonlySet<ErrorCode> = new Set(['WRITE_TIMEOUT', 'CONNECTION_LOST', 'INTERNAL']);
 
 /** Whether the attempt may have been stored. */
@@ -29,12 +29,12 @@ export function isUnknown({ code }: MendlogError): boolean {
   return UNKNOWN.has(code);
 }
 
-/** Whether it was refused for its version alone: nothing was written, and another try gets a version that is taken. */
-export function isTooLate({ code }: MendlogError): boolean {
+/** Whether only the version was rejected: nothing was written, and a retry gets an acceptable version. */
+export function isStaleVersion({ code }: MendlogError): boolean {
   return code === 'TRIMMED' || code === 'FENCED';
 }
 
-/** Before the next: longer each time, and at least as long as a node has asked for. */
+/** Waits before a retry: exponential backoff, but at least as long as the node requested. */
 export async function pauseAfter(runtime: Runtime, sends: number, hintMs = 0): Promise<void> {
   const ms = Math.max(backoffMs(PAUSE, sends, runtime.random()), hintMs * (1 + runtime.random()));
   await new Promise<void>((resolve) => runtime.setTimeout(resolve, ms));
@@ -44,13 +44,13 @@ export interface RetriedAppend {
   readonly runtime: Runtime;
   readonly value: Uint8Array;
   readonly how: WriteHow;
-  /** For those that are refused as OVERLOADED. */
+  /** Limits retries after OVERLOADED. */
   readonly budget: RetryBudget;
 }
 
 /**
- * Rejects with the refusal of a first attempt, of which nothing was written; and with WRITE_TIMEOUT,
- * CONNECTION_LOST or INTERNAL where the outcome stays unknown.
+ * Rejects with the node's error if nothing was written, and with WRITE_TIMEOUT, CONNECTION_LOST or INTERNAL
+ * if the outcome remains unknown.
  */
 export function appendOnce(
   batcher: Pick<WriteBatcher, 'write'>,
@@ -59,17 +59,17 @@ export function appendOnce(
 ): Promise<WriteResult> {
   const { value, how, budget } = append;
   const id = newAppendKey(append.runtime);
-  // As a rule the first attempt is the last, and costs no more than that.
+  // Fast path: the first attempt usually succeeds, so it skips the retry loop.
   return batcher.write(partition, draftOf({ value, append: { id, attempt: 0 } }), how).then(
     (result) => {
       budget.earn();
       return result;
     },
-    (thrown) => appendAgain(batcher, partition, { ...append, id, refusal: toMendlogError(thrown) }),
+    (thrown) => retryAppend(batcher, partition, { ...append, id, refusal: toMendlogError(thrown) }),
   );
 }
 
-async function appendAgain(
+async function retryAppend(
   batcher: Pick<WriteBatcher, 'write'>,
   partition: string,
   {
@@ -85,14 +85,14 @@ async function appendAgain(
   let unknown: MendlogError | undefined;
   let attempt = 0;
   for (let sends = 1; ; sends++) {
-    const hintMs = hintOf(error);
-    const isAgain =
+    const hintMs = retryDelayOf(error);
+    const shouldRetry =
       isUnknown(error) ||
-      isTooLate(error) ||
+      isStaleVersion(error) ||
       (unknown !== undefined && error.retryable) ||
       (hintMs > 0 && budget.spend());
     if (isUnknown(error)) unknown = error;
-    if (!isAgain || sends >= SENDS_MAX || how.signal?.aborted === true) throw unknown ?? error;
+    if (!shouldRetry || sends >= SENDS_MAX || how.signal?.aborted === true) throw unknown ?? error;
     if (isUnknown(error)) attempt++;
     await pauseAfter(runtime, sends, hintMs);
     const draft = draftOf({ value, append: { id, attempt } });
@@ -106,8 +106,8 @@ async function appendAgain(
   }
 }
 
-/** After how long a node that is busy wants to be asked again; 0 where it says nothing. */
-function hintOf({ code, details }: MendlogError): number {
+/** The retry delay requested by an overloaded node, or 0 if there is none. */
+function retryDelayOf({ code, details }: MendlogError): number {
   const { retryAfterMs } = details;
   return code === 'OVERLOADED' && typeof retryAfterMs === 'number' ? Math.min(retryAfterMs, HINT_MS_MAX) : 0;
 }

@@ -1,25 +1,25 @@
-/** How calls wait in a client for their turn, and what is left of their time when it comes. */
+/** Backpressure in the client: bounds on queued calls, and the time they have left when they are sent. */
 
 import { LIMITS, MendlogError, type QueueBounds } from '@mendlog/core';
 import type { Clock } from '@mendlog/transport/runtime';
 
-/** A call may spend this share of its time here: what is left has to do for the node. */
+/** Fraction of its timeout that a call may spend queued. The rest is reserved for the node. */
 const WAIT_SHARE = 0.1;
-/** The same where few calls wait, as with callers who each await a large value. */
+/** The fraction for a short queue, such as when each caller awaits one large value. */
 const SHORT_WAIT_SHARE = 0.5;
 const SHORT_CALLS_MAX = 1024;
 
-/** Bounds of what waits for one node. */
-export function queueBounds(of: string, timeoutMs: number): QueueBounds {
+/** Bounds of the queue for one node. */
+export function queueBounds(kind: string, timeoutMs: number): QueueBounds {
   const { clientQueueMax: itemsMax, writeQueueBytesMax: bytesMax } = LIMITS;
-  const why = `too many ${of} are waiting; await some before you send more`;
-  // Without a hint when to try again: whoever calls knows best how much it has called.
+  const why = `too many ${kind} are waiting; await some before you send more`;
+  // No retry delay is suggested: the caller knows best how much it has queued.
   const refusal = () => new MendlogError('OVERLOADED', why);
   const short = { itemsMax: SHORT_CALLS_MAX, waitMsMax: timeoutMs * SHORT_WAIT_SHARE };
   return { itemsMax, bytesMax, waitMsMax: timeoutMs * WAIT_SHARE, short, refusal };
 }
 
-/** What the calls of one request have left: those that were called last wait longest. */
+/** The timeout of a batched request: the time left for its newest call. */
 export function timeLeft(
   clock: Clock,
   batch: readonly { readonly deadlineMs: number }[],
@@ -27,6 +27,6 @@ export function timeLeft(
   return { timeoutMs: Math.max(1, (batch.at(-1)?.deadlineMs ?? 0) - clock.now()) };
 }
 
-export function timeOver(): MendlogError {
-  return new MendlogError('REQUEST_TIMEOUT', 'the time of the call was over before it could be sent');
+export function queueTimeout(): MendlogError {
+  return new MendlogError('REQUEST_TIMEOUT', 'the call timed out before it could be sent');
 }

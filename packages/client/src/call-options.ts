@@ -1,66 +1,65 @@
-/** What the calls of a partition can be told. */
+/** Options of the calls on a partition. */
 import { type Level, MendlogError, type WriteLevel, type WriteOrder } from '@mendlog/core';
 import { namesOf } from './option-names.js';
 
 export interface CallOptions {
-  /** A level by name, or how many replicas a read and a write need. */
+  /** Consistency level: a name such as `QUORUM`, or the replica counts for reads and writes, `{ r, w }`. */
   readonly consistency?: Level | undefined;
-  /** Ends the call, which then rejects with the signal's reason. */
+  /** Aborts the call, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
 }
 
 export interface WriteOptions {
-  /** As of any call; or ANY: while no replica can be reached, a node that is none keeps the write for them. */
+  /** Consistency level. With `ANY`, another node stores the write as a hint if no replica is reachable. */
   readonly consistency?: WriteLevel | undefined;
   /**
-   * real-time (the default): the version is above that of every write that was acknowledged before this call.
-   * causal: it is above what this client has seen of the partition, and its coordinator; that saves a round trip.
+   * - `real-time` (default): the version is higher than that of every write acknowledged before this call.
+   * - `causal`: it is higher than any this client or the coordinator has seen. Saves a round trip.
    */
   readonly order?: WriteOrder | undefined;
   /**
-   * Ends the wait: the call rejects with the signal's reason. What was not sent yet is not written; of what was on its
-   * way the outcome is unknown.
+   * Aborts the call, which then rejects with the signal's reason. A write that was not sent yet is discarded.
+   * The outcome of a write in flight is unknown.
    */
   readonly signal?: AbortSignal | undefined;
 }
 
 export interface AppendOptions extends WriteOptions {
-  /** False: an append of unknown outcome is not retried, and its record has no key: for bulk loads. */
+  /** Defaults to true. If false, the record has no idempotency key and is not retried. For bulk loads. */
   readonly idempotent?: boolean | undefined;
   /**
-   * ordered: of appends that are not awaited one by one, each has a higher version than those called before it, also
-   * where attempts are retried. One batch of the partition is under way at a time, so fewer appends a second.
+   * With `ordered`, concurrent appends get versions in call order, even across retries. Only one batch per
+   * partition is in flight at a time, which lowers throughput.
    */
   readonly pipeline?: 'ordered' | undefined;
 }
 
 export interface ScanOptions extends CallOptions {
-  /** First and last record, both included: a version, or a counter. */
+  /** Lower bound of the range (`to` is the upper bound): a version or a counter, inclusive. */
   readonly from?: string | number | undefined;
   readonly to?: string | number | undefined;
-  /** Only records written between these times, by the clocks of their coordinators; both included. */
+  /** With `toTimeMs`, filters by write time: inclusive, in ms since 1970, by the coordinator's clock. */
   readonly fromTimeMs?: number | undefined;
   readonly toTimeMs?: number | undefined;
   readonly limit?: number | undefined;
-  /** From the last record of the range to the first. */
+  /** Returns the records in descending order of version. */
   readonly reverse?: boolean | undefined;
   /**
-   * Is told of each record that the codec cannot read, and the scan goes on. Without it the scan ends there as
-   * MALFORMED, whose `details.next` is what to go on from.
+   * Called for each record that the codec cannot decode; the scan then continues. Without it, the scan throws
+   * MALFORMED, and can be resumed from the error's `details.next`.
    */
   readonly onUnreadable?: ((error: MendlogError) => void) | undefined;
 }
 
-const OF_CALLS = { consistency: true, signal: true } as const;
-const OF_WRITES = { ...OF_CALLS, order: true } as const;
+const CALL_OPTIONS = { consistency: true, signal: true } as const;
+const WRITE_OPTIONS = { ...CALL_OPTIONS, order: true } as const;
 
-/** By the name of the call. */
 export const OPTION_NAMES = {
-  append: namesOf<AppendOptions>({ ...OF_WRITES, idempotent: true, pipeline: true }),
-  write: namesOf<WriteOptions>(OF_WRITES),
-  read: namesOf<CallOptions>(OF_CALLS),
+  append: namesOf<AppendOptions>({ ...WRITE_OPTIONS, idempotent: true, pipeline: true }),
+  write: namesOf<WriteOptions>(WRITE_OPTIONS),
+  read: namesOf<CallOptions>(CALL_OPTIONS),
   scan: namesOf<ScanOptions>({
-    ...OF_CALLS,
+    ...CALL_OPTIONS,
     from: true,
     to: true,
     fromTimeMs: true,
@@ -71,19 +70,19 @@ export const OPTION_NAMES = {
   }),
 };
 
-/** Throws BAD_REQUEST in the names that the caller knows: a node has others for the same. */
+/** Throws BAD_REQUEST with the client's option names; a node would report its own field names. */
 export function checkScan({ fromTimeMs, toTimeMs, limit, reverse }: ScanOptions): void {
   const isTime = (time: number | undefined) => time === undefined || Number.isSafeInteger(time);
-  if (!isTime(fromTimeMs)) throw wrong('fromTimeMs', fromTimeMs, TIME_WANTED);
-  if (!isTime(toTimeMs)) throw wrong('toTimeMs', toTimeMs, TIME_WANTED);
-  const most = limit ?? Number.POSITIVE_INFINITY;
-  if (!(most >= 0) || (Number.isFinite(most) && !Number.isInteger(most)))
-    throw wrong('limit', limit, 'a whole number of at least 0');
-  if (typeof (reverse ?? false) !== 'boolean') throw wrong('reverse', reverse, 'true or false');
+  if (!isTime(fromTimeMs)) throw invalidOption('fromTimeMs', fromTimeMs, EXPECTED_TIME);
+  if (!isTime(toTimeMs)) throw invalidOption('toTimeMs', toTimeMs, EXPECTED_TIME);
+  const max = limit ?? Number.POSITIVE_INFINITY;
+  if (!(max >= 0) || (Number.isFinite(max) && !Number.isInteger(max)))
+    throw invalidOption('limit', limit, 'a whole number of at least 0');
+  if (typeof (reverse ?? false) !== 'boolean') throw invalidOption('reverse', reverse, 'true or false');
 }
 
-const TIME_WANTED = 'whole milliseconds since 1970, as Date.now() gives them';
+const EXPECTED_TIME = 'whole milliseconds since 1970, such as Date.now()';
 
-function wrong(name: keyof ScanOptions, value: unknown, wanted: string): MendlogError {
-  return new MendlogError('BAD_REQUEST', `${name} is ${String(value)}: expected ${wanted}`);
+function invalidOption(name: keyof ScanOptions, value: unknown, expected: string): MendlogError {
+  return new MendlogError('BAD_REQUEST', `${name} is ${String(value)}: expected ${expected}`);
 }

@@ -1,9 +1,9 @@
 /**
- * Whether a node is asked. One that is connected may still be of no use: cut off from the other nodes, or stuck.
+ * Circuit breaker for one node. A connected node can still be unusable: isolated from its peers, or stuck.
  *
  *   closed --failures in a row--> open --pause--> half-open --one request--> closed, or open for longer
  *
- * What counts as a failure says that the node is at fault, not the request.
+ * Only errors caused by the node count as failures, not errors caused by the request.
  */
 
 import { type Backoff, backoffMs, type ErrorCode, type MendlogError } from '@mendlog/core';
@@ -12,19 +12,19 @@ import type { Runtime } from '@mendlog/transport/runtime';
 export type CircuitState = 'closed' | 'open' | 'half-open';
 
 export interface CircuitEvent {
-  /** Of the node. */
+  /** URL of the node. */
   readonly url: string;
   readonly state: CircuitState;
-  /** The last failure, where it opens. */
+  /** The failure that opened the circuit, if `state` is `open`. */
   readonly error?: MendlogError | undefined;
 }
 
 const FAILURES_MAX = 5;
 const PAUSE: Backoff = { firstMs: 1000, maxMs: 30_000 };
-/** A request that tries a node out and never ends, as one that its caller aborts, keeps it from being tried for so long. */
+/** If a trial request never completes (its caller aborts it, say), another is allowed after this long. */
 const TRIAL_MS = 5000;
-/** Made here, or the doing of other replicas: they say nothing of the node. */
-const UNTELLING: ReadonlySet<ErrorCode> = new Set([
+/** Errors raised locally or caused by other replicas. They say nothing about this node's health. */
+const INCONCLUSIVE: ReadonlySet<ErrorCode> = new Set([
   'CLOSED',
   'OVERLOADED',
   'READ_TIMEOUT',
@@ -44,35 +44,35 @@ const FAULTS: ReadonlySet<ErrorCode> = new Set([
 
 export class CircuitBreaker {
   readonly #runtime: Runtime;
-  readonly #tell: (state: CircuitState, error?: MendlogError) => void;
+  readonly #onChange: (state: CircuitState, error?: MendlogError) => void;
   #state: CircuitState = 'closed';
   #failures = 0;
-  /** How often it has opened since it was last closed. */
+  /** Times the circuit has opened since it was last closed. */
   #openings = 0;
-  /** When it may be tried again. */
+  /** When the next trial request is allowed. */
   #untilMs = 0;
 
-  constructor(runtime: Runtime, tell: (state: CircuitState, error?: MendlogError) => void) {
+  constructor(runtime: Runtime, onChange: (state: CircuitState, error?: MendlogError) => void) {
     this.#runtime = runtime;
-    this.#tell = tell;
+    this.#onChange = onChange;
   }
 
-  /** Then it lets everything, whatever the time. */
+  /** A closed circuit allows every request, so the caller need not read the clock. */
   get isClosed(): boolean {
     return this.#state === 'closed';
   }
 
-  /** What lets() would say, for whoever asks nothing yet. */
-  wouldLet(nowMs: number): boolean {
+  /** Like `allows()`, but does not use up the trial request. */
+  wouldAllow(nowMs: number): boolean {
     return this.#state === 'closed' || nowMs >= this.#untilMs;
   }
 
-  /** Whether the node is to be asked now: of one that is tried out, for one request. */
-  lets(nowMs: number): boolean {
+  /** Whether a request may be sent now. A half-open circuit allows one trial request. */
+  allows(nowMs: number): boolean {
     if (this.#state === 'closed') return true;
-    if (!this.wouldLet(nowMs)) return false;
+    if (!this.wouldAllow(nowMs)) return false;
     this.#untilMs = nowMs + TRIAL_MS;
-    if (this.#state === 'open') this.#become('half-open');
+    if (this.#state === 'open') this.#transition('half-open');
     return true;
   }
 
@@ -80,26 +80,26 @@ export class CircuitBreaker {
     this.#failures = 0;
     if (this.#state === 'closed') return;
     this.#openings = 0;
-    this.#become('closed');
+    this.#transition('closed');
   }
 
   failed(error: MendlogError, nowMs: number): void {
     if (!FAULTS.has(error.code)) {
-      // Whoever refuses a request works.
-      if (!UNTELLING.has(error.code)) this.succeeded();
+      // A node that rejects a request is working.
+      if (!INCONCLUSIVE.has(error.code)) this.succeeded();
       return;
     }
     this.#failures++;
-    const isOver =
+    const shouldOpen =
       this.#state === 'half-open' || (this.#state === 'closed' && this.#failures >= FAILURES_MAX);
-    if (!isOver) return;
+    if (!shouldOpen) return;
     this.#openings++;
     this.#untilMs = nowMs + backoffMs(PAUSE, this.#openings, this.#runtime.random());
-    this.#become('open', error);
+    this.#transition('open', error);
   }
 
-  #become(state: CircuitState, error?: MendlogError): void {
+  #transition(state: CircuitState, error?: MendlogError): void {
     this.#state = state;
-    this.#tell(state, error);
+    this.#onChange(state, error);
   }
 }

@@ -1,4 +1,4 @@
-/** The client: partitions of one cluster, over one connection to each of its nodes. */
+/** The cluster client. It keeps one connection to each node. */
 
 import { checkPartitionName, type Level, MendlogError, secretReadings } from '@mendlog/core';
 import type { ConnectionKey } from '@mendlog/transport/connection';
@@ -27,20 +27,20 @@ import { type CreateTokenOptions, TOKEN_OPTION_NAMES, type Token, TokenChanges }
 import { WriteBatcher } from './write-batcher.js';
 
 export interface ClientOptions {
-  /** One or more nodes, by URL or as `createNode` returns them in this process; the others are found through them. */
+  /** One or more seed nodes: URLs, or in-process nodes from `createNode`. The others are discovered. */
   readonly nodes: readonly (string | LocalNode)[];
   /**
-   * The cluster secret, as text or as the bytes of its file: nodes that are not on loopback are reached by TLS with it, and
-   * refuse a client without.
+   * The cluster secret, as a string or the bytes of its file. Nodes that are not on loopback are reached over
+   * TLS keyed with this secret, and reject clients without it.
    */
   readonly secret?: string | Uint8Array | undefined;
-  /** Where the cluster wants one: `mendlog token create` makes it. With the secret none is needed. */
+  /** Access token from `mendlog token create`, if the cluster requires one. Not needed with `secret`. */
   readonly token?: string | undefined;
-  /** For calls that name no level; by default that of the partition, else of the node (QUORUM). */
+  /** Default consistency level. If unset, the partition's level applies, then the node's (QUORUM). */
   readonly consistency?: Level | undefined;
-  /** How long an attempt of a call may take, and how long the first one waits for a node; Infinity: as long as it takes. */
+  /** Timeout of each attempt of a call, and of the initial connection. Defaults to 5000; may be Infinity. */
   readonly timeoutMs?: number | undefined;
-  /** Told when a node that fails again and again is asked no longer, when it is tried out, and when it is asked again. */
+  /** Called when the circuit breaker of a repeatedly failing node opens, half-opens or closes. */
   readonly onCircuit?: ((event: CircuitEvent) => void) | undefined;
 }
 
@@ -49,24 +49,27 @@ export type ValueOptions<T> =
   | { readonly schema: Schema<T>; readonly codec?: never };
 
 export interface Client extends AsyncDisposable {
-  /** Values are JSON unless a codec says otherwise; a schema types and checks them. */
+  /** Returns a partition handle. Values are JSON by default; pass a `codec`, or a `schema` to validate. */
   partition(name: string): Partition<unknown>;
   partition<T>(name: string, options: ValueOptions<T>): Partition<T>;
-  /** All partitions, in order of name. Throws UNAVAILABLE where nodes are away that may hold others. */
+  /** Lists all partitions by name. Throws UNAVAILABLE if unreachable nodes could make the list incomplete. */
   partitions(options?: ChangeOptions): AsyncGenerator<PartitionTotals, void, undefined>;
   /**
-   * Creates a partition with options of its own; one without begins by itself with its first write. Rejects with
-   * PARTITION_EXISTS. WRITE_TIMEOUT and CONNECTION_LOST: it may still take effect.
+   * Creates a partition with its own options. Without this, the first write creates it with the defaults.
+   * Rejects with PARTITION_EXISTS. After WRITE_TIMEOUT or CONNECTION_LOST it may still take effect.
    */
   createPartition(name: string, options?: CreatePartitionOptions): Promise<PartitionDetails>;
   /**
-   * Makes a token that may do no more than this client, and live no longer. `token` is what programs show, and is told this
-   * once. Rejects with FORBIDDEN.
+   * Creates an access token, which cannot exceed this client's permissions or outlive its token. The secret
+   * value, `token`, is returned only this once. Rejects with FORBIDDEN.
    */
   createToken(name: string, options: CreateTokenOptions): Promise<Token & { readonly token: string }>;
-  /** Those that this client may revoke, the oldest first. */
+  /** Lists the tokens that this client may revoke, oldest first. */
   tokens(options?: ChangeOptions): Promise<Token[]>;
-  /** Ends a token, and all that it has made. Rejects with NOT_FOUND, and with WRITE_TIMEOUT where few nodes know it so far. */
+  /**
+   * Revokes a token and all tokens created with it. Rejects with NOT_FOUND, or with WRITE_TIMEOUT if too few
+   * nodes have stored the revocation so far.
+   */
   revokeToken(id: string, options?: ChangeOptions): Promise<Token>;
   close(): Promise<void>;
 }
@@ -81,10 +84,10 @@ const CLIENT_OPTION_NAMES = namesOf<ClientOptions>({
 });
 const VALUE_OPTION_NAMES = new Set(['codec', 'schema']);
 const TIMEOUT_MS_DEFAULT = 5000;
-/** A hundred years: Infinity, as a time that can be added to others. */
+/** 100 years: stands in for Infinity in deadline arithmetic. */
 const TIMEOUT_MS_MAX = 100 * 365 * 24 * 3600 * 1000;
 
-/** Connects in the background; the first call waits until a node is reached. Throws BAD_CONFIG. */
+/** Creates a client. It connects in the background; the first call waits for a node. Throws BAD_CONFIG. */
 export function createClient(options: ClientOptions): Client {
   return createClientOn(systemNetwork, options);
 }
@@ -155,14 +158,14 @@ export function createClientOn(network: NetworkPorts, options: ClientOptions): C
 }
 
 /**
- * What the connections show, in turn: the nodes may go on with the secret as an earlier version read it, and those of earlier
- * builds take no proof of it.
+ * The credentials that a connection tries, in order. Nodes may still use the secret as an earlier release
+ * parsed it, and older nodes do not accept the owner proof.
  */
 function keysOf({ secret, token }: ClientOptions): ConnectionKey[] {
   if (token !== undefined && !/^mendlog_[0-9a-z_]+$/.test(token))
     throw new MendlogError(
       'BAD_CONFIG',
-      'token is not one of Mendlog: these look like mendlog_3f9a0c12de5b_...',
+      'token is not a Mendlog token: expected the form mendlog_3f9a0c12de5b_...',
     );
   if (secret === undefined) return [{ token }];
   const { meant, earlier } = secretReadings(secret);

@@ -1,11 +1,11 @@
-/** How values become bytes and back. JSON is the default; text and bytes are there for logs. */
+/** Converts values to and from bytes. The default is JSON; see also `textCodec` and `bytesCodec`. */
 
 export interface Codec<T> {
   encode(value: T): Uint8Array;
   decode(bytes: Uint8Array): T;
 }
 
-/** Anything that checks a value and returns it typed: a zod schema is one. */
+/** Validates a value and returns it typed. A zod schema fits this interface. */
 export interface Schema<T> {
   parse(value: unknown): T;
 }
@@ -13,33 +13,33 @@ export interface Schema<T> {
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** By the `encode` of our own codecs: what makes the text that it encodes. */
-const textMakers = new WeakMap<object, { textOf(value: unknown): string }>();
+/** Maps the `encode` of each built-in text-based codec to its value-to-string function. */
+const stringifiers = new WeakMap<object, { textOf(value: unknown): string }>();
 
 function asUtf8<T>(textOf: (value: T) => string): Codec<T>['encode'] {
   const encode = (value: T) => encoder.encode(textOf(value));
-  textMakers.set(encode, { textOf });
+  stringifiers.set(encode, { textOf });
   return encode;
 }
 
 /**
- * As `codec.encode()`, for bytes that the app never sees: they may lie in the pool of Node.js. A buffer of its own for each
- * value would be a quarter of what a write costs the client.
+ * Like `codec.encode()`, for bytes that the application never sees, so they may use Node's buffer pool.
+ * Allocating a buffer per value would be a quarter of the client's cost per write.
  */
 export function encodePooled<T>(codec: Codec<T>, value: T): Uint8Array {
-  const maker = textMakers.get(codec.encode);
-  return maker === undefined ? codec.encode(value) : Buffer.from(maker.textOf(value));
+  const stringifier = stringifiers.get(codec.encode);
+  return stringifier === undefined ? codec.encode(value) : Buffer.from(stringifier.textOf(value));
 }
 
 /**
- * JSON; with a schema, values are checked on the way in and on the way out. One whose JSON the schema could not read again,
- * such as a Date under `z.date()`, is refused on the way in.
+ * JSON codec. With a schema, values are validated on both write and read. A write is rejected if the schema
+ * could not parse the value back from JSON, such as a Date under `z.date()`.
  */
 export function jsonCodec<T>(schema?: Schema<T>): Codec<T> {
   return {
     encode: asUtf8((value) => {
       const text = JSON.stringify(schema === undefined ? value : schema.parse(value));
-      if (text === undefined) throw new TypeError('the value has no JSON form');
+      if (text === undefined) throw new TypeError('the value cannot be serialized as JSON');
       if (schema !== undefined) checkReadable(schema, text);
       return text;
     }),
@@ -54,7 +54,7 @@ function checkReadable<T>(schema: Schema<T>, text: string): void {
   try {
     schema.parse(JSON.parse(text));
   } catch (cause) {
-    throw new TypeError('the schema would not read back what JSON makes of the value', { cause });
+    throw new TypeError('the value does not match the schema after a JSON round trip', { cause });
   }
 }
 
@@ -67,7 +67,7 @@ export const textCodec: Codec<string> = {
   decode: (bytes) => decoder.decode(bytes),
 };
 
-/** Bytes as they are. */
+/** Raw bytes, passed through unchanged. */
 export const bytesCodec: Codec<Uint8Array> = {
   encode(value) {
     if (!(value instanceof Uint8Array)) throw new TypeError(`expected a Uint8Array, not ${typeof value}`);

@@ -1,27 +1,27 @@
 /**
- * The values of pages, one after another. It does what an async generator with two loops does, with one promise for a value
- * that is at hand in place of that one's three turns of the microtask queue.
+ * Flattens pages into their values. Equivalent to an async generator with two nested loops, but a buffered
+ * value costs one promise instead of three microtasks.
  */
 export function flattened<Value>(
   pages: AsyncIterable<Generator<Value, void, undefined>>,
 ): AsyncGenerator<Value, void, undefined> {
   let current: Generator<Value, void, undefined> | undefined;
-  async function* both() {
+  async function* flatten() {
     for await (current of pages) for (const value of current) yield value;
   }
-  const values = both();
-  /** Calls that `values` has not answered yet: later ones queue behind them. */
+  const values = flatten();
+  /** Pending calls to `values`. Later calls queue behind them. */
   let waiting = 0;
-  const queued = (answer: Promise<IteratorResult<Value, void>>) => {
+  const queued = (result: Promise<IteratorResult<Value, void>>) => {
     waiting++;
-    return answer.finally(() => waiting--);
+    return result.finally(() => waiting--);
   };
   const flat = {
     [Symbol.toStringTag]: 'AsyncGenerator',
     next() {
       try {
-        const atHand = waiting === 0 ? current?.next() : undefined;
-        return atHand?.done === false ? Promise.resolve(atHand) : queued(values.next());
+        const buffered = waiting === 0 ? current?.next() : undefined;
+        return buffered?.done === false ? Promise.resolve(buffered) : queued(values.next());
       } catch (thrown) {
         return queued(values.throw(thrown));
       }

@@ -1,7 +1,7 @@
 /**
- * Coalesces reads of keys: what is called in one turn of the event loop goes out as one request per node,
- * as long as its level is the same. Requests under way per node are bounded, and so is what waits. Keys that an
- * answer has no room for go out again, before the others: each answer has one record at least.
+ * Batches key reads: gets issued in one event-loop iteration become one request per node and consistency
+ * level. Both in-flight requests per node and queued gets are bounded. Keys that do not fit in a response are
+ * resent ahead of the queue; every response holds at least one record.
  */
 import {
   BoundedQueue,
@@ -15,7 +15,7 @@ import {
   toMendlogError,
 } from '@mendlog/core';
 import type { Span } from '@mendlog/transport/tracing';
-import { queueBounds, timeLeft, timeOver } from './backpressure.js';
+import { queueBounds, queueTimeout, timeLeft } from './backpressure.js';
 import type { NodeConnection, NodePool } from './node-pool.js';
 import { RequestPacer } from './request-pacer.js';
 import { traced, traceOf } from './traced.js';
@@ -25,20 +25,20 @@ interface PendingGet {
   readonly key: RecordKey;
   readonly level: Level | undefined;
   attempt: number;
-  /** Of the attempt, in the time of `performance.now()`. */
+  /** Deadline of the current attempt, on the runtime's monotonic clock. */
   deadlineMs: number;
   readonly span: Span | undefined;
   readonly resolve: (frame: Uint8Array | undefined) => void;
   readonly reject: (error: MendlogError) => void;
 }
 
-/** Gets of one level on their way to one node. */
+/** The queued gets for one node and consistency level. */
 interface Lane {
   readonly connection: NodeConnection;
   readonly level: Level | undefined;
   readonly queue: BoundedQueue<PendingGet>;
-  /** Those that an answer had no room for: they go first. */
-  readonly again: PendingGet[];
+  /** Gets that did not fit in a response. They are sent first. */
+  readonly overflow: PendingGet[];
   readonly pacer: RequestPacer;
 }
 
@@ -51,26 +51,26 @@ export class GetBatcher {
   #waiting = 0;
   #isScheduled = false;
 
-  /** A get may take so long from when it is called. */
+  /** `timeoutMs` includes the time that a get spends queued. */
   constructor(pool: NodePool, timeoutMs: number) {
     this.#pool = pool;
     this.#timeoutMs = timeoutMs;
   }
 
-  /** The frame of the record that holds the key, a tombstone where it was deleted. */
+  /** Returns the frame of the key's record, which is a tombstone if the key was deleted. */
   get(partition: string, key: RecordKey, level: Level | undefined): Promise<Uint8Array | undefined> {
     return traced(
       'get',
       partition,
       (span) =>
         new Promise((resolve, reject) => {
-          this.#ask({ partition, key, level, attempt: 1, deadlineMs: 0, span, resolve, reject });
+          this.#enqueue({ partition, key, level, attempt: 1, deadlineMs: 0, span, resolve, reject });
         }),
     );
   }
 
-  /** Throws where it is not let in. */
-  #ask(get: PendingGet): void {
+  /** Throws if the queue is full or no node is reachable. */
+  #enqueue(get: PendingGet): void {
     const { partition, key, level } = get;
     const lane = this.#laneOf(this.#pool.pick(partition), level);
     const nowMs = this.#pool.runtime.now();
@@ -82,7 +82,7 @@ export class GetBatcher {
     this.#schedule();
   }
 
-  /** Reads change nothing, so one that a dying node took along is asked of the next node. */
+  /** Reads are idempotent, so a get whose connection was lost is retried on the next node. */
   #failed(get: PendingGet, error: MendlogError): void {
     if (error.code !== 'CONNECTION_LOST' || get.attempt >= ATTEMPTS_MAX) {
       get.reject(error);
@@ -90,7 +90,7 @@ export class GetBatcher {
     }
     get.attempt++;
     try {
-      this.#ask(get);
+      this.#enqueue(get);
     } catch (thrown) {
       get.reject(toMendlogError(thrown));
     }
@@ -126,15 +126,15 @@ export class GetBatcher {
       connection,
       level,
       queue,
-      again: [],
+      overflow: [],
       pacer: new RequestPacer(this.#pool.runtime, () => this.#schedule()),
     };
   }
 
   #pump(lane: Lane): void {
     while (
-      lane.again.length + lane.queue.length > 0 &&
-      lane.pacer.mayGo(lane.queue.length >= LIMITS.rangesMax)
+      lane.overflow.length + lane.queue.length > 0 &&
+      lane.pacer.canSend(lane.queue.length >= LIMITS.rangesMax)
     ) {
       const batch = this.#takeBatch(lane);
       if (batch.length === 0) continue;
@@ -144,15 +144,15 @@ export class GetBatcher {
     lane.queue.turned(this.#pool.runtime.now());
   }
 
-  /** As many as one request takes, without those whose time is over. */
-  #takeBatch({ again, queue }: Lane): PendingGet[] {
+  /** Takes as many gets as fit in one request, and rejects those that have expired. */
+  #takeBatch({ overflow, queue }: Lane): PendingGet[] {
     const batch: PendingGet[] = [];
     const nowMs = this.#pool.runtime.now();
     while (batch.length < LIMITS.rangesMax) {
-      const get = again.shift() ?? queue.takeOldest();
+      const get = overflow.shift() ?? queue.takeOldest();
       if (get === undefined) break;
       this.#waiting--;
-      if (get.deadlineMs <= nowMs) get.reject(timeOver());
+      if (get.deadlineMs <= nowMs) get.reject(queueTimeout());
       else batch.push(get);
     }
     return batch;
@@ -167,25 +167,25 @@ export class GetBatcher {
         ...traceOf(batch),
       });
       const error = failed.length < batch.length ? undefined : failed[0]?.[1];
-      this.#pool.answered({ connection, error: error && MendlogError.fromShape(error) });
+      this.#pool.recordOutcome({ connection, error: error && MendlogError.fromShape(error) });
       const failures = failed.length === 0 ? undefined : new Map(failed);
-      const isShort = failures !== undefined && frames.some(({ length }) => length > 0);
-      const again: PendingGet[] = [];
+      const isTruncated = failures !== undefined && frames.some(({ length }) => length > 0);
+      const overflow: PendingGet[] = [];
       for (const [i, get] of batch.entries()) {
         const { resolve, reject } = get;
         const failure = failures?.get(i);
         const frame = frames[i];
-        if (failure?.code === 'TOO_LARGE' && isShort) again.push(get);
+        if (failure?.code === 'TOO_LARGE' && isTruncated) overflow.push(get);
         else if (failure !== undefined) this.#failed(get, MendlogError.fromShape(failure));
         else if (frame === undefined)
-          reject(new MendlogError('INTERNAL', 'the node answered without an outcome for this key'));
+          reject(new MendlogError('INTERNAL', 'the response has no result for this key'));
         else resolve(frame.length === 0 ? undefined : frame);
       }
-      lane.again.push(...again);
-      this.#waiting += again.length;
+      lane.overflow.push(...overflow);
+      this.#waiting += overflow.length;
     } catch (thrown) {
       const error = toMendlogError(thrown);
-      this.#pool.answered({ connection, error });
+      this.#pool.recordOutcome({ connection, error });
       for (const get of batch) this.#failed(get, error);
     }
   }

@@ -1,7 +1,7 @@
 /**
- * The client's connections: one to each node of the cluster, found through any of the given addresses,
- * and the choice of the node that a partition's calls go to: the first of its primaries that is
- * connected and not silent, since that is the one that coordinates.
+ * Connection pool: one connection to each node of the cluster, discovered through any seed address. A
+ * partition's calls are routed to the first replica that is connected and responsive, because that replica is
+ * the coordinator.
  */
 
 import type { Duplex } from 'node:stream';
@@ -18,11 +18,11 @@ export type NodeConnection = Connection<NodeCalls>;
 export interface PoolNode {
   readonly id: string;
   readonly connection: NodeConnection;
-  /** Resolves when the first attempt to connect has ended, well or not. */
+  /** Resolves when the first connection attempt has succeeded or failed. */
   readonly attempted: Promise<void>;
 }
 
-/** A node in this process: its client reaches it without the network. */
+/** A node in this process. The client connects to it without using the network. */
 export interface LocalNode {
   readonly id: string;
   readonly url: string;
@@ -36,9 +36,9 @@ function isLocal(node: unknown): node is LocalNode {
 interface NodePoolOptions {
   readonly network: NetworkPorts;
   readonly timeoutMs: number;
-  /** What connections show: the first that a node takes. */
+  /** Credentials, tried in order until a node accepts one. */
   readonly keys: readonly ConnectionKey[];
-  /** Told when a node is asked no longer, or again. */
+  /** Called when a node's circuit breaker changes state. */
   readonly onCircuit?: ((event: CircuitEvent) => void) | undefined;
 }
 
@@ -47,13 +47,13 @@ interface Layout {
   readonly nodes: readonly { readonly id: string; readonly url: string }[];
 }
 
-/** One text for all ways to write a node's URL, the path under which a proxy has it included. */
+/** Normalizes a node's URL, keeping any path prefix that a proxy serves it under. */
 function addressOf(url: string): string {
   const { origin, pathname } = new URL(url);
   return origin + pathname.replace(/\/+$/, '');
 }
 
-const PRIMARIES_REMEMBERED_MAX = 65_536;
+const REPLICA_SETS_CACHED_MAX = 65_536;
 const RETRY_MS = 50;
 const READ_ATTEMPTS_MAX = 3;
 
@@ -64,14 +64,14 @@ export class NodePool {
   readonly #breakers = new Map<NodeConnection, CircuitBreaker>();
   readonly #onCircuit: (event: CircuitEvent) => void;
   readonly #attempts = new Map<string, Promise<void>>();
-  readonly #primaries = new Map<string, readonly NodeConnection[]>();
+  readonly #replicaSets = new Map<string, readonly NodeConnection[]>();
   #lastPartition: string | undefined;
-  #lastPrimaries: readonly NodeConnection[] = [];
+  #lastReplicaSet: readonly NodeConnection[] = [];
   readonly #timeoutMs: number;
   readonly #keys: readonly ConnectionKey[];
-  /** Addresses on the network that were given. */
-  readonly #given: string[] = [];
-  /** By id: others may know the node by another address. */
+  /** Seed URLs, excluding in-process nodes. */
+  readonly #seedUrls: string[] = [];
+  /** URLs of in-process nodes by ID. The cluster may know such a node by another address. */
   readonly #localUrls = new Map<string, string>();
   #layout: Layout | undefined;
   #ready: Promise<void> | undefined;
@@ -82,7 +82,7 @@ export class NodePool {
     { network, timeoutMs, keys, onCircuit = () => {} }: NodePoolOptions,
   ) {
     if (!Array.isArray(nodes) || nodes.length === 0)
-      throw new MendlogError('BAD_CONFIG', 'nodes is empty or no list: give a list of at least one URL');
+      throw new MendlogError('BAD_CONFIG', 'nodes must be an array of at least one URL');
     this.#timeoutMs = timeoutMs;
     this.#keys = keys;
     this.#network = network;
@@ -92,8 +92,11 @@ export class NodePool {
       const local = isLocal(node) ? node : undefined;
       const url = local?.url ?? String(node);
       if (!/^https?:\/\/[^?#]+$/.test(url) || !URL.canParse(url))
-        throw new MendlogError('BAD_CONFIG', `nodes holds "${url}": a URL looks like http://127.0.0.1:8081`);
-      if (local === undefined) this.#given.push(url);
+        throw new MendlogError(
+          'BAD_CONFIG',
+          `nodes contains "${url}": expected a URL like http://127.0.0.1:8081`,
+        );
+      if (local === undefined) this.#seedUrls.push(url);
       else this.#localUrls.set(local.id, url);
       this.#connect(url, local && (() => local.connect()));
     }
@@ -103,18 +106,18 @@ export class NodePool {
     return this.#layout !== undefined;
   }
 
-  /** How many nodes hold a partition that has no other number; 0 until `ready` has resolved. */
+  /** The cluster's default replication factor, or 0 until `ready()` has resolved. */
   get replicationFactor(): number {
     return this.#layout?.replicationFactor ?? 0;
   }
 
-  /** A connection that is open and leads to none of the nodes by their own addresses: it was given as a gateway's. */
+  /** An open connection whose URL is not that of any node, and so must be a gateway's. */
   get openGateway(): NodeConnection | undefined {
-    const ofNodes = new Set(this.#layout?.nodes.map(({ url }) => addressOf(url)));
-    return [...this.#connections].find(([url, { isOpen }]) => isOpen && !ofNodes.has(url))?.[1];
+    const nodeAddresses = new Set(this.#layout?.nodes.map(({ url }) => addressOf(url)));
+    return [...this.#connections].find(([url, { isOpen }]) => isOpen && !nodeAddresses.has(url))?.[1];
   }
 
-  /** Resolves once the layout is known. Rejects with UNREACHABLE when no node answers in time. */
+  /** Resolves once the cluster layout is known. Rejects with UNREACHABLE if no node responds in time. */
   async ready(): Promise<void> {
     if (this.#layout !== undefined) return;
     this.#ready ??= this.#learnLayout().finally(() => {
@@ -123,79 +126,85 @@ export class NodePool {
     await this.#ready;
   }
 
-  /** The connection for a partition's calls. Throws UNREACHABLE or CLOSED: nothing was sent. */
+  /** Picks the connection for a partition's calls. Throws UNREACHABLE or CLOSED; nothing was sent. */
   pick(partition: string): NodeConnection {
-    return this.#pick(partition, this.#lets);
+    return this.#pick(partition, this.#allows);
   }
 
-  /** The one that pick() would choose now, where nothing is sent yet: a node that is to be tried out stays so. */
-  look(partition: string): NodeConnection {
-    return this.#pick(partition, this.#wouldLet);
+  /** Like `pick()`, but does not use up a circuit breaker's trial request. */
+  peek(partition: string): NodeConnection {
+    return this.#pick(partition, this.#wouldAllow);
   }
 
-  #pick(partition: string, lets: (connection: NodeConnection) => boolean): NodeConnection {
+  #pick(partition: string, allows: (connection: NodeConnection) => boolean): NodeConnection {
     if (this.#closed) throw new MendlogError('CLOSED', 'the client is closed');
-    const primaries = this.#replicaSetOf(partition);
-    for (const connection of primaries) if (connection.isResponsive && lets(connection)) return connection;
-    // Where no node is of any use, the usual one says best why.
-    const best = this.#anyOpen(lets) ?? this.#anyOpen();
+    const replicas = this.#replicaSetOf(partition);
+    for (const connection of replicas) if (connection.isResponsive && allows(connection)) return connection;
+    // If every circuit is open, use a node anyway: its error is the best explanation.
+    const best = this.#anyOpen(allows) ?? this.#anyOpen();
     if (best !== undefined) return best;
     throw this.#noneOpen('no node can be reached');
   }
 
-  /** Asks the node for a partition's calls, and notes what became of that. */
-  async ask<Answer>(
+  /** Sends a request to the partition's node and reports the outcome to that node's circuit breaker. */
+  async request<Result>(
     partition: string,
-    ask: (connection: NodeConnection) => Promise<Answer>,
-  ): Promise<Answer> {
+    send: (connection: NodeConnection) => Promise<Result>,
+  ): Promise<Result> {
     await this.ready();
     const connection = this.pick(partition);
     try {
-      const answer = await ask(connection);
-      this.answered({ connection });
-      return answer;
+      const result = await send(connection);
+      this.recordOutcome({ connection });
+      return result;
     } catch (thrown) {
-      this.answered({ connection, error: toMendlogError(thrown) });
+      this.recordOutcome({ connection, error: toMendlogError(thrown) });
       throw thrown;
     }
   }
 
-  /** As `ask`. Reads change nothing, so one that a dying node took along is asked of the next node. */
-  async read<Answer>(
+  /** Like `request()`, but retries on the next node after a lost connection, since reads are idempotent. */
+  async read<Result>(
     partition: string,
-    ask: (connection: NodeConnection) => Promise<Answer>,
+    send: (connection: NodeConnection) => Promise<Result>,
     signal?: AbortSignal,
-  ): Promise<Answer> {
+  ): Promise<Result> {
     for (let attempt = 1; ; attempt++) {
       try {
-        return await this.ask(partition, ask);
+        return await this.request(partition, send);
       } catch (thrown) {
-        const isOver = attempt >= READ_ATTEMPTS_MAX || signal?.aborted === true;
-        if (isOver || toMendlogError(thrown).code !== 'CONNECTION_LOST') throw thrown;
+        const isLastAttempt = attempt >= READ_ATTEMPTS_MAX || signal?.aborted === true;
+        if (isLastAttempt || toMendlogError(thrown).code !== 'CONNECTION_LOST') throw thrown;
       }
     }
   }
 
-  /** What became of a request: of one that failed in parts, undefined. */
-  answered({ connection, error }: { connection: NodeConnection; error?: MendlogError | undefined }): void {
+  /** Reports an outcome to the circuit breaker. `error` is undefined if any part of the request succeeded. */
+  recordOutcome({
+    connection,
+    error,
+  }: {
+    connection: NodeConnection;
+    error?: MendlogError | undefined;
+  }): void {
     const breaker = this.#breakers.get(connection);
     if (error === undefined) breaker?.succeeded();
     else breaker?.failed(error, this.runtime.now());
   }
 
-  readonly #lets = (connection: NodeConnection): boolean =>
-    this.#tripped(connection)?.lets(this.runtime.now()) ?? true;
+  readonly #allows = (connection: NodeConnection): boolean =>
+    this.#tripped(connection)?.allows(this.runtime.now()) ?? true;
 
-  readonly #wouldLet = (connection: NodeConnection): boolean =>
-    this.#tripped(connection)?.wouldLet(this.runtime.now()) ?? true;
+  readonly #wouldAllow = (connection: NodeConnection): boolean =>
+    this.#tripped(connection)?.wouldAllow(this.runtime.now()) ?? true;
 
-  /** Only of these the clock is asked: each write comes by twice. */
+  /** The breaker, unless it is closed. Avoids a clock read on a path that every write takes twice. */
   #tripped(connection: NodeConnection): CircuitBreaker | undefined {
     const breaker = this.#breakers.get(connection);
     return breaker?.isClosed === false ? breaker : undefined;
   }
 
-  /** All nodes, the partition's primaries first. Throws CLOSED. */
+  /** All nodes, starting with the partition's replicas. Throws CLOSED. */
   nodesFor(partition: string): readonly PoolNode[] {
     if (this.#closed) throw new MendlogError('CLOSED', 'the client is closed');
     const { nodes = [] } = this.#layout ?? {};
@@ -212,7 +221,7 @@ export class NodePool {
     for (const connection of this.#connections.values()) connection.close();
   }
 
-  /** Each node with what is wrong; one that is there and does not take this client says most. */
+  /** The error for when no connection is open: a node's rejection if any, else each node's failure. */
   #noneOpen(what: string): MendlogError {
     const causes = [...this.#connections.values()].flatMap(({ failure }) => failure ?? []);
     const refused = causes.find(({ code }) => code !== 'UNREACHABLE');
@@ -221,7 +230,7 @@ export class NodePool {
     return new MendlogError('UNREACHABLE', `${what}: ${nodes.join(', ')}`, { cause: causes[0] });
   }
 
-  /** One that answers, if there is any, else one that is at least connected. */
+  /** A responsive connection if there is one, otherwise any open connection. */
   #anyOpen(isWanted = (_: NodeConnection) => true): NodeConnection | undefined {
     let silent: NodeConnection | undefined;
     for (const connection of this.#connections.values()) {
@@ -232,22 +241,22 @@ export class NodePool {
     return silent;
   }
 
-  #tellCircuit(event: CircuitEvent): void {
+  #notifyCircuit(event: CircuitEvent): void {
     try {
       this.#onCircuit(event);
     } catch (thrown) {
-      process.emitWarning(`onCircuit has thrown: ${toMendlogError(thrown).message}`);
+      process.emitWarning(`onCircuit threw an error: ${toMendlogError(thrown).message}`);
     }
   }
 
   /**
-   * Nodes tell each other's addresses without HTTPS: whoever was given it goes on with it. Whoever was given none, but a node in
-   * this process, shows nothing in the clear to others that it has not named.
+   * Nodes advertise `http:` URLs. Upgrades one to `https:` if all seed URLs use it. With only in-process
+   * seeds, upgrades it unless it is on loopback or secured by the cluster secret, to avoid plaintext.
    */
-  #asGiven(url: string): string {
+  #withSeedScheme(url: string): string {
     const isEncrypted = this.#keys.some(({ psk }) => psk !== undefined) || isLoopback(new URL(url).hostname);
     const isSecured =
-      this.#given.length > 0 ? this.#given.every((given) => given.startsWith('https:')) : !isEncrypted;
+      this.#seedUrls.length > 0 ? this.#seedUrls.every((seed) => seed.startsWith('https:')) : !isEncrypted;
     return isSecured ? url.replace(/^http:/, 'https:') : url;
   }
 
@@ -255,10 +264,10 @@ export class NodePool {
     const key = addressOf(url);
     if (this.#connections.has(key)) return;
     const attempted = new Promise<void>((resolve) => {
-      const [shown, ...otherKeys] = this.#keys;
+      const [firstKey, ...otherKeys] = this.#keys;
       const how = {
         timeoutMs: this.#timeoutMs,
-        ...shown,
+        ...firstKey,
         otherKeys,
         connect,
         onOpen: resolve,
@@ -266,9 +275,9 @@ export class NodePool {
       };
       const connection: NodeConnection = new Connection({ url: key, ...how }, this.#network);
       this.#connections.set(key, connection);
-      // What a listener throws is none of the call's that has told it.
-      const tell = (event: CircuitEvent) => this.runtime.queueMicrotask(() => this.#tellCircuit(event));
-      const breaker = new CircuitBreaker(this.runtime, (state, error) => tell({ url: key, state, error }));
+      // Deferred, so that an exception in the listener cannot fail the call that triggered it.
+      const notify = (event: CircuitEvent) => this.runtime.queueMicrotask(() => this.#notifyCircuit(event));
+      const breaker = new CircuitBreaker(this.runtime, (state, error) => notify({ url: key, state, error }));
       this.#breakers.set(connection, breaker);
     });
     this.#attempts.set(key, attempted);
@@ -276,19 +285,19 @@ export class NodePool {
 
   #replicaSetOf(partition: string): readonly NodeConnection[] {
     if (this.#layout === undefined) return [];
-    // A write asks twice.
-    if (partition === this.#lastPartition) return this.#lastPrimaries;
-    let connections = this.#primaries.get(partition);
+    // Every write looks its partition up twice.
+    if (partition === this.#lastPartition) return this.#lastReplicaSet;
+    let connections = this.#replicaSets.get(partition);
     if (connections === undefined) {
       const { nodes, replicationFactor } = this.#layout;
       const urlOf = new Map(nodes.map(({ id, url }) => [id, addressOf(url)]));
-      const { primaries } = preferenceList(partition, [...urlOf.keys()], replicationFactor);
-      connections = primaries.flatMap((id) => this.#connections.get(urlOf.get(id) ?? '') ?? []);
-      if (this.#primaries.size >= PRIMARIES_REMEMBERED_MAX) this.#primaries.clear();
-      this.#primaries.set(partition, connections);
+      const { primaries: replicas } = preferenceList(partition, [...urlOf.keys()], replicationFactor);
+      connections = replicas.flatMap((id) => this.#connections.get(urlOf.get(id) ?? '') ?? []);
+      if (this.#replicaSets.size >= REPLICA_SETS_CACHED_MAX) this.#replicaSets.clear();
+      this.#replicaSets.set(partition, connections);
     }
     this.#lastPartition = partition;
-    this.#lastPrimaries = connections;
+    this.#lastReplicaSet = connections;
     return connections;
   }
 
@@ -307,7 +316,7 @@ export class NodePool {
       if (layout !== undefined) {
         const nodes = layout.nodes.map(({ id, url }) => ({
           id,
-          url: this.#localUrls.get(id) ?? this.#asGiven(url),
+          url: this.#localUrls.get(id) ?? this.#withSeedScheme(url),
         }));
         this.#layout = { ...layout, nodes };
         for (const { url } of nodes) this.#connect(url);

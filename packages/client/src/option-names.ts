@@ -1,20 +1,20 @@
 /**
- * Options that a call does not have: a program that gives one runs on, since it was ignored until now, and whoever
- * mistyped it learns so by a warning of the process.
+ * Detects unknown option names. They cause a process warning rather than an error, because earlier releases
+ * ignored them and existing programs must keep running.
  */
 import { nearestName } from '@mendlog/core';
 
 const warned = new Set<string>();
 const WARNED_MAX = 100;
 
-/** All names of a type of options: one that is left out does not compile. */
+/** The keys of an options type. Omitting one is a compile error. */
 export function namesOf<Options>(names: Record<keyof Options, true>): ReadonlySet<string> {
   return new Set(Object.keys(names));
 }
 
-/** Warns once of each name, up to a number of them. */
+/** Warns once per unknown name, up to WARNED_MAX names. */
 export function checkNames(call: string, options: object, names: ReadonlySet<string>): void {
-  // A text would have its characters for names.
+  // Iterating over a string would report its indexes as names.
   if (typeof options !== 'object') return;
   for (const name in options) {
     if (names.has(name)) continue;

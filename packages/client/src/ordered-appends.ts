@@ -1,14 +1,14 @@
 /**
- * Appends that keep the order of their calls though none is awaited: of a partition one batch is under way, and what
- * is called meanwhile is the next. A batch with an append of unknown outcome, or one that was refused for its version
- * alone, goes again from the first such append on, all of it anew: each record then has a version above those called
- * before it, and above those that the first attempt may have left.
+ * Keeps concurrent appends in call order. Each partition has one batch in flight; appends issued meanwhile
+ * form the next. If an append has an unknown outcome or is rejected only for its version, it and all later
+ * appends of the batch are rewritten. Each record thus gets a version higher than those of earlier calls, and
+ * higher than any that the first attempt may have stored.
  */
 
 import { type Draft, draftBytes, draftOf, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { newAppendKey } from './append-keys.js';
-import { isTooLate, isUnknown, pauseAfter, SENDS_MAX } from './append-retry.js';
+import { isStaleVersion, isUnknown, pauseAfter, SENDS_MAX } from './append-retry.js';
 import type { WriteBatcher, WriteHow, WriteResult } from './write-batcher.js';
 
 interface PendingAppend {
@@ -26,18 +26,18 @@ export class OrderedAppends {
   readonly #runtime: Runtime;
   readonly #batcher: Pick<WriteBatcher, 'write'>;
   readonly #ready: () => Promise<void>;
-  /** Partitions with appends that wait or are under way. */
+  /** Partitions with queued or in-flight appends. */
   readonly #queues = new Map<string, PendingAppend[]>();
   #waitingBytes = 0;
 
-  /** `ready` resolves once nodes are known; it is waited for here, since a wait before would let calls overtake. */
+  /** `ready` resolves once the nodes are known. Awaiting it before queueing could reorder the calls. */
   constructor(runtime: Runtime, batcher: Pick<WriteBatcher, 'write'>, ready: () => Promise<void>) {
     this.#runtime = runtime;
     this.#batcher = batcher;
     this.#ready = ready;
   }
 
-  /** Rejects as an append that is retried, and with OVERLOADED where too much waits: nothing was sent. */
+  /** Rejects like `appendOnce`, or with OVERLOADED if the queue is full, in which case nothing was sent. */
   append(partition: string, value: Uint8Array, how: WriteHow): Promise<WriteResult> {
     return new Promise((resolve, reject) => {
       const id = newAppendKey(this.#runtime);
@@ -51,9 +51,9 @@ export class OrderedAppends {
         queue.push(append);
         return;
       }
-      const begun = [append];
-      this.#queues.set(partition, begun);
-      this.#runtime.setImmediate(() => void this.#sendAll(partition, begun));
+      const newQueue = [append];
+      this.#queues.set(partition, newQueue);
+      this.#runtime.setImmediate(() => void this.#sendAll(partition, newQueue));
     });
   }
 
@@ -68,25 +68,26 @@ export class OrderedAppends {
     this.#queues.delete(partition);
   }
 
-  /** Ends when each append of the batch is answered. */
+  /** Resolves when every append of the batch has settled. */
   async #send(partition: string, batch: PendingAppend[]): Promise<void> {
-    let open = batch;
-    // The first retry of a record completes what it finds, which might lie below what goes anew: it is left out. Later ones
-    // write anew what was not trimmed.
-    for (let attempt = 0; open.length > 0; attempt = Math.max(2, attempt + 1)) {
+    let pending = batch;
+    // Attempt 1 is skipped: it would complete an existing record, whose version may be lower than those being
+    // rewritten. Later attempts rewrite any record that was not trimmed.
+    for (let attempt = 0; pending.length > 0; attempt = Math.max(2, attempt + 1)) {
       const outcomes = await Promise.allSettled(
-        open.map((append) => {
+        pending.map((append) => {
           const how = attempt === 0 ? append.how : { ...append.how, isRetry: true };
           return this.#batcher.write(partition, draftFor(append, attempt), how);
         }),
       );
-      const goesAgain =
-        attempt >= SENDS_MAX ? -1 : outcomes.findIndex((outcome, i) => isOpen(outcome, open[i]));
-      const ended = goesAgain === -1 ? open.length : goesAgain;
-      for (let i = 0; i < ended; i++) settle(open[i] as PendingAppend, outcomes[i] as Outcome);
-      for (let i = ended; i < open.length; i++) noteUnknown(open[i] as PendingAppend, outcomes[i] as Outcome);
-      open = open.slice(ended);
-      if (open.length > 0) await pauseAfter(this.#runtime, attempt + 1);
+      const retryFrom =
+        attempt >= SENDS_MAX ? -1 : outcomes.findIndex((outcome, i) => needsRetry(outcome, pending[i]));
+      const ended = retryFrom === -1 ? pending.length : retryFrom;
+      for (let i = 0; i < ended; i++) settle(pending[i] as PendingAppend, outcomes[i] as Outcome);
+      for (let i = ended; i < pending.length; i++)
+        noteUnknown(pending[i] as PendingAppend, outcomes[i] as Outcome);
+      pending = pending.slice(ended);
+      if (pending.length > 0) await pauseAfter(this.#runtime, attempt + 1);
     }
   }
 }
@@ -110,11 +111,11 @@ function draftFor({ value, id }: Pick<PendingAppend, 'value' | 'id'>, attempt: n
   return draftOf({ value, append: { id, attempt } });
 }
 
-/** Whether another attempt may tell what became of it. */
-function isOpen(outcome: Outcome, append: PendingAppend | undefined): boolean {
+/** Whether a retry could resolve the append's outcome. */
+function needsRetry(outcome: Outcome, append: PendingAppend | undefined): boolean {
   if (outcome.status === 'fulfilled') return false;
   const error = toMendlogError(outcome.reason);
-  return isUnknown(error) || isTooLate(error) || (append?.unknown !== undefined && error.retryable);
+  return isUnknown(error) || isStaleVersion(error) || (append?.unknown !== undefined && error.retryable);
 }
 
 function settle({ resolve, reject, unknown }: PendingAppend, outcome: Outcome): void {
@@ -125,11 +126,10 @@ function settle({ resolve, reject, unknown }: PendingAppend, outcome: Outcome): 
   }
 }
 
-/** What was stored behind an append that goes again has too low a version by then: it goes again too. */
+/** An append stored after one that is being retried would end up out of order, so it is retried too. */
 function noteUnknown(append: PendingAppend, outcome: Outcome): void {
   if (outcome.status === 'fulfilled') {
-    const why =
-      'the record is stored, but perhaps before one that was appended first: the outcome is unknown';
+    const why = 'the record was stored, but possibly ahead of an earlier append: the outcome is unknown';
     append.unknown = new MendlogError('WRITE_TIMEOUT', why);
     return;
   }

@@ -1,6 +1,6 @@
 /**
- * Partitions as a whole: which there are, and their changes. Any node takes a change to the one that coordinates the
- * partition. None is made twice: after a lost connection its outcome is unknown, and whoever asked decides.
+ * Lists and administers partitions. Any node forwards a change to the partition's coordinator. Changes are
+ * never retried: after a lost connection the outcome is unknown, and the caller decides what to do.
  */
 import { MendlogError, mergePartitions, unlessUnreachable } from '@mendlog/core';
 import type { Partitions } from '@mendlog/node';
@@ -27,35 +27,37 @@ export class PartitionChanges {
   }
 
   create(partitionId: string, { signal, ...options }: CreatePartitionOptions): Promise<PartitionDetails> {
-    return this.#ask(partitionId, signal, (calls) =>
+    return this.#request(partitionId, signal, (calls) =>
       calls.create.mutate({ partitionId, ...options }, { signal }),
     );
   }
 
   configure(partitionId: string, { signal, ...settings }: ConfigureOptions): Promise<PartitionDetails> {
-    return this.#ask(partitionId, signal, (calls) =>
+    return this.#request(partitionId, signal, (calls) =>
       calls.configure.mutate({ partitionId, ...settings }, { signal }),
     );
   }
 
   trim(partitionId: string, to: number, { signal }: ChangeOptions): Promise<PartitionDetails> {
-    return this.#ask(partitionId, signal, (calls) => calls.trim.mutate({ partitionId, to }, { signal }));
+    return this.#request(partitionId, signal, (calls) => calls.trim.mutate({ partitionId, to }, { signal }));
   }
 
   drop(partitionId: string, { signal }: ChangeOptions): Promise<PartitionDetails> {
-    return this.#ask(partitionId, signal, (calls) => calls.drop.mutate({ partitionId }, { signal }));
+    return this.#request(partitionId, signal, (calls) => calls.drop.mutate({ partitionId }, { signal }));
   }
 
   async details(partitionId: string, { signal }: ChangeOptions): Promise<PartitionDetails | undefined> {
     try {
-      return await this.#ask(partitionId, signal, (calls) => calls.get.query({ partitionId }, { signal }));
+      return await this.#request(partitionId, signal, (calls) =>
+        calls.get.query({ partitionId }, { signal }),
+      );
     } catch (thrown) {
       if (thrown instanceof MendlogError && thrown.code === 'NOT_FOUND') return undefined;
       throw thrown;
     }
   }
 
-  /** In order of name, fetched page by page. */
+  /** Lists partitions by name, one page at a time. */
   async *list({ signal }: ChangeOptions): AsyncGenerator<PartitionTotals, void, undefined> {
     let cursor: string | undefined;
     do {
@@ -65,38 +67,38 @@ export class PartitionChanges {
     } while (cursor !== undefined);
   }
 
-  #ask(
+  #request(
     partition: string,
     signal: AbortSignal | undefined,
-    ask: (calls: Calls) => Promise<Named>,
+    send: (calls: Calls) => Promise<Named>,
   ): Promise<PartitionDetails> {
     return untilAborted(signal, async () =>
-      named(await this.#pool.ask(partition, ({ call }) => ask(call.partitions))),
+      named(await this.#pool.request(partition, ({ call }) => send(call.partitions))),
     );
   }
 
-  /** A node knows only what it holds and what has options: together they know all, unless all replicas of one are away. */
+  /** Each node lists only partitions that it stores or that have options, so the pages are merged. */
   async #page(cursor: string | undefined): Promise<Partitions> {
     await this.#pool.ready();
-    const asked = { limit: PAGE_PARTITIONS, cursor };
-    const ask = async ({ call }: NodeConnection) =>
-      await call.partitions.list.query(asked).catch(unlessUnreachable);
+    const input = { limit: PAGE_PARTITIONS, cursor };
+    const request = async ({ call }: NodeConnection) =>
+      await call.partitions.list.query(input).catch(unlessUnreachable);
     const nodes = this.#pool.nodesFor('');
     await Promise.all(nodes.map(({ attempted }) => attempted));
-    const answers = await Promise.all(nodes.map(({ connection }) => ask(connection)));
-    const missing = nodes.flatMap(({ id }, i) => (answers[i] === undefined ? id : [])).sort();
-    const pages = answers.flatMap((page) => page ?? []);
+    const responses = await Promise.all(nodes.map(({ connection }) => request(connection)));
+    const missing = nodes.flatMap(({ id }, i) => (responses[i] === undefined ? id : [])).sort();
+    const pages = responses.flatMap((page) => page ?? []);
     if (missing.length < this.#pool.replicationFactor)
       return mergePartitions(pages, ({ partitionId }) => partitionId);
-    // Perhaps only a gateway can be reached from here: it has asked them all.
+    // The client may only be able to reach a gateway, which queries all nodes itself.
     const gateway = this.#pool.openGateway;
-    const page = gateway === undefined ? undefined : await ask(gateway);
+    const page = gateway === undefined ? undefined : await request(gateway);
     if (page !== undefined && (page.unreachable ?? []).length < this.#pool.replicationFactor) return page;
-    const why = `${missing.join(', ')} cannot be reached, and may hold partitions that no other node knows`;
+    const why = `${missing.join(', ')} cannot be reached, so the list of partitions may be incomplete`;
     throw new MendlogError('UNAVAILABLE', why, { details: { missing } });
   }
 }
 
-function named<Answer extends { readonly partitionId: string }>({ partitionId, ...rest }: Answer) {
+function named<Result extends { readonly partitionId: string }>({ partitionId, ...rest }: Result) {
   return { name: partitionId, ...rest };
 }

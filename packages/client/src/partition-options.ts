@@ -1,29 +1,29 @@
-/** What partitions are like, and what their changes can be told. */
+/** Partition details, and options for administering partitions. */
 import type { PartitionOptions, PartitionSettings } from '@mendlog/core';
 import { namesOf } from './option-names.js';
 
 export interface ChangeOptions {
-  /** Ends the wait: the call rejects with the signal's reason. Whether the change takes effect is unknown then. */
+  /** Aborts the call, which rejects with the signal's reason. A change may still take effect. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** What is left out follows the defaults of the cluster. */
+/** Omitted settings use the cluster defaults. */
 export interface ConfigureOptions extends PartitionSettings, ChangeOptions {}
 
-/** `replicationFactor`, how many nodes hold the partition, cannot be changed later. */
+/** `replicationFactor`, the number of nodes that store the partition, cannot be changed later. */
 export interface CreatePartitionOptions extends PartitionOptions, ChangeOptions {}
 
 export interface PartitionTotals {
   readonly name: string;
-  /** Those that are there; of a key the last one. */
+  /** Number of stored records, counting only the latest record of each key. */
   readonly records: number;
-  /** Of values, with what the store adds to each. */
+  /** Size of the values, including the store's per-record overhead. */
   readonly bytes: number;
   /** The highest counter. */
   readonly head: number;
   /** Records with a counter at or below it were trimmed. */
   readonly trimmedTo: number;
-  /** Ids of the nodes that hold the partition; the first that is alive coordinates it. */
+  /** IDs of the partition's replicas. The first live one is the coordinator. */
   readonly primaries: readonly string[];
 }
 
@@ -31,12 +31,11 @@ export interface PartitionDetails extends PartitionTotals, PartitionSettings {
   readonly replicationFactor: number;
 }
 
-const OF_CHANGES = { signal: true } as const;
-const OF_SETTINGS = { ...OF_CHANGES, consistency: true, retention: true } as const;
+const CHANGE_OPTIONS = { signal: true } as const;
+const SETTING_OPTIONS = { ...CHANGE_OPTIONS, consistency: true, retention: true } as const;
 
-/** By the name of the call. */
 export const CHANGE_OPTION_NAMES = {
-  change: namesOf<ChangeOptions>(OF_CHANGES),
-  configure: namesOf<ConfigureOptions>(OF_SETTINGS),
-  create: namesOf<CreatePartitionOptions>({ ...OF_SETTINGS, replicationFactor: true }),
+  change: namesOf<ChangeOptions>(CHANGE_OPTIONS),
+  configure: namesOf<ConfigureOptions>(SETTING_OPTIONS),
+  create: namesOf<CreatePartitionOptions>({ ...SETTING_OPTIONS, replicationFactor: true }),
 };

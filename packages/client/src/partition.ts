@@ -1,4 +1,4 @@
-/** A partition as an app sees it: append, put, get, delete, read and scan, with values of one type. */
+/** The client's handle to a partition: append, put, get, delete, read, scan and tail, with typed values. */
 import {
   checkPartitionName,
   type Draft,
@@ -53,26 +53,26 @@ import type { TailCursor } from './tail-cursor.js';
 import { untilAborted } from './until-aborted.js';
 import type { WriteBatcher, WriteHow, WriteResult } from './write-batcher.js';
 
-/** A record that has arrived, or the deletion of a key: `deleted` tells. */
+/** A record delivered by `tail()`. If `deleted` is true, it is the deletion of a key and has no value. */
 export type TailedRecord<T> = ((ReadRecord<T> & { readonly deleted?: never }) | DeletedKey) & {
-  /** Plain JSON; `tail({ from: cursor })` goes on behind this record. */
+  /** Pass it to `tail({ from: cursor })` to resume after this record. Serializable as JSON. */
   readonly cursor: TailCursor;
 };
 
-/** What a `delete` leaves: it has a version like any record, and no value. */
+/** The tombstone written by `delete()`. It has a version like any record, but no value. */
 interface DeletedKey extends Omit<ReadRecord<never>, 'value'> {
   readonly value?: never;
   readonly deleted: true;
 }
 
-/** What became of one of many writes. */
+/** The result of one write in `appendMany()` or `putMany()`. */
 export type WriteSettled =
   | ({ readonly ok: true } & WriteResult)
   | { readonly ok: false; readonly error: MendlogError };
 
 export interface PartitionOptions<T> {
   readonly codec: Codec<T>;
-  /** Undefined: what the partition, else the node says. */
+  /** If undefined, the partition's level applies, then the node's. */
   readonly consistency: Level | undefined;
   readonly pool: NodePool;
   readonly batcher: WriteBatcher;
@@ -87,7 +87,7 @@ export interface PartitionOptions<T> {
 export class Partition<T> {
   readonly name: string;
   readonly #options: PartitionOptions<T>;
-  readonly #usual: WriteHow;
+  readonly #defaultHow: WriteHow;
   readonly #reader: RecordReader<T>;
 
   /** @internal */
@@ -95,17 +95,18 @@ export class Partition<T> {
     checkPartitionName(name);
     this.name = name;
     this.#options = options;
-    this.#usual = { level: options.consistency, order: undefined };
+    this.#defaultHow = { level: options.consistency, order: undefined };
     this.#reader = new RecordReader({ partition: name, codec: options.codec, seen: options.seen });
   }
 
   /**
-   * Appends a record. Resolves when as many replicas as the level asks for have flushed it.
-   * An attempt of unknown outcome is followed by others, of which one record stays, and so is one that a busy node has
-   * refused, or that a trim or a fence overtook. UNREACHABLE, UNAVAILABLE, OVERLOADED, DISK_FULL, DISK_FAILED, TRIMMED, FENCED,
-   * CLOSED, TOO_LARGE and BAD_REQUEST (where the codec or schema refuses the value, its error is the cause): nothing was
-   * written. WRITE_TIMEOUT, CONNECTION_LOST and INTERNAL: after all
-   * attempts the outcome is unknown; another append would be a second record.
+   * Appends a record. Resolves once as many replicas as the consistency level requires have flushed it.
+   * Retries without creating duplicates after an unknown outcome, an overloaded node, or a concurrent trim or
+   * fence.
+   *
+   * Nothing was written after UNREACHABLE, UNAVAILABLE, OVERLOADED, DISK_FULL, DISK_FAILED, TRIMMED, FENCED,
+   * CLOSED, TOO_LARGE or BAD_REQUEST (whose `cause` is the codec's or schema's error, if any). After
+   * WRITE_TIMEOUT, CONNECTION_LOST or INTERNAL the outcome is unknown: appending again may store a duplicate.
    */
   append(value: T, options: AppendOptions = {}): Promise<WriteResult> {
     return promised(options, () => {
@@ -124,8 +125,8 @@ export class Partition<T> {
   }
 
   /**
-   * Appends many records, in their order where none is retried, and with `pipeline: 'ordered'` always. Never rejects:
-   * each has a result of its own, since one may be refused, or have an unknown outcome, and the others not.
+   * Appends several records. They keep their order unless one is retried, and always with
+   * `pipeline: 'ordered'`. Never rejects: each record can fail independently and has its own result.
    */
   async appendMany(values: Iterable<T>, options: AppendOptions = {}): Promise<WriteSettled[]> {
     return await settled(
@@ -134,7 +135,7 @@ export class Partition<T> {
     );
   }
 
-  /** Puts many records, each under its key. Never rejects, as `appendMany`. Of two of one key the later one stays. */
+  /** Puts several records. Like `appendMany()`, never rejects. If a key repeats, the later entry wins. */
   async putMany(
     entries: Iterable<readonly [key: string, value: T]>,
     options: WriteOptions = {},
@@ -146,8 +147,8 @@ export class Partition<T> {
   }
 
   /**
-   * Puts a record under a key, in place of the one that holds it. Rejects as `append`, but a put of unknown outcome
-   * is not retried: the retry would be a second write.
+   * Stores a value under a key, replacing the previous record. Rejects like `append()`, but is not retried
+   * after an unknown outcome, because the retry would be a second write.
    */
   put(key: string, value: T, options: WriteOptions = {}): Promise<WriteResult> {
     return promised(options, () => {
@@ -157,7 +158,7 @@ export class Partition<T> {
     });
   }
 
-  /** Deletes a key, whether or not a record holds it. Rejects as `put`. */
+  /** Deletes a key. Succeeds even if the key does not exist. Rejects like `put()`. */
   delete(key: string, options: WriteOptions = {}): Promise<WriteResult> {
     return promised(options, () => {
       checkNames('delete', options, OPTION_NAMES.write);
@@ -167,8 +168,8 @@ export class Partition<T> {
   }
 
   /**
-   * The record that holds a key, or undefined. Rejects with UNAVAILABLE, READ_TIMEOUT or OVERLOADED, and with
-   * MALFORMED where the codec cannot read the value.
+   * Returns the record stored under a key, or undefined. Rejects with UNAVAILABLE, READ_TIMEOUT or
+   * OVERLOADED, or with MALFORMED if the codec cannot decode the value.
    */
   async get(key: string, options: CallOptions = {}): Promise<ReadRecord<T> | undefined> {
     checkNames('get', options, OPTION_NAMES.read);
@@ -176,10 +177,10 @@ export class Partition<T> {
     const recordKey = putKey(key);
     const { gets, pool } = this.#options;
     const { consistency = this.#options.consistency, signal } = options;
-    const ask = () => gets.get(this.name, recordKey, consistency);
+    const send = () => gets.get(this.name, recordKey, consistency);
     const frame = await (signal === undefined && pool.isReady
-      ? ask()
-      : untilAborted(signal, () => pool.ready().then(ask)));
+      ? send()
+      : untilAborted(signal, () => pool.ready().then(send)));
     if (frame === undefined) return undefined;
     if (frameIsTombstone(frame)) {
       this.#options.seen.note(this.name, frameVersion(frame).counter);
@@ -189,8 +190,8 @@ export class Partition<T> {
   }
 
   /**
-   * The record with this version or counter, or undefined. Rejects with AMBIGUOUS_ID, UNAVAILABLE or
-   * READ_TIMEOUT, and with MALFORMED where the codec cannot read the value, the codec's error as its cause.
+   * Returns the record with this version or counter, or undefined. Rejects with AMBIGUOUS_ID, UNAVAILABLE or
+   * READ_TIMEOUT, or with MALFORMED if the codec cannot decode the value (`cause` is the codec's error).
    */
   async read(id: string | number, options: CallOptions = {}): Promise<ReadRecord<T> | undefined> {
     checkNames('read', options, OPTION_NAMES.read);
@@ -201,14 +202,14 @@ export class Partition<T> {
     if (found.length <= 1) return found[0];
     throw new MendlogError(
       'AMBIGUOUS_ID',
-      `${found.length} records carry the counter ${text}: name one by its version`,
+      `${found.length} records have the counter ${text}: specify the full version`,
       {
         details: { versions: found.map(({ version }) => version) },
       },
     );
   }
 
-  /** The records of a range in order of version, or from the last to the first, fetched page by page. */
+  /** Iterates over a range of records in order of version, or in reverse. Fetches one page at a time. */
   scan(options: ScanOptions = {}): AsyncGenerator<ReadRecord<T>, void, undefined> {
     return flattened(this.#scanned(options));
   }
@@ -224,11 +225,11 @@ export class Partition<T> {
       descending: options.reverse ?? false,
     };
     const time = { fromMs: options.fromTimeMs, toMs: options.toTimeMs };
-    const pages = scanPages(this.#options.pool.runtime, range, async (asked) => {
-      const input = { partition: this.name, range: asked, time, consistency };
-      const ask = ({ call }: NodeConnection) => call.batches.scan.query(input, { signal });
+    const pages = scanPages(this.#options.pool.runtime, range, async (pageRange) => {
+      const input = { partition: this.name, range: pageRange, time, consistency };
+      const send = ({ call }: NodeConnection) => call.batches.scan.query(input, { signal });
       const { packed, next } = await untilAborted(signal, () =>
-        this.#options.pool.read(this.name, ask, signal),
+        this.#options.pool.read(this.name, send, signal),
       );
       return { frames: decodeItems(packed), next };
     });
@@ -246,10 +247,10 @@ export class Partition<T> {
   }
 
   /**
-   * The records of the partition as they arrive at one of its replicas, each at least once, without an end: leave the
-   * loop, or abort the signal. Goes on by itself when a connection or a replica is lost. Throws UNAVAILABLE when no
-   * replica could be reached for `patienceMs`, CLOSED with the client, BAD_REQUEST for a cursor whose stores are gone,
-   * and MALFORMED for a value that the codec cannot read.
+   * Streams records as they arrive at one replica, at least once each, until you exit the loop or abort the
+   * signal. Reconnects and fails over automatically. Throws UNAVAILABLE if no replica is reachable for
+   * `patienceMs`, CLOSED if the client is closed, BAD_REQUEST if the stores that a cursor refers to no longer
+   * exist, and MALFORMED if the codec cannot decode a value.
    */
   tail(options: TailOptions = {}): AsyncGenerator<TailedRecord<T>, void, undefined> {
     checkNames('tail', options, TAIL_OPTION_NAMES);
@@ -270,29 +271,29 @@ export class Partition<T> {
     }
   }
 
-  /** How large the partition is, and its options; undefined where there is none of this name. */
+  /** Returns the partition's size, replicas and options, or undefined if it does not exist. */
   async details(options: ChangeOptions = {}): Promise<PartitionDetails | undefined> {
     checkNames('details', options, CHANGE_OPTION_NAMES.change);
     return await this.#options.changes.details(this.name, options);
   }
 
   /**
-   * Replaces all options: what is left out follows the cluster's defaults again. Rejects with NOT_FOUND where there is
-   * no such partition. WRITE_TIMEOUT and CONNECTION_LOST, here as of `trim` and `drop`: it may still take effect;
-   * `details` tells.
+   * Replaces all of the partition's options; omitted ones revert to the cluster defaults. Rejects with
+   * NOT_FOUND if the partition does not exist. After WRITE_TIMEOUT or CONNECTION_LOST the change may still
+   * take effect: check with `details()`.
    */
   async configure(options: ConfigureOptions): Promise<PartitionDetails> {
     checkNames('configure', options, CHANGE_OPTION_NAMES.configure);
     return await this.#options.changes.configure(this.name, options);
   }
 
-  /** Removes all records up to this one, itself included, by version or counter. Rejects as `configure`. */
+  /** Removes all records up to and including this version or counter. Rejects like `configure()`. */
   async trim(to: string | number, options: ChangeOptions = {}): Promise<PartitionDetails> {
     checkNames('trim', options, CHANGE_OPTION_NAMES.change);
     return await this.#options.changes.trim(this.name, idOf(to).counter, options);
   }
 
-  /** Removes all records and options; a later write begins the partition anew. Rejects as `configure`. */
+  /** Removes all records and options. A later write recreates the partition. Rejects like `configure()`. */
   async drop(options: ChangeOptions = {}): Promise<PartitionDetails> {
     checkNames('drop', options, CHANGE_OPTION_NAMES.change);
     return await this.#options.changes.drop(this.name, options);
@@ -308,16 +309,16 @@ export class Partition<T> {
   }
 
   #how({ consistency, order, signal }: WriteOptions): WriteHow {
-    // One object for all calls that say nothing: a batch is of one kind.
-    if (consistency === undefined && order === undefined && signal === undefined) return this.#usual;
+    // Calls without options share one object, so the batcher can compare them by identity.
+    if (consistency === undefined && order === undefined && signal === undefined) return this.#defaultHow;
     return { level: consistency ?? this.#options.consistency, order, signal };
   }
 }
 
 /**
- * What an async function would do with a throw, and nothing else: a call costs the batcher's promise. Each async
- * function on the way would add its own, a generator and a turn of the microtask queue, which at full load were a
- * quarter of what a record costs the client.
+ * Turns a synchronous throw into a rejection without the overhead of an async function. Each async function
+ * on this path would add a promise, a generator and a microtask, which at full load measured a quarter of the
+ * client's cost per record.
  */
 function promised({ signal }: WriteOptions, write: () => Promise<WriteResult>): Promise<WriteResult> {
   try {
@@ -327,13 +328,13 @@ function promised({ signal }: WriteOptions, write: () => Promise<WriteResult>): 
   }
 }
 
-/** What is not retried under one key cannot be sent again in order. Throws BAD_REQUEST. */
+/** Ordered appends rely on idempotent retries. Throws BAD_REQUEST. */
 function checkPipeline({ pipeline, idempotent }: AppendOptions): void {
   if (pipeline === undefined) return;
   if (pipeline !== 'ordered')
-    throw new MendlogError('BAD_REQUEST', `pipeline is ${String(pipeline)}: expected 'ordered', or nothing`);
+    throw new MendlogError('BAD_REQUEST', `pipeline is ${String(pipeline)}: expected 'ordered' or undefined`);
   if (idempotent === false)
-    throw new MendlogError('BAD_REQUEST', "pipeline: 'ordered' retries appends: leave idempotent: false out");
+    throw new MendlogError('BAD_REQUEST', "pipeline: 'ordered' needs retries; remove idempotent: false");
 }
 
 async function settled(
@@ -352,7 +353,7 @@ async function settled(
 }
 
 function aborted(signal: AbortSignal | undefined): MendlogError {
-  const why = 'the caller has aborted the write: its outcome is unknown';
+  const why = 'the caller aborted the write: its outcome is unknown';
   return new MendlogError('CONNECTION_LOST', why, { cause: signal?.reason });
 }
 
@@ -368,13 +369,14 @@ function encoded<T>(codec: Codec<T>, value: T): Uint8Array {
     return encodePooled(codec, value);
   } catch (cause) {
     const why = messageOf(cause);
-    throw new MendlogError('BAD_REQUEST', `the value is not what the codec takes: ${why}`, { cause });
+    throw new MendlogError('BAD_REQUEST', `the codec cannot encode the value: ${why}`, { cause });
   }
 }
 
-/** JavaScript lets it through, and without a key a put would be an append. */
+/** JavaScript callers can omit the key, which would turn a put into an append. */
 function checkKey(key: string): void {
-  if (typeof key !== 'string') throw new MendlogError('BAD_REQUEST', `a key is text, not ${typeof key}`);
+  if (typeof key !== 'string')
+    throw new MendlogError('BAD_REQUEST', `key must be a string, not ${typeof key}`);
 }
 
 function recordIdText(id: string | number): string {

@@ -1,7 +1,4 @@
-/**
- * Coalesces reads of records by their ids: what is called in one turn of the event loop, of one partition and at one level,
- * goes out as one request.
- */
+/** Batches reads by ID: those for one partition and level in one event-loop iteration share a request. */
 import { type Level, LIMITS, type MendlogError, toMendlogError } from '@mendlog/core';
 import type { Span } from '@mendlog/transport/tracing';
 import type { NodePool } from './node-pool.js';
@@ -14,7 +11,7 @@ interface PendingRead {
   readonly reject: (error: MendlogError) => void;
 }
 
-/** What the reads of one request have in common. */
+/** The queued reads for one partition and consistency level. */
 interface Lane {
   readonly partition: string;
   readonly level: Level | undefined;
@@ -29,7 +26,7 @@ export class ReadBatcher {
     this.#pool = pool;
   }
 
-  /** The frames with this id: of a counter there may be several. */
+  /** Returns the frames with this ID. A bare counter can match several. */
   read(partition: string, id: string, level: Level | undefined): Promise<readonly Uint8Array[]> {
     return traced(
       'read',
@@ -53,10 +50,10 @@ export class ReadBatcher {
     this.#lanes.clear();
     for (const lane of lanes)
       for (let start = 0; start < lane.reads.length; start += LIMITS.rangesMax)
-        void this.#ask({ ...lane, reads: lane.reads.slice(start, start + LIMITS.rangesMax) });
+        void this.#request({ ...lane, reads: lane.reads.slice(start, start + LIMITS.rangesMax) });
   }
 
-  async #ask({ partition, level, reads }: Lane): Promise<void> {
+  async #request({ partition, level, reads }: Lane): Promise<void> {
     const input = { partition, ids: reads.map(({ id }) => id), consistency: level };
     try {
       const { records } = await this.#pool.read(partition, ({ call }) =>
@@ -65,10 +62,10 @@ export class ReadBatcher {
       for (const [i, { resolve }] of reads.entries()) resolve(records[i]?.frames ?? []);
     } catch (thrown) {
       const error = toMendlogError(thrown);
-      // One by one they may fit, and those can be had that do not lie beside one that no replica can read.
-      const isShared = reads.length > 1 && (error.code === 'TOO_LARGE' || error.code === 'READ_TIMEOUT');
+      // Retry individually: each may fit by itself, and one unreadable record must not fail the rest.
+      const shouldSplit = reads.length > 1 && (error.code === 'TOO_LARGE' || error.code === 'READ_TIMEOUT');
       for (const read of reads)
-        if (isShared) void this.#ask({ partition, level, reads: [read] });
+        if (shouldSplit) void this.#request({ partition, level, reads: [read] });
         else read.reject(error);
     }
   }

@@ -1,4 +1,4 @@
-/** Frames as the records that an app gets to see. */
+/** Decodes frames into the records that the application sees. */
 import {
   formatVersion,
   MendlogError,
@@ -16,7 +16,7 @@ export interface ReadRecord<T> {
   readonly id: number;
   /** Wall clock of the coordinator, milliseconds since 1970. */
   readonly timeMs: number;
-  /** Of a record that was put. */
+  /** Present if the record was written with `put()`. */
   readonly key?: string;
   readonly value: T;
 }
@@ -34,7 +34,7 @@ export class RecordReader<T> {
     this.#options = options;
   }
 
-  /** Throws MALFORMED where the codec cannot read the value. */
+  /** Throws MALFORMED if the codec cannot decode the value. */
   read(frame: Uint8Array): ReadRecord<T> {
     const { partition, codec, seen } = this.#options;
     const { version, timeMs, value, key } = readFrame(frame);
@@ -46,13 +46,13 @@ export class RecordReader<T> {
       throw unreadable(partition, version, cause);
     }
     const named = formatVersion(version);
-    // Copies of the properties that both have would cost more than all else here.
+    // Two literals, because spreading the shared properties would dominate the cost of this method.
     return key === undefined
       ? { version: named, id: version.counter, timeMs, value: decoded }
       : { version: named, id: version.counter, timeMs, key, value: decoded };
   }
 
-  /** Undefined for a value that the codec cannot read, once `onUnreadable` knows; without that it throws. */
+  /** Like `read()`, but if `onUnreadable` is set, passes it any decoding error and returns undefined. */
   readOr(
     frame: Uint8Array,
     onUnreadable: ((error: MendlogError) => void) | undefined,
@@ -74,7 +74,7 @@ function unreadable(partition: string, version: Version, cause: unknown): Mendlo
   const [next, previous] = [versionAfter(version), versionBefore(version)];
   return new MendlogError(
     'MALFORMED',
-    `record ${text} of ${partition} is not what this codec reads (${why}); read it with textCodec or bytesCodec`,
+    `cannot decode record ${text} of ${partition} (${why}); read it with textCodec or bytesCodec`,
     {
       details: {
         version: text,

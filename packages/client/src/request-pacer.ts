@@ -1,23 +1,23 @@
 /**
- * When the next request to a node may go out. While one is under way what is called meanwhile gathers, so that
- * batches grow under load by themselves; but a request that takes long, since a replica does not answer, holds the
- * others up for a moment only.
+ * Decides when the next request to a node may be sent. Calls accumulate while a request is in flight, so
+ * batches grow with load. A slow request, such as one waiting for an unresponsive replica, delays the others
+ * only briefly.
  *
- *   answer --> its callers call again --> [ gather: an eighth of the trip, while other nodes are to answer ] --> request
+ *   response --> callers call again --> [ gather: 1/8 round trip, while responses are due ] --> request
  *
- * A commit costs the cluster much the same with 20 records as with 300. Of writes that are spread over all nodes,
- * whoever sent as soon as one node answered would send what that one answer brought about, and leave the same for the
- * next; a moment later the other nodes have answered too. PostgreSQL waits so before a flush (`commit_delay`), as long
- * as others are active (`commit_siblings`).
+ * A commit costs the cluster about the same for 20 records as for 300. With writes spread over all nodes,
+ * sending right after one node responds would include only the calls that this response triggered; a moment
+ * later the other nodes have responded too. PostgreSQL delays a flush in the same way (`commit_delay`) while
+ * other transactions are active (`commit_siblings`).
  */
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 
 const IN_FLIGHT_MAX = 16;
-/** Of full batches, which gain nothing by waiting. */
+/** The limit for full batches, which gain nothing by waiting. */
 const FULL_IN_FLIGHT_MAX = 4;
-/** So long after the last request another one may follow, whether or not that one was answered. */
+/** Another request may be sent this long after the previous one, even without a response. */
 const PAUSE_MS = 20;
-/** Of the time since the last request was sent; in whole milliseconds, as timers count, so short trips have none. */
+/** Fraction of the round trip. Rounded to whole milliseconds, so short round trips add no delay. */
 const GATHER_SHARE = 1 / 8;
 const GATHER_MS_MAX = 2;
 
@@ -27,14 +27,14 @@ export class RequestPacer {
   readonly #moreMayCome: () => boolean;
   #inFlight = 0;
   #lastSentMs = Number.NEGATIVE_INFINITY;
-  /** Until then what is called joins the next request. */
+  /** Calls issued before this time join the next request. */
   #gatherUntilMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
 
   /**
-   * `mayProceed` is called whenever a request that had to wait may go out. It goes at the end of that turn of the event
-   * loop, so that the calls which an answer brings about go along. `moreMayCome` tells whether other nodes are to answer
-   * soon, which brings calls about; where that ends without an answer, the gathering goes on to its end.
+   * `mayProceed` is called when a delayed request may be sent. The batcher sends at the end of that
+   * event-loop iteration, to include calls triggered by a response. `moreMayCome` returns whether other nodes
+   * will respond soon; if it turns false without a response, the gathering delay still runs out.
    */
   constructor(runtime: Runtime, mayProceed: () => void, moreMayCome: () => boolean = () => false) {
     this.#runtime = runtime;
@@ -42,23 +42,23 @@ export class RequestPacer {
     this.#moreMayCome = moreMayCome;
   }
 
-  /** Whether a request may go out now, as full as it gets or not; if not, `mayProceed` will be called. */
-  mayGo(isFull: boolean): boolean {
+  /** Whether a request may be sent now. If not, `mayProceed` will be called later. */
+  canSend(isFull: boolean): boolean {
     if (isFull && this.#inFlight < FULL_IN_FLIGHT_MAX) return true;
     if (this.#inFlight >= IN_FLIGHT_MAX) return false;
-    const leftMs = this.#mayGoAtMs() - this.#runtime.now();
+    const leftMs = this.#nextSendMs() - this.#runtime.now();
     if (leftMs <= 0) return true;
     this.#timer ??= this.#runtime.setTimeout(() => {
       this.#timer = undefined;
-      // It may have fired a little early: waiting for that little would take another millisecond.
+      // The timer can fire slightly early, and waiting for the remainder would cost another millisecond.
       this.#gatherUntilMs = Number.NEGATIVE_INFINITY;
       this.#mayProceed();
     }, leftMs);
     return false;
   }
 
-  /** An answer is to come soon: a request is under way, and not for long. */
-  get isToBeAnswered(): boolean {
+  /** Whether a recently sent request is still in flight. */
+  get expectsResponse(): boolean {
     return this.#inFlight > 0 && this.#runtime.now() < this.#lastSentMs + PAUSE_MS;
   }
 
@@ -79,7 +79,7 @@ export class RequestPacer {
     this.#mayProceed();
   }
 
-  #mayGoAtMs(): number {
+  #nextSendMs(): number {
     if (this.#inFlight > 0) return this.#lastSentMs + PAUSE_MS;
     return this.#moreMayCome() ? this.#gatherUntilMs : Number.NEGATIVE_INFINITY;
   }

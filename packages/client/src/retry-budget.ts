@@ -1,7 +1,6 @@
 /**
- * How many of the calls that nodes refuse as OVERLOADED a client sends again: about a tenth of those that go through,
- * and a few more after a quiet time. Without that, retries keep a cluster overloaded that was so for a moment ("The Site
- * Reliability Workbook", O'Reilly 2018).
+ * Limits retries after OVERLOADED to about a tenth of successful calls, plus a small burst. Unlimited retries
+ * would turn a brief overload into a lasting one ("The Site Reliability Workbook", O'Reilly 2018).
  */
 import { RetryBudget } from '@mendlog/core';
 

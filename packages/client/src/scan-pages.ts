@@ -1,19 +1,19 @@
-/** The records of a range, page by page. Whoever has read two pages reads on, most likely: the next one is fetched ahead then. */
+/** Paginates a scan. A caller that has read two pages is likely to continue, so later ones are prefetched. */
 
 import { frameIsTombstone, LIMITS, type Version, type VersionRange } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 
 export interface ScanPage {
   readonly frames: readonly Uint8Array[];
-  /** Where the rest begins, in the direction of the scan; undefined where that was all. */
+  /** Start of the next page in scan direction, or undefined after the last page. */
   readonly next?: Version | undefined;
 }
 
 const FIRST_PAGE_RECORDS = 1000;
-/** Where keys were deleted, more of them are likely: so many times what a page had of them is asked for beyond the limit. */
+/** Tombstones cluster, so each one in a page adds this many records to the next page's limit. */
 const SPARE_FACTOR = 8;
 
-/** Frames of records, without those of deleted keys, as many as the range is limited to. */
+/** Yields up to `range.limit` frames, skipping tombstones. */
 export async function* scanPages(
   runtime: Runtime,
   range: VersionRange,
@@ -23,34 +23,34 @@ export async function* scanPages(
   let left = range.limit;
   let deleted = 0;
   const pageAt = (pages: number) => {
-    const mostRecords = pages < 2 ? FIRST_PAGE_RECORDS : LIMITS.batchRecordsMax;
-    return fetch({ ...range, from, to, limit: Math.min(mostRecords, left + SPARE_FACTOR * deleted) });
+    const maxRecords = pages < 2 ? FIRST_PAGE_RECORDS : LIMITS.batchRecordsMax;
+    return fetch({ ...range, from, to, limit: Math.min(maxRecords, left + SPARE_FACTOR * deleted) });
   };
   if (left <= 0) return;
-  let coming = pageAt(0);
+  let nextPage = pageAt(0);
   for (let pages = 1; ; pages++) {
-    const { frames, next } = await coming;
+    const { frames, next } = await nextPage;
     const present = frames.filter((frame) => !frameIsTombstone(frame));
     deleted = frames.length - present.length;
-    const given = present.slice(0, left);
-    left -= given.length;
+    const page = present.slice(0, left);
+    left -= page.length;
     if (next === undefined || left <= 0) {
-      yield given;
+      yield page;
       return;
     }
     if (range.descending === true) to = next;
     else from = next;
     if (pages < 2) {
-      yield given;
-      coming = pageAt(pages);
+      yield page;
+      nextPage = pageAt(pages);
     } else {
-      coming = pageAt(pages);
-      // Nobody may come back for it.
-      coming.catch(() => undefined);
-      // The request leaves at the end of a turn, and a reader who awaits nothing else would let none end.
+      nextPage = pageAt(pages);
+      // The caller may stop before awaiting the prefetch.
+      nextPage.catch(() => undefined);
+      // Let the event loop send the request: a caller that awaits nothing else would starve it.
       await runtime.nextIteration();
       await runtime.nextIteration();
-      yield given;
+      yield page;
     }
   }
 }

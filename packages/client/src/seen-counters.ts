@@ -1,7 +1,7 @@
 /**
- * The highest counter of each partition that this client has seen, in what it wrote and in what it read: what it
- * writes in causal order is to be above. Partitions beyond the bound are forgotten, the longest unused first; of them
- * only real-time order is kept.
+ * The highest counter that this client has read or written in each partition. Causal writes must get a higher
+ * one. Beyond PARTITIONS_MAX the least recently updated partitions are evicted, and only real-time order is
+ * guaranteed for them.
  */
 
 const PARTITIONS_MAX = 65_536;
@@ -13,7 +13,7 @@ export class SeenCounters {
   note(partition: string, counter: number): void {
     const seen = this.#counters.get(partition);
     if (seen !== undefined && seen >= counter) return;
-    // The last one noted is the last in the map.
+    // Reinsert the partition to keep the map in order of last update.
     if (partition !== this.#last) this.#counters.delete(partition);
     this.#last = partition;
     this.#counters.set(partition, counter);

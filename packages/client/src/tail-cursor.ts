@@ -1,10 +1,10 @@
 /**
- * Where a tail stands at each replica of its partition, so that it can go on at any of them without a gap.
+ * Tracks a tail's position at each replica, so that it can fail over to any of them without a gap.
  *
- * Of each place this holds: what its replica held up to there was given out, or was there before the tail began.
- * It is true of the place that the serving replica has reached; of places taken when a tail of 'now' begins; and of
- * the end of a replica that holds the same records (equal roots) as the serving one at a moment when everything of
- * that one was given out. A replica without a place is read from its first arrival on, above the low water.
+ * Invariant: every record that a replica held up to its position was delivered or predates the tail. This
+ * holds for the position reached at the serving replica, for positions taken when a tail starts from 'now',
+ * and for the end of a replica whose root equals the serving replica's once that one is fully delivered. A
+ * replica without a position is read from its first arrival, above the low-water mark.
  */
 import { type ArrivalCursor, MendlogError, majorityOf } from '@mendlog/core';
 
@@ -12,14 +12,14 @@ export interface TailPlace extends ArrivalCursor {
   readonly node: string;
 }
 
-/** Plain JSON: keep the last one, and a tail goes on from it in another process. */
+/** A position in a tail, serializable as JSON. Store the latest one to resume, even in another process. */
 export interface TailCursor extends TailPlace {
-  /** No record that the tail owes has a counter at or below it. */
+  /** Every record that the tail must still deliver has a higher counter than this. */
   readonly lowWater: number;
   readonly others: readonly TailPlace[];
 }
 
-/** A replica at one moment. */
+/** A snapshot of the end of a replica's arrivals. */
 export interface ReplicaEnd {
   readonly end: ArrivalCursor;
   readonly head: number;
@@ -33,24 +33,24 @@ export class TailPlaces {
   #serving: string | undefined;
   #others: readonly TailPlace[] = [];
 
-  /** Of a tail of everything, unless there are places and a low water already. */
+  /** Without arguments, positions the tail at the start of the partition. */
   constructor(places: readonly TailPlace[] = [], lowWater = 0) {
     for (const place of places) this.#places.set(place.node, place);
     this.#lowWater = lowWater;
   }
 
-  /** Of a tail of what comes after these ends were asked for. */
+  /** Positions the tail after the given ends, for a tail from 'now'. */
   static fromEnds(ends: ReadonlyMap<string, ReplicaEnd>, replicas: number): TailPlaces {
     const places = [...ends].map(([node, { end }]) => ({ ...end, node }));
     return new TailPlaces(places, lowWaterOf([...ends.values()], replicas));
   }
 
-  /** Throws BAD_REQUEST for what is none. */
+  /** Throws BAD_REQUEST if the cursor is invalid. */
   static fromCursor(cursor: TailCursor): TailPlaces {
-    // It may come from a file, or still be the JSON text of one.
+    // The cursor may have been loaded from a file, or may still be an unparsed JSON string.
     const { lowWater, others, ...place } = cursor ?? {};
     if (!Number.isSafeInteger(lowWater) || !Array.isArray(others) || ![place, ...others].every(isPlace))
-      throw new MendlogError('BAD_REQUEST', 'from is no cursor of a record that a tail has given out');
+      throw new MendlogError('BAD_REQUEST', "from must be 'now', 'start' or the cursor of a tailed record");
     const places = new TailPlaces([place, ...others], lowWater);
     places.serve(place.node);
     return places;
@@ -73,19 +73,19 @@ export class TailPlaces {
     this.#others = [...this.#places.values()].filter((place) => place.node !== node);
   }
 
-  /** The serving replica has given everything out up to here. */
+  /** Records that everything up to this position of the serving replica has been delivered. */
   reached(node: string, { storeId, arrival, ordinal }: ArrivalCursor): void {
     this.#places.set(node, { node, storeId, arrival, ordinal });
   }
 
-  /** Of the serving replica, behind this record. */
+  /** The cursor that resumes after this position of the serving replica. */
   cursorAt({ node, storeId, arrival, ordinal }: TailPlace): TailCursor {
     return { node, storeId, arrival, ordinal, lowWater: this.#lowWater, others: this.#others };
   }
 
   /**
-   * What was asked of all replicas, the serving one by the place that it has reached. Returns how many of them hold
-   * the same, that one included, where it has nothing behind that place.
+   * If the serving replica is fully delivered, moves each replica with the same root to its end. Returns the
+   * number of replicas with that root, including the serving one, or 0 if records remain to deliver.
    */
   advance(ends: ReadonlyMap<string, ReplicaEnd>): number {
     const own = ends.get(this.#serving ?? '');
@@ -102,9 +102,9 @@ export class TailPlaces {
 }
 
 /**
- * A counter that every append which begins later exceeds, under real-time order: its coordinator asks a majority for
- * their heads, which shares a replica with those that have told theirs here, and heads never fall. So it is the
- * lowest head of the majority with the highest ones; 0 where fewer have told it.
+ * Returns a counter that every later append exceeds under real-time order: the lowest head among the majority
+ * with the highest heads, or 0 if fewer than a majority responded. A coordinator reads the heads of a
+ * majority, which overlaps with this one, and heads never decrease.
  */
 export function lowWaterOf(ends: readonly { readonly head: number }[], replicas: number): number {
   const heads = ends.map(({ head }) => head).sort((a, b) => b - a);

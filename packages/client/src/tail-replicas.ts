@@ -1,4 +1,4 @@
-/** The replicas of one partition as a tail sees them: who they are, which can be reached, and where their arrivals end. */
+/** A tail's view of the replica set: its members, which are reachable, and where their arrivals end. */
 import { type ArrivalCursor, MendlogError, toMendlogError } from '@mendlog/core';
 import type { NodePool, PoolNode } from './node-pool.js';
 import type { ReplicaEnd } from './tail-cursor.js';
@@ -6,9 +6,9 @@ import type { ReplicaEnd } from './tail-cursor.js';
 export class TailReplicas {
   readonly #pool: NodePool;
   readonly #partition: string;
-  /** Undefined until a node has told. */
-  #primaries: readonly string[] | undefined;
-  /** Their stores are other ones than the tail has read. */
+  /** Undefined until a node has reported the replica set. */
+  #replicaIds: readonly string[] | undefined;
+  /** Replicas whose store was replaced after the tail read from it. */
   readonly #wiped = new Set<string>();
 
   constructor(pool: NodePool, partition: string) {
@@ -17,17 +17,17 @@ export class TailReplicas {
   }
 
   get count(): number {
-    return this.#primaries?.length ?? 0;
+    return this.#replicaIds?.length ?? 0;
   }
 
-  /** Those that may serve, in order of preference. Throws CLOSED, and BAD_REQUEST where none is left. */
+  /** The replicas that can serve, in order of preference. Throws CLOSED, or BAD_REQUEST if all are wiped. */
   candidates(): readonly PoolNode[] {
-    const primaries = this.#known();
-    const left = primaries.filter(({ id }) => !this.#wiped.has(id));
-    if (primaries.length > 0 && left.length === 0)
+    const replicas = this.#known();
+    const left = replicas.filter(({ id }) => !this.#wiped.has(id));
+    if (replicas.length > 0 && left.length === 0)
       throw new MendlogError(
         'BAD_REQUEST',
-        `the stores of ${this.#partition} that this tail has read are gone: begin anew, from 'start' or 'now'`,
+        `the stores of ${this.#partition} that this tail read no longer exist: restart from 'start' or 'now'`,
         { details: { wiped: [...this.#wiped] } },
       );
     return left;
@@ -37,20 +37,19 @@ export class TailReplicas {
     this.#wiped.add(node);
   }
 
-  /** A node has said who the replicas are. */
-  learn(primaries: readonly string[]): void {
-    this.#primaries = primaries;
+  learn(replicaIds: readonly string[]): void {
+    this.#replicaIds = replicaIds;
   }
 
-  /** Learns who they are, and gives each the time that a first attempt to connect takes. */
+  /** Discovers the replica set and waits for the first connection attempt to each replica. */
   async attempted(): Promise<void> {
-    if (this.#primaries === undefined) await this.#learnFromAny();
+    if (this.#replicaIds === undefined) await this.#learnFromAny();
     await Promise.all(this.#known().map(({ attempted }) => attempted));
   }
 
-  /** Asks all that can be reached; no answer is left out. The serving one is asked about its place too. */
+  /** Queries every replica's end, omitting those that fail. The serving one also checks its position. */
   async ends(serving?: { node: string; place: ArrivalCursor }): Promise<Map<string, ReplicaEnd>> {
-    if (this.#primaries === undefined) await this.#learnFromAny();
+    if (this.#replicaIds === undefined) await this.#learnFromAny();
     const ends = new Map<string, ReplicaEnd>();
     await Promise.all(
       this.#known().map(async (node) => {
@@ -63,21 +62,20 @@ export class TailReplicas {
     return ends;
   }
 
-  /** Rejects as a call does. */
   async end({ connection }: PoolNode, after: ArrivalCursor | undefined): Promise<ReplicaEnd> {
     const { primaries, ...end } = await connection.call.batches.tailEnd.query({
       partition: this.#partition,
       after,
     });
-    this.#primaries = primaries;
+    this.#replicaIds = primaries;
     return end;
   }
 
-  /** All nodes, while nobody has told who the replicas are. */
+  /** The replicas, or all nodes while the replica set is unknown. */
   #known(): readonly PoolNode[] {
-    const primaries = this.#primaries;
+    const replicaIds = this.#replicaIds;
     const nodes = this.#pool.nodesFor(this.#partition);
-    return primaries === undefined ? nodes : nodes.filter(({ id }) => primaries.includes(id));
+    return replicaIds === undefined ? nodes : nodes.filter(({ id }) => replicaIds.includes(id));
   }
 
   async #learnFromAny(): Promise<void> {
@@ -86,17 +84,17 @@ export class TailReplicas {
         await this.end(node, undefined);
         return;
       } catch (thrown) {
-        const primaries = primariesNamedBy(toMendlogError(thrown));
-        if (primaries === undefined) continue;
-        this.#primaries = primaries;
+        const replicaIds = replicaSetFrom(toMendlogError(thrown));
+        if (replicaIds === undefined) continue;
+        this.#replicaIds = replicaIds;
         return;
       }
     }
   }
 }
 
-/** Who is a replica, of an error that says that the asked one is none. */
-export function primariesNamedBy({ code, details }: MendlogError): readonly string[] | undefined {
+/** Returns the replica set carried by a NOT_REPLICA error. */
+export function replicaSetFrom({ code, details }: MendlogError): readonly string[] | undefined {
   const { primaries } = details;
   return code === 'NOT_REPLICA' && Array.isArray(primaries) ? primaries : undefined;
 }

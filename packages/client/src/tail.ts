@@ -1,9 +1,9 @@
 /**
- * Follows a partition at one of its replicas, and goes on by itself: at the same one while that comes back soon, else
- * at another. docs/client.md says what is promised, tail-cursor.ts why it holds.
+ * Follows a partition at one replica. After a failure it resumes at the same replica if that returns soon,
+ * and otherwise fails over. See docs/client.md for the guarantees and tail-cursor.ts for why they hold.
  *
- * Now and then the serving replica is asked whether it is still there, since a silent one looks like a quiet
- * partition; and the others whether they hold the same, so that little is repeated when one of them takes over.
+ * It periodically probes the serving replica, because an unresponsive one looks like an idle partition, and
+ * compares roots with the other replicas, so that few records are repeated after a failover.
  */
 
 import {
@@ -20,21 +20,21 @@ import type { Timer } from '@mendlog/transport/runtime';
 import type { NodePool, PoolNode } from './node-pool.js';
 import { namesOf } from './option-names.js';
 import { type TailCursor, TailPlaces } from './tail-cursor.js';
-import { primariesNamedBy, TailReplicas } from './tail-replicas.js';
+import { replicaSetFrom, TailReplicas } from './tail-replicas.js';
 
 export interface TailOptions {
   /**
-   * now (the default): records whose append begins after the first `next()` has reached the nodes. start: everything
-   * that is there too. Or the cursor of a record: what comes after it.
+   * Where to start. `now` (default): records whose append starts after the first `next()` has reached the
+   * nodes. `start`: all existing records too. A cursor: the records after the one it came from.
    */
   readonly from?: 'now' | 'start' | TailCursor | undefined;
-  /** How long no replica may be reached before the tail ends as UNAVAILABLE; a minute unless told. */
+  /** How long to retry without a reachable replica before throwing UNAVAILABLE. Defaults to 60,000. */
   readonly patienceMs?: number | undefined;
-  /** Ends the tail, also while it waits: it then throws the signal's reason. */
+  /** Aborts the tail, even while it is waiting. It then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** Is called once a tail from `now` has reached the nodes: what is appended from then on will come. */
+  /** Called once a tail from `now` has reached the nodes. Records appended after that are delivered. */
   readonly onBegin?: (() => void) | undefined;
-  /** Is told of each record that the codec cannot read, and the tail goes on. Without it the tail throws MALFORMED. */
+  /** Called for each record that the codec cannot decode, which is skipped. By default, throws MALFORMED. */
   readonly onUnreadable?: ((error: MendlogError) => void) | undefined;
 }
 
@@ -60,14 +60,14 @@ interface TailItem {
 }
 
 const PATIENCE_MS = 60_000;
-/** How long the tail waits for the replica that served before it turns to another. */
-const STAY_MS = 2000;
+/** How long to wait for the serving replica to return before failing over. */
+const FAILOVER_MS = 2000;
 const BACKOFF: Backoff = { firstMs: 25, maxMs: 1000 };
-/** A subscription that lasted so long had begun well: what ends it is a new trouble. */
+/** If a subscription lasted this long, its failure counts as a new outage. */
 const STEADY_MS = 1000;
 const CHECK_MS = 3000;
 
-const PASSING: ReadonlySet<string> = new Set([
+const TRANSIENT: ReadonlySet<string> = new Set([
   'CONNECTION_LOST',
   'UNREACHABLE',
   'UNAVAILABLE',
@@ -82,7 +82,7 @@ export class Tail {
   readonly #options: TailOptions;
   readonly #replicas: TailReplicas;
   #places = new TailPlaces();
-  #troubleSinceMs: number | undefined;
+  #outageSinceMs: number | undefined;
   #failures = 0;
 
   constructor(partition: string, pool: NodePool, options: TailOptions) {
@@ -92,7 +92,7 @@ export class Tail {
     this.#replicas = new TailReplicas(pool, partition);
   }
 
-  /** Each page is to be read to its end before the next one is asked for. */
+  /** The caller must consume each page fully before requesting the next. */
   async *pages(): AsyncGenerator<Iterable<TailedFrame>, void, undefined> {
     const { from = 'now' } = this.#options;
     if (from !== 'now' && from !== 'start') this.#places = TailPlaces.fromCursor(from);
@@ -114,7 +114,7 @@ export class Tail {
       const ends = await this.#replicas.ends();
       if (ends.size > 0) {
         this.#places = TailPlaces.fromEnds(ends, this.#replicas.count);
-        this.#troubleSinceMs = undefined;
+        this.#outageSinceMs = undefined;
         this.#options.onBegin?.();
         return;
       }
@@ -122,18 +122,18 @@ export class Tail {
     }
   }
 
-  /** The one that served, if it can be had; soon after it was lost no other one. */
+  /** Prefers the serving replica, and picks no other until it has been failing for STAY_MS. */
   #choose(): PoolNode | undefined {
     const candidates = this.#replicas.candidates();
     const open = candidates.filter(({ connection }) => connection.isOpen);
     const serving = candidates.find(({ id }) => id === this.#places.serving);
-    // One that can be connected to and does not serve is as good as gone after a while.
-    const isLate = this.#troubleMs() >= STAY_MS;
+    // This also abandons a replica that accepts connections but does not serve.
+    const isLate = this.#outageMs() >= FAILOVER_MS;
     if (serving !== undefined && !isLate) return open.includes(serving) ? serving : undefined;
     return open.find((node) => node !== serving) ?? open[0];
   }
 
-  /** Ends when the replica serves no more. Throws what is no passing trouble. */
+  /** Returns when the replica stops serving. Throws if the error is not transient. */
   async *#servedBy(node: PoolNode): AsyncGenerator<Iterable<TailedFrame>, void, undefined> {
     const after = this.#places.of(node.id);
     this.#places.serve(node.id);
@@ -141,7 +141,7 @@ export class Tail {
     const { signal: stopped } = this.#options;
     const signal = stopped === undefined ? lost.signal : AbortSignal.any([stopped, lost.signal]);
     const beganMs = this.#pool.runtime.now();
-    const endChecks = this.#checkNowAndThen(node, lost);
+    const stopProbes = this.#startProbes(node, lost);
     try {
       for await (const item of itemsOf<TailItem>(
         (how) => {
@@ -154,31 +154,31 @@ export class Tail {
         },
         { signal },
       )) {
-        this.#troubleSinceMs = undefined;
+        this.#outageSinceMs = undefined;
         this.#failures = 0;
-        yield this.#given(node, item);
+        yield this.#deliver(node, item);
       }
-      throw new MendlogError('CONNECTION_LOST', `${node.connection.url} has ended the tail`);
+      throw new MendlogError('CONNECTION_LOST', `${node.connection.url} ended the tail`);
     } catch (thrown) {
       stopped?.throwIfAborted();
       const error = toMendlogError(thrown);
-      if (this.#pool.runtime.now() - beganMs >= STEADY_MS) this.#troubleSinceMs = undefined;
+      if (this.#pool.runtime.now() - beganMs >= STEADY_MS) this.#outageSinceMs = undefined;
       await this.#failed(node, error);
     } finally {
-      endChecks();
+      stopProbes();
     }
   }
 
-  *#given({ id }: PoolNode, { packed, arrivals, ordinals, cursor }: TailItem): Generator<TailedFrame> {
+  *#deliver({ id }: PoolNode, { packed, arrivals, ordinals, cursor }: TailItem): Generator<TailedFrame> {
     const { storeId } = cursor;
     let i = 0;
     for (const group of decodePacked(packed)) {
       for (const frame of framesOf(group)) {
         const [arrival, ordinal] = [arrivals[i], ordinals[i]];
         if (arrival === undefined || ordinal === undefined)
-          throw new MendlogError('MALFORMED', 'a page of a tail names no place for one of its records');
+          throw new MendlogError('MALFORMED', 'a tail page is missing the position of a record');
         yield { frame, cursor: this.#places.cursorAt({ node: id, storeId, arrival, ordinal }) };
-        // Only now: whoever leaves the loop before has not been given the next one.
+        // Advance only after the yield, when the consumer has received the record.
         this.#places.reached(id, { storeId, arrival, ordinal });
         i++;
       }
@@ -187,24 +187,24 @@ export class Tail {
   }
 
   async #failed(node: PoolNode, error: MendlogError): Promise<void> {
-    const primaries = primariesNamedBy(error);
-    if (primaries !== undefined) this.#replicas.learn(primaries);
-    // The store refuses a place that is of another one.
+    const replicaIds = replicaSetFrom(error);
+    if (replicaIds !== undefined) this.#replicas.learn(replicaIds);
+    // A store rejects a position that belongs to another store.
     else if (error.code === 'BAD_REQUEST' && this.#places.of(node.id) !== undefined)
       this.#replicas.markWiped(node.id);
-    else if (!PASSING.has(error.code)) throw error;
-    // Throws where none is left, or the client is closed.
+    else if (!TRANSIENT.has(error.code)) throw error;
+    // Throws if all replicas are wiped or the client is closed.
     this.#replicas.candidates();
     await this.#backOff(error);
   }
 
-  /** Waits a little. Throws UNAVAILABLE when that has not helped for too long. */
+  /** Waits before a retry. Throws UNAVAILABLE once the outage has lasted for `patienceMs`. */
   async #backOff(cause: MendlogError): Promise<void> {
     const { patienceMs = PATIENCE_MS, signal } = this.#options;
-    this.#troubleSinceMs ??= this.#pool.runtime.now();
-    const leftMs = patienceMs - this.#troubleMs();
+    this.#outageSinceMs ??= this.#pool.runtime.now();
+    const leftMs = patienceMs - this.#outageMs();
     if (leftMs <= 0) {
-      const why = `no replica of ${this.#partition} has served this tail for ${patienceMs} ms: go on with its last cursor`;
+      const why = `no replica of ${this.#partition} has served this tail for ${patienceMs} ms: resume from its last cursor`;
       throw new MendlogError('UNAVAILABLE', why, { cause });
     }
     this.#failures++;
@@ -214,12 +214,12 @@ export class Tail {
     );
   }
 
-  #troubleMs(): number {
-    return this.#troubleSinceMs === undefined ? 0 : this.#pool.runtime.now() - this.#troubleSinceMs;
+  #outageMs(): number {
+    return this.#outageSinceMs === undefined ? 0 : this.#pool.runtime.now() - this.#outageSinceMs;
   }
 
-  /** Returns what ends it. */
-  #checkNowAndThen(node: PoolNode, lost: AbortController): () => void {
+  /** Starts probing the replicas periodically. Returns a function that stops it. */
+  #startProbes(node: PoolNode, lost: AbortController): () => void {
     let timer: Timer | undefined;
     let compared: unknown;
     const check = async () => {
@@ -228,8 +228,8 @@ export class Tail {
         if (place !== undefined && place !== compared) {
           const { storeId, arrival, ordinal } = place;
           const ends = await this.#replicas.ends({ node: node.id, place: { storeId, arrival, ordinal } });
-          if (!ends.has(node.id)) throw new MendlogError('CONNECTION_LOST', 'the replica is silent');
-          // Once all hold the same there is nothing to compare until something arrives.
+          if (!ends.has(node.id)) throw new MendlogError('CONNECTION_LOST', 'the replica is not responding');
+          // Once all replicas match, there is nothing to compare until a new record arrives.
           if (!lost.signal.aborted && this.#places.advance(ends) === this.#replicas.count) compared = place;
         } else await this.#replicas.end(node, undefined);
       } catch (thrown) {

@@ -1,13 +1,13 @@
-/** Tokens: made, listed and revoked over any node. */
+/** Creates, lists and revokes access tokens through any node. */
 import type { NewTokenInput, TokenFacts } from '@mendlog/node';
 import type { NodeConnection, NodePool } from './node-pool.js';
 import { namesOf } from './option-names.js';
 import type { ChangeOptions } from './partition-options.js';
 import { untilAborted } from './until-aborted.js';
 
-/** Of partitions, names or how they begin, such as `orders*`; of the cluster, whether it may. */
+/** Partition permissions list names or prefixes, such as `orders*`. Cluster permissions are booleans. */
 export interface CreateTokenOptions extends Omit<NewTokenInput, 'name' | 'expiresAt'>, ChangeOptions {
-  /** A year from now unless told, or when the token ends that makes it. */
+  /** Defaults to a year from now, or to the expiry of the creating token if that is sooner. */
   readonly expiresAt?: Date | undefined;
 }
 
@@ -40,35 +40,35 @@ export class TokenChanges {
     name: string,
     { signal, expiresAt, ...options }: CreateTokenOptions,
   ): Promise<Token & { readonly token: string }> {
-    const asked = {
+    const input = {
       name,
       ...options,
       ...(expiresAt === undefined ? {} : { expiresAt: expiresAt.getTime() }),
     };
     return untilAborted(signal, async () => {
-      const { token, ...facts } = await this.#ask((calls) => calls.create.mutate(asked, { signal }));
-      return { ...dated(facts), token };
+      const { token, ...fields } = await this.#request((calls) => calls.create.mutate(input, { signal }));
+      return { ...dated(fields), token };
     });
   }
 
   list({ signal }: ChangeOptions): Promise<Token[]> {
     return untilAborted(signal, async () => {
-      const { tokens } = await this.#ask((calls) => calls.list.query(undefined, { signal }));
+      const { tokens } = await this.#request((calls) => calls.list.query(undefined, { signal }));
       return tokens.map(dated);
     });
   }
 
   revoke(id: string, { signal }: ChangeOptions): Promise<Token> {
     return untilAborted(signal, async () =>
-      dated(await this.#ask((calls) => calls.revoke.mutate({ id }, { signal }))),
+      dated(await this.#request((calls) => calls.revoke.mutate({ id }, { signal }))),
     );
   }
 
-  #ask<Answer>(ask: (calls: NodeConnection['call']['tokens']) => Promise<Answer>): Promise<Answer> {
-    return this.#pool.ask('', ({ call }) => ask(call.tokens));
+  #request<Result>(send: (calls: NodeConnection['call']['tokens']) => Promise<Result>): Promise<Result> {
+    return this.#pool.request('', ({ call }) => send(call.tokens));
   }
 }
 
-function dated({ createdAt, expiresAt, ...facts }: TokenFacts): Token {
-  return { ...facts, createdAt: new Date(createdAt), expiresAt: new Date(expiresAt) };
+function dated({ createdAt, expiresAt, ...fields }: TokenFacts): Token {
+  return { ...fields, createdAt: new Date(createdAt), expiresAt: new Date(expiresAt) };
 }

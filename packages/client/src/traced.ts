@@ -1,8 +1,8 @@
-/** Spans of the calls of an app, where it has OpenTelemetry: see transport/tracing.ts. */
+/** Client spans, if the application uses OpenTelemetry. See transport/tracing.ts. */
 import { toMendlogError } from '@mendlog/core';
 import { type Span, startSpan } from '@mendlog/transport/tracing';
 
-/** Begins a call, in a span that ends with it. Without one it costs nothing more. */
+/** Runs a call in a span. Adds no overhead when tracing is off. */
 export function traced<Result>(
   what: string,
   partition: string,
@@ -26,7 +26,7 @@ export function traced<Result>(
   );
 }
 
-/** Of calls that go together the first that is traced has the spans of the request. */
+/** A batched request joins the trace of its first traced call. */
 export function traceOf(calls: readonly { readonly span: Span | undefined }[]): { traceparent?: string } {
   for (const { span } of calls) if (span !== undefined) return { traceparent: span.traceparent };
   return {};

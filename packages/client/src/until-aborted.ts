@@ -1,14 +1,14 @@
-/** Calls that end with their caller's signal: those that wait in a batch with others can't be cancelled by themselves. */
+/** Abort support for batched calls, which cannot be cancelled individually. */
 import { setMaxListeners } from 'node:events';
 import { MendlogError } from '@mendlog/core';
 
-/** Throws BAD_REQUEST. A signal of another realm is one too, and of another class. */
+/** Throws BAD_REQUEST. Avoids `instanceof`, which would reject a signal from another realm. */
 export function checkSignal(signal: AbortSignal | undefined): void {
   if (signal === undefined || typeof signal?.addEventListener === 'function') return;
-  throw new MendlogError('BAD_REQUEST', 'signal is no AbortSignal: of an AbortController, give its signal');
+  throw new MendlogError('BAD_REQUEST', 'signal is not an AbortSignal: pass controller.signal');
 }
 
-/** What the call gives, unless the signal aborts before: then it rejects with the signal's reason. */
+/** Settles like the call, or rejects with the signal's reason if the signal aborts first. */
 export function untilAborted<Result>(
   signal: AbortSignal | undefined,
   call: () => Promise<Result>,
@@ -18,7 +18,7 @@ export function untilAborted<Result>(
   if (signal.aborted) return Promise.reject(signal.reason);
   return new Promise((resolve, reject) => {
     const abort = () => reject(signal.reason);
-    // One signal may end many calls, and Node.js takes many listeners for a leak.
+    // Many calls can share a signal, which would trigger Node's listener leak warning.
     setMaxListeners(0, signal);
     signal.addEventListener('abort', abort);
     const forget = () => signal.removeEventListener('abort', abort);

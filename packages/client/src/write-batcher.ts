@@ -1,12 +1,12 @@
 /**
- * Coalesces writes: what is called in one turn of the event loop goes out as one request per node,
- * grouped by partition. A call costs a promise; everything else is paid by the batch.
+ * Batches writes: those issued in one event-loop iteration become one request per node, grouped by partition.
+ * Each call costs one promise; all other work is per batch.
  *
- * Bounds: bytes waiting in all, records and time waiting per node, requests under way per node. While a node's
- * requests are under way, and a moment longer, its writes gather, so batches grow under load by themselves
- * (request-pacer.ts). Where more comes than the node takes, what comes is refused rather than sent when nobody waits for
- * it any more. What was called first goes out first; a retry is a group of its own, since it may be answered with what an
- * earlier attempt has left.
+ * Bounded: total queued bytes and, per node, queued records, queueing time and requests in flight. Writes
+ * accumulate while a node has requests in flight and briefly afterwards, so batches grow with load
+ * (request-pacer.ts). Under overload, new writes are rejected rather than sent after their callers have timed
+ * out. Writes are sent in call order. Each retry forms its own group, because its result may be a record
+ * stored by an earlier attempt.
  */
 import {
   BoundedQueue,
@@ -21,18 +21,18 @@ import {
   type WriteOrder,
 } from '@mendlog/core';
 import type { Span } from '@mendlog/transport/tracing';
-import { queueBounds, timeLeft, timeOver } from './backpressure.js';
+import { queueBounds, queueTimeout, timeLeft } from './backpressure.js';
 import type { NodeConnection, NodePool } from './node-pool.js';
 import { RequestPacer } from './request-pacer.js';
 import type { SeenCounters } from './seen-counters.js';
 import { traced, traceOf } from './traced.js';
 
 export interface WriteResult {
-  /** Names the record for good, such as `1042-0k3v9x2m7q1ab`. */
+  /** The record's permanent, unique identifier, such as `1042-0k3v9x2m7q1ab`. */
   readonly version: string;
-  /** The version's counter: enough while no other record has it. */
+  /** The counter part of the version. It identifies the record unless another has the same counter. */
   readonly id: number;
-  /** Replicas that had flushed the record when the node answered. */
+  /** Number of replicas that had flushed the record when the node responded. */
   readonly acks: number;
 }
 
@@ -40,7 +40,7 @@ interface PendingWrite {
   readonly partition: string;
   readonly draft: Draft;
   readonly bytes: number;
-  /** In the time of `performance.now()`. */
+  /** On the runtime's monotonic clock. */
   readonly deadlineMs: number;
   readonly how: WriteHow;
   readonly span: Span | undefined;
@@ -48,13 +48,13 @@ interface PendingWrite {
   readonly reject: (error: MendlogError) => void;
 }
 
-/** What writes of one request have in common: the same object, or equal ones. */
+/** Write settings. Only writes with equal settings share a request. */
 export interface WriteHow {
   readonly level: WriteLevel | undefined;
   readonly order: WriteOrder | undefined;
-  /** The write may be found done: it is answered by itself. */
+  /** An earlier attempt may have been stored, so this write needs its own result. */
   readonly isRetry?: boolean;
-  /** Once it has aborted, what waits is not sent. */
+  /** A queued write is dropped once this aborts. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -71,16 +71,14 @@ export class WriteBatcher {
   #waitingBytes = 0;
   #scheduled = false;
 
-  /** A write may take so long from when it is called. */
+  /** `timeoutMs` includes the time that a write spends queued. */
   constructor(pool: NodePool, seen: SeenCounters, timeoutMs: number) {
     this.#pool = pool;
     this.#seen = seen;
     this.#timeoutMs = timeoutMs;
   }
 
-  /**
-   * Rejects with what the node says, or with OVERLOADED, REQUEST_TIMEOUT, UNREACHABLE or CLOSED where nothing was sent.
-   */
+  /** Rejects with the node's error or, if unsent, with OVERLOADED, REQUEST_TIMEOUT, UNREACHABLE or CLOSED. */
   write(partition: string, draft: Draft, how: WriteHow): Promise<WriteResult> {
     return traced('write', partition, (span) => this.#write(partition, draft, how, span));
   }
@@ -99,9 +97,9 @@ export class WriteBatcher {
     });
   }
 
-  /** Throws what would become of a write, where that is known before its value is even looked at. */
+  /** Throws if a write would be rejected whatever its value, which saves encoding that value. */
   checkRoom(partition: string): void {
-    const { queue } = this.#laneOf(this.#pool.look(partition));
+    const { queue } = this.#laneOf(this.#pool.peek(partition));
     if (!queue.hasRoom(0)) throw queue.refusal(this.#pool.runtime.now());
   }
 
@@ -119,16 +117,16 @@ export class WriteBatcher {
     return new RequestPacer(
       this.#pool.runtime,
       () => this.#schedule(),
-      () => this.#isAnyToAnswer(),
+      () => this.#isAnyResponseDue(),
     );
   }
 
-  #isAnyToAnswer(): boolean {
-    for (const { pacer } of this.#lanes.values()) if (pacer.isToBeAnswered) return true;
+  #isAnyResponseDue(): boolean {
+    for (const { pacer } of this.#lanes.values()) if (pacer.expectsResponse) return true;
     return false;
   }
 
-  /** All lanes, also those whose node has not answered: one that gathers may go on once no other is to answer. */
+  /** Pumps every lane: one that is gathering may send as soon as no other lane expects a response. */
   #schedule(): void {
     if (this.#scheduled) return;
     this.#scheduled = true;
@@ -139,7 +137,7 @@ export class WriteBatcher {
   }
 
   #pump(connection: NodeConnection, { queue, pacer }: Lane): void {
-    while (queue.length > 0 && pacer.mayGo(isFull(queue))) {
+    while (queue.length > 0 && pacer.canSend(isFull(queue))) {
       const batch = this.#takeBatch(queue);
       if (batch.length === 0) continue;
       pacer.sent();
@@ -148,11 +146,11 @@ export class WriteBatcher {
     queue.turned(this.#pool.runtime.now());
   }
 
-  /** The longest prefix of one kind that fits a batch, without those whose time is over. */
+  /** Takes the longest prefix with equal settings that fits a batch, and rejects expired writes. */
   #takeBatch(queue: BoundedQueue<PendingWrite>): PendingWrite[] {
     const batch: PendingWrite[] = [];
     const nowMs = this.#pool.runtime.now();
-    // Two halves keep client and nodes busy side by side, where a full batch and a small rest take turns.
+    // Two halves keep client and nodes busy in parallel; a full batch and a small rest would not.
     const target = LIMITS.batchBytesTarget;
     const bytesMax = queue.bytes > target ? Math.min(target, queue.bytes / 2) : target;
     let bytes = 0;
@@ -162,7 +160,7 @@ export class WriteBatcher {
       if (!isLate && batch.length > 0 && !(fits && isAlike(write.how, batch[0]?.how))) break;
       queue.takeOldest();
       this.#waitingBytes -= write.bytes;
-      if (isLate) write.reject(timeOver());
+      if (isLate) write.reject(queueTimeout());
       else {
         bytes += write.bytes;
         batch.push(write);
@@ -185,14 +183,14 @@ export class WriteBatcher {
         }),
       );
       const input = { packed, consistency: level, order };
-      const answer = await connection.call.batches.write.mutate(input, {
+      const response = await connection.call.batches.write.mutate(input, {
         ...timeLeft(this.#pool.runtime, batch),
         ...traceOf(batch),
       });
-      const { counters, acks, origins, originOf, refused } = answer;
+      const { counters, acks, origins, originOf, refused } = response;
       const refusals = new Map(refused);
       const error = refused.length < groups.length ? undefined : refused[0]?.[1];
-      this.#pool.answered({ connection, error: error && MendlogError.fromShape(error) });
+      this.#pool.recordOutcome({ connection, error: error && MendlogError.fromShape(error) });
       for (const [i, writes] of groups.entries()) {
         const refusal = refusals.get(i);
         const firstCounter = counters[i];
@@ -212,22 +210,22 @@ export class WriteBatcher {
       }
     } catch (thrown) {
       const error = toMendlogError(thrown);
-      this.#pool.answered({ connection, error });
-      // Closed here while the node was writing.
+      this.#pool.recordOutcome({ connection, error });
+      // The client was closed while the request was in flight.
       const isUnknown = error.code === 'CLOSED' && wasOpen;
-      const why = 'the client was closed before the answer came: the outcome is unknown';
-      const told = isUnknown ? new MendlogError('CONNECTION_LOST', why, { cause: error }) : error;
-      for (const { reject } of batch) reject(told);
+      const why = 'the client was closed before the response arrived: the outcome is unknown';
+      const reported = isUnknown ? new MendlogError('CONNECTION_LOST', why, { cause: error }) : error;
+      for (const { reject } of batch) reject(reported);
     }
   }
 }
 
-/** What waits makes a batch that gains little by more. */
+/** Whether the queue is long enough that a larger batch would gain little. */
 function isFull({ bytes, length }: BoundedQueue<PendingWrite>): boolean {
   return bytes >= LIMITS.batchBytesTarget / 2 || length >= LIMITS.batchRecordsMax;
 }
 
-/** By partition, in the order of the first write of each; retries one by one. */
+/** Groups writes by partition, in order of first appearance. Each retry is its own group. */
 function grouped(batch: readonly PendingWrite[]): PendingWrite[][] {
   if (batch[0]?.how.isRetry === true) return batch.map((write) => [write]);
   const byPartition = new Map<string, PendingWrite[]>();
@@ -248,5 +246,5 @@ function isAlike(a: WriteHow, b: WriteHow | undefined): boolean {
 }
 
 function missingOutcome(): MendlogError {
-  return new MendlogError('INTERNAL', 'the node answered without an outcome for this write');
+  return new MendlogError('INTERNAL', 'the response has no result for this write');
 }

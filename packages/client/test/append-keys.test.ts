@@ -1,4 +1,4 @@
-// Keys of appends: UUIDs of version 7 that ascend, whatever the clock does.
+// Append keys are version 7 UUIDs that ascend regardless of the clock.
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { AppendKeys } from '../src/append-keys.js';
@@ -16,25 +16,25 @@ function expectAscending(keys: readonly Uint8Array[]): void {
 }
 
 test('append keys: they ascend within a millisecond and over several', () => {
-  const made = new AppendKeys(systemRuntime);
-  const keys = Array.from({ length: 5000 }, (_, i) => made.make(NOW_MS + Math.floor(i / 1000)));
+  const generator = new AppendKeys(systemRuntime);
+  const keys = Array.from({ length: 5000 }, (_, i) => generator.make(NOW_MS + Math.floor(i / 1000)));
   expectAscending(keys);
   expect(new Set(keys.map(msOf))).toEqual(new Set([0, 1, 2, 3, 4].map((ms) => NOW_MS + ms)));
 });
 
-test('append keys: more than a millisecond has room for go on in the next one', () => {
-  const made = new AppendKeys(systemRuntime);
-  const keys = Array.from({ length: 20_000 }, () => made.make(NOW_MS));
+test('append keys: a counter overflow continues in the next millisecond', () => {
+  const generator = new AppendKeys(systemRuntime);
+  const keys = Array.from({ length: 20_000 }, () => generator.make(NOW_MS));
   expectAscending(keys);
   expect(msOf(keys.at(-1) as Uint8Array)).toBeLessThanOrEqual(NOW_MS + 10);
 });
 
 test('append keys: they ascend though the clock goes back', () => {
-  const made = new AppendKeys(systemRuntime);
-  expectAscending([NOW_MS, NOW_MS - 60_000, NOW_MS - 60_000, NOW_MS + 1].map((ms) => made.make(ms)));
+  const generator = new AppendKeys(systemRuntime);
+  expectAscending([NOW_MS, NOW_MS - 60_000, NOW_MS - 60_000, NOW_MS + 1].map((ms) => generator.make(ms)));
 });
 
-test('append keys: those of two processes differ', () => {
+test('append keys: keys of two processes differ', () => {
   const [a, b] = [new AppendKeys(systemRuntime), new AppendKeys(systemRuntime)];
   const keys = Array.from({ length: 1000 }, () => [a.make(NOW_MS), b.make(NOW_MS)]).flat();
   expect(new Set(keys.map(hex)).size).toBe(2000);

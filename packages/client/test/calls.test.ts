@@ -1,4 +1,4 @@
-// How calls end that are given up, mistyped, or of values that nobody could read again.
+// Calls that are aborted, have mistyped options, or carry values that cannot be decoded.
 import { setTimeout as pause } from 'node:timers/promises';
 import { createNode, type MendlogNode } from '@mendlog/node';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -43,7 +43,7 @@ describe('signals', () => {
     expect(outcome).toMatchObject({ ok: false, error: { code: 'CONNECTION_LOST', cause: REASON } });
   });
 
-  test('signals: a write that waits is not sent once its signal has aborted', async () => {
+  test('signals: a queued write is not sent once its signal has aborted', async () => {
     const lines = client.partition('given-up', { codec: textCodec });
     const leaving = new AbortController();
     const written = lines.append('x', { signal: leaving.signal });
@@ -55,7 +55,7 @@ describe('signals', () => {
 });
 
 describe('tail', () => {
-  test('tail: it ends at once when its consumer leaves between two records', async () => {
+  test('tail: ends immediately when the consumer stops between two records', async () => {
     const lines = client.partition('quiet', { codec: textCodec });
     await lines.append('first');
     const tail = lines.tail({ from: 'start' });
@@ -69,7 +69,7 @@ describe('tail', () => {
 });
 
 describe('values that cannot be read', () => {
-  test('schema: what it would not read back is refused, and nothing is written', async () => {
+  test('schema: a value that fails the JSON round trip is rejected, and nothing is written', async () => {
     const schema = {
       parse(value: unknown): { at: Date } {
         if (typeof value === 'object' && value !== null && 'at' in value && value.at instanceof Date)
@@ -80,12 +80,12 @@ describe('values that cannot be read', () => {
     const orders = client.partition('orders', { schema });
     await expect(orders.append({ at: new Date() })).rejects.toMatchObject({
       code: 'BAD_REQUEST',
-      message: expect.stringContaining('read back'),
+      message: expect.stringContaining('JSON round trip'),
     });
     expect((await orders.scan().next()).done).toBe(true);
   });
 
-  test('scan, tail: the records behind one that cannot be read can be had', async () => {
+  test('scan, tail: records after an undecodable one can still be read', async () => {
     const raw = client.partition('mixed', { codec: bytesCodec });
     for (const text of ['1', '{', '3']) await raw.append(Buffer.from(text));
     const numbers = client.partition('mixed');
@@ -103,7 +103,7 @@ describe('values that cannot be read', () => {
       expect.stringMatching(/^2-/),
     ]);
 
-    // Without the option it is told by an error, from which the caller can go on.
+    // Without the option, the error says where to resume.
     const scan = numbers.scan();
     await scan.next();
     const thrown = await scan.next().catch((error: MendlogError) => error);
@@ -114,31 +114,34 @@ describe('values that cannot be read', () => {
 });
 
 test.each([
-  ['fromTimeMs', '2026-11-24', 'whole milliseconds since 1970, as Date.now() gives them'],
-  ['toTimeMs', 1.5, 'whole milliseconds since 1970, as Date.now() gives them'],
+  ['fromTimeMs', '2026-11-24', 'whole milliseconds since 1970, such as Date.now()'],
+  ['toTimeMs', 1.5, 'whole milliseconds since 1970, such as Date.now()'],
   ['limit', -1, 'a whole number of at least 0'],
   ['reverse', 'false', 'true or false'],
-])('options: a wrong value is told by the name that the caller gave it (%s)', async (name, value, wanted) => {
-  await expect(
-    client
-      .partition('lines')
-      .scan({ [name]: value })
-      .next(),
-  ).rejects.toMatchObject({
-    ...{ code: 'BAD_REQUEST', message: `${name} is ${value}: expected ${wanted}` },
-  });
-});
+])(
+  'options: an invalid value is reported under the name that the caller used (%s)',
+  async (name, value, wanted) => {
+    await expect(
+      client
+        .partition('lines')
+        .scan({ [name]: value })
+        .next(),
+    ).rejects.toMatchObject({
+      ...{ code: 'BAD_REQUEST', message: `${name} is ${value}: expected ${wanted}` },
+    });
+  },
+);
 
-test('options: a controller in place of its signal is told', async () => {
+test('options: a controller passed instead of its signal is rejected', async () => {
   const lines = client.partition('lines', { codec: textCodec });
   const mistaken = { signal: new AbortController() };
-  const refusal = { code: 'BAD_REQUEST', message: expect.stringContaining('give its signal') };
+  const refusal = { code: 'BAD_REQUEST', message: expect.stringContaining('pass controller.signal') };
   await expect(Reflect.apply(lines.append, lines, ['x', mistaken])).rejects.toMatchObject(refusal);
   await expect(Reflect.apply(lines.get, lines, ['key', mistaken])).rejects.toMatchObject(refusal);
-  expect(() => Reflect.apply(lines.tail, lines, [mistaken])).toThrow('give its signal');
+  expect(() => Reflect.apply(lines.tail, lines, [mistaken])).toThrow('pass controller.signal');
 });
 
-test('options: one that a call does not have is named once, with the nearest known, and ignored', async () => {
+test('options: an unknown option is ignored, with one warning that suggests the nearest name', async () => {
   const warnings: Error[] = [];
   const note = (warning: Error) => warnings.push(warning);
   process.on('warning', note);

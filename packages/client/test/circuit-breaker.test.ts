@@ -1,4 +1,4 @@
-// When a node is asked that has failed again and again.
+// When requests are sent to a node that fails repeatedly.
 
 import { MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
@@ -7,36 +7,36 @@ import { CircuitBreaker } from '../src/circuit-breaker.js';
 
 const fault = new MendlogError('UNAVAILABLE', 'cut off');
 
-test('circuit breaker: opens after five faults in a row, tries one request out, and closes when that succeeds', () => {
-  const told: string[] = [];
-  const breaker = new CircuitBreaker(systemRuntime, (state) => told.push(state));
+test('circuit breaker: opens after five faults in a row, allows one trial request, and closes if it succeeds', () => {
+  const states: string[] = [];
+  const breaker = new CircuitBreaker(systemRuntime, (state) => states.push(state));
   for (let i = 0; i < 4; i++) breaker.failed(fault, 0);
   breaker.succeeded();
   for (let i = 0; i < 4; i++) breaker.failed(fault, 0);
-  expect([breaker.lets(0), told]).toEqual([true, []]);
+  expect([breaker.allows(0), states]).toEqual([true, []]);
   breaker.failed(fault, 0);
-  expect([breaker.lets(499), told]).toEqual([false, ['open']]);
-  expect([breaker.lets(1000), breaker.lets(1000), told]).toEqual([true, false, ['open', 'half-open']]);
+  expect([breaker.allows(499), states]).toEqual([false, ['open']]);
+  expect([breaker.allows(1000), breaker.allows(1000), states]).toEqual([true, false, ['open', 'half-open']]);
   breaker.failed(fault, 1000);
   // The pause is longer than the one before.
-  expect([breaker.lets(1999), breaker.lets(3000)]).toEqual([false, true]);
+  expect([breaker.allows(1999), breaker.allows(3000)]).toEqual([false, true]);
   breaker.succeeded();
-  expect([breaker.lets(3000), breaker.lets(3000), told.at(-1)]).toEqual([true, true, 'closed']);
+  expect([breaker.allows(3000), breaker.allows(3000), states.at(-1)]).toEqual([true, true, 'closed']);
 });
 
-test('circuit breaker: what is the fault of the request, or of too many of them, counts for nothing', () => {
+test('circuit breaker: errors caused by the request or by overload do not count', () => {
   const breaker = new CircuitBreaker(systemRuntime, () => {});
   for (const code of ['NOT_FOUND', 'TOO_LARGE', 'OVERLOADED', 'TRIMMED', 'FORBIDDEN'] as const)
     for (let i = 0; i < 10; i++) breaker.failed(new MendlogError(code, 'no'), 0);
-  expect(breaker.lets(0)).toBe(true);
+  expect(breaker.allows(0)).toBe(true);
 });
 
-test('circuit breaker: a refusal shows that a node works, and a timeout shows nothing', () => {
+test('circuit breaker: a rejection shows that a node works, and a timeout is inconclusive', () => {
   const breaker = new CircuitBreaker(systemRuntime, () => {});
   for (let i = 0; i < 5; i++) breaker.failed(fault, 0);
   breaker.failed(new MendlogError('WRITE_TIMEOUT', 'late'), 0);
-  expect(breaker.lets(0)).toBe(false);
-  expect(breaker.lets(2000)).toBe(true);
+  expect(breaker.allows(0)).toBe(false);
+  expect(breaker.allows(2000)).toBe(true);
   breaker.failed(new MendlogError('NOT_FOUND', 'no'), 2000);
-  expect([breaker.lets(2000), breaker.lets(2000)]).toEqual([true, true]);
+  expect([breaker.allows(2000), breaker.allows(2000)]).toEqual([true, true]);
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { bytesCodec, jsonCodec, textCodec } from '../src/codec.js';
 
 describe('codec', () => {
-  it('json: a value comes back, and a schema refuses on both ways', () => {
+  it('json: a value round-trips, and a schema validates in both directions', () => {
     const codec = jsonCodec<{ n: number }>();
     expect(codec.decode(codec.encode({ n: 1 }))).toEqual({ n: 1 });
     const strict = jsonCodec({
@@ -30,7 +30,7 @@ describe('codec', () => {
     expect(() => Reflect.apply(bytesCodec.encode, bytesCodec, ['text'])).toThrow(TypeError);
   });
 
-  it('bytes: as they are', () => {
+  it('bytes: are passed through unchanged', () => {
     const bytes = Uint8Array.of(0, 13, 10, 255);
     expect(bytesCodec.decode(bytesCodec.encode(bytes))).toBe(bytes);
   });

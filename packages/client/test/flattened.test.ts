@@ -20,7 +20,7 @@ function reading(...lists: (number | Error)[][]) {
   return { values: flattened(pages()), ended };
 }
 
-test('flattened: calls that do not wait for each other are answered in order', async () => {
+test('flattened: concurrent calls resolve in order', async () => {
   const { values } = reading([1, 2], [], [3, 4, 5], [6]);
   const answers = [values.next(), values.next(), values.next()];
   for (let i = 0; i < 4; i++) {
@@ -37,7 +37,7 @@ test('flattened: leaving in the middle of a page ends the pages', async () => {
   expect(await values.next()).toEqual({ done: true, value: undefined });
 });
 
-test('flattened: so does an error there, which comes behind the values before it', async () => {
+test('flattened: an error in a page ends the pages, after the values before it', async () => {
   const { values, ended } = reading([1, new Error('unreadable'), 3], [4]);
   expect((await values.next()).value).toBe(1);
   await expect(values.next()).rejects.toThrow('unreadable');

@@ -1,4 +1,4 @@
-// A client of a node in the same process: no network lies between them, and nothing else is different.
+// A client of an in-process node behaves the same, but does not use the network.
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { createClient } from '@mendlog/client';
@@ -9,7 +9,7 @@ import { temporaryFolder } from '../../node/test/temporary-folder.js';
 
 const TLS_HANDSHAKE = 22;
 
-/** Whoever tries to reach it over the network finds nobody. */
+/** Nothing listens at this address. */
 const offline = (node: MendlogNode) => ({
   id: node.id,
   url: 'http://127.0.0.1:1',
@@ -32,7 +32,7 @@ test('local node: written, read and followed without the network', async () => {
   expect((await partition.read(written[0]?.id ?? 0))?.value).toBe(value);
 });
 
-test('local node: who may do what holds there too', async () => {
+test('local node: access control still applies', async () => {
   using folder = temporaryFolder();
   const secret = 'a secret for the tests of local nodes';
   await using node = await createNode({ dataDir: folder.path, access: 'tokens', secret });
@@ -42,7 +42,7 @@ test('local node: who may do what holds there too', async () => {
   await owner.partition('orders').append(1);
 });
 
-test('local node: once it is closed, its address counts', async () => {
+test('local node: once it is closed, the client uses its address', async () => {
   using folder = temporaryFolder();
   const node = await createNode({ dataDir: folder.path });
   await using client = createClient({ nodes: [node] });
@@ -61,7 +61,7 @@ test('local node: once it is closed, its address counts', async () => {
   expect(values).toEqual(['before', 'after']);
 });
 
-test('local node: a token goes in the clear to no other node', async () => {
+test('local node: a token is never sent in plaintext to another node', async () => {
   using folder = temporaryFolder();
   const firstBytes: number[] = [];
   const other = createServer((socket) => {
@@ -73,7 +73,7 @@ test('local node: a token goes in the clear to no other node', async () => {
   }).listen(0, '127.0.0.1');
   await once(other, 'listening');
   const secret = 'a secret for the tests of local nodes';
-  // An address that leads here and is not known to be of this machine.
+  // An address that reaches this machine but is not recognized as loopback.
   const peers = { a: 'http://127.0.0.1:1', b: `http://0.0.0.0:${(other.address() as AddressInfo).port}` };
   const listen = '127.0.0.1:0';
   await using node = await createNode({ id: 'a', dataDir: folder.path, secret, peers, listen });

@@ -1,4 +1,4 @@
-// Ordered appends: against a log that a test keeps itself, whose answers are lost, refused and late as a seed says.
+// Ordered appends against a fake log whose responses are lost, rejected or delayed according to a seed.
 
 import { type Draft, LIMITS, MendlogError } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
@@ -42,9 +42,9 @@ class TestLog implements Pick<WriteBatcher, 'write'> {
   }
 
   async write(_: string, { keyPart, value }: Draft): Promise<WriteResult> {
-    // All that is called in one turn is one request, with one fate for each.
+    // All calls of one event-loop iteration form one request, with an outcome for each.
     if (this.#turn === undefined) {
-      expect(this.#inFlight, 'requests under way').toBe(0);
+      expect(this.#inFlight, 'requests in flight').toBe(0);
       const turn = { count: 0 };
       this.#turn = turn;
       queueMicrotask(() => {
@@ -69,7 +69,7 @@ class TestLog implements Pick<WriteBatcher, 'write'> {
   }
 }
 
-test('ordered appends: what is called while a batch is under way is one batch, and the next', async () => {
+test('ordered appends: calls made while a batch is in flight form the next batch', async () => {
   const log = new TestLog(() => 'acknowledged');
   const appends = new OrderedAppends(systemRuntime, log, ready);
   const append = (i: number) => appends.append('p', Buffer.from(String(i)), HOW);
@@ -105,7 +105,7 @@ test.each(process.env.MENDLOG_SEED === undefined ? seeds : [Number(process.env.M
   },
 );
 
-test('ordered appends: of an append that stays unknown the later ones are not held up for ever (attempts=4)', async () => {
+test('ordered appends: an append whose outcome stays unknown does not block later ones forever (attempts=4)', async () => {
   let calls = 0;
   const log = new TestLog(() => (++calls <= 4 ? 'lost' : 'acknowledged'));
   const appends = new OrderedAppends(systemRuntime, log, ready);
@@ -116,7 +116,7 @@ test('ordered appends: of an append that stays unknown the later ones are not he
   expect(await next).toMatchObject({ id: 5 });
 });
 
-test('ordered appends: one that a trim overtook goes again, and those after it too, in their order', async () => {
+test('ordered appends: an append overtaken by a trim is retried with those after it, in order', async () => {
   let calls = 0;
   const log = new TestLog(() => (++calls === 2 ? 'overtaken' : 'acknowledged'));
   const appends = new OrderedAppends(systemRuntime, log, ready);
@@ -127,12 +127,12 @@ test('ordered appends: one that a trim overtook goes again, and those after it t
   expect(log.records.map(({ value }) => value)).toEqual(['a', 'b', 'c']);
 });
 
-test('ordered appends: what is refused and never stored is refused as it is', async () => {
+test('ordered appends: an append that was rejected and never stored keeps its error', async () => {
   const appends = new OrderedAppends(systemRuntime, new TestLog(() => 'refused'), ready);
   await expect(appends.append('p', Buffer.from('x'), HOW)).rejects.toMatchObject({ code: 'UNAVAILABLE' });
 });
 
-test('ordered appends: where no node is known it says so, and the next are tried', async () => {
+test('ordered appends: if no node is known an append rejects, and later ones are still tried', async () => {
   const states = [new MendlogError('UNREACHABLE', 'no node'), undefined];
   const appends = new OrderedAppends(systemRuntime, new TestLog(() => 'acknowledged'), async () => {
     const error = states.shift();
@@ -142,7 +142,7 @@ test('ordered appends: where no node is known it says so, and the next are tried
   expect(await appends.append('p', Buffer.from('y'), HOW)).toMatchObject({ id: 1 });
 });
 
-test('ordered appends: waiting bytes are bounded, and what was called before is not harmed (SPEC I8)', async () => {
+test('ordered appends: queued bytes are bounded, and earlier calls are unaffected (SPEC I8)', async () => {
   const log = new TestLog(() => 'acknowledged');
   const appends = new OrderedAppends(systemRuntime, log, ready);
   const value = Buffer.alloc(LIMITS.valueBytesMax - 100);

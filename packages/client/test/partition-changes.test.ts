@@ -1,4 +1,4 @@
-// Partitions as a whole, through a client: what is changed on one node is so on all.
+// Partition administration through a client: a change on one node applies to all.
 import { connect, createServer } from 'node:net';
 import { createGateway } from '@mendlog/node';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -25,7 +25,7 @@ async function namesSeenBy(one: Client): Promise<string[]> {
   return names;
 }
 
-test('partitions: options are set, replaced and told', async () => {
+test('partitions: options are set, replaced and returned', async () => {
   const retention = { maxRecords: 10, maxAgeMs: 3_600_000 };
   const created = await client.createPartition('audit', {
     replicationFactor: 2,
@@ -56,7 +56,7 @@ test('partitions: a trim takes a version or a counter, and a drop takes all', as
   expect((await lines.append(5)).id).toBeGreaterThan(4);
 });
 
-test('partitions: what only some nodes know is listed, in order and page by page', async () => {
+test('partitions: partitions known to only some nodes are listed, in order and page by page', async () => {
   const names = Array.from({ length: 1500 }, (_, i) => `many-${String(i).padStart(4, '0')}`);
   await Promise.all(names.map((name) => client.partition(name).append(name, { consistency: 'ALL' })));
   const seen = await namesSeenBy(client);
@@ -64,7 +64,7 @@ test('partitions: what only some nodes know is listed, in order and page by page
   expect(seen).toEqual(seen.toSorted());
 });
 
-test('partitions: a call that cannot do what was meant says so', async () => {
+test('partitions: an invalid call is rejected', async () => {
   const signal = AbortSignal.abort(new Error('left'));
   await expect(client.partition('audit').drop({ signal })).rejects.toBe(signal.reason);
   await expect(client.partitions({ signal }).next()).rejects.toBe(signal.reason);
@@ -74,7 +74,7 @@ test('partitions: a call that cannot do what was meant says so', async () => {
   await expect(client.partition('none').configure({})).rejects.toMatchObject({ code: 'NOT_FOUND' });
 });
 
-/** The same node at another address, until `close`: what is connected by then stays so. */
+/** Proxies the node at another address. `close` stops listening but keeps existing connections. */
 async function otherAddressOf(url: string): Promise<{ readonly url: string; close(): void }> {
   const server = createServer((socket) => {
     const node = connect(Number(new URL(url).port), '127.0.0.1');
@@ -88,7 +88,7 @@ async function otherAddressOf(url: string): Promise<{ readonly url: string; clos
   return { url: `http://127.0.0.1:${port}`, close: () => void server.close() };
 }
 
-test('partitions: a gateway lists them where no node can be reached, as from outside of containers', async () => {
+test('partitions: a gateway lists them if no node is reachable, as from outside a container network', async () => {
   const others = await Promise.all(cluster.ids.map((id) => otherAddressOf(cluster.urlOf(id))));
   const nodes = Object.fromEntries(cluster.ids.map((id, i) => [id, others[i]?.url ?? '']));
   await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes });
@@ -103,7 +103,7 @@ test('partitions: a gateway lists them where no node can be reached, as from out
 });
 
 // The last one: it stops nodes.
-test('partitions: a list that could lack some is refused', async () => {
+test('partitions: a list that could be incomplete is refused', async () => {
   await client.partition('known-to-three').append('x');
   await cluster.stop('n4');
   expect(await namesSeenBy(client)).toContain('known-to-three');

@@ -58,7 +58,7 @@ describe('partition', () => {
     expect(outcomes[1]).toMatchObject({ error: refused });
   });
 
-  test.each([undefined, null, 5, {}])('partition: %s is no key, and nothing is written', async (key) => {
+  test.each([undefined, null, 5, {}])('partition: %s is not a key, and nothing is written', async (key) => {
     const keys = client.partition('no-keys', { codec: textCodec });
     for (const call of [keys.put, keys.get, keys.delete])
       await expect(Reflect.apply(call, keys, [key, 'value'])).rejects.toMatchObject({ code: 'BAD_REQUEST' });
@@ -73,7 +73,7 @@ describe('partition', () => {
     },
   );
 
-  test.each([Number.NaN, -1, 1.5, 1000.5])('partition: %s is no limit of a scan', async (limit) => {
+  test.each([Number.NaN, -1, 1.5, 1000.5])('partition: %s is not a valid scan limit', async (limit) => {
     const scan = client.partition('lines').scan({ limit });
     await expect(scan.next()).rejects.toMatchObject({ code: 'BAD_REQUEST' });
   });
@@ -87,7 +87,7 @@ describe('partition', () => {
     },
   );
 
-  test('partition: a tailed record is a value or a deletion, and types tell which', async () => {
+  test('partition: a tailed record is a value or a deletion, distinguished by type', async () => {
     const settings = client.partition<string>('tailed', { codec: textCodec });
     await settings.put('a', 'one');
     await settings.delete('b');
@@ -121,14 +121,14 @@ describe('partition', () => {
     },
   );
 
-  test('client: addresses that cannot be meant are BAD_CONFIG', () => {
+  test('client: invalid addresses are BAD_CONFIG', () => {
     for (const nodes of [[], undefined, 'http://127.0.0.1:1', ['127.0.0.1:1'], [7]])
       expect(() => Reflect.apply(createClient, undefined, [{ nodes }])).toThrow(
         expect.objectContaining({ code: 'BAD_CONFIG' }),
       );
   });
 
-  test('client: where no node can be reached it says of each why, also as JSON', async () => {
+  test('client: if no node is reachable, the error gives the reason for each, also as JSON', async () => {
     await using lost = createClient({ nodes: ['http://127.0.0.1:1', 'http://127.0.0.1:2'], timeoutMs: 200 });
     const error = await lost
       .partition('p')
@@ -143,7 +143,7 @@ describe('partition', () => {
     });
   });
 
-  test('partition: scans have ends, limits and times, and nothing of one that is not there', async () => {
+  test('partition: scans honour bounds, limits and times, and a missing partition is empty', async () => {
     const lines = client.partition('lines', { codec: textCodec });
     const before = Date.now();
     await Promise.all(Array.from({ length: 2500 }, (_, i) => lines.append(`line ${i}`)));
@@ -165,7 +165,7 @@ describe('partition', () => {
     expect(await client.partition('none').read(1)).toBeUndefined();
   });
 
-  test('partition: reads of more than one answer has room for are all answered (20 values of 900 kB, one turn)', async () => {
+  test('partition: reads that exceed one response all succeed (20 values of 900 kB, one iteration)', async () => {
     const large = client.partition('large', { codec: bytesCodec });
     const keys = Array.from({ length: 20 }, (_, i) => `key-${i}`);
     const filled = (i: number) => new Uint8Array(900_000).fill(i);
@@ -177,12 +177,12 @@ describe('partition', () => {
         expect(Buffer.compare(record?.value ?? new Uint8Array(0), filled(i))).toBe(0);
   });
 
-  test('partition: a write under way when its client closes has an unknown outcome', async () => {
+  test('partition: a write in flight when its client closes has an unknown outcome', async () => {
     const leaving = createClient({ nodes: [node.url] });
     const lines = leaving.partition('left', { codec: textCodec });
     await lines.append('first');
     const last = lines.append('last', { idempotent: false });
-    // It goes out as this turn ends.
+    // The request is sent at the end of this event-loop iteration.
     await new Promise((resolve) => setImmediate(resolve));
     await leaving.close();
     await expect(last).rejects.toMatchObject({ code: 'CONNECTION_LOST' });
@@ -232,7 +232,7 @@ describe('partition', () => {
     expect(found).toEqual(['1', '2', '3', '4']);
   });
 
-  test('partition: two thousand reads of one turn are answered, each its own', async () => {
+  test('partition: two thousand reads in one iteration each get their own result', async () => {
     const numbers = client.partition('numbers', { codec: textCodec });
     const keys = Array.from({ length: 1000 }, (_, i) => `k${i}`);
     const put = await Promise.all(keys.map((key) => numbers.put(key, `v${key}`)));
@@ -249,7 +249,7 @@ describe('partition', () => {
     ['empty', ''],
     ['too long', 'x'.repeat(1025)],
     ['half a surrogate pair', '\ud800'],
-  ])('partition: a key that is none is BAD_REQUEST (%s)', async (_, key) => {
+  ])('partition: an invalid key is BAD_REQUEST (%s)', async (_, key) => {
     const settings = client.partition('settings', { codec: textCodec });
     for (const call of [settings.put(key, 'x'), settings.get(key), settings.delete(key)])
       await expect(call).rejects.toMatchObject({ code: 'BAD_REQUEST' });
@@ -271,7 +271,7 @@ describe('partition', () => {
     expect(new Set(ids.map(String)).size).toBe(3);
   });
 
-  test('partition: of many writes each has a result of its own, in order', async () => {
+  test('partition: each of many writes has its own result, in order', async () => {
     const many = client.partition('many', { codec: textCodec });
     const appended = await many.appendMany(['a', 'x'.repeat(2 ** 20 + 1), 'b']);
     expect(appended).toMatchObject([
@@ -288,7 +288,7 @@ describe('partition', () => {
     expect((await many.get('k'))?.value).toBe('second');
   });
 
-  test('partition: what is written in causal order is above all that its client has read or written (SPEC I10)', async () => {
+  test('partition: a causal write is above everything that its client has read or written (SPEC I10)', async () => {
     const seen = client.partition('causal', { codec: textCodec });
     // As if another coordinator had given this version, and only a replica of it had been read.
     const far = packItems('causal', [encodeDraft({ key: 'k', value: Buffer.from('far') })]);

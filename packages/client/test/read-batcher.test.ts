@@ -1,4 +1,4 @@
-// Reads by ids that travel together, and what one of them does to the others.
+// Batched reads by ID, and how one failure affects the others.
 import { MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
@@ -6,20 +6,20 @@ import type { NodePool } from '../src/node-pool.js';
 import { ReadBatcher } from '../src/read-batcher.js';
 
 /** A node that can read all records but one. */
-function poolWithout(lost: string): { readonly pool: NodePool; readonly asked: string[][] } {
-  const asked: string[][] = [];
+function poolWithout(lost: string): { readonly pool: NodePool; readonly requests: string[][] } {
+  const requests: string[][] = [];
   const query = async ({ ids }: { ids: string[] }) => {
-    asked.push(ids);
+    requests.push(ids);
     if (ids.includes(lost)) throw new MendlogError('READ_TIMEOUT', 'a record cannot be read');
     return { records: ids.map((id) => ({ frames: [Buffer.from(id)] })) };
   };
-  const read = (_: string, ask: (connection: object) => Promise<unknown>) =>
-    ask({ call: { batches: { read: { query } } } });
-  return { pool: { runtime: systemRuntime, read } as unknown as NodePool, asked };
+  const read = (_: string, send: (connection: object) => Promise<unknown>) =>
+    send({ call: { batches: { read: { query } } } });
+  return { pool: { runtime: systemRuntime, read } as unknown as NodePool, requests };
 }
 
-test('read batcher: one that cannot be read takes no other along', async () => {
-  const { pool, asked } = poolWithout('2');
+test('read batcher: an unreadable record does not fail the others', async () => {
+  const { pool, requests } = poolWithout('2');
   const batcher = new ReadBatcher(pool);
   const outcomes = await Promise.allSettled(
     ['1', '2', '3'].map((id) => batcher.read('orders', id, undefined)),
@@ -29,11 +29,11 @@ test('read batcher: one that cannot be read takes no other along', async () => {
     { reason: { code: 'READ_TIMEOUT' } },
     { value: [Buffer.from('3')] },
   ]);
-  expect(asked).toEqual([['1', '2', '3'], ['1'], ['2'], ['3']]);
+  expect(requests).toEqual([['1', '2', '3'], ['1'], ['2'], ['3']]);
 });
 
 test('read batcher: each partition and level has a request of its own', async () => {
-  const { pool, asked } = poolWithout('none');
+  const { pool, requests } = poolWithout('none');
   const batcher = new ReadBatcher(pool);
   await Promise.all([
     batcher.read('orders', '1', undefined),
@@ -41,5 +41,5 @@ test('read batcher: each partition and level has a request of its own', async ()
     batcher.read('visits', '3', undefined),
     batcher.read('orders', '4', undefined),
   ]);
-  expect(asked).toEqual([['1', '4'], ['2'], ['3']]);
+  expect(requests).toEqual([['1', '4'], ['2'], ['3']]);
 });

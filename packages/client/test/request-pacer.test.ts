@@ -13,17 +13,17 @@ afterEach(() => {
   useRealTimers();
 });
 
-/** How long a request has to wait that is asked for now, in milliseconds. */
+/** How long a request issued now has to wait, in milliseconds. */
 function waitOf(pacer: RequestPacer, mayProceed: { readonly mock: { readonly calls: unknown[] } }): number {
-  const told = mayProceed.mock.calls.length;
+  const callsBefore = mayProceed.mock.calls.length;
   const startedMs = performance.now();
-  if (pacer.mayGo(false)) return 0;
-  while (mayProceed.mock.calls.length === told) vi.advanceTimersToNextTimer();
-  expect(pacer.mayGo(false)).toBe(true);
+  if (pacer.canSend(false)) return 0;
+  while (mayProceed.mock.calls.length === callsBefore) vi.advanceTimersToNextTimer();
+  expect(pacer.canSend(false)).toBe(true);
   return performance.now() - startedMs;
 }
 
-/** A pacer whose only request has just been answered, after so long. */
+/** A pacer whose only request has just completed after the given time. */
 function answeredAfter(tripMs: number, moreMayCome: () => boolean, mayProceed = vi.fn()): RequestPacer {
   const pacer = new RequestPacer(systemRuntime, mayProceed, moreMayCome);
   pacer.sent();
@@ -33,18 +33,18 @@ function answeredAfter(tripMs: number, moreMayCome: () => boolean, mayProceed = 
 }
 
 describe('request pacer', () => {
-  test('request pacer: while one is under way the next one waits for its answer', () => {
+  test('request pacer: while a request is in flight, the next one waits for its response', () => {
     const mayProceed = vi.fn();
     const pacer = new RequestPacer(systemRuntime, mayProceed);
-    expect(pacer.mayGo(false)).toBe(true);
+    expect(pacer.canSend(false)).toBe(true);
     pacer.sent();
-    expect(pacer.mayGo(false)).toBe(false);
+    expect(pacer.canSend(false)).toBe(false);
     pacer.ended();
     expect(mayProceed).toHaveBeenCalledTimes(1);
-    expect(pacer.mayGo(false)).toBe(true);
+    expect(pacer.canSend(false)).toBe(true);
   });
 
-  test('request pacer: one that is not answered holds the others up for 20 ms', () => {
+  test('request pacer: a request without a response delays the others for 20 ms', () => {
     const mayProceed = vi.fn();
     const pacer = new RequestPacer(systemRuntime, mayProceed);
     pacer.sent();
@@ -67,38 +67,38 @@ describe('request pacer', () => {
     },
   );
 
-  test('request pacer: where no other answer is awaited nothing waits, also not once the last one has come', () => {
+  test('request pacer: nothing waits if no other response is due, including after the last one', () => {
     let others = false;
     const pacer = answeredAfter(16, () => others);
-    expect(pacer.mayGo(false)).toBe(true);
+    expect(pacer.canSend(false)).toBe(true);
     others = true;
-    expect(pacer.mayGo(false)).toBe(false);
+    expect(pacer.canSend(false)).toBe(false);
     others = false;
-    expect(pacer.mayGo(false)).toBe(true);
+    expect(pacer.canSend(false)).toBe(true);
   });
 
-  test('request pacer: an answer is to come for 20 ms after a request', () => {
+  test('request pacer: a response is expected for 20 ms after a request', () => {
     const pacer = new RequestPacer(systemRuntime, vi.fn());
-    expect(pacer.isToBeAnswered).toBe(false);
+    expect(pacer.expectsResponse).toBe(false);
     pacer.sent();
     vi.advanceTimersByTime(19);
-    expect(pacer.isToBeAnswered).toBe(true);
+    expect(pacer.expectsResponse).toBe(true);
     vi.advanceTimersByTime(1);
-    expect(pacer.isToBeAnswered).toBe(false);
+    expect(pacer.expectsResponse).toBe(false);
     pacer.sent();
     pacer.ended();
-    expect(pacer.isToBeAnswered).toBe(true);
+    expect(pacer.expectsResponse).toBe(true);
     pacer.ended();
-    expect(pacer.isToBeAnswered).toBe(false);
+    expect(pacer.expectsResponse).toBe(false);
   });
 
-  test('request pacer: full requests wait for nothing, up to four under way', () => {
+  test('request pacer: full requests do not wait, up to four in flight', () => {
     const pacer = answeredAfter(16, () => true);
-    expect(pacer.mayGo(false)).toBe(false);
+    expect(pacer.canSend(false)).toBe(false);
     for (let i = 0; i < 4; i++) {
-      expect(pacer.mayGo(true)).toBe(true);
+      expect(pacer.canSend(true)).toBe(true);
       pacer.sent();
     }
-    expect(pacer.mayGo(true)).toBe(false);
+    expect(pacer.canSend(true)).toBe(false);
   });
 });

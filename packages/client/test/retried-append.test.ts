@@ -1,4 +1,4 @@
-// The attempts of one append, against a batcher that a test makes answer as it likes.
+// The attempts of one append, against a batcher with scripted responses.
 
 import { type Draft, type ErrorCode, MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
@@ -10,10 +10,10 @@ import type { WriteBatcher, WriteHow, WriteResult } from '../src/write-batcher.j
 const RESULT: WriteResult = { version: '7-0000000000001', id: 7, acks: 2 };
 const HOW: WriteHow = { level: 'QUORUM', order: undefined };
 
-/** busy: OVERLOADED by a node that says when to try again. */
+/** busy: OVERLOADED with a retry delay. */
 type Answer = ErrorCode | 'done' | 'busy';
 
-/** Answers attempt after attempt; the last answer stays. */
+/** Returns the responses in order, repeating the last one. */
 class ScriptedBatcher implements Pick<WriteBatcher, 'write'> {
   readonly drafts: Draft[] = [];
   readonly hows: WriteHow[] = [];
@@ -43,7 +43,7 @@ describe('retried append', () => {
     const keys = batcher.drafts.map(({ keyPart }) => Buffer.from(keyPart.subarray(1)).toString('hex'));
     expect(new Set(keys).size).toBe(1);
     expect(batcher.drafts.map(({ keyPart }) => keyPart[0])).toEqual([0, 1, 2, 3]);
-    // Each retry may be answered by itself, with what became of the attempts before.
+    // Each retry is sent as its own group, so its result can reflect earlier attempts.
     expect(batcher.hows.map(({ isRetry }) => isRetry === true)).toEqual([false, true, true, true]);
   });
 
@@ -69,7 +69,7 @@ describe('retried append', () => {
     expect(batcher.drafts).toHaveLength(4);
   });
 
-  test('retried append: what a busy node refuses is sent again as the same attempt, a few times (SPEC I8, I9)', async () => {
+  test('retried append: an append rejected by a busy node is resent as the same attempt, a few times (SPEC I8, I9)', async () => {
     const batcher = new ScriptedBatcher('busy', 'CONNECTION_LOST', 'busy', 'done');
     expect(await append(batcher)).toEqual(RESULT);
     expect(batcher.drafts.map(({ keyPart }) => keyPart[0])).toEqual([0, 0, 1, 1]);
@@ -90,13 +90,13 @@ describe('retried append', () => {
     },
   );
 
-  test('retried append: busy nodes get no more retries than a tenth of what goes through', async () => {
+  test('retried append: retries to busy nodes are limited to a tenth of successful calls', async () => {
     const budget = newRetryBudget();
     while (budget.spend());
     const busy = new ScriptedBatcher('busy');
     await expect(append(busy, budget)).rejects.toMatchObject({ code: 'OVERLOADED' });
     expect(busy.drafts).toHaveLength(1);
-    // A tenth each, and one more for what adding tenths leaves out.
+    // Each success earns a tenth; one more covers rounding errors.
     for (let i = 0; i <= 10; i++) await append(new ScriptedBatcher('done'), budget);
     const once = new ScriptedBatcher('busy');
     await expect(append(once, budget)).rejects.toMatchObject({ code: 'OVERLOADED' });

@@ -10,11 +10,11 @@ function frameAt(counter: number): Uint8Array {
   return encodeFrame({ version: { counter, origin: ORIGIN }, timeMs: 0, value: new Uint8Array(1) });
 }
 
-/** Pages of records with the counters 1 to 12,000, and what was asked for. */
+/** Serves pages of records with the counters 1 to 12,000, and records the requests. */
 function served() {
-  const asked: VersionRange[] = [];
+  const requested: VersionRange[] = [];
   const fetch = async (range: VersionRange) => {
-    asked.push(range);
+    requested.push(range);
     const first = Math.max(1, range.from.counter);
     const frames = Array.from({ length: Math.min(range.limit, RECORDS - first + 1) }, (_, i) =>
       frameAt(first + i),
@@ -22,38 +22,38 @@ function served() {
     const next = first + frames.length;
     return { frames, next: next > RECORDS ? undefined : { counter: next, origin: ORIGIN } };
   };
-  return { asked, fetch };
+  return { requested, fetch };
 }
 
 const ALL = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: Number.POSITIVE_INFINITY };
 
-test('scan: pages grow, and from the third on each is asked for before the one before it is read', async () => {
-  const { asked, fetch } = served();
-  const askedAtPage: number[] = [];
+test('scan: pages grow, and are prefetched from the third on', async () => {
+  const { requested, fetch } = served();
+  const requestsAtPage: number[] = [];
   let records = 0;
   for await (const frames of scanPages(systemRuntime, ALL, fetch)) {
-    askedAtPage.push(asked.length);
+    requestsAtPage.push(requested.length);
     records += frames.length;
   }
   expect(records).toBe(RECORDS);
-  expect(asked.map(({ limit }) => limit)).toEqual([1000, 1000, ...Array(3).fill(LIMITS.batchRecordsMax)]);
-  expect(askedAtPage).toEqual([1, 3, 4, 5, 5]);
+  expect(requested.map(({ limit }) => limit)).toEqual([1000, 1000, ...Array(3).fill(LIMITS.batchRecordsMax)]);
+  expect(requestsAtPage).toEqual([1, 3, 4, 5, 5]);
 });
 
-test('scan: a limit is all that is asked for, and nothing is asked for a limit of 0', async () => {
+test('scan: no more than the limit is requested, and nothing for a limit of 0', async () => {
   for (const limit of [0, 1, 1500]) {
-    const { asked, fetch } = served();
+    const { requested, fetch } = served();
     let records = 0;
     for await (const frames of scanPages(systemRuntime, { ...ALL, limit }, fetch)) records += frames.length;
     expect(records).toBe(limit);
-    expect(asked.reduce((sum, range) => sum + range.limit, 0)).toBe(limit);
+    expect(requested.reduce((sum, range) => sum + range.limit, 0)).toBe(limit);
   }
 });
 
 test('scan: a page that was fetched ahead fails when it is read, and not before', async () => {
-  const { asked, fetch } = served();
+  const { requested, fetch } = served();
   const pages = scanPages(systemRuntime, ALL, async (range) => {
-    if (asked.length === 2) throw new Error('the third page is lost');
+    if (requested.length === 2) throw new Error('the third page is lost');
     return await fetch(range);
   });
   await pages.next();

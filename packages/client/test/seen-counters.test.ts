@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SeenCounters } from '../src/seen-counters.js';
 
-test('seen counters: the highest of each partition, of 65,536 partitions the latest', () => {
+test('seen counters: keeps the highest counter of the latest 65,536 partitions', () => {
   const seen = new SeenCounters();
   seen.note('a', 5);
   seen.note('a', 3);

@@ -1,4 +1,4 @@
-// Where a tail may go on without a gap.
+// The positions from which a tail can resume without a gap.
 import { describe, expect, test } from 'vitest';
 import { lowWaterOf, type ReplicaEnd, TailPlaces } from '../src/tail-cursor.js';
 
@@ -28,7 +28,7 @@ describe('tail places', () => {
     ).toBe(row.expected);
   });
 
-  test('tail places: another replica moves on where it holds the same and all of it was given out', () => {
+  test('tail places: another replica advances if it matches the fully delivered serving replica', () => {
     const places = TailPlaces.fromEnds(
       new Map([
         ['a', endOf('A', 1)],
@@ -57,7 +57,7 @@ describe('tail places', () => {
     expect(TailPlaces.fromCursor(cursor).of('b')).toMatchObject({ arrival: 12 });
   });
 
-  test('tail places: what is no cursor is BAD_REQUEST', () => {
+  test('tail places: an invalid cursor is BAD_REQUEST', () => {
     const place = { node: 'a', storeId: 'A', arrival: 1, ordinal: 0 };
     for (const wrong of [
       { ...place, lowWater: -0.5, others: [] },

@@ -18,9 +18,9 @@ afterEach(() => {
 
 const HOW = { level: undefined, order: undefined };
 
-/** Nodes that answer a request, of one partition, when they are told to; each is asked for the partition of its name. */
+/** Fake nodes that respond on demand. Each serves the partition that has its name. */
 class Nodes {
-  /** Of each request that is not answered how its answer is given. */
+  /** Callbacks that complete the pending requests. */
   readonly requests: { readonly node: string; readonly answer: () => void }[] = [];
   readonly #connections = new Map<string, object>();
 
@@ -30,7 +30,7 @@ class Nodes {
       this.#connections.set(partition, known);
       return known;
     };
-    return { runtime: systemRuntime, pick, answered: () => {} } as unknown as NodePool;
+    return { runtime: systemRuntime, pick, recordOutcome: () => {} } as unknown as NodePool;
   }
 
   async answer(): Promise<void> {
@@ -48,7 +48,7 @@ class Nodes {
   }
 }
 
-/** What is ready now is done. */
+/** Lets pending callbacks run. */
 async function turn(): Promise<void> {
   await vi.advanceTimersByTimeAsync(0);
 }
@@ -59,7 +59,7 @@ function writerOf(nodes: Nodes) {
 }
 
 describe('write batcher', () => {
-  test('write batcher: after an answer calls gather while another node is to answer, and no longer', async () => {
+  test('write batcher: after a response, calls gather only while another response is due', async () => {
     const nodes = new Nodes();
     const write = writerOf(nodes);
     const first = write('a');
@@ -74,13 +74,13 @@ describe('write batcher', () => {
     expect(nodes.requests.map(({ node }) => node)).toEqual(['b']);
     await nodes.answer();
     await other;
-    // One request, and at once: no other answer is awaited any more.
+    // One request, sent immediately because no other response is due.
     expect(nodes.requests.map(({ node }) => node)).toEqual(['a']);
     await nodes.answer();
     await Promise.all(next);
   });
 
-  test('write batcher: a node that does not answer has nobody gather for it', async () => {
+  test('write batcher: an unresponsive node does not delay writes to the others', async () => {
     const nodes = new Nodes();
     const write = writerOf(nodes);
     void write('silent');

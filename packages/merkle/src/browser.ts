@@ -1,6 +1,6 @@
 /**
- * What a browser gets in place of index.ts, by the `browser` condition of the package's exports: the same
- * kernel, which has to be fetched first.
+ * The browser entry point, selected by the `browser` export condition. It provides the same kernel as
+ * index.ts, but must fetch it first.
  */
 
 import { type DigestKernel, MendlogError } from '@mendlog/core';
@@ -10,11 +10,11 @@ import { kernelOf } from './kernel-module.js';
 export { partitionKey, partitionTreeKey, TAG_KEY_CONTEXT, TREE_KEY_CONTEXT } from './keys.js';
 
 export interface FetchKernelOptions {
-  /** Takes the variant without SIMD even where SIMD is there. By default the browser is asked. */
+  /** Forces the non-SIMD build. By default, SIMD is used if the browser supports it. */
   readonly simd?: false;
 }
 
-/** The smallest module with an instruction of 128 bits: `i8x16.popcnt` of a splat. */
+/** The smallest module with a 128-bit instruction: `i8x16.popcnt` of a splat. */
 const SIMD_PROBE = Uint8Array.of(
   ...[0, 97, 115, 109, 1, 0, 0, 0, 1, 5, 1, 96, 0, 1, 123, 3, 2, 1, 0],
   ...[10, 10, 1, 8, 0, 65, 0, 253, 15, 253, 98, 11],
@@ -23,8 +23,8 @@ const SIMD_PROBE = Uint8Array.of(
 let fetched: Promise<DigestKernel> | undefined;
 
 /**
- * The digest kernel of this page, fetched once: the first call decides the variant. Rejects with a
- * MendlogError `KERNEL_UNAVAILABLE`, after which it may be tried again.
+ * Fetches the digest kernel once per page; the first call selects the build. Rejects with a MendlogError
+ * `KERNEL_UNAVAILABLE`, after which the call can be retried.
  */
 export async function fetchKernel(options: FetchKernelOptions = {}): Promise<DigestKernel> {
   fetched ??= instantiate(options).catch((cause: unknown) => {
@@ -37,7 +37,7 @@ export async function fetchKernel(options: FetchKernelOptions = {}): Promise<Dig
 }
 
 async function instantiate({ simd }: FetchKernelOptions): Promise<DigestKernel> {
-  // Both as literals, so that a bundler sees the files and takes them along.
+  // Both URLs are literals so that bundlers detect and include the files.
   const scalarModule = new URL('../wasm/kernel_scalar.wasm', import.meta.url);
   const simdModule = new URL('../wasm/kernel_simd.wasm', import.meta.url);
   const hasSimd = simd ?? WebAssembly.validate(SIMD_PROBE);

@@ -1,8 +1,8 @@
 /**
- * A kernel made of a compiled module, WASM or native.
+ * Wraps a compiled module, WASM or native, as a digest kernel.
  *
- * The Rust behind both checks every buffer itself. What is checked here is only
- * what it could not see: numbers are cut to 32 bits, or to an integer, on the way.
+ * The Rust code validates every buffer. This wrapper validates only numbers, which the bindings would
+ * silently truncate to 32 bits or to an integer.
  */
 
 import type { DigestKernel, KernelKind } from '@mendlog/core';

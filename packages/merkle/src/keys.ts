@@ -4,26 +4,25 @@
  *   material = length of secret (u32, little-endian) | secret | name of partition (UTF-8)
  *   key      = BLAKE3 derive_key(context, material)
  *
- * The length keeps a longer secret from passing for a shorter one with a longer
- * name. A context string is a constant of the format: it binds a key to one
- * use, so tags and tree nodes never share one. A change of what is hashed takes
- * a new context, and with it all digests anew.
+ * The length prefix prevents a longer secret from colliding with a shorter one plus a longer name.
+ * Context strings are part of the format. Each binds a key to one use, so record hashes (tags) and tree
+ * nodes never share a key. Changing what is hashed requires a new context and rebuilding all digests.
  */
 
 import type { DigestKernel } from '@mendlog/core';
 
-/** For the tags of records. */
+/** Context of the key for record hashes (tags). */
 export const TAG_KEY_CONTEXT = 'mendlog 2026-11 record tag v1';
 
-/** For the nodes of the Merkle tree view. */
+/** Context of the key for the nodes of the Merkle tree view. */
 export const TREE_KEY_CONTEXT = 'mendlog 2026-11 merkle tree v1';
 
-/** The 32-byte key of a partition's tags. An empty secret is a `TypeError`. */
+/** The 32-byte key for a partition's record hashes. Throws a `TypeError` if the secret is empty. */
 export function partitionKey(kernel: DigestKernel, secret: Uint8Array, partition: string): Uint8Array {
   return kernel.deriveKey(TAG_KEY_CONTEXT, keyMaterial(secret, partition));
 }
 
-/** The 32-byte key of a partition's Merkle tree view. An empty secret is a `TypeError`. */
+/** The 32-byte key for a partition's Merkle tree view. Throws a `TypeError` if the secret is empty. */
 export function partitionTreeKey(kernel: DigestKernel, secret: Uint8Array, partition: string): Uint8Array {
   return kernel.deriveKey(TREE_KEY_CONTEXT, keyMaterial(secret, partition));
 }

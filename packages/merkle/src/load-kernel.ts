@@ -1,8 +1,7 @@
 /**
- * Picks the digest kernel of this process: native, else WASM.
+ * Selects the digest kernel of this process: native if available, otherwise WASM.
  *
- * Loading is synchronous: the module is 100 KB and compiles in milliseconds, and
- * a kernel that is there from the start spares every caller an await.
+ * Loading is synchronous: the module is 100 KB and compiles in milliseconds, and no caller has to await it.
  */
 
 import { type DigestKernel, MendlogError } from '@mendlog/core';
@@ -10,17 +9,13 @@ import { loadNativeKernel } from './native-kernel.js';
 import { loadWasmKernel } from './wasm-kernel.js';
 
 export interface LoadKernelOptions {
-  /**
-   * Insists on one kernel. By default the environment variable MENDLOG_KERNEL may, and otherwise the
-   * fastest that is there is taken.
-   */
+  /** Forces a kernel. Defaults to the MENDLOG_KERNEL environment variable, then to the fastest available. */
   readonly kind?: 'wasm' | 'native';
 }
 
 /**
- * The kernel; `kind` says which it is. All kernels of a kind are one instance.
- * Throws a MendlogError `KERNEL_UNAVAILABLE` where the one insisted on is not there, and `BAD_CONFIG`
- * where MENDLOG_KERNEL names none.
+ * Returns the shared instance of the selected kernel. Throws a MendlogError: `KERNEL_UNAVAILABLE` if the
+ * requested kernel cannot be loaded, or `BAD_CONFIG` if MENDLOG_KERNEL is invalid.
  */
 export function loadKernel(options: LoadKernelOptions = {}): DigestKernel {
   switch (options.kind ?? kindOfEnvironment()) {

@@ -1,8 +1,8 @@
 /**
  * The digest kernel as a native addon: crates/merkle, built by scripts/build-native.sh.
  *
- * The addon is optional. It is looked for where the build puts it, then in a package of its platform, as
- * @napi-rs/cli lays them out:
+ * The addon is optional. It is loaded from the build output, or else from a platform package, following
+ * the layout of @napi-rs/cli:
  *
  *   native/mendlog-merkle.linux-x64-gnu.node, or the package @mendlog/merkle-linux-x64-gnu
  */
@@ -30,7 +30,7 @@ const CALLS = [
   'decodeSymbols',
 ] as const satisfies readonly (keyof KernelModule)[];
 
-/** What can be on this kind of machine; which libc a Linux has shows when the addon is loaded. */
+/** Candidate targets per platform. On Linux, the libc is determined by which addon loads. */
 const TRIPLES: Readonly<Record<string, readonly string[]>> = {
   'linux-x64': ['linux-x64-gnu', 'linux-x64-musl'],
   'linux-arm64': ['linux-arm64-gnu', 'linux-arm64-musl'],
@@ -41,7 +41,7 @@ const TRIPLES: Readonly<Record<string, readonly string[]>> = {
 
 let loaded: DigestKernel | undefined;
 
-/** Throws a MendlogError `KERNEL_UNAVAILABLE` where no addon can be loaded. */
+/** Throws a MendlogError `KERNEL_UNAVAILABLE` if no addon can be loaded. */
 export function loadNativeKernel(): DigestKernel {
   loaded ??= kernelOf('native', requireModule());
   return loaded;
@@ -63,15 +63,15 @@ function requireModule(): KernelModule {
   throw new MendlogError(
     'KERNEL_UNAVAILABLE',
     `the native digest kernel is not built for ${platform}: build it with \`pnpm build:native\`, ` +
-      "use loadKernel({ kind: 'wasm' }), or leave out kind to take the fastest that is there",
+      "use loadKernel({ kind: 'wasm' }), or omit kind to use the fastest available kernel",
     { cause: new AggregateError(causes, 'no native addon could be loaded') },
   );
 }
 
-/** An addon of an older version lacks calls. */
+/** An addon from an older version may lack functions. */
 function checkedModule(module: KernelModule): KernelModule {
   const missing = CALLS.filter((call) => typeof module[call] !== 'function');
   if (missing.length > 0)
-    throw new TypeError(`the addon has no ${missing.join(', ')}: it is of another version`);
+    throw new TypeError(`the addon lacks ${missing.join(', ')}: it was built for a different version`);
   return module;
 }

@@ -1,7 +1,7 @@
 /**
  * The digest kernel in WebAssembly, for Node.js: crates/merkle, built by scripts/build-wasm.sh.
  *
- * The module is read and compiled at the first use and not at import.
+ * The module is read and compiled on first use, not on import.
  */
 
 import { readFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ const MODULE = new URL('../wasm/kernel_simd.wasm', import.meta.url);
 
 let loaded: DigestKernel | undefined;
 
-/** Throws a MendlogError `KERNEL_UNAVAILABLE` where the module cannot be loaded. */
+/** Throws a MendlogError `KERNEL_UNAVAILABLE` if the module cannot be loaded. */
 export function loadWasmKernel(): DigestKernel {
   if (loaded === undefined) {
     instantiate();
@@ -34,7 +34,7 @@ function instantiate(): void {
   } catch (cause) {
     throw new MendlogError(
       'KERNEL_UNAVAILABLE',
-      'the WASM digest kernel does not load: it needs WebAssembly with SIMD and the wasm folder of ' +
+      'the WASM digest kernel failed to load: it needs WebAssembly with SIMD and the wasm folder of ' +
         '@mendlog/merkle beside its code (a bundler must leave the package external)',
       { cause },
     );

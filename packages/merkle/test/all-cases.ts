@@ -1,4 +1,4 @@
-// All vectors as checks, wherever their files are read from.
+// All test vectors as checks, independent of how their files are read.
 import type { Case, Refusable } from './cases.js';
 import { digestCases as digest } from './digest-cases.js';
 import { sketchCases as sketch } from './sketch-cases.js';

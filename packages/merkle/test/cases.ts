@@ -1,13 +1,13 @@
-// What the checks of all vectors share. No import of Node.js or of vitest: a browser runs them too.
+// Helpers shared by all vector checks. They also run in a browser, so they import neither Node.js nor vitest.
 import type { DigestKernel } from '@mendlog/core';
 
-/** One vector as a check, which throws where the kernel does not do what the vector says. */
+/** One vector as a check, which throws if the kernel disagrees with the vector. */
 export interface Case {
   readonly name: string;
   check(kernel: DigestKernel): void;
 }
 
-/** Hex, or so many bytes, byte i being i mod 251. */
+/** Hex, or a number of bytes in which byte i is i mod 251. */
 export type BytesText = string | { readonly pattern: number };
 
 export interface Refusable {
@@ -41,7 +41,7 @@ export function expectEqual(actual: unknown, expected: unknown): void {
   if (got !== wanted) throw new Error(`got      ${got}\nexpected ${wanted}`);
 }
 
-/** Makes the call, or checks that it is refused with the error named. Returns whether it went through. */
+/** Makes the call, or checks that it throws the named error. Returns whether it succeeded. */
 export function wentThrough(error: Refusable['error'], call: () => void): boolean {
   if (error === undefined) {
     call();

@@ -21,7 +21,7 @@ test('kernels: tags agree (random frames)', () => {
 
 test('kernels: frames that are hashed side by side have the tags that they have alone (every length to 1,100)', () => {
   const key = Uint8Array.from({ length: 32 }, (_, i) => i);
-  // Long and short ones lie beside each other.
+  // Long and short frames are adjacent.
   const frames = Array.from({ length: 1101 }, (_, i) =>
     Uint8Array.from({ length: (i * 401) % 1101 }, (_, at) => i + at * 7),
   );
@@ -121,7 +121,7 @@ test('kernels: diffs agree (random lists of rows)', () => {
   );
 });
 
-test('kernels: no bytes that a peer could send do more than be refused (random bytes)', () => {
+test('kernels: arbitrary bytes from a peer are at worst rejected (random bytes)', () => {
   const bytes = fc.uint8Array({ maxLength: 200 });
   fc.assert(
     fc.property(bytes, bytes, fc.nat(8), fc.nat(40), (left, right, capacity, depth) => {
@@ -143,7 +143,7 @@ function joined(parts: readonly Uint8Array[]): Uint8Array {
   return Uint8Array.from(parts.flatMap((part) => [...part]));
 }
 
-/** Where each part ends when they lie one after the other. */
+/** The end offset of each part when they are concatenated. */
 function endsOf(parts: readonly { readonly length: number }[]): Uint32Array {
   let end = 0;
   return Uint32Array.from(parts, (part) => {

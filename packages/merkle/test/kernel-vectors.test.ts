@@ -1,4 +1,4 @@
-// Every kernel gives the answers of the vectors, and refuses what they say must be refused.
+// Every kernel produces the results of the vectors, and rejects the inputs that they mark as invalid.
 import { describe, expect, test } from 'vitest';
 import { expectUntouched, untouched } from './cases.js';
 import { CASES, KERNELS } from './vectors.js';
@@ -9,7 +9,7 @@ for (const kernel of KERNELS) {
   describe(`${kernel.kind} kernel`, () => {
     for (const { name, check } of CASES) test(name, () => check(kernel));
 
-    test.each(NO_UINT32)('merkleTree: depth is no small natural number (depth=%s)', (depth) => {
+    test.each(NO_UINT32)('merkleTree: depth is not a uint32 (depth=%s)', (depth) => {
       const nodes = untouched(32);
       expect(() => kernel.merkleTree(new Uint8Array(32), new Uint8Array(24), depth, nodes)).toThrow(
         TypeError,
@@ -17,7 +17,7 @@ for (const kernel of KERNELS) {
       expectUntouched(nodes);
     });
 
-    test.each(NO_UINT32)('trees: leaf or depth is no small natural number (it=%s)', (it) => {
+    test.each(NO_UINT32)('trees: leaf or depth is not a uint32 (it=%s)', (it) => {
       const nodes = new Uint8Array(32);
       const calls = [
         () => kernel.diffTrees(nodes, nodes, it, new Uint32Array(1)),
@@ -35,7 +35,7 @@ for (const kernel of KERNELS) {
       },
     );
 
-    test.each(NO_UINT32)('sketch: first is no index of a symbol (first=%s)', (first) => {
+    test.each(NO_UINT32)('sketch: first is not a symbol index (first=%s)', (first) => {
       const cells = new Uint8Array(24);
       const calls = [
         () => kernel.addToSketch(cells, first, Float64Array.of(1), new Uint8Array(16), 1),

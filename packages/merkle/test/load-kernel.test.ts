@@ -14,17 +14,17 @@ afterEach(() => {
   else process.env.MENDLOG_KERNEL = before;
 });
 
-test(`loader: the fastest kernel that is there (native built=${built})`, () => {
+test(`loader: picks the fastest available kernel (native built=${built})`, () => {
   expect(loadKernel().kind).toBe(built ? 'native' : 'wasm');
   expect(loadKernel()).toBe(loadKernel());
 });
 
-test('loader: one kind can be insisted on (kind=wasm)', () => {
+test('loader: a kind can be forced (kind=wasm)', () => {
   expect(loadKernel({ kind: 'wasm' }).kind).toBe('wasm');
   expect(loadKernel({ kind: 'wasm' })).toBe(loadKernel({ kind: 'wasm' }));
 });
 
-test('loader: the environment can insist, and the option wins over it (MENDLOG_KERNEL)', () => {
+test('loader: the environment can force a kind, and the option overrides it (MENDLOG_KERNEL)', () => {
   process.env.MENDLOG_KERNEL = 'wasm';
   expect(loadKernel().kind).toBe('wasm');
   process.env.MENDLOG_KERNEL = '';
@@ -35,7 +35,7 @@ test('loader: the environment can insist, and the option wins over it (MENDLOG_K
   else expect(() => loadKernel()).toThrow(expect.objectContaining({ code: 'KERNEL_UNAVAILABLE' }));
 });
 
-test('loader: a kernel that there is not is BAD_CONFIG (MENDLOG_KERNEL=fast)', () => {
+test('loader: an unknown kernel is BAD_CONFIG (MENDLOG_KERNEL=fast)', () => {
   process.env.MENDLOG_KERNEL = 'fast';
   expect(() => loadKernel()).toThrow(expect.objectContaining({ code: 'BAD_CONFIG' }));
 });

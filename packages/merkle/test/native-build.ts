@@ -1,4 +1,4 @@
-// What scripts/build-native.sh has left, which is nothing in a fresh checkout.
+// The output of scripts/build-native.sh. A fresh checkout has none.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 
 const folder = new URL('../native/', import.meta.url);

@@ -1,4 +1,4 @@
-// The addon is optional: without it these tests hold what then must be so.
+// The addon is optional: without it, these tests check the fallback behaviour.
 import { expect, test } from 'vitest';
 import { loadKernel } from '../src/index.js';
 import { nativeBuild } from './native-build.js';

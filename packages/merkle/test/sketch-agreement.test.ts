@@ -74,7 +74,7 @@ test('sketch: kernels agree about cells and messages, and removal undoes additio
   );
 });
 
-test('sketch: what comes out is the difference of two sets, however the symbols arrive (random sets)', () => {
+test('sketch: yields the difference of two sets, however the symbols arrive (random sets)', () => {
   const pieces = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1, maxLength: 8 });
   fc.assert(
     fc.property(itemSet(40), itemSet(8), itemSet(8), pieces, (shared, left, right, pieces) => {

@@ -11,7 +11,7 @@ import {
   wentThrough,
 } from './cases.js';
 
-/** The vectors of each call; an answer is absent where `error` is present. */
+/** The vectors of each call. Those with an `error` have no result. */
 export interface SketchVectors {
   addToSketch: Refusable & {
     cells: BytesText;

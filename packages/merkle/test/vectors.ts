@@ -16,7 +16,7 @@ export const oracleKernel: DigestKernel = createOracleKernel({
   keyedHash: (key, bytes) => blake3.keyedHash(Buffer.from(key), bytes),
 });
 
-/** The addon is there only where it was built. */
+/** The addon exists only if it was built. */
 export const KERNELS: readonly DigestKernel[] = [
   oracleKernel,
   loadKernel({ kind: 'wasm' }),

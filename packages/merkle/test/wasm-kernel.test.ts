@@ -1,4 +1,4 @@
-// What holds for the built module only: where it comes from, how it loads, what memory it keeps.
+// Properties of the built module: its provenance, loading and memory use.
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';

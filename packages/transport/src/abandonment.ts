@@ -1,28 +1,28 @@
 /**
- * Tells when nobody waits for a call any more. Nearly every call ends before anybody asks, and an AbortController costs
- * a fifth of what a small call does: the signal is made when it is asked for.
+ * Signals that the caller no longer waits for a call. The AbortSignal is created lazily: few calls need it,
+ * and an AbortController costs a fifth as much as a small call.
  */
 export class Abandonment {
   #controller: AbortController | undefined;
-  #why: Error | undefined;
+  #reason: Error | undefined;
 
   get isAbandoned(): boolean {
-    return this.#why !== undefined;
+    return this.#reason !== undefined;
   }
 
-  /** Aborts when nobody waits any more; the same signal each time. */
+  /** Aborts when the call is abandoned. Always returns the same signal. */
   get signal(): AbortSignal {
     if (this.#controller === undefined) {
       this.#controller = new AbortController();
-      if (this.#why !== undefined) this.#controller.abort(this.#why);
+      if (this.#reason !== undefined) this.#controller.abort(this.#reason);
     }
     return this.#controller.signal;
   }
 
-  /** Once: what is said later is no news. */
-  abandon(why: Error): void {
-    if (this.#why !== undefined) return;
-    this.#why = why;
-    this.#controller?.abort(why);
+  /** Only the first call has an effect. */
+  abandon(reason: Error): void {
+    if (this.#reason !== undefined) return;
+    this.#reason = reason;
+    this.#controller?.abort(reason);
   }
 }

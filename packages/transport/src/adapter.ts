@@ -18,9 +18,9 @@ export interface BinaryAdapterOptions extends ServedConnectionsOptions<IncomingM
 
 export interface BinaryAdapter {
   readonly connections: number;
-  /** Those that are not of peers. */
+  /** Number of connections that are not from peers. */
   readonly clients: number;
-  /** Connections ended or refused, by reason. */
+  /** Counts of closed or rejected connections, by reason. */
   readonly faults: ConnectionFaults;
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
 
@@ -41,7 +41,7 @@ export function createBinaryAdapter(options: BinaryAdapterOptions): BinaryAdapte
   const refusalOf = (request: IncomingMessage): Refusal | undefined => {
     const offered = request.headers['sec-websocket-protocol']?.split(/\s*,\s*/) ?? [];
     if (latestCommon(offered, protocols) === undefined) {
-      const why = `this endpoint speaks ${protocols.join(', ')}`;
+      const why = `this endpoint supports ${protocols.join(', ')}`;
       return { reason: 'wrong-protocol', status: '400 Bad Request', why };
     }
     return served.refusalOf(request);
@@ -67,7 +67,7 @@ export function createBinaryAdapter(options: BinaryAdapterOptions): BinaryAdapte
         const connection = served.accept(request, messageSocketOf(webSocket, socket), remoteAddress);
         webSocket.on('message', (bytes: Buffer, isBinary: boolean) => {
           if (isBinary) connection.onMessage(bytes);
-          else connection.refuse('text', 1007, 'a message is text');
+          else connection.refuse('text', 1007, 'expected a binary message');
         });
         webSocket.on('pong', () => connection.onPong());
         // After a protocol error, ws closes the connection itself. Other errors come from the network.

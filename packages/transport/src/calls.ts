@@ -1,22 +1,22 @@
 /**
- * The calls of a connection as a program writes them: `connection.call.records.get.query(input)`. Which calls there are is a
- * type that the connection is made with; what a node answers is taken to be what that type says.
+ * The RPC proxy of a connection: `connection.call.records.get.query(input)`. The available procedures are a
+ * type parameter of the connection. Responses are not validated against that type.
  */
 import { toMendlogError } from '@mendlog/core';
 import { CreditWindow } from './credits.js';
 import { type SendCall, type SentCall, sendUntilAborted } from './outgoing-call.js';
 
 export interface CallOptions {
-  /** Ends the call as CONNECTION_LOST when it aborts; the node is told that nobody waits any more. */
+  /** Aborting rejects the call with CONNECTION_LOST and sends a cancellation to the node. */
   readonly signal?: AbortSignal | undefined;
-  /** The connection's, unless told. */
+  /** Defaults to the connection's timeout. */
   readonly timeoutMs?: number | undefined;
-  /** The span that the call is a part of. */
+  /** The parent span of the call. */
   readonly traceparent?: string | undefined;
 }
 
 export interface Query<Input, Output> {
-  /** Rejects with a MendlogError, as the others do. */
+  /** Like all calls, rejects with a MendlogError. */
   query(input: Input, options?: CallOptions): Promise<Output>;
 }
 
@@ -28,7 +28,7 @@ export interface SubscribeOptions<Item> {
   readonly onData: (item: Item) => void;
   readonly onError?: (error: unknown) => void;
   readonly onComplete?: () => void;
-  /** Whoever consumes items later than they are handed over says so here; else an item is consumed when `onData` returns. */
+  /** For consumers that return credit themselves. By default an item is consumed when `onData` returns. */
   readonly window?: CreditWindow;
 }
 
@@ -36,9 +36,9 @@ export interface Subscription<Input, Item> {
   subscribe(input: Input, options: SubscribeOptions<Item>): { unsubscribe(): void };
 }
 
-/** `timeoutMs` is for calls that name none. */
+/** `timeoutMs` is the default timeout. */
 export function callsOver<Calls extends object>(send: SendCall, timeoutMs: number): Calls {
-  const ask = (type: 'query' | 'mutation') => (path: string, input: unknown, options: CallOptions) =>
+  const request = (type: 'query' | 'mutation') => (path: string, input: unknown, options: CallOptions) =>
     new Promise((resolve, reject) => {
       const { traceparent } = options;
       const call = { type, path, input, timeoutMs: options.timeoutMs ?? timeoutMs, traceparent };
@@ -49,22 +49,22 @@ export function callsOver<Calls extends object>(send: SendCall, timeoutMs: numbe
       }
     });
   return callsAt('', {
-    query: ask('query'),
-    mutate: ask('mutation'),
+    query: request('query'),
+    mutate: request('mutation'),
     subscribe: (path, input, options) => subscribe(send, { path, input }, options),
   });
 }
 
 function subscribe(
   send: SendCall,
-  asked: { readonly path: string; readonly input: unknown },
+  target: { readonly path: string; readonly input: unknown },
   { onData, onError = () => {}, onComplete = () => {}, window: consumer }: SubscribeOptions<unknown>,
 ): { unsubscribe(): void } {
   const window = consumer ?? new CreditWindow();
   let sent: SentCall | undefined;
   try {
     sent = send(
-      { type: 'subscription', ...asked, creditBytes: window.bytes },
+      { type: 'subscription', ...target, creditBytes: window.bytes },
       {
         resolve: onComplete,
         reject: onError,
@@ -88,12 +88,12 @@ interface Verbs {
   subscribe(path: string, input: unknown, options: SubscribeOptions<unknown>): unknown;
 }
 
-/** An object whose members, and theirs, are made when they are first asked for. */
+/** Returns a proxy whose nested members are created on first access. */
 function callsAt(path: string, verbs: Verbs) {
-  const made = new Map<string, unknown>();
+  const members = new Map<string, unknown>();
   const memberOf = (name: string): unknown => {
     switch (name) {
-      // It is awaited somewhere, and is no promise.
+      // The proxy must not look like a promise when it is awaited.
       case 'then':
         return undefined;
       case 'query':
@@ -108,8 +108,8 @@ function callsAt(path: string, verbs: Verbs) {
   return new Proxy(Object.create(null), {
     get(_, name) {
       if (typeof name !== 'string') return undefined;
-      if (!made.has(name)) made.set(name, memberOf(name));
-      return made.get(name);
+      if (!members.has(name)) members.set(name, memberOf(name));
+      return members.get(name);
     },
   });
 }

@@ -1,52 +1,49 @@
 /**
- * Why connections were ended: each is counted under a stable word, and logged with the address it came from.
- * The log is bounded: beyond a number of lines a minute faults are only counted, and the next line says how many.
+ * Counts connection faults under stable reason labels and logs them with the remote address. Logging is rate
+ * limited: excess faults are only counted, and the next line reports how many were not logged.
  */
 import { systemRuntime } from './system-runtime.js';
 
 export const FAULT_REASONS = [
-  /** Bytes that are no HTTP, no WebSocket frames, or no message. */
+  /** Bytes that are not valid HTTP, WebSocket frames or protocol messages. */
   'garbage',
-  /** A text message where binary ones are spoken. */
+  /** A text message on the binary endpoint. */
   'text',
-  /** A message over the limit. */
   'oversized',
-  /** A handshake that does not offer the protocol's version. */
+  /** A handshake that offers no supported protocol version. */
   'wrong-protocol',
-  /** Answers pile up: the peer does not read them. */
+  /** The other side does not read its responses, so they pile up. */
   'answers-unread',
-  /** Neither a message nor an answer to a ping for too long: gone, or a message that never ends. */
+  /** No message or pong for too long: the other side is gone, or stalled in the middle of a message. */
   'silent',
-  /** A proof of the cluster secret that is none. */
+  /** An invalid proof of the cluster secret. */
   'wrong-secret',
-  /** A token that is missing, unknown, or has ended. */
+  /** A missing, unknown, expired or revoked token. */
   'no-token',
-  /** A binary connection from off loopback without TLS. */
+  /** A binary connection without TLS from a non-loopback address. */
   'plaintext',
-  /** A page of another site, or a name that the process does not have. */
+  /** A request from another site's page, or for a host name that this process does not serve. */
   'other-site',
   /** A request, or a handshake, that did not arrive in time. */
   'handshake-timeout',
-  /** One connection more than there may be. */
   'too-many-connections',
 ] as const;
 
 export type FaultReason = (typeof FAULT_REASONS)[number];
 
 export interface ConnectionFaultsOptions {
-  readonly warn: (message: string, facts: Readonly<Record<string, unknown>>) => void;
+  readonly warn: (message: string, fields: Readonly<Record<string, unknown>>) => void;
   readonly nowMs?: () => number;
 }
 
 export const FAULT_LINES_PER_MINUTE_MAX = 20;
 const MINUTE_MS = 60_000;
 
-/** Why a connection is not taken. */
 export interface Refusal {
   readonly reason: FaultReason;
   /** Such as `401 Unauthorized`. */
   readonly status: string;
-  /** A sentence for whoever tries to connect. */
+  /** An explanation for the connecting client. */
   readonly why: string;
 }
 

@@ -1,13 +1,11 @@
 /**
- * A connection to one node, whose calls are binary messages on a WebSocket.
+ * An RPC connection to one node, using binary WebSocket messages.
  *
- * It reconnects by itself, with jittered backoff, and never queues for a closed socket: a call on a
- * connection that is not open is refused at once as UNREACHABLE (or UNAUTHORIZED where the node refuses the
- * proof of the secret), and has not been sent. A call whose
- * answer does not come before its deadline, or before the socket closes, ends as CONNECTION_LOST:
- * it may or may not have been carried out. So does one that its caller aborts. The node is told that nobody
- * waits any more, and stops. Calls under way are bounded in number and bytes by what the node grants: one
- * more is refused as OVERLOADED, and not sent.
+ * It reconnects with jittered backoff and never queues calls while disconnected: they are rejected unsent,
+ * with UNREACHABLE, or UNAUTHORIZED if the node rejected the credentials. A call that times out, is aborted
+ * or loses its socket rejects with CONNECTION_LOST, and may or may not have been executed. The node is
+ * notified and stops working on it. The node's grant limits the number and size of calls in flight; calls
+ * beyond it are rejected unsent with OVERLOADED.
  */
 
 import type { Duplex } from 'node:stream';
@@ -31,26 +29,26 @@ import { systemNetwork } from './websocket.js';
 export interface ConnectionKey {
   /** Proof of the cluster secret, for the peer procedures. */
   readonly token?: string | undefined;
-  /** The key of the cluster (`pskOf`): with it a node that is not on loopback is reached by TLS. */
+  /** The cluster's pre-shared key (`pskOf`). If set, nodes that are not on loopback are reached over TLS. */
   readonly psk?: Uint8Array | undefined;
 }
 
 export interface ConnectionOptions extends ConnectionKey {
   /** `http://host:port` of a node. */
   readonly url: string;
-  /** A way to a node in this process; where it gives nothing, the network is the way. */
+  /** Opens a stream to an in-process node. If it returns undefined, the network is used. */
   readonly connect?: (() => Duplex | undefined) | undefined;
   /** Path of the binary endpoint. */
   readonly path?: string;
-  /** Tried in turn where the node refuses the key before. */
+  /** Fallback credentials, tried in order when the node rejects the previous ones. */
   readonly otherKeys?: readonly ConnectionKey[];
-  /** Whether TLS is spoken on loopback too. */
+  /** Whether to use TLS on loopback too. */
   readonly tls?: 'off-loopback' | 'always';
   readonly timeoutMs?: number;
-  /** Versions of the protocol, the latest first: all that this build speaks, unless told. */
+  /** Protocol versions, the latest first. Defaults to all that this release supports. */
   readonly protocols?: readonly string[];
   readonly onOpen?: () => void;
-  /** After each socket that closed, also one that never opened. */
+  /** Called whenever a socket closes, even one that never opened. */
   readonly onClose?: () => void;
 }
 
@@ -59,7 +57,7 @@ const BACKOFF: Backoff = { firstMs: 50, maxMs: 1000 };
 
 export class Connection<Calls extends object> {
   readonly url: string;
-  /** The calls that the node answers. */
+  /** The node's procedures. */
   readonly call: Calls;
   readonly #options: ConnectionOptions;
   #keys: readonly ConnectionKey[];
@@ -68,7 +66,7 @@ export class Connection<Calls extends object> {
   readonly #openWaiters = new Set<() => void>();
   readonly #ports: NetworkPorts;
   #attempt: ReturnType<Dial> | undefined;
-  /** Set while it is open. */
+  /** Set while the connection is open. */
   #socket: MessageSocket | undefined;
   #isTraced = false;
   #closed = false;
@@ -86,7 +84,7 @@ export class Connection<Calls extends object> {
     this.#keys = [options, ...(options.otherKeys ?? [])];
     this.#pending = new PendingCalls(options.url, {
       runtime,
-      onTimeout: (id) => this.#tell({ id, type: 'cancel' }),
+      onTimeout: (id) => this.#sendMessage({ id, type: 'cancel' }),
     });
     this.#silence = new Silence({
       runtime,
@@ -102,22 +100,22 @@ export class Connection<Calls extends object> {
     return this.#socket !== undefined && !this.#closed;
   }
 
-  /** It is open, and the node is not silent while calls wait for it: stopped, or cut off. */
+  /** Whether the connection is open and the node still responds. A frozen or isolated node does not. */
   get isResponsive(): boolean {
     return this.isOpen && !this.#silence.isSilent;
   }
 
-  /** What the node said when it refused the last attempt to connect: UNAUTHORIZED, or UNREACHABLE. */
+  /** The node's rejection of the last connection attempt: UNAUTHORIZED or UNREACHABLE. */
   get refusal(): MendlogError | undefined {
     return this.#refusal;
   }
 
-  /** Why the connection is not open: what the node said, else what the network did. */
+  /** Why the connection is not open: the node's rejection if any, otherwise the network error. */
   get failure(): MendlogError | undefined {
     return this.#refusal ?? this.#unreachable;
   }
 
-  /** Resolves to whether the connection is open, as soon as it is or when time is up. */
+  /** Resolves to true as soon as the connection is open, or to false on timeout or `close()`. */
   async waitUntilOpen(timeoutMs: number): Promise<boolean> {
     if (this.isOpen || this.#closed) return this.isOpen;
     await new Promise<void>((resolve) => {
@@ -132,7 +130,7 @@ export class Connection<Calls extends object> {
     return this.isOpen;
   }
 
-  /** Drops the socket of a node that no longer answers; the connection then tries anew. */
+  /** Drops the socket of an unresponsive node and reconnects. */
   reset(): void {
     this.#attempt?.terminate();
   }
@@ -173,12 +171,9 @@ export class Connection<Calls extends object> {
         onPong: () => this.#silence.heard(),
         onMessage: (bytes) => this.#receive(bytes),
         onClose: (code, reason) => {
-          // An end with this code is for whoever may not ask any more.
+          // The node closes with this code when the client's token has expired or was revoked.
           if (code === 1008)
-            this.#refusal = new MendlogError(
-              'UNAUTHORIZED',
-              `${this.url} has ended the connection: ${reason}`,
-            );
+            this.#refusal = new MendlogError('UNAUTHORIZED', `${this.url} closed the connection: ${reason}`);
           this.#onSocketClosed();
         },
       },
@@ -188,7 +183,10 @@ export class Connection<Calls extends object> {
   #onSocketClosed(): void {
     this.#socket = undefined;
     this.#silence.stop();
-    this.#pending.failAll('CONNECTION_LOST', `the connection to ${this.url} ended before the answer came`);
+    this.#pending.failAll(
+      'CONNECTION_LOST',
+      `the connection to ${this.url} closed before the response arrived`,
+    );
     this.#options.onClose?.();
     if (this.#closed) return;
     this.#failures++;
@@ -196,7 +194,7 @@ export class Connection<Calls extends object> {
     this.#reconnectTimer = this.#ports.runtime.setTimeout(() => this.#connect(), waitMs);
   }
 
-  /** Ends the pause before the next attempt: the node is known to be there. */
+  /** Skips the reconnect backoff. Call it when the node is known to be up. */
   connectNow(): void {
     if (this.#closed || this.#reconnectTimer === undefined) return;
     this.#ports.runtime.clearTimeout(this.#reconnectTimer);
@@ -205,21 +203,21 @@ export class Connection<Calls extends object> {
 
   #receive(bytes: Uint8Array): void {
     this.#silence.heard();
-    let answer: ResponseMessage;
+    let response: ResponseMessage;
     try {
-      answer = decodeResponse(bytes);
+      response = decodeResponse(bytes);
     } catch {
-      this.#socket?.close(1007, 'malformed answer');
+      this.#socket?.close(1007, 'malformed response');
       return;
     }
-    this.#pending.settle(answer, bytes.length + ITEM_OVERHEAD_BYTES);
+    this.#pending.settle(response, bytes.length + ITEM_OVERHEAD_BYTES);
   }
 
-  #tell(message: RequestMessage): void {
+  #sendMessage(message: RequestMessage): void {
     this.#socket?.send(encodeRequest(message));
   }
 
-  /** Throws where nothing was sent. */
+  /** If this throws, nothing was sent. */
   #send(call: OutgoingCall, outcome: Outcome): SentCall {
     if (this.#closed) throw new MendlogError('CLOSED', 'the connection was closed');
     const socket = this.#socket;
@@ -237,7 +235,7 @@ export class Connection<Calls extends object> {
         `a message of ${bytes.length} bytes is over the limit of ${LIMITS.messageBytesMax}`,
       );
     }
-    this.#pending.makeRoomFor(bytes.length);
+    this.#pending.checkCapacity(bytes.length);
     const nowMs = this.#ports.runtime.now();
     const timeoutMs = call.type === 'subscription' ? Number.POSITIVE_INFINITY : call.timeoutMs;
     this.#pending.add(
@@ -257,10 +255,10 @@ export class Connection<Calls extends object> {
     socket.send(bytes);
     return {
       cancel: () => {
-        if (this.#pending.drop(id)) this.#tell({ id, type: 'cancel' });
+        if (this.#pending.drop(id)) this.#sendMessage({ id, type: 'cancel' });
       },
       grant: (creditBytes) => {
-        if (this.#pending.has(id)) this.#tell({ id, type: 'credit', creditBytes });
+        if (this.#pending.has(id)) this.#sendMessage({ id, type: 'credit', creditBytes });
       },
     };
   }

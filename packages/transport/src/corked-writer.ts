@@ -1,10 +1,10 @@
 /**
- * Sends the messages of one turn in one write. The first message of a turn corks the socket under the
- * WebSocket, and setImmediate uncorks it, after everything that arrived in that turn has been looked at.
- * Much in one turn goes out in parts, so that the receiver begins while the sender goes on.
+ * Coalesces the messages of one event-loop iteration into one write. The first message corks the underlying
+ * socket, and setImmediate uncorks it once that iteration's input has been processed. Large output is flushed
+ * in parts, so that the receiver can start while the sender continues.
  *
- * Corking costs no copy. Joining messages into one WebSocket message instead was measured: it saves a tenth
- * of a microsecond for messages of 100 bytes, and doubles the cost from 10 KB on, since it copies them.
+ * Corking copies nothing. Joining messages into one WebSocket message would save 0.1 microseconds for
+ * 100-byte messages, but the copy doubles the cost from 10 KB up.
  */
 
 import type { Writable } from 'node:stream';

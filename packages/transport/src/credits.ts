@@ -1,10 +1,10 @@
 /**
- * How much of a subscription may be under way: the consumer grants bytes, the server spends them. The server
- * goes below zero by one item at most, and then waits for more.
+ * Credit-based flow control for subscriptions: the consumer grants bytes and the server spends them. The
+ * server overdraws by at most one item, then waits for more credit.
  */
 import { LIMITS } from '@mendlog/core';
 
-/** At the server. No grant, however large, makes more than the limit. */
+/** The server side. The balance is capped at the limit, however much is granted. */
 export class Credits {
   #bytes: number;
   #wake: (() => void) | undefined;
@@ -22,7 +22,7 @@ export class Credits {
     this.#bytes -= bytes;
   }
 
-  /** Resolves when there are some, or when the signal aborts. One may wait at a time. */
+  /** Resolves when credit is available or the signal aborts. Supports one waiter at a time. */
   async available(signal: AbortSignal): Promise<void> {
     if (this.#bytes > 0 || signal.aborted) return;
     await new Promise<void>((resolve) => {
@@ -37,10 +37,10 @@ export class Credits {
   }
 }
 
-/** At the consumer: gives back what was consumed, half a window at a time. */
+/** The consumer side. Returns consumed credit, half a window at a time. */
 export class CreditWindow {
   readonly bytes: number;
-  /** What the item that is just being handed on costs. */
+  /** The cost of the item that is being delivered. */
   arrivingBytes = 0;
   #consumedBytes = 0;
   #grant: (bytes: number) => void = () => {};

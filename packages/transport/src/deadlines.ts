@@ -1,20 +1,20 @@
 /**
- * The deadlines of all calls of a connection, with one timer: it is set to the earliest of them.
+ * Tracks the deadlines of a connection's calls with one timer, set to the earliest deadline.
  *
- * A call that ends in time is not looked for here: the timer may then fire for nothing, looks at what is
- * still under way, and is set to the earliest deadline of that. So a call costs a comparison, and all
- * calls together a look each time the oldest deadline passes, at most every few milliseconds.
+ * Completed calls are not removed. The timer may fire with nothing due; it then scans the calls in flight and
+ * is reset to their earliest deadline. Each call thus costs one comparison, plus a shared scan whenever the
+ * oldest deadline passes, at most every few milliseconds.
  */
 import type { Runtime, Timer } from './runtime.js';
 export interface Due {
-  /** In the time of `performance.now()`. */
+  /** On the runtime's monotonic clock. */
   readonly deadlineMs: number;
 }
 
 export interface DeadlinesOptions<Call extends Due> {
   readonly runtime: Runtime;
   readonly inFlight: () => Iterable<Call>;
-  /** Ends the call, which is then no longer under way. */
+  /** Must end the call and remove it from `inFlight`. */
   readonly onDue: (call: Call) => void;
 }
 
@@ -30,22 +30,21 @@ export class Deadlines<Call extends Due> {
     this.#options = options;
   }
 
-  /** A call with this deadline is under way. */
   watch(deadlineMs: number, nowMs: number): void {
     const atMs = Math.min(Math.max(deadlineMs, nowMs + GRAIN_MS), nowMs + TIMER_MS_MAX);
     if (atMs >= this.#setForMs) return;
     this.#options.runtime.clearTimeout(this.#timer);
     this.#setForMs = atMs;
-    this.#timer = this.#options.runtime.setTimeout(this.#look, Math.ceil(atMs - nowMs));
+    this.#timer = this.#options.runtime.setTimeout(this.#scan, Math.ceil(atMs - nowMs));
   }
 
-  /** None is under way any more. */
+  /** Stops the timer. Call it when nothing is in flight. */
   stop(): void {
     this.#options.runtime.clearTimeout(this.#timer);
     this.#setForMs = Number.POSITIVE_INFINITY;
   }
 
-  readonly #look = (): void => {
+  readonly #scan = (): void => {
     this.#setForMs = Number.POSITIVE_INFINITY;
     const nowMs = this.#options.runtime.now();
     let earliestMs = Number.POSITIVE_INFINITY;

@@ -1,13 +1,13 @@
 /**
- * How much a server lets one connection have under way. It says so in a header of its answer to the handshake,
- * so that the caller refuses what would be too much before it is sent.
+ * The in-flight limits of one connection. The server sends them in a header of the handshake response, so
+ * that the client can reject excess calls without sending them.
  */
 import { LIMITS } from '@mendlog/core';
 
 export interface Grant {
   /** Calls and subscriptions. */
   readonly calls: number;
-  /** Of their requests. */
+  /** Total size of their requests. */
   readonly bytes: number;
 }
 
@@ -22,7 +22,7 @@ export function formatGrant({ calls, bytes }: Grant): string {
   return `calls=${calls}, bytes=${bytes}`;
 }
 
-/** No more than this side has room for. Undefined where a server does not grant anything. */
+/** Caps the grant at the local limits. Returns undefined if the header is missing or malformed. */
 export function parseGrant(header: string | readonly string[] | undefined): Grant | undefined {
   const found = typeof header === 'string' ? /^calls=([0-9]{1,15}), bytes=([0-9]{1,15})$/.exec(header) : null;
   if (found === null) return undefined;

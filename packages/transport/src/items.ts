@@ -1,7 +1,7 @@
 /**
- * The items of a subscription, one after another: as many are under way or waiting here as the window holds,
- * and the server is paused until this side has consumed some of them. A plain `subscribe` with `onData` counts
- * an item as consumed when the callback returns; this one when the next is asked for.
+ * Iterates over a subscription with backpressure: at most one window of items is in flight or buffered, and
+ * the server pauses until some are consumed. With a plain `subscribe`, an item is consumed when `onData`
+ * returns; here, when the next item is requested.
  */
 import type { SubscribeOptions } from './calls.js';
 import { CreditWindow } from './credits.js';
@@ -9,13 +9,13 @@ import { CreditWindow } from './credits.js';
 export interface ItemsOptions {
   /** By default, and at most, LIMITS.subscriptionBytesMax. */
   readonly windowBytes?: number;
-  /** Ends the wait for an item; the iteration then throws its reason. */
+  /** Aborts the wait for an item. The iterator then throws the signal's reason. */
   readonly signal?: AbortSignal;
 }
 
 /**
- * `itemsOf<Item>((options) => connection.call.some.thing.subscribe(input, options))`. Ends with the subscription,
- * throws its error after the items that came before, and unsubscribes when the consumer leaves.
+ * `itemsOf<Item>((options) => connection.call.some.thing.subscribe(input, options))`. Ends with the
+ * subscription, throws its error after any buffered items, and unsubscribes when the consumer stops.
  */
 export async function* itemsOf<Item>(
   subscribe: (options: SubscribeOptions<Item>) => { unsubscribe(): void },

@@ -1,20 +1,20 @@
 /**
- * The messages of a connection. Each is one WebSocket message in MessagePack. The caller sends
+ * The wire messages. Each is one WebSocket message, encoded as MessagePack. The caller sends
  *
- *   call       [id, type, path, input, timeoutMs]     type: 0 query, 1 mutation; then the traceparent, if there is one
+ *   call       [id, type, path, input, timeoutMs]     type: 0 query, 1 mutation; optional traceparent last
  *   subscribe  [id, 2, path, input, creditBytes]
- *   cancel     [id, 3]                                nobody waits for the answer, or the items, any more
- *   credit     [id, 4, creditBytes]                   so many bytes of items more may be sent
+ *   cancel     [id, 3]                                the caller no longer wants the response or items
+ *   credit     [id, 4, creditBytes]                   allows this many more bytes of items
  *
  * and the server
  *
  *   answer     [id, 0, data]
- *   refusal    [id, 1, { code, message, details }]    also of a subscription, at any time
+ *   refusal    [id, 1, { code, message, details }]    an error; can also end a subscription at any time
  *   item       [id, 2, data]
  *   end        [id, 3]                                a subscription has no more items
  *
- * Both sides agree on a version of the protocol in the handshake (protocol.ts), where the server also says what one
- * connection may have under way (grant.ts).
+ * The handshake negotiates the protocol version (protocol.ts) and carries the server's in-flight limits for
+ * the connection (grant.ts).
  */
 import { type ErrorShape, isErrorCode, MendlogError } from '@mendlog/core';
 import { Packr } from 'msgpackr';
@@ -26,7 +26,7 @@ export interface CallMessage {
   readonly path: string;
   readonly input: unknown;
   readonly timeoutMs: number;
-  /** Of W3C's Trace Context: the span that the call is a part of. */
+  /** The parent span, in W3C Trace Context format. */
   readonly traceparent?: string | undefined;
 }
 
@@ -56,7 +56,7 @@ export type ResponseMessage =
   | { readonly id: number; readonly type: 'refusal'; readonly error: ErrorShape }
   | { readonly id: number; readonly type: 'end' };
 
-/** What an item costs of a credit beside the bytes of its message: many small ones take room too. */
+/** Credit charged per item on top of its message size, because small items take memory too. */
 export const ITEM_OVERHEAD_BYTES = 64;
 
 const QUERY = 0;
@@ -70,7 +70,7 @@ const REFUSAL = 1;
 const ITEM = 2;
 const END = 3;
 
-// Plain MessagePack, no record extension: the answers of a stranger must not teach the decoder structures.
+// Plain MessagePack without the record extension, so untrusted input cannot define decoder structures.
 const packr = new Packr({ useRecords: false, mapsAsObjects: true });
 
 export function encodeRequest(message: RequestMessage): Uint8Array {
@@ -129,7 +129,7 @@ export function decodeRequest(bytes: Uint8Array): RequestMessage {
   const creditBytes = fields[2];
   if (fields.length === 3 && kind === CREDIT && isPositive(creditBytes))
     return { id, type: 'credit', creditBytes };
-  throw new MendlogError('MALFORMED', 'a message is none that a caller sends');
+  throw new MendlogError('MALFORMED', 'a message is not a valid request');
 }
 
 /** Throws MALFORMED. */
@@ -141,7 +141,7 @@ export function decodeResponse(bytes: Uint8Array): ResponseMessage {
     return { id, type: 'refusal', error: body };
   if (fields.length === 3 && kind === ITEM) return { id, type: 'item', data: body };
   if (fields.length === 2 && kind === END) return { id, type: 'end' };
-  throw new MendlogError('MALFORMED', 'a message is none that a server sends');
+  throw new MendlogError('MALFORMED', 'a message is not a valid response');
 }
 
 function unpack(bytes: Uint8Array): { id: number; fields: readonly unknown[] } {

@@ -1,4 +1,4 @@
-/** What a client's call and the connection that sends it know of each other. */
+/** The interface between an outgoing call and the connection that sends it. */
 import { MendlogError } from '@mendlog/core';
 import type { CallMessage, SubscribeMessage } from './messages.js';
 import type { PendingCall } from './pending-calls.js';
@@ -7,25 +7,25 @@ export type OutgoingCall = Omit<CallMessage, 'id'> | Omit<SubscribeMessage, 'id'
 export type Outcome = Pick<PendingCall, 'resolve' | 'reject' | 'onItem'>;
 
 export interface SentCall {
-  /** Nobody waits any more: there is no outcome. */
+  /** Cancels the call. Its outcome is never delivered. */
   cancel(): void;
   grant(bytes: number): void;
 }
 
-/** Throws where nothing was sent; no outcome comes before it returns. */
+/** If it throws, nothing was sent. The outcome is never delivered synchronously. */
 export type SendCall = (call: OutgoingCall, outcome: Outcome) => SentCall;
 
-/** Sends a call that ends as CONNECTION_LOST when the signal aborts. Throws as `send`, and where it has aborted already. */
+/** Like `send`, but an abort rejects the call with CONNECTION_LOST. Throws if already aborted. */
 export function sendUntilAborted(
   send: SendCall,
   call: OutgoingCall,
   outcome: Outcome,
   signal: AbortSignal | undefined,
 ): SentCall {
-  // Most calls have none, and need nothing of this.
+  // Fast path: most calls have no signal.
   if (signal === undefined) return send(call, outcome);
   const { path } = call;
-  if (signal.aborted) throw new MendlogError('CONNECTION_LOST', `${path} was aborted unsent`);
+  if (signal.aborted) throw new MendlogError('CONNECTION_LOST', `${path} was aborted before it was sent`);
   const forget = () => signal.removeEventListener('abort', abort);
   const { resolve, reject } = outcome;
   const sent = send(call, {
@@ -45,7 +45,7 @@ export function sendUntilAborted(
   };
   const abort = () => {
     cancel();
-    reject(new MendlogError('CONNECTION_LOST', `the caller has aborted ${path}`));
+    reject(new MendlogError('CONNECTION_LOST', `the caller aborted ${path}`));
   };
   signal.addEventListener('abort', abort);
   return { ...sent, cancel };

@@ -1,6 +1,6 @@
 /**
- * The calls of a connection that wait for their answers: bounded in number and bytes, each until its deadline.
- * A subscription is one without a deadline, whose items come before its answer.
+ * A connection's in-flight calls, bounded in number and bytes, each with a deadline. A subscription is a call
+ * without a deadline that receives items before its final response.
  */
 
 import { MendlogError } from '@mendlog/core';
@@ -12,13 +12,13 @@ import type { Runtime } from './runtime.js';
 export interface PendingCall {
   readonly id: number;
   readonly path: string;
-  /** Of the message that was sent. */
+  /** Size of the request. */
   readonly bytes: number;
   readonly timeoutMs: number;
   readonly deadlineMs: number;
   readonly resolve: (data: unknown) => void;
   readonly reject: (error: MendlogError) => void;
-  /** Of a subscription. The bytes are what the item costs of its credit. */
+  /** Set for subscriptions. `bytes` is the item's cost in credit. */
   readonly onItem?: ((item: unknown, bytes: number) => void) | undefined;
 }
 
@@ -35,22 +35,21 @@ export class PendingCalls {
       runtime,
       inFlight: () => this.#calls.values(),
       onDue: ({ id, path, timeoutMs }) => {
-        const why = `${url} did not answer ${path} in ${Math.round(timeoutMs)} ms`;
+        const why = `${url} did not respond to ${path} in ${Math.round(timeoutMs)} ms`;
         this.#fail(id, new MendlogError('CONNECTION_LOST', why));
         onTimeout(id);
       },
     });
   }
 
-  /** What the server lets be under way from now on. */
   set grant(grant: Grant) {
     this.#grant = grant;
   }
 
-  /** Throws OVERLOADED where a message of so many bytes has no room. */
-  makeRoomFor(bytes: number): void {
+  /** Throws OVERLOADED if a request of this size would exceed the grant. */
+  checkCapacity(bytes: number): void {
     const full = this.#calls.size >= this.#grant.calls || this.#bytes + bytes > this.#grant.bytes;
-    if (full) throw new MendlogError('OVERLOADED', `too much is waiting for ${this.#url}; try again later`);
+    if (full) throw new MendlogError('OVERLOADED', `too many calls in flight to ${this.#url}; retry later`);
   }
 
   add(call: PendingCall, nowMs: number): void {
@@ -59,7 +58,7 @@ export class PendingCalls {
     if (call.deadlineMs < Number.POSITIVE_INFINITY) this.#deadlines.watch(call.deadlineMs, nowMs);
   }
 
-  /** Whether any call waits for its answer; a subscription does not. */
+  /** Whether any call, other than a subscription, is waiting for a response. */
   get isWaiting(): boolean {
     for (const { deadlineMs } of this.#calls.values()) if (deadlineMs < Number.POSITIVE_INFINITY) return true;
     return false;
@@ -69,18 +68,18 @@ export class PendingCalls {
     return this.#calls.has(id);
   }
 
-  /** An answer to a call that timed out has no one waiting for it any more. `bytes` is what an item costs. */
-  settle(answer: ResponseMessage, bytes: number): void {
-    if (answer.type === 'item') {
-      this.#calls.get(answer.id)?.onItem?.(answer.data, bytes);
+  /** Delivers a response, or ignores it if the call has timed out. `bytes` is an item's cost in credit. */
+  settle(response: ResponseMessage, bytes: number): void {
+    if (response.type === 'item') {
+      this.#calls.get(response.id)?.onItem?.(response.data, bytes);
       return;
     }
-    const call = this.#take(answer.id);
-    if (answer.type === 'refusal') call?.reject(MendlogError.fromShape(answer.error));
-    else call?.resolve(answer.type === 'answer' ? answer.data : undefined);
+    const call = this.#take(response.id);
+    if (response.type === 'refusal') call?.reject(MendlogError.fromShape(response.error));
+    else call?.resolve(response.type === 'answer' ? response.data : undefined);
   }
 
-  /** Nobody waits for the call any more. Returns whether it was waiting. */
+  /** Removes a call without settling it. Returns whether it was pending. */
   drop(id: number): boolean {
     return this.#take(id) !== undefined;
   }

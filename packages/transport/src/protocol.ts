@@ -1,20 +1,20 @@
 /**
- * The versions of the protocol, as WebSocket subprotocols. A client offers all that it speaks, and the server takes the latest
- * that both do: builds of neighbouring releases talk to each other. A version that is added goes first; one goes when no
- * release that may still run needs it.
+ * Protocol versions, as WebSocket subprotocols. The client offers all that it supports and the server picks
+ * the latest common one, so consecutive releases are compatible. Add new versions at the front, and remove
+ * one only when no release that may still be running needs it.
  *
- *   mendlog.6   a call may say which trace it belongs to
+ *   mendlog.6   calls may carry a traceparent
  */
 export const PROTOCOLS: readonly string[] = ['mendlog.6', 'mendlog.5'];
 
-/** From this version on calls have a trace. */
+/** The first version in which calls carry a traceparent. */
 export const TRACED_PROTOCOL = 'mendlog.6';
 
-/** Undefined where the two have none in common. */
+/** Returns undefined if there is no common version. */
 export function latestCommon(
   offered: Iterable<string>,
-  spoken: readonly string[] = PROTOCOLS,
+  supported: readonly string[] = PROTOCOLS,
 ): string | undefined {
   const known = new Set(offered);
-  return spoken.find((protocol) => known.has(protocol));
+  return supported.find((protocol) => known.has(protocol));
 }

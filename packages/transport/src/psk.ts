@@ -1,16 +1,16 @@
 /**
- * TLS with a key that both sides hold: encryption and mutual proof, without certificates.
+ * TLS with a pre-shared key: encryption and mutual authentication without certificates.
  *
- * The suite has ephemeral Diffie-Hellman (X25519), so that a secret that leaks later opens no recording, and
- * ChaCha20-Poly1305: of OpenSSL's ECDHE-PSK suites it is the only authenticated one. Suites with a key from
- * outside belong to TLS 1.2; Node.js offers none for 1.3.
+ * The suite uses ephemeral Diffie-Hellman (X25519) for forward secrecy, and ChaCha20-Poly1305, the only
+ * authenticated cipher among OpenSSL's ECDHE-PSK suites. It requires TLS 1.2, because Node.js offers no suite
+ * with an external key for TLS 1.3.
  */
 import { hkdfSync } from 'node:crypto';
 import type { TlsOptions } from 'node:tls';
 
 const PSK_CONTEXT = 'mendlog 2026-11 transport psk v1';
 const OWNER_CONTEXT = 'mendlog 2026-12 owner token v1';
-/** How the proof of a cluster secret begins. */
+/** Prefix of the token that proves possession of the cluster secret. */
 export const OWNER_PROOF = 'mendlog_owner_';
 const PSK_IDENTITY = 'mendlog';
 const PSK_BYTES = 32;
@@ -21,12 +21,12 @@ const SUITE = {
   ciphers: 'ECDHE-PSK-CHACHA20-POLY1305',
 } as const;
 
-/** The key of a cluster's connections. Other uses of the secret derive other keys. */
+/** Derives the cluster's TLS key. Other uses of the secret derive different keys. */
 export function pskOf(secret: Uint8Array): Uint8Array {
   return new Uint8Array(hkdfSync('sha256', secret, new Uint8Array(0), PSK_CONTEXT, PSK_BYTES));
 }
 
-/** What a client shows that has the cluster secret, and so may do everything. */
+/** The token that a client with the cluster secret presents. It grants full access. */
 export function ownerProof(secret: Uint8Array): string {
   const proof = hkdfSync('sha256', secret, new Uint8Array(0), OWNER_CONTEXT, PSK_BYTES);
   return `${OWNER_PROOF}${Buffer.from(proof).toString('hex')}`;
@@ -41,7 +41,7 @@ export function pskClientOptions(psk: Uint8Array) {
   return {
     ...SUITE,
     pskCallback: () => ({ psk, identity: PSK_IDENTITY }),
-    // There is no certificate: the key has proved who it is.
+    // There is no certificate to check: the key authenticates the server.
     checkServerIdentity: () => undefined,
   };
 }

@@ -1,4 +1,4 @@
-/** The ports for time and randomness. Production uses system-runtime.ts; the simulator gives each process its own. */
+/** Ports for time and randomness. Production uses system-runtime.ts; the simulator has one per process. */
 
 export interface Timer {
   /** The timer no longer keeps the process alive. */

@@ -1,6 +1,6 @@
 /**
- * Sends what a subscription's generator yields, and asks it for an item only while there are credits. The
- * generator is told to return when nobody wants items any more: what it holds, its `finally` lets go.
+ * Sends the items of a subscription's generator, pulling the next one only while there is credit. On
+ * cancellation it calls the generator's `return()`, so that its `finally` blocks release their resources.
  */
 import { MendlogError } from '@mendlog/core';
 import type { Credits } from './credits.js';
@@ -8,7 +8,7 @@ import { ITEM_OVERHEAD_BYTES } from './messages.js';
 
 export interface Sending {
   readonly credits: Credits;
-  /** Aborts when nobody wants items any more. */
+  /** Aborts when the subscription is cancelled. */
   readonly signal: AbortSignal;
   /** Returns the bytes of the message. */
   readonly send: (item: unknown) => number;
@@ -16,7 +16,8 @@ export interface Sending {
 
 /** Resolves when the generator has ended. Rejects with what it throws. */
 export async function sendItems(produced: unknown, { credits, signal, send }: Sending): Promise<void> {
-  if (!isAsyncIterable(produced)) throw new MendlogError('INTERNAL', 'a subscription is no async generator');
+  if (!isAsyncIterable(produced))
+    throw new MendlogError('INTERNAL', 'a subscription must be an async generator');
   const iterator = produced[Symbol.asyncIterator]();
   try {
     for (;;) {

@@ -16,16 +16,16 @@ import type { Runtime } from './runtime.js';
 import { sendItems } from './send-items.js';
 import type { MessageSocket, SocketEvents } from './socket.js';
 
-/** Resolves to the answer, which of a subscription is an async iterable of its items. */
+/** Resolves to the response or, for a subscription, to an async iterable of items. */
 export type CallHandler = (call: IncomingCall) => Promise<unknown>;
 
 export interface ServedConnectionOptions {
   readonly runtime: Runtime;
-  readonly answer: CallHandler;
-  /** Turns anything that a call throws into what the caller gets to see. */
+  readonly handler: CallHandler;
+  /** Converts what a handler throws to the error that the caller receives. */
   readonly toErrorShape: (thrown: unknown) => ErrorShape;
   readonly grant: Grant;
-  /** The connection is ended for this reason; called once at most. */
+  /** Called at most once, when a fault ends the connection. */
   readonly onFault: (reason: FaultReason) => void;
   readonly onClose: () => void;
 }
@@ -34,10 +34,10 @@ interface IncomingCall {
   readonly type: 'query' | 'mutation' | 'subscription';
   readonly path: string;
   readonly input: unknown;
-  /** Of its request. */
+  /** Size of the request. */
   readonly bytes: number;
   readonly abandonment: Abandonment;
-  /** In the time of `performance.now()`; Infinity for a subscription. */
+  /** On the runtime's monotonic clock; Infinity for a subscription. */
   readonly deadlineMs: number;
   readonly traceparent?: string | undefined;
 }
@@ -46,25 +46,24 @@ interface ServedCall {
   readonly id: number;
   readonly deadlineMs: number;
   readonly abandonment: Abandonment;
-  /** Of a subscription. */
   readonly credits?: Credits;
 }
 
-const SILENT_TIMES_MAX = 2;
-/** Whoever is told to go, goes; else it is cut off. */
+const UNANSWERED_PINGS_MAX = 2;
+/** Grace period for the closing handshake, after which the socket is terminated. */
 const CLOSE_TIMEOUT_MS = 1000;
 
 export class ServedConnection implements SocketEvents {
   readonly #socket: MessageSocket;
   readonly #options: ServedConnectionOptions;
-  /** Those whose answer is waited for. */
+  /** Calls whose caller is still waiting. */
   readonly #calls = new Map<number, ServedCall>();
   readonly #deadlines: Deadlines<ServedCall>;
-  /** Calls whose answering has not ended, waited for or not. */
+  /** Handlers that are still running, including those of abandoned calls. */
   #running = 0;
   #runningBytes = 0;
-  /** Pings since anything was heard. */
-  #silentTimes = 0;
+  /** Pings sent since the last message or pong. */
+  #unansweredPings = 0;
   #ended = false;
 
   constructor(socket: MessageSocket, options: ServedConnectionOptions) {
@@ -79,7 +78,7 @@ export class ServedConnection implements SocketEvents {
   }
 
   onPong(): void {
-    this.#silentTimes = 0;
+    this.#unansweredPings = 0;
   }
 
   onClose(): void {
@@ -87,15 +86,15 @@ export class ServedConnection implements SocketEvents {
     this.#options.onClose();
   }
 
-  /** To be called now and then: ends the connection if nothing was heard of it since the time before the last. */
+  /** Call periodically. Sends a ping, or ends the connection if the last two got no reply. */
   checkAlive(): void {
     if (this.#ended) return;
-    if (this.#silentTimes >= SILENT_TIMES_MAX) {
+    if (this.#unansweredPings >= UNANSWERED_PINGS_MAX) {
       this.fail(this.#socket.bufferedBytes > 0 ? 'answers-unread' : 'silent');
       this.#socket.terminate();
       return;
     }
-    this.#silentTimes++;
+    this.#unansweredPings++;
     this.#socket.ping();
   }
 
@@ -112,7 +111,7 @@ export class ServedConnection implements SocketEvents {
 
   onMessage(bytes: Uint8Array): void {
     if (this.#ended) return;
-    this.#silentTimes = 0;
+    this.#unansweredPings = 0;
 
     try {
       this.#take(decodeRequest(bytes), bytes.length);
@@ -124,21 +123,21 @@ export class ServedConnection implements SocketEvents {
   #take(request: RequestMessage, bytes: number): void {
     const known = this.#calls.get(request.id);
     switch (request.type) {
-      // Both may cross the answer to what they are about.
+      // A cancel or credit can arrive after its call has completed.
       case 'cancel':
-        if (known !== undefined) this.#abandon(known, 'the caller has cancelled the call');
+        if (known !== undefined) this.#abandon(known, 'the caller cancelled the call');
         return;
       case 'credit':
         known?.credits?.grant(request.creditBytes);
         return;
       default:
-        if (known !== undefined) throw new MendlogError('MALFORMED', 'two calls under way have the same id');
-        if (this.#hasRoomFor(bytes)) void this.#serve(request, bytes);
-        else this.#send(refusal(request.id, { code: 'OVERLOADED', message: 'too much is under way' }));
+        if (known !== undefined) throw new MendlogError('MALFORMED', 'two calls in flight have the same id');
+        if (this.#hasCapacityFor(bytes)) void this.#serve(request, bytes);
+        else this.#send(refusal(request.id, { code: 'OVERLOADED', message: 'too many calls in flight' }));
     }
   }
 
-  #hasRoomFor(bytes: number): boolean {
+  #hasCapacityFor(bytes: number): boolean {
     const { grant } = this.#options;
     return this.#running < grant.calls && this.#runningBytes + bytes <= grant.bytes;
   }
@@ -151,13 +150,13 @@ export class ServedConnection implements SocketEvents {
       const { abandonment, deadlineMs, credits } = call;
       const { type, path, input } = request;
       const traceparent = type === 'subscription' ? undefined : request.traceparent;
-      const asked = { type, path, input, abandonment, deadlineMs, bytes, traceparent };
-      const data = await this.#options.answer(asked);
-      if (credits === undefined) this.#answer(call, { id: call.id, type: 'answer', data });
+      const incoming = { type, path, input, abandonment, deadlineMs, bytes, traceparent };
+      const data = await this.#options.handler(incoming);
+      if (credits === undefined) this.#respond(call, { id: call.id, type: 'answer', data });
       else {
         const send = (item: unknown) => this.#send({ id: call.id, type: 'item', data: item });
         await sendItems(data, { credits, signal: abandonment.signal, send });
-        this.#answer(call, { id: call.id, type: 'end' });
+        this.#respond(call, { id: call.id, type: 'end' });
       }
     } catch (thrown) {
       this.#refuse(call, thrown);
@@ -185,20 +184,20 @@ export class ServedConnection implements SocketEvents {
 
   #refuse(call: ServedCall, thrown: unknown): void {
     try {
-      this.#answer(call, refusal(call.id, this.#options.toErrorShape(thrown)));
+      this.#respond(call, refusal(call.id, this.#options.toErrorShape(thrown)));
     } catch {
-      this.#answer(call, refusal(call.id, { code: 'INTERNAL', message: 'the refusal cannot be sent' }));
+      this.#respond(call, refusal(call.id, { code: 'INTERNAL', message: 'the error could not be sent' }));
     }
   }
 
-  #answer(call: ServedCall, message: ResponseMessage): void {
+  #respond(call: ServedCall, message: ResponseMessage): void {
     if (this.#calls.get(call.id) !== call) return;
-    // Where this throws, the refusal is another answer to the same call.
+    // If this throws, the call stays registered so that the error can be sent instead.
     this.#send(message);
     this.#calls.delete(call.id);
   }
 
-  /** Returns the length of the message, 0 where it is not sent. Throws TOO_LARGE. */
+  /** Returns the size of the message, or 0 if it was not sent. Throws TOO_LARGE. */
   #send(message: ResponseMessage): number {
     if (this.#ended || !this.#socket.isOpen) return 0;
     if (this.#socket.bufferedBytes > LIMITS.connectionBytesMax) {
@@ -208,7 +207,7 @@ export class ServedConnection implements SocketEvents {
     }
     const bytes = encodeResponse(message);
     if (bytes.length > LIMITS.messageBytesMax)
-      throw new MendlogError('TOO_LARGE', 'the answer is over the message limit');
+      throw new MendlogError('TOO_LARGE', 'the response exceeds the message size limit');
     this.#socket.send(bytes);
     return bytes.length;
   }
@@ -226,11 +225,10 @@ export class ServedConnection implements SocketEvents {
     this.#options.runtime.setTimeout(() => this.#socket.terminate(), CLOSE_TIMEOUT_MS).unref();
   }
 
-  /** Nobody waits for anything any more. */
   #stop(): void {
     this.#ended = true;
     this.#deadlines.stop();
-    for (const call of this.#calls.values()) this.#abandon(call, 'the connection of the caller has ended');
+    for (const call of this.#calls.values()) this.#abandon(call, 'the caller disconnected');
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * The connections that a process serves. Peers have a limit of their own, which clients cannot use up. Connections are pinged,
- * so that one whose other end is gone, or stalls within a message, is closed.
+ * The connections that a process serves. Peers have a limit of their own, which clients cannot use up.
+ * Connections are pinged, so that one whose other end is gone, or stalls within a message, is closed.
  */
 
 import { type ErrorShape, LIMITS } from '@mendlog/core';
@@ -93,7 +93,7 @@ export class ServedConnections<Request> {
       runtime: this.#runtime,
       toErrorShape,
       grant: this.grant,
-      answer: handlerFor(request),
+      handler: handlerFor(request),
       onFault: (reason) => faults.record(reason, address),
       onClose: () => group.delete(connection),
     });
@@ -112,6 +112,7 @@ export class ServedConnections<Request> {
 
   #closeRevoked(): void {
     for (const [connection, request] of this.#clients)
-      if (this.#options.isRevoked?.(request)) connection.refuse('no-token', 1008, 'the token has ended');
+      if (this.#options.isRevoked?.(request))
+        connection.refuse('no-token', 1008, 'the token has expired or was revoked');
   }
 }

@@ -1,18 +1,17 @@
 /**
- * Whether the other side still speaks while calls wait for it. A process that is stopped, and a network that drops
- * what it is given, leave the socket open and say nothing; a side that is merely slow answers pings.
+ * Detects a node that stops responding while calls are pending. A frozen process or a network that drops
+ * packets leaves the socket open but silent, whereas a node that is merely slow still responds to pings.
  *
- * It looks every half second while calls wait, and pings. Silence is a number of looks, not a time: where this
- * process itself was held up, what came meanwhile is read before the next look.
+ * It checks and pings every half second while calls are pending. Silence is counted in checks, not time, so
+ * that if this process itself stalls, pending input is read before the next check.
  */
 import type { Runtime, Timer } from './runtime.js';
 
-const LOOK_MS = 500;
-const SILENT_LOOKS_MAX = 3;
+const CHECK_MS = 500;
+const SILENT_CHECKS_MAX = 3;
 
 export interface SilenceOptions {
   readonly runtime: Runtime;
-  /** Whether any call waits for an answer. */
   readonly isWaiting: () => boolean;
   readonly ping: () => void;
 }
@@ -21,42 +20,41 @@ export class Silence {
   readonly #options: SilenceOptions;
   #timer: Timer | undefined;
   #wasHeard = true;
-  #silentLooks = 0;
+  #silentChecks = 0;
 
   constructor(options: SilenceOptions) {
     this.#options = options;
   }
 
   get isSilent(): boolean {
-    return this.#silentLooks >= SILENT_LOOKS_MAX;
+    return this.#silentChecks >= SILENT_CHECKS_MAX;
   }
 
-  /** Something came from the other side. */
   heard(): void {
     this.#wasHeard = true;
-    this.#silentLooks = 0;
+    this.#silentChecks = 0;
   }
 
-  /** A call waits from now on. */
+  /** Starts checking. Call it whenever a request is sent. */
   watch(): void {
     if (this.#timer !== undefined) return;
     this.#wasHeard = true;
-    this.#timer = this.#options.runtime.setInterval(() => this.#look(), LOOK_MS);
+    this.#timer = this.#options.runtime.setInterval(() => this.#check(), CHECK_MS);
   }
 
-  /** The socket is closed. */
+  /** Stops checking, such as when the socket closes. */
   stop(): void {
     this.#options.runtime.clearInterval(this.#timer);
     this.#timer = undefined;
     this.heard();
   }
 
-  #look(): void {
+  #check(): void {
     if (!this.isSilent && !this.#options.isWaiting()) {
       this.stop();
       return;
     }
-    if (!this.#wasHeard) this.#silentLooks++;
+    if (!this.#wasHeard) this.#silentChecks++;
     this.#wasHeard = false;
     this.#options.ping();
   }

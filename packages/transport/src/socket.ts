@@ -1,4 +1,4 @@
-/** The network port: sockets that deliver whole messages in order. Production uses WebSockets (websocket.ts). */
+/** The network port: sockets that deliver whole messages in order. Production uses websocket.ts. */
 
 import type { Duplex } from 'node:stream';
 import type { MendlogError } from '@mendlog/core';
@@ -19,7 +19,7 @@ export interface MessageSocket {
 export interface SocketEvents {
   onMessage(bytes: Uint8Array): void;
   onPong(): void;
-  /** The last event, also of a socket that never opened. */
+  /** Always the last event. Also fires for a socket that never opened. */
   onClose(code: number, reason: string): void;
 }
 
@@ -33,7 +33,7 @@ export interface DialEvents extends SocketEvents {
 /** Starts connecting. No event fires before it returns. */
 export type Dial = (target: SocketTarget, events: DialEvents) => Pick<MessageSocket, 'terminate'>;
 
-/** All that a connection needs of the outside world. */
+/** A connection's only dependencies on the outside world. */
 export interface NetworkPorts {
   readonly runtime: Runtime;
   readonly dial: Dial;
@@ -43,11 +43,11 @@ export interface SocketTarget {
   readonly url: string;
   readonly path: string;
   readonly token: string | undefined;
-  /** With it a node that is not on loopback is reached by TLS. */
+  /** If set, nodes that are not on loopback are reached over TLS. */
   readonly psk: Uint8Array | undefined;
   readonly tls: 'off-loopback' | 'always';
-  /** Those that are offered, the latest first: all that this build speaks, unless told. */
+  /** Protocol versions to offer, the latest first. Defaults to all that this release supports. */
   readonly protocols?: readonly string[] | undefined;
-  /** To the node, in place of the network. */
+  /** A stream to an in-process node, used instead of the network. */
   readonly stream?: Duplex | undefined;
 }

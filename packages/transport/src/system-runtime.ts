@@ -1,13 +1,13 @@
 /**
- * The timers and the monotonic clock as they were when this module was loaded. A test of an app that fakes the global
- * ones, so as to wait for nothing, would else stop connections and queues that it knows nothing of.
+ * Captures the timers and the monotonic clock at module load. Otherwise an application's tests that use fake
+ * timers would stall the client's connections and queues.
  */
 
 import { randomBytes, randomUUID } from 'node:crypto';
 import promised from 'node:timers/promises';
 import type { Runtime } from './runtime.js';
 
-/** The longest delay that a timer takes: with a longer one it would fire at once. */
+/** The longest delay that `setTimeout` supports. A longer one would fire immediately. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
 const { setTimeout, clearTimeout, setInterval, clearInterval, setImmediate, clearImmediate } = globalThis;
@@ -31,15 +31,15 @@ export const systemRuntime: Runtime = {
   randomUUID,
 };
 
-/** For libraries that take the global `setImmediate` of the moment: while this runs, and what it calls later, that is the real one. */
+/** Runs a function and its immediates with the real global `setImmediate`, for libraries that use it. */
 export function withRealImmediates<T>(run: () => T): T {
-  const { setImmediate: ofTheMoment, clearImmediate: itsEnd } = globalThis;
-  if (ofTheMoment === setImmediate) return run();
+  const { setImmediate: currentSet, clearImmediate: currentClear } = globalThis;
+  if (currentSet === setImmediate) return run();
   const real = (callback: () => void) => setImmediate(() => withRealImmediates(callback));
   Object.assign(globalThis, { setImmediate: real, clearImmediate });
   try {
     return run();
   } finally {
-    Object.assign(globalThis, { setImmediate: ofTheMoment, clearImmediate: itsEnd });
+    Object.assign(globalThis, { setImmediate: currentSet, clearImmediate: currentClear });
   }
 }

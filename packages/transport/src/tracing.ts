@@ -1,6 +1,6 @@
 /**
- * Traces by OpenTelemetry, through its API package, where the app has it. A trace crosses connections as the `traceparent` of
- * W3C's Trace Context. Where no SDK listens nothing is made, and nothing is sent.
+ * OpenTelemetry tracing, if the application has installed its API package. Traces cross connections as a W3C
+ * Trace Context `traceparent`. Without a registered SDK, no spans are created or propagated.
  */
 import { createRequire } from 'node:module';
 import type { MendlogError } from '@mendlog/core';
@@ -9,14 +9,14 @@ import type * as OpenTelemetry from '@opentelemetry/api';
 type Api = typeof OpenTelemetry;
 
 export interface Span {
-  /** For those who work on a part of it. */
+  /** Identifies this span to its children. */
   readonly traceparent: string;
   end(error?: MendlogError): void;
 }
 
 export interface SpanOptions {
   readonly kind: 'client' | 'server' | 'internal';
-  /** Of the span that this one is a part of; what the app is doing where there is none. */
+  /** The parent's traceparent. Defaults to the application's active context. */
   readonly parent?: string | undefined;
   readonly attributes?: Readonly<Record<string, string | number>>;
 }
@@ -24,9 +24,9 @@ export interface SpanOptions {
 const TRACEPARENT = /^00-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})$/;
 
 let api: Api | undefined;
-let isLookedFor = false;
+let isLoadAttempted = false;
 
-/** Undefined where nobody listens, or this trace is not recorded. */
+/** Returns undefined if no SDK is registered or the trace is not sampled. */
 export function startSpan(name: string, options: SpanOptions): Span | undefined {
   const otel = listeningApi();
   if (otel === undefined) return undefined;
@@ -52,7 +52,7 @@ export function startSpan(name: string, options: SpanOptions): Span | undefined 
   };
 }
 
-/** Of a header, or of a message: anybody may have written it. */
+/** Validates an untrusted traceparent from a header or message. */
 export function isTraceparent(text: unknown): text is string {
   return typeof text === 'string' && TRACEPARENT.test(text);
 }
@@ -64,20 +64,20 @@ function contextOf(otel: Api, traceparent: string): OpenTelemetry.Context {
   return otel.trace.setSpanContext(otel.ROOT_CONTEXT, { traceId, spanId, traceFlags, isRemote: true });
 }
 
-/** An SDK may be registered at any time: until then the provider has one that does nothing. */
+/** Checked on every call: an SDK can be registered at any time, and until then the provider is a no-op. */
 function listeningApi(): Api | undefined {
-  if (!isLookedFor) {
-    isLookedFor = true;
+  if (!isLoadAttempted) {
+    isLoadAttempted = true;
     try {
       api = createRequire(import.meta.url)('@opentelemetry/api');
     } catch {
-      // The app has none.
+      // The application has not installed it.
     }
   }
   if (api === undefined) return undefined;
   const provider = api.trace.getTracerProvider();
-  const isSilent =
+  const isNoop =
     provider instanceof api.ProxyTracerProvider &&
     provider.getDelegate() === new api.ProxyTracerProvider().getDelegate();
-  return isSilent ? undefined : api;
+  return isNoop ? undefined : api;
 }

@@ -39,7 +39,7 @@ function dial(target: SocketTarget, events: DialEvents): WebSocket {
     const grant = parseGrant(headers[GRANT_HEADER]);
     if (grant === undefined) {
       events.onRefused(
-        new MendlogError('UNREACHABLE', `${target.url} does not say how much may be under way`),
+        new MendlogError('UNREACHABLE', `${target.url} did not send a valid ${GRANT_HEADER} header`),
       );
       socket.terminate();
     } else
@@ -65,8 +65,8 @@ function openSocket(target: SocketTarget, { onRefused, onUnreachable }: DialEven
   url.protocol = isPlain && psk === undefined ? 'ws:' : 'wss:';
   const socket = new WebSocket(url, [...(target.protocols ?? PROTOCOLS)], {
     perMessageDeflate: false,
-    // Masks protect proxies from what a browser's page sends. Nobody but a node reads this, and the mask of
-    // zeros saves a pass over each message at both ends.
+    // Masking protects proxies from data sent by browser pages. Only nodes read this connection, and an
+    // all-zero mask saves a pass over each message at both ends.
     generateMask() {},
     maxPayload: LIMITS.messageBytesMax,
     headers: target.token === undefined ? {} : { authorization: `Bearer ${target.token}` },
@@ -76,7 +76,7 @@ function openSocket(target: SocketTarget, { onRefused, onUnreachable }: DialEven
     ...(psk === undefined ? {} : pskClientOptions(psk)),
   });
   socket.binaryType = 'nodebuffer';
-  // The close event follows every error and carries on from there.
+  // Every error is followed by a close event, which triggers the reconnect.
   socket.on('error', (error) => {
     const refusal = psk === undefined ? undefined : refusalOf(error, target.url);
     if (refusal === undefined) onUnreachable(unreachable(error, target.url));
@@ -85,8 +85,8 @@ function openSocket(target: SocketTarget, { onRefused, onUnreachable }: DialEven
   socket.on('unexpected-response', (_request, response: IncomingMessage) => {
     const end = (why: string) => {
       const { statusCode } = response;
-      const words = `${target.url} refuses the connection: ${statusCode} ${printable(why)}`.trim();
-      onRefused(new MendlogError(statusCode === 401 ? 'UNAUTHORIZED' : 'UNREACHABLE', words));
+      const message = `${target.url} refused the connection: ${statusCode} ${printable(why)}`.trim();
+      onRefused(new MendlogError(statusCode === 401 ? 'UNAUTHORIZED' : 'UNREACHABLE', message));
       socket.terminate();
     };
     response.once('data', (chunk: Buffer) => end(chunk.toString('utf8')));
@@ -110,13 +110,13 @@ function unreachable(cause: Error, url: string): MendlogError {
   return new MendlogError('UNREACHABLE', `${url} cannot be reached (${why})`, { cause });
 }
 
-/** What a failed handshake of TLS means. Undefined for what is the network's fault. */
+/** Interprets a failed TLS handshake. Returns undefined for network errors. */
 function refusalOf(error: Error, url: string): MendlogError | undefined {
   const code = 'code' in error ? String(error.code) : '';
   // A request that waits for the handshake fails as EPROTO, and only its message names the alert.
   if (/bad.record.mac|decrypt|psk.identity/i.test(`${code} ${error.message}`))
-    return new MendlogError('UNAUTHORIZED', `${url} has another cluster secret`);
+    return new MendlogError('UNAUTHORIZED', `${url} has a different cluster secret`);
   if (!/^(ERR_SSL_|EPROTO)/.test(code)) return undefined;
-  const why = `${url} does not speak TLS with a cluster secret (${code})`;
+  const why = `${url} does not support TLS with a cluster secret (${code})`;
   return new MendlogError('UNREACHABLE', why);
 }

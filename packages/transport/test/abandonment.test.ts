@@ -1,8 +1,8 @@
-// What tells that nobody waits any more, whenever it is asked.
+// The signal of an abandoned call, whether it is accessed before or afterwards.
 import { expect, test } from 'vitest';
 import { Abandonment } from '../src/abandonment.js';
 
-test('abandonment: the signal aborts with the reason (asked for before)', () => {
+test('abandonment: the signal aborts with the reason (accessed before)', () => {
   const abandonment = new Abandonment();
   const { signal } = abandonment;
   expect([abandonment.isAbandoned, signal.aborted]).toEqual([false, false]);
@@ -13,7 +13,7 @@ test('abandonment: the signal aborts with the reason (asked for before)', () => 
   expect(signal.reason).toEqual(new Error('gone'));
 });
 
-test('abandonment: the signal aborts with the reason (asked for afterwards)', () => {
+test('abandonment: the signal aborts with the reason (accessed afterwards)', () => {
   const abandonment = new Abandonment();
   abandonment.abandon(new Error('gone'));
   expect(abandonment.isAbandoned).toBe(true);

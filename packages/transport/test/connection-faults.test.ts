@@ -1,4 +1,4 @@
-// Connections that are no good: each ends for a reason that is counted and logged, while others go on.
+// Faulty connections are closed for a reason that is counted and logged, and do not affect others.
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { LIMITS } from '@mendlog/core';
@@ -11,7 +11,7 @@ import { TestServer } from './test-server.js';
 
 const failsWith = (error: object) => ({ name: 'MendlogError', ...error });
 
-/** A TCP connection that has made the handshake, and then says what it likes. */
+/** A TCP connection that has completed the handshake and can then send arbitrary bytes. */
 async function rawSocket(
   url: string,
   protocol = PROTOCOLS[0],
@@ -42,7 +42,7 @@ function frameHead(firstByte: number, bytes: number): Buffer {
   return head;
 }
 
-/** Runs while another connection has a call under way and makes others; they must not notice. */
+/** Runs while another connection has a call in flight and makes more. Those must be unaffected. */
 async function besideAnother(server: TestServer, fault: () => Promise<unknown>): Promise<void> {
   const other = await server.connectOpen({ timeoutMs: 60_000 });
   const waiting = other.call.wait.query();
@@ -63,7 +63,7 @@ async function besideAnother(server: TestServer, fault: () => Promise<unknown>):
   await eventually('nobody else to be there', () => server.connections === 1);
 }
 
-/** Asks for so many answers of the largest size, and reads none of them, until the server ends that. */
+/** Requests maximum-size responses without reading them, until the server closes the connection. */
 async function leaveUnread(server: TestServer, count: number): Promise<void> {
   const { socket, ended } = await rawSocket(server.url);
   socket.pause();
@@ -103,7 +103,7 @@ describe('faults: what ends a connection', () => {
         Buffer.of(0),
       ],
     ],
-  ])('faults: %s (%s), and another connection goes on', async (reason, _, parts) => {
+  ])('faults: %s (%s), and another connection is unaffected', async (reason, _, parts) => {
     await using server = await TestServer.start();
     await besideAnother(server, async () => {
       const { socket, ended } = await rawSocket(server.url);
@@ -118,7 +118,7 @@ describe('faults: what ends a connection', () => {
     ['a message that is cut short', [frameHead(0x82, 100_000), Buffer.alloc(1000)]],
     ['a frame that is cut short', [Buffer.of(0x82)]],
     ['nothing', []],
-  ])('faults: silent (%s), and another connection goes on', async (_, parts) => {
+  ])('faults: silent (%s), and another connection is unaffected', async (_, parts) => {
     await using server = await TestServer.start({ pingMs: 50 });
     await besideAnother(server, async () => {
       const { socket, ended } = await rawSocket(server.url);
@@ -129,7 +129,7 @@ describe('faults: what ends a connection', () => {
     expectFaults(server, 'silent');
   });
 
-  test('faults: silent (a message that comes byte by byte), and another connection goes on', async () => {
+  test('faults: silent (a message that comes byte by byte), and another connection is unaffected', async () => {
     await using server = await TestServer.start({ pingMs: 50 });
     await besideAnother(server, async () => {
       const { socket, ended } = await rawSocket(server.url);
@@ -142,7 +142,7 @@ describe('faults: what ends a connection', () => {
     expectFaults(server, 'silent');
   });
 
-  test('faults: answers-unread (more than may wait), and another connection goes on', async () => {
+  test('faults: answers-unread (more than may wait), and another connection is unaffected', async () => {
     await using server = await TestServer.start();
     await besideAnother(server, async () => {
       await leaveUnread(server, LIMITS.connectionBytesMax / LIMITS.messageBytesMax + 4);
@@ -150,7 +150,7 @@ describe('faults: what ends a connection', () => {
     expectFaults(server, 'answers-unread');
   });
 
-  test('faults: answers-unread (for too long), and another connection goes on', async () => {
+  test('faults: answers-unread (for too long), and another connection is unaffected', async () => {
     await using server = await TestServer.start({ pingMs: 250 });
     await besideAnother(server, async () => {
       await leaveUnread(server, 4);
@@ -158,12 +158,12 @@ describe('faults: what ends a connection', () => {
     expectFaults(server, 'answers-unread');
   });
 
-  test('faults: a connection that is told to go and stays is cut off', async () => {
+  test('faults: a connection that ignores the close frame is terminated', async () => {
     await using server = await TestServer.start();
     const { socket, ended } = await rawSocket(server.url);
     socket.resume();
     socket.write(Buffer.concat([frameHead(0x82, 1), Buffer.of(0xc1)]));
-    // Answers no close frame, and goes on talking.
+    // Ignores the close frame and keeps sending.
     const talk = setInterval(() => socket.write(Buffer.of(0)), 5);
     await ended;
     clearInterval(talk);
@@ -171,11 +171,11 @@ describe('faults: what ends a connection', () => {
     expectFaults(server, 'garbage');
   });
 
-  test('faults: wrong-protocol (an older version), and another connection goes on', async () => {
+  test('faults: wrong-protocol (an older version), and another connection is unaffected', async () => {
     await using server = await TestServer.start();
     await besideAnother(server, async () => {
       const { socket, ended } = await rawSocket(server.url, 'mendlog.1');
-      expect(String(socket.read())).toContain(`this endpoint speaks ${PROTOCOLS.join(', ')}`);
+      expect(String(socket.read())).toContain(`this endpoint supports ${PROTOCOLS.join(', ')}`);
       await ended;
     });
     expectFaults(server, 'wrong-protocol');
@@ -194,7 +194,7 @@ describe('faults: what ends a connection', () => {
       await eventually('the refusal', () => connection.refusal !== undefined);
       expect(connection.isOpen).toBe(false);
       await expect(connection.call.echo.query(1)).rejects.toMatchObject(
-        failsWith({ code: 'UNAUTHORIZED', message: `${server.url} refuses the connection: 401 ${why}` }),
+        failsWith({ code: 'UNAUTHORIZED', message: `${server.url} refused the connection: 401 ${why}` }),
       );
       connection.close();
     });
@@ -218,7 +218,7 @@ describe('faults: what ends a connection', () => {
     expect(server.faults.counts.get('too-many-connections')).toBeGreaterThan(0);
   });
 
-  test('faults: clients take no room of peers, nor peers that of clients', async () => {
+  test('faults: clients and peers have separate connection limits', async () => {
     await using server = await TestServer.start({
       connectionsMax: 1,
       peerConnectionsMax: 1,
@@ -235,7 +235,7 @@ describe('faults: what ends a connection', () => {
     expect(await client.call.echo.query(1)).toBe(1);
   });
 
-  test('faults: a connection that has nothing to say is kept', async () => {
+  test('faults: an idle connection stays open', async () => {
     await using server = await TestServer.start({ pingMs: 50 });
     const connection = await server.connectOpen();
     const { socket } = await rawSocket(server.url);

@@ -45,7 +45,7 @@ describe('connection: calls', () => {
     expect(await first).toBe('first');
   });
 
-  test('connection: an error arrives with code, message and details, a stranger only as INTERNAL', async () => {
+  test('connection: an error arrives with code, message and details, and an unknown one only as INTERNAL', async () => {
     await using server = await TestServer.start();
     const { call } = await server.connectOpen();
     const refused = await call.refuse.query().catch((error: unknown) => error);
@@ -60,7 +60,7 @@ describe('connection: calls', () => {
     );
   });
 
-  test('connection: the token is shown as a bearer', async () => {
+  test('connection: the token is sent as a bearer token', async () => {
     await using server = await TestServer.start();
     expect(await (await server.connectOpen({ token: 'abc' })).call.authorization.query()).toBe('Bearer abc');
     expect(await (await server.connectOpen()).call.authorization.query()).toBeUndefined();
@@ -77,7 +77,7 @@ describe('connection: going away', () => {
     expect(await connection.call.echo.query(1)).toBe(1);
   });
 
-  test('connection: a server that dies ends calls under way as CONNECTION_LOST; when it is back, calls work', async () => {
+  test('connection: calls in flight to a dying server are CONNECTION_LOST; after its restart, calls work', async () => {
     await using server = await TestServer.start();
     const events: string[] = [];
     const connection = await server.connectOpen({
@@ -99,7 +99,7 @@ describe('connection: going away', () => {
     expect(events).toEqual(['open', 'close', 'open']);
   });
 
-  test('connection: a call without an answer in time is CONNECTION_LOST, and its late answer harms nobody', async () => {
+  test('connection: a call that times out is CONNECTION_LOST, and its late response is ignored', async () => {
     await using server = await TestServer.start();
     const connection = await server.connectOpen({ timeoutMs: 20 });
     await expect(connection.call.wait.query()).rejects.toMatchObject(failsWith({ code: 'CONNECTION_LOST' }));
@@ -112,7 +112,7 @@ describe('connection: going away', () => {
     expect(connection.isOpen).toBe(true);
   });
 
-  test('connection: closed, calls end as CLOSED and none begins any more', async () => {
+  test('connection: after close, pending calls end as CLOSED and no new ones start', async () => {
     await using server = await TestServer.start();
     const connection = await server.connectOpen();
     const ended = Promise.allSettled([connection.call.wait.query()]);
@@ -125,7 +125,7 @@ describe('connection: going away', () => {
     await eventually('the server to notice', () => server.connections === 0);
   });
 
-  test('connection: reset drops the socket and connects anew', async () => {
+  test('connection: reset drops the socket and reconnects', async () => {
     await using server = await TestServer.start();
     let opened = 0;
     const connection = await server.connectOpen({ onOpen: () => opened++ });
@@ -156,7 +156,7 @@ describe('connection: bounds', () => {
     });
   });
 
-  test('connection: an answer that is too long is TOO_LARGE, and the connection goes on', async () => {
+  test('connection: an oversized response is TOO_LARGE, and the connection stays open', async () => {
     await using server = await TestServer.start();
     const { call } = await server.connectOpen();
     await expect(call.bytes.query(LIMITS.messageBytesMax)).rejects.toMatchObject(
@@ -165,7 +165,7 @@ describe('connection: bounds', () => {
     expect(await call.echo.query(1)).toBe(1);
   });
 
-  test('connection: too many calls under way are OVERLOADED, and room is made by answers', async () => {
+  test('connection: too many calls in flight are OVERLOADED, and responses free capacity', async () => {
     await using server = await TestServer.start();
     const { call } = await server.connectOpen({ timeoutMs: 60_000 });
     const calls = Array.from({ length: LIMITS.connectionRequestsMax }, () => call.wait.query());
@@ -176,7 +176,7 @@ describe('connection: bounds', () => {
     expect(await call.echo.query(1)).toBe(1);
   });
 
-  test('connection: too many bytes under way are OVERLOADED', async () => {
+  test('connection: too many bytes in flight are OVERLOADED', async () => {
     await using server = await TestServer.start();
     const { call } = await server.connectOpen({ timeoutMs: 60_000 });
     const bytes = new Uint8Array(LIMITS.messageBytesMax - 100);
@@ -189,7 +189,7 @@ describe('connection: bounds', () => {
   });
 });
 
-describe('adapter: strangers', () => {
+describe('adapter: misbehaving clients', () => {
   test.each([
     ['text', 'hello'],
     ['garbage', Buffer.from('c1ffffff', 'hex')],
@@ -231,7 +231,7 @@ describe('adapter: strangers', () => {
     },
   );
 
-  test('adapter: more calls under way than allowed are refused one by one as OVERLOADED', async () => {
+  test('adapter: more calls in flight than allowed are refused one by one as OVERLOADED', async () => {
     await using server = await TestServer.start();
     const stranger = await server.connectRaw();
     const send = (id: number) =>
@@ -250,7 +250,7 @@ describe('adapter: strangers', () => {
     );
   });
 
-  test('adapter: a call that is not there is refused, not fatal', async () => {
+  test('adapter: an unknown procedure is refused, not fatal', async () => {
     await using server = await TestServer.start();
     const stranger = await server.connectRaw();
     const paths = ['nothing', 'echo.more', ''];

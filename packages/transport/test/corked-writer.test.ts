@@ -1,4 +1,4 @@
-// What is sent in one turn is one write to the socket, in both directions.
+// Messages sent in one event-loop iteration become one socket write, in both directions.
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { expect, test } from 'vitest';
@@ -25,7 +25,7 @@ function countWrites(socket: Socket): { count: number } {
   return writes;
 }
 
-test('turn writer: a hundred messages of one turn are one write, those of the next another', async () => {
+test('corked writer: a hundred messages of one iteration are one write, and later ones another', async () => {
   await using server = await TestServer.start();
   const socket = new WebSocket(`${server.url.replace('http', 'ws')}/trpc/binary`, [...PROTOCOLS]);
   const received: Uint8Array[] = [];
@@ -36,13 +36,13 @@ test('turn writer: a hundred messages of one turn are one write, those of the ne
   await opened;
   const writes = countWrites(response.socket);
   const writer = new CorkedWriter(socket, response.socket);
-  const ask = (id: number) =>
+  const sendCall = (id: number) =>
     writer.send(encodeRequest({ id, type: 'query', path: 'echo', input: id, timeoutMs: 5000 }));
-  for (let id = 1; id <= 100; id++) ask(id);
+  for (let id = 1; id <= 100; id++) sendCall(id);
   expect(writes.count).toBe(0);
   await eventually('all answers', () => received.length === 100);
   expect(writes.count).toBe(1);
-  ask(101);
+  sendCall(101);
   await eventually('one more', () => received.length === 101);
   expect(writes.count).toBe(2);
   expect(received.map((bytes) => decodeResponse(bytes).id)).toEqual(
@@ -51,7 +51,7 @@ test('turn writer: a hundred messages of one turn are one write, those of the ne
   socket.terminate();
 });
 
-test('turn writer: what a connection asks in one turn is one write, and so are the answers', async () => {
+test('corked writer: the requests of one iteration are one write, and so are the responses', async () => {
   await using server = await TestServer.start();
   // Between the two, chunks are seen as they were written.
   const seen: { up: number; down: number } = { up: 0, down: 0 };
@@ -87,7 +87,7 @@ test('turn writer: what a connection asks in one turn is one write, and so are t
   relay.close();
 });
 
-test('turn writer: a socket that ends before the turn does takes nothing with it', async () => {
+test('corked writer: a socket that closes before the flush does no harm', async () => {
   await using server = await TestServer.start();
   const leaving = await server.connectOpen();
   const staying = await server.connectOpen();

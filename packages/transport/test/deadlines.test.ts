@@ -1,4 +1,4 @@
-// Deadlines: one timer for many calls, and procedures that learn that nobody waits for them any more.
+// Deadlines: one timer for many calls, and handlers that are notified when their call is abandoned.
 
 import { getEventListeners } from 'node:events';
 import { LIMITS } from '@mendlog/core';
@@ -110,7 +110,7 @@ describe('deadlines: at the server', () => {
     expect(stranger.received.map(decodeResponse)).toEqual([{ id: 2, type: 'answer', data: 'next' }]);
   });
 
-  test('deadlines: an aborted call ends at both ends, and the connection goes on', async () => {
+  test('deadlines: an aborted call ends at both ends, and the connection stays open', async () => {
     await using server = await TestServer.start();
     const { call } = await server.connectOpen({ timeoutMs: 60_000 });
     const controller = new AbortController();
@@ -119,10 +119,10 @@ describe('deadlines: at the server', () => {
     await eventually('both calls', () => server.waiting.size === 2);
     controller.abort();
     await expect(aborted).rejects.toMatchObject(
-      failsWith({ code: 'CONNECTION_LOST', message: 'the caller has aborted wait' }),
+      failsWith({ code: 'CONNECTION_LOST', message: 'the caller aborted wait' }),
     );
     await eventually('the abort', () => server.aborts.length === 1);
-    expect(server.aborts).toEqual(['the caller has cancelled the call']);
+    expect(server.aborts).toEqual(['the caller cancelled the call']);
     for (const answer of server.waiting) answer('done');
     expect(await other).toBe('done');
   });
@@ -132,7 +132,7 @@ describe('deadlines: at the server', () => {
     const { call } = await server.connectOpen();
     const signal = AbortSignal.abort();
     await expect(call.wait.query(undefined, { signal })).rejects.toMatchObject(
-      failsWith({ code: 'CONNECTION_LOST', message: 'wait was aborted unsent' }),
+      failsWith({ code: 'CONNECTION_LOST', message: 'wait was aborted before it was sent' }),
     );
     expect(await call.echo.query(1)).toBe(1);
     expect(server.waiting.size).toBe(0);
@@ -147,7 +147,7 @@ describe('deadlines: at the server', () => {
     await eventually('the abort', () => server.aborts.length === 1);
   });
 
-  test('deadlines: the signal of a call keeps nothing of it, however it ended', async () => {
+  test('deadlines: a call leaves no listener on its signal, however it ended', async () => {
     await using server = await TestServer.start();
     const connection = await server.connectOpen();
     const { call } = connection;
@@ -173,7 +173,7 @@ describe('deadlines: at the server', () => {
     await failed(aborted, 'CONNECTION_LOST');
   });
 
-  test('deadlines: the end of the connection aborts what it had asked for, and nothing else', async () => {
+  test('deadlines: closing a connection aborts its own calls and no others', async () => {
     await using server = await TestServer.start();
     const leaving = await server.connectOpen({ timeoutMs: 60_000 });
     const staying = await server.connectOpen({ timeoutMs: 60_000 });
@@ -183,33 +183,33 @@ describe('deadlines: at the server', () => {
     leaving.close();
     await ended;
     await eventually('both aborts', () => server.aborts.length === 2);
-    expect(new Set(server.aborts)).toEqual(new Set(['the connection of the caller has ended']));
+    expect(new Set(server.aborts)).toEqual(new Set(['the caller disconnected']));
     for (const answer of server.waiting) answer('done');
     expect(await other).toBe('done');
     expect(server.aborts).toHaveLength(2);
   });
 
-  test('deadlines: a cancelled procedure that goes on counts until it has ended (limit of calls)', async () => {
+  test('deadlines: a cancelled procedure counts toward the limit of calls until it ends', async () => {
     await using server = await TestServer.start();
     const stranger = await server.connectRaw();
     const { connectionRequestsMax } = LIMITS;
-    const ask = (id: number) =>
+    const sendCall = (id: number) =>
       stranger.socket.send(
         encodeRequest({ id, type: 'query', path: 'wait', input: undefined, timeoutMs: 60_000 }),
       );
-    for (let id = 1; id <= connectionRequestsMax; id++) ask(id);
+    for (let id = 1; id <= connectionRequestsMax; id++) sendCall(id);
     await eventually('the calls', () => server.waiting.size === connectionRequestsMax);
     for (let id = 1; id <= connectionRequestsMax; id++)
       stranger.socket.send(encodeRequest({ id, type: 'cancel' }));
     await eventually('the aborts', () => server.aborts.length === connectionRequestsMax);
-    ask(connectionRequestsMax + 1);
+    sendCall(connectionRequestsMax + 1);
     await eventually('the refusal', () => stranger.received.length === 1);
     expect(stranger.received.map(decodeResponse)).toMatchObject([
       { type: 'refusal', error: { code: 'OVERLOADED' } },
     ]);
   });
 
-  test('adapter: two calls under way with one id end the connection', async () => {
+  test('adapter: two calls in flight with one id end the connection', async () => {
     await using server = await TestServer.start();
     const stranger = await server.connectRaw();
     for (let i = 0; i < 2; i++)

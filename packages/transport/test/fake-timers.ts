@@ -1,10 +1,10 @@
-// Fake timers for tests of code that keeps to the real ones (src/system-runtime.ts).
+// Fake timers for tests of code that captures the real ones (src/system-runtime.ts).
 import { vi } from 'vitest';
 import type { systemRuntime } from '../src/system-runtime.js';
 
 type Config = Parameters<typeof vi.useFakeTimers>[0];
 
-/** Of the module as the tested code imports it: the source and the built package are two. */
+/** Takes the module as the tested code imports it: source and built package are separate instances. */
 export function fakeTimersOf(used: typeof systemRuntime) {
   const real = { ...used };
   return {

@@ -1,4 +1,4 @@
-// What a server grants a connection: the caller keeps to it before it sends, and the server holds others to it.
+// A connection's grant: the caller checks it before sending, and the server enforces it.
 import { once } from 'node:events';
 import { LIMITS } from '@mendlog/core';
 import { describe, expect, test } from 'vitest';
@@ -14,7 +14,7 @@ const overloaded = { name: 'MendlogError', code: 'OVERLOADED' };
 const bytes = LIMITS.connectionBytesMax;
 
 describe('grant: calls and bytes', () => {
-  test('grant: the caller refuses calls beyond it, and sends them once there is room (3 calls)', async () => {
+  test('grant: the caller refuses calls beyond it, and sends them once there is capacity (3 calls)', async () => {
     await using server = await TestServer.start({ grant: { calls: 3, bytes } });
     const { call } = await server.connectOpen({ timeoutMs: 60_000 });
     const calls = [call.wait.query(), call.wait.query(), call.wait.query()];
@@ -40,7 +40,7 @@ describe('grant: calls and bytes', () => {
   test.each([
     ['calls', { calls: 2, bytes }],
     ['bytes', { calls: 100, bytes: 60 }],
-  ])('grant: one who does not keep to it is refused call by call (%s)', async (_, grant) => {
+  ])('grant: a caller that exceeds it is refused call by call (%s)', async (_, grant) => {
     await using server = await TestServer.start({ grant });
     const stranger = await server.connectRaw();
     const input = 'x'.repeat(10);
@@ -59,7 +59,7 @@ describe('grant: calls and bytes', () => {
 });
 
 describe('grant: the header', () => {
-  test('grant: golden header, and never more than this side has room for', () => {
+  test('grant: golden header, capped at the local limits', () => {
     expect(formatGrant({ calls: 10, bytes: 2000 })).toBe('calls=10, bytes=2000');
     expect(parseGrant('calls=10, bytes=2000')).toEqual({ calls: 10, bytes: 2000 });
     expect(parseGrant('calls=999999999, bytes=999999999999')).toEqual({
@@ -85,7 +85,7 @@ describe('grant: the header', () => {
       expect(connection.isOpen).toBe(false);
       await expect(connection.call.echo.query(1)).rejects.toMatchObject({
         code: 'UNREACHABLE',
-        message: expect.stringContaining('how much may be under way'),
+        message: expect.stringContaining('did not send a valid mendlog-grant header'),
       });
     } finally {
       connection.close();

@@ -1,4 +1,4 @@
-// Which version of the protocol two sides speak, where one of them is of another release.
+// Protocol version negotiation between different releases.
 
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
@@ -29,13 +29,13 @@ test.each([
   },
 );
 
-test('protocol: where none is common, the client is told what the server speaks', async () => {
+test('protocol: without a common version, the error lists those that the server supports', async () => {
   await using server = await TestServer.start({ protocols: LATER });
   const connection = server.connect({ protocols: OLD });
   await eventually('the refusal', () => connection.refusal !== undefined);
   expect(connection.refusal).toMatchObject({
     code: 'UNREACHABLE',
-    message: expect.stringContaining('this endpoint speaks mendlog.7, mendlog.6'),
+    message: expect.stringContaining('this endpoint supports mendlog.7, mendlog.6'),
   });
   expect(server.logged).toMatchObject([{ reason: 'wrong-protocol' }]);
 });

@@ -1,4 +1,4 @@
-// Silence: when a side that is waited for counts as silent, and when no longer.
+// When a node with pending calls counts as silent, and when it stops being so.
 
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { Silence } from '../src/silence-detector.js';
@@ -28,7 +28,7 @@ describe('silence', () => {
     return { side, silence };
   }
 
-  test('silence: three looks in a row without a word, after the first (looks=500 ms)', () => {
+  test('silence: three checks in a row without a message, after the first (interval=500 ms)', () => {
     const { side, silence } = watched();
     vi.advanceTimersByTime(1999);
     expect(silence.isSilent).toBe(false);
@@ -37,7 +37,7 @@ describe('silence', () => {
     expect(side.pings).toBe(4);
   });
 
-  test('silence: any word ends it, and it begins anew', () => {
+  test('silence: any message resets the count', () => {
     const { silence } = watched();
     vi.advanceTimersByTime(5000);
     silence.heard();
@@ -57,7 +57,7 @@ describe('silence', () => {
     }
   });
 
-  test('silence: without a call that waits there is no timer; a silent side is pinged until it speaks', () => {
+  test('silence: no timer runs without a pending call; a silent side is pinged until it responds', () => {
     const { side, silence } = watched();
     vi.advanceTimersByTime(3000);
     side.waiting = false;

@@ -92,7 +92,7 @@ describe('subscriptions: a slow consumer', () => {
       for await (const { number } of items) {
         numbers.push(number);
         if (number % 50 !== 0) continue;
-        // What the server would send if it did not wait for credits, it would have sent before these answers.
+        // A server that ignored credits would have sent more items before these responses.
         for (let i = 0; i < 20; i++) await connection.call.echo.query(i);
         expect(server.generators.produced - number).toBeGreaterThanOrEqual(1);
         expect(server.generators.produced - number).toBeLessThanOrEqual(ahead + 1);
@@ -114,7 +114,7 @@ describe('subscriptions: a slow consumer', () => {
     expect(server.generators.produced).toBeLessThan(300);
   });
 
-  test('subscriptions: credits without end from one who does not read end the connection, and the generator', async () => {
+  test('subscriptions: unlimited credits from a client that does not read end the connection and the generator', async () => {
     await using server = await TestServer.start();
     const other = await server.connectOpen();
     const stranger = await server.connectRaw();
@@ -128,7 +128,7 @@ describe('subscriptions: a slow consumer', () => {
       return server.connections === 1;
     });
     await eventually('the end of the generator', () => server.generators.ended === 1);
-    // What may wait at the server, what the kernel holds, and one window.
+    // The server's buffer limit, the kernel's buffers, and one window.
     expect(server.generators.produced).toBeLessThan(LIMITS.connectionBytesMax / input.bytes + 50);
     expect(server.logged).toEqual([{ reason: 'answers-unread', address: '127.0.0.1' }]);
     expect(await other.call.echo.query(1)).toBe(1);
@@ -146,7 +146,7 @@ describe('subscriptions: ends', () => {
     expect(await connection.call.echo.query(1)).toBe(1);
   });
 
-  test('subscriptions: unsubscribed, the generator ends (waits for something to tell)', async () => {
+  test('subscriptions: unsubscribing ends the generator (waiting for its next item)', async () => {
     await using server = await TestServer.start();
     const { call } = await server.connectOpen();
     const numbers: number[] = [];
@@ -222,15 +222,18 @@ describe('subscriptions: ends', () => {
     expect(await connection.call.echo.query(1)).toBe(1);
   });
 
-  test.each(['nothing', 'echo'])('subscriptions: what is none is refused (%s)', async (path) => {
-    await using server = await TestServer.start();
-    const stranger = await server.connectRaw();
-    stranger.socket.send(encodeRequest({ id: 1, type: 'subscription', path, input: 1, creditBytes: 1000 }));
-    await eventually('the refusal', () => stranger.received.length === 1);
-    expect(stranger.received.map(decodeResponse)).toMatchObject([{ id: 1, type: 'refusal' }]);
-  });
+  test.each(['nothing', 'echo'])(
+    'subscriptions: a procedure that is not a subscription is refused (%s)',
+    async (path) => {
+      await using server = await TestServer.start();
+      const stranger = await server.connectRaw();
+      stranger.socket.send(encodeRequest({ id: 1, type: 'subscription', path, input: 1, creditBytes: 1000 }));
+      await eventually('the refusal', () => stranger.received.length === 1);
+      expect(stranger.received.map(decodeResponse)).toMatchObject([{ id: 1, type: 'refusal' }]);
+    },
+  );
 
-  test('subscriptions: they count among the calls under way', async () => {
+  test('subscriptions: they count among the calls in flight', async () => {
     await using server = await TestServer.start();
     const connection = await server.connectOpen();
     const wait = { items: 0, bytes: 0, finish: 'wait' } as const;

@@ -1,4 +1,4 @@
-// A few calls behind a real HTTP server, and raw WebSocket clients that say what they like.
+// A few procedures behind a real HTTP server, and raw WebSocket clients that can send anything.
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { type ErrorShape, LIMITS, MendlogError } from '@mendlog/core';
@@ -14,7 +14,7 @@ interface Context {
   readonly authorization: string | undefined;
   /** Calls of `wait` that have begun. */
   readonly waiting: Set<(value: string) => void>;
-  /** Why calls of `wait` were given up. */
+  /** The reasons for which calls of `wait` were abandoned. */
   readonly aborts: string[];
   readonly abandonment: Abandonment;
   readonly generators: Generators;
@@ -24,7 +24,7 @@ interface Context {
 interface Generators {
   begun: number;
   ended: number;
-  /** Items that all of them were asked for. */
+  /** Total items pulled from all subscriptions. */
   produced: number;
 }
 
@@ -35,7 +35,7 @@ interface ItemsInput {
   readonly finish?: 'refuse' | 'wait' | 'too-long';
 }
 
-/** What a caller may ask: what it takes and what it answers. */
+/** The test procedures, with their input and output types. */
 export interface TestCalls {
   readonly echo: Query<unknown, unknown>;
   readonly length: Mutation<Uint8Array, { readonly length: number }>;
@@ -203,7 +203,7 @@ export class TestServer implements AsyncDisposable {
   }
 }
 
-/** A WebSocket without manners. */
+/** A raw WebSocket that need not follow the protocol. */
 export class RawClient {
   readonly socket: WebSocket;
   readonly opened: Promise<unknown>;

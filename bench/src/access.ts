@@ -1,8 +1,8 @@
 /**
- * What tokens cost, and what limits are good for: `npm run build && node bench/dist/access.js [cost|flood]`. Three nodes that ask for tokens.
+ * The cost of tokens and the effect of rate limits: `npm run build && node bench/dist/access.js [cost|flood]`
  *
- *   cost    of appends with a token, in turns with appends by the cluster secret, which nothing is looked up for
- *   flood   the latency of one token's appends, alone and while another token asks for as much as it can, by REST
+ *   cost    appends with a token, interleaved with appends that use the cluster secret and need no lookup
+ *   flood   the latency of one token's appends, alone and while another token floods the REST API
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,7 +18,7 @@ import { postScript, wrk } from './cluster/wrk.js';
 
 const SECRET = 'a secret of the benchmark';
 const VALUE = 'v'.repeat(256);
-/** Many and short: the machine changes from one second to the next. */
+/** Many short rounds, because the machine's speed varies from second to second. */
 const ROUNDS = 1500;
 const FLOOD_ROUNDS = 4;
 const FLOOD_SECONDS = 5;
@@ -68,7 +68,7 @@ async function measureCost(nodes: ClusterNodes, owner: Client): Promise<void> {
   );
 }
 
-/** Makes so many appends at once, over 64 partitions, and resolves to their rate. */
+/** Returns a function that issues OUTSTANDING appends over 64 partitions and resolves to their rate. */
 function appending(client: Client): () => Promise<number> {
   const partitions = Array.from({ length: OUTSTANDING }, (_, i) => client.partition(`orders${i % 64}`));
   return async () => {

@@ -1,6 +1,6 @@
 /**
- * What nodes do in the background, and what it costs: `npm run build && node bench/dist/background.js TASK`. CPU time says
- * more than time where others use the machine too.
+ * Measures the cost of background work: `npm run build && node bench/dist/background.js TASK`. On a shared
+ * machine, CPU time is more reliable than elapsed time.
  */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,13 +12,13 @@ import { NODE_PROCESS } from './cluster/cluster-nodes.js';
 
 const USAGE = `node bench/dist/background.js ${Object.keys(TASKS).join('|')} [OPTIONS]
 
-docs/performance.md says what each task measures.
+docs/performance.md describes each task.
 
-  --partitions N     that are filled first (10000)
-  --records N        of each (10)
-  --seconds N        of idle, loss and viewer (30)
-  --beside CHECKOUT  runs the task on the nodes of another built checkout first
-  --profile FOLDER   leaves CPU profiles of the nodes`;
+  --partitions N     partitions to fill first (10000)
+  --records N        records per partition (10)
+  --seconds N        duration of idle, loss and viewer (30)
+  --beside CHECKOUT  run the task on the nodes of another built checkout first
+  --profile FOLDER   write CPU profiles of the nodes`;
 
 try {
   await run();
@@ -42,7 +42,7 @@ async function run(): Promise<void> {
   const { beside, profile: profiles, help } = values;
   if (help) return console.log(USAGE);
   const task = Object.entries(TASKS).find(([name]) => name === positionals[0])?.[1];
-  if (task === undefined) throw new Error(`name one of the tasks ${Object.keys(TASKS).join(', ')}`);
+  if (task === undefined) throw new Error(`specify one of the tasks ${Object.keys(TASKS).join(', ')}`);
   const positive = (name: 'partitions' | 'records' | 'seconds') => {
     if (Number(values[name]) > 0) return Number(values[name]);
     throw new Error(`--${name} takes a positive number, not ${values[name]}`);
@@ -53,7 +53,7 @@ async function run(): Promise<void> {
     seconds: positive('seconds'),
   };
   if (beside !== undefined && !existsSync(join(beside, NODE_PROCESS)))
-    throw new Error(`${beside} is no built checkout: run npm run build there`);
+    throw new Error(`${beside} is not a built checkout: run npm run build there`);
 
   const stopping = new AbortController();
   process.once('SIGINT', () => stopping.abort(new Error('interrupted')));

@@ -1,6 +1,6 @@
 /**
- * The speed of a whole cluster on this machine: three node processes, and this one as the client, which keeps a
- * number of awaited calls under way. docs/performance.md says how to read what it prints.
+ * Benchmarks a cluster on this machine: three node processes, with this process as a client that keeps a
+ * fixed number of calls in flight. docs/performance.md explains the output.
  * `npm run build && node bench/dist/cluster.js [--seconds 60] [--outstanding 1,64,1024] ...`
  */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -29,7 +29,7 @@ const BARE_DISK_SECONDS_MAX = 2;
 const SIGNALS = { SIGHUP: 1, SIGINT: 2, SIGTERM: 15 } as const;
 
 const stopping = new AbortController();
-/** What a shell expects of a process that a signal ended. */
+/** The conventional exit status after a signal. */
 let signalStatus: number | undefined;
 for (const [name, number] of Object.entries(SIGNALS)) {
   process.on(name, () => {
@@ -42,7 +42,7 @@ try {
   if (process.argv.includes('--help')) console.log(USAGE);
   else await run(parseOptions(process.argv.slice(2)));
 } catch (thrown) {
-  // What fails after an abort fails because of it.
+  // After an abort, report its reason instead of the failure it caused.
   const { message, code } = toMendlogError(stopping.signal.aborted ? stopping.signal.reason : thrown);
   if (signalStatus === undefined)
     console.error(`cluster: ${message}${code === 'BAD_CONFIG' ? `; ${USAGE}` : ''}`);
@@ -51,7 +51,7 @@ try {
 
 async function run(options: ClusterBenchOptions): Promise<void> {
   if (!existsSync('/proc/stat'))
-    throw new MendlogError('UNAVAILABLE', 'the CPU that nodes use is read from /proc: this needs Linux');
+    throw new MendlogError('UNAVAILABLE', 'CPU times are read from /proc: this needs Linux');
   const folder = folderOf(options);
   try {
     const mode = MODES.get(options.mode);
@@ -63,7 +63,7 @@ async function run(options: ClusterBenchOptions): Promise<void> {
 
 async function runLoad(mode: Mode, options: ClusterBenchOptions, folder: string): Promise<void> {
   const { seconds, warmUpSeconds, partitions, clients, rate, turn } = options;
-  const machine = sayWhat(mode.what, options);
+  const machine = printHeader(mode.what, options);
   const before = await bareDisk(options, folder, 'before');
   const levels: LevelResult[] = [];
   for (const outstanding of options.outstanding) {
@@ -104,7 +104,10 @@ async function runLoad(mode: Mode, options: ClusterBenchOptions, folder: string)
 }
 
 async function runRepair(options: ClusterBenchOptions, folder: string): Promise<void> {
-  const machine = sayWhat('partition.get(key), one outstanding, every other one repairs a replica', options);
+  const machine = printHeader(
+    'partition.get(key), one outstanding, every other one repairs a replica',
+    options,
+  );
   const { seconds, warmUpSeconds, partitions } = options;
   const result = await measureRepair({
     seconds,
@@ -118,7 +121,7 @@ async function runRepair(options: ClusterBenchOptions, folder: string): Promise<
     writeFileSync(options.json, `${JSON.stringify({ options, machine, ...result }, undefined, 2)}\n`);
 }
 
-function sayWhat(what: string, { partitions }: ClusterBenchOptions) {
+function printHeader(what: string, { partitions }: ClusterBenchOptions) {
   const machine = { node: process.version, cores: cpus().length, kernel: loadKernel().kind };
   console.log(`node bench/dist/cluster.js ${process.argv.slice(2).join(' ')}`.trimEnd());
   console.log(
@@ -130,13 +133,13 @@ function sayWhat(what: string, { partitions }: ClusterBenchOptions) {
 function folderOf({ folder }: ClusterBenchOptions): string {
   if (folder === undefined) return mkdtempSync(join(tmpdir(), 'mendlog-bench-'));
   mkdirSync(folder, { recursive: true });
-  // A store from before would be measured with what it holds.
+  // Existing data would distort the measurement.
   if (readdirSync(folder).length > 0)
     throw new MendlogError('BAD_CONFIG', `--folder ${folder} is not empty: name a new one`);
   return folder;
 }
 
-/** All but the profiles, which somebody wants to read. */
+/** Removes everything except the profiles. */
 function removeTemporary(folder: string): void {
   for (const name of readdirSync(folder)) {
     if (!name.startsWith('profiles-')) rmSync(join(folder, name), { recursive: true });

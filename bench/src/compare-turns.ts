@@ -1,5 +1,5 @@
 /**
- * Compares two runs of the cluster benchmark that took turns, by what each wrote with `--json`: docs/performance.md.
+ * Compares the `--json` results of two interleaved cluster benchmark runs (see docs/performance.md).
  * `node bench/dist/compare-turns.js FIRST.json SECOND.json`
  */
 import { readFileSync } from 'node:fs';
@@ -42,7 +42,7 @@ function compare(before: LevelResult, after: LevelResult): void {
 function levelOf(file: string): LevelResult {
   const { levels } = JSON.parse(readFileSync(file, 'utf8')) as { levels?: readonly LevelResult[] };
   const [level, other] = levels ?? [];
-  if (level === undefined || other !== undefined) throw new Error(`${file} is not of a run of one level`);
+  if (level === undefined || other !== undefined) throw new Error(`${file} must contain exactly one level`);
   return level;
 }
 

@@ -1,4 +1,4 @@
-/** How fast silent losses are found in busy partitions, and what that costs: `node bench/dist/detection.js --help`. */
+/** Speed and cost of detecting silent losses in busy partitions: `node bench/dist/detection.js --help`. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

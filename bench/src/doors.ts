@@ -1,4 +1,4 @@
-/** How many records a second come in and out by each way that there is: `npm run bench`. */
+/** Measures the throughput of every API: `npm run bench`. */
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -13,14 +13,14 @@ import { type Site, startSite } from './doors/site.js';
 
 const USAGE = `npm run bench -- [OPTIONS]
 
-Starts three nodes and a gateway, and measures each way in and out with values of 256 bytes, at QUORUM.
+Starts three nodes and a gateway, and measures each API with values of 256 bytes, at QUORUM.
 
   --only PATTERN     rows whose names match, such as 'REST|scan'
-  --connections N    calls in flight, in place of each row's own number
-  --seconds N        of a round (1)
-  --rounds N         of each row (3), after --warm-up N others (3)
-  --beside CHECKOUT  takes turns with another built checkout, and prints the ratios
-  --profile FOLDER   leaves CPU profiles of the nodes and of the client`;
+  --connections N    calls in flight, overriding each row's default
+  --seconds N        duration of a round (1)
+  --rounds N         rounds per row (3), after --warm-up N rounds (3)
+  --beside CHECKOUT  interleave with another built checkout, and print the ratios
+  --profile FOLDER   write CPU profiles of the nodes and of the client`;
 const CHECKOUT = fileURLToPath(new URL('../..', import.meta.url));
 
 type Options = ReturnType<typeof readOptions>;
@@ -28,7 +28,7 @@ type Options = ReturnType<typeof readOptions>;
 try {
   const options = readOptions();
   if (options.help) console.log(USAGE);
-  else await measureAll(chosenDoors(options), options);
+  else await measureAll(chosenPaths(options), options);
 } catch (thrown) {
   console.error(`bench: ${messageOf(thrown)}`);
   process.exitCode = 2;
@@ -56,26 +56,26 @@ function readOptions() {
     return Number(text);
   });
   if (values.beside !== undefined && !existsSync(join(values.beside, 'bench/dist')))
-    throw new Error(`${values.beside} is no built checkout: run npm run build there`);
+    throw new Error(`${values.beside} is not a built checkout: run npm run build there`);
   return { ...values, connections, seconds, rounds, warmUp };
 }
 
-function chosenDoors({ only, connections }: Options): Door[] {
-  let doors = DOORS.filter(({ name }) => new RegExp(only).test(name));
-  if (doors.length === 0)
+function chosenPaths({ only, connections }: Options): Door[] {
+  let paths = DOORS.filter(({ name }) => new RegExp(only).test(name));
+  if (paths.length === 0)
     throw new Error(
       `no row matches ${only}: there are ${[...new Set(DOORS.map(({ name }) => name))].join('; ')}`,
     );
   const isRest = ({ name }: Door) => name.startsWith('REST');
-  if (doors.some(isRest) && !hasWrk()) {
-    console.log('REST is left out: it needs wrk on the PATH.');
-    doors = doors.filter((door) => !isRest(door));
+  if (paths.some(isRest) && !hasWrk()) {
+    console.log('Skipping REST: it needs wrk on the PATH.');
+    paths = paths.filter((path) => !isRest(path));
   }
-  if (connections === undefined) return doors;
-  return [...new Map(doors.map((door) => [door.name, { ...door, outstanding: connections }])).values()];
+  if (connections === undefined) return paths;
+  return [...new Map(paths.map((path) => [path.name, { ...path, outstanding: connections }])).values()];
 }
 
-async function measureAll(doors: readonly Door[], options: Options): Promise<void> {
+async function measureAll(paths: readonly Door[], options: Options): Promise<void> {
   const { beside, profile } = options;
   const folder = mkdtempSync(join(tmpdir(), 'mendlog-bench-'));
   const stopping = new AbortController();
@@ -105,9 +105,12 @@ async function measureAll(doors: readonly Door[], options: Options): Promise<voi
     await using other = beside === undefined ? undefined : await start(resolve(beside));
     const clientProfile = new ClientProfile();
     if (profile !== undefined) await clientProfile.start();
-    for (const door of doors) {
-      const [ours = [], theirs] = await inTurns(door, other ? [own, other] : [own], { ...options, signal });
-      console.log(row([door.name, door.outstanding, ...figuresOf(ours, theirs)]));
+    for (const path of paths) {
+      const [ours = [], theirs] = await interleave(path, other ? [own, other] : [own], {
+        ...options,
+        signal,
+      });
+      console.log(row([path.name, path.outstanding, ...figuresOf(ours, theirs)]));
     }
     if (profile !== undefined) await clientProfile.writeTo(join(profile, 'client.cpuprofile'));
   } finally {
@@ -115,8 +118,8 @@ async function measureAll(doors: readonly Door[], options: Options): Promise<voi
   }
 }
 
-/** The rounds of each site. Who goes first changes with each round. */
-async function inTurns(
+/** Runs interleaved rounds on each site, reversing the order every round. */
+async function interleave(
   { run, outstanding }: Door,
   sites: readonly Site[],
   { seconds, rounds, warmUp, signal }: Options & { signal: AbortSignal },

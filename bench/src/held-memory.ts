@@ -1,7 +1,7 @@
 /**
- * Runs a command on memory that is there. A virtual machine may get its memory from the host when it first touches it,
- * a page at a time and on the processor's time, and what is free for some seconds may be taken back: a run that fills
- * the page cache then measures that too. So this takes memory before, and gives it back while the command runs.
+ * Runs a command on pre-faulted memory. A virtual machine may fault its memory in from the host on first
+ * touch, at a CPU cost, and lose pages that stay free for a few seconds. A run that fills the page cache
+ * would measure that too. So this allocates memory up front and releases it while the command runs.
  * `node bench/dist/held-memory.js GIB MIB_PER_SECOND node bench/dist/cluster.js ...`
  */
 import { spawn } from 'node:child_process';
@@ -11,7 +11,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
 const USAGE = 'node bench/dist/held-memory.js GIB MIB_PER_SECOND COMMAND [ARGUMENT ...]';
-/** More than what malloc keeps for itself: it goes back to the system when it is freed. */
+/** Large enough that malloc returns it to the system when it is freed. */
 const PIECE_MIB = 64;
 const GIB_MAX = 1024;
 const MIB_PER_SECOND_MAX = 100_000;
@@ -45,7 +45,7 @@ async function run(file: string): Promise<void> {
     console.error(`held-memory: ${error instanceof Error ? error.message : String(error)}`);
     return [2];
   });
-  // The command has the same Ctrl-C, and ends in its own way.
+  // The command receives Ctrl-C too, and handles it itself.
   process.on('SIGINT', () => undefined);
   const [code] = await exited;
   ended.abort();

@@ -1,4 +1,4 @@
-/** Benchmarks of the pieces that a record passes: `npm run build && node bench/dist/index.js`. */
+/** Microbenchmarks of each stage of a record's path: `npm run build && node bench/dist/index.js`. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,10 +22,10 @@ import { type CommitShape, commits, VALUE_BYTES } from './storage/commits.js';
 const RECORDS = 1024;
 const KEYS = 100_000;
 
-/** Gives the next records of a partition with each call. */
+/** Returns a function that produces a partition's next records. */
 function groupsOf(partition: string, records: number, keys: CommitShape['keys']): () => PackedGroup {
-  const made = commits({ partitions: 1, groupsMax: 1, records, keys });
-  return () => ({ ...made.next().value[0], partition });
+  const source = commits({ partitions: 1, groupsMax: 1, records, keys });
+  return () => ({ ...source.next().value[0], partition });
 }
 
 const kernel = loadKernel();

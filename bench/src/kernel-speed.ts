@@ -1,7 +1,7 @@
 /**
- * The speed of the digest kernels, native and WASM beside each other and beside blake3-wasm.
- * `npm run build && node bench/dist/kernel-speed.js`; bench/rust has the same in Rust. Ratios of one run are facts,
- * absolute figures are those of a machine.
+ * Compares the native and WASM digest kernels with each other and with blake3-wasm.
+ * `npm run build && node bench/dist/kernel-speed.js`; bench/rust has the Rust equivalent. Absolute figures
+ * depend on the machine, so compare ratios within a run.
  */
 import {
   CELL_BYTES,

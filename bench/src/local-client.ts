@@ -1,6 +1,6 @@
 /**
- * What the network costs a client in the process of its node: `npm run build && node bench/dist/local-client.js`. The same
- * calls by the node's URL and by the node itself, in turns.
+ * Measures the network overhead for a client in its node's process, by interleaving the same calls through
+ * the URL and in process: `npm run build && node bench/dist/local-client.js`.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,6 @@
 /**
- * Mendlog beside its peers, in turns of one run: `npm run build && node bench/dist/peers.js`. docs/peers.md says what is
- * measured, and peers-page.ts writes the result into it.
+ * Compares Mendlog with other systems in interleaved rounds: `npm run build && node bench/dist/peers.js`.
+ * peers-page.ts writes the result into the comparison page, which also describes the method.
  */
 import { accessSync, constants, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
@@ -22,9 +22,9 @@ try {
   else for (const kit of options.systems.flatMap(({ kits }) => kits)) install(kit);
   if (options.task === 'measure') await measure(options);
 } catch (thrown) {
-  // What fails after an abort fails because of it.
+  // After an abort, report its reason instead of the failure it caused.
   console.error(`peers: ${toMendlogError(stopping.signal.reason ?? thrown).message}`);
-  // A peer's client may still be looking for its servers.
+  // Another system's client may still be trying to connect.
   process.exit(1);
 }
 

@@ -1,4 +1,4 @@
-/** okra: a tree a side, and its own sync over a source that counts what would cross the wire. */
+/** okra: one tree per replica, synced through a source that counts the bytes that would be sent. */
 import { type Node, type SyncSource, sync } from '@canvas-js/okra';
 import { Tree } from '@canvas-js/okra-memory';
 import type { Reconciliation } from './reconciliation.js';
@@ -19,15 +19,15 @@ export async function reconcileWithOkra(here: Records, there: Records): Promise<
       for (const node of [result].flat()) bytes += 1 + KEY_BYTES + (node?.hash.length ?? 0);
       return result;
     };
-    const asked = 1 + KEY_BYTES;
+    const requestBytes = 1 + KEY_BYTES;
     const wire: SyncSource = {
       getRoot: () => counted(source.getRoot()),
       getNode: (level, key) => {
-        bytes += asked;
+        bytes += requestBytes;
         return counted(source.getNode(level, key));
       },
       getChildren: (level, key) => {
-        bytes += asked;
+        bytes += requestBytes;
         return counted(source.getChildren(level, key));
       },
     };

@@ -1,4 +1,4 @@
-/** @peerbit/riblt: an encoder a side, filled with every id, and symbols until the decoder is done. */
+/** @peerbit/riblt: one encoder per replica, filled with every ID, sends symbols until decoding succeeds. */
 import { EncoderWrapper, ready } from '@peerbit/riblt';
 import type { Reconciliation } from './reconciliation.js';
 import { itemsOf, milliseconds, type Records } from './records.js';

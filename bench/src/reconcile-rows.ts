@@ -12,7 +12,7 @@ import {
 import type { Reconciliation } from './reconciliation.js';
 import { milliseconds, type Records } from './records.js';
 
-/** Bytes with which a range of rows or a segment is asked for. */
+/** Size of a request for a range of rows or a segment. */
 const RANGE_BYTES = 16;
 
 export function reconcileWithRows(kernel: DigestKernel, here: Records, there: Records): Reconciliation {

@@ -1,4 +1,4 @@
-/** Mendlog's sketch of all records, alone: symbols made from the items, asked for as a session does, without a bound. */
+/** Mendlog's sketch alone, over all records. Symbols are requested as in a session, but without a bound. */
 import { CELL_BYTES, type DigestKernel, SketchDecoder, symbolsBytesMax } from '@mendlog/core';
 import type { Reconciliation } from './reconciliation.js';
 import { milliseconds, type Records } from './records.js';

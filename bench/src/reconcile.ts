@@ -1,8 +1,8 @@
 /**
- * Two sets of a million ids: bytes both ways and CPU of both sides until the differences are known, for Mendlog's sketch
- * and rows, @peerbit/riblt and @canvas-js/okra-memory. `npm run build && node bench/dist/reconcile.js [RECORDS]`;
- * negentropy is in bench/rust. What is kept up to date anyway (rows, tree) is built beforehand, in a column of
- * its own; sketch and riblt have no such thing.
+ * Measures the total bytes and CPU needed to find the differences between two sets of a million IDs, for
+ * Mendlog's sketch and rows, @peerbit/riblt and @canvas-js/okra-memory; negentropy is in bench/rust.
+ * Incrementally maintained structures (rows, tree) are built first and timed separately; sketch and riblt
+ * have none. `npm run build && node bench/dist/reconcile.js [RECORDS]`
  */
 import { loadKernel } from '@mendlog/merkle';
 import { reconcileWithOkra } from './reconcile-okra.js';

@@ -1,10 +1,10 @@
-/** What finding the differences of two sets cost. */
+/** The cost of finding the differences between two sets. */
 export interface Reconciliation {
-  /** Of all messages, both ways. */
+  /** Total size of the messages in both directions. */
   readonly bytes: number;
-  /** Of both sides, with what is kept up to date anyway at hand. */
+  /** CPU time of both replicas, excluding incrementally maintained structures. */
   readonly cpuMs: number;
-  /** One side, from nothing. */
+  /** Time to build those structures from scratch for one replica. */
   readonly buildMs: number;
   readonly found: number;
 }

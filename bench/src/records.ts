@@ -1,4 +1,4 @@
-/** Records that are always the same: the tag of each is spread from its counter, as in bench/rust. */
+/** Deterministic records: each hash is derived from the counter, as in bench/rust. */
 import { TAG_BYTES } from '@mendlog/core';
 
 const MASK_64 = 2n ** 64n - 1n;
@@ -26,7 +26,6 @@ export function recordsOf(counters: readonly number[]): Records {
   return { counters: Float64Array.from(counters), tags: new Uint8Array(lanes.buffer) };
 }
 
-/** The items of a list one by one. */
 export function* itemsOf({ counters, tags }: Records): Generator<{ counter: number; tag: Uint8Array }> {
   for (const [i, counter] of counters.entries()) {
     yield { counter, tag: tags.subarray(i * TAG_BYTES, (i + 1) * TAG_BYTES) };

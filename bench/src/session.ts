@@ -1,6 +1,6 @@
 /**
- * What an anti-entropy session between two stores costs until it knows the differences: bytes of all messages both ways
- * as MessagePack, round trips, and CPU of both sides. `npm run build && node bench/dist/session.js [RECORDS]`
+ * The cost for an anti-entropy session to find the differences between two stores: MessagePack bytes in both
+ * directions, round trips and total CPU. `npm run build && node bench/dist/session.js [RECORDS]`
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -37,11 +37,11 @@ class Messages {
   bytes = 0;
   trips = 0;
 
-  count<Answer>(path: string, input: unknown, answer: Answer): Answer {
+  count<Output>(path: string, input: unknown, output: Output): Output {
     this.trips += 1;
     this.bytes += packr.pack([this.trips, 0, `peer.${path}`, input, TIMEOUT_MS]).length;
-    this.bytes += packr.pack([this.trips, 0, answer]).length;
-    return answer;
+    this.bytes += packr.pack([this.trips, 0, output]).length;
+    return output;
   }
 }
 
@@ -54,12 +54,12 @@ async function storeOf(name: string, holds: (counter: number) => boolean): Promi
       if (holds(counter)) frames.push(encodeFrame({ version: { counter, origin }, timeMs: 1e12, value }));
     await store.apply([packItems(PARTITION, frames)], []);
   }
-  // Opened anew, all of it is in the index.
+  // After reopening, everything is in the index.
   await store.close();
   return LmdbStore.open({ dataDir, nodeId: name, kernel, secret: new Uint8Array(32) });
 }
 
-/** A preview: it finds all and moves nothing. */
+/** A preview finds all differences but transfers nothing. */
 function preview(here: Store, there: Store, messages: Messages): SessionOutcome {
   const session = new AntiEntropySession(kernel, { preview: true });
   const partition = PARTITION;
@@ -84,9 +84,9 @@ function preview(here: Store, there: Store, messages: Messages): SessionOutcome 
         break;
       case 'symbols': {
         const { segments, first, symbols } = step;
-        const question = { partition, segments, first, symbols };
-        const made = atOnce(serveSymbols(there, kernel, question));
-        step = session.symbols(messages.count('symbols', question, { answer: made }).answer);
+        const request = { partition, segments, first, symbols };
+        const served = atOnce(serveSymbols(there, kernel, request));
+        step = session.symbols(messages.count('symbols', request, { answer: served }).answer);
         break;
       }
       case 'listings': {

@@ -2,9 +2,9 @@
  * How long a store takes to open after a crash with a full overlay, 64 MiB that the index does not have yet.
  * `npm run build && node bench/dist/storage-crash.js [ROUNDS] [PARTITIONS ...]`
  *
- * A process writes records of 256 bytes, in commits of 1,024 over so many partitions, until its overlay is full, and is
- * killed with SIGKILL. The index cannot follow: another process, this one, is in a transaction of it meanwhile. Then the
- * store is opened here, its files in the memory of the system, and must have every record that was acknowledged.
+ * A process writes 256-byte records, 1,024 per commit, until its overlay is full, and is killed with SIGKILL.
+ * This process blocks its indexing meanwhile by holding an index transaction. The store is then opened here,
+ * with its files in the page cache, and must have every acknowledged record.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -63,7 +63,7 @@ async function round(shape: CommitShape): Promise<Filled & { openMs: number }> {
   await store.close();
   rmSync(folder, { recursive: true });
   if (held < filled.records)
-    throw new Error(`${filled.records} records were acknowledged, ${held} are there`);
+    throw new Error(`${filled.records} records were acknowledged, but only ${held} are stored`);
   return { ...filled, openMs };
 }
 

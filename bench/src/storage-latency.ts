@@ -1,11 +1,11 @@
 /**
- * How long a write and a read of one store wait: alone, beside a bare put and flush of LMDB, and while the store
- * merges entries and is scrubbed.
- * `npm run build && node bench/dist/storage-latency.js [SECONDS]`
+ * Write and read latency of one store: alone, compared with a raw LMDB put and flush, and during merging and
+ * scrubbing. `npm run build && node bench/dist/storage-latency.js [SECONDS]`
  *
- * One writer commits a record of 256 bytes after the other, and a point read follows each commit. Phases take turns,
- * three of each, in one store of 400,000 records. While merging, what another partition holds is trimmed and written
- * again all the time, so that entries are removed and written anew; the scrub runs at its default speed.
+ * One writer commits 256-byte records sequentially, each followed by a point read. The phases are
+ * interleaved, three rounds each, in one store of 400,000 records. During merging, another partition is
+ * continuously trimmed and refilled, so that entries are removed and rewritten. The scrub runs at its default
+ * speed.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,10 +18,10 @@ import { open } from 'lmdb';
 const ROUNDS = 3;
 const RECORDS = 400_000;
 const BATCH = 1000;
-/** Of the default of `scrub.bytesPerSecondMax`, ten times a second. */
+/** A tenth of the default `scrub.bytesPerSecondMax`, for ten ticks a second. */
 const SCRUB_BYTES_PER_TICK = (4 * 1024 * 1024) / 10;
 const SCRUB_TICK_MS = 100;
-/** The scrub of a node gives the thread back after that. */
+/** A node's scrub yields the thread after this long. */
 const SCRUB_WORK_MS = 5;
 
 const seconds = Number(process.argv[2] ?? 10);
@@ -68,7 +68,7 @@ async function foreground(phase: string, isOn: () => boolean): Promise<void> {
   }
 }
 
-/** Writes and trims: at any time a part of the log is outworn. */
+/** Writes and trims, so that part of the log is always obsolete. */
 let written = 1;
 async function merging(isOn: () => boolean): Promise<void> {
   while (isOn()) {

@@ -23,7 +23,7 @@ import { milliseconds } from './records.js';
 const PARTITIONS = 16;
 const MANY_PARTITIONS = 4096;
 const BATCH = 1024;
-/** Reads a call. */
+/** Reads per call. */
 const BATCHES = [1024, 4096];
 const READS = 102_400;
 
@@ -42,7 +42,7 @@ function framesFrom(first: number, count: number): Uint8Array[] {
   );
 }
 
-/** Beside the rate what one takes of CPU, which others on the machine change less. */
+/** Prints the rate and the CPU time per operation, which is less sensitive to other load. */
 function report(what: string, work: () => number): void {
   const startedCpu = process.cpuUsage();
   const [count, ms] = milliseconds(work);
@@ -68,7 +68,7 @@ for (let first = 1; first <= perPartition; first += BATCH) {
 }
 await store.cleaned();
 
-/** The same draws each time. */
+/** A fixed seed, for reproducible draws. */
 let drawn = 1;
 const draw = (below: number) => {
   drawn = (Math.imul(drawn, 1_664_525) + 1_013_904_223) >>> 0;
@@ -84,7 +84,7 @@ function pointReads(batch: number): number {
   return READS;
 }
 
-/** Of a partition whose records have keys. */
+/** Reads by key from the partition whose records have keys. */
 function keyReads(batch: number): number {
   for (let i = 0; i < READS; i += batch) {
     const keys = Array.from({ length: batch }, () => putKey(`user-${draw(perPartition)}`));

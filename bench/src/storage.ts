@@ -1,15 +1,15 @@
 /**
- * The speed of one store: acknowledged records a second over so many partitions, the index kept up with,
- * beside a plain LMDB loop that puts each record under its partition and number.
- * `npm run build && node bench/dist/storage.js [--keys | --puts KEYS] [--records 1024] [--groups 1024] [--no-plain]
- * [SECONDS] [PARTITIONS ...]`
+ * Write throughput of one store by number of partitions, compared with a plain LMDB loop that puts each
+ * record under its partition and number.
+ * `npm run build && node bench/dist/storage.js [--keys | --puts KEYS] [--records 1024] [--groups 1024]
+ * [--no-plain] [SECONDS] [PARTITIONS ...]`
  *
- * With --keys each record has an append key, a time-ordered random one (UUIDv7), as idempotent appends do. With
- * --puts each is a put of one of so many keys a partition, drawn at random.
+ * --keys gives each record an append key (UUIDv7), as idempotent appends do. --puts makes each a put of a
+ * random one of KEYS keys per partition. --no-plain skips the plain loop.
  *
- * Records of 256 bytes; a commit brings 1,024 of them, spread over the partitions, or so many in so many of them; four
- * commits are under way. --no-plain leaves the plain loop out. A store's figure counts the time until its index has caught up as well.
- * Of the bytes on disk a record, those of the Merkle rows are named too, as a share of the values: they are part of the index.
+ * Records have 256 bytes. A commit holds --records records in at most --groups partitions, and four commits
+ * are in flight. The store's figure includes the time for its index to catch up. The Merkle rows, which are
+ * part of the index, are also reported as a share of the value bytes.
  */
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -105,7 +105,7 @@ async function plainLoop(path: string, partitions: number) {
   return figures;
 }
 
-/** Bytes of the pages in which the digest rows of an index lie. */
+/** Size of the pages that store an index's digest rows. */
 async function rowBytes(path: string): Promise<number> {
   const env = open({ path, readOnly: true });
   const rows = env.openDB({ name: 'rows', encoding: 'binary', keyEncoding: 'binary' });

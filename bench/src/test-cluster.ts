@@ -1,9 +1,9 @@
 /**
- * How long a test waits for its cluster: `npm run build && node bench/dist/test-cluster.js [RUNS]`
+ * Measures test cluster startup: `npm run build && node bench/dist/test-cluster.js [RUNS]`
  *
- * Each run is a process of its own, as a test file is, and starts two clusters one after the other: by the second one V8 knows
- * the code. The time is that from the call of startCluster() until the first write is acknowledged. The CPU that was used in
- * that time is there to tell a busy machine from a slow start.
+ * Each run is a separate process, like a test file, and starts two clusters in sequence; the second has a
+ * warm JIT. The time runs from startCluster() until the first write is acknowledged. The CPU time
+ * distinguishes a busy machine from a slow start.
  */
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

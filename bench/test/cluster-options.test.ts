@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { parseOptions } from '../src/cluster/options.js';
 
 describe('cluster bench options', () => {
-  test('cluster bench options: none are the defaults', () => {
+  test('cluster bench options: defaults', () => {
     expect(parseOptions([])).toEqual({
       seconds: 60,
       warmUpSeconds: 10,
@@ -59,12 +59,12 @@ describe('cluster bench options', () => {
     [['--rate', 'x'], /^--rate is "": expected a number from 0\.1 to 100$/],
     [['--rate', '0'], /^--rate is "0": expected a number from 1 to 10000000$/],
     [['--mode', 'repair', '--rate', '2x'], /^--mode repair .* takes no --rate/],
-    [['--turn', '3/2'], /^--turn is "3\/2": expected one of so many/],
+    [['--turn', '3/2'], /^--turn is "3\/2": expected SLOT\/COUNT/],
     [['--turn', '0/2'], /^--turn is "0\/2"/],
     [['--turn', '1/2', '--rate', '2x'], /^--turn takes no --mode repair and no --rate$/],
     [['--second', '1'], /'--second'/],
     [['60'], /'60'/],
-  ])('cluster bench options: a wrong one is one sentence (%j)', (args, sentence) => {
+  ])('cluster bench options: an invalid one gives a one-line error (%j)', (args, sentence) => {
     const parse = () => parseOptions(args);
     expect(parse).toThrow(sentence);
     expect(parse).toThrow(expect.objectContaining({ code: 'BAD_CONFIG' }));

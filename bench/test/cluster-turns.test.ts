@@ -27,8 +27,8 @@ describe('cluster bench turns', () => {
     expect([untilWindowMs(FIRST, nowMs), untilWindowMs(SECOND, nowMs)]).toEqual([first, second]);
   });
 
-  test('cluster bench turns: a call begins in its turn, and the wait for it is not of its latency', async () => {
-    // A whole turn of another one lies before it at least.
+  test('cluster bench turns: a call starts in its slot, and waiting for the slot is not latency', async () => {
+    // At least one full slot of another run comes first.
     const turn = [0, 1, 2]
       .map((number) => ({ number, of: 3 }))
       .reduce((a, b) => (untilTurnMs(a, Date.now()) > untilTurnMs(b, Date.now()) ? a : b));

@@ -33,7 +33,7 @@ describe('cluster bench windows', () => {
     });
   });
 
-  test('cluster bench windows: clocks that differ by a tick are nobody else', () => {
+  test('cluster bench windows: clocks that differ by a tick do not count as other load', () => {
     const before = { atMs: 0, records: 0, cpuSeconds: { client: 1 }, machineSeconds: 10 };
     const after = { atMs: 1000, records: 1, cpuSeconds: { client: 2.01 }, machineSeconds: 11 };
     expect(windowBetween(before, after)).toMatchObject({ others: 0, isDisturbed: false });
@@ -60,7 +60,7 @@ describe('cluster bench windows', () => {
     expect(statisticsOf([windowAt(100, 1)])).toMatchObject({ disturbed: 1, undisturbedMedian: undefined });
   });
 
-  test('cluster bench windows: none is a mistake', () => {
+  test('cluster bench windows: an empty list throws', () => {
     expect(() => statisticsOf([])).toThrow(TypeError);
   });
 });

@@ -1,4 +1,4 @@
-// The open loop of the cluster benchmark: it offers what it is told, however slow the calls are.
+// The open loop of the cluster benchmark keeps its rate however slow the calls are.
 import { MendlogError } from '@mendlog/core';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { OpenLoop } from '../src/cluster/open-loop.js';
@@ -28,7 +28,7 @@ describe('open loop', () => {
     expect(loop.latencies.count).toBe(1000);
   });
 
-  test('open loop: failures are counted by their code, and are no latencies', async () => {
+  test('open loop: failures are counted by code, and not as latencies', async () => {
     let calls = 0;
     const call = async () => {
       if (++calls % 2 === 0) throw new MendlogError('OVERLOADED', 'a queue is full');

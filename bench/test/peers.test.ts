@@ -40,7 +40,7 @@ test.each<Partial<Row>>([
   { door: 'http' },
   { load: { kind: 'rate', calls: 1 } },
   { load: { kind: 'outstanding', calls: 2 } },
-])('peers: not compared with another door or load (%j)', (other) =>
+])('peers: not compared with another access path or load (%j)', (other) =>
   expect(leads(row('Mendlog', [{}]), row('A', [{ p50Ms: 1 }], other))).toEqual([]),
 );
 
@@ -79,7 +79,7 @@ test('peers: the page keeps its prose and loses its old figures', () => {
   expect(() => pageWith('prose', results)).toThrow('<!-- run -->');
 });
 
-test('peers: one comparison alone has no other system, door or load', () => {
+test('peers: one comparison alone has no other system, access path or load', () => {
   const { systems, loads } = parseOptions(['--only', 'nats', '--outstanding', '1']);
   expect(systems.map(({ id, clients }) => `${id} ${clients.length}`)).toEqual(['mendlog 1', 'nats 2']);
   expect(loads).toEqual([{ kind: 'outstanding', calls: 1 }]);

@@ -1,4 +1,4 @@
-/** Three nodes whose records lie in many partitions, and what each has done since it was looked at last. */
+/** Three nodes filled with many partitions, and meters for their CPU use and gauges. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, createClient, type Partition } from '@mendlog/client';
 import { toMendlogError } from '@mendlog/core';
@@ -13,13 +13,13 @@ const POLL_MS = 500;
 
 export interface BackgroundOptions {
   readonly partitions: number;
-  /** Of each partition. */
+  /** Records per partition. */
   readonly records: number;
   readonly seconds: number;
   /** For the nodes' data. */
   readonly folder: string;
   readonly profiles: string | undefined;
-  /** Whose nodes run, where it is not this one. */
+  /** The checkout whose nodes to run. Defaults to this one. */
   readonly checkout: string | undefined;
   readonly stopping: AbortController;
 }
@@ -43,7 +43,7 @@ export async function filledNodes(options: BackgroundOptions): Promise<ClusterNo
   return nodes;
 }
 
-/** Nodes that share a busy machine refuse some for a while. */
+/** Returns false on OVERLOADED, which is common on a busy machine. */
 async function isAppended(partition: Partition<Uint8Array>): Promise<boolean> {
   try {
     await partition.append(VALUE);
@@ -54,7 +54,7 @@ async function isAppended(partition: Partition<Uint8Array>): Promise<boolean> {
   }
 }
 
-/** Seconds of CPU by node since the last call; of a node that was started since, since then. */
+/** Returns a meter of each node's CPU seconds since the previous reading, or since the node started. */
 export function cpuMeter({ pids }: ClusterNodes): (nodes: ClusterNodes) => Record<string, number> {
   const before = new Map(Object.values(pids).map((pid) => [pid, processSeconds(pid)]));
   return (nodes) =>
@@ -68,7 +68,7 @@ export function cpuMeter({ pids }: ClusterNodes): (nodes: ClusterNodes) => Recor
     );
 }
 
-/** Resolves with the milliseconds until the sum of one family of a node's metrics is as wanted. */
+/** Waits until the sum of a metric family satisfies `is`. Resolves to the elapsed milliseconds. */
 export async function untilGauge(
   url: string,
   { name, is, signal }: { name: string; is: (sum: number) => boolean; signal: AbortSignal },

@@ -1,4 +1,4 @@
-/** Stores records on all replicas but one, past every coordinator: as if that one had lost them and did not know. */
+/** Writes records directly to all replicas but one, as if that one had silently lost them. */
 import { encodeFrame, originFromBits, packItems } from '@mendlog/core';
 import { PeerStores } from '../cluster/peer-stores.js';
 
@@ -8,7 +8,7 @@ const COUNTER_FIRST = 10_000_000;
 export class MissedRecords implements Disposable {
   readonly #stores: PeerStores;
   readonly #origin = originFromBits(BigInt(process.hrtime.bigint()));
-  #made = 0;
+  #written = 0;
 
   constructor(urls: Readonly<Record<string, string>>) {
     this.#stores = new PeerStores(urls);
@@ -19,9 +19,9 @@ export class MissedRecords implements Disposable {
     await this.#stores.open();
   }
 
-  /** One record; resolves to its counter. */
+  /** Writes one record and resolves to its counter. */
   async leaveBehind(nodeId: string, partition: string): Promise<number> {
-    const version = { counter: COUNTER_FIRST + this.#made++, origin: this.#origin };
+    const version = { counter: COUNTER_FIRST + this.#written++, origin: this.#origin };
     const frame = encodeFrame({ version, timeMs: Date.now(), value: Buffer.alloc(256, 'mendlog ') });
     await this.#stores.storeWithout(nodeId, packItems(partition, [frame]));
     return version.counter;

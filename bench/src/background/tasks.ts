@@ -1,4 +1,4 @@
-/** What a node does unasked, or in answer to one small call, and what that costs where there is much. */
+/** Benchmarks of background work and of small calls that are expensive on a large store. */
 import { setMaxListeners } from 'node:events';
 import { rmSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -17,11 +17,11 @@ import { MissedRecords } from './missed-records.js';
 import { viewer } from './viewer.js';
 
 const DELETES_OUTSTANDING = 256;
-/** Until what the fill has left to do is done. */
+/** Time for background work to finish after the fill. */
 const SETTLE_MS = 10_000;
 const WIPED = 'node3';
 
-/** One record in reverse from behind deleted keys, against as many as a page holds. */
+/** A reverse scan past deleted keys, with a limit of one record and of a full page. */
 async function scan({ records, folder, profiles, checkout, stopping }: BackgroundOptions): Promise<void> {
   const { signal } = stopping;
   const onLost = (why: Error) => stopping.abort(why);
@@ -44,7 +44,7 @@ async function scan({ records, folder, profiles, checkout, stopping }: Backgroun
   }
 }
 
-/** Nothing is asked of the nodes. */
+/** CPU use without any requests. */
 async function idle(options: BackgroundOptions): Promise<void> {
   await using nodes = await filledNodes(options);
   await delay(SETTLE_MS, undefined, { signal: options.stopping.signal });
@@ -56,7 +56,7 @@ async function idle(options: BackgroundOptions): Promise<void> {
   console.log(`idle for ${options.seconds} s with ${options.partitions} partitions: ${shares.join(', ')}`);
 }
 
-/** One node loses its disk. Times count from then: the fill may be far along by the time the node says that it has started. */
+/** Wipes one node. Times count from the wipe, because the refill starts before the node reports ready. */
 async function refill(options: BackgroundOptions): Promise<void> {
   const { signal } = options.stopping;
   await using nodes = await filledNodes(options);
@@ -76,22 +76,22 @@ async function refill(options: BackgroundOptions): Promise<void> {
   const filled = untilGauge(url, { name: 'mendlog_records', is: (held) => held >= records, signal }).then(
     (ms) => startMs + ms,
   );
-  const votes = filled.then(
+  const inSync = filled.then(
     async (ms) =>
       ms + (await untilGauge(url, { name: 'mendlog_store_votes', is: (sum) => sum === 1, signal })),
   );
-  const beside = await writeBeside(votes, foreground);
-  const [filledMs, votesMs] = await Promise.all([filled, votes]);
+  const beside = await writeBeside(inSync, foreground);
+  const [filledMs, inSyncMs] = await Promise.all([filled, inSync]);
   console.log(`appends: ${latencyText(alone)} before, ${latencyText(beside)} meanwhile`);
   console.log(
-    `${records} records of ${options.partitions} partitions are back after ${seconds(filledMs)}, and vote after ` +
-      `${seconds(votesMs)}; CPU ${cpuText(cpu(nodes))}`,
+    `${records} records of ${options.partitions} partitions are back after ${seconds(filledMs)}, and in sync after ` +
+      `${seconds(inSyncMs)}; CPU ${cpuText(cpu(nodes))}`,
   );
   const bytes = await Promise.all(nodes.urls.map((one) => gauge(one, 'mendlog_repair_bytes_total', signal)));
   console.log(`repair moved ${(bytes.reduce((sum, one) => sum + one, 0) / 1e6).toFixed(1)} MB`);
 }
 
-/** Jobs by hand on partitions that are equal everywhere; the first run compiles the code. */
+/** Manually triggered anti-entropy jobs on identical partitions. The first run warms up the JIT. */
 async function compare(options: BackgroundOptions): Promise<void> {
   const { signal } = options.stopping;
   await using nodes = await filledNodes(options);
@@ -99,7 +99,7 @@ async function compare(options: BackgroundOptions): Promise<void> {
     await delay(SETTLE_MS, undefined, { signal });
     const cpu = cpuMeter(nodes);
     const startedMs = performance.now();
-    // Each node has jobs for what it leads.
+    // Each node runs the jobs of the partitions that it coordinates.
     await Promise.all(
       nodes.urls.map(async (url) => {
         const trigger = await fetch(`${url}/api/coordinator/trigger`, { method: 'POST', signal });
@@ -119,7 +119,7 @@ async function compare(options: BackgroundOptions): Promise<void> {
 
 const COMPARE_RUNS = 4;
 
-/** One replica lacks a record, and nobody has a hint: a hundred times, in any partition and at any moment. */
+/** Times the repair of 100 records missed by one replica without a hint, at random partitions and times. */
 async function loss(options: BackgroundOptions): Promise<void> {
   const { signal } = options.stopping;
   await using nodes = await filledNodes(options);
@@ -130,7 +130,7 @@ async function loss(options: BackgroundOptions): Promise<void> {
     const partition = `bench-${Math.floor(Math.random() * options.partitions)}`;
     const id = await missed.leaveBehind(WIPED, partition);
     const startedMs = performance.now();
-    // At ONE a replica answers from its own store, and repairs nothing.
+    // At ONE a replica reads its own store and repairs nothing.
     const url = `${nodes.urlOf[WIPED]}/api/read/${partition}/${id}?consistency=ONE`;
     while (!(await fetch(url, { method: 'HEAD' })).ok) await delay(LOSS_POLL_MS, undefined, { signal });
     return performance.now() - startedMs;

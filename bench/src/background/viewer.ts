@@ -1,9 +1,9 @@
-/** What somebody costs the nodes who has the console open: the calls of its Healing page, at their pace, in turns with nobody. */
+/** The CPU cost of an open console: the calls of its Healing page, interleaved with idle periods. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { overWebSocket } from '@mendlog/examples/trpc-clients';
 import { type BackgroundOptions, cpuMeter, filledNodes } from './many-partitions.js';
 
-/** Go by the median: once after the fill each node does something that costs more than any viewer. */
+/** Use the median: after the fill, each node does one-off work that costs more than any viewer. */
 const ROUNDS = 5;
 const EVERY_MS = 2000;
 
@@ -12,21 +12,21 @@ export async function viewer(options: BackgroundOptions): Promise<void> {
   await using nodes = await filledNodes(options);
   await using connection = overWebSocket(nodes.urlOf.node1 ?? '');
   const { api } = connection;
-  const repeat = async (ask: () => Promise<unknown>[]) => {
+  const repeat = async (calls: () => Promise<unknown>[]) => {
     for (let passedMs = 0; passedMs < seconds * 1000; passedMs += EVERY_MS)
-      await Promise.all([...ask(), delay(EVERY_MS, undefined, { signal: stopping.signal })]);
+      await Promise.all([...calls(), delay(EVERY_MS, undefined, { signal: stopping.signal })]);
   };
-  const look = () =>
+  const watch = () =>
     repeat(() => [
       api.cluster.health.query(),
       api.cluster.replicas.query(),
       api.hints.stats.query(),
       api.antiEntropy.jobs.query({ limit: 10 }),
     ]);
-  await look();
+  await watch();
   for (let round = 0; round < ROUNDS; round++) {
     const cpu = cpuMeter(nodes);
-    await look();
+    await watch();
     const watched = cpu(nodes);
     await repeat(() => []);
     const more = Object.entries(cpu(nodes)).map(

@@ -1,12 +1,9 @@
-/**
- * What the disk gives to one process that appends blobs to a file and flushes after each, without anything else:
- * the figure beside which those of a cluster say something about the cluster.
- */
+/** The baseline for cluster results: one process appends blobs to a file and flushes after each. */
 import { closeSync, fdatasyncSync, ftruncateSync, openSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 
-/** The file begins anew then: a fast disk would otherwise be filled. */
+/** The file is truncated at this size, so that a fast disk does not fill up. */
 const FILE_BYTES_MAX = 256 * 1024 * 1024;
 
 export interface BareDisk {
@@ -38,7 +35,7 @@ export async function measureBareDisk(options: BareDiskOptions): Promise<BareDis
       writeSync(fd, blob, 0, blobBytes, bytes);
       fdatasyncSync(fd);
       syncs++;
-      // A signal is heard in between.
+      // Yield so that signals are handled.
       await turn();
       signal.throwIfAborted();
     }

@@ -1,4 +1,4 @@
-/** The foreground beside which something else is measured: one append after another, with a pause between them. */
+/** Foreground load for other measurements: sequential appends with a pause between them. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Partition } from '@mendlog/client';
 import { LatencyHistogram } from '@mendlog/core';
@@ -6,7 +6,7 @@ import { LatencyHistogram } from '@mendlog/core';
 const VALUE = 'v'.repeat(256);
 const PAUSE_MS = 12;
 
-/** Adds to the latencies until the other work has ended. Rejects as that does, and as an append. */
+/** Records append latencies until `work` ends. Rejects if `work` or an append fails. */
 export async function writeBeside(
   work: Promise<unknown>,
   partition: Partition<unknown>,

@@ -1,4 +1,4 @@
-/** The CPU profile of this very process, as `node --cpu-prof` writes that of a whole one. */
+/** Profiles this process, in the format of `node --cpu-prof`. */
 import { writeFileSync } from 'node:fs';
 import { Session } from 'node:inspector/promises';
 

@@ -1,14 +1,13 @@
 /**
- * A closed loop: so many callers, each of which awaits its call before it makes the next. What it asks of the
- * cluster is therefore never more than that, and a slow cluster is asked less: the latencies are those of this
- * load, not of one that arrives whatever happens.
+ * A closed loop: a fixed number of callers, each of which awaits its call before making the next. A slow
+ * cluster therefore gets less load, and the latencies do not represent a fixed arrival rate.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { LatencyHistogram, toMendlogError } from '@mendlog/core';
 import type { Call } from './modes.js';
 import { type Turn, untilTurnMs } from './turns.js';
 
-/** After a failed call, so that a dead cluster is not asked a million times. */
+/** Pause after a failed call, so that a dead cluster is not flooded with requests. */
 const PAUSE_AFTER_ERROR_MS = 20;
 
 export class ClosedLoop {
@@ -19,7 +18,7 @@ export class ClosedLoop {
   readonly #turn: Turn | undefined;
   #stopped = false;
 
-  /** Where there is a turn, calls begin in it alone; waiting for it is not of their latency. */
+  /** With a `turn`, calls start only in that time slot. Waiting for it does not count as latency. */
   constructor(call: Call, outstanding: number, turn?: Turn) {
     this.#call = call;
     this.#outstanding = outstanding;
@@ -31,7 +30,7 @@ export class ClosedLoop {
     await Promise.all(Array.from({ length: this.#outstanding }, () => this.#caller()));
   }
 
-  /** What was counted until now was the warm-up. */
+  /** Discards the counts from the warm-up. */
   forget(): void {
     this.latencies.clear();
     this.errors.clear();

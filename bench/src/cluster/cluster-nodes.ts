@@ -1,7 +1,6 @@
 /**
- * Three nodes on this machine, each a process with a data folder of its own. Each is in a process group of its
- * own, so that a Ctrl-C reaches the benchmark alone, which then ends them; and each ends by itself when the
- * benchmark does, however that happens.
+ * Three local nodes, each a process with its own data directory. Each has its own process group, so Ctrl-C
+ * reaches only the benchmark, which then stops them. They also exit if the benchmark dies.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
@@ -19,20 +18,20 @@ const REPLICATION = 3;
 const HOST = '127.0.0.1';
 const POLL_MS = 50;
 const START_TIMEOUT_MS = 20_000;
-/** A node flushes, and one that is profiled writes its profile. */
+/** Allows time to flush and to write a CPU profile. */
 const STOP_TIMEOUT_MS = 30_000;
 
 export interface ClusterNodesOptions {
-  /** A folder for each node is made in it. */
+  /** Parent of the nodes' data directories. */
   readonly folder: string;
-  /** Where each leaves a CPU profile, named after it, when it ends. */
+  /** Directory to which each node writes a CPU profile on exit. */
   readonly profiles: string | undefined;
-  /** A node has ended that nobody has stopped. */
+  /** Called if a node exits unexpectedly. */
   readonly onLost: (why: MendlogError) => void;
   readonly signal: AbortSignal;
-  /** The built checkout whose nodes run; this one unless told. */
+  /** The built checkout whose nodes to run. Defaults to this one. */
   readonly checkout?: string | undefined;
-  /** What the nodes are told beside the usual. */
+  /** Additional node options. */
   readonly node?: Pick<NodeOptions, 'access' | 'limits' | 'secret' | 'reconciliation'>;
 }
 
@@ -49,10 +48,10 @@ export class ClusterNodes implements AsyncDisposable {
   readonly #options: ClusterNodesOptions;
   readonly #urls: readonly NodeUrl[];
   readonly #nodes: RunningNode[];
-  /** Those that are to end. */
+  /** Processes that are expected to exit. */
   readonly #stopping = new Set<ChildProcess>();
 
-  /** Starts them; resolves when each sees the others. Rejects with BAD_CONFIG, and has left nothing running. */
+  /** Resolves when all nodes see each other. On failure, stops them and rejects with BAD_CONFIG. */
   static async start(options: ClusterNodesOptions): Promise<ClusterNodes> {
     const ports = await freePorts(NODE_IDS.length);
     const urls = NODE_IDS.map((id, i) => [id, `http://${HOST}:${ports[i]}`] as const);
@@ -92,7 +91,7 @@ export class ClusterNodes implements AsyncDisposable {
       child.once('exit', () => resolve());
     });
     void exited.then(() => {
-      if (!this.#stopping.has(child)) onLost(new MendlogError('UNAVAILABLE', `${id} has ended by itself`));
+      if (!this.#stopping.has(child)) onLost(new MendlogError('UNAVAILABLE', `${id} exited unexpectedly`));
     });
     return { id, url, child, exited };
   }
@@ -101,12 +100,10 @@ export class ClusterNodes implements AsyncDisposable {
     return this.#nodes.map(({ url }) => url);
   }
 
-  /** By node. */
   get urlOf(): Readonly<Record<string, string>> {
     return Object.fromEntries(this.#nodes.map(({ id, url }) => [id, url]));
   }
 
-  /** By node. */
   get pids(): Readonly<Record<string, number>> {
     return Object.fromEntries(
       this.#nodes.flatMap(({ id, child }) => (child.pid === undefined ? [] : [[id, child.pid]])),
@@ -117,7 +114,7 @@ export class ClusterNodes implements AsyncDisposable {
     for (const node of this.#nodes) if (node.id === id) await this.#stop(node);
   }
 
-  /** Stops a node, has something done to its folder, and starts it again. Resolves when it listens. */
+  /** Stops a node, applies `change` to its directory, and restarts it. Resolves when it is listening. */
   async restart(id: string, change: (dataDir: string) => void): Promise<void> {
     const at = this.#nodes.findIndex((node) => node.id === id);
     const [node, url] = [this.#nodes[at], this.#urls[at]];
@@ -156,11 +153,11 @@ function profileArguments(folder: string, id: string): string[] {
 }
 
 async function untilListens({ id, child, exited }: RunningNode, signal: AbortSignal): Promise<void> {
-  const said = new Promise<string>((resolve, reject) => {
+  const reported = new Promise<string>((resolve, reject) => {
     child.once('message', (why) => resolve(String(why)));
-    void exited.then(() => resolve('it has ended'));
+    void exited.then(() => resolve('it exited'));
     signal.addEventListener('abort', () => reject(signal.reason), { once: true });
   });
-  const why = await said;
+  const why = await reported;
   if (why !== '') throw new MendlogError('BAD_CONFIG', `${id} did not start: ${why}`);
 }

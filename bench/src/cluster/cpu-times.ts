@@ -1,10 +1,7 @@
-/**
- * Seconds of CPU that processes and the whole machine have used, as Linux counts them (proc(5)): the nodes are
- * not asked, so that measuring costs them nothing.
- */
+/** CPU seconds of processes and of the machine, read from proc(5) so that it costs the nodes nothing. */
 import { readFileSync } from 'node:fs';
 
-/** Linux counts them in hundredths of a second, whatever its own clock (USER_HZ). */
+/** Linux reports hundredths of a second (USER_HZ), regardless of its tick rate. */
 const TICKS_PER_SECOND = 100;
 
 /** All threads of a process, in user and kernel mode. */
@@ -12,20 +9,20 @@ export function processSeconds(pid: number): number {
   return processSecondsIn(readFileSync(`/proc/${pid}/stat`, 'utf8'));
 }
 
-/** All processes, interrupts, and what a hypervisor gave to others. */
+/** All processes, interrupts and steal time. */
 export function machineSeconds(): number {
   return machineSecondsIn(readFileSync('/proc/stat', 'utf8'));
 }
 
-/** Of the text of /proc/PID/stat. */
+/** Parses the text of /proc/PID/stat. */
 export function processSecondsIn(text: string): number {
-  // The name before is in brackets and may hold anything, brackets and blanks too.
+  // The process name is in parentheses and may itself contain parentheses and spaces.
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
   const [user, kernel] = [fields[11], fields[12]];
   return (Number(user) + Number(kernel)) / TICKS_PER_SECOND;
 }
 
-/** Of the text of /proc/stat. */
+/** Parses the text of /proc/stat. */
 export function machineSecondsIn(text: string): number {
   const [user = 0, nice = 0, kernel = 0, , , interrupts = 0, softInterrupts = 0, stolen = 0] = text
     .slice(0, text.indexOf('\n'))

@@ -1,4 +1,4 @@
-/** A gateway as a process of a benchmark: `gateway-process.js OPTIONS`. It says where it listens, and ends with its parent. */
+/** A gateway process: `gateway-process.js OPTIONS`. Reports its URL, and exits with its parent. */
 import { createGateway, type GatewayOptions } from '@mendlog/node';
 
 const options: GatewayOptions = JSON.parse(process.argv[2] ?? '{}');

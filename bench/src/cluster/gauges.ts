@@ -1,6 +1,6 @@
-/** Gauges of a node that say how far its background work is behind, read from its metrics. */
+/** Reads the gauges that show a node's backlog of background work. */
 
-/** Those that a node does not have are left out. */
+/** Gauges that a node does not export are omitted. */
 const BEHIND = ['mendlog_index_lag_bytes', 'mendlog_write_queue_bytes', 'hints_pending'] as const;
 
 const PEER_UP = 'mendlog_peer_up';
@@ -17,7 +17,7 @@ export async function gaugesBehind(url: string, signal: AbortSignal): Promise<Ga
   );
 }
 
-/** Repairs of reads that the nodes have made since they started. */
+/** Total read repairs since the nodes started. */
 export async function readRepairs(urls: readonly string[], signal: AbortSignal): Promise<number> {
   const texts = await Promise.all(urls.map((url) => metricsText(url, signal)));
   return texts
@@ -25,7 +25,6 @@ export async function readRepairs(urls: readonly string[], signal: AbortSignal):
     .reduce((sum, sample) => sum + sample, 0);
 }
 
-/** Whether the node sees all the others. */
 export async function seesItsPeers(url: string, signal: AbortSignal): Promise<boolean> {
   return samplesOf(await metricsText(url, signal), PEER_UP).every((sample) => sample === 1);
 }
@@ -38,7 +37,6 @@ export function samplesOf(text: string, name: string): number[] {
     .map((line) => Number(line.slice(line.lastIndexOf(' '))));
 }
 
-/** The samples of one family of a node. */
 export async function samplesIn(
   url: string,
   { name, signal }: { readonly name: string; readonly signal: AbortSignal },

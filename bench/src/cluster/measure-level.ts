@@ -1,4 +1,4 @@
-/** One level of load on a cluster of its own: what a number of outstanding calls gets, and what it costs. */
+/** Measures throughput, latency and CPU use at one concurrency level, on a fresh cluster. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { bytesCodec, createClient } from '@mendlog/client';
@@ -34,24 +34,24 @@ export interface LevelOptions {
 }
 
 interface OfferedResult extends LoopResult {
-  /** What was to be offered. */
+  /** The target rate. */
   readonly callsPerSecond: number;
-  /** What this process could offer: calls that it made. */
+  /** The rate at which this process actually made calls. */
   readonly offeredPerSecond: number;
-  /** What came through of what the closed loop got: medians. */
+  /** Median throughput relative to that of the closed loop. */
   readonly shareOfPeak: number;
 }
 
 export interface LevelResult extends LoopResult {
   readonly outstanding: number;
-  /** Of the open loop, where there was one. */
+  /** The open-loop result, if one was run. */
   readonly offered: OfferedResult | undefined;
-  /** Of each node, in order. */
+  /** One entry per node, in order. */
   readonly gaugesAfterWarmUp: readonly Gauges[];
   readonly gaugesAtEnd: readonly Gauges[];
 }
 
-/** Rejects with the reason of `stopping` when that aborts; nothing runs any more then. */
+/** If `stopping` aborts, stops all processes and rejects with its reason. */
 export async function measureLevel(options: LevelOptions): Promise<LevelResult> {
   const { folder, profiles, stopping, outstanding } = options;
   const { signal } = stopping;

@@ -1,4 +1,4 @@
-/** Measures a loop of calls, closed or open: after a warm-up in windows, with the CPU that it costs. */
+/** Measures a closed or open loop: a warm-up, then windows of throughput and CPU use. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { LatencyHistogram } from '@mendlog/core';
 import { machineSeconds, processSeconds } from './cpu-times.js';
@@ -12,7 +12,6 @@ import {
   windowsOf,
 } from './windows.js';
 
-/** What a loop got. */
 export interface LoopResult {
   readonly records: number;
   readonly recordsPerSecond: WindowStatistics;
@@ -33,9 +32,9 @@ export interface LoopContext {
   readonly name: string;
   readonly seconds: number;
   readonly warmUpSeconds: number;
-  /** Windows lie in this turn. */
+  /** The time slot in which windows are measured. */
   readonly turn: Turn | undefined;
-  /** Of the nodes, by id. */
+  /** Process IDs by node ID. */
   readonly pids: Readonly<Record<string, number>>;
   readonly onWindow: (loop: string, window: Window) => void;
   readonly signal: AbortSignal;

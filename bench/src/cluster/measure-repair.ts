@@ -1,7 +1,6 @@
 /**
- * What blocking read repair costs a read: one outstanding get at a time, in turn of a key that all replicas hold alike
- * and of one that one asked replica has missed. Both are measured in one run, so that whatever else the machine does
- * meets both.
+ * Measures the latency that blocking read repair adds to a get. Single gets alternate between a key that is
+ * in sync and one that a queried replica has missed, so that machine noise affects both equally.
  */
 import { mkdirSync } from 'node:fs';
 import { bytesCodec, createClient } from '@mendlog/client';
@@ -88,11 +87,14 @@ export async function measureRepair(options: RepairOptions): Promise<RepairResul
   }
   const repairs = (await readRepairs(nodes.urls, signal)) - repairsBefore;
   if (repairs < repairing.count * REPAIRED_SHARE_MIN)
-    throw new MendlogError('INTERNAL', `${repairing.count} gets were to repair, and ${repairs} did`);
+    throw new MendlogError(
+      'INTERNAL',
+      `${repairing.count} gets should have repaired, but only ${repairs} did`,
+    );
   return { plain: latenciesOf(plain), repairing: latenciesOf(repairing) };
 }
 
-/** A get whose replicas are slow asks the third one too, and is answered by two that have the record. */
+/** A slow get also queries the third replica, and may complete from the two that have the record. */
 const REPAIRED_SHARE_MIN = 0.98;
 
 function keyAt<Item>(items: readonly Item[], at: number): Item {

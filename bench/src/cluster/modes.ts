@@ -1,4 +1,4 @@
-/** What a call of the load is, by the name that --mode takes. Another kind of call is another entry here. */
+/** The workloads that --mode selects. Add an entry here for a new kind of call. */
 import type { Partition } from '@mendlog/client';
 
 /** What the calls of a run share. */
@@ -9,10 +9,10 @@ interface ModeTarget {
 
 /** Keys that puts and gets are spread over, all partitions together. */
 const KEYS = 100_000;
-/** Puts that are under way together while the keys are made. */
+/** Puts in flight while the keys are filled. */
 const FILL_OUTSTANDING = 2048;
 
-/** The mode that is no load: see measure-repair.ts. */
+/** A latency measurement rather than a workload: see measure-repair.ts. */
 export const REPAIR_MODE = 'repair';
 
 /** One call, which the load awaits; it counts as one record. */
@@ -20,7 +20,7 @@ export type Call = () => Promise<unknown>;
 
 export interface Mode {
   readonly what: string;
-  /** Brings the cluster to where the calls can begin. */
+  /** Prepares the cluster and returns the call to measure. */
   begin(target: ModeTarget): Promise<Call>;
 }
 
@@ -86,14 +86,14 @@ function anyKey(): number {
 }
 
 /** Each key belongs to one partition. */
-function keyAt<Answer>(
+function keyAt<Result>(
   partitions: readonly Partition<Uint8Array>[],
   number: number,
-  ask: (partition: Partition<Uint8Array>, key: string) => Promise<Answer>,
-): Promise<Answer> {
+  call: (partition: Partition<Uint8Array>, key: string) => Promise<Result>,
+): Promise<Result> {
   const partition = partitions[number % partitions.length];
   if (partition === undefined) throw new TypeError('there is no partition');
-  return ask(partition, `key-${String(number).padStart(12, '0')}`);
+  return call(partition, `key-${String(number).padStart(12, '0')}`);
 }
 
 function anyOf<Item>(items: readonly Item[]): Item {

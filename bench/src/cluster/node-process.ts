@@ -1,6 +1,6 @@
 /**
- * A node as a process of the cluster benchmark: `node-process.js OPTIONS`, the options of createNode as JSON. It
- * says that it listens, or why it does not, and ends when its parent asks it to or is gone.
+ * A node process of the cluster benchmark: `node-process.js OPTIONS`, with the options of createNode as JSON.
+ * Reports readiness or its startup error, and exits on SIGTERM or when the parent disconnects.
  */
 import { toMendlogError } from '@mendlog/core';
 import { createNode, letHeapGrow, type NodeOptions } from '@mendlog/node';

@@ -1,18 +1,18 @@
 /**
- * An open loop: calls begin at a rate, whether or not those before them have ended, as those of many callers do who
- * know nothing of each other. What a cluster does under more than it can do shows only here: a closed loop asks a slow
- * cluster for less (Schroeder et al., "Open Versus Closed", NSDI 2006). A latency begins when its call was due, so that
- * a client that falls behind does not hide it.
+ * An open loop: calls start at a fixed rate whether or not earlier ones have completed, like those of many
+ * independent callers. Only this shows behaviour under overload, because a closed loop slows down with the
+ * cluster (Schroeder et al., "Open Versus Closed", NSDI 2006). Latency counts from when a call was due, which
+ * avoids coordinated omission.
  */
 import { LatencyHistogram, toMendlogError } from '@mendlog/core';
 import type { Call } from './modes.js';
 
 const STEP_MS = 1;
-/** Answers are read in between. */
+/** Maximum time spent issuing calls before yielding to read responses. */
 const BURST_MS_MAX = 20;
-/** Calls that this process could not make for so long are not made: it offers less than it was told, and says so. */
+/** Calls overdue by more than this are skipped, which lowers the reported offered rate. */
 const LATE_MS_MAX = 100;
-/** One more is not made, and counts as NOT_SENT: the memory of this process is not what is measured. */
+/** Calls beyond this count as NOT_SENT, so that the benchmark does not exhaust its own memory. */
 const OUTSTANDING_MAX = 1_000_000;
 
 export class OpenLoop {
@@ -49,7 +49,7 @@ export class OpenLoop {
       });
   }
 
-  /** What was counted until now was the warm-up. */
+  /** Discards the counts from the warm-up. */
   forget(): void {
     this.latencies.clear();
     this.errors.clear();

@@ -1,4 +1,4 @@
-/** The options of the cluster benchmark, checked: a run of minutes is not begun with a mistake in it. */
+/** Options of the cluster benchmark, validated before a long run starts. */
 import { parseArgs } from 'node:util';
 import { MendlogError } from '@mendlog/core';
 import { MODES, REPAIR_MODE } from './modes.js';
@@ -12,9 +12,9 @@ export interface ClusterBenchOptions {
   readonly partitions: number;
   /** Clients that the calls are spread over, all in this process. */
   readonly clients: number;
-  /** What an open loop offers after the closed one; undefined: there is none. */
+  /** The rate of an open loop to run after the closed one, if any. */
   readonly rate: Rate | undefined;
-  /** Where runs take turns, which of them this is; undefined: it has the machine to itself. */
+  /** This run's time slot, if it is interleaved with other runs. */
   readonly turn: Turn | undefined;
   /** A name of `MODES`, or `REPAIR_MODE`. */
   readonly mode: string;
@@ -25,7 +25,7 @@ export interface ClusterBenchOptions {
   readonly isProfiled: boolean;
 }
 
-/** So many calls a second, or so many times as many as the closed loop got. */
+/** Calls per second, or a multiple of the closed loop's throughput. */
 export type Rate = { readonly callsPerSecond: number } | { readonly timesPeak: number };
 
 const KNOWN_MODES = [...MODES.keys(), REPAIR_MODE];
@@ -43,7 +43,7 @@ const RATE_MAX = 10_000_000;
 const TIMES_PEAK_MAX = 100;
 const TURNS_MAX = 9;
 
-/** Throws BAD_CONFIG with one sentence. */
+/** Throws BAD_CONFIG with a one-line message. */
 export function parseOptions(args: readonly string[]): ClusterBenchOptions {
   const given = parsed(args);
   const outstanding = given.outstanding
@@ -66,8 +66,8 @@ export function parseOptions(args: readonly string[]): ClusterBenchOptions {
   if (given.turn !== undefined && (given.mode === REPAIR_MODE || given.rate !== undefined))
     throw new MendlogError('BAD_CONFIG', `--turn takes no --mode ${REPAIR_MODE} and no --rate`);
   return {
-    seconds: number('--seconds', given.seconds, { least: 0.1, most: SECONDS_MAX }),
-    warmUpSeconds: number('--warm-up', given['warm-up'], { least: 0, most: SECONDS_MAX }),
+    seconds: number('--seconds', given.seconds, { min: 0.1, max: SECONDS_MAX }),
+    warmUpSeconds: number('--warm-up', given['warm-up'], { min: 0, max: SECONDS_MAX }),
     outstanding,
     partitions: integer('--partitions', given.partitions, PARTITIONS_MAX),
     clients: integer('--clients', given.clients, CLIENTS_MAX),
@@ -106,8 +106,8 @@ function parsed(args: readonly string[]) {
 
 function parseRate(text: string): Rate {
   if (text.endsWith('x'))
-    return { timesPeak: number('--rate', text.slice(0, -1), { least: 0.1, most: TIMES_PEAK_MAX }) };
-  return { callsPerSecond: number('--rate', text, { least: 1, most: RATE_MAX }) };
+    return { timesPeak: number('--rate', text.slice(0, -1), { min: 0.1, max: TIMES_PEAK_MAX }) };
+  return { callsPerSecond: number('--rate', text, { min: 1, max: RATE_MAX }) };
 }
 
 function parseTurn(text: string): Turn {
@@ -115,24 +115,21 @@ function parseTurn(text: string): Turn {
   if (turn === undefined || of === undefined || turn > of)
     throw new MendlogError(
       'BAD_CONFIG',
-      `--turn is "${text}": expected one of so many, 1/2 to ${TURNS_MAX}/${TURNS_MAX}`,
+      `--turn is "${text}": expected SLOT/COUNT, 1/2 to ${TURNS_MAX}/${TURNS_MAX}`,
     );
   return { number: turn - 1, of };
 }
 
-function number(option: string, text: string, { least, most }: { least: number; most: number }): number {
+function number(option: string, text: string, { min, max }: { min: number; max: number }): number {
   const value = Number(text);
-  if (text.trim() === '' || !(value >= least && value <= most))
-    throw new MendlogError(
-      'BAD_CONFIG',
-      `${option} is "${text}": expected a number from ${least} to ${most}`,
-    );
+  if (text.trim() === '' || !(value >= min && value <= max))
+    throw new MendlogError('BAD_CONFIG', `${option} is "${text}": expected a number from ${min} to ${max}`);
   return value;
 }
 
-function integer(option: string, text: string, most: number): number {
+function integer(option: string, text: string, max: number): number {
   const value = Number(text);
-  if (text.trim() === '' || !(Number.isInteger(value) && value >= 1 && value <= most))
-    throw new MendlogError('BAD_CONFIG', `${option} has "${text}": expected integers from 1 to ${most}`);
+  if (text.trim() === '' || !(Number.isInteger(value) && value >= 1 && value <= max))
+    throw new MendlogError('BAD_CONFIG', `${option} has "${text}": expected integers from 1 to ${max}`);
   return value;
 }

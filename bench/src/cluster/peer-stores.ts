@@ -1,4 +1,4 @@
-/** Stores records at chosen nodes, past every coordinator, as a peer does: the others miss them and do not know. */
+/** Writes records directly to chosen nodes through the peer API, so that the others silently miss them. */
 import { encodePacked, MendlogError, type PackedGroup } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret, type NodeCalls, peerToken } from '@mendlog/node';

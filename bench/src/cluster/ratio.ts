@@ -1,14 +1,14 @@
-/** How much more one series is than another that was measured in turn with it. */
+/** Compares two interleaved series of measurements. */
 
 export interface Ratio {
-  /** Of the pairs, the geometric mean less 1. */
+  /** The geometric mean of the pairwise ratios, minus 1. */
   readonly more: number;
-  /** Of that mean. NaN where there is one pair. */
+  /** Standard error of that mean. NaN for a single pair. */
   readonly standardError: number;
   readonly pairs: number;
 }
 
-/** Pairs are those of the same place; what one series has more of is left out. Throws a TypeError where there is none. */
+/** Pairs values by index and ignores unpaired ones. Throws a TypeError if there is no pair. */
 export function ratioOf(first: readonly number[], second: readonly number[]): Ratio {
   const pairs = Math.min(first.length, second.length);
   if (pairs === 0) throw new TypeError('there are no windows to compare');

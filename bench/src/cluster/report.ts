@@ -42,7 +42,7 @@ export function repairRows({ plain, repairing }: RepairResult): Record<string, s
   }));
 }
 
-/** What came through of more than was asked by the closed loop, one row a level that had an open one. */
+/** Open-loop results, one row per level that had an open loop. */
 export function offeredRows(levels: readonly LevelResult[]): Record<string, string | number>[] {
   return levels.flatMap(({ outstanding, recordsPerSecond: peak, offered }) => {
     if (offered === undefined) return [];
@@ -71,7 +71,7 @@ export function cpuRows(levels: readonly LevelResult[]): Record<string, string |
   }));
 }
 
-/** How far the nodes' background work is behind, one row a level and gauge: each node, then each at the end. */
+/** The nodes' backlog after the warm-up and at the end, one row per level and gauge. */
 export function gaugeRows(levels: readonly LevelResult[]): Record<string, string | number>[] {
   return levels.flatMap(({ outstanding, gaugesAfterWarmUp, gaugesAtEnd }) =>
     Object.keys(gaugesAtEnd[0] ?? {}).map((gauge) => ({
@@ -88,15 +88,15 @@ function ofNodes(nodes: readonly Gauges[], gauge: string): string {
 }
 
 function inWords(errors: Readonly<Record<string, number>>): string {
-  const told = Object.entries(errors).map(([code, count]) => `${code} ${count}`);
-  return told.length === 0 ? 'none' : told.join(', ');
+  const parts = Object.entries(errors).map(([code, count]) => `${code} ${count}`);
+  return parts.length === 0 ? 'none' : parts.join(', ');
 }
 
 function rounded(rate: number): string {
   return Math.round(rate).toLocaleString('en-US');
 }
 
-/** Two significant digits: what the histogram knows. */
+/** Two significant digits, which is the histogram's precision. */
 function milliseconds(latencyMs: number): string {
   return String(Number(latencyMs.toPrecision(2)));
 }

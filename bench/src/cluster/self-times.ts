@@ -22,7 +22,7 @@ export function selfTimesOf({ nodes, samples, timeDeltas }: CpuProfile): SelfTim
   const names = new Map(nodes.map(({ id, callFrame }) => [id, nameOf(callFrame)]));
   const times = new Map<string, number>();
   for (const [i, id] of samples.entries()) {
-    // What a sample found lasts until the next one.
+    // A sample lasts until the next one.
     const ms = (timeDeltas[i + 1] ?? 0) / 1000;
     const name = names.get(id) ?? '(unknown)';
     if (name !== IDLE) times.set(name, (times.get(name) ?? 0) + ms);

@@ -1,7 +1,7 @@
 /**
- * Makes one replica stale on purpose: a newer record of a key is stored on the others alone, past every coordinator,
- * as if that replica had missed the write. The coordinator of a quorum read asks itself and the next replica, so one
- * of these two is left behind, by turns: the read finds it and repairs it before it answers.
+ * Makes one replica stale by writing a newer record of a key directly to the others. The coordinator of a
+ * quorum read queries itself and the next replica, so these two are left stale alternately. The read then
+ * detects and repairs the stale one before it responds.
  */
 import { encodeFrame, originFromBits, packItems, preferenceList } from '@mendlog/core';
 import { PeerStores } from './peer-stores.js';
@@ -19,7 +19,7 @@ export class StaleReplicas implements Disposable {
   readonly #stores: PeerStores;
   readonly #value: Uint8Array;
   readonly #origin = originFromBits(BigInt(process.hrtime.bigint()));
-  #made = 0;
+  #written = 0;
 
   constructor({ urls, value }: StaleReplicasOptions) {
     this.#value = value;
@@ -33,7 +33,7 @@ export class StaleReplicas implements Disposable {
 
   /** Resolves when all replicas but one hold a newer record of the key. */
   async leaveOneBehind(partition: string, key: string): Promise<void> {
-    const counter = COUNTER_FIRST + this.#made;
+    const counter = COUNTER_FIRST + this.#written;
     const frame = encodeFrame({
       version: { counter, origin: this.#origin },
       timeMs: Date.now(),
@@ -41,9 +41,9 @@ export class StaleReplicas implements Disposable {
       value: this.#value,
     });
     const { nodeIds } = this.#stores;
-    const { primaries } = preferenceList(partition, nodeIds, nodeIds.length);
-    const stale = primaries[this.#made % 2];
-    this.#made++;
+    const { primaries: replicas } = preferenceList(partition, nodeIds, nodeIds.length);
+    const stale = replicas[this.#written % 2];
+    this.#written++;
     await this.#stores.storeWithout(stale, packItems(partition, [frame]));
   }
 

@@ -1,22 +1,22 @@
 /**
- * Turns by the clock: several runs of the benchmark on one machine, each with a cluster of its own that is up all the
- * time, have load on it one after the other. So what two builds get is of the same minutes, which on a machine that is
- * not equally fast in all of them shows a difference of a percent.
+ * Interleaved runs: several benchmark runs on one machine, each with its own cluster, apply load in
+ * alternating wall-clock time slots (turns). Two builds are thus measured over the same minutes, which
+ * resolves a 1% difference even on a machine whose speed varies.
  */
 
-/** One of so many runs, from 0 on. */
+/** A run's time slot: its zero-based number, and the number of runs. */
 export interface Turn {
   readonly number: number;
   readonly of: number;
 }
 
 const TURN_MS = 2500;
-/** What the turn before has left under way ends, and the processor's caches fill. */
+/** Time for the previous slot's calls to finish and the CPU caches to warm up. */
 const SETTLING_MS = 300;
 /** A window ends before its turn does. */
 const MARGIN_MS = 50;
 
-/** The windows of a run of so many seconds: one in each of its turns, at least one. */
+/** The windows of a run of the given length: one per slot, and at least one. */
 export function windowsInTurns({ of }: Turn, seconds: number): { count: number; seconds: number } {
   return {
     count: Math.max(1, Math.floor((seconds * 1000) / (of * TURN_MS))),
@@ -24,19 +24,19 @@ export function windowsInTurns({ of }: Turn, seconds: number): { count: number; 
   };
 }
 
-/** Until the turn comes; 0 while it goes on. */
+/** Time until the run's next slot, or 0 during it. */
 export function untilTurnMs({ number, of }: Turn, nowMs: number): number {
   const sinceBeginMs = sinceMs(number * TURN_MS, of, nowMs);
   return sinceBeginMs < TURN_MS ? 0 : of * TURN_MS - sinceBeginMs;
 }
 
-/** Until the next window of the turn can begin. */
+/** Time until the run's next window can start. */
 export function untilWindowMs({ number, of }: Turn, nowMs: number): number {
   const sinceBeginMs = sinceMs(number * TURN_MS + SETTLING_MS, of, nowMs);
   return sinceBeginMs === 0 ? 0 : of * TURN_MS - sinceBeginMs;
 }
 
-/** Since the last time at which a round was so far. */
+/** Time since the round was last at this offset. */
 function sinceMs(inRoundMs: number, of: number, nowMs: number): number {
   const roundMs = of * TURN_MS;
   return (((nowMs - inRoundMs) % roundMs) + roundMs) % roundMs;

@@ -1,6 +1,6 @@
 /**
- * A run is cut into windows, so that a figure comes with its spread, and so that a disturbance by others on the
- * machine shows where it was and not as a slower cluster.
+ * Splits a run into windows, so that each result has a spread, and so that interference from other processes
+ * shows up as such rather than as a slower cluster.
  */
 
 const WINDOW_SECONDS = 5;
@@ -23,7 +23,7 @@ export interface Window {
   readonly recordsPerSecond: number;
   /** Seconds of CPU a second, by process. */
   readonly cpu: Readonly<Record<string, number>>;
-  /** Seconds of CPU a second that everybody else used. */
+  /** CPU seconds per second used by all other processes. */
   readonly others: number;
   readonly isDisturbed: boolean;
 }
@@ -33,14 +33,14 @@ export interface WindowStatistics {
   readonly lowest: number;
   readonly highest: number;
   readonly disturbed: number;
-  /** Of the windows that nobody has disturbed; undefined where there is none. */
+  /** Median of the undisturbed windows, if there are any. */
   readonly undisturbedMedian: number | undefined;
   /** Seconds of CPU a second over all windows. */
   readonly cpu: Readonly<Record<string, number>>;
   readonly others: number;
 }
 
-/** Windows of about 5 s that are as long as the run together; a shorter run is one window. */
+/** Splits a run evenly into windows of about 5 s. A shorter run is one window. */
 export function windowsOf(seconds: number): { readonly count: number; readonly seconds: number } {
   const count = Math.max(1, Math.round(seconds / WINDOW_SECONDS));
   return { count, seconds: seconds / count };
@@ -55,7 +55,7 @@ export function windowBetween(before: Reading, after: Reading): Window {
     ]),
   );
   const ours = Object.values(cpu).reduce((sum, used) => sum + used, 0);
-  // The clocks of processes and machine tick apart from each other: the difference may be a little below 0.
+  // Process and machine clocks tick independently, so the difference can be slightly negative.
   const others = Math.max(0, (after.machineSeconds - before.machineSeconds) / seconds - ours);
   return {
     seconds,

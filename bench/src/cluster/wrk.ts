@@ -1,4 +1,4 @@
-/** Load over HTTP, by wrk (Debian: apt-get install wrk): a client in Node.js would take more of the machine than the nodes. */
+/** HTTP load from wrk (Debian: apt-get install wrk). A Node.js client would use more CPU than the nodes. */
 import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,14 +6,14 @@ import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 
 export interface WrkOptions {
-  /** Lua, which makes the requests. */
+  /** The Lua script that builds the requests. */
   readonly script: string;
   readonly connections: number;
   readonly seconds: number;
 }
 
 export interface Answered {
-  /** Of calls that succeeded. */
+  /** Successful calls per second. */
   readonly perSecond: number;
   readonly failed: number;
 }
@@ -29,12 +29,12 @@ export async function wrk(url: string, { script, connections, seconds }: WrkOpti
     writeFileSync(file, script);
     const args = ['-t1', `-c${connections}`, `-d${seconds}s`, '-s', file, url];
     const { stdout } = await promisify(execFile)('wrk', args);
-    const told = (pattern: RegExp) =>
+    const sumOf = (pattern: RegExp) =>
       (pattern.exec(stdout) ?? []).slice(1).reduce((sum, one) => sum + Number(one), 0);
-    const refused = told(/Non-2xx or 3xx responses: (\d+)/);
-    const broken = told(/Socket errors: connect (\d+), read (\d+), write (\d+)/);
-    const share = 1 - refused / Math.max(1, told(/(\d+) requests in/));
-    return { perSecond: share * told(/Requests\/sec:\s*([\d.]+)/), failed: refused + broken };
+    const refused = sumOf(/Non-2xx or 3xx responses: (\d+)/);
+    const broken = sumOf(/Socket errors: connect (\d+), read (\d+), write (\d+)/);
+    const share = 1 - refused / Math.max(1, sumOf(/(\d+) requests in/));
+    return { perSecond: share * sumOf(/Requests\/sec:\s*([\d.]+)/), failed: refused + broken };
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -48,8 +48,8 @@ wrk.body = [[${JSON.stringify(body)}]]
 `;
 }
 
-/** Asks for the path with a number from 1 to `most` behind it, each time another one. */
-export function numberedScript(most: number): string {
+/** A script that appends a random number from 1 to `max` to the path of each request. */
+export function numberedScript(max: number): string {
   return `math.randomseed(os.time())
-request = function() return wrk.format(nil, wrk.path .. math.random(${most})) end\n`;
+request = function() return wrk.format(nil, wrk.path .. math.random(${max})) end\n`;
 }

@@ -1,4 +1,3 @@
-/** Partitions that are all being written. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, type Client, type Partition } from '@mendlog/client';
 
@@ -8,7 +7,7 @@ export type Workload = (typeof WORKLOADS)[number];
 
 const VALUE = Buffer.alloc(256, 'mendlog ');
 const WRITES_PER_SECOND = 3;
-/** What each partition begins with, its number of keys, and its retention. */
+/** Each partition's initial record count, number of keys and retention limit. */
 const RECORDS = 100;
 const TICK_MS = 10;
 const IN_FLIGHT = 1024;
@@ -40,17 +39,17 @@ export class BusyPartitions {
   async pace(isOver: () => boolean): Promise<number> {
     const startedMs = performance.now();
     const inFlight = new Set<Promise<unknown>>();
-    let made = 0;
+    let issued = 0;
     while (!isOver()) {
       const due = ((performance.now() - startedMs) / 1000) * WRITES_PER_SECOND * this.names.length;
-      for (; made < due; made++) {
+      for (; issued < due; issued++) {
         const write: Promise<unknown> = this.#write().then(() => inFlight.delete(write));
         inFlight.add(write);
       }
       await delay(TICK_MS);
     }
     await Promise.all(inFlight);
-    return made;
+    return issued;
   }
 
   /** Writes as fast as the cluster acknowledges. Returns how many writes succeeded. */

@@ -13,7 +13,7 @@ export interface LoadedCluster {
 
 const BYTES = { pairs: 4, windowMs: 8000 };
 const THROUGHPUT = { pairs: 16, windowMs: 3000 };
-/** The index and the detector finish what a window has left. */
+/** Time for the index and the detector to catch up after a window. */
 const SETTLE_MS = 2000;
 
 export async function measureCost(baseline: LoadedCluster, measured: LoadedCluster): Promise<string> {

@@ -1,4 +1,4 @@
-/** The ways in and out of a cluster, and the load that each is measured with. Reads are of records drawn at random. */
+/** The access paths of a cluster, and the load for measuring each. Reads pick records at random. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { Partition } from '@mendlog/client';
@@ -26,62 +26,66 @@ const WRITE = { partitionId: 'written', message: VALUE };
 const drawn = () => String(1 + Math.floor(Math.random() * RECORDS));
 
 export const DOORS: readonly Door[] = [
-  ...doors(
+  ...atLevels(
     'client append',
     [1, 64, 1024],
     byClient('written', (log) => log.append(VALUE)),
   ),
-  ...doors(
+  ...atLevels(
     'client put',
     [64, 1024],
     byClient('replaced', (keys) => keys.put(drawn(), VALUE)),
   ),
-  ...doors(
+  ...atLevels(
     'client get',
     [64, 1024],
     byClient('keys', (keys) => keys.get(drawn()).then(expectFound)),
   ),
-  ...doors(
+  ...atLevels(
     'client read by id',
     [64, 1024],
     byClient('log', (log) => log.read(drawn()).then(expectFound)),
   ),
-  ...doors(
+  ...atLevels(
     'client scan',
     [1],
     passes((log) => log.scan()),
   ),
-  ...doors(
+  ...atLevels(
     'client tail, backlog',
     [1],
     passes((log) => log.tail({ from: 'start' })),
   ),
-  ...doors('REST of an empty server', [256], emptyServer),
+  ...atLevels('REST of an empty server', [256], emptyServer),
   ...(['node', 'gateway'] as const).flatMap((at) => [
-    ...doors(`REST write, ${at}`, [256], byRest(at, 'written', { path: 'write', script: postScript(WRITE) })),
-    ...doors(`REST get, ${at}`, [256], byRest(at, 'keys', { path: 'keys/keys/' })),
-    ...doors(`REST read by id, ${at}`, [256], byRest(at, 'log', { path: 'read/log/' })),
-  ]),
-  ...(['HTTP', 'WebSocket'] as const).flatMap((way) => [
-    ...doors(
-      `tRPC write, ${way}`,
+    ...atLevels(
+      `REST write, ${at}`,
       [256],
-      byTrpc(way, 'written', ({ records }) => records.append.mutate(WRITE)),
+      byRest(at, 'written', { path: 'write', script: postScript(WRITE) }),
     ),
-    ...doors(
-      `tRPC read by id, ${way}`,
+    ...atLevels(`REST get, ${at}`, [256], byRest(at, 'keys', { path: 'keys/keys/' })),
+    ...atLevels(`REST read by id, ${at}`, [256], byRest(at, 'log', { path: 'read/log/' })),
+  ]),
+  ...(['HTTP', 'WebSocket'] as const).flatMap((transport) => [
+    ...atLevels(
+      `tRPC write, ${transport}`,
       [256],
-      byTrpc(way, 'log', ({ records }) => records.read.query({ partitionId: 'log', id: drawn() })),
+      byTrpc(transport, 'written', ({ records }) => records.append.mutate(WRITE)),
+    ),
+    ...atLevels(
+      `tRPC read by id, ${transport}`,
+      [256],
+      byTrpc(transport, 'log', ({ records }) => records.read.query({ partitionId: 'log', id: drawn() })),
     ),
   ]),
-  ...doors(
+  ...atLevels(
     '100 KB append',
     [256],
     byClient('large', (log) => log.append(LARGE_VALUE)),
   ),
 ];
 
-function doors(name: string, levels: readonly number[], run: Run): Door[] {
+function atLevels(name: string, levels: readonly number[], run: Run): Door[] {
   return levels.map((outstanding) => ({ name, outstanding, run }));
 }
 
@@ -96,7 +100,7 @@ function byClient(name: string, call: (partition: Partition<unknown>) => Promise
   };
 }
 
-/** Reads the whole log, again and again. */
+/** Reads the whole log repeatedly. */
 function passes(begin: (log: Partition<unknown>) => AsyncIterable<unknown>): Run {
   const run = byClient('log', async (log) => {
     let records = 0;
@@ -122,7 +126,7 @@ function byRest(
     });
 }
 
-/** What node:http does on this machine where nothing is stored: no row of REST can be higher. */
+/** Baseline: a node:http server that stores nothing. No REST row can be faster. */
 async function emptyServer(_: Site, { outstanding: connections, seconds }: Load): Promise<Answered> {
   await using server = createServer((request, response) =>
     request.resume().on('end', () => response.end('{}')),
@@ -133,12 +137,12 @@ async function emptyServer(_: Site, { outstanding: connections, seconds }: Load)
 }
 
 function byTrpc(
-  way: 'HTTP' | 'WebSocket',
+  transport: 'HTTP' | 'WebSocket',
   partition: string,
   call: (api: TrpcConnection['api']) => Promise<unknown>,
 ): Run {
   return async (site, load) => {
-    await using connection = (way === 'HTTP' ? overHttp : overWebSocket)(site.nodeUrl(partition));
+    await using connection = (transport === 'HTTP' ? overHttp : overWebSocket)(site.nodeUrl(partition));
     return await closedLoop(() => call(connection.api), load);
   };
 }

@@ -8,14 +8,14 @@ import { preferenceList } from '@mendlog/core';
 import type { ClusterNodes, ClusterNodesOptions } from '../cluster/cluster-nodes.js';
 
 export const VALUE = 'v'.repeat(256);
-/** Of the partition `log`, with ids from 1; and of `keys`, with these numbers as keys. */
+/** Records in partition `log`, with IDs from 1, and in `keys`, with the same numbers as keys. */
 export const RECORDS = 100_000;
 const FILLED_AT_ONCE = 2000;
 
 export interface Site extends AsyncDisposable {
   readonly client: Client;
   readonly gatewayUrl: string;
-  /** Of the node that coordinates the partition. */
+  /** The URL of the partition's coordinator. */
   nodeUrl(partition: string): string;
 }
 

@@ -1,6 +1,6 @@
 /**
- * A client is a process that lives for the whole run: it stays warm, and shares no heap with another. In either language it
- * prints a line when it has connected, and answers each line of JSON with one.
+ * Each client is a process that lives for the whole run, so it stays warm and has its own heap. In either
+ * language it prints a line once connected, then replies to each line of JSON with one line.
  */
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
@@ -15,7 +15,7 @@ const LATE_MS_MAX = 120_000;
 
 export interface Order {
   readonly load: Load;
-  /** Under load, before the window. */
+  /** Time under load before the window starts. */
   readonly settlingMs: number;
   readonly windowMs: number;
 }
@@ -35,7 +35,10 @@ export async function startClient(
   child.stderr.on('data', (text) => process.stderr.write(text));
   const lines = createInterface(child.stdout);
   const nextLine = async (dueMs: number): Promise<string> => {
-    const timer = setTimeout(() => stopping.abort(new Error(`${name} does not answer`)), dueMs + LATE_MS_MAX);
+    const timer = setTimeout(
+      () => stopping.abort(new Error(`${name} is not responding`)),
+      dueMs + LATE_MS_MAX,
+    );
     const [line] = await once(lines, 'line', { signal: stopping.signal }).finally(() => clearTimeout(timer));
     return line;
   };

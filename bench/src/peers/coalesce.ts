@@ -1,12 +1,12 @@
-/** For a client that leaves batching to the application: one request is under way, and what comes meanwhile is the next. */
+/** Batching for clients that have none: one request is in flight, and calls made meanwhile form the next. */
 import { setImmediate as turn } from 'node:timers/promises';
 
-/** A call stands for one record, and ends as its batch does. */
+/** Each call stands for one record and settles with its batch. */
 export function coalesce(send: (records: number) => Promise<unknown>): () => Promise<unknown> {
   let batch: Promise<unknown> = Promise.resolve();
   let waiting = 0;
   const sendNext = async () => {
-    // The callers of the batch before get to join this one.
+    // Let the callers of the previous batch join this one.
     await turn();
     const records = waiting;
     waiting = 0;

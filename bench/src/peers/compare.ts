@@ -1,9 +1,9 @@
-/** Medians of the rounds, and who is ahead by them. */
+/** Medians of the rounds, and which system leads by them. */
 import { OURS, type Round, type Row } from './results.js';
 
 export type Figure = 'perSecond' | 'p50Ms' | 'p99Ms';
 
-/** Of an offered rate. The edges of a window take or add a little. */
+/** Fraction of the offered rate that counts as keeping up. Window edges add some noise. */
 const KEPT_UP_SHARE = 0.95;
 
 export interface Spread {
@@ -31,7 +31,7 @@ export function spreadOf({ rounds }: Row, figure: keyof Round): Spread {
   return { median, lowest: Math.min(...sorted), highest: Math.max(...sorted) };
 }
 
-/** Every figure whose median is better than ours, under the same load and through the same door. */
+/** Every figure in which another system's median beats ours, under the same load and access path. */
 export function leadsOfPeers(rows: readonly Row[]): Lead[] {
   return rows
     .filter(({ system }) => system === OURS)
@@ -43,7 +43,7 @@ export function leadsOfPeers(rows: readonly Row[]): Lead[] {
     );
 }
 
-/** Nobody is faster than one who does all that is offered. */
+/** Throughput is not compared if Mendlog keeps up with the offered rate. */
 function figuresOf(our: Row): Figure[] {
   const keptUp =
     our.load.kind === 'rate' && spreadOf(our, 'perSecond').median >= KEPT_UP_SHARE * our.load.calls;

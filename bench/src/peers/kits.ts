@@ -1,6 +1,7 @@
 /**
- * A kit is a folder of bench/peers that pins what one package manager installs. It is installed in a cache outside the
- * checkout, under the digest of its files: checkouts share it, and a changed pin is installed anew.
+ * A kit is a directory of bench/peers that pins what one package manager installs. It is installed in a cache
+ * outside the checkout, keyed by the digest of its files: checkouts share it, and a changed pin triggers a
+ * reinstall.
  */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -22,7 +23,7 @@ const COMMANDS = {
 
 export type Kit = keyof typeof COMMANDS;
 
-/** Where a file of an installed kit is. */
+/** The path of a file in an installed kit. */
 export function inKit(kit: Kit, file = ''): string {
   const digest = createHash('sha256');
   for (const name of readdirSync(join(SOURCES, kit), { recursive: true, encoding: 'utf8' }).sort()) {
@@ -47,7 +48,7 @@ export function install(kit: Kit): void {
   writeFileSync(marker, '');
 }
 
-/** A package of the npm kit. The caller declares what it uses of it, so that a checkout compiles without the kit. */
+/** Loads a package of the npm kit. The caller declares its types, so a checkout compiles without it. */
 export function fromNpm<Module>(name: string): Module {
   return createRequire(inKit('npm', 'package.json'))(name);
 }

@@ -42,7 +42,7 @@ export function parseOptions(args: string[]): Options {
   const peers = listed(values.only).map(peerOf);
   const doors = new Set(peers.flatMap(({ clients }) => clients.map(({ door }) => door)));
   const namesLoad = values.outstanding !== undefined || values.rate !== undefined;
-  const asked = namesLoad ? values : { outstanding: '1,64,1024', rate: '500' };
+  const loadOptions = namesLoad ? values : { outstanding: '1,64,1024', rate: '500' };
   return {
     task: values.help ? 'help' : values.install ? 'install' : 'measure',
     systems: [mendlog, ...peers].map((system) => ({
@@ -52,7 +52,7 @@ export function parseOptions(args: string[]): Options {
       warmUpSeconds: count('warm-up', values['warm-up'] ?? system.warmUpSeconds),
     })),
     loads: (['outstanding', 'rate'] as const).flatMap((kind) =>
-      listed(asked[kind]).map((text) => ({ kind, calls: count(kind, text) })),
+      listed(loadOptions[kind]).map((text) => ({ kind, calls: count(kind, text) })),
     ),
     rounds: count('rounds', values.rounds),
     seconds: count('seconds', values.seconds),

@@ -4,7 +4,7 @@ import { OURS, type Row } from './results.js';
 import { inTurn } from './system.js';
 import { rounded } from './tables.js';
 
-/** Of Okabe and Ito, which the colour-blind can tell apart. */
+/** The colour-blind-safe palette of Okabe and Ito. */
 const COLOURS = ['#000000', '#0072b2', '#009e73', '#d55e00', '#cc79a7', '#e69f00'];
 const WIDTH = 900;
 const PANEL = { left: 60, top: 36, width: 360, height: 300 };

@@ -1,6 +1,6 @@
 /**
- * The servers and clients of one system. One that ends by itself ends the run. They are killed, not asked to stop: their
- * records are thrown away, and a server whose quorum is leaving may wait for it for minutes.
+ * The servers and clients of one system. An unexpected exit aborts the run. They are killed rather than shut
+ * down, because their data is discarded and a server may wait minutes for a departing quorum.
  */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -46,8 +46,8 @@ export class Processes implements AsyncDisposable {
     this.#stops.push(stop);
   }
 
-  /** Tries until the servers are so far that it works. */
-  async until<Answer>(attempt: () => Promise<Answer>): Promise<Answer> {
+  /** Retries until the servers are ready and the attempt succeeds. */
+  async until<Result>(attempt: () => Promise<Result>): Promise<Result> {
     const deadlineMs = performance.now() + START_TIMEOUT_MS;
     for (;;) {
       try {

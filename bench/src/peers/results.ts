@@ -3,13 +3,12 @@ import type { Door } from './system.js';
 
 export const OURS = 'Mendlog';
 
-/** So many calls outstanding in a closed loop, or so many a second in an open one. */
+/** The number of outstanding calls in a closed loop, or of calls per second in an open one. */
 export interface Load {
   readonly kind: 'outstanding' | 'rate';
   readonly calls: number;
 }
 
-/** What a client counted in a window. */
 export interface Counted {
   readonly perSecond: number;
   readonly p50Ms: number;
@@ -18,7 +17,7 @@ export interface Counted {
 }
 
 export interface Round extends Counted {
-  /** Seconds of CPU a second: of the system's servers and clients, and of all else, idle systems among it. */
+  /** CPU seconds per second of the system's servers and clients; `othersCpu` covers everything else. */
   readonly cpu: number;
   readonly othersCpu: number;
 }

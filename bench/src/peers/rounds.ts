@@ -1,6 +1,6 @@
 /**
- * Starts and warms all systems, and lets their clients take turns: within a round, all meet a load before any meets the next.
- * So figures that are compared are of the same minute.
+ * Starts and warms up all systems, then interleaves their clients. Within a round, all run one load before
+ * any runs the next, so that compared figures come from the same minute.
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -25,7 +25,7 @@ interface Entrant {
   readonly measure: Measure;
 }
 
-/** Has left no process when it resolves or rejects. */
+/** Leaves no process running, whether it resolves or rejects. */
 export async function measureAll(
   options: Options,
   folder: string,
@@ -43,7 +43,7 @@ export async function measureAll(
         for (const { measure } of started) await measure({ load, settlingMs: 0, windowMs });
       entrants.push(...started);
     }
-    return await takeTurns(entrants, options);
+    return await interleave(entrants, options);
   } finally {
     await Promise.all(all.map(({ processes }) => processes[Symbol.asyncDispose]()));
   }
@@ -66,7 +66,7 @@ async function start(system: System, folder: string, processes: Processes): Prom
   );
 }
 
-async function takeTurns(entrants: readonly Entrant[], { loads, rounds, seconds }: Options): Promise<Row[]> {
+async function interleave(entrants: readonly Entrant[], { loads, rounds, seconds }: Options): Promise<Row[]> {
   const heats = loads.map((load) =>
     entrants.map((entrant) => {
       const measured: Round[] = [];
@@ -85,7 +85,7 @@ async function takeTurns(entrants: readonly Entrant[], { loads, rounds, seconds 
   return heats.flat().map(({ row }) => row);
 }
 
-/** Gives the system before a moment for what it has put off. */
+/** Briefly waits for the previous system to finish its deferred work. */
 async function untilQuiet(): Promise<void> {
   for (let step = 0; step < QUIET.stepsMax; step++) {
     const before = machineSeconds();

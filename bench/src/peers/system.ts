@@ -1,4 +1,4 @@
-/** What the benchmark needs of a system that it measures. Another peer is another file in systems/. */
+/** The interface of a measured system. To add one, add a file to systems/. */
 import type { Kit } from './kits.js';
 import type { Processes } from './processes.js';
 
@@ -14,7 +14,7 @@ export interface Target {
 /** Resolves when record number `n` is acknowledged. */
 export type Write = (n: number) => Promise<unknown>;
 
-/** A client is compared with those that come in the same way. */
+/** The access path. Only clients with the same one are compared. */
 export type Door = 'client' | 'http';
 
 export interface Client {
@@ -25,7 +25,7 @@ export interface Client {
 }
 
 interface Site {
-  /** Empty, and the system's own. */
+  /** An empty directory for this system. */
   readonly folder: string;
   readonly partitions: number;
   readonly processes: Processes;
@@ -38,7 +38,7 @@ export interface System {
   readonly kits: readonly Kit[];
   /** Partitions or streams that writes are spread over. */
   readonly partitions: number;
-  /** With each of its clients. */
+  /** Warm-up time per client. */
   readonly warmUpSeconds: number;
   readonly clients: readonly Client[];
   /** Resolves to the addresses for its clients when all replicas take writes. */
@@ -51,7 +51,7 @@ export function partitionNames(count: number): string[] {
   return Array.from({ length: count }, (_, i) => `p${i}`);
 }
 
-/** One after the other, and then from the beginning. */
+/** Picks items round-robin. */
 export function inTurn<Item>(items: readonly Item[], n: number): Item {
   const item = items[n % items.length];
   if (item === undefined) throw new TypeError('there is nothing to choose from');

@@ -15,7 +15,7 @@ export function table(head: readonly string[], body: readonly (readonly string[]
     .join('\n');
 }
 
-/** A table for each load, with the rows of a door together. */
+/** One table per load, with rows grouped by access path. */
 export function loadTables(rows: readonly Row[]): string {
   const head = ['system', 'client', ...Object.values(HEADINGS), 'CPU', 'others', 'errors'];
   const byDoor = rows.toSorted((a, b) => a.door.localeCompare(b.door));

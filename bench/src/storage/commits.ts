@@ -1,4 +1,4 @@
-/** Commits without end, of records of 256 bytes that are spread over so many partitions. */
+/** An endless stream of commits of 256-byte records, spread over a number of partitions. */
 import {
   encodeFrame,
   FRAME_VERSION_AT,
@@ -13,11 +13,11 @@ export const VALUE_BYTES = 256;
 
 export interface CommitShape {
   readonly partitions: number;
-  /** Of one commit. */
+  /** Records per commit. */
   readonly records: number;
-  /** Partitions that one commit brings records of, at most. */
+  /** Maximum partitions per commit. */
   readonly groupsMax: number;
-  /** An append key for each record, or a put of one of so many keys a partition; no keys where it is left out. */
+  /** `append` for an append key per record, or the number of put keys per partition. Defaults to no keys. */
   readonly keys?: 'append' | number | undefined;
 }
 
@@ -43,11 +43,10 @@ export function* commits({ partitions, records, groupsMax, keys }: CommitShape):
   // A node takes the names of partitions from a table.
   const names = Array.from({ length: partitions }, (_, partition) => `p${partition}`);
   const groupsOfCommit = Math.min(partitions, groupsMax);
-  /** Groups of as many records end alike: making them is not the store's work. */
+  /** Precomputed per group size, so that building them is not measured as the store's work. */
   const endsOf = Array.from({ length: Math.ceil(records / groupsOfCommit) + 1 }, (_, count) =>
     Uint32Array.from({ length: count }, (_, i) => (i + 1) * frame.length),
   );
-  /** Where in a commit a group begins. */
   const startOf = (group: number) => Math.floor((group * records) / groupsOfCommit);
   for (let next = 0; ; next = (next + groupsOfCommit) % partitions) {
     const groups: PackedGroup[] = [];

@@ -1,6 +1,6 @@
 /**
- * A store as a process that dies: `crash-process.js DATA_DIR SHAPE`, the shape of its commits as JSON. It says that it is
- * open, waits for a message, writes until the overlay is full, and says how many records it has acknowledged.
+ * A store process to be killed: `crash-process.js DATA_DIR SHAPE`, with the commit shape as JSON. It reports
+ * when it is open, waits for a message, writes until the overlay is full, and reports the record count.
  */
 import { once } from 'node:events';
 import { LIMITS, type PackedGroup } from '@mendlog/core';
@@ -19,7 +19,7 @@ const source = commits(shape);
 const write = async () => void (await store.apply(source.next().value as PackedGroup[], []));
 
 let records = 0;
-// Every partition is there before, and indexed.
+// Create and index every partition first.
 for (; records < shape.partitions; records += shape.records) await write();
 await store.cleaned();
 process.send?.({ open: true });

@@ -1,6 +1,6 @@
 /**
- * One client: one call at a time, on few keys that all clients share. What it was told goes into the history, and
- * scans to their judge.
+ * One workload client: makes one call at a time on a few keys shared by all clients. Results go into the
+ * history, and scans go to the scan judge.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, MendlogError, type Partition, textCodec } from '@mendlog/client';
@@ -20,16 +20,16 @@ const WEIGHTS: readonly (readonly [kind: OperationKind | 'scan', weight: number]
   ['append', 22],
   ['scan', 4],
 ];
-/** Between two calls: the machine is for the nodes. */
+/** Maximum pause between calls, to leave CPU time for the nodes. */
 const THINKING_MS_MAX = 3;
-/** After a refusal, so that a cluster without a quorum is not asked a million times. */
+/** Pause after a failure, so that a cluster without a quorum is not flooded with requests. */
 const PAUSE_AFTER_FAILURE_MS = 50;
 /** How far back most scans reach. */
 const RECENT_APPENDS_MAX = 400;
-/** One page of the client. */
+/** The size of the client's first scan page. */
 const PAGE_RECORDS = 1000;
-/** One of so many scans reads the whole partition. */
-const WHOLE_SCAN_OF = 25;
+/** One in this many scans reads the whole partition. */
+const FULL_SCAN_EVERY = 25;
 
 export interface ChaosClientOptions {
   readonly number: number;
@@ -40,15 +40,15 @@ export interface ChaosClientOptions {
   readonly tally: Tally;
 }
 
-/** What all clients have seen beside the history. */
+/** Statistics of all clients, kept alongside the history. */
 export class Tally {
   scans = 0;
   failedScans = 0;
-  /** How often a call ended with this code. */
+  /** Number of failed calls by error code. */
   readonly codes = new Map<string, number>();
-  /** Of whole partitions, how often each kind was acknowledged. */
+  /** Number of acknowledged partition changes by kind. */
   readonly changes = new Map<string, number>();
-  /** Ends that no fault explains: the first ones. */
+  /** The first few errors that no fault explains. */
   readonly unexpected: string[] = [];
 
   failed(kind: CalledKind, error: MendlogError): void {
@@ -68,7 +68,7 @@ export class ChaosClient {
     this.#options = options;
   }
 
-  /** Until it is told to stop, or the history is full. Rejects only where the history cannot be written. */
+  /** Runs until aborted or the history is full. Rejects only if the history cannot be written. */
   async run(signal: AbortSignal): Promise<void> {
     const { seeded, recorder } = this.#options;
     while (!signal.aborted && !recorder.isFull) {
@@ -82,27 +82,27 @@ export class ChaosClient {
   async #call(kind: OperationKind, name: string, key: string): Promise<boolean> {
     const { number, recorder, judge, tally } = this.#options;
     const isWritten = kind === 'put' || kind === 'append';
-    const about = {
+    const common = {
       client: number,
       op: kind,
       partition: name,
       key: kind === 'append' ? null : key,
     };
     const value = isWritten ? `c${number}-${this.#writes++}` : null;
-    const write = { key: about.key, value };
+    const write = { key: common.key, value };
     if (kind !== 'get') judge.issue(name, { ...write, isRetried: kind === 'append' });
     const start = recorder.now();
     let ended: Pick<Operation, 'value' | 'version' | 'end' | 'outcome'>;
     try {
-      const told = await this.#perform(kind, { name, key, value: value ?? '' });
+      const result = await this.#perform(kind, { name, key, value: value ?? '' });
       ended = {
-        value: kind === 'get' ? told.value : value,
-        version: told.version,
+        value: kind === 'get' ? result.value : value,
+        version: result.version,
         end: recorder.now(),
         outcome: 'ok',
       };
-      if (kind !== 'get' && told.version !== null)
-        judge.acknowledge(name, { ...write, version: told.version });
+      if (kind !== 'get' && result.version !== null)
+        judge.acknowledge(name, { ...write, version: result.version });
     } catch (thrown) {
       const error = toMendlogError(thrown);
       const outcome = outcomeOf(kind, error.code);
@@ -110,7 +110,7 @@ export class ChaosClient {
       if (kind !== 'get') judge.end(name, write, outcome);
       tally.failed(kind, error);
     }
-    await recorder.add({ ...about, ...ended, start });
+    await recorder.add({ ...common, ...ended, start });
     return ended.outcome === 'ok';
   }
 
@@ -136,9 +136,9 @@ export class ChaosClient {
 
   async #scan(name: string): Promise<boolean> {
     const { judge, seeded, tally } = this.#options;
-    const isAll = seeded.below(WHOLE_SCAN_OF) === 0;
+    const isAll = seeded.below(FULL_SCAN_EVERY) === 0;
     const from = isAll ? undefined : judge.recent(name, seeded.between(1, RECENT_APPENDS_MAX));
-    // From its end, a part of the partition would be the other one.
+    // Only full scans are reversed: with a limit, a reverse scan would cover a different range.
     const reverse = isAll && seeded.below(2) === 0;
     const start = judge.begin(name, from);
     const limit = isAll ? undefined : PAGE_RECORDS;
@@ -158,7 +158,7 @@ export class ChaosClient {
       return false;
     }
     const isWhole = limit === undefined || records.length < limit;
-    // How many pages it took is the client's business.
+    // The client does not reveal how many pages the scan took.
     if (reverse) records.reverse();
     judge.judge(start, records, { isWhole, isOnePage: false });
     return true;

@@ -1,6 +1,6 @@
 /**
- * One node, whose process is killed, started again, stopped and continued, and whose data folder, disk, clock and name are
- * not its own for a while.
+ * One node under test. Its process can be killed, restarted, paused and resumed, and faults can be injected
+ * into its data directory, disk, clock and node ID.
  */
 import { cpSync, existsSync, rmSync } from 'node:fs';
 import { MendlogError } from '@mendlog/core';
@@ -12,15 +12,15 @@ import type { Network } from './network.js';
 import { backupOf, hasBackup } from './node-backup.js';
 import { NodeChild } from './node-child.js';
 
-const VOTES_TIMEOUT_MS = 500;
+const HEALTH_TIMEOUT_MS = 500;
 
 export interface ChaosNodeOptions {
   readonly id: NodeId;
   readonly dataDir: string;
   readonly network: Network;
-  /** The library that lets its disk fail; undefined: it never does. */
+  /** Path of the library that injects disk faults, or undefined for no disk faults. */
   readonly failingDisk: string | undefined;
-  /** Its process has ended, and nobody has killed it. */
+  /** Called if the process exits without having been killed. */
   readonly onLost: (why: MendlogError) => void;
 }
 
@@ -42,28 +42,28 @@ export class ChaosNode {
       failingDisk === undefined ? undefined : new FailingDisk(failingDisk, `${dataDir}-disk-refuses`);
   }
 
-  /** Where it listens, without the network between. */
+  /** The node's direct URL, bypassing the faulty network. */
   get url(): string {
     return this.#url;
   }
 
-  /** Resolves when it listens, or was killed before. Rejects with one sentence where it ended by itself. */
+  /** Resolves once the node is listening or has been killed. Rejects if it fails to start. */
   async start(): Promise<void> {
     const running = this.#spawn(this.#options.dataDir);
     this.#running = running;
     void running.exited.then(() => {
       if (running.isKilled) return;
       this.#options.onLost(
-        new MendlogError('INTERNAL', `${this.id} has ended by itself ${running.ending}`.trim()),
+        new MendlogError('INTERNAL', `${this.id} exited unexpectedly ${running.ending}`.trim()),
       );
     });
-    const answer = await running.answer();
-    if (answer === undefined || running.isKilled) return;
-    if ('failure' in answer)
-      throw new MendlogError('INTERNAL', `${this.id} did not start: ${answer.failure}`);
-    this.#url = answer.url;
+    const startup = await running.startup();
+    if (startup === undefined || running.isKilled) return;
+    if ('failure' in startup)
+      throw new MendlogError('INTERNAL', `${this.id} did not start: ${startup.failure}`);
+    this.#url = startup.url;
     this.#recover = false;
-    await this.#options.network.setPort(this.id, Number(new URL(answer.url).port));
+    await this.#options.network.setPort(this.id, Number(new URL(startup.url).port));
   }
 
   async kill(): Promise<void> {
@@ -74,25 +74,25 @@ export class ChaosNode {
     await this.#options.network.setPort(this.id, 0);
   }
 
-  /** While it does not run. */
+  /** Deletes the data directory. The node must be stopped. */
   wipe(): void {
     rmSync(this.#options.dataDir, { recursive: true, force: true });
   }
 
-  /** While it is stopped: keeps a copy of its directory for a later rollback. */
+  /** Copies the data directory for a later rollback. The node must be stopped. */
   snapshot(): void {
     rmSync(this.#snapshot, { recursive: true, force: true });
     if (existsSync(this.#options.dataDir)) cpSync(this.#options.dataDir, this.#snapshot, { recursive: true });
   }
 
-  /** While it is stopped. Without a snapshot this is a wipe. */
+  /** Restores the snapshot, or wipes the node if there is none. The node must be stopped. */
   rollBack({ recover }: { recover: boolean }): void {
     this.wipe();
     if (existsSync(this.#snapshot)) cpSync(this.#snapshot, this.#options.dataDir, { recursive: true });
     this.#recover ||= recover;
   }
 
-  /** While it is stopped. Without a finished backup this is a wipe. The next start makes a new backup. */
+  /** Restores the stopped node's backup, or wipes it if there is none. The next start takes a new backup. */
   async restore(): Promise<void> {
     const { dataDir } = this.#options;
     this.wipe();
@@ -114,11 +114,11 @@ export class ChaosNode {
     return (await this.#health()).some(({ id, status }) => id === nodeId && status === 'UP');
   }
 
-  /** Empty if it does not respond. */
+  /** Returns an empty list if the node does not respond. */
   async #health(): Promise<Health['nodes']> {
     try {
       const response = await fetch(`${this.#url}/api/health`, {
-        signal: AbortSignal.timeout(VOTES_TIMEOUT_MS),
+        signal: AbortSignal.timeout(HEALTH_TIMEOUT_MS),
       });
       const { nodes }: Health = JSON.parse(await response.text());
       return nodes;
@@ -139,19 +139,19 @@ export class ChaosNode {
     this.#running?.continue();
   }
 
-  /** From true time; it keeps that when it starts again. */
+  /** Sets the offset from the real time. It persists across restarts. */
   shiftClock(shiftMs: number): void {
     this.#clockShiftMs = shiftMs;
     this.#running?.shiftClock(shiftMs);
   }
 
-  /** Undefined: it works again. */
+  /** Makes disk writes fail, or clears the fault if undefined. */
   refuseWrites(refusal: DiskRefusal | undefined): void {
     if (refusal === undefined) this.#disk?.work();
     else this.#disk?.refuse(refusal);
   }
 
-  /** Another process under this node's id, which may end by itself at once. */
+  /** Starts a second process with this node's ID. It may exit immediately. */
   startTwin(folder: Fault['folder']): void {
     const { dataDir } = this.#options;
     this.#twin = this.#spawn(folder === 'the same folder' ? dataDir : this.#twinFolder);
@@ -179,7 +179,7 @@ export class ChaosNode {
       writeTimeoutMs: 1000,
       readTimeoutMs: 1000,
       hints: { backoffMs: 200, backoffMaxMs: 2000 },
-      // So that it looks while a clock is wrong.
+      // So that retention runs while a clock is wrong.
       retention: { intervalMs: 300 },
       // So that restored nodes have missed purges.
       tombstones: { purgeIntervalMs: 2000 },

@@ -1,22 +1,21 @@
 /**
- * Preloaded into a node (`--import`): its wall clock is wrong by as many milliseconds as the parent process says, at
- * the start in MENDLOG_CHAOS_CLOCK_MS, then in messages. What measures how long something takes stays right.
+ * Preloaded into a node (`--import`) to shift its wall clock. The parent sets the offset in milliseconds,
+ * first in MENDLOG_CHAOS_CLOCK_MS and then by IPC messages. The monotonic clock is unaffected.
  */
 
-/** What the parent says. */
-export interface ClockOrder {
+export interface ClockCommand {
   readonly clockShiftMs: number;
 }
 
-const RightDate = Date;
+const RealDate = Date;
 let shiftMs = Number(process.env.MENDLOG_CHAOS_CLOCK_MS ?? 0);
-const now = () => RightDate.now() + shiftMs;
+const now = () => RealDate.now() + shiftMs;
 
-process.on('message', (order: ClockOrder) => {
-  shiftMs = order.clockShiftMs;
+process.on('message', (command: ClockCommand) => {
+  shiftMs = command.clockShiftMs;
 });
-globalThis.Date = new Proxy(RightDate, {
-  apply: () => new RightDate(now()).toString(),
+globalThis.Date = new Proxy(RealDate, {
+  apply: () => new RealDate(now()).toString(),
   construct: (target, args, newTarget) =>
     Reflect.construct(target, args.length === 0 ? [now()] : args, newTarget),
   get: (target, name) => (name === 'now' ? now : Reflect.get(target, name)),

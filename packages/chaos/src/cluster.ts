@@ -1,17 +1,17 @@
-/** Three nodes and the network between them, and the faults that work on them now. */
+/** Three nodes, the network between them, and the currently active faults. */
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import { ChaosNode } from './chaos-node.js';
 import { type Fault, NODE_IDS, type NodeId } from './fault.js';
-import { passagesUnder } from './link-states.js';
+import { linkStatesUnder } from './link-states.js';
 import { Network } from './network.js';
 
 export interface ClusterOptions {
-  /** A folder for each node is made in it. */
+  /** Parent of the nodes' data directories. */
   readonly folder: string;
-  /** See failing-disk.ts; undefined: no disk fails. */
+  /** See failing-disk.ts. Undefined for no disk faults. */
   readonly failingDisk: string | undefined;
-  /** Something has ended that nobody has ended. */
+  /** Called if a process exits unexpectedly. */
   readonly onLost: (why: MendlogError) => void;
 }
 
@@ -27,7 +27,7 @@ export class Cluster implements AsyncDisposable {
     const network = await Network.start();
     const cluster = new Cluster(network, options);
     try {
-      await network.setPassages(passagesUnder([]));
+      await network.setLinkStates(linkStatesUnder([]));
       await Promise.all(cluster.nodes.map((node) => node.start()));
       return cluster;
     } catch (cause) {
@@ -44,7 +44,7 @@ export class Cluster implements AsyncDisposable {
     );
   }
 
-  /** Resolves when the fault works. */
+  /** Resolves once the fault is in effect. */
   async begin(fault: Fault): Promise<void> {
     this.#active.add(fault);
     const nodes = this.#nodesOf(fault);
@@ -65,7 +65,7 @@ export class Cluster implements AsyncDisposable {
       case 'clock':
         this.#setClocks();
         break;
-      // A node that finds its folder taken, or cannot write when it starts, rightly does not.
+      // Wait for pending starts: a node rightly fails to start if its directory is locked or unwritable.
       case 'disk':
         await this.#started();
         for (const node of nodes) node.refuseWrites(fault.refusal);
@@ -75,11 +75,11 @@ export class Cluster implements AsyncDisposable {
         for (const node of nodes) node.startTwin(fault.folder);
         break;
       default:
-        await this.#setPassages();
+        await this.#setLinkStates();
     }
   }
 
-  /** A node that was killed starts in the background: the next fault may meet it on its way. */
+  /** Killed nodes restart in the background, so the next fault can hit one during startup. */
   async end(fault: Fault): Promise<void> {
     this.#active.delete(fault);
     const nodes = this.#nodesOf(fault);
@@ -104,23 +104,23 @@ export class Cluster implements AsyncDisposable {
         await Promise.all(nodes.map((node) => node.endTwin()));
         break;
       default:
-        await this.#setPassages();
+        await this.#setLinkStates();
     }
   }
 
-  /** Ends all faults, and waits for nodes that start. */
+  /** Ends all faults and waits for restarting nodes. */
   async heal(): Promise<void> {
     for (const fault of [...this.#active]) await this.end(fault);
     await this.#started();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // What is killed ends, stopped or not.
+    // SIGKILL also ends a paused process.
     await Promise.all(this.nodes.map((node) => Promise.allSettled([node.kill(), node.endTwin()])));
     await this.network[Symbol.asyncDispose]();
   }
 
-  /** Of what only lost disks held nobody promises anything: while one has not been made good, no other is lost. */
+  /** Loses a disk only if the previous loss is repaired: data held only by lost disks is not guaranteed. */
   async #loseDisk(node: ChaosNode, kind: 'wipe' | 'restore' | 'rollback'): Promise<void> {
     const last = this.#lastWiped;
     const peers = this.nodes.filter((peer) => peer !== node);
@@ -133,11 +133,11 @@ export class Cluster implements AsyncDisposable {
     this.#lastWiped = node;
     if (kind === 'wipe') node.wipe();
     else if (kind === 'restore') await node.restore();
-    // Detection needs a peer that has seen the node further on, whichever of them it meets first.
+    // Detecting a rollback needs a peer that saw the node's later state, whichever peer it meets first.
     else node.rollBack({ recover: witnesses.includes(false) });
   }
 
-  /** The last fault that has not ended says how wrong each is. */
+  /** Gives each node the offset of its latest active clock fault. */
   #setClocks(): void {
     for (const node of this.nodes) {
       const faults = [...this.#active].filter(
@@ -147,11 +147,11 @@ export class Cluster implements AsyncDisposable {
     }
   }
 
-  async #setPassages(): Promise<void> {
-    await this.network.setPassages(passagesUnder([...this.#active]));
+  async #setLinkStates(): Promise<void> {
+    await this.network.setLinkStates(linkStatesUnder([...this.#active]));
   }
 
-  /** Resolves when no node is on its way. */
+  /** Resolves when no node is starting. */
   async #started(): Promise<void> {
     await Promise.all([...this.#starts]);
   }
@@ -171,7 +171,7 @@ export class Cluster implements AsyncDisposable {
   }
 }
 
-/** Clients are spread over the nodes: the network of one of them is theirs. */
+/** Spreads clients over the nodes. Each client shares the network links of its node. */
 export function neighbourOf(client: number): NodeId {
   return NODE_IDS[client % NODE_IDS.length] ?? 'node1';
 }

@@ -1,4 +1,4 @@
-/** A result as lines of text: each verdict, then everything in one line at the end. */
+/** Formats a result as lines of text: each verdict, then a one-line summary. */
 import { describeReport } from '@mendlog/sim';
 import { FAULT_KINDS } from './fault.js';
 import type { ChaosResult } from './run-chaos.js';
@@ -16,14 +16,13 @@ export function describeResult(result: ChaosResult): string[] {
     ...(codes.length === 0 ? [] : [`calls that failed: ${codes.join(', ')}`]),
     ...reports.flatMap(describeReport),
     failures.length === 0
-      ? 'ok    I2   all nodes healed and hold the same, and no call ended as it never may'
+      ? 'ok    I2   all nodes healed and converged, and no call failed unexpectedly'
       : `FAIL  I2   healing, nodes and calls: ${failures.length} failures`,
     ...failures.slice(0, FAILURES_SHOWN_MAX).map((why) => `      ${why}`),
     summaryOf(result),
   ];
 }
 
-/** The last line: everything counted. */
 function summaryOf(result: ChaosResult): string {
   const { history, faults, tally } = result;
   const count = (outcome: string) =>

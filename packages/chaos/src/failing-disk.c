@@ -1,8 +1,8 @@
-/*
- * Preloaded into a node: lets its databases meet a disk that refuses to write, while the file MENDLOG_CHAOS_DISK is
- * there. The file says what: "log 5 head once" is the database, the number of the error, what of a commit fails (its
- * pages, their flush, or the page at the file's head that makes them count), and whether it does so one time alone.
- * Writes to the journal count as pages of the log.
+/**
+ * Preloaded into a node: makes database writes fail while the file MENDLOG_CHAOS_DISK exists. The file
+ * describes the fault. "log 5 head once" gives the database, the errno, the part of a commit that fails (its
+ * pages, their flush, or the meta page at the head of the file), and whether it fails only once. Journal
+ * writes count as pages of the log.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -13,7 +13,7 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-/* LMDB has two heads, and writes them in turn. */
+/* LMDB has two meta pages ("head"), and alternates between them. */
 static const char *part_at(off64_t at) { return at < 2 * sysconf(_SC_PAGESIZE) ? "head" : "pages"; }
 
 static int is_refused(int fd, const char *part) {

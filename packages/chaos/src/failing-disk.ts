@@ -1,4 +1,4 @@
-/** Disks that refuse to write: a library that is preloaded into nodes, and the file that tells it what to refuse. */
+/** Disk fault injection: a library preloaded into nodes, and the control file that configures it. */
 import { execFile } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -9,7 +9,7 @@ import type { DiskRefusal } from './fault.js';
 
 const SOURCE = fileURLToPath(new URL('../src/failing-disk.c', import.meta.url));
 
-/** Builds the library into a folder, and resolves to its path; undefined where there is no Linux or no C compiler. */
+/** Builds the library in a directory and returns its path, or undefined without Linux and a C compiler. */
 export async function buildFailingDisk(folder: string): Promise<string | undefined> {
   if (process.platform !== 'linux') return undefined;
   const library = join(folder, 'failing-disk.so');
@@ -21,28 +21,27 @@ export async function buildFailingDisk(folder: string): Promise<string | undefin
   }
 }
 
-/** The disk of one node. */
 export class FailingDisk {
   readonly #library: string;
-  readonly #order: string;
+  readonly #controlFile: string;
 
-  /** `order`: the path of a file that nobody else uses. */
-  constructor(library: string, order: string) {
+  /** `controlFile` must be a path that nothing else uses. */
+  constructor(library: string, controlFile: string) {
     this.#library = library;
-    this.#order = order;
+    this.#controlFile = controlFile;
   }
 
-  /** What a process is started with whose disk this is. */
+  /** Environment variables for a process that uses this disk. */
   get environment(): Record<string, string> {
-    return { LD_PRELOAD: this.#library, MENDLOG_CHAOS_DISK: this.#order };
+    return { LD_PRELOAD: this.#library, MENDLOG_CHAOS_DISK: this.#controlFile };
   }
 
   refuse({ error, database, what, isOnce }: DiskRefusal): void {
     const number = constants.errno[error];
-    writeFileSync(this.#order, `${database} ${number} ${what} ${isOnce ? 'once' : 'always'}`);
+    writeFileSync(this.#controlFile, `${database} ${number} ${what} ${isOnce ? 'once' : 'always'}`);
   }
 
   work(): void {
-    rmSync(this.#order, { force: true });
+    rmSync(this.#controlFile, { force: true });
   }
 }

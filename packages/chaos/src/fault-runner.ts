@@ -1,4 +1,4 @@
-/** Carries out a schedule: each fault begins and ends at its time, and is counted and told. */
+/** Runs a schedule: starts and ends each fault on time, and counts and logs it. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster } from './cluster.js';
 import { describeFault, type Fault, type FaultKind } from './fault.js';
@@ -11,7 +11,7 @@ export interface FaultRun {
   readonly say: (line: string) => void;
 }
 
-/** How often each kind has begun. Resolves when the time is up; rejects when the signal aborts. */
+/** Resolves to the number of faults of each kind when the time is up. Rejects if the signal aborts. */
 export async function runFaults(run: FaultRun): Promise<Map<FaultKind, number>> {
   const { cluster, faults, lengthMs, signal, say } = run;
   const counts = new Map<FaultKind, number>();

@@ -1,8 +1,8 @@
 /**
- * What can be done to three nodes and the network between them, and what of them it takes away.
+ * The faults that can be injected into three nodes and their network, and their effect on availability.
  *
- * A way is one direction between two nodes: the bytes that the first sends to the second, whichever of the two
- * has opened the connection.
+ * A link is one direction between two nodes: the bytes that the first sends to the second, regardless of
+ * which one opened the connection.
  */
 import type { Passage } from '@mendlog/testing/link';
 
@@ -10,33 +10,33 @@ export const NODE_IDS = ['node1', 'node2', 'node3'] as const;
 export type NodeId = (typeof NODE_IDS)[number];
 
 export const FAULT_KINDS = [
-  /** SIGKILL, and a new start at the end. */
+  /** SIGKILL, then a restart. */
   'kill',
-  /** SIGKILL to all three at once, and a new start of all at the end. */
+  /** SIGKILL to all three nodes at once, then a restart of all. */
   'kill-all',
-  /** SIGKILL, and a new start with an empty folder; with its own, where another node has not caught up from such a loss. */
+  /** SIGKILL, then a restart with an empty directory, unless another node is still recovering from one. */
   'wipe',
-  /** As `wipe`, with a backup that it made after an earlier start. */
+  /** Like `wipe`, but restores a backup taken after an earlier start. */
   'restore',
-  /** As `wipe`, with the directory that an earlier kill left. Its peers have to notice. */
+  /** Like `wipe`, but restores the directory left by an earlier kill. The peers must detect this. */
   'rollback',
-  /** SIGSTOP, and SIGCONT at the end: its connections stay open, and nobody answers. */
+  /** SIGSTOP, then SIGCONT. Connections stay open but get no response. */
   'stop',
-  /** Nothing passes between a node and the two others; what was sent meanwhile arrives at the end. */
+  /** Holds all traffic between a node and the other two, and delivers it when the fault ends. */
   'isolate',
-  /** The same, and connections are broken at once: both sides know. */
+  /** Like `isolate`, but breaks the connections immediately, so both sides notice. */
   'refuse',
-  /** Nothing passes between two nodes, and the third reaches both. */
+  /** Holds traffic between two nodes. The third can reach both. */
   'split',
-  /** Nothing passes from one node to another; the way back is open. */
+  /** Holds traffic from one node to another. The reverse direction works. */
   'one-way',
-  /** What passes between a node and the others takes its time. */
+  /** Delays traffic between a node and the others. */
   'slow',
-  /** The wall clock of a node is wrong, and right again at the end. */
+  /** Shifts a node's wall clock. */
   'clock',
-  /** The disk of a node refuses to write. */
+  /** Makes a node's disk writes fail. */
   'disk',
-  /** Another process runs under the id of a node. */
+  /** Runs a second process with a node's ID. */
   'twin',
 ] as const;
 export type FaultKind = (typeof FAULT_KINDS)[number];
@@ -46,15 +46,15 @@ export interface Fault {
   /** Since the start of the run. */
   readonly atMs: number;
   readonly forMs: number;
-  /** Those that it is about: one, for `one-way` and `split` two, for `kill-all` all. */
+  /** The affected nodes: two for `one-way` and `split`, all for `kill-all`, otherwise one. */
   readonly nodes: readonly NodeId[];
-  /** Of `slow`: how long each piece of bytes takes. */
+  /** For `slow`: the delay of each chunk. */
   readonly delayMs?: number;
-  /** Of `clock`: how far it is ahead, or behind where this is negative. */
+  /** For `clock`: the offset, negative if the clock is behind. */
   readonly shiftMs?: number;
-  /** Of `disk`. */
+  /** For `disk`: which writes fail. */
   readonly refusal?: DiskRefusal;
-  /** Of `twin`: what the other process is started on. */
+  /** For `twin`: the data directory of the second process. */
   readonly folder?: 'the same folder' | 'an empty folder';
 }
 
@@ -62,19 +62,17 @@ export interface DiskRefusal {
   readonly error: 'EIO' | 'ENOSPC' | 'EDQUOT';
   /** Which of a node's two databases. */
   readonly database: 'log' | 'index';
-  /** What of a commit: its pages, their flush, or the page that makes them count. */
+  /** The part of a commit that fails: its pages, their flush, or the meta page. */
   readonly what: 'pages' | 'flush' | 'head';
-  /** The disk works again when it has refused one write. */
   readonly isOnce: boolean;
 }
 
-export interface Way {
+export interface DirectedLink {
   readonly from: NodeId;
   readonly to: NodeId;
 }
 
-/** The ways on which a fault works. */
-export function waysOf({ kind, nodes }: Fault): Way[] {
+export function linksOf({ kind, nodes }: Fault): DirectedLink[] {
   const [first, second] = nodes;
   if (first === undefined) return [];
   switch (kind) {
@@ -91,15 +89,15 @@ export function waysOf({ kind, nodes }: Fault): Way[] {
     case 'isolate':
     case 'refuse':
     case 'slow':
-      return NODE_IDS.filter((other) => other !== first).flatMap((other) => bothWays(first, other));
+      return NODE_IDS.filter((other) => other !== first).flatMap((other) => bothDirections(first, other));
     case 'split':
-      return second === undefined ? [] : bothWays(first, second);
+      return second === undefined ? [] : bothDirections(first, second);
     case 'one-way':
       return second === undefined ? [] : [{ from: first, to: second }];
   }
 }
 
-function bothWays(a: NodeId, b: NodeId): Way[] {
+function bothDirections(a: NodeId, b: NodeId): DirectedLink[] {
   return [
     { from: a, to: b },
     { from: b, to: a },
@@ -121,22 +119,22 @@ const SILENCING: ReadonlySet<FaultKind> = new Set([
   'disk',
 ]);
 
-/** Whether a node cannot acknowledge while this lasts: it does not run, or cannot write. */
+/** Whether the fault keeps a node from acknowledging writes: it is down, paused or cannot write. */
 function silences({ kind, nodes }: Fault, node: NodeId): boolean {
   return SILENCING.has(kind) && nodes.includes(node);
 }
 
-/** Whether this is done to a node's process or folder: only one such thing at a time. */
+/** Whether the fault affects a node's process or directory. Only one such fault may be active per node. */
 export function occupies(fault: Fault, node: NodeId): boolean {
   return silences(fault, node) || (fault.kind === 'twin' && fault.nodes.includes(node));
 }
 
-/** Whether two nodes run and hear each other: with these faults a quorum of three can still be had. */
+/** Whether a quorum survives these faults: two nodes are up and can reach each other. */
 export function canProgress(faults: readonly Fault[]): boolean {
   const closed = new Set(
     faults
       .filter((fault) => passageOf(fault) !== 'open')
-      .flatMap((fault) => waysOf(fault).map(({ from, to }) => `${from} ${to}`)),
+      .flatMap((fault) => linksOf(fault).map(({ from, to }) => `${from} ${to}`)),
   );
   const running = NODE_IDS.filter((node) => !faults.some((fault) => silences(fault, node)));
   return running.some((a) =>

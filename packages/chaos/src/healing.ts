@@ -1,6 +1,6 @@
 /**
- * Waits until the nodes have healed by themselves and says what they then hold: all alive, no hints left, no job of
- * anti-entropy open, and all three with the same digests. It polls, within a bound.
+ * Polls, with a timeout, until the cluster has healed itself: all nodes are up, no hints are pending, no
+ * anti-entropy job is running, and all three have the same digests.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { MendlogError } from '@mendlog/core';
@@ -8,16 +8,16 @@ import type { Health, HintStats, Jobs, Summary } from '@mendlog/node';
 import type { ChaosNode } from './chaos-node.js';
 
 const POLL_MS = 100;
-const ASK_TIMEOUT_MS = 5000;
+const REQUEST_TIMEOUT_MS = 5000;
 const HEALING_MAX_MS = 120_000;
 
 export interface Healed {
   readonly tookMs: number;
-  /** On each node. */
+  /** Records per node. */
   readonly records: number;
 }
 
-/** Rejects with READ_TIMEOUT, and what it last saw, where they do not become equal in time. */
+/** Rejects with READ_TIMEOUT and the last observed state if the nodes do not converge in time. */
 export async function untilHealed(nodes: readonly ChaosNode[], signal: AbortSignal): Promise<Healed> {
   const startedMs = performance.now();
   const healing = new Healing(nodes, signal, startedMs + HEALING_MAX_MS);
@@ -65,33 +65,36 @@ class Healing {
   async until(what: string, holds: () => Promise<boolean>): Promise<void> {
     for (;;) {
       let failure: unknown;
-      const isThere = await holds().catch((thrown: unknown) => {
+      const isMet = await holds().catch((thrown: unknown) => {
         failure = thrown;
         return false;
       });
-      if (isThere) return;
+      if (isMet) return;
       this.#signal.throwIfAborted();
       if (performance.now() > this.#deadlineMs) {
         const seen = failure === undefined ? this.#lastSeen : String(failure);
-        throw new MendlogError('READ_TIMEOUT', `waited in vain for ${what}; last seen: ${seen}`);
+        throw new MendlogError('READ_TIMEOUT', `timed out waiting for ${what}; last seen: ${seen}`);
       }
       await delay(POLL_MS, undefined, { signal: this.#signal });
     }
   }
 
-  async onEach<Answer>(path: string, init: RequestInit = {}): Promise<Answer[]> {
-    const answers = await Promise.all(
+  async onEach<Body>(path: string, init: RequestInit = {}): Promise<Body[]> {
+    const bodies = await Promise.all(
       this.#nodes.map(async ({ id, url }) => {
-        const signal = AbortSignal.any([this.#signal, AbortSignal.timeout(ASK_TIMEOUT_MS)]);
+        const signal = AbortSignal.any([this.#signal, AbortSignal.timeout(REQUEST_TIMEOUT_MS)]);
         const response = await fetch(`${url}${path}`, { ...init, signal });
         const text = await response.text();
         if (!response.ok)
-          throw new MendlogError('READ_TIMEOUT', `${id} answered ${path} with ${response.status}: ${text}`);
+          throw new MendlogError(
+            'READ_TIMEOUT',
+            `${id} responded to ${path} with ${response.status}: ${text}`,
+          );
         return text;
       }),
     );
-    this.#lastSeen = answers.map((text) => text.slice(0, SEEN_CHARS_MAX)).join(' | ');
-    return answers.map((text): Answer => JSON.parse(text));
+    this.#lastSeen = bodies.map((text) => text.slice(0, SEEN_CHARS_MAX)).join(' | ');
+    return bodies.map((text): Body => JSON.parse(text));
   }
 }
 

@@ -1,4 +1,4 @@
-/** What all replicas hold at the end: each key once more as the history's last gets, and the appended records. */
+/** Adds the final state to the history: a get of every key and all appended records, read at ALL. */
 import { type Client, textCodec } from '@mendlog/client';
 import type { FinalRecord, Operation } from '@mendlog/sim';
 import { KEYS, PARTITIONS, versionOf } from './chaos-client.js';
@@ -6,7 +6,7 @@ import type { Recorder } from './recorder.js';
 
 const ALL = { consistency: 'ALL' } as const;
 
-/** `number`: of the client that reads; `kept`: partitions with appends alone. Rejects as its calls do. */
+/** `number` identifies the client; `kept` lists the append-only partitions. Rejects if a call fails. */
 export async function readEverything(
   client: Client,
   { number, kept, recorder }: { number: number; kept: readonly string[]; recorder: Recorder },

@@ -1,8 +1,8 @@
-/** The state of all ways between nodes. */
+/** The state of every link between nodes. */
 import type { Passage } from '@mendlog/testing/link';
-import { type Fault, NODE_IDS, type NodeId, passageOf, waysOf } from './fault.js';
+import { type Fault, linksOf, NODE_IDS, type NodeId, passageOf } from './fault.js';
 
-export interface PassageState {
+export interface LinkState {
   readonly from: NodeId;
   readonly to: NodeId;
   readonly passage: Passage;
@@ -11,14 +11,14 @@ export interface PassageState {
 
 const SEVERITY: Readonly<Record<Passage, number>> = { open: 0, hold: 1, refuse: 2 };
 
-/** What these faults together make of each way: the worst of each. */
-export function passagesUnder(faults: readonly Fault[]): PassageState[] {
+/** The state of each link under these faults. The most severe fault wins. */
+export function linkStatesUnder(faults: readonly Fault[]): LinkState[] {
   return NODE_IDS.flatMap((from) =>
     NODE_IDS.map((to) => {
       let passage: Passage = 'open';
       let delayMs = 0;
       for (const fault of faults) {
-        if (!waysOf(fault).some((way) => way.from === from && way.to === to)) continue;
+        if (!linksOf(fault).some((link) => link.from === from && link.to === to)) continue;
         const one = passageOf(fault);
         if (SEVERITY[one] > SEVERITY[passage]) passage = one;
         delayMs = Math.max(delayMs, fault.delayMs ?? 0);

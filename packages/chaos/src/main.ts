@@ -2,8 +2,8 @@
 /**
  * The chaos command: `npm run chaos -- --seconds 60 --seed 7 --history FILE`.
  *
- * Status 0 where every check holds; 1 where one is violated, and then the history and the nodes' data stay; 2 where
- * the run could not be made; 128 and its number where a signal ended it.
+ * Exit status: 0 if all checks pass; 1 on a violation, in which case the history and node data are kept; 2 if
+ * the run could not be performed; 128 plus the signal number if interrupted.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
@@ -36,8 +36,8 @@ async function run(args: readonly string[], signal: AbortSignal): Promise<number
     const result = await runChaos({ options, folder, historyFile, signal, say: (line) => console.log(line) });
     isKept = violationsOf(result) > 0;
     if (isKept) {
-      console.log(`The same faults again: ${replay}`);
-      console.log(`The history is ${historyFile}, and the nodes' data lie in ${folder}.`);
+      console.log(`To reproduce: ${replay}`);
+      console.log(`The history is in ${historyFile}, and the node data is in ${folder}.`);
     }
     for (const line of describeResult(result)) console.log(line);
     return isKept ? VIOLATED : 0;

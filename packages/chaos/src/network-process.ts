@@ -1,22 +1,21 @@
 /**
- * The network between the nodes, as a process of its own: nine links, one for each node as seen from each. Its
- * parent says where the nodes listen and what passes; it answers each message when that holds. It ends with
- * its parent.
+ * The network between the nodes, run as a separate process: nine links, one from each node to each. The
+ * parent sends the nodes' ports and the link states, and each message is acknowledged once it is applied. The
+ * process exits with its parent.
  */
 import { Link, LinkGate } from '@mendlog/testing/link';
 import { NODE_IDS, type NodeId } from './fault.js';
-import type { PassageState } from './link-states.js';
+import type { LinkState } from './link-states.js';
 
-/** What the parent says. */
-export interface NetworkOrder {
+export interface NetworkCommand {
   readonly number: number;
-  /** Port by node; 0 where it does not run. */
+  /** Port by node; 0 if the node is down. */
   readonly ports: Readonly<Record<NodeId, number>>;
-  readonly passages: readonly PassageState[];
+  readonly linkStates: readonly LinkState[];
 }
 
-/** The number of the order that now holds; before any, what the links listen on. */
-export type NetworkAnswer =
+/** The number of the command just applied or, in the first message, the ports that the links listen on. */
+export type NetworkReply =
   | { readonly number: number }
   | { readonly links: readonly { readonly from: NodeId; readonly to: NodeId; readonly port: number }[] };
 
@@ -30,20 +29,20 @@ const gateOf = (from: NodeId, to: NodeId): LinkGate => {
 const links = NODE_IDS.flatMap((from) =>
   NODE_IDS.map((to) => ({ from, to, link: new Link({ out: gateOf(from, to), back: gateOf(to, from) }) })),
 );
-const answer = (message: NetworkAnswer) => void process.send?.(message);
+const reply = (message: NetworkReply) => void process.send?.(message);
 
-process.on('message', ({ number, ports, passages }: NetworkOrder) => {
-  for (const { from, to, passage, delayMs } of passages) gateOf(from, to).set(passage, delayMs);
+process.on('message', ({ number, ports, linkStates }: NetworkCommand) => {
+  for (const { from, to, passage, delayMs } of linkStates) gateOf(from, to).set(passage, delayMs);
   for (const { to, link } of links) {
     link.setTarget(ports[to]);
     link.enforce();
   }
-  answer({ number });
+  reply({ number });
 });
 process.once('disconnect', () => {
   for (const { link } of links) link.close();
 });
-answer({
+reply({
   links: await Promise.all(
     links.map(async ({ from, to, link }) => ({ from, to, port: await link.listen() })),
   ),

@@ -1,10 +1,10 @@
-/** The network process as its parent sees it: what each node may know of the others' addresses, and what passes. */
+/** The parent's handle to the network process: provides each node's peer URLs and sets link states. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { MendlogError } from '@mendlog/core';
 import type { NodeId } from './fault.js';
-import type { PassageState } from './link-states.js';
-import type { NetworkAnswer, NetworkOrder } from './network-process.js';
+import type { LinkState } from './link-states.js';
+import type { NetworkCommand, NetworkReply } from './network-process.js';
 
 const NETWORK_PROCESS = fileURLToPath(new URL('./network-process.js', import.meta.url));
 const HOST = '127.0.0.1';
@@ -15,19 +15,19 @@ export class Network implements AsyncDisposable {
   readonly #ports: Record<NodeId, number> = { node1: 0, node2: 0, node3: 0 };
   readonly #waiting = new Map<number, () => void>();
   #links: readonly { readonly from: NodeId; readonly to: NodeId; readonly port: number }[] = [];
-  #passages: readonly PassageState[] = [];
-  #nextOrder = 1;
+  #linkStates: readonly LinkState[] = [];
+  #nextCommand = 1;
 
   static async start(): Promise<Network> {
     const network = new Network();
     await new Promise<void>((resolve, reject) => {
-      network.#child.on('message', (answer: NetworkAnswer) => {
-        if ('links' in answer) {
-          network.#links = answer.links;
+      network.#child.on('message', (reply: NetworkReply) => {
+        if ('links' in reply) {
+          network.#links = reply.links;
           resolve();
-        } else network.#done(answer.number);
+        } else network.#done(reply.number);
       });
-      void network.#exited.then(() => reject(new MendlogError('INTERNAL', 'the network process has ended')));
+      void network.#exited.then(() => reject(new MendlogError('INTERNAL', 'the network process has exited')));
     });
     return network;
   }
@@ -38,28 +38,28 @@ export class Network implements AsyncDisposable {
       this.#child.once('error', () => resolve());
       this.#child.once('exit', () => resolve());
     });
-    // Whoever waits for an order that nobody carries out any more would wait for ever.
+    // Release waiting callers, or they would hang once the process has exited.
     void this.#exited.then(() => {
       for (const number of [...this.#waiting.keys()]) this.#done(number);
     });
   }
 
-  /** The addresses of all nodes for one node, its own included, and for clients beside it. */
+  /** The URLs of all nodes as seen from one node, including itself, and from the clients next to it. */
   urlsFor(node: NodeId): Record<string, string> {
     const mine = this.#links.filter(({ from }) => from === node);
     return Object.fromEntries(mine.map(({ to, port }) => [to, `http://${HOST}:${port}`]));
   }
 
-  /** Resolves when connections to the node lead there; 0: it does not run. */
+  /** Resolves once connections to the node are forwarded to this port. Use 0 if the node is down. */
   async setPort(node: NodeId, port: number): Promise<void> {
     this.#ports[node] = port;
-    await this.#order();
+    await this.#sync();
   }
 
-  /** Resolves when these hold. */
-  async setPassages(passages: readonly PassageState[]): Promise<void> {
-    this.#passages = passages;
-    await this.#order();
+  /** Resolves once the states are applied. */
+  async setLinkStates(linkStates: readonly LinkState[]): Promise<void> {
+    this.#linkStates = linkStates;
+    await this.#sync();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -67,16 +67,16 @@ export class Network implements AsyncDisposable {
     await this.#exited;
   }
 
-  async #order(): Promise<void> {
-    const order: NetworkOrder = {
-      number: this.#nextOrder++,
+  async #sync(): Promise<void> {
+    const command: NetworkCommand = {
+      number: this.#nextCommand++,
       ports: { ...this.#ports },
-      passages: this.#passages,
+      linkStates: this.#linkStates,
     };
-    if (!this.#child.connected) throw new MendlogError('INTERNAL', 'the network process has ended');
+    if (!this.#child.connected) throw new MendlogError('INTERNAL', 'the network process has exited');
     await new Promise<void>((resolve) => {
-      this.#waiting.set(order.number, resolve);
-      this.#child.send(order);
+      this.#waiting.set(command.number, resolve);
+      this.#child.send(command);
     });
   }
 

@@ -1,9 +1,9 @@
-/** The process of a node: what it says when it has started, and how it ended. */
+/** A node's child process: its startup message and its exit status. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { NodeOptions } from '@mendlog/node';
-import type { ClockOrder } from './clock-shift.js';
-import type { NodeAnswer } from './node-process.js';
+import type { ClockCommand } from './clock-shift.js';
+import type { StartupMessage } from './node-process.js';
 
 const NODE_PROCESS = fileURLToPath(new URL('./node-process.js', import.meta.url));
 const CLOCK_SHIFT = new URL('./clock-shift.js', import.meta.url).href;
@@ -37,21 +37,21 @@ export class NodeChild {
     });
   }
 
-  /** Where it listens, or why it does not; undefined where it ended before it said so. */
-  async answer(): Promise<NodeAnswer | undefined> {
+  /** The node's URL or startup error, or undefined if it exited before reporting either. */
+  async startup(): Promise<StartupMessage | undefined> {
     return await new Promise((resolve) => {
-      this.#child.once('message', (answer: NodeAnswer) => resolve(answer));
+      this.#child.once('message', (message: StartupMessage) => resolve(message));
       void this.exited.then(() => resolve(undefined));
     });
   }
 
-  /** How it ended, and the last that it said. */
+  /** The exit status and the end of stderr. */
   get ending(): string {
     const how = this.#child.signalCode ?? `status ${this.#child.exitCode}`;
     return `(${how}) ${this.#errors.trim()}`.trim();
   }
 
-  /** SIGKILL: no farewell, no flush. */
+  /** SIGKILL: no shutdown, no flush. */
   async kill(): Promise<void> {
     this.isKilled = true;
     this.#child.kill('SIGKILL');
@@ -67,8 +67,8 @@ export class NodeChild {
   }
 
   shiftClock(clockShiftMs: number): void {
-    const order: ClockOrder = { clockShiftMs };
-    // One that is ending is told with its next start.
-    if (this.#child.connected) this.#child.send(order, () => {});
+    const command: ClockCommand = { clockShiftMs };
+    // A process that is exiting gets the offset at its next start.
+    if (this.#child.connected) this.#child.send(command, () => {});
   }
 }

@@ -1,6 +1,6 @@
 /**
- * A node as a process: `node-process.js OPTIONS`, the options of createNode as JSON. It says where it listens, or why
- * it does not, and ends when its parent asks it to or is gone.
+ * Runs a node as a process: `node-process.js OPTIONS`, with the options of createNode as JSON. Reports its
+ * URL or startup error to the parent, and exits on SIGTERM or when the parent disconnects.
  */
 
 import { rmSync } from 'node:fs';
@@ -8,10 +8,10 @@ import { toMendlogError } from '@mendlog/core';
 import { createNode, type NodeOptions } from '@mendlog/node';
 import { backupOf, hasBackup } from './node-backup.js';
 
-/** What it says, once. */
-export type NodeAnswer = { readonly url: string } | { readonly failure: string };
+/** The only message sent to the parent. */
+export type StartupMessage = { readonly url: string } | { readonly failure: string };
 
-const answer = (message: NodeAnswer) => void process.send?.(message);
+const report = (message: StartupMessage) => void process.send?.(message);
 const options: NodeOptions = JSON.parse(process.argv[2] ?? '{}');
 const stopped = new Promise<void>((resolve) => {
   process.once('SIGTERM', resolve);
@@ -20,7 +20,7 @@ const stopped = new Promise<void>((resolve) => {
 
 try {
   await using node = await createNode(options);
-  answer({ url: node.url });
+  report({ url: node.url });
   const { dataDir = '' } = options;
   if (!hasBackup(dataDir)) {
     rmSync(backupOf(dataDir), { recursive: true, force: true });
@@ -29,7 +29,7 @@ try {
   }
   await stopped;
 } catch (thrown) {
-  answer({ failure: toMendlogError(thrown).message });
+  report({ failure: toMendlogError(thrown).message });
   process.exitCode = 1;
 }
 if (process.connected) process.disconnect();

@@ -7,12 +7,12 @@ export interface ChaosOptions {
   readonly seconds: number;
   readonly seed: number;
   readonly clients: number;
-  /** Clients that create, configure, trim and drop partitions of their own, beside the others. */
+  /** Number of additional clients that create, configure, trim and drop their own partitions. */
   readonly keepers: number;
-  /** Of the history. Undefined: in the run's temporary folder, which stays where something was violated. */
+  /** Path of the history file. Defaults to the run's temporary directory, which is kept on a violation. */
   readonly history: string | undefined;
   readonly schedule: Schedule;
-  /** The kinds that happen. */
+  /** The kinds of fault to inject. */
   readonly faults: readonly FaultKind[];
 }
 
@@ -22,13 +22,13 @@ type Schedule = (typeof SCHEDULES)[number];
 export const USAGE =
   'npm run chaos -- [--seconds 60] [--seed N] [--history FILE] [--clients 8] [--keepers 2] [--schedule random|one-of-each] [--faults kill,clock]';
 
-const SECONDS = { least: 5, most: 86_400 };
-const SEED = { least: 0, most: 2 ** 32 - 1 };
-const CLIENTS = { least: 1, most: 64 };
-const KEEPERS = { least: 0, most: 16 };
-const USUAL_KEEPERS = 2;
+const SECONDS = { min: 5, max: 86_400 };
+const SEED = { min: 0, max: 2 ** 32 - 1 };
+const CLIENTS = { min: 1, max: 64 };
+const KEEPERS = { min: 0, max: 16 };
+const KEEPERS_DEFAULT = 2;
 
-/** Throws BAD_CONFIG with one sentence. `randomSeed` is taken where none is given. */
+/** Throws BAD_CONFIG for invalid options. `randomSeed` is used if `--seed` is absent. */
 export function parseOptions(args: readonly string[], randomSeed: number): ChaosOptions {
   const given = parsed(args);
   const schedule = SCHEDULES.find((one) => one === given.schedule);
@@ -48,15 +48,15 @@ export function parseOptions(args: readonly string[], randomSeed: number): Chaos
   };
 }
 
-/** What to type to have the same faults at the same times again. */
+/** The command that reproduces the same fault schedule. */
 export function replayCommand({ seconds, seed, clients, keepers, schedule, faults }: ChaosOptions): string {
   const planned = schedule === 'random' ? '' : ` --schedule ${schedule}`;
   const chosen = faults === FAULT_KINDS ? '' : ` --faults ${faults.join(',')}`;
-  const kept = keepers === USUAL_KEEPERS ? '' : ` --keepers ${keepers}`;
+  const kept = keepers === KEEPERS_DEFAULT ? '' : ` --keepers ${keepers}`;
   return `npm run chaos -- --seconds ${seconds} --seed ${seed} --clients ${clients}${kept}${planned}${chosen}`;
 }
 
-/** In the order of all, whatever order they are given in. */
+/** Returns the kinds in the order of FAULT_KINDS, regardless of input order. */
 function kindsOf(text: string): FaultKind[] {
   const names = text.split(',').map((name) => name.trim());
   const unknown = names.find((name) => !FAULT_KINDS.some((kind) => kind === name));
@@ -76,7 +76,7 @@ function parsed(args: readonly string[]) {
         seconds: { type: 'string', default: '60' },
         seed: { type: 'string' },
         clients: { type: 'string', default: '8' },
-        keepers: { type: 'string', default: String(USUAL_KEEPERS) },
+        keepers: { type: 'string', default: String(KEEPERS_DEFAULT) },
         history: { type: 'string' },
         schedule: { type: 'string', default: 'random' },
         faults: { type: 'string' },
@@ -87,11 +87,8 @@ function parsed(args: readonly string[]) {
   }
 }
 
-function integer(option: string, text: string, { least, most }: { least: number; most: number }): number {
+function integer(option: string, text: string, { min, max }: { min: number; max: number }): number {
   const value = Number(text);
-  if (text.trim() !== '' && Number.isInteger(value) && value >= least && value <= most) return value;
-  throw new MendlogError(
-    'BAD_CONFIG',
-    `${option} is "${text}": expected an integer from ${least} to ${most}`,
-  );
+  if (text.trim() !== '' && Number.isInteger(value) && value >= min && value <= max) return value;
+  throw new MendlogError('BAD_CONFIG', `${option} is "${text}": expected an integer from ${min} to ${max}`);
 }

@@ -1,4 +1,4 @@
-/** What the code of a failed call says of its outcome, by docs/errors.md. */
+/** Maps the error code of a failed call to its outcome, following docs/errors.md. */
 import type { ErrorCode } from '@mendlog/client';
 import type { OperationKind, Outcome } from '@mendlog/sim';
 
@@ -14,9 +14,9 @@ const REFUSED: ReadonlySet<ErrorCode> = new Set([
   'TRIMMED',
   'FENCED',
 ]);
-/** The caller cannot know. CLOSED: a node that ends says it of calls that it has sent on. */
+/** The outcome is unknown. A node that is shutting down returns CLOSED for calls it has forwarded. */
 const UNKNOWN: ReadonlySet<ErrorCode> = new Set(['WRITE_TIMEOUT', 'CONNECTION_LOST', 'CLOSED']);
-const OF_READS: ReadonlySet<ErrorCode> = new Set([
+const READ_ERRORS: ReadonlySet<ErrorCode> = new Set([
   'UNAVAILABLE',
   'OVERLOADED',
   'REQUEST_TIMEOUT',
@@ -26,26 +26,26 @@ const OF_READS: ReadonlySet<ErrorCode> = new Set([
   'CLOSED',
 ]);
 
-/** Of whole partitions: there is none, or there is one already. */
-const OF_CHANGES: ReadonlySet<ErrorCode> = new Set(['NOT_FOUND', 'PARTITION_EXISTS']);
+/** Errors of partition changes: the partition is missing, or already exists. */
+const CHANGE_ERRORS: ReadonlySet<ErrorCode> = new Set(['NOT_FOUND', 'PARTITION_EXISTS']);
 
-/** A change reads first, and its outcome is unknown then: it has several steps. */
+/** A change has several steps, including a read. If that times out, the outcome is unknown. */
 const WHILE_CHANGING: ErrorCode = 'READ_TIMEOUT';
 
-/** A change is one of a whole partition; the history has those that remove records, as trims. */
+/** A `change` affects a whole partition. The history records those that remove records, as trims. */
 export type CalledKind = OperationKind | 'scan' | 'change';
 
-/** A read that failed has told nothing; of a write whose code says nothing the outcome is unknown. */
+/** A failed read has no effect. A failed write has an unknown outcome unless its code rules that out. */
 export function outcomeOf(kind: CalledKind, code: ErrorCode): Exclude<Outcome, 'ok'> {
   if (kind === 'get' || kind === 'scan') return 'fail';
-  // It has several steps, and the last one may be what was refused.
-  if (kind === 'change') return OF_CHANGES.has(code) ? 'fail' : 'unknown';
+  // A change has several steps, and only the last may have been rejected.
+  if (kind === 'change') return CHANGE_ERRORS.has(code) ? 'fail' : 'unknown';
   return REFUSED.has(code) ? 'fail' : 'unknown';
 }
 
-/** Whether a call may end with this when nodes and network fail. */
+/** Whether node and network faults can explain this error. */
 export function isExpected(kind: CalledKind, code: ErrorCode): boolean {
-  if (kind === 'get' || kind === 'scan') return OF_READS.has(code);
-  if (kind === 'change' && (OF_CHANGES.has(code) || code === WHILE_CHANGING)) return true;
+  if (kind === 'get' || kind === 'scan') return READ_ERRORS.has(code);
+  if (kind === 'change' && (CHANGE_ERRORS.has(code) || code === WHILE_CHANGING)) return true;
   return REFUSED.has(code) || UNKNOWN.has(code);
 }

@@ -1,4 +1,4 @@
-/** Calls about whole partitions, over REST: the client has none for them. */
+/** Partition administration over the REST API. */
 import { isErrorCode, MendlogError, type PartitionOptions } from '@mendlog/core';
 import type { Partitions } from '@mendlog/node';
 
@@ -29,14 +29,14 @@ export class PartitionCalls {
     return await this.#call('DELETE', `/${partition}`);
   }
 
-  /** Rejects with the code that the node answered with, or CONNECTION_LOST where no answer came. */
+  /** Rejects with the node's error code, or with CONNECTION_LOST if there was no response. */
   async #call(method: string, path: string, body?: object): Promise<PartitionState> {
-    const answer = await this.#fetch(`${this.#url}/api/partitions${path}`, {
+    const result = await this.#fetch(`${this.#url}/api/partitions${path}`, {
       method,
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
       signal: AbortSignal.timeout(this.#timeoutMs),
     });
-    const { isOk, text } = answer;
+    const { isOk, text } = result;
     if (isOk) return JSON.parse(text);
     const { code, detail }: { code?: unknown; detail?: unknown } = JSON.parse(text);
     throw new MendlogError(isErrorCode(code) ? code : 'INTERNAL', String(detail));
@@ -47,7 +47,7 @@ export class PartitionCalls {
       const response = await fetch(url, init);
       return { isOk: response.ok, text: await response.text() };
     } catch (cause) {
-      throw new MendlogError('CONNECTION_LOST', `no answer came: ${String(cause)}`, { cause });
+      throw new MendlogError('CONNECTION_LOST', `no response: ${String(cause)}`, { cause });
     }
   }
 }

@@ -1,7 +1,7 @@
 /**
- * A client that creates, fills, configures, trims and drops partitions of its own, one call after another. What it was
- * told goes into the history: an append that was acknowledged is there in the end, unless a trim or a drop may have
- * taken it.
+ * A client that creates, fills, configures, trims and drops its own partitions, one call at a time. Results
+ * go into the history: an acknowledged append must exist at the end, unless a trim or drop may have removed
+ * it.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, textCodec } from '@mendlog/client';
@@ -24,11 +24,11 @@ const WEIGHTS: readonly (readonly [step: Step, weight: number])[] = [
 ];
 const PARTITIONS_EACH = 3;
 const PAUSE_MS_MAX = 20;
-/** No run is as long: what retention removes is lost. */
+/** Longer than any run, so a record removed by retention counts as lost. */
 const RETENTION = { maxAgeMs: 2 * 86_400_000 };
 
 export interface PartitionWorkloadOptions {
-  /** Of the client in the history. */
+  /** The client's number in the history. */
   readonly number: number;
   readonly client: Client;
   readonly calls: PartitionCalls;
@@ -37,7 +37,7 @@ export interface PartitionWorkloadOptions {
   readonly tally: Tally;
 }
 
-/** The partitions of the keeper with this number. */
+/** The partitions owned by the client with this number. */
 export function keptBy(number: number): string[] {
   return Array.from({ length: PARTITIONS_EACH }, (_, i) => `kept-${number}-${i}`);
 }
@@ -52,7 +52,7 @@ export class PartitionWorkload {
     this.#options = options;
   }
 
-  /** Until it is told to stop, or the history is full. Rejects only where the history cannot be written. */
+  /** Runs until aborted or the history is full. Rejects only if the history cannot be written. */
   async run(signal: AbortSignal): Promise<void> {
     const { number, seeded, recorder } = this.#options;
     while (!signal.aborted && !recorder.isFull) {
@@ -105,7 +105,7 @@ export class PartitionWorkload {
     await recorder.add({ ...about, version, start, end: recorder.now(), outcome });
   }
 
-  /** A trim, or a drop, whose answer says how far it went. */
+  /** Performs a trim or a drop. A drop's response shows how far it removed records. */
   async #remove(
     step: 'trim' | 'drop',
     partition: string,
@@ -142,7 +142,7 @@ export class PartitionWorkload {
   }
 }
 
-/** Null where the node that answered has records still: it learns of the drop from the others, and has not told how far it goes. */
+/** Null if the responding node still has records: it has yet to learn how far the drop reaches. */
 function droppedTo(state: PartitionState | undefined): number | null {
   return state === undefined || state.records > 0 ? null : state.trimmedTo;
 }

@@ -1,13 +1,13 @@
 /**
- * The history of a run: in memory for the checks, and in a file line by line as it comes, so that a run that is
- * broken off leaves what it saw. It is bounded as every history is: the run ends when it is full.
+ * Records a run's history in memory for the checks, and streams it to a file so that an aborted run leaves
+ * its history behind. The size is bounded: the run ends when the history is full.
  */
 import { once } from 'node:events';
 import { createWriteStream, type WriteStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { encodeLine, HISTORY_LIMITS, type History, HistoryCollector, type HistoryLine } from '@mendlog/sim';
 
-/** Room for what is under way when it is full, and for the last reads. */
+/** Lines reserved for calls in flight when the history fills up, and for the final reads. */
 const RESERVED = 1000;
 
 export class Recorder implements AsyncDisposable {
@@ -18,7 +18,7 @@ export class Recorder implements AsyncDisposable {
   readonly #startNs = process.hrtime.bigint();
   #lines = 0;
 
-  /** Rejects where the file cannot be written. */
+  /** Rejects if the file cannot be written. */
   static async open(path: string, options: { linesMax?: number } = {}): Promise<Recorder> {
     const handle = await open(path, 'w');
     return new Recorder(createWriteStream(path, { fd: handle }), options.linesMax ?? HISTORY_LIMITS.linesMax);
@@ -28,7 +28,7 @@ export class Recorder implements AsyncDisposable {
     this.#file = file;
     this.#linesMax = linesMax;
     this.#ended = once(file, 'close');
-    // Whoever writes next, or closes, is told.
+    // The error surfaces on the next write or on close.
     this.#ended.catch(() => {});
   }
 
@@ -36,12 +36,12 @@ export class Recorder implements AsyncDisposable {
     return this.#lines >= this.#linesMax - RESERVED;
   }
 
-  /** Nanoseconds since the start, of the one clock of all clients. */
+  /** Nanoseconds since the start, on a clock shared by all clients. */
   now(): number {
     return Number(process.hrtime.bigint() - this.#startNs);
   }
 
-  /** Resolves when the file takes more. */
+  /** Resolves when the file can accept more data. */
   async add(line: HistoryLine): Promise<void> {
     this.#collector.add(line);
     this.#lines++;
@@ -53,7 +53,7 @@ export class Recorder implements AsyncDisposable {
     return this.#collector.history();
   }
 
-  /** Resolves when all is in the file. */
+  /** Resolves when everything is written to the file. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#file.end();
     await this.#ended;

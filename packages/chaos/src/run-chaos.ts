@@ -19,14 +19,14 @@ import { keptBy, PartitionWorkload } from './partition-workload.js';
 import { Recorder } from './recorder.js';
 import { oneOfEach, randomSchedule } from './schedule.js';
 
-/** Above the nodes' own time-outs, so that they answer first where they can. */
+/** Longer than the nodes' own timeouts, so that they respond first if they can. */
 const CALL_TIMEOUT_MS = 2500;
-/** At the end there is a lot to read, and a healed cluster to read it from. */
+/** The final reads are large, and run against a healed cluster. */
 const LAST_READS_TIMEOUT_MS = 30_000;
-/** Nodes that have started find each other within a second or two. */
+/** Newly started nodes find each other within a second or two. */
 const FIRST_TRIES_MAX = 100;
 const FIRST_PAUSE_MS = 100;
-/** Longer than a run may be. */
+/** Longer than the longest run. */
 const KEPT_MS = 2 * 86_400_000;
 
 export interface ChaosResult {
@@ -34,20 +34,20 @@ export interface ChaosResult {
   readonly faults: ReadonlyMap<FaultKind, number>;
   readonly tally: Tally;
   readonly reports: readonly CheckReport[];
-  /** What no check of a history says: nodes that ended or did not heal, calls that ended as they never may. */
+  /** Failures outside the history checks: nodes that exited or did not heal, and unexpected errors. */
   readonly failures: readonly string[];
 }
 
 export interface ChaosRun {
   readonly options: ChaosOptions;
-  /** Data of the nodes. */
+  /** Directory for the nodes' data. */
   readonly folder: string;
   readonly historyFile: string;
   readonly signal: AbortSignal;
   readonly say: (line: string) => void;
 }
 
-/** Rejects where it cannot be carried out, or the signal aborts it. Nothing is left running. */
+/** Rejects if the run cannot be performed or the signal aborts. Leaves no process running. */
 export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
   const { options, folder, historyFile, signal, say } = run;
   await using recorder = await Recorder.open(historyFile);
@@ -59,7 +59,8 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
   };
   const failingDisk = options.faults.includes('disk') ? await buildFailingDisk(folder) : undefined;
   const kinds = options.faults.filter((kind) => kind !== 'disk' || failingDisk !== undefined);
-  if (kinds.length < options.faults.length) say('no disk fails: that takes Linux and a C compiler (cc)');
+  if (kinds.length < options.faults.length)
+    say('skipping disk faults: they need Linux and a C compiler (cc)');
   await using cluster = await Cluster.start({ folder: join(folder, 'nodes'), failingDisk, onLost });
   await keepForDays(cluster, signal);
   const judge = new ScanJudge();
@@ -81,7 +82,7 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
         return caller.run(AbortSignal.any([isOver.signal, broken]));
       }),
     );
-    // Somebody waits for it in any case, below.
+    // `work` is still awaited below.
     work.catch((thrown: unknown) => lost.abort(thrown));
     const lengthMs = options.seconds * 1000;
     const schedule =
@@ -112,7 +113,7 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
   return { history, faults, tally, reports: [...checkHistory(history), ...judge.reports()], failures };
 }
 
-/** Retention looks at one of the partitions, and has nothing to remove: only a clock may tell otherwise. */
+/** Enables retention on one partition. It has nothing to remove unless a wrong clock misleads it. */
 async function keepForDays(cluster: Cluster, signal: AbortSignal): Promise<void> {
   const calls = new PartitionCalls(cluster.nodes[0]?.url ?? '', CALL_TIMEOUT_MS);
   for (let left = FIRST_TRIES_MAX; ; left--) {
@@ -121,7 +122,7 @@ async function keepForDays(cluster: Cluster, signal: AbortSignal): Promise<void>
       return;
     } catch (thrown) {
       const { code } = toMendlogError(thrown);
-      // One of the tries before came about, and nobody was told.
+      // An earlier attempt succeeded, but its response was lost.
       if (code === 'PARTITION_EXISTS') return;
       if (left === 0 || !isExpected('change', code)) throw thrown;
     }
@@ -129,7 +130,7 @@ async function keepForDays(cluster: Cluster, signal: AbortSignal): Promise<void>
   }
 }
 
-/** It knows only the node beside it, and finds the others where that one says they are. */
+/** Creates a client that is seeded with its neighbouring node only, and discovers the others from it. */
 function clientBeside(
   cluster: Cluster,
   number: number,

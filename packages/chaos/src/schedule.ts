@@ -1,18 +1,18 @@
 /**
- * Which faults come when, from a seed. Faults overlap, so that a node dies while another one is cut off; but for at
- * least half of any time from the start two nodes run, hear each other and have had time to recover: a run in
+ * Generates a fault schedule from a seed. Faults overlap, so that a node can die while another is isolated.
+ * But for at least half of any prefix of the run, two nodes are up, connected and recovered, because a run in
  * which nothing succeeds proves nothing.
  */
 
 import { Seeded } from '@mendlog/core/conformance';
 import { canProgress, type Fault, type FaultKind, NODE_IDS, occupies } from './fault.js';
 
-/** Nothing happens at first: the clients find their nodes. */
+/** No faults at first, while the clients discover the nodes. */
 const CALM_MS = 500;
-/** How long after a fault nodes may take to find each other: a heartbeat that is missing counts after 1.5 s. */
+/** Time allowed for nodes to reconnect after a fault. A missing heartbeat is detected after 1.5 s. */
 const RECOVERY_MS = 1500;
 const TRIES_MAX = 20;
-/** Of a schedule; far above what a run of a day has. */
+/** Maximum faults per schedule; far more than a day-long run has. */
 const FAULTS_MAX = 100_000;
 
 const WEIGHTS: Readonly<Record<FaultKind, number>> = {
@@ -33,7 +33,7 @@ const WEIGHTS: Readonly<Record<FaultKind, number>> = {
 };
 const SECOND_MS = 1000;
 const HOUR_MS = 3_600_000;
-/** From what a machine drifts in a month to a wrong date. */
+/** Ranges from a month of clock drift to a wrong date. */
 const CLOCK_SHIFTS_MS = [5 * SECOND_MS, 2 * 60 * SECOND_MS, 4 * HOUR_MS, 72 * HOUR_MS];
 
 export function randomSchedule(seed: number, lengthMs: number, kinds: readonly FaultKind[]): Fault[] {
@@ -45,15 +45,15 @@ export function randomSchedule(seed: number, lengthMs: number, kinds: readonly F
     if (fault === undefined) nowMs += RECOVERY_MS;
     else {
       faults.push(fault);
-      // One of three is met by the next one.
-      const isMet = seeded.below(3) === 0;
-      nowMs += isMet ? seeded.between(0, fault.forMs) : fault.forMs + seeded.between(100, 2000);
+      // One in three faults overlaps with the next.
+      const overlaps = seeded.below(3) === 0;
+      nowMs += overlaps ? seeded.between(0, fault.forMs) : fault.forMs + seeded.between(100, 2000);
     }
   }
   return faults;
 }
 
-/** One fault of each kind, one after another, the same in each run of this length. */
+/** One fault of each kind in sequence. The schedule depends only on the arguments. */
 export function oneOfEach(lengthMs: number, kinds: readonly FaultKind[]): Fault[] {
   const eachMs = Math.floor((lengthMs - CALM_MS) / kinds.length);
   return kinds.map((kind, i) => ({
@@ -64,7 +64,7 @@ export function oneOfEach(lengthMs: number, kinds: readonly FaultKind[]): Fault[
   }));
 }
 
-/** Undefined where none was found that the faults so far allow. */
+/** Returns undefined if no candidate is compatible with the earlier faults. */
 function nextFault(
   seeded: Seeded,
   faults: readonly Fault[],
@@ -76,7 +76,7 @@ function nextFault(
     const wantedMs = kind === 'kill-all' ? seeded.between(100, 1000) : seeded.between(300, 4000);
     const forMs = Math.min(wantedMs, lengthMs - nowMs);
     const fault = { ...subjectOf(seeded, kind), kind, atMs: nowMs, forMs };
-    if (faults.some((other) => isOneTooMany(other, fault))) continue;
+    if (faults.some((other) => conflicts(other, fault))) continue;
     if (blockedMs([...faults, fault]) <= (nowMs + forMs) / 2) return fault;
   }
   return undefined;
@@ -110,13 +110,13 @@ function subjectOf(seeded: Seeded, kind: FaultKind): Omit<Fault, 'kind' | 'atMs'
   }
 }
 
-/** A process is not stopped while it is killed, nor the other way round. */
-function isOneTooMany(earlier: Fault, fault: Fault): boolean {
+/** Two faults must not affect the same process at once, such as a kill and a pause. */
+function conflicts(earlier: Fault, fault: Fault): boolean {
   if (earlier.atMs + earlier.forMs < fault.atMs) return false;
   return fault.nodes.some((node) => occupies(earlier, node) && occupies(fault, node));
 }
 
-/** How long no two nodes run and hear each other, what they need to recover included. */
+/** Total time without a quorum, including the recovery time after each fault. */
 export function blockedMs(faults: readonly Fault[]): number {
   const edges = faults.flatMap(({ atMs, forMs }) => [atMs, atMs + forMs + RECOVERY_MS]).sort((a, b) => a - b);
   let sum = 0;

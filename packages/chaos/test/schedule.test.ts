@@ -1,4 +1,4 @@
-// Schedules of faults: the same for a seed, never too much at once, and of every kind.
+// Fault schedules: deterministic for a seed, never too disruptive, and covering every kind.
 import { describe, expect, test } from 'vitest';
 import { canProgress, FAULT_KINDS, type Fault, type FaultKind, NODE_IDS, occupies } from '../src/fault.js';
 import { blockedMs, oneOfEach, randomSchedule } from '../src/schedule.js';
@@ -11,12 +11,12 @@ function fault(kind: FaultKind, nodes: Fault['nodes'], atMs = 0): Fault {
 }
 
 describe('schedule', () => {
-  test('schedule: a seed gives the same faults again, another one others', () => {
+  test('schedule: the same seed gives the same faults, and another seed different ones', () => {
     expect(randomSchedule(7, MINUTE_MS, FAULT_KINDS)).toEqual(randomSchedule(7, MINUTE_MS, FAULT_KINDS));
     expect(randomSchedule(7, MINUTE_MS, FAULT_KINDS)).not.toEqual(randomSchedule(8, MINUTE_MS, FAULT_KINDS));
   });
 
-  test('schedule: half of the time a quorum can be had, and all faults end in time (seeds=200)', () => {
+  test('schedule: a quorum is available half of the time, and all faults end in time (seeds=200)', () => {
     for (const seed of SEEDS) {
       const faults = randomSchedule(seed, MINUTE_MS, FAULT_KINDS);
       expect(faults.length, `seed ${seed}`).toBeGreaterThan(5);
@@ -26,7 +26,7 @@ describe('schedule', () => {
     }
   });
 
-  test('schedule: one thing at a time is done to a process or its folder (seeds=200)', () => {
+  test('schedule: only one fault at a time affects a process or its directory (seeds=200)', () => {
     for (const seed of SEEDS) {
       const faults = randomSchedule(seed, MINUTE_MS, FAULT_KINDS);
       for (const node of NODE_IDS) {
@@ -39,7 +39,7 @@ describe('schedule', () => {
     }
   });
 
-  test('schedule: over some seeds every kind comes, and faults overlap (seeds=200)', () => {
+  test('schedule: over some seeds every kind occurs, and faults overlap (seeds=200)', () => {
     const all = SEEDS.map((seed) => randomSchedule(seed, MINUTE_MS, FAULT_KINDS));
     expect(new Set(all.flat().map(({ kind }) => kind))).toEqual(new Set(FAULT_KINDS));
     const overlapping = all.filter((faults) =>
@@ -48,7 +48,7 @@ describe('schedule', () => {
     expect(overlapping.length).toBeGreaterThan(SEEDS.length / 2);
   });
 
-  test('schedule: only chosen kinds come, and none without any (seeds=200)', () => {
+  test('schedule: only chosen kinds occur, and none if the list is empty (seeds=200)', () => {
     for (const seed of SEEDS) {
       const kinds = new Set(randomSchedule(seed, MINUTE_MS, ['clock', 'kill']).map(({ kind }) => kind));
       expect([...kinds].sort(), `seed ${seed}`).toEqual(['clock', 'kill']);
@@ -86,7 +86,7 @@ describe('faults', () => {
     ],
     ['a wrong clock and a twin', [fault('clock', ['node1']), fault('twin', ['node2'])], true],
     ['two pairs split', [fault('split', ['node1', 'node2']), fault('split', ['node2', 'node3'])], true],
-  ])('faults: whether two nodes run and hear each other (%s)', (_, faults, can) => {
+  ])('faults: whether two nodes are up and connected (%s)', (_, faults, can) => {
     expect(canProgress(faults)).toBe(can);
   });
 });

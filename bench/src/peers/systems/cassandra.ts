@@ -1,4 +1,4 @@
-/** Apache Cassandra with a commit log that flushes before it answers. Drivers want one port, so each node has an address. */
+/** Apache Cassandra, flushing before it acknowledges. Drivers need one port, so each node has its own IP. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

@@ -1,4 +1,4 @@
-/** Mendlog with its defaults. There is an address for each partition, that of its coordinator, and then those of all nodes. */
+/** Mendlog with its defaults. Its addresses are each partition's coordinator, followed by all nodes. */
 import { bytesCodec, createClient } from '@mendlog/client';
 import { preferenceList } from '@mendlog/core';
 import { ClusterNodes } from '../../cluster/cluster-nodes.js';

@@ -1,4 +1,4 @@
-/** NATS JetStream: file streams of three replicas that flush every write. A stream's address is its leader's, which saves a hop. */
+/** NATS JetStream: three-replica file streams that flush every write. Clients connect to each leader. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '../../cluster/free-ports.js';

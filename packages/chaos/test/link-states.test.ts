@@ -1,11 +1,11 @@
-// What faults together make of the ways between nodes.
+// The combined effect of faults on the links between nodes.
 import { describe, expect, test } from 'vitest';
-import { passagesUnder } from '../src/link-states.js';
+import { linkStatesUnder } from '../src/link-states.js';
 
-describe('passages', () => {
-  test('passages: faults together make the worst of each way', () => {
+describe('link states', () => {
+  test('link states: the most severe fault determines each link', () => {
     const about = { atMs: 0, forMs: 1000 };
-    const states = passagesUnder([
+    const states = linkStatesUnder([
       { ...about, kind: 'slow', nodes: ['node1'], delayMs: 50 },
       { ...about, kind: 'one-way', nodes: ['node1', 'node2'] },
       { ...about, kind: 'refuse', nodes: ['node2'] },

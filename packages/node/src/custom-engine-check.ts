@@ -27,7 +27,7 @@ export function checkStoreTags(store: Store, { log, ...keys }: HashKeys & { read
   const held = store.partitions().find(({ records }) => records > 0);
   if (held !== undefined) {
     if (!isTaggedWith(keys, store, held.partition))
-      throw new MendlogError('BAD_CONFIG', `${WRONG_TAGS}: see tagKeyOf in docs/storage.md`);
+      throw new MendlogError('BAD_CONFIG', `${WRONG_TAGS}: see tagKeyOf in docs/engines.md`);
     return () => undefined;
   }
   const unwatch = store.onArrival(({ partitions: [partition] }) => {

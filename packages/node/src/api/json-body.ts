@@ -108,9 +108,13 @@ function parsed(text: string): unknown {
     return JSON.parse(text);
   } catch (cause) {
     const reason = jsonSyntaxError(text);
-    throw new MendlogError('BAD_REQUEST', `the body is not JSON${why === undefined ? '' : `: ${reason}`}`, {
-      cause,
-    });
+    throw new MendlogError(
+      'BAD_REQUEST',
+      `the body is not JSON${reason === undefined ? '' : `: ${reason}`}`,
+      {
+        cause,
+      },
+    );
   }
 }
 

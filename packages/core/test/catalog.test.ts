@@ -33,9 +33,9 @@ describe('catalog', () => {
 
   test('catalog: a floor never falls, whichever entry stays; two entries of one version end as one', () => {
     const dropped: CatalogEntry = { ...entryOf(1, 1), exists: false, options: {}, floor: 9 };
-    const anew = entryOf(2, 1, 5);
-    for (const merged of [mergeEntries(dropped, anew), mergeEntries(anew, dropped)])
-      expect(merged).toEqual({ ...anew, floor: 9 });
+    const recreated = entryOf(2, 1, 5);
+    for (const merged of [mergeEntries(dropped, recreated), mergeEntries(recreated, dropped)])
+      expect(merged).toEqual({ ...recreated, floor: 9 });
     const [one, other] = [entryOf(1, 1, 1), entryOf(1, 1, 2)];
     expect(mergeEntries(one, other)).toEqual(mergeEntries(other, one));
   });

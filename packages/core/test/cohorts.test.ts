@@ -4,11 +4,11 @@ import { PATIENT } from '../src/coordination/caller.js';
 import { cohortsOf, type PendingWrite } from '../src/coordination/group-commit.js';
 import { packItems } from '../src/protocol/packed.js';
 
-const primaries = ['a', 'b', 'c'];
+const replicas = ['a', 'b', 'c'];
 const write = (partition: string, needed = 2): PendingWrite => ({
   group: packItems(partition, []),
   caller: PATIENT,
-  primaries,
+  replicas,
   level: 'QUORUM',
   needed,
   isCarried: false,
@@ -22,12 +22,12 @@ test('cohorts: each partition that a replica may be recovering gets its own coho
   const writes = ['p', 'x', 'q', 'y', 'x', 'p', 'x'].map((partition) => write(partition));
   const isInSyncOn = (partition: string, node: string) => node !== 'b' || !['x', 'y'].includes(partition);
   const cohorts = cohortsOf([...writes, write('x', 3)], { self: 'a', isInSyncOn });
-  const told = cohorts.map((cohort) => [
+  const reported = cohorts.map((cohort) => [
     cohort.writes.map(({ group }) => group.partition).join(''),
     cohort.quorum.needed,
     cohort.isApart,
   ]);
-  expect(told).toEqual([
+  expect(reported).toEqual([
     ['pqp', 2, false],
     ['xxx', 2, true],
     ['x', 3, true],
@@ -36,6 +36,6 @@ test('cohorts: each partition that a replica may be recovering gets its own coho
 });
 
 test('cohorts: the order of the replicas makes no difference', () => {
-  const other = { ...write('q'), primaries: ['c', 'a', 'b'] };
+  const other = { ...write('q'), replicas: ['c', 'a', 'b'] };
   expect(cohortsOf([write('p'), other], { self: 'a', isInSyncOn: () => true })).toHaveLength(1);
 });

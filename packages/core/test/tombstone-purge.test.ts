@@ -167,7 +167,7 @@ describe('prefix digest', () => {
       if (node !== 'c') await store.apply([groupOf('p', [tombstone])], []);
     }
     const purge = purgeOf(9);
-    const told = (upTo: number | undefined) =>
+    const reported = (upTo: number | undefined) =>
       new Map(
         [...stores].map(([node, store]): [string, PurgeDigest] => {
           const { fencedTo = 0, purgedTo = 0 } = store.summary('p') ?? {};
@@ -181,8 +181,8 @@ describe('prefix digest', () => {
     let step = purge.start();
     for (const seen: string[] = []; step.need !== 'nothing'; seen.push(step.need)) {
       expect(seen.length).toBeLessThan(20);
-      if (step.need === 'states') step = purge.states(told(undefined));
-      else if (step.need === 'digests') step = purge.digests(told(step.upTo));
+      if (step.need === 'states') step = purge.states(reported(undefined));
+      else if (step.need === 'digests') step = purge.digests(reported(step.upTo));
       else if (step.need === 'fence') {
         const raised = new Map<string, boolean>();
         for (const [node, store] of stores)

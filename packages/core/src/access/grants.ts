@@ -44,15 +44,15 @@ export function seesPartition(grants: Grants, partition: string): boolean {
 }
 
 /** Describes the first permission in `asked` that `given` lacks; undefined if there is none. */
-export function grantBeyond(given: Grants, asked: Grants): string | undefined {
+export function grantBeyond(given: Grants, requested: Grants): string | undefined {
   for (const operation of PARTITION_OPERATIONS) {
-    const beyond = asked[operation]?.find(
+    const beyond = requested[operation]?.find(
       (pattern) => !given[operation]?.some((other) => covers(other, pattern)),
     );
     if (beyond !== undefined) return `${operation} ${beyond}`;
   }
   return CLUSTER_OPERATIONS.find(
-    (operation) => asked[operation] === true && !allowsCluster(given, operation),
+    (operation) => requested[operation] === true && !allowsCluster(given, operation),
   );
 }
 

@@ -95,7 +95,7 @@ export class Exchange {
 
   /** Takes one summary per requested partition, in order. */
   sides(here: readonly ReplicaSummary[], there: readonly ReplicaSummary[]): ExchangeStep {
-    if (there.length !== this.#open.size || !there.every(isSide))
+    if (there.length !== this.#open.size || !there.every(isValidSummary))
       throw new MendlogError('MALFORMED', 'the summaries do not match the requested partitions');
     for (const [i, [partition, open]] of [...this.#open].entries()) {
       open.here = here[i] ?? EMPTY_REPLICA;
@@ -192,7 +192,7 @@ export class Exchange {
   }
 }
 
-function isSide({ root, trimmedTo, purgedTo }: ReplicaSummary): boolean {
+function isValidSummary({ root, trimmedTo, purgedTo }: ReplicaSummary): boolean {
   return root.length === ROW_BYTES && Number.isSafeInteger(trimmedTo) && Number.isSafeInteger(purgedTo);
 }
 

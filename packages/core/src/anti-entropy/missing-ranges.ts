@@ -40,9 +40,9 @@ export interface StreamedPage {
 export function streamedPage(
   store: Pick<Store, 'readRange' | 'purgedTo'>,
   partition: string,
-  stretch: IndexRange,
+  counters: IndexRange,
 ): StreamedPage {
-  const range = { ...rangeOfCounters(stretch), limit: LIMITS.fillPageRecords };
+  const range = { ...rangeOfCounters(counters), limit: LIMITS.fillPageRecords };
   const { frames, truncated } = store.readRange(partition, range, PAGE_BYTES_MAX);
   const purgedTo = store.purgedTo(partition);
   const last = frames.at(-1);
@@ -56,6 +56,6 @@ export function streamedPage(
   return {
     records: packItems(partition, isCut ? before : frames),
     purgedTo,
-    next: next <= stretch.to ? next : undefined,
+    next: next <= counters.to ? next : undefined,
   };
 }

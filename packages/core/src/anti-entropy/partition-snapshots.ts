@@ -38,20 +38,20 @@ export function partitionSnapshots(
   store: RangeStore & Pick<Store, 'summary'>,
   partitions: readonly string[],
 ): PartitionSnapshot[] {
-  const wholes: PartitionSnapshot[] = [];
+  const snapshots: PartitionSnapshot[] = [];
   let bytes = 0;
   let records = 0;
   for (const partition of partitions) {
     const side = replicaSummary(store, partition);
     records += recordsOf(side);
-    if (wholes.length > 0 && (bytes >= PAGE_BYTES_MAX || records > LIMITS.fillPageRecords)) break;
+    if (snapshots.length > 0 && (bytes >= PAGE_BYTES_MAX || records > LIMITS.fillPageRecords)) break;
     const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: LIMITS.batchRecordsMax };
     const { frames } = store.readRange(partition, range, PAGE_BYTES_MAX);
     const group = packItems(partition, frames);
     bytes += group.bytes.length;
-    wholes.push({ records: group, side });
+    snapshots.push({ records: group, side });
   }
-  return wholes;
+  return snapshots;
 }
 
 /** Whether the snapshot has all the records in its summary. Corrupt or excess ones may be missing. */
@@ -60,10 +60,12 @@ export function isWhole({ records, side }: PartitionSnapshot): boolean {
 }
 
 /** Throws MALFORMED unless the snapshots cover a prefix of the requested partitions. */
-export function checkSnapshots(asked: readonly string[], wholes: readonly PartitionSnapshot[]): void {
-  const isAnswer =
-    wholes.length >= Math.min(1, asked.length) &&
-    wholes.length <= asked.length &&
-    wholes.every(({ records, side }, i) => records.partition === asked[i] && side.root.length === ROW_BYTES);
-  if (!isAnswer) throw new MendlogError('MALFORMED', 'the snapshots do not match the requested partitions');
+export function checkSnapshots(requested: readonly string[], snapshots: readonly PartitionSnapshot[]): void {
+  const isValid =
+    snapshots.length >= Math.min(1, requested.length) &&
+    snapshots.length <= requested.length &&
+    snapshots.every(
+      ({ records, side }, i) => records.partition === requested[i] && side.root.length === ROW_BYTES,
+    );
+  if (!isValid) throw new MendlogError('MALFORMED', 'the snapshots do not match the requested partitions');
 }

@@ -40,7 +40,7 @@ export class SegmentRound {
   /** Ranges that are still to be listed. */
   readonly #open: VersionRange[];
   /** The ranges last requested. Responses must stay within them. */
-  #asked: readonly VersionRange[] = [];
+  #requested: readonly VersionRange[] = [];
   #continuationsLeft = CONTINUATIONS_MAX;
   #isWhole = true;
 
@@ -64,7 +64,7 @@ export class SegmentRound {
     const chunk = this.#open.splice(0, SEGMENTS_PER_STEP);
     if (chunk.length === 0)
       return { need: 'end', isWhole: this.#isWhole, hasSketchFailed: this.#hasSketchFailed };
-    this.#asked = chunk;
+    this.#requested = chunk;
     return { need: 'listings', ranges: chunk };
   }
 
@@ -73,16 +73,16 @@ export class SegmentRound {
     return this.#after(sketch, sketch.held(records));
   }
 
-  symbols(answer: SymbolsResponse | undefined): RoundStep {
+  symbols(response: SymbolsResponse | undefined): RoundStep {
     const sketch = this.#running;
-    return this.#after(sketch, sketch.symbols(answer));
+    return this.#after(sketch, sketch.symbols(response));
   }
 
   listings(here: readonly Listing[], there: readonly Listing[]): RoundStep {
     const pull: RecordItem[] = [];
     const push: RecordItem[] = [];
     let recordsCompared = 0;
-    for (const [i, range] of this.#asked.entries()) {
+    for (const [i, range] of this.#requested.entries()) {
       const hereListing = here[i];
       const thereListing = there[i];
       if (hereListing === undefined || thereListing === undefined) {

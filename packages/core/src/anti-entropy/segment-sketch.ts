@@ -78,25 +78,25 @@ export class SegmentSketch {
   held(records: HeldRecords | undefined): SketchStep | typeof FAILED {
     if (records === undefined) return FAILED;
     this.#held = records;
-    return this.#ask();
+    return this.#requestSymbols();
   }
 
-  symbols(answer: SymbolsResponse | undefined): SketchStep | SketchFindings | typeof FAILED {
-    if (answer === undefined || answer.row.length !== ROW_BYTES) return FAILED;
-    if (this.#row?.some((byte, i) => byte !== answer.row[i])) {
+  symbols(response: SymbolsResponse | undefined): SketchStep | SketchFindings | typeof FAILED {
+    if (response === undefined || response.row.length !== ROW_BYTES) return FAILED;
+    if (this.#row?.some((byte, i) => byte !== response.row[i])) {
       return this.#restarts++ < RESTARTS_MAX ? this.start() : FAILED;
     }
-    this.#row = answer.row;
-    if (!this.#takes(answer.message)) return FAILED;
+    this.#row = response.row;
+    if (!this.#takes(response.message)) return FAILED;
     if (this.#decoder.complete) return this.#findings();
     const { symbols, differencesEstimate } = this.#decoder;
     const wanted = symbolsAfter({ symbols, differences: differencesEstimate }, this.#plan);
     if (wanted === undefined) return FAILED;
     this.#wanted = wanted;
-    return this.#ask();
+    return this.#requestSymbols();
   }
 
-  #ask(): SketchStep {
+  #requestSymbols(): SketchStep {
     const first = this.#decoder.symbols;
     return { need: 'symbols', segments: this.#segments, first, symbols: this.#wanted - first };
   }

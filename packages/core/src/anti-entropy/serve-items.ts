@@ -42,13 +42,13 @@ export function serveItems(
 }
 
 /** Validates a peer's response and returns how many records it could not read. Throws MALFORMED. */
-export function unreadItems(asked: number, { frames, answered, vanished }: ItemsResponse): number {
+export function unreadItems(requested: number, { frames, answered, vanished }: ItemsResponse): number {
   const unread = answered - vanished - frames.length;
   const isPossible =
     Number.isInteger(answered) &&
     Number.isInteger(vanished) &&
-    answered >= Math.min(1, asked) &&
-    answered <= asked &&
+    answered >= Math.min(1, requested) &&
+    answered <= requested &&
     vanished >= 0 &&
     unread >= 0;
   if (!isPossible) throw new MendlogError('MALFORMED', 'an items response has inconsistent counts');

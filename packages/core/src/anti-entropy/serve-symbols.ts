@@ -42,15 +42,15 @@ export interface HeldRecords {
 }
 
 /** Ranges read between yields. Each costs as much as a few dozen records. */
-const RANGES_PER_TURN = 64;
+const RANGES_PER_YIELD = 64;
 
 /** Returns undefined if the segments hold more than LIMITS.sketchRecordsMax records. */
 export function* heldRecords(
   store: Pick<Store, 'list'>,
-  question: HeldRequest,
+  request: HeldRequest,
 ): Generator<void, HeldRecords | undefined> {
   const pieces: HeldRecords[] = [];
-  const isAll = yield* readSegments(store, question, (piece) => pieces.push(piece));
+  const isAll = yield* readSegments(store, request, (piece) => pieces.push(piece));
   if (!isAll) return undefined;
   const counters = new Float64Array(pieces.reduce((sum, piece) => sum + piece.counters.length, 0));
   const tags = new Uint8Array(counters.length * TAG_BYTES);
@@ -67,12 +67,12 @@ export function* heldRecords(
 export function* serveSymbols(
   store: Pick<Store, 'list'>,
   kernel: DigestKernel,
-  question: SymbolsRequest,
+  request: SymbolsRequest,
 ): Generator<void, SymbolsResponse | undefined> {
-  const { first, symbols } = question;
+  const { first, symbols } = request;
   const cells = new Uint8Array(symbols * CELL_BYTES);
   const row = new Uint8Array(ROW_BYTES);
-  const isAll = yield* readSegments(store, question, ({ counters, tags }) => {
+  const isAll = yield* readSegments(store, request, ({ counters, tags }) => {
     kernel.addToSketch(cells, first, counters, tags, 1);
     kernel.addTags(row, new Uint32Array(counters.length), tags, 1);
   });
@@ -88,24 +88,24 @@ function* readSegments(
   take: (piece: HeldRecords) => void,
 ): Generator<void, boolean> {
   let records = 0;
-  let turn = { records: 0, ranges: 0 };
+  let sinceYield = { records: 0, ranges: 0 };
   for (const { from, to } of segments) {
     let range: VersionRange | undefined = rangeOfCounters({
       from: segmentCounters(from).from,
       to: segmentCounters(to).to,
     });
     while (range !== undefined) {
-      if (turn.records >= LIMITS.batchRecordsMax || turn.ranges >= RANGES_PER_TURN) {
+      if (sinceYield.records >= LIMITS.batchRecordsMax || sinceYield.ranges >= RANGES_PER_YIELD) {
         yield;
-        turn = { records: 0, ranges: 0 };
+        sinceYield = { records: 0, ranges: 0 };
       }
       const listing = store.list(partition, range);
       const piece = recordsOf(listing.entries);
       records += piece.counters.length;
       if (records > LIMITS.sketchRecordsMax) return false;
       take(piece);
-      turn.records += piece.counters.length;
-      turn.ranges++;
+      sinceYield.records += piece.counters.length;
+      sinceYield.ranges++;
       range = rangeBehind(range, listing);
     }
   }

@@ -112,7 +112,7 @@ export class AntiEntropySession {
   readonly #isBrief: boolean;
   #level = DIGEST_LAYOUT.levels - 1;
   /** The rows last requested. Responses must stay within them. */
-  #askedRows: readonly IndexRange[] = [];
+  #requestedRows: readonly IndexRange[] = [];
   #segments: SegmentRound | undefined;
   #hasSketchFailed = false;
   /** Whether the current round, and the last finished round, covered every difference. */
@@ -166,7 +166,7 @@ export class AntiEntropySession {
     this.#rounds++;
     this.#isRoundWhole = true;
     this.#found = 0;
-    return this.#askRows(DIGEST_LAYOUT.levels - 1, [allRows(DIGEST_LAYOUT.levels - 1)]);
+    return this.#requestRows(DIGEST_LAYOUT.levels - 1, [allRows(DIGEST_LAYOUT.levels - 1)]);
   }
 
   /** Both replicas have raised their watermarks. */
@@ -176,18 +176,18 @@ export class AntiEntropySession {
 
   /** Takes both replicas' indexed rows for the requested ranges. */
   rows(here: Uint8Array, there: Uint8Array): SessionStep {
-    const room =
+    const capacity =
       this.#level === 0 ? LIMITS.sessionSegmentsMax : Math.ceil(LIMITS.rowsMax / DIGEST_LAYOUT.fanout);
-    const indexes = new Float64Array(room);
+    const indexes = new Float64Array(capacity);
     const count = this.#kernel.diffRows(here, there, indexes);
-    if (count === room) this.#isRoundWhole = false;
+    if (count === capacity) this.#isRoundWhole = false;
     const differing = [...indexes.subarray(0, count)];
-    const stranger = differing.find(
-      (index) => !this.#askedRows.some(({ from, to }) => from <= index && index <= to),
+    const unexpected = differing.find(
+      (index) => !this.#requestedRows.some(({ from, to }) => from <= index && index <= to),
     );
-    if (stranger !== undefined) throw new MendlogError('MALFORMED', `row ${stranger} was not requested`);
+    if (unexpected !== undefined) throw new MendlogError('MALFORMED', `row ${unexpected} was not requested`);
     if (differing.length === 0) return this.#nextRound();
-    if (this.#level > 0) return this.#askRows(this.#level - 1, childRanges(differing));
+    if (this.#level > 0) return this.#requestRows(this.#level - 1, childRanges(differing));
     for (const segment of differing) this.#noteDifference(segmentCounters(segment));
     const [recordsHere, recordsThere] = [recordsOfRows(here), recordsOfRows(there)];
     const segments = differing.map((segment): DifferingSegment => {
@@ -210,8 +210,8 @@ export class AntiEntropySession {
   }
 
   /** Takes the peer's symbols; undefined if it has too many records for a sketch. */
-  symbols(answer: SymbolsResponse | undefined): SessionStep {
-    return this.#go(this.#running.symbols(answer));
+  symbols(response: SymbolsResponse | undefined): SessionStep {
+    return this.#go(this.#running.symbols(response));
   }
 
   /**
@@ -253,9 +253,9 @@ export class AntiEntropySession {
     return this.#segments;
   }
 
-  #askRows(level: number, ranges: readonly IndexRange[]): SessionStep {
+  #requestRows(level: number, ranges: readonly IndexRange[]): SessionStep {
     this.#level = level;
-    this.#askedRows = ranges;
+    this.#requestedRows = ranges;
     return { need: 'rows', level, ranges };
   }
 

@@ -52,7 +52,7 @@ const CATCH_UPS_MAX = 2;
 
 export class TombstonePurge {
   readonly #self: string;
-  readonly #primaries: readonly string[];
+  readonly #replicas: readonly string[];
   readonly #settledHead: number;
   #counter = 0;
   #purgedTo = 0;
@@ -63,7 +63,7 @@ export class TombstonePurge {
   /** `settledHead` was seen at least two write timeouts ago, so no write at or below it is in flight. */
   constructor(options: { self: string; primaries: readonly string[]; settledHead: number }) {
     this.#self = options.self;
-    this.#primaries = options.primaries;
+    this.#replicas = options.primaries;
     this.#settledHead = options.settledHead;
   }
 
@@ -74,7 +74,7 @@ export class TombstonePurge {
   states(states: ReadonlyMap<string, PurgeState>): PurgeStep {
     const all = this.#ofAll(states);
     this.#purgedTo = Math.max(...all.map(({ purgedTo }) => purgedTo));
-    const lagging = this.#primaries.filter((node) => states.get(node)?.purgedTo !== this.#purgedTo);
+    const lagging = this.#replicas.filter((node) => states.get(node)?.purgedTo !== this.#purgedTo);
     if (lagging.length > 0) {
       if (this.#catchUps++ >= CATCH_UPS_MAX) return end('unproven');
       return { need: 'purge', counter: this.#purgedTo, nodes: lagging };
@@ -96,10 +96,10 @@ export class TombstonePurge {
       fencedTo >= this.#counter && purgedTo === this.#purgedTo;
     if (!this.#ofAll(digests).every(isSame)) return end('unproven');
     const own = digests.get(this.#self)?.digest;
-    const differing = this.#primaries.filter((node) => !isEqual(own, digests.get(node)?.digest));
+    const differing = this.#replicas.filter((node) => !isEqual(own, digests.get(node)?.digest));
     if (differing.length === 0) {
       this.#isProven = true;
-      return { need: 'purge', counter: this.#counter, nodes: this.#primaries };
+      return { need: 'purge', counter: this.#counter, nodes: this.#replicas };
     }
     const peers = differing.filter((node) => node !== this.#self);
     if (peers.length === 0 || this.#sessions++ >= SESSIONS_MAX) return end('unproven');
@@ -117,11 +117,12 @@ export class TombstonePurge {
   }
 
   /** Throws if a response is missing, since the proof needs all of them. */
-  #ofAll<Answer>(answers: ReadonlyMap<string, Answer>): Answer[] {
-    return this.#primaries.map((node) => {
-      const answer = answers.get(node);
-      if (answer === undefined) throw new MendlogError('UNREACHABLE', `${node} did not take part in a purge`);
-      return answer;
+  #ofAll<Response>(responses: ReadonlyMap<string, Response>): Response[] {
+    return this.#replicas.map((node) => {
+      const response = responses.get(node);
+      if (response === undefined)
+        throw new MendlogError('UNREACHABLE', `${node} did not take part in a purge`);
+      return response;
     });
   }
 }

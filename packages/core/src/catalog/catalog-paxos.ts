@@ -87,7 +87,7 @@ export class CatalogChange {
   /** Nodes whose stores were replaced during this round. */
   readonly #replaced = new Set<string>();
   /** The nodes most recently asked to accept. */
-  #asked: readonly string[] = [];
+  #requested: readonly string[] = [];
 
   constructor(options: CatalogChangeOptions) {
     this.#options = options;
@@ -108,20 +108,20 @@ export class CatalogChange {
   }
 
   /** Takes the promise responses. 'older' marks a node whose release does not support promises. */
-  promised(answers: ReadonlyMap<string, CatalogPromise | 'older'>): ChangeStep {
+  promised(responses: ReadonlyMap<string, CatalogPromise | 'older'>): ChangeStep {
     const given = new Map<string, CatalogPromise>();
     const older: string[] = [];
-    for (const [node, answer] of answers) {
-      if (answer === 'older') older.push(node);
+    for (const [node, response] of responses) {
+      if (response === 'older') older.push(node);
       else {
-        this.#options.raise(answer.clock);
-        if (answer.isGiven) given.set(node, answer);
+        this.#options.raise(response.clock);
+        if (response.isGiven) given.set(node, response);
       }
     }
     this.#promises = given;
     this.#older = older;
     const needed = majorityOf(this.#options.nodes.length);
-    if (answers.size < needed) return this.#end('unreached');
+    if (responses.size < needed) return this.#end('unreached');
     if (given.size + older.length < needed) return this.#round();
     return { need: 'learning', entries: [...given.values()].flatMap(({ entry }) => entry ?? []) };
   }
@@ -145,20 +145,20 @@ export class CatalogChange {
   }
 
   /** Takes the responses to the accept requests. */
-  accepted(answers: ReadonlyMap<string, CatalogAcceptance>): ChangeStep {
+  accepted(responses: ReadonlyMap<string, CatalogAcceptance>): ChangeStep {
     const { self } = this.#options;
     const entry = this.#entry;
     if (entry === undefined) throw new TypeError('nothing was proposed yet');
-    for (const [node, answer] of answers) if (answer === 'accepted') this.#accepted.add(node);
+    for (const [node, response] of responses) if (response === 'accepted') this.#accepted.add(node);
     const accepted = [...this.#accepted, ...this.#older];
     if (this.#isMajority(accepted)) return { need: 'telling', entry: { ...entry, chosen: true } };
-    if (!this.#asked.includes(self) && this.#promises.has(self) && this.#isMajority([...accepted, self]))
-      return this.#ask(entry, [self]);
+    if (!this.#requested.includes(self) && this.#promises.has(self) && this.#isMajority([...accepted, self]))
+      return this.#requestAcceptance(entry, [self]);
     if (this.#isCompletion) return this.#end('contested');
-    const isInUse = [...answers.values()].includes('in-use');
-    const haveAllAnswered = this.#asked.every((node) => answers.has(node));
-    if (haveAllAnswered && this.#accepted.size === 0) return isInUse ? this.#end('in-use') : this.#round();
-    if (!haveAllAnswered || isInUse) return end('unknown');
+    const isInUse = [...responses.values()].includes('in-use');
+    const haveAllResponded = this.#requested.every((node) => responses.has(node));
+    if (haveAllResponded && this.#accepted.size === 0) return isInUse ? this.#end('in-use') : this.#round();
+    if (!haveAllResponded || isInUse) return end('unknown');
     const { versions = [], madeOf = this.#committed } = this.#left ?? {};
     this.#left = { versions: [...versions, entry.version], madeOf };
     return this.#round();
@@ -188,14 +188,14 @@ export class CatalogChange {
     this.#accepted = new Set();
     const promised = [...this.#promises.keys()];
     if (!this.#isMajority([...promised, ...this.#older])) return this.#end('unreached');
-    return this.#ask(
+    return this.#requestAcceptance(
       entry,
       promised.filter((node) => node !== self),
     );
   }
 
-  #ask(entry: CatalogEntry, nodes: readonly string[]): ChangeStep {
-    this.#asked = nodes;
+  #requestAcceptance(entry: CatalogEntry, nodes: readonly string[]): ChangeStep {
+    this.#requested = nodes;
     const [, ...lists] = this.#lists;
     return { need: 'acceptances', entry: { ...entry, lists }, nodes };
   }

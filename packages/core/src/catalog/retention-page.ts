@@ -15,12 +15,12 @@ const PAGE_BYTES_MAX = 4 * 1024 * 1024;
  * holds every acknowledged record. Undefined if too few are in sync; then nothing is trimmed.
  */
 export function syncedWith(
-  primaries: readonly string[],
+  replicas: readonly string[],
   self: string,
   isInSync: (nodeId: string) => boolean,
 ): readonly string[] | undefined {
-  const needed = majorityOf(primaries.length);
-  const others = primaries.filter((nodeId) => nodeId !== self && isInSync(nodeId));
+  const needed = majorityOf(replicas.length);
+  const others = replicas.filter((nodeId) => nodeId !== self && isInSync(nodeId));
   return isInSync(self) && others.length + 1 >= needed ? others.slice(0, needed - 1) : undefined;
 }
 

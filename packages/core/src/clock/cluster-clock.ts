@@ -43,9 +43,9 @@ export class ClusterClock {
   readonly #peers: number;
   /** False for a gateway, whose clock does not count. */
   readonly #isNode: boolean;
-  readonly #told = new Map<string, ClockNote & { readonly elapsedMs: number }>();
+  readonly #reports = new Map<string, ClockNote & { readonly elapsedMs: number }>();
   #last: ClockReading;
-  #sure: TrustedTime;
+  #trusted: TrustedTime;
   #apart: ClocksApart | undefined;
   /** The record timestamp at the last beat, and whether it came from other nodes' clocks. */
   #stamp: Stamp;
@@ -63,13 +63,13 @@ export class ClusterClock {
     this.#peers = nodes.filter((node) => node !== self).length;
     this.#isNode = nodes.includes(self);
     this.#last = reading;
-    this.#sure = { sureMs: Math.min(wallMs, sureMs ?? wallMs), elapsedMs };
+    this.#trusted = { sureMs: Math.min(wallMs, sureMs ?? wallMs), elapsedMs };
     this.#stamp = { timeMs: wallMs, isOfOthers: false };
   }
 
   /** Records a peer's report, received at local monotonic time `elapsedMs`. */
   told(node: string, note: ClockNote, elapsedMs: number): void {
-    this.#told.set(node, { ...note, elapsedMs });
+    this.#reports.set(node, { ...note, elapsedMs });
   }
 
   /** Compares all clocks. Call it several times a second. */
@@ -77,24 +77,24 @@ export class ClusterClock {
     const { wallMs, elapsedMs } = reading;
     // The clock jumped or the process was suspended, so the peers' reports may be older than they seem.
     const jumpMs = wallMs - this.#last.wallMs - (elapsedMs - this.#last.elapsedMs);
-    if (jumpMs > CLOCKS_APART_MS) this.#told.clear();
-    const { sureMs } = trustedTimeAfter(this.#sure, reading);
+    if (jumpMs > CLOCKS_APART_MS) this.#reports.clear();
+    const { sureMs } = trustedTimeAfter(this.#trusted, reading);
     const common = this.sureMs(reading) ?? sureMs;
-    this.#sure = { sureMs: Math.max(sureMs, Math.min(wallMs, common)), elapsedMs };
+    this.#trusted = { sureMs: Math.max(sureMs, Math.min(wallMs, common)), elapsedMs };
     this.#compare(reading);
     this.#last = reading;
   }
 
   /** The latest time that a majority of the nodes trusts; undefined if too few have reported. */
   sureMs(reading: ClockReading): number | undefined {
-    const sure = this.#heard(reading, ({ sureMs }) => sureMs);
-    if (this.#isNode) sure.set(this.#self, this.ownTrustedMs(reading));
-    return [...sure.values()].sort((a, b) => b - a)[this.#majority - 1];
+    const trusted = this.#heard(reading, ({ sureMs }) => sureMs);
+    if (this.#isNode) trusted.set(this.#self, this.ownTrustedMs(reading));
+    return [...trusted.values()].sort((a, b) => b - a)[this.#majority - 1];
   }
 
   /** This node's trusted time, from its own clock and the peers' reports. */
   ownTrustedMs(reading: ClockReading): number {
-    return trustedTimeAfter(this.#sure, reading).sureMs;
+    return trustedTimeAfter(this.#trusted, reading).sureMs;
   }
 
   /** The timestamp for new records: the local wall clock, or the others' time if it is skewed. */
@@ -115,7 +115,7 @@ export class ClusterClock {
   /** The peers' recent reports, advanced by the time since they arrived. */
   #heard({ elapsedMs }: ClockReading, of: (note: ClockNote) => number): Map<string, number> {
     const times = new Map<string, number>();
-    for (const [node, note] of this.#told) {
+    for (const [node, note] of this.#reports) {
       const agoMs = elapsedMs - note.elapsedMs;
       if (agoMs <= HEARD_MS) times.set(node, of(note) + agoMs);
     }
@@ -168,8 +168,11 @@ export class ClusterClock {
       const isOfOthers = isAhead || wallMs < timeMs - CLOCKS_APART_MS;
       return { timeMs: isOfOthers ? timeMs : wallMs, isOfOthers };
     }
-    const told = this.#heard(reading, ({ sureMs }) => sureMs);
-    const sureMs = Math.max(this.ownTrustedMs(reading), ...(told.size < this.#peers ? told.values() : []));
+    const reported = this.#heard(reading, ({ sureMs }) => sureMs);
+    const sureMs = Math.max(
+      this.ownTrustedMs(reading),
+      ...(reported.size < this.#peers ? reported.values() : []),
+    );
     const isOfOthers = wallMs < sureMs - CLOCKS_APART_MS;
     return { timeMs: isOfOthers ? sureMs : wallMs, isOfOthers };
   }

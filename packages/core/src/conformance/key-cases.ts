@@ -132,14 +132,14 @@ export const KEY_CASES: readonly StoreCase[] = [
     const [umlaut, aa, appended] = [put(5, 'ä'), put(6, 'aa'), append(20, idOf(1), 0)];
     await opened.apply('orders', [a, b, c, d, umlaut, aa]);
     await opened.apply('orders', [appended]);
-    const asked = ['d', 'nobody', 'aa', 'a', 'ab', 'ä', 'c', 'b'].map(putKey);
+    const requested = ['d', 'nobody', 'aa', 'a', 'ab', 'ä', 'c', 'b'].map(putKey);
     const ofBoth = [appendKey(idOf(2)), appendKey(idOf(1)), putKey('b')];
     await opened.inEachState(() => {
-      expectKeys(opened, asked, [d, aa, a, umlaut, c, b]);
+      expectKeys(opened, requested, [d, aa, a, umlaut, c, b]);
       expectKeys(opened, ofBoth, [appended, b]);
       expectKeys(opened, [], []);
-      expectKeys(opened, asked, [], 'unknown');
-      const bounded = (bytesMax: number) => opened.store.readKeys('orders', asked, bytesMax);
+      expectKeys(opened, requested, [], 'unknown');
+      const bounded = (bytesMax: number) => opened.store.readKeys('orders', requested, bytesMax);
       expectEqual(bounded(1), [d], 'holders, at most 1 byte');
       expectEqual(bounded(d.length), [d], 'holders, at most the bytes of the first');
       expectEqual(bounded(d.length + 1), [d, aa], 'holders, at most a byte more than the first');
@@ -151,7 +151,7 @@ export const KEY_CASES: readonly StoreCase[] = [
     const long = put(4, 'x'.repeat(LIMITS.keyBytesMax));
     await opened.store.apply([groupOf('orders', [a, b, long]), groupOf('users', [c, appended])], []);
     const longKey = putKey('x'.repeat(LIMITS.keyBytesMax));
-    const asked = [
+    const requested = [
       packItems('users', [putKey('a'), appendKey(ID)]),
       packItems('orders', [putKey('b'), putKey('nobody'), putKey('a')]),
       packItems('unknown', [putKey('a')]),
@@ -160,7 +160,7 @@ export const KEY_CASES: readonly StoreCase[] = [
       packItems('orders', [Uint8Array.of(...longKey, 0x78), longKey, new Uint8Array(0)]),
     ];
     const frames = [undefined, appended, b, undefined, a, undefined, c, undefined, long, undefined];
-    const states = asked.flatMap((group) => opened.store.keyStates(group.partition, [...itemsOf(group)]));
+    const states = requested.flatMap((group) => opened.store.keyStates(group.partition, [...itemsOf(group)]));
     const holdings = (given: readonly (Uint8Array | undefined)[]) => ({
       states: packKeyStates(states),
       frames: given,
@@ -168,7 +168,7 @@ export const KEY_CASES: readonly StoreCase[] = [
     const only = (...there: Uint8Array[]) =>
       frames.map((one) => (one !== undefined && there.includes(one) ? one : undefined));
     await opened.inEachState(() => {
-      const looked = (bytesMax: number) => opened.store.keyHoldings(asked, bytesMax);
+      const looked = (bytesMax: number) => opened.store.keyHoldings(requested, bytesMax);
       expectEqual(looked(UNBOUNDED), holdings(frames), 'key states, with records');
       expectEqual(looked(0), holdings([]), 'key states, without records');
       expectEqual(looked(1), holdings(only(appended)), 'with records, at most 1 byte');

@@ -93,14 +93,14 @@ export const RANGE_CASES: readonly StoreCase[] = [
     const frames = counters(1, 5).map((counter) => frame(counter, 'x'.repeat(100)));
     await opened.apply('orders', frames);
     await opened.inEachState(() => {
-      const asked = [version(4), version(9), version(2), version(2, 7), version(5)];
-      const read = (bytesMax: number) => opened.store.readVersions('orders', asked, bytesMax);
+      const requested = [version(4), version(9), version(2), version(2, 7), version(5)];
+      const read = (bytesMax: number) => opened.store.readVersions('orders', requested, bytesMax);
       const [, two, , four, five] = frames;
       expectEqual(read(UNBOUNDED), [four, two, five], 'records by version');
       expectEqual(read(1), [four], 'records by version, at most 1 byte');
       expectEqual(read(127), [four, two], 'records by version, at most a byte more than the first');
       expectEqual(
-        opened.store.readVersions('unknown', asked, UNBOUNDED),
+        opened.store.readVersions('unknown', requested, UNBOUNDED),
         [],
         'those of an unknown partition',
       );

@@ -50,9 +50,9 @@ export const SESSION_CASES: readonly StoreCase[] = [
     expectEqual(whole?.counters.length, LIMITS.sketchRecordsMax, 'records of a sketch');
     await opened.apply('orders', made.slice(-1));
     expectEqual(heldIn(opened, segments), undefined, 'records of a sketch that are too many');
-    const question = { partition: 'orders', segments, first: 0, symbols: 16 };
+    const request = { partition: 'orders', segments, first: 0, symbols: 16 };
     expectEqual(
-      inOneTurn(serveSymbols(opened.store, opened.engine.kernel, question)),
+      inOneTurn(serveSymbols(opened.store, opened.engine.kernel, request)),
       undefined,
       'symbols of too many',
     );
@@ -85,12 +85,12 @@ export const SESSION_CASES: readonly StoreCase[] = [
     await opened.store.trim('orders', 20);
     await opened.inEachState(() => {
       const strange = { counter: 25, tagPrefix: new Uint8Array(8).fill(1) };
-      const asked = [items[4], items[24], gone, strange, items[59]] as RecordItem[];
-      const { frames: found, ...rest } = serveItems(opened.store, 'orders', asked);
+      const requested = [items[4], items[24], gone, strange, items[59]] as RecordItem[];
+      const { frames: found, ...rest } = serveItems(opened.store, 'orders', requested);
       expectEqual(countersOf(found), [25, 60], 'counters of what is held still');
       expectEqual(rest, { answered: 5, vanished: 3 }, 'answer');
       expectEqual(
-        serveItems(opened.store, 'nothing', asked),
+        serveItems(opened.store, 'nothing', requested),
         { frames: [], answered: 5, vanished: 5 },
         'answer of an unknown partition',
       );
@@ -107,10 +107,10 @@ export const SESSION_CASES: readonly StoreCase[] = [
     let vanished = 0;
     for (let calls = 0; open.length > 0; calls++) {
       if (calls > 8) throw new Error('items are not answered to the end');
-      const answer = serveItems(opened.store, 'orders', open);
-      found.push(...answer.frames);
-      vanished += answer.vanished;
-      open = open.slice(answer.answered);
+      const response = serveItems(opened.store, 'orders', open);
+      found.push(...response.frames);
+      vanished += response.vanished;
+      open = open.slice(response.answered);
     }
     expectEqual(countersOf(found), counters(1, 8), 'counters of all answers');
     expectEqual(vanished, 2, 'vanished');
@@ -141,14 +141,14 @@ function expectHeld(
     [0, 1],
     [1, SYMBOLS - 1],
   ] as const) {
-    const question = { partition: 'orders', segments, first, symbols };
-    const answer = inOneTurn(serveSymbols(opened.store, kernel, question));
+    const request = { partition: 'orders', segments, first, symbols };
+    const response = inOneTurn(serveSymbols(opened.store, kernel, request));
     const cells = new Uint8Array(symbols * CELL_BYTES);
     kernel.addToSketch(cells, first, held.counters, held.tags, 1);
-    decoder.push(answer?.message ?? new Uint8Array(0), cells);
-    const row = new Uint8Array(answer?.row.length ?? 0);
+    decoder.push(response?.message ?? new Uint8Array(0), cells);
+    const row = new Uint8Array(response?.row.length ?? 0);
     kernel.addTags(row, new Uint32Array(frames.length), held.tags, 1);
-    expectEqual(answer?.row, row, `row of ${what}`);
+    expectEqual(response?.row, row, `row of ${what}`);
   }
   expectEqual({ complete: decoder.complete, items: decoder.items() }, { complete: true, items: [] }, what);
 }

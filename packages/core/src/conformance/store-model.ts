@@ -42,15 +42,15 @@ export class PartitionModel {
     const holder = record.key === undefined ? undefined : this.#holderOf(record.key);
     const last = holder ?? this.#trimmedAppends.get(record.key ?? '');
     if (last !== undefined && compareClaims(last, record) > 0) return 'nothing';
-    const twin = this.#records.get(formatVersion(version));
-    if (twin !== undefined && compareTags(twin.tag, tag) >= 0) return 'nothing';
+    const existing = this.#records.get(formatVersion(version));
+    if (existing !== undefined && compareTags(existing.tag, tag) >= 0) return 'nothing';
     const { counter } = version;
-    if (twin === undefined && source === 'write' && counter <= this.fencedTo) return 'fenced';
+    if (existing === undefined && source === 'write' && counter <= this.fencedTo) return 'fenced';
     const isAlive = typeof source !== 'string' && source.purgedTo >= this.purgedTo && !record.isTombstone;
-    if (twin === undefined && counter <= this.purgedTo && !isAlive) return 'purged';
+    if (existing === undefined && counter <= this.purgedTo && !isAlive) return 'purged';
     if (holder !== undefined) this.#records.delete(formatVersion(holder.version));
     this.#records.set(formatVersion(version), record);
-    return twin === undefined ? 'added' : 'nothing';
+    return existing === undefined ? 'added' : 'nothing';
   }
 
   /** Ends a batch. Records superseded within it count as never stored. */

@@ -133,12 +133,12 @@ export const TAIL_CASES: readonly StoreCase[] = [
 
   storeCase('tail: a listener is called once per commit that adds records', async (opened) => {
     const { store } = opened;
-    const told: { partitions: string[]; shown: string[] }[] = [];
+    const reported: { partitions: string[]; shown: string[] }[] = [];
     let after = store.arrivalEnd();
     const listen = () =>
       store.onArrival(({ partitions, end }) => {
         const shown = seen(store.tail({ ...WIDE, after }));
-        told.push({ partitions: [...partitions].sort(), shown });
+        reported.push({ partitions: [...partitions].sort(), shown });
         after = end;
       });
     const stop = listen();
@@ -149,7 +149,7 @@ export const TAIL_CASES: readonly StoreCase[] = [
     stop();
     await opened.apply('a', [frame(4)]);
     expectEqual(
-      told,
+      reported,
       [
         { partitions: ['a', 'b'], shown: ['a/1', 'a/2', 'b/1', 'b/2'] },
         { partitions: ['a'], shown: ['a/3'] },

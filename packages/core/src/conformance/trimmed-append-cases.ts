@@ -20,12 +20,12 @@ const trimmed = (counter: number, attempt = 0): KeyState => ({
 });
 
 function expectStates(opened: OpenedStore, ids: readonly Uint8Array[], states: readonly KeyState[]): void {
-  const told = opened.store.keyStates('orders', ids.map(appendKey)).map((state) => {
+  const reported = opened.store.keyStates('orders', ids.map(appendKey)).map((state) => {
     if (typeof state === 'string') return state;
     const { attempt, version: held, tag } = state;
     return { attempt, version: held, tag };
   });
-  expectEqual(told, states, `states of ${ids.length} append keys`);
+  expectEqual(reported, states, `states of ${ids.length} append keys`);
 }
 
 export const TRIMMED_APPEND_CASES: readonly StoreCase[] = [
@@ -96,13 +96,13 @@ export const TRIMMED_APPEND_CASES: readonly StoreCase[] = [
     const [id, other, high] = [idOf(1), idOf(2), idOf(200)];
     const early = [append(9, id), append(12, high)];
     await opened.apply('orders', [append(8, other, 1), early[0] as Uint8Array, frame(10)]);
-    const told = packAppendClaims([
+    const reported = packAppendClaims([
       { id, attempt: 1, version: version(5) },
       { id: high, attempt: 2, version: version(6) },
       // A claim above the watermark is not adopted, because the peer may be wrong.
       { id: other, attempt: 2, version: version(11) },
     ]);
-    await opened.store.trim('orders', 6, told);
+    await opened.store.trim('orders', 6, reported);
     const kept = [append(8, other, 1), frame(10)];
     await opened.inEachState(async () => {
       expectFields(await opened.apply('orders', early), { added: 0, trimmed: [], purged: [] }, 'result');

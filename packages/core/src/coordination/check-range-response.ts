@@ -8,22 +8,22 @@ import { compareVersions, type Version } from '../version.js';
 import type { RangeDigest, RangePage, RangeRequest, RangeResponse } from './range-messages.js';
 
 /** Throws MALFORMED. */
-export function checkRangeResponse(question: RangeRequest, answer: RangeResponse): void {
-  if (question.ask !== answer.ask)
+export function checkRangeResponse(request: RangeRequest, response: RangeResponse): void {
+  if (request.ask !== response.ask)
     throw new MendlogError('MALFORMED', 'the response does not match the request type');
-  if (question.ask === 'frames') return;
-  const { ranges } = question;
-  switch (answer.ask) {
+  if (request.ask === 'frames') return;
+  const { ranges } = request;
+  switch (response.ask) {
     case 'pages':
-      if (answer.pages.length === 0 || answer.pages.length > ranges.length) throw wrongCount('pages');
-      for (const [i, page] of answer.pages.entries()) checkPage(page, ranges[i] as VersionRange);
+      if (response.pages.length === 0 || response.pages.length > ranges.length) throw wrongCount('pages');
+      for (const [i, page] of response.pages.entries()) checkPage(page, ranges[i] as VersionRange);
       break;
     case 'digests':
-      if (answer.digests.length !== ranges.length) throw wrongCount('digests');
-      for (const digest of answer.digests) checkDigest(digest);
+      if (response.digests.length !== ranges.length) throw wrongCount('digests');
+      for (const digest of response.digests) checkDigest(digest);
       break;
     case 'listings':
-      if (answer.listings.length !== ranges.length) throw wrongCount('listings');
+      if (response.listings.length !== ranges.length) throw wrongCount('listings');
       break;
   }
 }

@@ -7,7 +7,7 @@ import { isStamped, stampDraft, unstampDraft } from '../record.js';
 import type { AssignedHeads } from './assigned-heads.js';
 import { callerGone } from './caller.js';
 import type { CounterRound } from './counter-round.js';
-import type { Proposal } from './fast-path-write.js';
+import type { FastPathWrite } from './fast-path-write.js';
 import { type Cohort, type PendingWrite, refuseWrite } from './group-commit.js';
 import type { WritePorts } from './write-ports.js';
 import { tooFewReplicas } from './write-queue.js';
@@ -19,11 +19,11 @@ export interface Commit {
   cohorts: Cohort[];
   round: CounterRound;
   /** Set if the commit took the fast path, without a counter round. */
-  proposal: Proposal | undefined;
+  fastPath: FastPathWrite | undefined;
   /** Versions have been assigned. */
   isVersioned: boolean;
   /** Replicas that have not responded yet, including this node. */
-  readonly unanswered: Set<string>;
+  readonly pending: Set<string>;
   /** Hints for replicas that were down, stored locally with the records. */
   hints: readonly HintBatch[];
   /** The local write has finished, or will not happen. */
@@ -35,7 +35,7 @@ export interface Commit {
 }
 
 /** Whether every write in the commit has an outcome. */
-export function isAnswered({ isVersioned, cohorts }: Commit): boolean {
+export function hasAllOutcomes({ isVersioned, cohorts }: Commit): boolean {
   return isVersioned && cohorts.every(({ quorum }) => quorum.verdict !== 'waiting');
 }
 

@@ -23,12 +23,12 @@ export class Coordinator {
   }
 
   /** Calls back once, with an outcome for each key in order. */
-  readKeys(request: KeyReadRequest, answer: (outcomes: KeyOutcome[]) => void): void {
-    this.reads.submit(request, answer);
+  readKeys(request: KeyReadRequest, respond: (outcomes: KeyOutcome[]) => void): void {
+    this.reads.submit(request, respond);
   }
 
   /** Calls back once, with an outcome for each group in order. */
-  write(request: WriteRequest, answer: (outcomes: WriteOutcome[]) => void): void {
+  write(request: WriteRequest, respond: (outcomes: WriteOutcome[]) => void): void {
     const { groups } = request;
     const first: number[] = [];
     const retried: RetriedAppend[] = [];
@@ -47,12 +47,12 @@ export class Coordinator {
     }
     // The common case: no retried or invalid groups, so there are no outcomes to merge.
     if (first.length === groups.length) {
-      this.writes.submit(request, answer);
+      this.writes.submit(request, respond);
       return;
     }
     let open = 1;
     const done = () => {
-      if (--open === 0) answer(outcomes);
+      if (--open === 0) respond(outcomes);
     };
     const rewrite = (indexes: readonly number[]) => {
       if (indexes.length === 0) return;

@@ -35,11 +35,11 @@ interface RoundPorts {
   isInSyncOn(partition: string, node: string): boolean;
 }
 
-export type Hopeless = Pick<Part, 'cohort' | 'withoutVote'>;
+export type FailedCohort = Pick<Part, 'cohort' | 'withoutVote'>;
 
 export class CounterRound {
   readonly #parts: Part[] = [];
-  readonly #asked = new Map<HeadsRequest, Part[]>();
+  readonly #requested = new Map<HeadsRequest, Part[]>();
 
   constructor(cohorts: readonly Cohort[], ports: RoundPorts) {
     const { self } = ports;
@@ -66,7 +66,7 @@ export class CounterRound {
   }
 
   /** Returns the next requests: one per missing response, or one to every remaining peer. */
-  ask(isUsable: (node: string) => boolean, everybody = false): HeadsRequest[] {
+  nextRequests(isUsable: (node: string) => boolean, everybody = false): HeadsRequest[] {
     const partsOf = new Map<string, Part[]>();
     for (const part of this.#parts) {
       if (part.missing <= 0) continue;
@@ -82,31 +82,31 @@ export class CounterRound {
       }
     }
     return [...partsOf].map(([node, parts]) => {
-      const question = { node, partitions: parts.flatMap(({ partitions }) => partitions) };
-      this.#asked.set(question, parts);
-      for (const { waiting } of parts) waiting.add(question);
-      return question;
+      const request = { node, partitions: parts.flatMap(({ partitions }) => partitions) };
+      this.#requested.set(request, parts);
+      for (const { waiting } of parts) waiting.add(request);
+      return request;
     });
   }
 
   /** Records a response: a counter or NO_VOTE for each requested partition. */
-  told(question: HeadsRequest, heads: readonly number[]): void {
+  responded(request: HeadsRequest, heads: readonly number[]): void {
     let at = 0;
-    for (const part of this.#asked.get(question) ?? []) {
-      const told = heads.slice(at, at + part.partitions.length);
+    for (const part of this.#requested.get(request) ?? []) {
+      const reported = heads.slice(at, at + part.partitions.length);
       at += part.partitions.length;
-      if (!part.waiting.delete(question)) continue;
-      if (told.includes(NO_VOTE)) part.withoutVote.push(question.node);
+      if (!part.waiting.delete(request)) continue;
+      if (reported.includes(NO_VOTE)) part.withoutVote.push(request.node);
       else part.missing--;
     }
   }
 
-  failed(question: HeadsRequest): void {
-    for (const part of this.#asked.get(question) ?? []) part.waiting.delete(question);
+  failed(request: HeadsRequest): void {
+    for (const part of this.#requested.get(request) ?? []) part.waiting.delete(request);
   }
 
   /** Removes and returns the cohorts that can no longer reach a majority. */
-  takeHopeless(): Hopeless[] {
+  takeFailed(): FailedCohort[] {
     const hopeless = this.#parts.filter(({ missing, waiting }) => missing > waiting.size);
     for (const part of hopeless) part.missing = 0;
     return hopeless;

@@ -17,13 +17,13 @@ import type { MendlogError } from '../errors.js';
 import type { Cohort } from './group-commit.js';
 
 /** Consecutive commits, including this one, that must have run alone before the fast path is used. */
-export const ALONE_BEFORE_PROPOSAL = 4;
+export const ALONE_BEFORE_FAST_PATH = 4;
 /** Additional lone commits required after a refusal, which suggests that another node is coordinating. */
 export const ALONE_AFTER_REFUSAL = 16;
 
-export type ProposalVerdict = 'open' | 'proven' | 'refuted' | 'unknown';
+export type FastPathVerdict = 'open' | 'proven' | 'refuted' | 'unknown';
 
-export class Proposal {
+export class FastPathWrite {
   readonly #silent: Set<string>;
   readonly #mayBeStored: (failure: MendlogError) => boolean;
   readonly #refusers = new Set<string>();
@@ -36,7 +36,7 @@ export class Proposal {
     this.#mayBeStored = mayBeStored;
   }
 
-  get verdict(): ProposalVerdict {
+  get verdict(): FastPathVerdict {
     if (this.#isProven) return 'proven';
     if (this.#silent.size > 0) return 'open';
     return [...this.#failures.values()].some(this.#mayBeStored) ? 'unknown' : 'refuted';
@@ -70,7 +70,7 @@ export class Proposal {
 }
 
 /** Whether the coordinator plus one peer are enough for both the counter round and the write quorum. */
-export function canBeProposed(
+export function canUseFastPath(
   { replicas, quorum, inRealTime, isApart }: Cohort,
   ports: { readonly self: string; isAlive(node: string): boolean },
 ): boolean {

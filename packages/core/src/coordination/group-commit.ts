@@ -12,7 +12,7 @@ import type { Caller } from './caller.js';
 export interface PendingWrite {
   group: PackedGroup;
   readonly caller: Caller;
-  readonly primaries: readonly string[];
+  readonly replicas: readonly string[];
   readonly level: WriteLevel;
   readonly needed: number;
   /** This node is not a replica and may store the write as hints, which count as an acknowledgement. */
@@ -51,9 +51,9 @@ export function cohortsOf(writes: readonly PendingWrite[], ports: CohortPorts): 
   const shared: Cohort[] = [];
   const apart = new Map<string, Cohort[]>();
   for (const write of writes) {
-    const { primaries } = write;
+    const { replicas } = write;
     const { partition } = write.group;
-    const isApart = !primaries.every((node) => ports.isInSyncOn(partition, node));
+    const isApart = !replicas.every((node) => ports.isInSyncOn(partition, node));
     let cohorts = isApart ? apart.get(partition) : shared;
     if (cohorts === undefined) {
       cohorts = [];
@@ -72,12 +72,12 @@ function isCohortOf(cohort: Cohort, write: PendingWrite): boolean {
     cohort.quorum.needed === write.needed &&
     cohort.inRealTime === write.inRealTime &&
     cohort.isCarried === write.isCarried &&
-    replicaSetOf(cohort.replicas) === replicaSetOf(write.primaries)
+    replicaSetOf(cohort.replicas) === replicaSetOf(write.replicas)
   );
 }
 
 function cohortOf(write: PendingWrite, isApart: boolean, self: string): Cohort {
-  const { primaries: replicas, needed, inRealTime, isCarried } = write;
+  const { replicas, needed, inRealTime, isCarried } = write;
   const quorum = new WriteQuorum(isCarried ? [...replicas, self] : replicas, needed);
   return {
     replicas,

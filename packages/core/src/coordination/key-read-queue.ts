@@ -17,7 +17,7 @@ import type { Exclusion } from './replica-selection.js';
 
 export class KeyReadQueue {
   readonly #ports: KeyReadPorts;
-  readonly #line = new BoundedQueue<PendingRead>({
+  readonly #queue = new BoundedQueue<PendingRead>({
     itemsMax: LIMITS.readQueueMax,
     bytesMax: LIMITS.readQueueBytesMax,
     waitMsMax: LIMITS.queueWaitMsMax,
@@ -31,28 +31,28 @@ export class KeyReadQueue {
   }
 
   get length(): number {
-    return this.#line.length;
+    return this.#queue.length;
   }
 
   /** True if reads arrive faster than they complete. */
   get isStalled(): boolean {
-    return this.#line.isStalled;
+    return this.#queue.isStalled;
   }
 
   /** Calls back once, with an outcome for each query in order. */
-  submit(request: KeyReadRequest, answer: (outcomes: KeyOutcome[]) => void): void {
+  submit(request: KeyReadRequest, respond: (outcomes: KeyOutcome[]) => void): void {
     const { questions, levelOf, repair, bytesMax = Number.POSITIVE_INFINITY, caller = PATIENT } = request;
     const outcomes = new Array<KeyOutcome>(questions.length);
     let open = questions.length;
     let bytes = 0;
     const isOverfull = () => bytes >= bytesMax;
-    if (open === 0) answer(outcomes);
+    if (open === 0) respond(outcomes);
     for (const [index, question] of questions.entries()) {
       const finish = (outcome: KeyOutcome) => {
         const length = outcome.ok ? (outcome.frame?.length ?? 0) : 0;
         outcomes[index] = length > 0 && isOverfull() ? TOO_MUCH : outcome;
         bytes += length;
-        if (--open === 0) answer(outcomes);
+        if (--open === 0) respond(outcomes);
       };
       const end = (outcome: KeyOutcome) => {
         this.#open--;
@@ -60,17 +60,17 @@ export class KeyReadQueue {
       };
       try {
         const nowMs = this.#ports.elapsedMs();
-        const inFlight = this.#open - this.#line.length;
-        if (!this.#line.hasRoom(bytesOf(question), inFlight)) throw this.#line.refusal(nowMs);
+        const inFlight = this.#open - this.#queue.length;
+        if (!this.#queue.hasRoom(bytesOf(question), inFlight)) throw this.#queue.refusal(nowMs);
         // An invalid key would fail the whole round.
         checkRecordKey(question.key);
-        const primaries = this.#ports.replicaSet(question.partition);
+        const replicas = this.#ports.replicaSet(question.partition);
         const level = levelOf(question.partition);
-        const needed = responsesNeeded(level, primaries.length);
+        const needed = responsesNeeded(level, replicas.length);
         const read = {
           question,
           caller,
-          primaries,
+          replicas,
           level,
           needed,
           repair,
@@ -78,7 +78,7 @@ export class KeyReadQueue {
           isOverfull,
           end,
         };
-        this.#line.add(read, bytesOf(question), nowMs);
+        this.#queue.add(read, bytesOf(question), nowMs);
         this.#open++;
       } catch (thrown) {
         finish(failureOf(thrown));
@@ -90,7 +90,7 @@ export class KeyReadQueue {
   takeAlike(): Iterable<PendingRead[]> {
     const rounds = new Map<string, PendingRead[]>();
     for (let count = 0; count < LIMITS.rangesMax; ) {
-      const read = this.#line.takeOldest();
+      const read = this.#queue.takeOldest();
       if (read === undefined) break;
       if (read.isOverfull() || read.caller.isCancelled) {
         read.end(read.caller.isCancelled ? GONE : TOO_MUCH);
@@ -98,7 +98,7 @@ export class KeyReadQueue {
       }
       count++;
       const excluded = [...read.excluded.keys()].join('\n');
-      const id = `${read.needed} ${read.repair} ${excluded} ${replicaSetOf(read.primaries)}`;
+      const id = `${read.needed} ${read.repair} ${excluded} ${replicaSetOf(read.replicas)}`;
       const together = rounds.get(id);
       if (together === undefined) rounds.set(id, [read]);
       else together.push(read);
@@ -108,14 +108,14 @@ export class KeyReadQueue {
 
   /** Call after dequeuing as many reads as may be in flight. */
   turned(): void {
-    this.#line.turned(this.#ports.elapsedMs());
+    this.#queue.turned(this.#ports.elapsedMs());
   }
 
   /** Requeues a read, excluding some replicas. */
   again(read: PendingRead, excluded: ReadonlyMap<string, Exclusion>): void {
     try {
       const again = this.#moved(read) ?? { ...read, excluded };
-      this.#line.add(again, bytesOf(read.question), this.#ports.elapsedMs());
+      this.#queue.add(again, bytesOf(read.question), this.#ports.elapsedMs());
     } catch (thrown) {
       read.end(failureOf(thrown));
     }
@@ -123,9 +123,9 @@ export class KeyReadQueue {
 
   /** Restarts the read if the partition's replication factor has changed. Throws TOO_FEW_NODES. */
   #moved(read: PendingRead): PendingRead | undefined {
-    const primaries = this.#ports.replicaSet(read.question.partition);
-    if (primaries.length === read.primaries.length) return undefined;
-    return { ...read, primaries, needed: responsesNeeded(read.level, primaries.length), excluded: NOBODY };
+    const replicas = this.#ports.replicaSet(read.question.partition);
+    if (replicas.length === read.replicas.length) return undefined;
+    return { ...read, replicas, needed: responsesNeeded(read.level, replicas.length), excluded: NOBODY };
   }
 }
 

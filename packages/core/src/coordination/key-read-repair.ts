@@ -4,7 +4,7 @@ import type { KeyQuery } from './key-read-ports.js';
 import type { Winner } from './key-winner.js';
 import { cutRepairs } from './repair-batches.js';
 
-interface Asked {
+interface HasQuery {
   readonly question: KeyQuery;
 }
 
@@ -19,7 +19,7 @@ export interface KeyRepair<Read> {
   readonly groups: readonly PackedGroup[];
 }
 
-export function keyRepairs<Read extends Asked>({
+export function keyRepairs<Read extends HasQuery>({
   reads,
   winners,
 }: {
@@ -41,7 +41,7 @@ export function keyRepairs<Read extends Asked>({
   );
 }
 
-function keyRepair<Read extends Asked>(node: string, lacked: readonly Lacked<Read>[]): KeyRepair<Read> {
+function keyRepair<Read extends HasQuery>(node: string, lacked: readonly Lacked<Read>[]): KeyRepair<Read> {
   const frames = new Map<string, Uint8Array[]>();
   for (const { read, frame } of lacked) {
     const { partition } = read.question;

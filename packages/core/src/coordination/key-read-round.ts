@@ -9,7 +9,7 @@ import { type Exclusion, ReplicaSelection } from './replica-selection.js';
 export interface PendingRead {
   readonly question: KeyQuery;
   readonly caller: Caller;
-  readonly primaries: readonly string[];
+  readonly replicas: readonly string[];
   readonly level: Level;
   readonly needed: number;
   readonly repair: ReadRepairMode;
@@ -20,7 +20,7 @@ export interface PendingRead {
   readonly end: (outcome: KeyOutcome) => void;
 }
 
-export class KeyReadRound extends ReplicaSelection<RoundAsk, KeyResponses> {
+export class KeyReadRound extends ReplicaSelection<RoundRequest, KeyResponses> {
   readonly id: number;
   reads: PendingRead[];
   readonly repair: ReadRepairMode;
@@ -37,8 +37,8 @@ export class KeyReadRound extends ReplicaSelection<RoundAsk, KeyResponses> {
 
   /** All reads must share a replica set and quorum size. */
   constructor(id: number, reads: PendingRead[]) {
-    const [{ primaries, needed, repair, excluded }] = reads as [PendingRead];
-    super(primaries, needed, excluded);
+    const [{ replicas, needed, repair, excluded }] = reads as [PendingRead];
+    super(replicas, needed, excluded);
     this.id = id;
     this.reads = reads;
     this.repair = repair;
@@ -47,7 +47,7 @@ export class KeyReadRound extends ReplicaSelection<RoundAsk, KeyResponses> {
 }
 
 /** A round's request to one replica. */
-export interface RoundAsk {
+export interface RoundRequest {
   readonly round: KeyReadRound;
   readonly node: string;
   readonly sinceMs: number;

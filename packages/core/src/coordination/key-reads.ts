@@ -20,7 +20,7 @@ import type { KeyReadPorts, KeyResponses } from './key-read-ports.js';
 import { GONE, KeyReadQueue } from './key-read-queue.js';
 import { type KeyRepair, keyRepairs } from './key-read-repair.js';
 import type { KeyOutcome, KeyReadRequest } from './key-read-request.js';
-import { KeyReadRound, type PendingRead, type RoundAsk } from './key-read-round.js';
+import { KeyReadRound, type PendingRead, type RoundRequest } from './key-read-round.js';
 import { isHeldBy, trimmedAppend, winnerOf } from './key-winner.js';
 import type { Exclusion } from './replica-selection.js';
 import { Speculation } from './speculative-reads.js';
@@ -30,13 +30,13 @@ export class KeyReads {
   readonly #queue: KeyReadQueue;
   readonly #speculation = new Speculation();
   readonly #rounds = new Map<number, KeyReadRound>();
-  readonly #asks = new Map<number, RoundAsk>();
+  readonly #requests = new Map<number, RoundRequest>();
   /** In-flight repairs whose reads did not have to wait for them. */
   readonly #unawaited = new Set<number>();
   /** Rounds that are not slow. */
   #inFlight = 0;
   #nextRound = 1;
-  #nextAsk = 1;
+  #nextRequest = 1;
   #isScheduled = false;
 
   constructor(ports: KeyReadPorts) {
@@ -59,8 +59,8 @@ export class KeyReads {
   }
 
   /** Calls back once, with an outcome for each query in order. */
-  submit(request: KeyReadRequest, answer: (outcomes: KeyOutcome[]) => void): void {
-    this.#queue.submit(request, answer);
+  submit(request: KeyReadRequest, respond: (outcomes: KeyOutcome[]) => void): void {
+    this.#queue.submit(request, respond);
     this.#schedule();
   }
 
@@ -75,19 +75,19 @@ export class KeyReads {
     this.#queue.turned();
   }
 
-  answered(id: number, answers: KeyResponses): void {
+  answered(id: number, responses: KeyResponses): void {
     const ask = this.#take(id);
     if (ask === undefined) return;
     const { round, node, reads } = ask;
     // Extra queries are awaited only when they are fast, so they would bias the latency estimate.
     if (node !== this.#ports.self && !ask.isExtra) this.#speculation.answered(ask, this.#ports.elapsedMs());
     if (this.#isGivenUp(round)) return;
-    if (ask.isExtra) this.#extraAnswered(ask, answers);
-    else if (answers.states.length !== reads.length) this.#leave(ask);
-    else if (round.phase === 'fetching') this.#fetched(ask, answers);
+    if (ask.isExtra) this.#extraResponded(ask, responses);
+    else if (responses.states.length !== reads.length) this.#leave(ask);
+    else if (round.phase === 'fetching') this.#fetched(ask, responses);
     else {
-      round.answers.set(node, answers);
-      if (round.answers.size >= round.needed) this.#merge(round);
+      round.responses.set(node, responses);
+      if (round.responses.size >= round.needed) this.#merge(round);
     }
   }
 
@@ -120,14 +120,14 @@ export class KeyReads {
     const [node] = this.#usable(round);
     if (node === undefined || !this.#speculation.isDue(round.waiting.values(), this.#ports.elapsedMs()))
       return;
-    this.#ask({ round, node, reads: round.reads }, true);
+    this.#query({ round, node, reads: round.reads }, true);
   }
 
   /** A node's store was replaced, so its earlier responses are void. The affected reads are restarted. */
   storeReplaced(node: string): void {
     for (const round of [...this.#rounds.values()]) {
-      const isAsked = [...round.waiting.values()].some((ask) => ask.node === node);
-      if (!isAsked && !round.answers.has(node)) continue;
+      const isQueried = [...round.waiting.values()].some((ask) => ask.node === node);
+      if (!isQueried && !round.responses.has(node)) continue;
       this.#again(round, round.reads, { node, why: 'failed' });
       this.#end(round);
     }
@@ -164,7 +164,7 @@ export class KeyReads {
     this.#speculation.begun();
     const { lateAfterMs } = this.#speculation;
     this.#ports.startTimers(round.id, { lateAfterMs, deadlineMs: round.deadlineMs });
-    this.#askMore(round, round.needed);
+    this.#queryMore(round, round.needed);
   }
 
   #usable(round: KeyReadRound): string[] {
@@ -174,18 +174,18 @@ export class KeyReads {
   }
 
   /** Queries `count` more replicas, or fails the reads if too few are available. */
-  #askMore(round: KeyReadRound, count: number): void {
+  #queryMore(round: KeyReadRound, count: number): void {
     const usable = this.#usable(round);
     if (usable.length < count) {
       this.#fail(round);
       return;
     }
-    const isFirst = round.answers.size === 0 && round.waiting.size === 0;
+    const isFirst = round.responses.size === 0 && round.waiting.size === 0;
     for (const [i, node] of usable.slice(0, count).entries())
-      this.#ask({ round, node, reads: round.reads }, isFirst && i === 0);
+      this.#query({ round, node, reads: round.reads }, isFirst && i === 0);
   }
 
-  #ask(what: Omit<RoundAsk, 'sinceMs'>, withRecords: boolean): void {
+  #query(what: Omit<RoundRequest, 'sinceMs'>, withRecords: boolean): void {
     const { round, node, reads } = what;
     const id = this.#wait(what);
     const questions = reads.map(({ question }) => question);
@@ -194,19 +194,19 @@ export class KeyReads {
   }
 
   /** Registers a request that the round waits for, and returns its ID. */
-  #wait(what: Omit<RoundAsk, 'sinceMs'>): number {
-    const id = this.#nextAsk++;
+  #wait(what: Omit<RoundRequest, 'sinceMs'>): number {
+    const id = this.#nextRequest++;
     const ask = { sinceMs: this.#ports.elapsedMs(), ...what };
     what.round.waiting.set(id, ask);
-    this.#asks.set(id, ask);
+    this.#requests.set(id, ask);
     return id;
   }
 
   /** Removes and returns a pending request; undefined if it is no longer awaited. */
-  #take(id: number): RoundAsk | undefined {
-    const ask = this.#asks.get(id);
+  #take(id: number): RoundRequest | undefined {
+    const ask = this.#requests.get(id);
     if (ask === undefined) return undefined;
-    this.#asks.delete(id);
+    this.#requests.delete(id);
     ask.round.waiting.delete(id);
     return ask;
   }
@@ -216,15 +216,15 @@ export class KeyReads {
     if (round.phase === 'asking')
       for (const ask of round.waiting.values())
         if (ask.node !== this.#ports.self) this.#speculation.givenUp(ask, nowMs);
-    for (const id of round.waiting.keys()) this.#asks.delete(id);
+    for (const id of round.waiting.keys()) this.#requests.delete(id);
     round.waiting.clear();
   }
 
   /** Replaces a failed replica. After the query phase, the affected reads restart without it. */
-  #leave({ round, node, reads }: RoundAsk): void {
+  #leave({ round, node, reads }: RoundRequest): void {
     if (round.phase === 'asking') {
       round.excluded.set(node, 'failed');
-      if (round.answers.size + round.waiting.size < round.needed) this.#askMore(round, 1);
+      if (round.responses.size + round.waiting.size < round.needed) this.#queryMore(round, 1);
       return;
     }
     this.#again(round, reads, { node, why: 'failed' });
@@ -253,25 +253,25 @@ export class KeyReads {
   #proceed(round: KeyReadRound): void {
     for (const { isExtra } of round.waiting.values()) if (!isExtra) return;
     if (round.phase === 'fetching') this.#repair(round);
-    else this.#answer(round);
+    else this.#respond(round);
   }
 
   #merge(round: KeyReadRound): void {
     this.#forget(round);
     round.phase = 'fetching';
-    round.winners = round.reads.map((_, i) => winnerOf(round.answers, i));
+    round.winners = round.reads.map((_, i) => winnerOf(round.responses, i));
     const { reads } = round;
     for (const [i, read] of reads.entries()) {
       if (round.winners[i] !== undefined || read.question.key[0] !== APPEND_NAMESPACE) continue;
-      const trimmed = trimmedAppend(round.answers, i);
+      const trimmed = trimmedAppend(round.responses, i);
       if (trimmed !== undefined) round.trimmed.set(read, trimmed);
     }
     // A replica does not count if it does not know the key's state or is recovering the partition.
-    for (const [node, { states }] of round.answers) {
+    for (const [node, { states }] of round.responses) {
       const unknown = reads.filter((_, i) => states[i] === 'unknown');
       if (unknown.length > 0) this.#again(round, unknown, { node, why: 'failed' });
-      const voteless = reads.filter((_, i) => states[i] === 'no vote');
-      if (voteless.length > 0) this.#again(round, voteless, { node, why: 'no vote' });
+      const recovering = reads.filter((_, i) => states[i] === 'no vote');
+      if (recovering.length > 0) this.#again(round, recovering, { node, why: 'no vote' });
     }
     const unread = new Map<string, PendingRead[]>();
     for (const [i, winner] of round.winners.entries()) {
@@ -279,7 +279,7 @@ export class KeyReads {
       const read = round.reads[i] as PendingRead;
       unread.set(winner.holder, [...(unread.get(winner.holder) ?? []), read]);
     }
-    for (const [node, wanted] of unread) this.#ask({ round, node, reads: wanted }, true);
+    for (const [node, wanted] of unread) this.#query({ round, node, reads: wanted }, true);
     this.#proceed(round);
   }
 
@@ -288,7 +288,7 @@ export class KeyReads {
    * Records that did not fit in the response are requeued. They move closer to the front each time, so this
    * terminates.
    */
-  #fetched({ round, node, reads }: RoundAsk, { states, frames }: KeyResponses): void {
+  #fetched({ round, node, reads }: RoundRequest, { states, frames }: KeyResponses): void {
     const unread: PendingRead[] = [];
     const leftOut: PendingRead[] = [];
     const last = lastGiven(frames);
@@ -302,7 +302,7 @@ export class KeyReads {
       if (order < 0) unread.push(read);
       else if (frame === undefined) (last !== -1 && i > last ? leftOut : unread).push(read);
       else if (isHeld) {
-        const others = [...round.answers.keys()].filter((other) => other !== node);
+        const others = [...round.responses.keys()].filter((other) => other !== node);
         const lacking = order === 0 ? winner.lacking : others;
         round.winners[at] = { ...winner, holding, frame, lacking };
       }
@@ -317,37 +317,37 @@ export class KeyReads {
     const repairs = round.repair === 'off' ? NO_REPAIRS : keyRepairs(round);
     const isAwaited = round.repair === 'blocking';
     const numbered = repairs.map(({ node, reads, groups }) => {
-      const id = isAwaited ? this.#wait({ round, node, reads }) : this.#nextAsk++;
+      const id = isAwaited ? this.#wait({ round, node, reads }) : this.#nextRequest++;
       return { id, node, groups, reads };
     });
     for (const { id, node, groups, reads } of numbered) this.#ports.give(id, node, groups, reads);
-    if (round.waiting.size === 0) this.#answer(round);
-    else this.#askExtra(round);
+    if (round.waiting.size === 0) this.#respond(round);
+    else this.#queryExtra(round);
   }
 
   /** If only one replica lacks each record, an unqueried replica can complete the quorum, for all or none. */
-  #askExtra(round: KeyReadRound): void {
+  #queryExtra(round: KeyReadRound): void {
     // Backpressure: if a replica falls behind on repairs, reads wait for it again.
     if (this.#unawaited.size >= LIMITS.unansweredReadRoundsMax) return;
     const lacked = round.reads.filter((_, i) => (round.winners[i]?.lacking.length ?? 0) > 0);
     if (round.winners.some((winner) => (winner?.lacking.length ?? 0) > 1)) return;
     const [node] = this.#usable(round);
-    if (node !== undefined) this.#ask({ round, node, reads: lacked, isExtra: true }, false);
+    if (node !== undefined) this.#query({ round, node, reads: lacked, isExtra: true }, false);
   }
 
-  #extraAnswered({ round, reads }: RoundAsk, answers: KeyResponses): void {
+  #extraResponded({ round, reads }: RoundRequest, responses: KeyResponses): void {
     for (const [i, read] of reads.entries()) {
       const winner = round.winners[round.reads.indexOf(read)];
       // Already requeued, or already on enough replicas.
       if (winner === undefined || winner.repaired) continue;
-      if (!isHeldBy(answers, i, winner.holding)) return;
+      if (!isHeldBy(responses, i, winner.holding)) return;
     }
     for (const winner of round.winners) if (winner?.lacking.length === 1) winner.repaired = true;
     for (const id of round.waiting.keys()) this.#unawaited.add(id);
-    this.#answer(round);
+    this.#respond(round);
   }
 
-  #answer(round: KeyReadRound): void {
+  #respond(round: KeyReadRound): void {
     for (const [i, read] of round.reads.entries()) {
       const winner = round.winners[i];
       const trimmed = round.trimmed.get(read);

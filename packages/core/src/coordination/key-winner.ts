@@ -16,20 +16,20 @@ export interface Winner {
  * Returns the record with the highest claim for query `i`, or undefined if it is trimmed. A retried append
  * may be trimmed at a lower version than an earlier attempt, which stays superseded.
  */
-export function winnerOf(answers: ReadonlyMap<string, KeyResponses>, i: number): Winner | undefined {
-  const trimmedTo = trimmedToOf(answers, i);
+export function winnerOf(responses: ReadonlyMap<string, KeyResponses>, i: number): Winner | undefined {
+  const trimmedTo = trimmedToOf(responses, i);
   let best: { holding: KeyHolding; node: string } | undefined;
-  for (const [node, { states }] of answers) {
+  for (const [node, { states }] of responses) {
     const state = states[i];
     if (state === undefined || typeof state === 'string') continue;
-    if (state.version.counter > trimmedTo && isPurged(answers, i, state.version)) continue;
+    if (state.version.counter > trimmedTo && isPurged(responses, i, state.version)) continue;
     if (best === undefined || compareHoldings(state, best.holding) > 0) best = { holding: state, node };
   }
   if (best === undefined || best.holding.version.counter <= trimmedTo) return undefined;
   const { holding, node } = best;
   let frame: Uint8Array | undefined;
   const lacking: string[] = [];
-  for (const [other, { states, frames }] of answers) {
+  for (const [other, { states, frames }] of responses) {
     const state = states[i];
     const holds = state !== undefined && typeof state !== 'string' && compareHoldings(state, holding) === 0;
     if (holds) frame ??= frames[i];
@@ -50,26 +50,26 @@ export interface TrimmedAppend {
 
 /** Returns undefined if every replica is certain that it never held the append. */
 export function trimmedAppend(
-  answers: ReadonlyMap<string, KeyResponses>,
+  responses: ReadonlyMap<string, KeyResponses>,
   i: number,
 ): TrimmedAppend | undefined {
   let strangers = 0;
-  const told: KeyHolding[] = [];
-  for (const { states } of answers.values()) {
+  const reported: KeyHolding[] = [];
+  for (const { states } of responses.values()) {
     const state = states[i];
     if (state === 'absent') strangers++;
-    else if (state !== undefined && typeof state !== 'string') told.push(state);
+    else if (state !== undefined && typeof state !== 'string') reported.push(state);
   }
-  const [first, ...others] = told;
+  const [first, ...others] = reported;
   if (first === undefined) return undefined;
   const { version } = others.reduce((best, one) => (compareClaims(one, best) > 0 ? one : best), first);
-  const holders = told.filter((one) => compareVersions(one.version, version) === 0).length;
+  const holders = reported.filter((one) => compareVersions(one.version, version) === 0).length;
   return { version, holders, strangers };
 }
 
-function trimmedToOf(answers: ReadonlyMap<string, KeyResponses>, i: number): number {
+function trimmedToOf(responses: ReadonlyMap<string, KeyResponses>, i: number): number {
   let trimmedTo = 0;
-  for (const answer of answers.values()) trimmedTo = Math.max(trimmedTo, answer.trimmedTo[i] ?? 0);
+  for (const response of responses.values()) trimmedTo = Math.max(trimmedTo, response.trimmedTo[i] ?? 0);
   return trimmedTo;
 }
 
@@ -86,10 +86,10 @@ export function isHeldBy({ states, trimmedTo }: KeyResponses, i: number, holding
  * that has purged at least as far: then the other replica lost the record. Surviving an earlier purge proves
  * nothing.
  */
-function isPurged(answers: ReadonlyMap<string, KeyResponses>, i: number, version: Version): boolean {
+function isPurged(responses: ReadonlyMap<string, KeyResponses>, i: number, version: Version): boolean {
   /** The highest purge watermarks among replicas that hold the record, and among those that lack it. */
   let [heldAt, lackedAt] = [0, 0];
-  for (const { states, purgedTo } of answers.values()) {
+  for (const { states, purgedTo } of responses.values()) {
     const state = states[i];
     if (state === undefined || state === 'unknown' || state === 'no vote') continue;
     const isHeld = state !== 'absent' && compareVersions(state.version, version) === 0;

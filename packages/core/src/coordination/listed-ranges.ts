@@ -19,7 +19,7 @@ import { cutPage, type RangeTask } from './range-task.js';
 
 interface ListedTask {
   readonly task: RangeTask;
-  readonly answer: RangeReadResponse;
+  readonly merged: RangeReadResponse;
   page: readonly Uint8Array[];
   next: Version | undefined;
 }
@@ -50,11 +50,11 @@ export class ListedRanges {
       const perReplica = new Map<string, Listing>();
       for (const [node, { [i]: listing }] of listings)
         if (listing !== undefined) perReplica.set(node, listing);
-      const answer = mergeListings(perReplica, task.range);
-      this.#listed.push({ task, answer, page: [], next: answer.next });
-      for (const { version } of answer.entries) {
+      const merged = mergeListings(perReplica, task.range);
+      this.#listed.push({ task, merged, page: [], next: merged.next });
+      for (const { version } of merged.entries) {
         const name = formatVersion(version);
-        if (!known.has(name)) this.#wanted.push({ version, holders: answer.holders(version) });
+        if (!known.has(name)) this.#wanted.push({ version, holders: merged.holders(version) });
         known.add(name);
       }
     }
@@ -74,16 +74,16 @@ export class ListedRanges {
   }
 
   /** Handles a fetch response. Records that did not fit in it are left for the next page. */
-  fetched(holder: string, asked: readonly Version[], { frames, unread, reached }: FramesResponse): void {
+  fetched(holder: string, requested: readonly Version[], { frames, unread, reached }: FramesResponse): void {
     const wanted = new Map(this.#wanted.map((one) => [formatVersion(one.version), one]));
-    const names = new Set(asked.map(formatVersion));
+    const names = new Set(requested.map(formatVersion));
     for (const frame of frames) {
       const name = formatVersion(frameVersion(frame));
       if (names.has(name)) this.#frames.set(name, frame);
     }
     const cannotRead = new Set(unread.map(formatVersion));
     const left: Wanted[] = [];
-    for (const [i, version] of asked.entries()) {
+    for (const [i, version] of requested.entries()) {
       const name = formatVersion(version);
       const { holders = [] } = wanted.get(name) ?? {};
       if (this.#frames.has(name)) continue;
@@ -103,23 +103,23 @@ export class ListedRanges {
   makePages(): ReadonlySet<string> {
     const unusable = new Set<string>();
     for (const one of [...this.#listed]) {
-      const { task, answer } = one;
+      const { task, merged } = one;
       const listed: Uint8Array[] = [];
-      for (const { version } of answer.entries) {
+      for (const { version } of merged.entries) {
         const frame = this.#frames.get(formatVersion(version));
         if (frame === undefined) break;
         listed.push(frame);
       }
-      const left = answer.entries[listed.length]?.version;
+      const left = merged.entries[listed.length]?.version;
       // A page that ends early resumes at the first version it omits.
-      Object.assign(one, cutPage(listed, left ?? answer.next));
-      if (listed.length > 0 || (left === undefined && answer.next === undefined)) continue;
+      Object.assign(one, cutPage(listed, left ?? merged.next));
+      if (listed.length > 0 || (left === undefined && merged.next === undefined)) continue;
       this.#listed.splice(this.#listed.indexOf(one), 1);
-      if (left === undefined && answer.next !== undefined) {
+      if (left === undefined && merged.next !== undefined) {
         // Everything listed was trimmed on another replica, so continue after it.
         const { range } = task;
         task.again(
-          range.descending === true ? { ...range, to: answer.next } : { ...range, from: answer.next },
+          range.descending === true ? { ...range, to: merged.next } : { ...range, from: merged.next },
         );
       } else if (left !== undefined) {
         const name = formatVersion(left);
@@ -134,16 +134,16 @@ export class ListedRanges {
   /** The distinct keys of returned records that some queried replica lacks. */
   keysInDoubt(): RecordKey[] {
     const keys = new Map<string, RecordKey>();
-    for (const { page, answer } of this.#listed)
-      for (const key of doubtfulKeys(page, answer.missing)) keys.set(String.fromCharCode(...key), key);
+    for (const { page, merged } of this.#listed)
+      for (const key of doubtfulKeys(page, merged.missing)) keys.set(String.fromCharCode(...key), key);
     return [...keys.values()];
   }
 
   /** Replaces superseded records with their successors, if those belong on the page. */
   replace(found: readonly { readonly key: RecordKey; readonly frame: Uint8Array | undefined }[]): void {
     for (const one of this.#listed) {
-      const { task, page, next, answer } = one;
-      const doubted = new Set(doubtfulKeys(page, answer.missing).map((key) => String.fromCharCode(...key)));
+      const { task, page, next, merged } = one;
+      const doubted = new Set(doubtfulKeys(page, merged.missing).map((key) => String.fromCharCode(...key)));
       const concerned = found.filter(({ key }) => doubted.has(String.fromCharCode(...key)));
       if (concerned.length === 0) continue;
       const isInside = (version: Version) => isOnPage(version, task.range, next);
@@ -158,9 +158,9 @@ export class ListedRanges {
   /** The returned records that some replica lacks. */
   lacked(): Lacking {
     const lacking = new Map<string, Map<string, Uint8Array>>();
-    for (const { page, answer } of this.#listed) {
+    for (const { page, merged } of this.#listed) {
       const shown = new Map(page.map((frame) => [formatVersion(frameVersion(frame)), frame]));
-      for (const [node, versions] of answer.missing) {
+      for (const [node, versions] of merged.missing) {
         for (const version of versions) {
           const name = formatVersion(version);
           const frame = shown.get(name);
@@ -186,14 +186,14 @@ export class ListedRanges {
 
   /** Makes the pages the outcomes of their ranges. `isRepaired`: read repair has completed. */
   settle(isRepaired: boolean): void {
-    for (const { task, page, next, answer } of this.#listed) {
+    for (const { task, page, next, merged } of this.#listed) {
       const shown = new Set(page.map((frame) => formatVersion(frameVersion(frame))));
       const repaired =
         isRepaired &&
-        [...answer.missing.values()].some((versions) =>
+        [...merged.missing.values()].some((versions) =>
           versions.some((version) => shown.has(formatVersion(version))),
         );
-      task.outcome = { frames: page, next, isKnown: answer.isKnown, repaired };
+      task.outcome = { frames: page, next, isKnown: merged.isKnown, repaired };
     }
   }
 }

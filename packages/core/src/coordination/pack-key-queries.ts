@@ -3,16 +3,16 @@ import { type PackedGroup, packItems } from '../protocol/packed.js';
 import type { KeyQuery } from './key-read-ports.js';
 
 /** Packs consecutive queries for the same partition into one group, preserving order. */
-export function packKeyQueries(questions: readonly KeyQuery[]): PackedGroup[] {
+export function packKeyQueries(queries: readonly KeyQuery[]): PackedGroup[] {
   const groups: PackedGroup[] = [];
-  for (let from = 0; from < questions.length; ) {
-    const partition = (questions[from] as KeyQuery).partition;
+  for (let from = 0; from < queries.length; ) {
+    const partition = (queries[from] as KeyQuery).partition;
     let to = from + 1;
-    while (questions[to]?.partition === partition) to++;
+    while (queries[to]?.partition === partition) to++;
     groups.push(
       packItems(
         partition,
-        questions.slice(from, to).map(({ key }) => key),
+        queries.slice(from, to).map(({ key }) => key),
       ),
     );
     from = to;

@@ -73,24 +73,24 @@ export class RangeRead extends ReplicaSelection<RangeAsk, RangeResponse> {
 
   /** Whether the read has used this node or is waiting for it. */
   concerns(node: string): boolean {
-    const isAsked = [...this.waiting.values()].some((ask) => ask.node === node);
-    return isAsked || this.answers.has(node) || this.#page?.node === node || this.#chosen.includes(node);
+    const isQueried = [...this.waiting.values()].some((ask) => ask.node === node);
+    return isQueried || this.responses.has(node) || this.#page?.node === node || this.#chosen.includes(node);
   }
 
   /** The replicas that can still be queried in this phase. */
   usable(): string[] {
     const isNodeInSync = (node: string) => this.#ports.isInSyncOn(this.partition, node);
     return this.candidates(this.#ports, isNodeInSync)
-      .filter((node) => this.#mayAnswer(node))
+      .filter((node) => this.#mayRespond(node))
       .filter((node) => this.phase !== 'digests' || this.#page?.node !== node);
   }
 
-  pagesQuestion(): RangeRequest {
+  pagesRequest(): RangeRequest {
     return { ask: 'pages', partition: this.partition, ranges: this.open.map(({ range }) => range) };
   }
 
   /** Requests digests of the ranges that the pages prove, above the trim watermark of their source. */
-  digestsQuestion(node: string, pages: readonly RangePage[]): RangeRequest {
+  digestsRequest(node: string, pages: readonly RangePage[]): RangeRequest {
     this.#page = { node, pages };
     const { open } = this;
     const ranges = pages.map((page, i) => {
@@ -105,12 +105,14 @@ export class RangeRead extends ReplicaSelection<RangeAsk, RangeResponse> {
   compareDigests(): void {
     const { node = '', pages = [] } = this.#page ?? {};
     const { open } = this;
-    const others = [...this.answers.values()].flatMap((one) => (one.ask === 'digests' ? [one.digests] : []));
+    const others = [...this.responses.values()].flatMap((one) =>
+      one.ask === 'digests' ? [one.digests] : [],
+    );
     for (const [i, page] of pages.entries()) {
       const digests = others.map((all) => all[i]).filter((digest) => digest !== undefined);
       open[i]?.settle(page, digests);
     }
-    this.#chosen = [node, ...this.answers.keys()];
+    this.#chosen = [node, ...this.responses.keys()];
   }
 
   /** Picks replicas to list the open ranges, preferring earlier choices. Throws if too few remain. */
@@ -121,14 +123,14 @@ export class RangeRead extends ReplicaSelection<RangeAsk, RangeResponse> {
     return [...usable.filter(isChosen), ...usable.filter((node) => !isChosen(node))].slice(0, this.needed);
   }
 
-  listingsQuestion(): RangeRequest {
+  listingsRequest(): RangeRequest {
     return { ask: 'listings', partition: this.partition, ranges: this.open.map(({ range }) => range) };
   }
 
   /** Listings of the open ranges, by replica. */
   takeListings(): Map<string, readonly Listing[]> {
     const listings = new Map<string, readonly Listing[]>();
-    for (const [node, one] of this.answers) if (one.ask === 'listings') listings.set(node, one.listings);
+    for (const [node, one] of this.responses) if (one.ask === 'listings') listings.set(node, one.listings);
     this.#chosen = [...listings.keys()];
     return listings;
   }
@@ -151,11 +153,11 @@ export class RangeRead extends ReplicaSelection<RangeAsk, RangeResponse> {
   }
 
   tooFewLeft(): MendlogError {
-    return this.tooFew(this.#ports, (node) => this.#mayAnswer(node));
+    return this.tooFew(this.#ports, (node) => this.#mayRespond(node));
   }
 
   /** A peer that may be recovering is still queried, since it reports its own state. */
-  #mayAnswer(node: string): boolean {
+  #mayRespond(node: string): boolean {
     return node !== this.#ports.self || this.#ports.isInSyncOn(this.partition, node);
   }
 }

@@ -46,9 +46,9 @@ export class RangeReads {
   readonly #ports: RangeReadPorts;
   readonly #keys: Pick<KeyReads, 'submit'>;
   readonly #reads = new Map<number, RangeRead>();
-  readonly #asks = new Map<number, Ask>();
+  readonly #requests = new Map<number, Ask>();
   #nextRead = 1;
-  #nextAsk = 1;
+  #nextRequest = 1;
 
   constructor(ports: RangeReadPorts, keys: Pick<KeyReads, 'submit'>) {
     this.#ports = ports;
@@ -64,11 +64,11 @@ export class RangeReads {
   }
 
   /** Calls back once, with an outcome for each range in order. Returns the read's ID. */
-  submit(request: RangeReadRequest, answer: (result: RangeReadResult) => void): number {
+  submit(request: RangeReadRequest, respond: (result: RangeReadResult) => void): number {
     const id = this.#nextRead++;
     const { partition, ranges, level, repair, caller = PATIENT } = request;
     const end = (result: RangeReadResult) => {
-      answer(result);
+      respond(result);
       if (result.ok && this.#ports.comparesAll()) this.#compareAll(request);
     };
     try {
@@ -76,7 +76,7 @@ export class RangeReads {
       const needed = responsesNeeded(level, replicas.length);
       this.#begin({ id, partition, ranges, replicas, needed, repair, caller, end });
     } catch (thrown) {
-      answer({ ok: false, error: toMendlogError(thrown).toShape() });
+      respond({ ok: false, error: toMendlogError(thrown).toShape() });
     }
     return id;
   }
@@ -87,26 +87,26 @@ export class RangeReads {
     if (read !== undefined) this.#fail(read, callerGone());
   }
 
-  answered(id: number, answer: RangeResponse): void {
+  answered(id: number, response: RangeResponse): void {
     const ask = this.#take(id);
     if (ask?.question === undefined) return;
     const { read, node, question } = ask;
     this.#within(read, () => {
       try {
-        checkRangeResponse(question, answer);
+        checkRangeResponse(question, response);
       } catch {
         this.#leave(ask);
         return;
       }
-      if (question.ask === 'frames' && answer.ask === 'frames') {
-        read.round?.fetched(node, question.versions, answer);
+      if (question.ask === 'frames' && response.ask === 'frames') {
+        read.round?.fetched(node, question.versions, response);
         this.#fetch(read);
         return;
       }
-      read.answers.set(node, answer);
-      if (answer.ask === 'pages') this.#paged(read, node, answer.pages);
-      else if (answer.ask === 'digests' && read.answers.size + 1 >= read.needed) this.#compare(read);
-      else if (answer.ask === 'listings' && read.answers.size >= read.needed) this.#merge(read);
+      read.responses.set(node, response);
+      if (response.ask === 'pages') this.#paged(read, node, response.pages);
+      else if (response.ask === 'digests' && read.responses.size + 1 >= read.needed) this.#compare(read);
+      else if (response.ask === 'listings' && read.responses.size >= read.needed) this.#merge(read);
     });
   }
 
@@ -121,7 +121,7 @@ export class RangeReads {
     for (const read of [...this.#reads.values()].filter((one) => one.concerns(node)))
       this.#within(read, () => {
         read.restart(node);
-        this.#askPage(read);
+        this.#queryPage(read);
       });
   }
 
@@ -139,12 +139,12 @@ export class RangeReads {
       this.#fail(read, callerGone());
       return;
     }
-    const asked = [...read.waiting.values()];
-    for (const { node } of asked) read.late.add(node);
-    const [question] = asked.map((ask) => ask.question);
+    const requested = [...read.waiting.values()];
+    for (const { node } of requested) read.late.add(node);
+    const [request] = requested.map((ask) => ask.question);
     const [node] = read.usable();
-    if (node === undefined || question === undefined || question.ask === 'frames') return;
-    this.#ask(read, node, question);
+    if (node === undefined || request === undefined || request.ask === 'frames') return;
+    this.#query(read, node, request);
   }
 
   timeUp(id: number): void {
@@ -166,9 +166,9 @@ export class RangeReads {
     this.#reads.set(id, read);
     this.#ports.startTimers(id, caller.deadlineMs);
     this.#within(read, () => {
-      if (read.open.length === 0) this.#answer(read);
+      if (read.open.length === 0) this.#respond(read);
       else if (read.usable().length < needed) throw read.tooFewLeft();
-      else this.#askPage(read);
+      else this.#queryPage(read);
     });
   }
 
@@ -196,16 +196,16 @@ export class RangeReads {
     }
   }
 
-  #askPage(read: RangeRead): void {
+  #queryPage(read: RangeRead): void {
     this.#enter(read, 'page');
-    this.#askMore(read, 1, read.pagesQuestion());
+    this.#queryMore(read, 1, read.pagesRequest());
   }
 
   #paged(read: RangeRead, node: string, pages: readonly RangePage[]): void {
-    const question = read.digestsQuestion(node, pages);
+    const request = read.digestsRequest(node, pages);
     this.#enter(read, 'digests');
     if (read.needed === 1) this.#compare(read);
-    else this.#askMore(read, read.needed - 1, question);
+    else this.#queryMore(read, read.needed - 1, request);
   }
 
   #compare(read: RangeRead): void {
@@ -216,12 +216,12 @@ export class RangeReads {
   /** Lists the ranges that have no outcome yet, or responds if there are none. */
   #proceed(read: RangeRead): void {
     if (read.open.length === 0) {
-      this.#answer(read);
+      this.#respond(read);
       return;
     }
     read.checkBytes();
     this.#enter(read, 'listings');
-    for (const node of read.listers()) this.#ask(read, node, read.listingsQuestion());
+    for (const node of read.listers()) this.#query(read, node, read.listingsRequest());
   }
 
   #merge(read: RangeRead): void {
@@ -247,7 +247,7 @@ export class RangeReads {
     for (const [node, versions] of wanted) {
       for (let at = 0; at < versions.length; at += LIMITS.batchRecordsMax) {
         const part = versions.slice(at, at + LIMITS.batchRecordsMax);
-        this.#ask(read, node, { ask: 'frames', partition: read.partition, versions: part });
+        this.#query(read, node, { ask: 'frames', partition: read.partition, versions: part });
       }
     }
     if (wanted.size > 0) return;
@@ -288,11 +288,11 @@ export class RangeReads {
   /** Sends read repairs. If `isAwaited`, their results arrive as events after this returns. */
   #give(read: RangeRead, lacking: Lacking, isAwaited: boolean): void {
     for (const { node, groups } of recordRepairs(read.partition, lacking)) {
-      const id = this.#nextAsk++;
+      const id = this.#nextRequest++;
       if (isAwaited) {
         const ask = { read, node, question: undefined };
         read.waiting.set(id, ask);
-        this.#asks.set(id, ask);
+        this.#requests.set(id, ask);
       }
       this.#ports.give(id, node, groups);
     }
@@ -304,7 +304,7 @@ export class RangeReads {
     this.#proceed(read);
   }
 
-  #answer(read: RangeRead): void {
+  #respond(read: RangeRead): void {
     this.#close(read);
     read.end({ ok: true, outcomes: read.outcomes });
   }
@@ -314,13 +314,13 @@ export class RangeReads {
     read.excluded.set(node, why);
     switch (question?.ask) {
       case 'pages':
-        if (read.waiting.size === 0) this.#askMore(read, 1, question);
+        if (read.waiting.size === 0) this.#queryMore(read, 1, question);
         break;
       case 'digests':
-        if (read.answers.size + read.waiting.size + 1 < read.needed) this.#askMore(read, 1, question);
+        if (read.responses.size + read.waiting.size + 1 < read.needed) this.#queryMore(read, 1, question);
         break;
       case 'listings':
-        if (read.answers.size + read.waiting.size < read.needed) this.#askMore(read, 1, question);
+        if (read.responses.size + read.waiting.size < read.needed) this.#queryMore(read, 1, question);
         break;
       default:
         read.round = undefined;
@@ -328,39 +328,39 @@ export class RangeReads {
     }
   }
 
-  #askMore(read: RangeRead, count: number, question: RangeRequest): void {
+  #queryMore(read: RangeRead, count: number, request: RangeRequest): void {
     const usable = read.usable();
     if (usable.length < count) throw read.tooFewLeft();
-    for (const node of usable.slice(0, count)) this.#ask(read, node, question);
+    for (const node of usable.slice(0, count)) this.#query(read, node, request);
   }
 
-  #ask(read: RangeRead, node: string, question: RangeRequest): void {
-    const id = this.#nextAsk++;
+  #query(read: RangeRead, node: string, question: RangeRequest): void {
+    const id = this.#nextRequest++;
     const ask = { read, node, question };
     read.waiting.set(id, ask);
-    this.#asks.set(id, ask);
+    this.#requests.set(id, ask);
     const { replicas, caller } = read;
     this.#ports.ask(id, node, { question, replicas: replicas.length, deadlineMs: caller.deadlineMs });
   }
 
   /** Removes and returns a pending request; undefined if it is no longer awaited. */
   #take(id: number): Ask | undefined {
-    const ask = this.#asks.get(id);
+    const ask = this.#requests.get(id);
     if (ask === undefined) return undefined;
-    this.#asks.delete(id);
+    this.#requests.delete(id);
     ask.read.waiting.delete(id);
     return ask;
   }
 
   #enter(read: RangeRead, phase: Phase): void {
     this.#forget(read);
-    read.answers.clear();
+    read.responses.clear();
     read.phase = phase;
   }
 
   #forget(read: RangeRead): void {
     for (const id of read.waiting.keys()) {
-      this.#asks.delete(id);
+      this.#requests.delete(id);
       this.#ports.drop(id);
     }
     read.waiting.clear();

@@ -20,13 +20,13 @@ export interface RangeOutcome {
 }
 
 /** Maximum attempts for a range whose listed records keep disappearing before they are fetched. */
-const EMPTY_TURNS_MAX = 16;
+const EMPTY_ROUNDS_MAX = 16;
 
 export class RangeTask {
   /** The remaining range. It shrinks if its start turns out to be trimmed. */
   range: VersionRange;
   outcome: RangeOutcome | undefined;
-  #emptyTurns = 0;
+  #emptyRounds = 0;
 
   constructor(range: VersionRange) {
     this.range = range;
@@ -34,8 +34,8 @@ export class RangeTask {
 
   /** Retries after a round that yielded no records. Throws READ_TIMEOUT after too many attempts. */
   again(range: VersionRange = this.range): void {
-    this.#emptyTurns++;
-    if (this.#emptyTurns >= EMPTY_TURNS_MAX)
+    this.#emptyRounds++;
+    if (this.#emptyRounds >= EMPTY_ROUNDS_MAX)
       throw new MendlogError('READ_TIMEOUT', 'the range changes faster than it can be read; read again');
     this.range = range;
   }

@@ -13,7 +13,7 @@ export interface ReplicaPorts {
   isAlive(node: string): boolean;
 }
 
-export class ReplicaSelection<Ask extends { readonly node: string }, Answer> {
+export class ReplicaSelection<Ask extends { readonly node: string }, Response> {
   /** The full replica set. */
   readonly replicas: readonly string[];
   /** Number of responses required. */
@@ -25,7 +25,7 @@ export class ReplicaSelection<Ask extends { readonly node: string }, Answer> {
   /** Pending requests by ID. */
   readonly waiting = new Map<number, Ask>();
   /** Responses, in arrival order. */
-  readonly answers = new Map<string, Answer>();
+  readonly responses = new Map<string, Response>();
 
   constructor(
     replicas: readonly string[],
@@ -42,12 +42,12 @@ export class ReplicaSelection<Ask extends { readonly node: string }, Answer> {
    * that may be recovering.
    */
   candidates(ports: ReplicaPorts, isNodeInSync: (node: string) => boolean): string[] {
-    const asked = new Set<string>();
-    for (const { node } of this.waiting.values()) asked.add(node);
+    const queried = new Set<string>();
+    for (const { node } of this.waiting.values()) queried.add(node);
     const rankOf = (node: string) =>
       !isNodeInSync(node) ? 3 : this.late.has(node) ? 2 : node === ports.self ? 0 : 1;
     return this.replicas
-      .filter((node) => !this.excluded.has(node) && !this.answers.has(node) && !asked.has(node))
+      .filter((node) => !this.excluded.has(node) && !this.responses.has(node) && !queried.has(node))
       .filter((node) => ports.isAlive(node))
       .map((node) => ({ node, rank: rankOf(node) }))
       .sort((a, b) => a.rank - b.rank)
@@ -55,9 +55,9 @@ export class ReplicaSelection<Ask extends { readonly node: string }, Answer> {
   }
 
   /** Builds the error for too few replicas. `canBeAsked` is called only for live nodes. */
-  tooFew(ports: ReplicaPorts, canBeAsked: (node: string) => boolean = () => true): MendlogError {
+  tooFew(ports: ReplicaPorts, canBeQueried: (node: string) => boolean = () => true): MendlogError {
     const { excluded, needed } = this;
-    const isOut = (node: string) => !ports.isAlive(node) || !canBeAsked(node);
+    const isOut = (node: string) => !ports.isAlive(node) || !canBeQueried(node);
     const missing = this.replicas.filter((node) => excluded.has(node) || isOut(node));
     const withoutVote = missing.filter(
       (node) => excluded.get(node) === 'no vote' || (ports.isAlive(node) && !excluded.has(node)),

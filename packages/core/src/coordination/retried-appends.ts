@@ -46,7 +46,7 @@ export class EarlierAttempts {
   readonly #reads: Pick<KeyReads, 'submit'>;
   readonly #replicaSet: (partition: string) => readonly string[];
   /** Lookups in arrival order, each with a callback to run once all earlier ones have finished. */
-  readonly #turns: { end?: () => void }[] = [];
+  readonly #lookups: { end?: () => void }[] = [];
 
   constructor(reads: Pick<KeyReads, 'submit'>, replicaSet: (partition: string) => readonly string[]) {
     this.#reads = reads;
@@ -60,29 +60,29 @@ export class EarlierAttempts {
   lookUp(
     request: WriteRequest,
     appends: readonly RetriedAppend[],
-    answer: (outcomes: Map<number, WriteOutcome>) => void,
+    respond: (outcomes: Map<number, WriteOutcome>) => void,
   ): void {
     const outcomes = new Map<number, WriteOutcome>();
-    const turn: { end?: () => void } = {};
-    this.#turns.push(turn);
+    const lookup: { end?: () => void } = {};
+    this.#lookups.push(lookup);
     let open = appends.length;
     const end = ({ group, question }: RetriedAppend, found: Found) => {
       const outcome = this.#outcomeOf(request, question, found);
       if (outcome !== undefined) outcomes.set(group, outcome);
       if (--open > 0) return;
-      turn.end = () => answer(outcomes);
-      while (this.#turns[0]?.end !== undefined) this.#turns.shift()?.end?.();
+      lookup.end = () => respond(outcomes);
+      while (this.#lookups[0]?.end !== undefined) this.#lookups.shift()?.end?.();
     };
     for (const isFirstRetry of [true, false]) {
       const alike = appends.filter((append) => append.isFirstRetry === isFirstRetry);
       // A record found by the first retry is final only once enough replicas hold it.
       const repair = isFirstRetry ? 'blocking' : 'off';
-      if (alike.length > 0) this.#ask(request, alike, { repair, ofAll: false }, end);
+      if (alike.length > 0) this.#query(request, alike, { repair, ofAll: false }, end);
     }
   }
 
   /** Queries as many replicas as the request needs, then all replicas for inconclusive appends. */
-  #ask(
+  #query(
     request: WriteRequest,
     appends: readonly RetriedAppend[],
     { repair, ofAll }: { readonly repair: ReadRepairMode; readonly ofAll: boolean },
@@ -100,7 +100,7 @@ export class EarlierAttempts {
         if (found === 'unclear' && !ofAll) unclear.push(append);
         else end(append, found);
       }
-      if (unclear.length > 0) this.#ask(request, unclear, { repair, ofAll: true }, end);
+      if (unclear.length > 0) this.#query(request, unclear, { repair, ofAll: true }, end);
     });
   }
 
@@ -128,15 +128,15 @@ export class EarlierAttempts {
   #outcomeOf(request: WriteRequest, { partition }: KeyQuery, found: Found): WriteOutcome | undefined {
     if (found === 'rewrite') return undefined;
     if (found === 'unclear')
-      return refusedWrite(untold('it may have been trimmed, and too few replicas remember it'));
-    if (found instanceof MendlogError) return refusedWrite(untold(`${found.code}: ${found.message}`));
+      return refusedWrite(unknownOutcome('it may have been trimmed, and too few replicas remember it'));
+    if (found instanceof MendlogError) return refusedWrite(unknownOutcome(`${found.code}: ${found.message}`));
     const { counter, origin } = found.version;
     const [acks, level] = [this.#needed(request, partition), request.levelOf(partition)];
     return { ok: true, firstCounter: counter, origin, acks, level };
   }
 }
 
-function untold(why: string): MendlogError {
+function unknownOutcome(why: string): MendlogError {
   return new MendlogError(
     'WRITE_TIMEOUT',
     `the outcome of an earlier attempt of this append is unknown (${why})`,

@@ -27,18 +27,18 @@ export type RangeStore = Pick<Store, 'list' | 'readRange' | 'readVersions'>;
 export function serveRangeRequest(
   store: RangeStore,
   kernel: DigestKernel,
-  question: RangeRequest,
+  request: RangeRequest,
 ): RangeResponse {
-  const { ask, partition } = question;
+  const { ask, partition } = request;
   switch (ask) {
     case 'pages':
-      return { ask, pages: pagesOf(store, kernel, question) };
+      return { ask, pages: pagesOf(store, kernel, request) };
     case 'digests':
-      return { ask, digests: digestsOf(store, kernel, question) };
+      return { ask, digests: digestsOf(store, kernel, request) };
     case 'listings':
-      return { ask, listings: question.ranges.map((range) => store.list(partition, range)) };
+      return { ask, listings: request.ranges.map((range) => store.list(partition, range)) };
     case 'frames':
-      return { ask, ...framesOf(store, partition, question.versions) };
+      return { ask, ...framesOf(store, partition, request.versions) };
   }
 }
 
@@ -64,8 +64,8 @@ interface ListedPage extends Page {
   readonly listing: Listing;
 }
 
-export function pagesOf(store: RangeStore, kernel: DigestKernel, asked: Ranges): RangePage[] {
-  const pages = pagesOfIds(store, asked) ?? pagesOneByOne(store, asked);
+export function pagesOf(store: RangeStore, kernel: DigestKernel, requested: Ranges): RangePage[] {
+  const pages = pagesOfIds(store, requested) ?? pagesOneByOne(store, requested);
   const digests = digestsOfListings(
     kernel,
     pages.map(({ listing }) => listing),

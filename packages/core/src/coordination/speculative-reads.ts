@@ -16,7 +16,7 @@ const SILENT_MS = 50;
 /** A tenth of all rounds, with bursts of up to ten. */
 const BUDGET = { earned: 0.1, tokensMax: 10 };
 
-export interface WaitingAsk {
+export interface PendingRequest {
   readonly node: string;
   readonly sinceMs: number;
 }
@@ -26,11 +26,11 @@ export class Speculation {
   /** When each node last responded. */
   readonly #heardMs = new Map<string, number>();
   readonly #budget = new RetryBudget(BUDGET);
-  #made = 0;
+  #count = 0;
 
   /** Total number of rounds that queried an extra replica. */
   get made(): number {
-    return this.#made;
+    return this.#count;
   }
 
   /** The delay after which a response is late. */
@@ -43,23 +43,23 @@ export class Speculation {
     this.#budget.earn();
   }
 
-  answered({ node, sinceMs }: WaitingAsk, nowMs: number): void {
+  answered({ node, sinceMs }: PendingRequest, nowMs: number): void {
     this.#heardMs.set(node, nowMs);
     this.#times.record(nowMs - sinceMs);
   }
 
   /** Records an abandoned request's elapsed time, so that the estimate is not biased to fast responses. */
-  givenUp({ sinceMs }: WaitingAsk, nowMs: number): void {
+  givenUp({ sinceMs }: PendingRequest, nowMs: number): void {
     this.#times.record(nowMs - sinceMs);
   }
 
   /** Whether a round that is waiting for these requests should query one more replica. */
-  isDue(waiting: Iterable<WaitingAsk>, nowMs: number): boolean {
+  isDue(waiting: Iterable<PendingRequest>, nowMs: number): boolean {
     let isSilent = false;
     for (const { node, sinceMs } of waiting)
       if (nowMs - sinceMs >= SILENT_MS && (this.#heardMs.get(node) ?? 0) < sinceMs) isSilent = true;
     if (!isSilent && !this.#budget.spend()) return false;
-    this.#made++;
+    this.#count++;
     return true;
   }
 }

@@ -2,7 +2,7 @@
 import { type ErrorCode, MendlogError } from '../errors.js';
 import type { Commit } from './commit.js';
 import { type Cohort, lastCounterOf, type PendingWrite, splitCohort } from './group-commit.js';
-import { countAnswer } from './write-outcomes.js';
+import { countResponse } from './write-outcomes.js';
 
 /** The replica rejects writes to the partition at or below `upTo` with this code. */
 export interface RefusingMark {
@@ -20,7 +20,7 @@ export function countTooLate(
   const countApart = (apart: Cohort | undefined, said: ErrorCode) => {
     if (apart === undefined) return;
     commit.cohorts.push(apart);
-    countAnswer(apart, { node, self, failure: new MendlogError(said, why) });
+    countResponse(apart, { node, self, failure: new MendlogError(said, why) });
   };
   for (const cohort of commit.cohorts.filter(({ replicas }) => replicas.includes(node))) {
     const isLow = ({ group, firstCounter }: PendingWrite) =>

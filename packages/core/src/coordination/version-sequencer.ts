@@ -9,16 +9,21 @@ import { lastDeadlineMs } from './caller.js';
 import {
   type Commit,
   giveVersions,
-  isAnswered,
+  hasAllOutcomes,
   refuseCohorts,
   refuseGone,
   refuseUnreachable,
   takeVersionsBack,
 } from './commit.js';
-import { CounterRound, type HeadsRequest, type Hopeless } from './counter-round.js';
-import { ALONE_AFTER_REFUSAL, ALONE_BEFORE_PROPOSAL, canBeProposed, Proposal } from './fast-path-write.js';
+import { CounterRound, type FailedCohort, type HeadsRequest } from './counter-round.js';
+import {
+  ALONE_AFTER_REFUSAL,
+  ALONE_BEFORE_FAST_PATH,
+  canUseFastPath,
+  FastPathWrite,
+} from './fast-path-write.js';
 import type { Cohort } from './group-commit.js';
-import { answerOf } from './write-outcomes.js';
+import { responseOf } from './write-outcomes.js';
 import type { WritePorts } from './write-ports.js';
 
 export class VersionSequencer {
@@ -28,7 +33,7 @@ export class VersionSequencer {
   /** Commits without versions, oldest first. */
   readonly #unversioned: Commit[] = [];
   /** The undecided fast-path write, which later commits wait for. */
-  #proposed: Commit | undefined;
+  #undecided: Commit | undefined;
   /** Consecutive commits that began with no other outcome pending. Negative after a refusal. */
   #alone = 0;
   /** The ID of the last commit that was assigned versions. */
@@ -42,41 +47,41 @@ export class VersionSequencer {
   }
 
   /** Returns a fast-path write if the new commit qualifies. `others` are the earlier commits. */
-  proposalFor(cohorts: readonly Cohort[], others: Iterable<Commit>): Proposal | undefined {
+  fastPathFor(cohorts: readonly Cohort[], others: Iterable<Commit>): FastPathWrite | undefined {
     const { self } = this.#ports;
     const isAlone =
-      this.#proposed === undefined && this.#unversioned.length === 0 && [...others].every(isAnswered);
+      this.#undecided === undefined && this.#unversioned.length === 0 && [...others].every(hasAllOutcomes);
     this.#alone = isAlone ? this.#alone + 1 : Math.min(0, this.#alone);
     const [cohort, ...rest] = cohorts;
-    if (this.#alone < ALONE_BEFORE_PROPOSAL || cohort === undefined || rest.length > 0) return undefined;
-    if (!canBeProposed(cohort, this.#ports)) return undefined;
+    if (this.#alone < ALONE_BEFORE_FAST_PATH || cohort === undefined || rest.length > 0) return undefined;
+    if (!canUseFastPath(cohort, this.#ports)) return undefined;
     const peers = cohort.replicas.filter((node) => node !== self);
-    return new Proposal(peers, (failure) => answerOf(failure) !== 'refused');
+    return new FastPathWrite(peers, (failure) => responseOf(failure) !== 'refused');
   }
 
   add(commit: Commit): void {
     this.#unversioned.push(commit);
     this.#ports.startTimer(commit.id, 'slow');
-    this.#askHeads(commit);
+    this.#queryHeads(commit);
   }
 
-  headsReceived(commit: Commit, question: HeadsRequest, heads: readonly number[]): void {
+  headsReceived(commit: Commit, request: HeadsRequest, heads: readonly number[]): void {
     if (commit.isVersioned) return;
     // Invalid counters are treated as a failed request.
-    if (this.#heads.learn(question.partitions, heads)) commit.round.told(question, heads);
-    else commit.round.failed(question);
-    this.#askHeads(commit);
+    if (this.#heads.learn(request.partitions, heads)) commit.round.responded(request, heads);
+    else commit.round.failed(request);
+    this.#queryHeads(commit);
   }
 
-  headsFailed(commit: Commit, question: HeadsRequest): void {
+  headsFailed(commit: Commit, request: HeadsRequest): void {
     if (commit.isVersioned) return;
-    commit.round.failed(question);
-    this.#askHeads(commit);
+    commit.round.failed(request);
+    this.#queryHeads(commit);
   }
 
   /** A replica is slow: query all replicas, and stop holding up commits behind a fast-path write. */
   isSlow(commit: Commit): void {
-    if (!commit.isVersioned) this.#askHeads(commit, true);
+    if (!commit.isVersioned) this.#queryHeads(commit, true);
     this.decided(commit);
   }
 
@@ -87,14 +92,14 @@ export class VersionSequencer {
 
   /** Releases the commits waiting behind a fast-path write. */
   decided(commit: Commit): void {
-    if (this.#proposed !== commit) return;
-    this.#proposed = undefined;
+    if (this.#undecided !== commit) return;
+    this.#undecided = undefined;
     this.#giveVersions();
   }
 
   /** A refuted fast-path write can restart if an outcome is pending and no later commit has versions. */
   canRestart(commit: Commit): boolean {
-    return !isAnswered(commit) && this.#lastVersioned <= commit.id;
+    return !hasAllOutcomes(commit) && this.#lastVersioned <= commit.id;
   }
 
   /** Runs a counter round for the commit and reassigns its versions, ahead of later commits. */
@@ -103,26 +108,26 @@ export class VersionSequencer {
     for (const { isSettled, writes } of commit.cohorts)
       if (isSettled) for (const write of writes) write.isRefused = true;
     commit.cohorts = commit.cohorts.filter(({ isSettled }) => !isSettled);
-    commit.proposal = undefined;
+    commit.fastPath = undefined;
     commit.isVersioned = false;
-    commit.unanswered.clear();
+    commit.pending.clear();
     commit.round = new CounterRound(commit.cohorts, this.#ports);
     takeVersionsBack(commit);
     this.#unversioned.unshift(commit);
-    this.#proposed = undefined;
+    this.#undecided = undefined;
     this.#ports.stopTimers(commit.id);
     this.#ports.startTimer(commit.id, 'slow');
-    this.#askHeads(commit);
+    this.#queryHeads(commit);
   }
 
-  #askHeads(commit: Commit, everybody = false): void {
-    const questions = commit.round.ask((node) => this.#ports.isAlive(node), everybody);
+  #queryHeads(commit: Commit, everybody = false): void {
+    const queries = commit.round.nextRequests((node) => this.#ports.isAlive(node), everybody);
     const refusals = commit.round
-      .takeHopeless()
+      .takeFailed()
       .map((hopeless): [Cohort, MendlogError] => [hopeless.cohort, withoutMajority(hopeless, this.#ports)]);
     refuseCohorts(commit, new Map(refusals));
     const deadlineMs = lastDeadlineMs(commit.writes);
-    for (const question of questions) this.#ports.askHeads(commit.id, question, deadlineMs);
+    for (const request of queries) this.#ports.askHeads(commit.id, request, deadlineMs);
     // Assign versions to this commit, and to any waiting behind it, as soon as the round ends.
     if (commit.round.isOver) this.#giveVersions();
   }
@@ -130,7 +135,7 @@ export class VersionSequencer {
   #giveVersions(): void {
     for (
       let first = this.#unversioned[0];
-      first?.round.isOver && this.#proposed === undefined;
+      first?.round.isOver && this.#undecided === undefined;
       first = this.#unversioned[0]
     ) {
       this.#unversioned.shift();
@@ -139,13 +144,16 @@ export class VersionSequencer {
       refuseGone(first);
       refuseUnreachable(first, this.#ports);
       giveVersions(first, this.#heads, this.#ports);
-      if (first.proposal !== undefined && first.cohorts.length > 0) this.#proposed = first;
+      if (first.fastPath !== undefined && first.cohorts.length > 0) this.#undecided = first;
       this.#versioned(first);
     }
   }
 }
 
-function withoutMajority({ cohort: { replicas }, withoutVote }: Hopeless, ports: WritePorts): MendlogError {
+function withoutMajority(
+  { cohort: { replicas }, withoutVote }: FailedCohort,
+  ports: WritePorts,
+): MendlogError {
   const missing = replicas.filter((node) => !ports.isAlive(node));
   const why = withoutVote.length === 0 ? '' : ` (still recovering: ${withoutVote.join(', ')})`;
   return new MendlogError('UNAVAILABLE', `no majority of replicas is available${why}: nothing was written`, {

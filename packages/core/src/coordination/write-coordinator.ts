@@ -17,15 +17,15 @@ import { BufferViews } from '../protocol/buffer-views.js';
 import type { PackedGroup } from '../protocol/packed.js';
 import { checkFrame } from '../record.js';
 import { AssignedHeads } from './assigned-heads.js';
-import { type Commit, groupsOf, isAnswered, refuseSome } from './commit.js';
+import { type Commit, groupsOf, hasAllOutcomes, refuseSome } from './commit.js';
 import { hintsFor } from './commit-hints.js';
 import { CounterRound, type HeadsRequest, NO_VOTE } from './counter-round.js';
-import type { Proposal } from './fast-path-write.js';
+import type { FastPathWrite } from './fast-path-write.js';
 import { cohortsOf, type PendingWrite, partitionsOf, splitCohort } from './group-commit.js';
 import { countTooLate, type RefusingMark } from './stale-writes.js';
 import { VersionSequencer } from './version-sequencer.js';
 import type { WriteOutcome } from './write.js';
-import { answerOf, countAnswer, loseAnswer, settleCohort } from './write-outcomes.js';
+import { countResponse, responseOf, settleCohort, withdrawAcknowledgement } from './write-outcomes.js';
 import type { WritePorts } from './write-ports.js';
 import { WriteQueue, type WriteRequest } from './write-queue.js';
 
@@ -34,7 +34,7 @@ export class WriteCoordinator {
   readonly #heads: AssignedHeads;
   readonly #queue: WriteQueue;
   readonly #commits = new Map<number, Commit>();
-  readonly #turns: VersionSequencer;
+  readonly #sequencer: VersionSequencer;
   #inFlight = 0;
   #nextCommit = 1;
   #isScheduled = false;
@@ -43,7 +43,7 @@ export class WriteCoordinator {
     this.#ports = ports;
     this.#heads = new AssignedHeads((partition) => ports.storedHead(partition));
     this.#queue = new WriteQueue(ports, this.#heads);
-    this.#turns = new VersionSequencer(ports, this.#heads, (commit) => this.#replicate(commit));
+    this.#sequencer = new VersionSequencer(ports, this.#heads, (commit) => this.#replicate(commit));
   }
 
   get queuedBytes(): number {
@@ -74,8 +74,8 @@ export class WriteCoordinator {
   }
 
   /** Calls back once, with an outcome for each group in order. */
-  submit(request: WriteRequest, answer: (outcomes: WriteOutcome[]) => void): void {
-    this.#queue.submit(request, answer);
+  submit(request: WriteRequest, respond: (outcomes: WriteOutcome[]) => void): void {
+    this.#queue.submit(request, respond);
     if (this.#queue.length === 0 || this.#isScheduled) return;
     this.#isScheduled = true;
     // Everything that arrives in this event-loop iteration joins one commit.
@@ -96,14 +96,14 @@ export class WriteCoordinator {
     this.#queue.turned();
   }
 
-  headsReceived(id: number, question: HeadsRequest, heads: readonly number[]): void {
+  headsReceived(id: number, request: HeadsRequest, heads: readonly number[]): void {
     const commit = this.#commits.get(id);
-    if (commit !== undefined) this.#turns.headsReceived(commit, question, heads);
+    if (commit !== undefined) this.#sequencer.headsReceived(commit, request, heads);
   }
 
-  headsFailed(id: number, question: HeadsRequest): void {
+  headsFailed(id: number, request: HeadsRequest): void {
     const commit = this.#commits.get(id);
-    if (commit !== undefined) this.#turns.headsFailed(commit, question);
+    if (commit !== undefined) this.#sequencer.headsFailed(commit, request);
   }
 
   /** A replica is slow, so the next commit does not wait for this one. */
@@ -111,7 +111,7 @@ export class WriteCoordinator {
     const commit = this.#commits.get(id);
     if (commit === undefined) return;
     this.#release(commit);
-    this.#turns.isSlow(commit);
+    this.#sequencer.isSlow(commit);
     this.pump();
   }
 
@@ -128,28 +128,28 @@ export class WriteCoordinator {
 
   /** A peer refused a fast-path write and stored nothing. */
   proposalRefused(id: number, node: string): void {
-    this.#turns.proposalRefused();
+    this.#sequencer.proposalRefused();
     const commit = this.#commits.get(id);
-    if (commit?.proposal === undefined) return;
-    if (commit.proposal.verdict === 'proven') this.#ports.storeAt(commit.id, node, groupsOf(commit, node));
+    if (commit?.fastPath === undefined) return;
+    if (commit.fastPath.verdict === 'proven') this.#ports.storeAt(commit.id, node, groupsOf(commit, node));
     else {
-      commit.proposal.refused(node);
-      this.#judge(commit, commit.proposal);
+      commit.fastPath.refused(node);
+      this.#judge(commit, commit.fastPath);
     }
   }
 
   stored(id: number, node: string, { trimmed, fenced }: Pick<ApplyResult, 'trimmed' | 'fenced'>): void {
     const commit = this.#commits.get(id);
     if (commit === undefined) return;
-    if (commit.proposal?.verdict === 'open') this.#prove(commit, commit.proposal, node);
+    if (commit.fastPath?.verdict === 'open') this.#prove(commit, commit.fastPath, node);
     for (const { partition, fencedTo } of fenced)
       this.#tooLate(commit, node, { code: 'FENCED', partition, upTo: fencedTo });
     for (const { partition, trimmedTo } of trimmed) {
       this.#tooLate(commit, node, { code: 'TRIMMED', partition, upTo: trimmedTo });
       this.#ports.takeOverTrim({ partition, trimmedTo });
     }
-    for (const cohort of commit.cohorts) countAnswer(cohort, { node, self: this.#ports.self });
-    this.#answered(commit, node);
+    for (const cohort of commit.cohorts) countResponse(cohort, { node, self: this.#ports.self });
+    this.#responded(commit, node);
   }
 
   /** A trim or fence overtook the write. Later writes get counters above it. */
@@ -161,19 +161,19 @@ export class WriteCoordinator {
   notStored(id: number, node: string, failure: MendlogError): void {
     const commit = this.#commits.get(id);
     if (commit === undefined) return;
-    if (commit.proposal?.verdict === 'open') {
-      commit.proposal.failed(node, failure);
-      this.#judge(commit, commit.proposal);
+    if (commit.fastPath?.verdict === 'open') {
+      commit.fastPath.failed(node, failure);
+      this.#judge(commit, commit.fastPath);
       return;
     }
-    for (const cohort of commit.cohorts) countAnswer(cohort, { node, self: this.#ports.self, failure });
+    for (const cohort of commit.cohorts) countResponse(cohort, { node, self: this.#ports.self, failure });
     // Hints that carry records are not retried after a local failure, which the writer has seen.
     const hints =
       node === this.#ports.self
         ? commit.hints.filter(({ payload }) => payload === undefined)
         : hintsFor(commit.cohorts, node, this.#ports);
     for (const hint of hints) this.#ports.keepHint(hint);
-    this.#answered(commit, node);
+    this.#responded(commit, node);
   }
 
   /**
@@ -184,8 +184,8 @@ export class WriteCoordinator {
     const failure = new MendlogError('CONNECTION_LOST', `the store of ${node} was replaced during the write`);
     for (const commit of [...this.#commits.values()]) {
       if (!commit.isVersioned) continue;
-      if (commit.unanswered.has(node)) this.notStored(commit.id, node, failure);
-      else if (loseAnswer(commit.cohorts, node, failure)) {
+      if (commit.pending.has(node)) this.notStored(commit.id, node, failure);
+      else if (withdrawAcknowledgement(commit.cohorts, node, failure)) {
         for (const hint of hintsFor(commit.cohorts, node, this.#ports)) this.#ports.keepHint(hint);
         this.#checkOver(commit);
       }
@@ -238,15 +238,15 @@ export class WriteCoordinator {
 
   #begin(writes: readonly PendingWrite[]): void {
     const cohorts = cohortsOf(writes, this.#ports);
-    const proposal = this.#turns.proposalFor(cohorts, this.#commits.values());
+    const fastPath = this.#sequencer.fastPathFor(cohorts, this.#commits.values());
     const commit: Commit = {
       id: this.#nextCommit++,
       writes,
       cohorts,
-      round: new CounterRound(proposal === undefined ? cohorts : [], this.#ports),
-      proposal,
+      round: new CounterRound(fastPath === undefined ? cohorts : [], this.#ports),
+      fastPath,
       isVersioned: false,
-      unanswered: new Set(),
+      pending: new Set(),
       hints: [],
       isDoneHere: false,
       isReleased: false,
@@ -254,49 +254,49 @@ export class WriteCoordinator {
     };
     this.#commits.set(commit.id, commit);
     this.#inFlight++;
-    this.#turns.add(commit);
+    this.#sequencer.add(commit);
   }
 
   /** A peer accepted the fast-path write, so it continues as a normal commit. */
-  #prove(commit: Commit, proposal: Proposal, node: string): void {
-    proposal.accepted(node);
+  #prove(commit: Commit, fastPath: FastPathWrite, node: string): void {
+    fastPath.accepted(node);
     this.#ports.storeHere(commit.id, groupsOf(commit, this.#ports.self), commit.hints);
-    for (const peer of proposal.refusers) this.#ports.storeAt(commit.id, peer, groupsOf(commit, peer));
-    for (const [peer, failure] of proposal.failures) this.notStored(commit.id, peer, failure);
-    this.#turns.decided(commit);
+    for (const peer of fastPath.refusers) this.#ports.storeAt(commit.id, peer, groupsOf(commit, peer));
+    for (const [peer, failure] of fastPath.failures) this.notStored(commit.id, peer, failure);
+    this.#sequencer.decided(commit);
   }
 
-  #judge(commit: Commit, proposal: Proposal): void {
-    const { verdict } = proposal;
+  #judge(commit: Commit, fastPath: FastPathWrite): void {
+    const { verdict } = fastPath;
     if (verdict === 'open') return;
-    if (verdict === 'unknown') this.#leaveInDoubt(commit, proposal);
-    else if (this.#turns.canRestart(commit)) this.#turns.restart(commit);
-    else this.#refuseProposed(commit);
-    this.#turns.decided(commit);
+    if (verdict === 'unknown') this.#leaveInDoubt(commit, fastPath);
+    else if (this.#sequencer.canRestart(commit)) this.#sequencer.restart(commit);
+    else this.#refuseFastPath(commit);
+    this.#sequencer.decided(commit);
   }
 
   /** Rejects a refuted fast-path write that cannot restart: it was overtaken, or has timed out. */
-  #refuseProposed(commit: Commit): void {
+  #refuseFastPath(commit: Commit): void {
     const why = 'replicas have higher counters and later writes overtook this one: nothing was written';
-    this.#endProposed(commit, 'refused', new MendlogError('UNAVAILABLE', why));
+    this.#endFastPath(commit, 'refused', new MendlogError('UNAVAILABLE', why));
   }
 
   /** A peer may have the fast-path write. It is not stored locally, so no hint can be kept. */
-  #leaveInDoubt(commit: Commit, { failures }: Proposal): void {
-    this.#endProposed(
+  #leaveInDoubt(commit: Commit, { failures }: FastPathWrite): void {
+    this.#endFastPath(
       commit,
       'failed',
-      [...failures.values()].find((failure) => answerOf(failure) === 'failed'),
+      [...failures.values()].find((failure) => responseOf(failure) === 'failed'),
     );
     this.#ports.mayDiffer(partitionsOf(commit.writes));
   }
 
-  #endProposed(commit: Commit, answer: 'refused' | 'failed', failure: MendlogError | undefined): void {
+  #endFastPath(commit: Commit, response: 'refused' | 'failed', failure: MendlogError | undefined): void {
     for (const cohort of commit.cohorts) {
-      for (const node of cohort.replicas) cohort.quorum.answer(node, answer);
+      for (const node of cohort.replicas) cohort.quorum.answer(node, response);
       settleCohort(cohort, failure);
     }
-    commit.unanswered.clear();
+    commit.pending.clear();
     commit.isDoneHere = true;
     this.#checkOver(commit);
   }
@@ -306,46 +306,46 @@ export class WriteCoordinator {
     const replicas = new Set(commit.cohorts.flatMap(({ replicas }) => replicas));
     if (replicas.size > 0) this.#ports.startTimer(commit.id, 'time-up');
     const down = [...replicas].filter((node) => !this.#ports.isAlive(node));
-    for (const node of replicas) if (!down.includes(node)) commit.unanswered.add(node);
+    for (const node of replicas) if (!down.includes(node)) commit.pending.add(node);
     // Hints for replicas known to be down are written together with the records.
     commit.hints = down.flatMap((node) => hintsFor(commit.cohorts, node, this.#ports));
-    if (commit.hints.some(({ payload }) => payload !== undefined)) commit.unanswered.add(self);
+    if (commit.hints.some(({ payload }) => payload !== undefined)) commit.pending.add(self);
     for (const { isCarried, quorum, replicas: all } of commit.cohorts)
       if (isCarried && !all.some((node) => down.includes(node))) quorum.answer(self, 'refused');
-    commit.isDoneHere = !commit.unanswered.has(self);
+    commit.isDoneHere = !commit.pending.has(self);
     // Usually all replicas get the same groups, so they share one array.
     const [first, ...others] = commit.cohorts;
     const same = first && others.length === 0 ? groupsOf(commit, first.replicas[0] ?? '') : undefined;
     const groupsFor = (node: string) =>
       same !== undefined && first?.replicas.includes(node) ? same : groupsOf(commit, node);
-    const isProposed = commit.proposal !== undefined;
-    for (const node of [...commit.unanswered]) {
+    const isFastPath = commit.fastPath !== undefined;
+    for (const node of [...commit.pending]) {
       if (node === self) continue;
-      if (isProposed) this.#ports.proposeAt(commit.id, node, groupsFor(node));
+      if (isFastPath) this.#ports.proposeAt(commit.id, node, groupsFor(node));
       else this.#ports.storeAt(commit.id, node, groupsFor(node));
     }
-    if (!commit.isDoneHere && !isProposed) this.#ports.storeHere(commit.id, groupsFor(self), commit.hints);
+    if (!commit.isDoneHere && !isFastPath) this.#ports.storeHere(commit.id, groupsFor(self), commit.hints);
     for (const node of down) {
       const failure = new MendlogError('UNREACHABLE', `node ${node} is not alive`);
-      for (const cohort of commit.cohorts) countAnswer(cohort, { node, self, failure, isAsked: false });
+      for (const cohort of commit.cohorts) countResponse(cohort, { node, self, failure, isQueried: false });
     }
     this.#checkOver(commit);
   }
 
-  #answered(commit: Commit, node: string): void {
-    commit.unanswered.delete(node);
+  #responded(commit: Commit, node: string): void {
+    commit.pending.delete(node);
     if (node === this.#ports.self) commit.isDoneHere = true;
     this.#checkOver(commit);
   }
 
   /** The next commit may start once all outcomes are reported and stored locally. Slow peers finish later. */
   #checkOver(commit: Commit): void {
-    if (isAnswered(commit) && commit.isDoneHere && !commit.isOver) {
+    if (hasAllOutcomes(commit) && commit.isDoneHere && !commit.isOver) {
       commit.isOver = true;
       this.#ports.stopTimers(commit.id);
       this.#release(commit);
     }
-    if (commit.isOver && commit.unanswered.size === 0) this.#commits.delete(commit.id);
+    if (commit.isOver && commit.pending.size === 0) this.#commits.delete(commit.id);
     this.pump();
   }
 

@@ -15,33 +15,40 @@ const REFUSALS: ReadonlySet<ErrorCode> = new Set([
   'REQUEST_TIMEOUT',
 ]);
 
-export function answerOf(failure: MendlogError | undefined): Exclude<ReplicaResponse, 'pending'> {
+export function responseOf(failure: MendlogError | undefined): Exclude<ReplicaResponse, 'pending'> {
   if (failure === undefined) return 'acknowledged';
   return REFUSALS.has(failure.code) ? 'refused' : 'failed';
 }
 
-interface CountedAnswer {
+interface CountedResponse {
   readonly node: string;
   /** The coordinator. */
   readonly self: string;
   /** Undefined if the node stored the writes. */
   readonly failure?: MendlogError | undefined;
-  readonly isAsked?: boolean;
+  readonly isQueried?: boolean;
 }
 
 /** Counts a node's response. `isAsked` is false if the node was down and so was not contacted. */
-export function countAnswer(cohort: Cohort, { node, self, failure, isAsked = true }: CountedAnswer): void {
+export function countResponse(
+  cohort: Cohort,
+  { node, self, failure, isQueried = true }: CountedResponse,
+): void {
   const isKept = cohort.isCarried && node === self && failure === undefined;
   if (isKept && cohort.quorum.verdict === 'waiting') cohort.isKept = true;
-  const answer = answerOf(failure);
+  const response = responseOf(failure);
   // If this node is not a replica, a refused write is kept in a hint and may still surface.
-  const mayComeStill = isAsked && node !== self && !cohort.replicas.includes(self);
-  cohort.quorum.answer(node, answer === 'refused' && mayComeStill ? 'failed' : answer);
+  const mayComeStill = isQueried && node !== self && !cohort.replicas.includes(self);
+  cohort.quorum.answer(node, response === 'refused' && mayComeStill ? 'failed' : response);
   settleCohort(cohort, failure);
 }
 
 /** Withdraws a node's acknowledgement from undecided cohorts. Returns whether any had counted it. */
-export function loseAnswer(cohorts: readonly Cohort[], node: string, failure: MendlogError): boolean {
+export function withdrawAcknowledgement(
+  cohorts: readonly Cohort[],
+  node: string,
+  failure: MendlogError,
+): boolean {
   let isLost = false;
   for (const cohort of cohorts) {
     if (!cohort.quorum.lose(node)) continue;

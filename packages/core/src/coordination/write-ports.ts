@@ -29,7 +29,7 @@ export interface WritePorts {
    * Requests a peer's highest counters (see `reportHeads`). Always calls `headsReceived` or `headsFailed`.
    * The response is not needed after the deadline.
    */
-  askHeads(commit: number, question: HeadsRequest, deadlineMs: number): void;
+  askHeads(commit: number, request: HeadsRequest, deadlineMs: number): void;
   /** Stores and flushes locally in one transaction. Always calls `stored` or `notStored`. */
   storeHere(commit: number, groups: readonly PackedGroup[], hints: readonly HintBatch[]): void;
   /**

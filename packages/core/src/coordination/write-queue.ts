@@ -26,7 +26,7 @@ export interface WriteRequest extends Omit<WriteOptions, 'level'> {
 }
 
 /** A group, with lookups that are shared across its request. */
-interface AskedGroup {
+interface SubmittedGroup {
   readonly group: PackedGroup;
   /** Covers the whole buffer that contains the group. */
   readonly view: DataView;
@@ -37,7 +37,7 @@ interface AskedGroup {
 export class WriteQueue {
   readonly #ports: WritePorts;
   readonly #heads: AssignedHeads;
-  readonly #line = new BoundedQueue<PendingWrite>({
+  readonly #queue = new BoundedQueue<PendingWrite>({
     itemsMax: LIMITS.writeQueueGroupsMax,
     bytesMax: LIMITS.writeQueueBytesMax,
     waitMsMax: LIMITS.queueWaitMsMax,
@@ -51,37 +51,37 @@ export class WriteQueue {
   }
 
   get length(): number {
-    return this.#line.length;
+    return this.#queue.length;
   }
 
   get bytes(): number {
-    return this.#line.bytes;
+    return this.#queue.bytes;
   }
 
   /** True if writes arrive faster than they complete. */
   get isStalled(): boolean {
-    return this.#line.isStalled;
+    return this.#queue.isStalled;
   }
 
   /** Calls back once, with an outcome for each group in order. */
-  submit(request: WriteRequest, answer: (outcomes: WriteOutcome[]) => void): void {
+  submit(request: WriteRequest, respond: (outcomes: WriteOutcome[]) => void): void {
     const { groups } = request;
     const outcomes = new Array<WriteOutcome>(groups.length);
     let open = groups.length;
     const end = (index: number, outcome: WriteOutcome) => {
       outcomes[index] = outcome;
-      if (--open === 0) answer(outcomes);
+      if (--open === 0) respond(outcomes);
     };
-    if (open === 0) answer(outcomes);
+    if (open === 0) respond(outcomes);
     const nowMs = this.#ports.elapsedMs();
     const views = new BufferViews();
     const aliveOf = this.#aliveCounter();
     for (let index = 0; index < groups.length; index++) {
       const group = groups[index] as PackedGroup;
       try {
-        const asked = { group, view: views.of(group), aliveOf };
-        const pending = this.#admit(asked, request, (outcome) => end(index, outcome));
-        this.#line.add(pending, group.bytes.length, nowMs);
+        const requested = { group, view: views.of(group), aliveOf };
+        const pending = this.#admit(requested, request, (outcome) => end(index, outcome));
+        this.#queue.add(pending, group.bytes.length, nowMs);
       } catch (thrown) {
         end(index, refusedWrite(toMendlogError(thrown)));
       }
@@ -94,10 +94,10 @@ export class WriteQueue {
     const gone: PendingWrite[] = [];
     let bytes = 0;
     let records = 0;
-    for (let write = this.#line.oldest; write !== undefined; write = this.#line.oldest) {
+    for (let write = this.#queue.oldest; write !== undefined; write = this.#queue.oldest) {
       const { group, caller } = write;
       if (write.isRefused) {
-        this.#line.takeOldest();
+        this.#queue.takeOldest();
         continue;
       }
       const isCancelled = caller.isCancelled;
@@ -105,7 +105,7 @@ export class WriteQueue {
         bytes + group.bytes.length <= LIMITS.batchBytesTarget &&
         records + group.ends.length <= LIMITS.batchRecordsMax;
       if (!isCancelled && taken.length > 0 && !fits) break;
-      this.#line.takeOldest();
+      this.#queue.takeOldest();
       if (isCancelled) gone.push(write);
       else {
         bytes += group.bytes.length;
@@ -119,12 +119,12 @@ export class WriteQueue {
 
   /** Call after dequeuing as many writes as may be in flight. */
   turned(): void {
-    this.#line.turned(this.#ports.elapsedMs());
+    this.#queue.turned(this.#ports.elapsedMs());
   }
 
   /** Rejects a partition's queued writes. */
   refuse(partition: string, refusal: MendlogError): void {
-    for (const write of this.#line.items)
+    for (const write of this.#queue.items)
       if (write.group.partition === partition && !write.isRefused) refuseWrite(write, refusal);
   }
 
@@ -132,7 +132,7 @@ export class WriteQueue {
   close(): void {
     this.#isClosed = true;
     const refusal = new MendlogError('CLOSED', 'the node is closing: nothing was written');
-    for (const write of this.#line.takeAll()) if (!write.isRefused) write.end(refusal, 0);
+    for (const write of this.#queue.takeAll()) if (!write.isRefused) write.end(refusal, 0);
   }
 
   /** Counts live nodes, caching by array identity. The result is valid only for immediate use. */
@@ -150,25 +150,24 @@ export class WriteQueue {
 
   /** Rejects a write that cannot succeed before it is queued. */
   #admit(
-    { group, view, aliveOf }: AskedGroup,
+    { group, view, aliveOf }: SubmittedGroup,
     { levelOf, order = 'real-time', caller = PATIENT }: WriteRequest,
-    answer: (outcome: WriteOutcome) => void,
+    respond: (outcome: WriteOutcome) => void,
   ): PendingWrite {
     if (this.#isClosed) throw new MendlogError('CLOSED', 'the node is closing');
-    if (!this.#line.hasRoom(group.bytes.length)) throw this.#line.refusal(this.#ports.elapsedMs());
+    if (!this.#queue.hasRoom(group.bytes.length)) throw this.#queue.refusal(this.#ports.elapsedMs());
     const level = levelOf(group.partition);
-    const primaries = this.#ports.replicaSet(group.partition);
-    const needed = acknowledgementsNeeded(level, primaries.length);
-    const isCarried = level === 'ANY' && !primaries.includes(this.#ports.self);
-    if (aliveOf(primaries) + (isCarried ? 1 : 0) < needed)
-      throw tooFewReplicas(this.#ports, primaries, needed);
+    const replicas = this.#ports.replicaSet(group.partition);
+    const needed = acknowledgementsNeeded(level, replicas.length);
+    const isCarried = level === 'ANY' && !replicas.includes(this.#ports.self);
+    if (aliveOf(replicas) + (isCarried ? 1 : 0) < needed) throw tooFewReplicas(this.#ports, replicas, needed);
     this.#raiseTo(group, view);
     // Below a majority of acknowledgements there is no real-time order to keep.
-    const inRealTime = order === 'real-time' && level !== 'ANY' && needed >= majorityOf(primaries.length);
+    const inRealTime = order === 'real-time' && level !== 'ANY' && needed >= majorityOf(replicas.length);
     const pending: PendingWrite = {
       group,
       caller,
-      primaries,
+      replicas,
       level,
       needed,
       isCarried,
@@ -176,10 +175,10 @@ export class WriteQueue {
       firstCounter: 0,
       isRefused: false,
       end: (result, acks) => {
-        if (result !== 'acknowledged') answer(refusedWrite(result));
+        if (result !== 'acknowledged') respond(refusedWrite(result));
         else {
           const { firstCounter } = pending;
-          answer({ ok: true, firstCounter, origin: this.#ports.incarnation, acks, level });
+          respond({ ok: true, firstCounter, origin: this.#ports.incarnation, acks, level });
         }
       },
     };
@@ -201,10 +200,10 @@ export class WriteQueue {
 
 export function tooFewReplicas(
   ports: Pick<WritePorts, 'isAlive'>,
-  primaries: readonly string[],
+  replicas: readonly string[],
   needed: number,
 ): MendlogError {
-  const missing = primaries.filter((node) => !ports.isAlive(node));
+  const missing = replicas.filter((node) => !ports.isAlive(node));
   return new MendlogError(
     'UNAVAILABLE',
     `${needed} replicas are needed and ${missing.join(', ')} cannot be reached: nothing was written`,

@@ -29,7 +29,7 @@ export function encodeSymbols(cells: readonly Cell[], first: number, messageOut:
   return message.length;
 }
 
-export function decodeSymbols(message: Uint8Array, first: number, room: number): Cell[] {
+export function decodeSymbols(message: Uint8Array, first: number, capacity: number): Cell[] {
   let at = 0;
   const take = (length: number): bigint => {
     const bytes = message.subarray(at, at + length);
@@ -52,7 +52,7 @@ export function decodeSymbols(message: Uint8Array, first: number, room: number):
   if (take(1) !== VERSION) throw malformed('has an unknown version');
   if (takeVarint() !== BigInt(first)) throw malformed('begins with another symbol than was expected');
   const symbols = takeVarint();
-  if (symbols > room) throw malformed('holds more symbols than there is room for');
+  if (symbols > capacity) throw malformed('holds more symbols than there is room for');
   const cells: Cell[] = [];
   for (let i = 0; i < symbols; i++) {
     const [counters, tags, checks] = [take(7), take(8), take(4)];

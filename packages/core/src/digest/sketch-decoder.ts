@@ -49,15 +49,15 @@ export class SketchDecoder {
    */
   push(message: Uint8Array, ownCells: Uint8Array): boolean {
     const first = this.symbols;
-    const room = Math.min(ownCells.length / CELL_BYTES, this.#symbolsMax - first);
-    if (room <= 0) {
+    const capacity = Math.min(ownCells.length / CELL_BYTES, this.#symbolsMax - first);
+    if (capacity <= 0) {
       throw new MendlogError(
         'TOO_LARGE',
         `the difference does not decode from ${first} symbols: compare listings`,
       );
     }
     const progress = this.#progress.slice();
-    const other = new Uint8Array(room * CELL_BYTES);
+    const other = new Uint8Array(capacity * CELL_BYTES);
     let counts: readonly number[] = [];
     const cells = fromPeer(() => {
       const bytes = this.#kernel.decodeSymbols(message, first, other) * CELL_BYTES;

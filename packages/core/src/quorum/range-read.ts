@@ -77,7 +77,7 @@ export function mergeListings(
   }
   const sorted = [...winners.values()].sort((a, b) => inOrder(a.version, b.version));
   const entries = sorted.slice(0, range.limit);
-  const answeredTo = sorted.length > range.limit ? entries.at(-1)?.version : provenTo;
+  const coveredTo = sorted.length > range.limit ? entries.at(-1)?.version : provenTo;
 
   const holdersOf = new Map<string, string[]>();
   for (const entry of entries) holdersOf.set(formatVersion(entry.version), []);
@@ -99,7 +99,7 @@ export function mergeListings(
   }
   return {
     entries,
-    next: answeredTo === undefined ? undefined : rangeBeyond(range, answeredTo, trimmedTo),
+    next: coveredTo === undefined ? undefined : rangeBeyond(range, coveredTo, trimmedTo),
     trimmedTo,
     isKnown: head > trimmedTo,
     missing,
@@ -126,16 +126,16 @@ export function orderOf({
 /** Where a range resumes after `answeredTo`, skipping trimmed records. Undefined if nothing is left. */
 export function rangeBeyond(
   { from, to, descending }: VersionRange,
-  answeredTo: Version,
+  coveredTo: Version,
   trimmedTo: number,
 ): Version | undefined {
   const lowest = { counter: Math.min(trimmedTo + 1, Number.MAX_SAFE_INTEGER), origin: ORIGIN_LOWEST };
   if (descending === true) {
-    const before = versionBefore(answeredTo);
+    const before = versionBefore(coveredTo);
     if (before === undefined) return undefined;
     return compareVersions(before, laterVersion(from, lowest)) >= 0 ? before : undefined;
   }
-  const after = versionAfter(answeredTo);
+  const after = versionAfter(coveredTo);
   if (after === undefined) return undefined;
   const next = laterVersion(after, lowest);
   return compareVersions(next, to) <= 0 ? next : undefined;

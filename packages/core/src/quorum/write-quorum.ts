@@ -19,7 +19,7 @@ export type ReplicaResponse = 'pending' | 'acknowledged' | 'refused' | 'failed';
 
 export class WriteQuorum {
   readonly needed: number;
-  readonly #answers = new Map<string, ReplicaResponse>();
+  readonly #responses = new Map<string, ReplicaResponse>();
   #acks = 0;
   #refusals = 0;
   #pending: number;
@@ -29,14 +29,14 @@ export class WriteQuorum {
   constructor(replicas: readonly string[], needed: number) {
     this.needed = needed;
     this.#pending = replicas.length;
-    for (const replica of replicas) this.#answers.set(replica, 'pending');
+    for (const replica of replicas) this.#responses.set(replica, 'pending');
     this.#decide();
   }
 
   /** Returns an independent copy of the current state. */
   copy(): WriteQuorum {
     const copy = new WriteQuorum([], this.needed);
-    for (const [replica, answer] of this.#answers) copy.#answers.set(replica, answer);
+    for (const [replica, response] of this.#responses) copy.#responses.set(replica, response);
     copy.#acks = this.#acks;
     copy.#refusals = this.#refusals;
     copy.#pending = this.#pending;
@@ -53,20 +53,20 @@ export class WriteQuorum {
   }
 
   /** Records a replica's first response. Duplicates and responses from other nodes are ignored. */
-  answer(replica: string, answer: Exclude<ReplicaResponse, 'pending'>): WriteVerdict {
-    if (this.#answers.get(replica) !== 'pending') return this.#verdict;
-    this.#answers.set(replica, answer);
+  answer(replica: string, response: Exclude<ReplicaResponse, 'pending'>): WriteVerdict {
+    if (this.#responses.get(replica) !== 'pending') return this.#verdict;
+    this.#responses.set(replica, response);
     this.#pending--;
-    if (answer === 'acknowledged') this.#acks++;
-    if (answer === 'refused') this.#refusals++;
+    if (response === 'acknowledged') this.#acks++;
+    if (response === 'refused') this.#refusals++;
     this.#decide();
     return this.#verdict;
   }
 
   /** Withdraws a replica's acknowledgement unless the verdict is final. Returns whether it did. */
   lose(replica: string): boolean {
-    if (this.#verdict !== 'waiting' || this.#answers.get(replica) !== 'acknowledged') return false;
-    this.#answers.set(replica, 'failed');
+    if (this.#verdict !== 'waiting' || this.#responses.get(replica) !== 'acknowledged') return false;
+    this.#responses.set(replica, 'failed');
     this.#acks--;
     this.#decide();
     return true;
@@ -80,11 +80,11 @@ export class WriteQuorum {
   #decide(): void {
     if (this.#verdict !== 'waiting') return;
     if (this.#acks >= this.needed) this.#verdict = 'acknowledged';
-    else if (this.#refusals > 0 && this.#refusals === this.#answers.size) this.#verdict = 'refused';
+    else if (this.#refusals > 0 && this.#refusals === this.#responses.size) this.#verdict = 'refused';
     else if (this.#acks + this.#pending < this.needed && !this.#mayBeRefused()) this.#verdict = 'unknown';
   }
 
   #mayBeRefused(): boolean {
-    return this.#refusals > 0 && this.#refusals + this.#pending === this.#answers.size;
+    return this.#refusals > 0 && this.#refusals + this.#pending === this.#responses.size;
   }
 }

@@ -11,7 +11,7 @@
  *
  * An empty disk cannot know what it replaced, so a store is recovering until it has a marker. All replicas
  * are notified before any is compared. From then on no coordinator counts the old store's acknowledgements,
- * so every write it helped acknowledge is on the others by then. See docs/replication.md for the argument.
+ * so every write it helped acknowledge is on the others by then. See docs/internals/replication.md.
  *
  * A synchronous state machine. Its logical clock, the tick, counts the peers notified.
  */
@@ -61,9 +61,9 @@ export class RecoveryState {
   #isInSync: boolean;
   /** The store ID that each peer last reported. */
   readonly #stores: Map<string, string>;
-  readonly #voting = new Map<string, string>();
+  readonly #inSyncStores = new Map<string, string>();
   /** The tick at which each node was notified of this store. */
-  readonly #told = new Map<string, number>();
+  readonly #notifiedAt = new Map<string, number>();
   /** Per node queried, whether its catalog has been received. */
   readonly #learned = new Map<string, boolean>();
   readonly #catchUps = new Map<string, CatchUp>();
@@ -93,7 +93,7 @@ export class RecoveryState {
   /** Whether a node has reported being in sync on all partitions. If not, it may still be on some. */
   isNodeInSync(node: string): boolean {
     if (node === this.#ports.self) return this.#isInSync;
-    const store = this.#voting.get(node);
+    const store = this.#inSyncStores.get(node);
     return store !== undefined && store === this.#stores.get(node);
   }
 
@@ -102,9 +102,9 @@ export class RecoveryState {
     if (this.#isInSync) return [];
     if (!this.#knowsPlacement) return this.#silent;
     const others = this.#ports.replicaSet(partition).filter((node) => node !== this.#ports.self);
-    const untold = others.filter((node) => !this.#told.has(node));
-    if (untold.length > 0) return untold;
-    const since = Math.max(0, ...others.map((node) => this.#told.get(node) ?? 0));
+    const unnotified = others.filter((node) => !this.#notifiedAt.has(node));
+    if (unnotified.length > 0) return unnotified;
+    const since = Math.max(0, ...others.map((node) => this.#notifiedAt.get(node) ?? 0));
     return others.filter((node) => this.#catchUps.get(node)?.hasBrought(partition, since) !== true);
   }
 
@@ -131,7 +131,7 @@ export class RecoveryState {
     this.#sees(node, storeId, votes);
     if (this.#isInSync || !this.#ports.others.includes(node)) return;
     if (knows === 'another') this.#isNewcomer = true;
-    if (!this.#told.has(node)) this.#tell(node);
+    if (!this.#notifiedAt.has(node)) this.#markNotified(node);
     this.#found();
     this.#proceed();
   }
@@ -189,8 +189,8 @@ export class RecoveryState {
       for (const partition of catchUp.open) {
         const nodes = sessions.get(partition);
         if (nodes === undefined && sessions.size >= countMax) continue;
-        const primaries = this.#ports.replicaSet(partition);
-        if (!primaries.includes(node) || !primaries.includes(this.#ports.self)) catchUp.brought(partition);
+        const replicas = this.#ports.replicaSet(partition);
+        if (!replicas.includes(node) || !replicas.includes(this.#ports.self)) catchUp.brought(partition);
         else if (nodes !== undefined) nodes.push(node);
         else sessions.set(partition, [node]);
       }
@@ -228,21 +228,21 @@ export class RecoveryState {
     if (!this.#ports.others.includes(node)) return;
     const before = this.#stores.get(node);
     this.#stores.set(node, storeId);
-    if (votes) this.#voting.set(node, storeId);
+    if (votes) this.#inSyncStores.set(node, storeId);
     if (before !== undefined && before !== storeId) this.#ports.storeReplaced(node);
   }
 
-  #tell(node: string): void {
+  #markNotified(node: string): void {
     this.#tick++;
-    this.#told.set(node, this.#tick);
-    for (const told of this.#told.keys()) this.#catchUps.get(told)?.begin(this.#tick);
+    this.#notifiedAt.set(node, this.#tick);
+    for (const peer of this.#notifiedAt.keys()) this.#catchUps.get(peer)?.begin(this.#tick);
   }
 
   /** Founds a new cluster if the conditions hold, which makes the nodes present in sync. */
   #found(): void {
     const { others, wasEmpty } = this.#ports;
     if (this.#isInSync || this.#isNewcomer || (!wasEmpty && others.length > 0)) return;
-    const here = others.filter((node) => this.#ports.isAlive(node) && this.#told.has(node));
+    const here = others.filter((node) => this.#ports.isAlive(node) && this.#notifiedAt.has(node));
     const isEnough =
       here.length === others.length ||
       (this.#beats >= BEATS_FOR_ALL && here.length + 1 >= majorityOf(others.length + 1));
@@ -253,8 +253,8 @@ export class RecoveryState {
   /** Whether the peers heard from intersect every majority. This node has forgotten, so it cannot count. */
   get #knowsPlacement(): boolean {
     const nodes = this.#ports.others.length + 1;
-    const told = [...this.#learned.values()].filter((hasTold) => hasTold).length;
-    return told >= Math.min(nodes - 1, nodes - majorityOf(nodes) + 1);
+    const learned = [...this.#learned.values()].filter((isLearned) => isLearned).length;
+    return learned >= Math.min(nodes - 1, nodes - majorityOf(nodes) + 1);
   }
 
   /** The peers whose catalog has not been received. */
@@ -276,23 +276,23 @@ export class RecoveryState {
       this.#learn();
       return;
     }
-    for (const node of this.#told.keys()) {
+    for (const node of this.#notifiedAt.keys()) {
       const catchUp = this.#catchUps.get(node);
       const after = this.#ports.isAlive(node) ? catchUp?.next() : undefined;
       if (after !== undefined) this.#ports.compare(node, { tick: this.#tick, after });
     }
     if (this.#ports.others.every((node) => this.#isDone(node)))
-      this.#keep(Object.fromEntries(this.#voting), 'recovered');
+      this.#keep(Object.fromEntries(this.#inSyncStores), 'recovered');
   }
 
   #isDone(node: string): boolean {
-    return this.#told.has(node) && (this.#catchUps.get(node)?.doneAt ?? 0) >= this.#tick;
+    return this.#notifiedAt.has(node) && (this.#catchUps.get(node)?.doneAt ?? 0) >= this.#tick;
   }
 
   /** Saves the peers' in-sync store IDs, so that any other store of theirs is recognised as new. */
   #remember(): void {
-    const known = { ...this.#note?.known, ...Object.fromEntries(this.#voting) };
-    const isNews = [...this.#voting].some(([node, storeId]) => this.#note?.known[node] !== storeId);
+    const known = { ...this.#note?.known, ...Object.fromEntries(this.#inSyncStores) };
+    const isNews = [...this.#inSyncStores].some(([node, storeId]) => this.#note?.known[node] !== storeId);
     if (isNews) this.#keep(known, 'peer changed');
   }
 

@@ -1,6 +1,6 @@
 // Fast-path writes: lone commits without a counter round. Each test drives the events by hand.
 import { describe, expect, test } from 'vitest';
-import { ALONE_AFTER_REFUSAL, ALONE_BEFORE_PROPOSAL } from '../../src/coordination/fast-path-write.js';
+import { ALONE_AFTER_REFUSAL, ALONE_BEFORE_FAST_PATH } from '../../src/coordination/fast-path-write.js';
 import { LIMITS } from '../../src/limits.js';
 import { packItems } from '../../src/protocol/packed.js';
 import { encodeDraft } from '../../src/record.js';
@@ -10,7 +10,7 @@ import { acknowledged, groupOf, refused, setUp } from './write-harness.js';
 /** A coordinator whose commits have run alone, so that the next one can take the fast path. */
 function setUpAlone(primaries: Readonly<Record<string, readonly string[]>> = {}) {
   const { ports, writes, events, submit, submitAlone } = setUp(primaries);
-  for (let i = 1; i < ALONE_BEFORE_PROPOSAL; i++) {
+  for (let i = 1; i < ALONE_BEFORE_FAST_PATH; i++) {
     submitAlone([groupOf('before', 'x')], { order: 'causal' });
     for (const node of ['a', 'b', 'c']) events.store(node);
   }
@@ -93,7 +93,7 @@ describe('fast-path writes', () => {
     for (const node of ['a', 'b', 'c']) events.store(node);
     events.tell('b');
     for (const node of ['a', 'b', 'c']) events.store(node);
-    for (let i = 1; i < ALONE_BEFORE_PROPOSAL; i++) {
+    for (let i = 1; i < ALONE_BEFORE_FAST_PATH; i++) {
       write([groupOf('p', 'z')]);
       expect([asked(), sent()]).toEqual([['b'], []]);
       events.tell('b');
@@ -178,7 +178,7 @@ describe('fast-path writes', () => {
     events.refuseProposal('b');
     events.store('c');
     for (const node of ['a', 'b']) events.store(node);
-    for (let i = 1; i < ALONE_AFTER_REFUSAL + ALONE_BEFORE_PROPOSAL; i++) {
+    for (let i = 1; i < ALONE_AFTER_REFUSAL + ALONE_BEFORE_FAST_PATH; i++) {
       write([groupOf('p', 'y')]);
       expect(asked()).toEqual(['b']);
       events.tell('b');

@@ -110,15 +110,15 @@ export class RangeCluster {
   }
 
   submit(request: Partial<RangeReadRequest> = {}): { result?: RangeReadResult; id: number } {
-    const told: { result?: RangeReadResult; id: number } = { id: 0 };
-    told.id = this.reads.submit(
+    const read: { result?: RangeReadResult; id: number } = { id: 0 };
+    read.id = this.reads.submit(
       { partition: 'p', ranges: [EVERYTHING], level: 'QUORUM', repair: 'blocking', ...request },
       (result) => {
-        if (told.result !== undefined) throw new Error('it was answered twice');
-        told.result = result;
+        if (read.result !== undefined) throw new Error('it was answered twice');
+        read.result = result;
       },
     );
-    return told;
+    return read;
   }
 
   /** Completes or fails a node's oldest request, or the oldest overall. */
@@ -149,10 +149,10 @@ export class RangeCluster {
   }
 
   read(request: Partial<RangeReadRequest> = {}): RangeReadResult {
-    const told = this.submit(request);
+    const read = this.submit(request);
     this.settle();
-    if (told.result === undefined) throw new Error('nothing is asked, and nothing answered');
-    return told.result;
+    if (read.result === undefined) throw new Error('nothing is asked, and nothing answered');
+    return read.result;
   }
 
   /** Like a disk store, it lists corrupt records but does not return them. */

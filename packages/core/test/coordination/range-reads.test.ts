@@ -71,15 +71,15 @@ describe('range reads: replicas that differ', () => {
   test('range reads: what one replica holds is shown and given to the other before the answer (blocking)', () => {
     const cluster = filled(1);
     cluster.put(['b'], record(2));
-    const told = cluster.submit();
+    const read = cluster.submit();
     for (let i = 0; i < 5; i++) cluster.next();
     expect(cluster.log).toEqual(['a pages', 'b digests', 'a listings', 'b listings', 'a frames']);
     cluster.next();
-    expect(told.result).toBeUndefined();
+    expect(read.result).toBeUndefined();
     expect(cluster.ports.held.map(({ node }) => node)).toEqual(['a']);
     cluster.next();
-    expect(shown(told.result)).toEqual([[1, 2]]);
-    expect(only(told.result)?.repaired).toBe(true);
+    expect(shown(read.result)).toEqual([[1, 2]]);
+    expect(only(read.result)?.repaired).toBe(true);
     expect(cluster.ports.repairsCounted).toBe(1);
     expect(cluster.store('a').readVersions('p', [version(2)], 1)).toHaveLength(1);
   });
@@ -87,10 +87,10 @@ describe('range reads: replicas that differ', () => {
   test.each(['async', 'off'] as const)('range reads: the answer does not wait for repair (%s)', (repair) => {
     const cluster = filled(1);
     cluster.put(['b'], record(2));
-    const told = cluster.submit({ repair });
+    const read = cluster.submit({ repair });
     for (let i = 0; i < 6; i++) cluster.next();
-    expect(shown(told.result)).toEqual([[1, 2]]);
-    expect(only(told.result)?.repaired).toBe(false);
+    expect(shown(read.result)).toEqual([[1, 2]]);
+    expect(only(read.result)?.repaired).toBe(false);
     expect(cluster.ports.held.map(({ node }) => node)).toEqual(repair === 'async' ? ['a'] : []);
     cluster.settle();
   });
@@ -145,11 +145,11 @@ describe('range reads: replicas that differ', () => {
 describe('range reads: replicas that fail', () => {
   test('range reads: a failed replica is replaced, and READ_TIMEOUT follows when none is left', () => {
     const cluster = filled(1);
-    const told = cluster.submit();
+    const read = cluster.submit();
     cluster.next('a', 'fail');
     cluster.next('b');
     cluster.next('c', 'fail');
-    expect(shown(told.result)).toBe('READ_TIMEOUT');
+    expect(shown(read.result)).toBe('READ_TIMEOUT');
     expect(only(cluster.read())?.frames).toHaveLength(1);
   });
 
@@ -158,7 +158,7 @@ describe('range reads: replicas that fail', () => {
       const cluster = filled(1);
       cluster.put(['b'], record(2));
       cluster.put(['c'], record(2), record(3));
-      const told = cluster.submit();
+      const read = cluster.submit();
       let isFailed = false;
       while (cluster.ports.held.length > 0) {
         const [one] = cluster.ports.held;
@@ -168,7 +168,7 @@ describe('range reads: replicas that fail', () => {
         cluster.next(undefined, fails ? 'fail' : 'answer');
       }
       expect(isFailed).toBe(true);
-      expect(shown(told.result), failing).toEqual([[1, 2, 3]]);
+      expect(shown(read.result), failing).toEqual([[1, 2, 3]]);
     }
   });
 
@@ -211,9 +211,9 @@ describe('range reads: replicas that fail', () => {
       const cluster = filled(1);
       cluster.put(['b'], record(2), put(3));
       cluster.put(['c'], record(4));
-      const told = cluster.submit();
+      const read = cluster.submit();
       for (let i = 0; i < step && cluster.ports.held.length > 0; i++) cluster.next();
-      if (told.result !== undefined) {
+      if (read.result !== undefined) {
         expect(step).toBeGreaterThan(4);
         break;
       }
@@ -225,7 +225,7 @@ describe('range reads: replicas that fail', () => {
       cluster.reads.storeReplaced('b');
       cluster.settle();
       expect(cluster.log.slice(before).filter((line) => line.startsWith('b'))).toEqual([]);
-      const [counters = []] = shown(told.result) ?? [];
+      const [counters = []] = shown(read.result) ?? [];
       expect(counters).toContain(1);
       for (const counter of counters)
         for (const node of ['a', 'c'])
@@ -236,49 +236,49 @@ describe('range reads: replicas that fail', () => {
 
   test('range reads: a store that was replaced matters to nobody who has not asked it', () => {
     const cluster = filled(1);
-    const told = cluster.submit();
+    const read = cluster.submit();
     cluster.reads.storeReplaced('c');
     cluster.settle();
-    expect(shown(told.result)).toEqual([[1]]);
+    expect(shown(read.result)).toEqual([[1]]);
     expect(cluster.log).toEqual(['a pages', 'b digests']);
   });
 
   test('range reads: while one is slow another one is asked as well, and the first answers count', () => {
     const cluster = filled(1);
-    const told = cluster.submit();
-    cluster.reads.isSlow(told.id);
+    const read = cluster.submit();
+    cluster.reads.isSlow(read.id);
     cluster.next('b');
     expect(cluster.ports.dropped).toHaveLength(1);
     // Those that were slow are asked last.
     expect(cluster.ports.held.map(({ node }) => node)).toEqual(['c']);
     cluster.next('c');
-    expect(shown(told.result)).toEqual([[1]]);
+    expect(shown(read.result)).toEqual([[1]]);
   });
 
   test('range reads: when time is up it is READ_TIMEOUT, and what comes later is nothing to it', () => {
     const cluster = filled(1);
-    const told = cluster.submit();
+    const read = cluster.submit();
     const [page] = cluster.ports.held;
     cluster.next('a');
-    cluster.reads.timeUp(told.id);
-    expect(told.result).toMatchObject({
+    cluster.reads.timeUp(read.id);
+    expect(read.result).toMatchObject({
       ok: false,
       error: { code: 'READ_TIMEOUT', message: 'b did not respond in time' },
     });
     expect(cluster.ports.held).toEqual([]);
     cluster.reads.failed(page?.id ?? 0);
-    cluster.reads.isSlow(told.id);
-    cluster.reads.timeUp(told.id);
+    cluster.reads.isSlow(read.id);
+    cluster.reads.timeUp(read.id);
   });
 
   test('range reads: one whose caller has gone ends as REQUEST_TIMEOUT, and its asks are dropped', () => {
     const cluster = filled(1);
-    const told = cluster.submit();
-    cluster.reads.cancel(told.id);
+    const read = cluster.submit();
+    cluster.reads.cancel(read.id);
     expect(cluster.ports.held).toEqual([]);
     expect(cluster.ports.timers.size).toBe(0);
-    cluster.reads.cancel(told.id);
-    expect(shown(told.result)).toBe('REQUEST_TIMEOUT');
+    cluster.reads.cancel(read.id);
+    expect(shown(read.result)).toBe('REQUEST_TIMEOUT');
     // A caller that leaves silently is noticed at the next event, and before the read starts.
     const caller = { isCancelled: false, deadlineMs: 5 };
     for (const event of ['next', 'isSlow'] as const) {
@@ -317,7 +317,7 @@ describe('range reads: replicas that fail', () => {
     for (const asked of ['pages', 'digests', 'listings', 'frames'] as const) {
       const cluster = filled(1);
       cluster.put(['b', 'c'], record(2));
-      const told = cluster.submit();
+      const read = cluster.submit();
       let isSpoilt = false;
       while (cluster.ports.held.length > 0) {
         const [one] = cluster.ports.held;
@@ -332,7 +332,7 @@ describe('range reads: replicas that fail', () => {
         } else cluster.next();
       }
       expect(isSpoilt).toBe(true);
-      expect(shown(told.result), asked).toEqual([[1, 2]]);
+      expect(shown(read.result), asked).toEqual([[1, 2]]);
     }
   });
 });
@@ -354,14 +354,14 @@ describe('range reads: bounds', () => {
   test('range reads: a record that is gone whenever it is to be read ends as READ_TIMEOUT', () => {
     const cluster = filled();
     cluster.put(['b'], put(1));
-    const told = cluster.submit();
-    for (let counter = 2; told.result === undefined && counter < 100; counter++) {
+    const read = cluster.submit();
+    for (let counter = 2; read.result === undefined && counter < 100; counter++) {
       const [one] = cluster.ports.held;
       if (one !== undefined && 'question' in one && one.question.ask === 'frames')
         cluster.put(['b'], put(counter));
       cluster.next();
     }
-    expect(told.result).toMatchObject({ ok: false, error: { code: 'READ_TIMEOUT' } });
+    expect(read.result).toMatchObject({ ok: false, error: { code: 'READ_TIMEOUT' } });
   });
 
   test('range reads: records of many ranges that are over a message are TOO_LARGE', () => {
@@ -380,10 +380,10 @@ describe('range reads: bounds', () => {
     const cluster = filled(1);
     cluster.put(['c'], record(2));
     cluster.ports.isDrawn = true;
-    const told = cluster.submit({ repair: 'off' });
+    const read = cluster.submit({ repair: 'off' });
     cluster.next();
     cluster.next();
-    expect(shown(told.result)).toEqual([[1]]);
+    expect(shown(read.result)).toEqual([[1]]);
     cluster.settle();
     for (const node of NODES) expect(cluster.store(node).summary('p')?.records).toBe(2);
   });

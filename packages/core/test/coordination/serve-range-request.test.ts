@@ -40,8 +40,8 @@ describe('range responses', () => {
   test.each([1, 64])(
     'range responses: ids that are read together get what ranges get one by one (limit=%i)',
     (limit) => {
-      const twin = encodeFrame({ version: version(2, 9), timeMs: 1, value: utf8('twin') });
-      const store = storeOf(record(1), record(2), twin, record(4));
+      const existing = encodeFrame({ version: version(2, 9), timeMs: 1, value: utf8('twin') });
+      const store = storeOf(record(1), record(2), existing, record(4));
       const ids = [4, 3, 2, 4, 1].map((counter) => ({
         ...rangeOfCounters({ from: counter, to: counter }),
         limit,

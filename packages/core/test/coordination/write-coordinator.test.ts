@@ -526,12 +526,12 @@ describe('write coordinator: hints', () => {
     ['FENCED', { fenced: [{ partition: 'q', fencedTo: 50 }] }],
   ] as const)(
     'write coordinator: what came too late for every replica is refused, without a hint, and the next lies above (%s)',
-    (code, told) => {
+    (code, reported) => {
       const { ports, writes, events, submit } = setUp();
       const [kept, late] = [submit([groupOf('p', 'x')]), submit([groupOf('q', 'y')])];
       events.turn();
       events.tell('b');
-      for (const node of ['a', 'b', 'c']) events.store(node, told);
+      for (const node of ['a', 'b', 'c']) events.store(node, reported);
       expect(kept).toMatchObject([acknowledged(1, 2)]);
       expect(late).toMatchObject([refused(code)]);
       expect(ports.keptHints).toEqual([]);

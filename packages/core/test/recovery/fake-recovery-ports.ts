@@ -62,7 +62,7 @@ export class HeldVotesPorts implements RecoveryPorts {
   }
 }
 
-export class HeldVotes {
+export class HeldRecovery {
   readonly ports: HeldVotesPorts;
   readonly votes: RecoveryState;
 
@@ -77,7 +77,7 @@ export class HeldVotes {
   }
 
   /** Performs a handshake with a peer, as a heartbeat does. */
-  greets(other: HeldVotes): void {
+  greets(other: HeldRecovery): void {
     const welcome = other.votes.greeted(this.node, {
       storeId: this.ports.storeId,
       votes: this.votes.isInSync,

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { COMPARED_PAGE_MAX } from '../../src/recovery/catch-up.js';
 import type { HandshakeResponse } from '../../src/recovery/recovery-marker.js';
-import { HeldVotes } from './fake-recovery-ports.js';
+import { HeldRecovery } from './fake-recovery-ports.js';
 
 const BEATS_FOR_ALL = 4;
 const stranger = (node: string): HandshakeResponse => ({
@@ -13,13 +13,13 @@ const stranger = (node: string): HandshakeResponse => ({
 const newOne = (node: string): HandshakeResponse => ({ storeId: `${node}1`, votes: false, knows: 'nothing' });
 const NOTE = { storeId: 'a1', known: { b: 'b1', c: 'c1' } };
 
-function beats(node: HeldVotes, count = BEATS_FOR_ALL): void {
+function beats(node: HeldRecovery, count = BEATS_FOR_ALL): void {
   for (let i = 0; i < count; i++) node.votes.beat();
 }
 
 /** A new store in an existing cluster. Both peers know of it. */
-function newcomer(options: ConstructorParameters<typeof HeldVotes>[0] = {}): HeldVotes {
-  const node = new HeldVotes(options);
+function newcomer(options: ConstructorParameters<typeof HeldRecovery>[0] = {}): HeldRecovery {
+  const node = new HeldRecovery(options);
   for (const other of node.ports.others) node.votes.welcomed(other, stranger(other));
   // Peers notified before the last one are compared again.
   const { tick } = node.votes;
@@ -40,7 +40,7 @@ test('recovery: a new store reports what it will fetch from which peer, until it
   node.votes.brought('p', 'b', tick);
   expect(brings()).toEqual([false, false]);
   // Without a catalog it starts nothing, so other repairs may fetch the partition.
-  const waiting = new HeldVotes();
+  const waiting = new HeldRecovery();
   waiting.ports.learning = [];
   waiting.votes.welcomed('b', stranger('b'));
   expect(waiting.votes.brings('p', 'b')).toBe(false);
@@ -48,7 +48,7 @@ test('recovery: a new store reports what it will fetch from which peer, until it
 
 describe('recovery: a new cluster', () => {
   test('recovery: a single node is in sync at its first beat, and saves the marker (n=1)', () => {
-    const node = new HeldVotes({ nodes: ['a'] });
+    const node = new HeldRecovery({ nodes: ['a'] });
     expect(node.votes.isInSyncOn('p')).toBe(true);
     node.votes.beat();
     node.flush();
@@ -56,7 +56,7 @@ describe('recovery: a new cluster', () => {
   });
 
   test('recovery: as soon as all are here, empty, and know of nothing (n=3)', () => {
-    const node = new HeldVotes();
+    const node = new HeldRecovery();
     node.votes.welcomed('b', newOne('b'));
     expect([node.ports.notes, node.votes.isInSyncOn('p')]).toEqual([[], false]);
     node.votes.welcomed('c', newOne('c'));
@@ -68,7 +68,7 @@ describe('recovery: a new cluster', () => {
   });
 
   test('recovery: a majority will do when the others do not come (n=3)', () => {
-    const node = new HeldVotes();
+    const node = new HeldRecovery();
     node.votes.welcomed('b', newOne('b'));
     beats(node, BEATS_FOR_ALL - 1);
     expect(node.ports.notes).toEqual([]);
@@ -77,13 +77,13 @@ describe('recovery: a new cluster', () => {
   });
 
   test('recovery: a minority never is a new cluster, nor those that are gone (n=3, 5)', () => {
-    const alone = new HeldVotes();
+    const alone = new HeldRecovery();
     beats(alone, 20);
-    const gone = new HeldVotes();
+    const gone = new HeldRecovery();
     gone.votes.welcomed('b', newOne('b'));
     gone.ports.down.add('b');
     beats(gone);
-    const two = new HeldVotes({ nodes: ['a', 'b', 'c', 'd', 'e'] });
+    const two = new HeldRecovery({ nodes: ['a', 'b', 'c', 'd', 'e'] });
     two.votes.welcomed('b', newOne('b'));
     beats(two);
     for (const { ports, votes } of [alone, gone, two])
@@ -92,7 +92,7 @@ describe('recovery: a new cluster', () => {
 
   test('recovery: two nodes that find each other are both in sync, in either order (n=3, one missing)', () => {
     for (const order of ['ab', 'ba']) {
-      const nodes = { a: new HeldVotes({ self: 'a' }), b: new HeldVotes({ self: 'b' }) };
+      const nodes = { a: new HeldRecovery({ self: 'a' }), b: new HeldRecovery({ self: 'b' }) };
       const [first, second] = order === 'ab' ? [nodes.a, nodes.b] : [nodes.b, nodes.a];
       first.greets(second);
       beats(first);
@@ -111,21 +111,21 @@ describe('recovery: a new cluster', () => {
   });
 
   test('recovery: one that comes later catches up first, and others that hear of it wait as well (n=3)', () => {
-    const founded = new HeldVotes({ self: 'a', note: { storeId: 'a1', known: { b: 'b1' } } });
-    const late = new HeldVotes({ self: 'c' });
+    const founded = new HeldRecovery({ self: 'a', note: { storeId: 'a1', known: { b: 'b1' } } });
+    const late = new HeldRecovery({ self: 'c' });
     late.greets(founded);
     beats(late, 20);
     expect([late.ports.notes, late.votes.isInSync]).toEqual([[], false]);
     // It says so to others, which may not be able to ask the founder.
-    const other = new HeldVotes({ self: 'b', storeId: 'b2' });
+    const other = new HeldRecovery({ self: 'b', storeId: 'b2' });
     other.greets(late);
     beats(other, 20);
     expect([other.ports.notes, other.votes.isInSync]).toEqual([[], false]);
   });
 
   test('recovery: a store with records is no new cluster, and says so (n=3, restored)', () => {
-    const restored = new HeldVotes({ self: 'a', wasEmpty: false });
-    const empty = new HeldVotes({ self: 'b' });
+    const restored = new HeldRecovery({ self: 'a', wasEmpty: false });
+    const empty = new HeldRecovery({ self: 'b' });
     restored.greets(empty);
     empty.greets(restored);
     beats(restored, 20);
@@ -134,7 +134,7 @@ describe('recovery: a new cluster', () => {
   });
 
   test('recovery: a marker that could not be flushed is retried', () => {
-    const node = new HeldVotes({ nodes: ['a'] });
+    const node = new HeldRecovery({ nodes: ['a'] });
     node.votes.beat();
     node.votes.beat();
     expect(node.ports.notes.length).toBe(1);
@@ -146,13 +146,13 @@ describe('recovery: a new cluster', () => {
 
 describe('recovery: a new store in a cluster', () => {
   test('recovery: the marker of another store does not count (wiped and restored from a backup)', () => {
-    const node = new HeldVotes({ note: { ...NOTE, storeId: 'a0' }, wasEmpty: false });
+    const node = new HeldRecovery({ note: { ...NOTE, storeId: 'a0' }, wasEmpty: false });
     expect([node.votes.isInSync, node.votes.isInSyncOn('p')]).toEqual([false, false]);
-    expect(new HeldVotes({ note: NOTE }).votes.isInSyncOn('p')).toBe(true);
+    expect(new HeldRecovery({ note: NOTE }).votes.isInSyncOn('p')).toBe(true);
   });
 
   test('recovery: in sync once every other replica is notified and compared, with no difference (n=3)', () => {
-    const node = new HeldVotes();
+    const node = new HeldRecovery();
     node.votes.welcomed('b', stranger('b'));
     node.compared('b', []);
     expect(node.votes.waitsFor('p')).toEqual(['c']);
@@ -197,7 +197,7 @@ describe('recovery: a new store in a cluster', () => {
   });
 
   test('recovery: a session that began before the last peer was notified does not count', () => {
-    const node = new HeldVotes();
+    const node = new HeldRecovery();
     node.votes.welcomed('b', stranger('b'));
     node.compared('b', ['p']);
     const { tick } = node.votes;
@@ -211,7 +211,7 @@ describe('recovery: a new store in a cluster', () => {
   });
 
   test('recovery: a comparison that began before the last peer was notified does not count', () => {
-    const node = new HeldVotes();
+    const node = new HeldRecovery();
     node.votes.welcomed('b', stranger('b'));
     node.votes.welcomed('c', stranger('c'));
     node.compared('b', []);
@@ -222,7 +222,7 @@ describe('recovery: a new store in a cluster', () => {
   });
 
   test('recovery: a node that is down delays only the partitions it replicates (n=4, replicas=3)', () => {
-    const node = new HeldVotes({
+    const node = new HeldRecovery({
       nodes: ['a', 'b', 'c', 'd'],
       primaries: { p: ['a', 'b', 'c'], q: ['d', 'a', 'b'] },
     });
@@ -277,7 +277,7 @@ describe('recovery: a new store in a cluster', () => {
   });
 
   test('recovery: nothing is compared or in sync until enough nodes have sent their catalog (n=5)', () => {
-    const node = new HeldVotes({ nodes: ['a', 'b', 'c', 'd', 'e'], primaries: { mine: ['a'] } });
+    const node = new HeldRecovery({ nodes: ['a', 'b', 'c', 'd', 'e'], primaries: { mine: ['a'] } });
     node.ports.learning = [];
     for (const other of node.ports.others) node.votes.welcomed(other, stranger(other));
     expect(node.ports.learning).toEqual(['b', 'c', 'd', 'e']);
@@ -304,8 +304,11 @@ describe('recovery: a new store in a cluster', () => {
   });
 
   test('recovery: two new stores at a time catch up with each other and the third (n=3)', () => {
-    const sound = new HeldVotes({ self: 'a', note: NOTE });
-    const [b, c] = [new HeldVotes({ self: 'b', storeId: 'b2' }), new HeldVotes({ self: 'c', storeId: 'c2' })];
+    const sound = new HeldRecovery({ self: 'a', note: NOTE });
+    const [b, c] = [
+      new HeldRecovery({ self: 'b', storeId: 'b2' }),
+      new HeldRecovery({ self: 'c', storeId: 'c2' }),
+    ];
     for (const node of [b, c]) {
       node.greets(sound);
       node.greets(node === b ? c : b);
@@ -319,7 +322,7 @@ describe('recovery: a new store in a cluster', () => {
 
 describe('recovery: what is known of others', () => {
   test('recovery: a replaced store is reported once, and is new until it is in sync', () => {
-    const node = new HeldVotes({ note: NOTE });
+    const node = new HeldRecovery({ note: NOTE });
     expect(node.votes.greeted('b', { storeId: 'b1', votes: true }).knows).toBe('you');
     expect([node.ports.replaced, node.votes.isNodeInSync('b')]).toEqual([[], true]);
     for (let i = 0; i < 3; i++)
@@ -338,13 +341,13 @@ describe('recovery: what is known of others', () => {
   });
 
   test('recovery: a store that was replaced while this node was down is reported too', () => {
-    const node = new HeldVotes({ note: NOTE });
+    const node = new HeldRecovery({ note: NOTE });
     node.votes.welcomed('c', { storeId: 'c2', votes: false, knows: 'you' });
     expect(node.ports.replaced).toEqual(['c']);
   });
 
   test('recovery: nothing is kept of nodes of another cluster', () => {
-    const node = new HeldVotes({ note: NOTE });
+    const node = new HeldRecovery({ note: NOTE });
     for (const storeId of ['x1', 'x2']) node.votes.greeted('x', { storeId, votes: true });
     node.votes.beat();
     expect([node.ports.replaced, node.ports.notes, node.votes.isNodeInSync('x')]).toEqual([[], [], false]);

@@ -183,7 +183,7 @@ test(
     const field = page.getByLabel('Access token');
     await field.fill('mendlog_wrong');
     await page.getByRole('button', { name: 'Sign in' }).click();
-    await page.getByText('does not know the token').waitFor();
+    await page.getByText('is not known to this cluster').waitFor();
     await expectAccessible(page);
     await field.fill(token);
     await page.getByRole('button', { name: 'Sign in' }).click();

@@ -30,7 +30,7 @@ test('containers: of two on one volume the second is refused until the first has
       await using second = contained(args);
       expectOneSentence(
         await second.ended,
-        /^the data folder .* is in use by process \d+ on .* \(node n1\); stop it first$/,
+        /^the data directory .* is in use by process \d+ on .* \(node n1\); stop it first$/,
       );
     }
     first.killGroup('SIGTERM');

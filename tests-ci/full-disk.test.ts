@@ -45,7 +45,7 @@ describe('full disk', () => {
     disk.fill();
     const data = join(disk.path, 'data');
     const args = ['serve', '--id', 'node1', '--listen', '127.0.0.1:0', '--data', data];
-    expectOneSentence(await runMendlog(args), `cannot use the data folder ${data}: the disk is full`);
+    expectOneSentence(await runMendlog(args), `cannot use the data directory ${data}: the disk is full`);
   });
 
   test('full disk: writes are refused, reads continue, and freed space is enough to write again (disk=8 MiB)', async () => {

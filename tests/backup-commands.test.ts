@@ -118,13 +118,13 @@ describe('backup', () => {
     remove('none');
     expectOneSentence(
       await run('backup', '--data', 'none', '--to', 'x'),
-      'none is no data folder of a node: it has no meta.json',
+      'none is not a data directory: it has no meta.json',
     );
     expectOneSentence(await run('backup', '--to', 'x'), /^dataDir is not set: give --data, /);
     expectOneSentence(await run('backup', '--data', 'data'), /--to <dir>' not specified/);
     expectOneSentence(
       await run('backup', '--data', 'data', '--to', 'data/inside'),
-      'the folder data/inside is in the data folder data: name one outside of it',
+      'the directory data/inside is inside the data directory data; choose one outside it',
     );
     for (const command of [
       ['backup', '--data', 'data'],
@@ -132,7 +132,7 @@ describe('backup', () => {
     ])
       expectOneSentence(
         await run(...command, '--to', 'tmp/..'),
-        'the folder tmp/.. is not empty: name one that is, or that is not there yet',
+        'the directory tmp/.. is not empty; choose an empty or new directory',
       );
     expectOneSentence(
       await run('restore', 'backup', '--to', 'x', '--id', 'no/de'),
@@ -144,11 +144,11 @@ describe('backup', () => {
     ])
       expectOneSentence(
         await run(...command),
-        'data is no backup, or one that was cut short: it has no manifest.json',
+        'data is not a backup, or is incomplete: it has no manifest.json',
       );
     expectOneSentence(
       await run('serve', '--id', 'node1', '--data', 'backup', '--listen', '127.0.0.1:0'),
-      'backup is a backup, which no node may change: restore it into another folder with mendlog restore',
+      'backup is a backup, which a node must not modify; restore it into another directory with mendlog restore',
     );
     expect([existsSync(at('none')), existsSync(at('x')), existsSync(at('data/inside'))]).toEqual([
       false,
@@ -166,7 +166,7 @@ describe('backup', () => {
       (said) => said.includes(' listens on '),
     );
     const host = hostname();
-    const sentence = `the data folder data is in use by process ${node.pid} on ${host} (node node1); stop it first`;
+    const sentence = `the data directory data is in use by process ${node.pid} on ${host} (node node1); stop it first`;
     for (const command of [
       ['backup', '--data', 'data', '--to', 'x'],
       ['export', '--data', 'data', '--partition', 'events'],
@@ -183,7 +183,7 @@ describe('backup', () => {
     async (path) => {
       const moment = { made: 'cut', path: `cut/${path}`, signal: 'SIGKILL' } as const;
       await interruptedInTime(['backup', '--data', 'data', '--to', 'cut'], moment);
-      const sentence = 'cut is no backup, or one that was cut short: it has no manifest.json';
+      const sentence = 'cut is not a backup, or is incomplete: it has no manifest.json';
       expectOneSentence(await run('verify-backup', 'cut'), sentence);
       expectOneSentence(await run('restore', 'cut', '--to', 'x'), sentence);
       expectOneSentence(await run('backup', '--data', 'data', '--to', 'cut'), /is not empty/);
@@ -203,7 +203,7 @@ describe('backup', () => {
       await interruptedInTime(['restore', 'backup', '--to', 'cut'], moment);
       expectOneSentence(
         await run('serve', '--id', 'node1', '--data', 'cut', '--listen', '127.0.0.1:0'),
-        'cut holds a restore that was cut short: remove it and restore again',
+        'cut holds an incomplete restore; remove it and restore again',
       );
       expectOneSentence(await run('restore', 'backup', '--to', 'cut'), /is not empty/);
       remove('cut');
@@ -270,10 +270,14 @@ describe('export', () => {
       [
         'cut.json',
         '{"mendlog":"partition","format":1,"partition":"e","head":0,"trimmedTo":0}\n',
-        'line 2: the last line is missing: the export was cut after 0 records; nothing was imported',
+        'line 2: the end marker is missing: the export is truncated after 0 records; nothing was imported',
       ],
-      ['bad.json', '{}\n', 'line 1: an export has a record a line, and begins with {"mendlog":"partition"'],
-      ['empty.json', '', 'line 1: there is none: the first line names the partition'],
+      [
+        'bad.json',
+        '{}\n',
+        'line 1: an export has one record per line and begins with {"mendlog":"partition"',
+      ],
+      ['empty.json', '', 'line 1: the export is empty; expected a partition header'],
     ];
     await makeEmpty('fresh', 'node3');
     for (const [name, text, sentence] of bad) {
@@ -282,7 +286,7 @@ describe('export', () => {
     }
     expectOneSentence(
       await run('import', '--data', 'fresh', '--partition', 'p', 'lines.json'),
-      'the export is of partition events, not of p',
+      'the export contains partition events, not p',
     );
     expectOneSentence(
       await run('import', '--data', 'fresh', 'missing.json'),
@@ -380,7 +384,7 @@ describe('export', () => {
         '3 records of node7, 141 bytes: 1 problem found\n' +
         `  record 2-${ORIGIN} of few is corrupt; it will be repaired from another replica\n`,
     });
-    expectOneSentence(await run('check', '--data', 'none'), /none is no data folder of a node/);
+    expectOneSentence(await run('check', '--data', 'none'), /none is not a data directory/);
     remove('checked', 'few.json');
   });
 

@@ -34,10 +34,10 @@ test('closed cluster: a missing or unknown token gives an error with a remedy', 
       /needs a token: set MENDLOG_TOKEN, or give its secret with --secret-file$/,
     );
   const unknown = { MENDLOG_TOKEN: `mendlog_0123456789ab_${'0'.repeat(40)}` };
-  expectOneSentence(await run(['status'], unknown), /does not know the token; .* mendlog token create$/);
+  expectOneSentence(await run(['status'], unknown), /is not known to this cluster; .* mendlog token create$/);
   expectOneSentence(
     await run(['status'], { MENDLOG_TOKEN: 'hello' }),
-    /^token is not one of Mendlog: these look like/,
+    /^token is not a Mendlog token: expected the form/,
   );
 });
 

@@ -93,7 +93,7 @@ test('in a server: what a parser has read before is refused by that name, and no
   const response = await fetch(`http://127.0.0.1:${port}/logs/api/write`, { method: 'POST', headers, body });
   expect(response.status).toBe(400);
   expect(await response.json()).toMatchObject({
-    detail: expect.stringContaining('before parsers of bodies'),
+    detail: expect.stringContaining('before any body parser'),
   });
   server.closeAllConnections();
   await new Promise((resolve) => server.close(resolve));
@@ -102,7 +102,7 @@ test('in a server: what a parser has read before is refused by that name, and no
 test('in a server: a path that is none is BAD_CONFIG, and a path that only begins alike is the app’s', async () => {
   using folder = temporaryFolder();
   await using node = await createNode({ dataDir: folder.path });
-  expect(() => node.handler('logs')).toThrow(/a path looks like \/mendlog/);
+  expect(() => node.handler('logs')).toThrow(/expected a path like \/mendlog/);
   const handler = node.handler('/logs/');
   const passed: unknown[] = [];
   const server = createServer((request, response) =>

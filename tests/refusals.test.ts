@@ -163,7 +163,7 @@ describe('ports', () => {
   );
 
   test('ports: a taken one is named (serve, gateway)', async () => {
-    const sentence = `cannot listen on 127.0.0.1:${basePort + 1}: the port is taken; stop what uses it or choose another`;
+    const sentence = `cannot listen on 127.0.0.1:${basePort + 1}: the port is in use; free it or choose another`;
     await using _taken = await occupied(basePort + 1);
     expectOneSentence(await serve('--id', 'node1', '--data', 'data-without-port'), sentence);
     const listen = [`127.0.0.1:${basePort}`, `127.0.0.1:${basePort + 1}`];
@@ -174,11 +174,14 @@ describe('ports', () => {
 
 describe('data folder', () => {
   test.each([
-    ['good.log', /^cannot use the data folder .*good\.log: there is a file of that name$/],
-    ['good.log/x', /^cannot use the data folder .*good\.log\/x: a part of the path is a file, not a folder$/],
+    ['good.log', /^cannot use the data directory .*good\.log: a file with that name exists$/],
+    [
+      'good.log/x',
+      /^cannot use the data directory .*good\.log\/x: a component of the path is not a directory$/,
+    ],
     // Node's recursive mkdir never returns from there.
-    ['/proc/mendlog', 'cannot use the data folder /proc/mendlog: no folder can be made there'],
-    ['', '--data is "": expected a folder'],
+    ['/proc/mendlog', 'cannot use the data directory /proc/mendlog: a directory cannot be created there'],
+    ['', '--data is "": expected a directory'],
   ])('data folder: one that cannot be made is named (%j)', async (path, sentence) => {
     expectOneSentence(await demo('--input', 'good.log', '--data', path), sentence);
     expectOneSentence(await serve('--id', 'node1', '--data', path), sentence);
@@ -196,7 +199,7 @@ describe('data folder', () => {
     const ending = await run(['serve', '--id', 'node1', ...args]);
     expectOneSentence(
       ending,
-      `the data folder ${at('used')} is in use by process ${first.pid} on ${hostname()} (node node1 at 127.0.0.1:${basePort + 1}); stop it first`,
+      `the data directory ${at('used')} is in use by process ${first.pid} on ${hostname()} (node node1 at 127.0.0.1:${basePort + 1}); stop it first`,
     );
   });
 
@@ -209,12 +212,12 @@ describe('data folder', () => {
     [
       'of a later format',
       (meta: Meta) => ({ ...meta, format: meta.format + 10 }),
-      / has store format [0-9]+, and /,
+      / has store format [0-9]+, but /,
     ],
     [
       'of something else',
       () => ({}),
-      /meta\.json is not the description of a Mendlog data folder, .* --recover /,
+      /meta\.json is corrupt or does not describe a Mendlog data directory: .* --recover /,
     ],
   ])('data folder: %s', async (what, change, sentence) => {
     const data = at(what.replaceAll(' ', '-'));
@@ -235,7 +238,7 @@ describe('data folder', () => {
     writeFileSync(join(data, 'log'), 'no database');
     expectOneSentence(
       await serve('--id', 'node1', '--data', data),
-      /^cannot use the data folder .*broken: .+/,
+      /^cannot use the data directory .*broken: .+/,
     );
   });
 });

@@ -7,7 +7,6 @@ export async function foundPartition(
   signal: AbortSignal,
 ): Promise<PartitionDetails> {
   const details = await partition.details({ signal });
-  if (details === undefined)
-    throw new MendlogError('NOT_FOUND', `partition ${partition.name} does not exist`);
+  if (details === undefined) throw new MendlogError('NOT_FOUND', `there is no partition ${partition.name}`);
   return details;
 }

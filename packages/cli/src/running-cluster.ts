@@ -31,7 +31,7 @@ const LOCAL_PORTS = 4;
 const HEALTH_TIMEOUT_MS = 5000;
 const HINTS: Partial<Record<ErrorCode, string>> = {
   UNREACHABLE: 'start one with mendlog dev, or specify its address with --cluster',
-  UNAUTHORIZED: 'create a new token with mendlog token create, using the cluster secret',
+  UNAUTHORIZED: 'with the cluster secret, you can create a new one using mendlog token create',
 };
 
 /** Rejects with UNREACHABLE if no address responds. */

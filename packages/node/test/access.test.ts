@@ -1,4 +1,4 @@
-// Who may do what: every route and every call with every kind of token, on a node and on a gateway.
+// Authorization: every route and call with every kind of token, on a node and on a gateway.
 import { encodeDraft, encodePacked, LIMITS, MendlogError, packItems, putKey } from '@mendlog/core';
 import { createGateway, type NodeCalls, type NodeOptions, type TokenFacts } from '@mendlog/node';
 import { Connection } from '@mendlog/transport/connection';
@@ -315,7 +315,7 @@ describe('access', () => {
     for (const token of [`${made.token.slice(0, -1)}g`, 'mendlog_', `mendlog_owner_${'0'.repeat(64)}`])
       expect(await ask(url, '/api/partitions', { token })).toMatchObject({
         status: 401,
-        answer: { code: 'UNAUTHORIZED', detail: 'this cluster does not know the token' },
+        answer: { code: 'UNAUTHORIZED', detail: 'the token is not known to this cluster' },
       });
     expect((await ask(url, '/api/health')).answer).toEqual({ status: 'UP', nodes: [] });
   });

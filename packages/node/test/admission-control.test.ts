@@ -1,4 +1,4 @@
-// How much a process works on at a time, and who is refused first.
+// Admission control: limits on work in flight, and the order in which calls are shed.
 import { describe, expect, test } from 'vitest';
 import { AdmissionControl } from '../src/access/admission-control.js';
 
@@ -20,8 +20,8 @@ function fill(gate: AdmissionControl, path: string, bytes = 1): number {
   }
 }
 
-describe('call gate', () => {
-  test('call gate: replay is refused first, then clients, then peers, and heartbeats never (calls, SPEC I8)', () => {
+describe('admission control', () => {
+  test('admission control: sheds replay first, then clients, then peers, and never heartbeats (calls, SPEC I8)', () => {
     const gate = gateOf();
     expect(fill(gate, 'peer.replay')).toBe(4);
     expect(fill(gate, 'batches.write')).toBe(2);
@@ -33,7 +33,7 @@ describe('call gate', () => {
     expect(fill(gate, 'peer.store')).toBe(1);
   });
 
-  test('call gate: the same in bytes of requests (SPEC I8)', () => {
+  test('admission control: the same order applies to request bytes (SPEC I8)', () => {
     const gate = gateOf();
     expect(fill(gate, 'peer.replay', 200)).toBe(2);
     expect(fill(gate, 'records.append', 100)).toBe(2);
@@ -43,7 +43,7 @@ describe('call gate', () => {
     expect(fill(gate, 'peer.keys', 100)).toBe(1);
   });
 
-  test('call gate: a busy node takes no replay, and all else', () => {
+  test('admission control: a busy node rejects only hint replay', () => {
     const gate = gateOf({ isBusy: true });
     expect(fill(gate, 'peer.replay')).toBe(0);
     expect(fill(gate, 'batches.write')).toBe(6);

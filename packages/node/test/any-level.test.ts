@@ -1,4 +1,4 @@
-// Writes at ANY: while no primary can be reached, whoever takes one keeps it for them, and they get it when they return.
+// Writes at ANY: while no replica is reachable, the receiving node stores the write and delivers it later.
 import { decodeFrame, LIMITS, preferenceList, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
 import { describe, expect, test } from 'vitest';
 import { silentLog } from '../src/common/log.js';
@@ -10,7 +10,7 @@ import { TestCluster } from './test-cluster.js';
 const NODES = ['n1', 'n2', 'n3', 'n4'];
 const EVERYTHING = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 100 };
 
-/** A partition of which n4 is no primary. */
+/** A partition of which n4 is not a replica. */
 function partitionWithoutN4(prefix = 'orders'): { name: string; primaries: readonly string[] } {
   for (let i = 0; ; i++) {
     const name = `${prefix}-${i}`;
@@ -43,7 +43,7 @@ async function untilReplayed(cluster: TestCluster): Promise<void> {
 }
 
 describe('ANY', () => {
-  test('ANY: with all primaries down a write is kept, over a restart too, and all of them get it (n=4, replicas=3)', async () => {
+  test('ANY: with all replicas down a write is stored, survives a restart and reaches all of them (n=4, replicas=3)', async () => {
     await using cluster = await TestCluster.start(4);
     const { name, primaries } = partitionWithoutN4();
     for (const id of primaries) await cluster.stop(id);
@@ -54,7 +54,7 @@ describe('ANY', () => {
     });
     expect(await response.json()).toMatchObject({ acks: 0, consistency: 'ANY' });
     expect(await cluster.node('n4').service.hintStats()).toMatchObject({ pending: 9 });
-    // It is no replica: nothing of the partition is among what it stores.
+    // The node is not a replica, so its store has nothing of the partition.
     const [summary] = await cluster.node('n4').service.summary();
     expect(summary?.partitions).toEqual([]);
     await cluster.stop('n4');
@@ -63,7 +63,7 @@ describe('ANY', () => {
     for (const id of primaries) expect(await valuesAt(cluster, id, name)).toEqual(['x', 'y', 'z']);
   });
 
-  test('ANY: with a primary alive it is a write at ONE, whoever it is sent to', async () => {
+  test('ANY: with a replica alive it is a write at ONE, on whichever node receives it', async () => {
     await using cluster = await TestCluster.start(4);
     const { name, primaries } = partitionWithoutN4();
     for (const id of primaries.slice(1)) await cluster.stop(id);
@@ -82,7 +82,7 @@ describe('ANY', () => {
     expect(await created.json()).toMatchObject({ code: 'BAD_REQUEST' });
   });
 
-  test('ANY: what is dropped by hand of kept writes is gone, and the rest comes', async () => {
+  test('ANY: manually dropped writes are gone, and the rest are delivered', async () => {
     await using cluster = await TestCluster.start(4);
     const { name, primaries } = partitionWithoutN4();
     for (const id of primaries) await cluster.stop(id);
@@ -98,9 +98,9 @@ describe('ANY', () => {
     expect(await append(cluster, name, 'e')).toMatchObject({ ok: true, acks: 1 });
   });
 
-  test('ANY: a kept write that the disk has changed is told as lost, and comes to nobody; the others come', async () => {
-    const told: string[] = [];
-    const log = { ...silentLog, warn: (message: string) => told.push(message) };
+  test('ANY: a corrupt stored write is reported as lost and not delivered, and the others are delivered', async () => {
+    const warnings: string[] = [];
+    const log = { ...silentLog, warn: (message: string) => warnings.push(message) };
     await using cluster = await TestCluster.start(4, { log });
     const { name, primaries } = partitionWithoutN4();
     for (const id of primaries) await cluster.stop(id);
@@ -111,10 +111,12 @@ describe('ANY', () => {
     await Promise.all(cluster.ids.map((id) => cluster.start(id)));
     await untilReplayed(cluster);
     for (const id of primaries) expect(await valuesAt(cluster, id, name)).toEqual(['behind it']);
-    expect(told.filter((message) => message.includes('records in a hint'))).toHaveLength(primaries.length);
+    expect(warnings.filter((message) => message.includes('records in a hint'))).toHaveLength(
+      primaries.length,
+    );
   });
 
-  test('ANY: OVERLOADED where a node keeps as much as it may, and taken again when there is room (SPEC I8)', async () => {
+  test('ANY: a node at its hint limit returns OVERLOADED, and accepts writes again below it (SPEC I8)', async () => {
     const { carriedBytesMax } = LIMITS;
     await using cluster = await TestCluster.start(4);
     const { name, primaries } = partitionWithoutN4();
@@ -128,7 +130,7 @@ describe('ANY', () => {
         else expect(outcome.error).toMatchObject({ code: 'OVERLOADED' });
       }
       expect(taken).toEqual(['0', '1', '2']);
-      // What lies on disk counts after a restart as well.
+      // Hints on disk still count after a restart.
       await cluster.stop('n4');
       await cluster.start('n4');
       expect(await append(cluster, name, 'x'.repeat(1000))).toMatchObject({ ok: false });

@@ -12,7 +12,7 @@ import { kernel, tagKeyOf } from './test-store.js';
 
 /** Ids of partitions; those beside the one that is looked at must be left alone. */
 const PARTITIONS = [6, 7, 8];
-/** Of keys: enough for several pages. */
+/** Number of keys: enough for several pages. */
 const SPACE = 400;
 
 const idOf = (number: number) => Buffer.from(number.toString(16).padStart(32, '0'), 'hex');

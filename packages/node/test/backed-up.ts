@@ -60,7 +60,7 @@ export class BackedUp implements AsyncDisposable {
     );
   }
 
-  /** What lies beside the data folder. */
+  /** The entries next to the data directory. */
   names(): string[] {
     return readdirSync(this.#folder.path).sort();
   }
@@ -89,7 +89,7 @@ export function summariesOf(store: Store) {
     .sort((a, b) => (a.partition < b.partition ? -1 : 1));
 }
 
-/** Everything that a store holds, as its port tells it. */
+/** The full contents of a store, read through its port. */
 export function held(store: Store) {
   return summariesOf(store).map((summary) => ({
     ...summary,

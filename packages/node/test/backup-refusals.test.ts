@@ -24,7 +24,7 @@ import { kernel, openStore, secret } from './test-store.js';
 
 const FILES = ['log/data.mdb', 'index/data.mdb', 'meta.json'] as const;
 
-/** Where a file lies: the index's folder is named after its log. */
+/** The path of a file. The index directory is named after its log. */
 function pathOf(made: BackedUp, file: string): string {
   const { path } =
     made.manifest.files.find((one) => one.path.replace(/^(index)\/[^/]+/, '$1') === file) ?? {};
@@ -47,7 +47,7 @@ async function expectRefused(made: BackedUp, code: string, message: string): Pro
   expect({ names: made.names(), hashes: made.hashes() }).toEqual({ names, hashes });
 }
 
-/** Writes the manifest anew, with a sum that is right. */
+/** Rewrites the manifest with a valid checksum. */
 function rewriteManifest(made: BackedUp, change: (manifest: Record<string, unknown>) => object): void {
   const path = made.at('backup/manifest.json');
   const { sha256: _, ...manifest } = JSON.parse(readFileSync(path, 'utf8'));
@@ -63,7 +63,7 @@ describe('backup', () => {
     const { length } = readFileSync(path);
     for (const at of [0, Math.floor(length / 2), length - 1]) {
       flip(path, at);
-      await expectRefused(made, 'BACKUP_INVALID', 'has changed: its SHA-256 is another');
+      await expectRefused(made, 'BACKUP_INVALID', 'has changed: SHA-256 mismatch');
       flip(path, at);
     }
     await verifyBackup(made.at('backup'), { kernel, secret });
@@ -74,12 +74,12 @@ describe('backup', () => {
     const path = pathOf(made, file);
     const bytes = readFileSync(path);
     truncateSync(path, bytes.length - 1);
-    await expectRefused(made, 'BACKUP_INVALID', `bytes in place of ${bytes.length}`);
+    await expectRefused(made, 'BACKUP_INVALID', `bytes instead of ${bytes.length}`);
     truncateSync(path, 0);
-    await expectRefused(made, 'BACKUP_INVALID', `0 bytes in place of ${bytes.length}`);
+    await expectRefused(made, 'BACKUP_INVALID', `0 bytes instead of ${bytes.length}`);
     writeFileSync(path, bytes);
     appendFileSync(path, 'x');
-    await expectRefused(made, 'BACKUP_INVALID', `bytes in place of ${bytes.length}`);
+    await expectRefused(made, 'BACKUP_INVALID', `bytes instead of ${bytes.length}`);
     rmSync(path);
     await expectRefused(made, 'BACKUP_INVALID', 'is missing');
     mkdirSync(path);
@@ -96,7 +96,7 @@ describe('backup', () => {
       await using made = await BackedUp.make();
       mkdirSync(join(made.at('backup'), file, '..'), { recursive: true });
       writeFileSync(join(made.at('backup'), file), 'x');
-      await expectRefused(made, 'BACKUP_INVALID', `${file} is there and no part of the backup`);
+      await expectRefused(made, 'BACKUP_INVALID', `${file} is not listed in the manifest`);
     },
   );
 
@@ -116,21 +116,17 @@ describe('backup', () => {
     for (const other of changed) {
       expect(other).not.toBe(text);
       writeFileSync(path, other);
-      await expectRefused(made, 'BACKUP_INVALID', 'manifest.json is not as it was written');
+      await expectRefused(made, 'BACKUP_INVALID', 'manifest.json is corrupt');
     }
     rmSync(path);
-    await expectRefused(
-      made,
-      'BACKUP_INVALID',
-      'is no backup, or one that was cut short: it has no manifest.json',
-    );
+    await expectRefused(made, 'BACKUP_INVALID', 'is not a backup, or is incomplete: it has no manifest.json');
     writeFileSync(path, text);
     await verifyBackup(made.at('backup'), { kernel, secret });
   });
 
   test.each([
-    ['format', 'has backup format 2, and this version of Mendlog knows format 1'],
-    ['storeFormat', 'has store format 11, and this version of Mendlog knows format 10'],
+    ['format', 'has backup format 2, but this version of Mendlog supports format 1'],
+    ['storeFormat', 'has store format 11, but this version of Mendlog supports format 10'],
   ])('backup: one of a later version is refused (%s)', async (what, message) => {
     await using made = await BackedUp.make();
     rewriteManifest(made, (manifest) => ({ ...manifest, [what]: Number(manifest[what]) + 1 }));
@@ -145,7 +141,7 @@ describe('backup', () => {
         ...manifest,
         files: [...made.manifest.files, { path, bytes: 1, sha256: '0'.repeat(64) }],
       }));
-      await expectRefused(made, 'BACKUP_INVALID', 'manifest.json is not as it was written');
+      await expectRefused(made, 'BACKUP_INVALID', 'manifest.json is corrupt');
     },
   );
 
@@ -160,7 +156,7 @@ describe('backup', () => {
     expect(made.names()).toEqual(['backup', 'data', 'empty']);
   });
 
-  test('verification: records that the disk had changed before the backup are found and counted', async () => {
+  test('verification: records that were corrupt before the backup are found and counted', async () => {
     await using made = await BackedUp.make();
     await made.store.close();
     for (const counter of [7, 8]) spoilFrame(made.at('data'), frame(counter, valueAt('a', counter)), 30);
@@ -179,11 +175,11 @@ describe('backup', () => {
   });
 
   test.each([
-    ['records', 300, 'a: 301 records in place of 300'],
-    ['bytes', 1, 'bytes of records in place of 1'],
-    ['root', '0'.repeat(48), 'a: its records have another digest'],
-    ['head', 1, 'a: its head is 302 in place of 1'],
-    ['trimmedTo', 1, 'a: trimmed to 0 in place of 1'],
+    ['records', 300, 'a: 301 records instead of 300'],
+    ['bytes', 1, 'bytes of records instead of 1'],
+    ['root', '0'.repeat(48), 'a: the digest of its records does not match the manifest'],
+    ['head', 1, 'a: its head is 302 instead of 1'],
+    ['trimmedTo', 1, 'a: trimmed to 0 instead of 1'],
     ['name', 'c', 'a: not in the manifest'],
   ])(
     'verification: a manifest that tells something else than the records is refused (%s)',
@@ -228,7 +224,7 @@ describe('backup', () => {
     );
   });
 
-  test('backup: an index that is known to be wrong is made anew in the backup', async () => {
+  test('backup: an index that is known to be corrupt is rebuilt in the backup', async () => {
     await using made = await BackedUp.make();
     await made.store.close();
     const index = made.at(`data/index/${made.manifest.logId}`);
@@ -239,7 +235,7 @@ describe('backup', () => {
     await environment.close();
     const store = openStore(made.at('data'));
     await store.backup(made.at('wrong'));
-    await expect(verifyBackup(made.at('wrong'), { kernel, secret })).rejects.toThrow(/records in place of/);
+    await expect(verifyBackup(made.at('wrong'), { kernel, secret })).rejects.toThrow(/records instead of/);
     writeFileSync(join(index, 'rebuild'), '');
     await store.backup(made.at('right'));
     await store.close();

@@ -33,7 +33,7 @@ test.each(['nothing', 'index', 'log', 'open'])(
       steps.push(what);
       // What lies there would be taken for a data folder, should the process die now.
       expect(() => openStore(join(folder.path, 'backup'))).toThrow(
-        'holds a backup that was cut short: remove it and take',
+        'holds an incomplete backup; remove it and take',
       );
       if (what === fails) throw new Error(`the ${what} cannot be read`);
       writeFileSync(join(to, 'data.mdb'), what);

@@ -179,7 +179,7 @@ test('backup: a store that is closed meanwhile waits for the copy, and no backup
   );
 });
 
-test('backup: progress is told in bytes, up to all of them', async () => {
+test('backup: progress is reported in bytes, up to the total', async () => {
   await using made = await BackedUp.make();
   const seen: string[] = [];
   await made.store.backup(made.at('again'), {
@@ -208,7 +208,9 @@ test('backup: no node opens one by itself', async () => {
   await using made = await BackedUp.make();
   const before = made.hashes();
   expect(() => openStore(made.at('backup'))).toThrow(BAD_CONFIG);
-  expect(() => openStore(made.at('backup'))).toThrow('restore it into another folder with mendlog restore');
+  expect(() => openStore(made.at('backup'))).toThrow(
+    'restore it into another directory with mendlog restore',
+  );
   expect(made.hashes()).toEqual(before);
 });
 
@@ -265,7 +267,7 @@ test('restore: one that was cut short is opened by no node, and not restored ove
   await expect(cut).rejects.toThrow('enough');
   expect(existsSync(made.at('cut'))).toBe(false);
   const meta = readMeta(made.at('restored'));
-  const refusal = 'holds a restore that was cut short: remove it and restore again';
+  const refusal = 'holds an incomplete restore; remove it and restore again';
   writeMeta(made.at('restored'), { ...meta, refusal });
   expect(() => openStore(made.at('restored'))).toThrow(refusal);
   await expect(restoreBackup({ from: made.at('backup'), to: made.at('restored') })).rejects.toEqual(

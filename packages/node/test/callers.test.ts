@@ -1,4 +1,4 @@
-// Who waits for a call travels with it, hop by hop: whatever way it came, the coordinator learns that nobody does any more.
+// Cancellation propagates hop by hop: on every transport, the coordinator learns that the caller has gone.
 
 import { once } from 'node:events';
 import { request } from 'node:http';

@@ -1,4 +1,4 @@
-// What callers are told of a change of a partition that only some nodes have accepted.
+// The outcome reported for a partition change that only some nodes have accepted.
 import { afterEach, expect, test, vi } from 'vitest';
 import { createNode } from '../src/node.js';
 import { Catalog } from '../src/replication/catalog/catalog.js';
@@ -10,7 +10,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-test('catalog: what a node may still bring into force is not told to have failed', async () => {
+test('catalog: a change that may still be committed is not reported as failed', async () => {
   await using cluster = await TestCluster.start(3, {}, createNode);
   const { answer } = Catalog.prototype;
   let accepting = 0;

@@ -24,7 +24,7 @@ const P = 'audit';
 
 const codeOfCause = (thrown: unknown) => toMendlogError(thrown).code;
 
-/** What the coordinator of a change has left on these nodes when it died, before it told anybody that a majority has it. */
+/** The state left on these nodes by a coordinator that died before announcing the commit. */
 async function leaveBehind(
   cluster: TestCluster,
   ids: readonly string[],
@@ -105,7 +105,7 @@ describe('catalog: changes whose coordinator has died', () => {
     expect(await cluster.node('n3').service.partition(P)).toMatchObject({ consistency: 'ALL' });
   });
 
-  test('catalog: where records lie, no other number of replicas is accepted', async () => {
+  test('catalog: a partition with records rejects a different replication factor', async () => {
     await using cluster = await TestCluster.start();
     await append(cluster.node('n1').service, 'line');
     await cluster.converged();
@@ -155,7 +155,7 @@ describe('catalog: entries of an older build', () => {
     }
   });
 
-  test('catalog: entries of a data folder of then are in force, and can be changed', async () => {
+  test('catalog: entries in an older data directory count as committed, and can be changed', async () => {
     await using cluster = await TestCluster.start();
     const entry = {
       partition: P,

@@ -63,19 +63,19 @@ test('certificates: HTTPS, and TLS with the secret, on one port; a new file is r
   await new Promise((resolve) => socket.once('secureConnect', resolve));
   expect(socket.getCipher().name).toBe('ECDHE-PSK-CHACHA20-POLY1305');
   socket.destroy();
-  // Half of a pair is of no use: the one before serves on.
+  // A mismatched pair is invalid, so the current certificate stays in use.
   cpSync(next.certFile, files.certFile);
   await eventually(
     { for: 'the file to be looked at', deadlineMs: 20_000 },
     () => log.join(),
-    (said) => said.includes('of no use'),
+    (said) => said.includes('is invalid'),
   );
   expect(await ask(node.url)).toBe('first 200');
   cpSync(next.keyFile, files.keyFile);
   await eventually(
     { for: 'the new certificate', deadlineMs: 20_000 },
     () => ask(node.url),
-    (told) => told === 'second 200',
+    (outcome) => outcome === 'second 200',
   );
 });
 

@@ -8,21 +8,24 @@ import type { LmdbStore } from '../src/storage/lmdb-store.js';
 import { frame, groupOf } from './records.js';
 import { TestStore } from './test-store.js';
 
-test('ledger: only what has changed is told, and everything to a cursor of another start', async () => {
+test('ledger: returns only changes, and everything for a cursor from an earlier start', async () => {
   await using opened = new TestStore();
   const store = opened.store as LmdbStore;
   const ledger = new ChangedPartitions(store, () => store.takeChanged());
-  const told = (after: HeldCursor | undefined, process = 'first') =>
+  const changesSince = (after: HeldCursor | undefined, process = 'first') =>
     heldChanges({ store, ledger, incarnation: process }, after);
   await store.apply([groupOf('p', [frame(1), frame(2)]), groupOf('q', [frame(1)])], []);
   await store.cleaned();
-  const { cursor } = told(undefined);
+  const { cursor } = changesSince(undefined);
   expect(ledger.totals()).toEqual({ partitions: 2, records: 3 });
-  expect(told(cursor).partitions).toEqual([]);
+  expect(changesSince(cursor).partitions).toEqual([]);
   await store.trim('q', 1);
   expect(ledger.totals()).toEqual({ partitions: 1, records: 2 });
-  expect(told(cursor)).toMatchObject({ isAll: false, partitions: [{ partitionId: 'q', records: 0 }] });
-  expect(told(cursor, 'second')).toMatchObject({
+  expect(changesSince(cursor)).toMatchObject({
+    isAll: false,
+    partitions: [{ partitionId: 'q', records: 0 }],
+  });
+  expect(changesSince(cursor, 'second')).toMatchObject({
     isAll: true,
     partitions: [{ partitionId: 'p', records: 2 }],
   });

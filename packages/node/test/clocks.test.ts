@@ -8,7 +8,7 @@ const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 
 const realNow = Date.now;
-/** Of the machine that all nodes are on. */
+/** The offset of the clock that all nodes share. */
 let aheadMs = 0;
 
 beforeEach(() => {
@@ -31,7 +31,7 @@ describe('clocks', () => {
       aheadMs = 2 * DAY_MS;
       await Promise.all(cluster.ids.map((id) => cluster.start(id)));
       await cluster.allSeen();
-      // Retention has had a turn where a partition has been trimmed.
+      // A trimmed partition shows that a retention pass has run.
       const { service: again } = cluster.node('n1');
       await again.createPartition('other', { retention: { maxRecords: 1 } });
       await again.write([draftsOf('other', [Buffer.from('x'), Buffer.from('y')])], {});

@@ -392,7 +392,7 @@ test('cluster: an append after an acknowledged one has the higher version, which
   }
 });
 
-test('cluster: a node that closes ends every append that is under way, and loses none it acknowledged', async () => {
+test('cluster: a closing node settles every append in flight, and loses none that it acknowledged', async () => {
   await using cluster = await TestCluster.start();
   const { service } = cluster.node('n1');
   const outcomes = counters(1, 50).map(async (i) => ({

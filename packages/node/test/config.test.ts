@@ -1,4 +1,4 @@
-// Settings: what each source may say, how a mistake is told, which source wins, and that the documented table is this one.
+// Settings: allowed values, error messages, precedence, and the documented table.
 import { readFileSync } from 'node:fs';
 import { nearestName } from '@mendlog/core';
 import fc from 'fast-check';
@@ -140,12 +140,12 @@ describe('config', () => {
     });
   });
 
-  test('config: what is needed and not there is named with every way to give it', () => {
+  test('config: a missing required setting is reported with every way to set it', () => {
     expect(thrownBy(() => nodeOptionsOf(mergeSettings([])))).toEqual(
       badConfig('id is not set: give --id, MENDLOG_ID, or id in mendlog.json'),
     );
     const several = file({ id: 'n', dataDir: 'd', listen: ['127.0.0.1:1', '127.0.0.1:2'] });
-    expect(thrownBy(() => nodeOptionsOf(mergeSettings([several])))).toEqual(badConfig(/one address/));
+    expect(thrownBy(() => nodeOptionsOf(mergeSettings([several])))).toEqual(badConfig(/listens on only one/));
   });
 
   test.each([
@@ -174,16 +174,16 @@ describe('config', () => {
     [{ peers: ['http://x'] }, /^peers in mendlog\.json is .*: expected URLs by node id/],
     [
       { peers: { n1: 'http://[::1]', n2: 'http://[::1]:80' } },
-      'peers in mendlog.json has one address for n1 and n2: [::1]:80',
+      'peers in mendlog.json has the same address for n1 and n2: [::1]:80',
     ],
     [{ peers: { ' n1': 'http://x' } }, /^a node id in peers in mendlog\.json is " n1": expected 1 to 100 of/],
     [{ listen: 'here' }, /expected an address such as 127\.0\.0\.1:8081, or a list of them$/],
     [{ listen: [] }, /expected an address/],
     [{ id: '' }, 'id in mendlog.json is "": expected a name'],
     [{ ports: { base: 65529 } }, 'ports.base in mendlog.json is 65529: expected an integer from 1 to 65528'],
-    [[], 'mendlog.json does not hold a JSON object'],
-    [null, 'mendlog.json does not hold a JSON object'],
-  ])('config: a mistake in a file is told with its place (%j)', (content, message) => {
+    [[], 'mendlog.json does not contain a JSON object'],
+    [null, 'mendlog.json does not contain a JSON object'],
+  ])('config: a mistake in a file is reported with its location (%j)', (content, message) => {
     expect(thrownBy(() => file(content))).toEqual(badConfig(message));
   });
 
@@ -224,12 +224,15 @@ describe('config', () => {
     [
       'MENDLOG_PEERS',
       'n1=http://127.0.0.1:1,n2=http://localhost:1/',
-      'MENDLOG_PEERS has one address for n1 and n2: 127.0.0.1:1',
+      'MENDLOG_PEERS has the same address for n1 and n2: 127.0.0.1:1',
     ],
     ['MENDLOG_LISTEN', '127.0.0.1', /^MENDLOG_LISTEN is "127\.0\.0\.1": expected an address/],
-  ])('config: a mistake in the environment is told with its variable (%s=%s)', (variable, text, message) => {
-    expect(thrownBy(() => settingsOfEnvironment({ [variable]: text }))).toEqual(badConfig(message));
-  });
+  ])(
+    'config: a mistake in the environment is reported with its variable (%s=%s)',
+    (variable, text, message) => {
+      expect(thrownBy(() => settingsOfEnvironment({ [variable]: text }))).toEqual(badConfig(message));
+    },
+  );
 
   test('config: blanks in a list of nodes or addresses mean nothing', () => {
     const found = settingsOfEnvironment({
@@ -247,37 +250,34 @@ describe('config', () => {
     ['{"merkle": {"depth": 8}, "merkle": {"segmentSize": 500}}', 'merkle'],
     ['{"merkle.depth": 7, "merkle": {"depth": 8}}', 'merkle.depth'],
     [String.raw`{"listen": ["{", "\"id\":", "id"], "id": "id", "\u0069d": "n"}`, 'id'],
-  ])(
-    'config: a key that stands twice in a file is told, since one of them would be lost (%s)',
-    (text, key) => {
-      expect(thrownBy(() => settingsOfFile(text, 'f'))).toEqual(
-        badConfig(`${key} stands twice in f: say it once`),
-      );
-    },
-  );
+  ])('config: a duplicate key in a file is reported, since one value would be lost (%s)', (text, key) => {
+    expect(thrownBy(() => settingsOfFile(text, 'f'))).toEqual(
+      badConfig(`duplicate key ${key} in f: remove one`),
+    );
+  });
 
   test('config: a byte-order mark before a file means nothing', () => {
     expect([...settingsOfFile('\ufeff{"id": "n1"}', 'f')]).toEqual([['id', 'n1']]);
   });
 
   test.each([
-    ['{\n  "id": "n1",\n}', 'line 3: there is a comma before }, and nothing behind it'],
+    ['{\n  "id": "n1",\n}', 'line 3: trailing comma before }'],
     ['{\n  // of node 1\n  "id": "n1"}', 'line 2: JSON has no comments'],
-    ['{“id”: “n1”}', 'line 1: texts stand in straight double quotes: "like this"'],
-    ["{'id': 'n1'}", 'line 1: texts stand in straight double quotes: "like this"'],
-    ['{id: "n1"}', 'line 1: keys stand in double quotes: "like this"'],
+    ['{“id”: “n1”}', 'line 1: strings must use straight double quotes: "like this"'],
+    ["{'id': 'n1'}", 'line 1: strings must use straight double quotes: "like this"'],
+    ['{id: "n1"}', 'line 1: keys must use double quotes: "like this"'],
     ['{"id": "n1"\n"dataDir": "d"}', 'line 2: a comma or a colon is missing before "dataDir"'],
-    [String.raw`{"dataDir": "C:\data"}`, String.raw`line 1: a backslash in a text is written twice: \\`],
-    [String.raw`{"dataDir": "C:\users"}`, String.raw`line 1: a backslash in a text is written twice: \\`],
-    ['{"id": "n1\n"}', 'line 1: a text does not end in its line'],
-    ['{"ports": {"base": 08080}}', 'line 1: nothing in JSON begins with "08080}}"'],
-  ])('config: a file that is nearly JSON is told with line and cause (%j)', (text, why) => {
+    [String.raw`{"dataDir": "C:\data"}`, String.raw`line 1: a backslash in a string must be doubled: \\`],
+    [String.raw`{"dataDir": "C:\users"}`, String.raw`line 1: a backslash in a string must be doubled: \\`],
+    ['{"id": "n1\n"}', 'line 1: unterminated string'],
+    ['{"ports": {"base": 08080}}', 'line 1: unexpected token at "08080}}"'],
+  ])('config: a JSON syntax error is reported with line and cause (%j)', (text, why) => {
     expect(thrownBy(() => settingsOfFile(text, 'f'))).toEqual(badConfig(`f is not JSON: ${why}`));
   });
 
-  test('config: a backslash that made another letter of the next one is told', () => {
+  test('config: a backslash that formed an accidental escape is reported', () => {
     expect(thrownBy(() => settingsOfFile(String.raw`{"dataDir": "C:\temp"}`, 'f'))).toEqual(
-      badConfig(String.raw`dataDir in f is "C:\temp": a backslash in a text is written twice: \\`),
+      badConfig(String.raw`dataDir in f is "C:\temp": a backslash in a string must be doubled: \\`),
     );
   });
 
@@ -294,7 +294,7 @@ describe('config', () => {
     expect(Object.fromEntries(found)).toEqual({ id: 'n1', 'merkle.depth': 8 });
   });
 
-  test('config: no key stands twice in JSON that was written by a program (random content)', () => {
+  test('config: generated JSON has no duplicate keys (random content)', () => {
     fc.assert(fc.property(fc.jsonValue(), (value) => duplicateKeyOf(JSON.stringify(value)) === undefined));
   });
 
@@ -330,7 +330,7 @@ describe('config', () => {
   test.each([
     ['MENDLOG_PORT', '8081'],
     ['MENDLOG_NAME', 'node1'],
-  ])('config: a variable that a person may have typed is told all the same (%s=%s)', (variable, text) => {
+  ])('config: an unknown variable that a user may have typed is still reported (%s=%s)', (variable, text) => {
     expect(thrownBy(() => settingsOfEnvironment({ [variable]: text }))).toEqual(
       badConfig(new RegExp(`^unknown variable ${variable}: did you mean `)),
     );

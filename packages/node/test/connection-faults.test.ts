@@ -38,7 +38,7 @@ afterAll(async () => {
   expect(failures).toEqual([]);
 });
 
-async function told(reason: string): Promise<void> {
+async function expectLogged(reason: string): Promise<void> {
   const seen = await eventually(
     { for: `a log line that says ${reason}` },
     () => reasons.splice(0),
@@ -53,7 +53,7 @@ test.each([
   ['garbage', 'no HTTP', 'hello\r\n\r\n'],
 ])('faults of a node: %s (%s)', async (reason, _, bytes) => {
   await sendRaw(node.url, bytes);
-  await told(reason);
+  await expectLogged(reason);
   await neighbour.continues();
 });
 
@@ -65,7 +65,7 @@ test('faults of a node: wrong-secret (a token that is none)', async () => {
     (code) => code === 'UNAUTHORIZED',
   );
   connection.close();
-  await told('wrong-secret');
+  await expectLogged('wrong-secret');
   await neighbour.continues();
 });
 
@@ -77,9 +77,9 @@ test('faults of a node: wrong-secret (a peer with another secret says so once)',
     (count) => count > 0,
   );
   await other.node;
-  expect(new Set(complaints)).toEqual(new Set(['a peer refuses this node: their secrets differ']));
+  expect(new Set(complaints)).toEqual(new Set(['a peer rejected this node: their cluster secrets differ']));
   expect(complaints).toHaveLength(1);
-  await told('wrong-secret');
+  await expectLogged('wrong-secret');
   await neighbour.continues();
 });
 

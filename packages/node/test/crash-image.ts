@@ -1,9 +1,9 @@
-// What a process that dies now leaves of a store: its files as they are at one moment, with whatever LMDB's own threads
-// have written by then of the commits that are under way.
+// A crash image: the files of a store at one instant, including whatever LMDB's threads have written of the
+// commits in flight.
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** A commit under way ends before long, and then the files rest. */
+/** Commits in flight finish soon, and then the files stop changing. */
 const READS_MAX = 10_000;
 
 /**

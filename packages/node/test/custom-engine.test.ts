@@ -31,7 +31,7 @@ async function write(node: { service: TestCluster['services'][number] }, ...valu
   expect(await node.service.write([drafts], { level: 'QUORUM' })).toMatchObject([{ ok: true }]);
 }
 
-test('given stores: a cluster writes, takes a node back, and heals (engine=memory, n=3)', async () => {
+test('custom stores: a cluster writes, takes a node back, and heals (engine=memory, n=3)', async () => {
   const stores = new Map<string, MemoryStore>();
   const recordsOf = (id: string) => stores.get(id)?.summary('orders')?.records;
   await using cluster = await TestCluster.start(3, {}, ({ dataDir: _, ...options }) => {
@@ -66,13 +66,13 @@ test('given stores: a cluster writes, takes a node back, and heals (engine=memor
   for (const id of cluster.ids) expect(existsSync(cluster.dataDirOf(id))).toBe(false);
 });
 
-test('given stores: they outlive their node, which makes no backups of them', async () => {
+test('custom stores: they outlive their node, which cannot back them up', async () => {
   const store = newStore();
   const node = await createNode({ ...alone, store });
   await write(node, 'kept');
-  await expect(node.backup('/dev/null/none')).rejects.toMatchObject(badConfig(/given its store/));
+  await expect(node.backup('/dev/null/none')).rejects.toMatchObject(badConfig(/uses a custom store/));
   await expect(createNode({ ...alone, id: 'n2', store })).rejects.toMatchObject(
-    badConfig(/that of n1, which/),
+    badConfig(/already in use by node n1/),
   );
   await node.close();
   expect(store.summary('orders')?.records).toBe(1);
@@ -83,7 +83,7 @@ test('given stores: they outlive their node, which makes no backups of them', as
   expect(store.summary('orders')?.records).toBe(2);
 });
 
-test('given stores: notes keep a node from a list of nodes under which it would miss records', async () => {
+test('custom stores: persisted metadata rejects a node list under which records would be missed', async () => {
   const kept: { layout?: KnownLayout; sureMs?: number } = {};
   const notes: NodeNotes = {
     layout: () => kept.layout,
@@ -108,26 +108,32 @@ test('given stores: notes keep a node from a list of nodes under which it would 
   await (await createNode({ ...alone, store, notes })).close();
 });
 
-test('given stores: tags of another secret are refused, or told of with the first record', async () => {
+test('custom stores: hashes keyed with another secret are rejected, or logged on the first record', async () => {
   const other = Buffer.from('the secret of another cluster');
   const store = newStore(other);
   const warnings: string[] = [];
   const log = { debug() {}, info() {}, warn: (text: string) => void warnings.push(text) };
   const node = await createNode({ ...alone, store, log });
   await write(node, 'x');
-  expect(warnings).toEqual([expect.stringMatching(/tags its records with another secret/)]);
+  expect(warnings).toEqual([expect.stringMatching(/does not hash its records with the cluster secret/)]);
   await node.close();
-  await expect(createNode({ ...alone, store })).rejects.toMatchObject(badConfig(/another secret/));
+  await expect(createNode({ ...alone, store })).rejects.toMatchObject(
+    badConfig(/does not hash its records with the cluster secret/),
+  );
   await (await createNode({ ...alone, store, secret: other })).close();
 });
 
 test.each<[string, object, RegExp]>([
-  ['a data folder beside it', { dataDir: '/dev/null/none' }, /^store and dataDir are two places/],
-  ['a scrub of files that it does not have', { scrub: { pauseMs: 5 } }, /^scrub checks the files/],
-  ['an object that is no store', { store: {} }, /^store is no store/],
-  ['notes without a store', { store: undefined, dataDir: '/dev/null/none', notes: {} }, /^notes belong to/],
-  ['neither store nor folder', { store: undefined }, /^the node has no place for its records/],
-])('given stores: %s is BAD_CONFIG', async (_, wrong, message) => {
+  ['a data folder beside it', { dataDir: '/dev/null/none' }, /^store and dataDir are mutually exclusive/],
+  ['a scrub of files that it does not have', { scrub: { pauseMs: 5 } }, /^scrub requires a dataDir/],
+  ['an object that is no store', { store: {} }, /^invalid store/],
+  [
+    'notes without a store',
+    { store: undefined, dataDir: '/dev/null/none', notes: {} },
+    /^notes requires a custom store/,
+  ],
+  ['neither store nor folder', { store: undefined }, /^no storage is configured/],
+])('custom stores: %s is BAD_CONFIG', async (_, wrong, message) => {
   const options = { ...alone, store: newStore(), ...wrong };
   await expect(Reflect.apply(createNode, undefined, [options])).rejects.toMatchObject(badConfig(message));
 });

@@ -1,4 +1,4 @@
-// Pages of LMDB's own trees that the disk has changed: LMDB would read them as they are, which ends the process.
+// Corrupt pages in LMDB's own trees. LMDB would read them unchecked and crash the process.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -21,8 +21,8 @@ const PARTITIONS = ['plain', 'keyed'];
 
 let made: TemporaryFolder;
 
-const open = (dataDir: string, told: string[] = []) =>
-  openStore({ dataDir, nodeId: 'n1', kernel, secret, onDamage: (what) => told.push(what) });
+const open = (dataDir: string, reports: string[] = []) =>
+  openStore({ dataDir, nodeId: 'n1', kernel, secret, onDamage: (what) => reports.push(what) });
 
 const heldIn = (store: ReturnType<typeof open>) =>
   PARTITIONS.map((partition) => framesOf(store, partition).map((bytes) => Buffer.from(bytes)));
@@ -65,7 +65,7 @@ beforeAll(async () => {
 afterAll(() => made[Symbol.dispose]());
 
 test(
-  `index: whichever of its pages is lost, it is made anew, and holds all records (MENDLOG_PAGES_SEED=${SEED})`,
+  `index: after the loss of any page it is rebuilt with all records (MENDLOG_PAGES_SEED=${SEED})`,
   async () => {
     const sound = open(made.path);
     const expected = heldIn(sound);

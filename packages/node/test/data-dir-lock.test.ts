@@ -63,7 +63,7 @@ test('data folder: this process is refused while another one holds it, hears who
   expect(() => openStore(folder.path)).toThrow(
     expect.objectContaining({
       code: 'DATA_DIR_LOCKED',
-      message: `the data folder ${folder.path} is in use by process ${pid} on ${host} (node n1 at http://web-1:8081); stop it first`,
+      message: `the data directory ${folder.path} is in use by process ${pid} on ${host} (node n1 at http://web-1:8081); stop it first`,
       details: { pid, host, node: 'n1', address: 'http://web-1:8081' },
     }),
   );

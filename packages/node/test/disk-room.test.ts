@@ -8,7 +8,7 @@ const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 const KIB = 1024;
 const GIB = 1024 ** 3;
 const disk = vi.hoisted(() => ({ free: 0, looks: 0 }));
-/** Of LMDB's file: it takes what is free on the disk, as real ones do. */
+/** The size of LMDB's file, which uses up free disk space as it grows. */
 const file = vi.hoisted(() => ({ end: 0, room: 0 }));
 vi.mock('../src/storage/lmdb/allocate.js', () => ({
   allocate: (_path: string, at: number, bytes: number) => {

@@ -18,32 +18,32 @@ const FULL = new MendlogError('DISK_FULL', 'full');
 const QUOTA = new MendlogError('DISK_FULL', 'quota', { details: { reason: 'quota' } });
 const FAILED = new MendlogError('DISK_FAILED', 'failed');
 
-test('disk watch: what is refused is told once, and once that it is over', () => {
-  const told: (DiskTrouble | undefined)[] = [];
-  const watch = new DiskWatch((trouble) => told.push(trouble));
+test('disk watch: a failure is reported once, and so is the recovery', () => {
+  const reports: (DiskTrouble | undefined)[] = [];
+  const watch = new DiskWatch((trouble) => reports.push(trouble));
   let isOver = false;
   for (let i = 0; i < 10; i++) {
     watch.refused('/log', FULL, () => isOver);
     vi.advanceTimersByTime(900);
   }
-  expect(told).toEqual(['full']);
+  expect(reports).toEqual(['full']);
   expect(watch.trouble).toBe('full');
   isOver = true;
   // Without a question, too.
   vi.advanceTimersByTime(1000);
-  expect(told).toEqual(['full', undefined]);
+  expect(reports).toEqual(['full', undefined]);
   expect(vi.getTimerCount()).toBe(0);
 });
 
-test('disk watch: of several troubles the gravest is told', () => {
-  const told: (DiskTrouble | undefined)[] = [];
-  const watch = new DiskWatch((trouble) => told.push(trouble));
+test('disk watch: the most serious of several problems is reported', () => {
+  const reports: (DiskTrouble | undefined)[] = [];
+  const watch = new DiskWatch((trouble) => reports.push(trouble));
   let fails = true;
   watch.refused('/log', QUOTA, () => false);
   watch.refused('/index', FAILED, () => !fails);
   fails = false;
   expect(watch.trouble).toBe('quota');
-  expect(told).toEqual(['quota', 'failing', 'quota']);
+  expect(reports).toEqual(['quota', 'failing', 'quota']);
   watch.close();
   expect(vi.getTimerCount()).toBe(0);
 });

@@ -56,23 +56,23 @@ describe('entry slabs', () => {
     expect(kept).toBeLessThan(before.size);
   });
 
-  test('entry slabs: what the store has told of a record stays as it was when others lie in its place', async () => {
+  test('entry slabs: data returned by the store is unchanged when its slab is reused', async () => {
     await using opened = new TestStore();
     const { store } = opened;
     await store.apply([groupOf('p', [frameOf(1, 'v', { key: 'k' })])], []);
     const everything = { from: { counter: 1, origin: '' }, to: { counter: 2, origin: '' }, limit: 10 };
-    const told = () => [
+    const snapshot = () => [
       store.keyStates('p', [putKey('k')]),
       store.readKeys('p', [putKey('k')], 1000),
       store.list('p', everything),
       store.readRange('p', everything, 1000),
       store.tail({ recordsMax: 10, bytesMax: 1000 }),
     ];
-    const before = told();
+    const before = snapshot();
     const kept = structuredClone(before);
     await store.cleaned();
     expect(before).toEqual(kept);
-    expect(told()).toEqual(kept);
+    expect(snapshot()).toEqual(kept);
   });
 
   test('entry slabs: a batch that is sorted leaves no pointer to its message behind', () => {

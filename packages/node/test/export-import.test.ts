@@ -29,7 +29,7 @@ function newStore(engine: (typeof ENGINES)[number]): AsyncDisposable & { readonl
   return { store, [Symbol.asyncDispose]: () => store.close() };
 }
 
-/** Of an import that only adds. */
+/** The result of an import that only adds records. */
 const NOTHING_ELSE = { kept: 0, replaced: 0, trimmedTo: 0, fencedTo: 0 };
 
 async function textOf(chunks: AsyncIterable<string>): Promise<string> {
@@ -197,45 +197,40 @@ describe('export and import', () => {
     ['some', [1, 2, 1500, 2999, 3000]],
     ['a whole page', counters(1025, 2048)],
     ['all', counters(1, 3000)],
-  ])(
-    'export: records that the disk has changed are counted, and the rest is there (damaged=%s)',
-    async (_, damaged) => {
-      using folder = temporaryFolder();
-      let store = openStore(folder.path);
-      const frames = counters(1, 3000).map((counter) => frame(counter, `value ${counter};`.padEnd(40)));
-      await store.apply([groupOf('p', frames)], []);
-      await store.close();
-      const isDamaged = new Set(damaged);
-      spoilFrames(
-        folder.path,
-        frames.filter((_, i) => isDamaged.has(i + 1)),
-        40,
-      );
-      store = openStore(folder.path);
-      let text = '';
-      const exported = (async () => {
-        for await (const chunk of exportPartition(store, 'p')) text += chunk;
-      })();
-      const records = 3000 - damaged.length;
-      await expect(exported).rejects.toEqual(
-        expect.objectContaining({
-          code: 'MALFORMED',
-          message: expect.stringContaining(
-            `${damaged.length} of 3000 records of p do not match their digests`,
-          ),
-          details: { damaged: damaged.length, records },
-        }),
-      );
-      await store.close();
-      await using target = new TestStore();
-      await expect(importPartition(target.store, [text])).rejects.toThrow(
-        `the last line is missing: the export was cut after ${records} records`,
-      );
-      expect(target.store.summary('p')?.records ?? 0).toBe(records);
-    },
-  );
+  ])('export: corrupt records are counted, and the rest are exported (damaged=%s)', async (_, damaged) => {
+    using folder = temporaryFolder();
+    let store = openStore(folder.path);
+    const frames = counters(1, 3000).map((counter) => frame(counter, `value ${counter};`.padEnd(40)));
+    await store.apply([groupOf('p', frames)], []);
+    await store.close();
+    const isDamaged = new Set(damaged);
+    spoilFrames(
+      folder.path,
+      frames.filter((_, i) => isDamaged.has(i + 1)),
+      40,
+    );
+    store = openStore(folder.path);
+    let text = '';
+    const exported = (async () => {
+      for await (const chunk of exportPartition(store, 'p')) text += chunk;
+    })();
+    const records = 3000 - damaged.length;
+    await expect(exported).rejects.toEqual(
+      expect.objectContaining({
+        code: 'MALFORMED',
+        message: expect.stringContaining(`${damaged.length} of 3000 records of p do not match their digests`),
+        details: { damaged: damaged.length, records },
+      }),
+    );
+    await store.close();
+    await using target = new TestStore();
+    await expect(importPartition(target.store, [text])).rejects.toThrow(
+      `the end marker is missing: the export is truncated after ${records} records`,
+    );
+    expect(target.store.summary('p')?.records ?? 0).toBe(records);
+  });
 
-  test('export: large records that the disk has changed, more than a page has room for (damaged=6 of 8)', async () => {
+  test('export: large corrupt records that exceed a page (damaged=6 of 8)', async () => {
     using folder = temporaryFolder();
     let store = openStore(folder.path);
     const frames = counters(1, 8).map((counter) =>
@@ -268,59 +263,64 @@ function line(fields: object): string {
 
 describe('import', () => {
   test.each<[what: string, lines: readonly string[], number: number, message: string]>([
-    ['nothing at all', [], 1, 'there is none: the first line names the partition'],
-    ['no header', [ONE, TWO, END], 1, 'an export has a record a line, and begins with {"mendlog":'],
-    ['a name that is none', [HEADER.replace('"p"', '".."'), END], 1, 'a partition name has'],
-    ['cut behind the header', [HEADER], 2, 'the last line is missing: the export was cut after 0 records'],
+    ['nothing at all', [], 1, 'the export is empty; expected a partition header'],
+    ['no header', [ONE, TWO, END], 1, 'an export has one record per line and begins with {"mendlog":'],
+    ['a name that is none', [HEADER.replace('"p"', '".."'), END], 1, 'a partition name must have'],
+    [
+      'cut behind the header',
+      [HEADER],
+      2,
+      'the end marker is missing: the export is truncated after 0 records',
+    ],
     [
       'cut behind a record',
       [HEADER, ONE, TWO],
       4,
-      'the last line is missing: the export was cut after 2 records',
+      'the end marker is missing: the export is truncated after 2 records',
     ],
     ['cut within a record', [HEADER, ONE, TWO.slice(0, -9)], 3, 'it is not JSON'],
     ['cut within the last line', [HEADER, ONE, TWO, END.slice(0, -1)], 4, 'it is not JSON'],
-    ['a record too few', [HEADER, TWO, END], 3, 'it counts 2 records, and there are 1'],
-    ['a record behind the end', [HEADER, ONE, TWO, END, ONE], 5, 'nothing follows the last line, which is 4'],
+    ['a record too few', [HEADER, TWO, END], 3, 'the end marker counts 2 records, but the export has 1'],
+    [
+      'a record behind the end',
+      [HEADER, ONE, TWO, END, ONE],
+      5,
+      'unexpected content after the end marker on line 4',
+    ],
     ['a second header', [HEADER, HEADER, END], 2, 'version: '],
     ['no object', [HEADER, '7', END], 2, ''],
     ['a field that is none', [HEADER, line({ colour: 'red' }), END], 2, ''],
     ['no version', [HEADER, line({ version: undefined }), END], 2, 'version: '],
-    ['a counter alone', [HEADER, line({ version: '2' }), END], 2, '2 is no full version'],
+    ['a counter alone', [HEADER, line({ version: '2' }), END], 2, '2 is not a full version'],
     [
       'the counter 0',
       [HEADER, line({ version: '0-0000000000001' }), END],
       2,
-      '0-0000000000001 is no full version',
+      '0-0000000000001 is not a full version',
     ],
-    ['an origin that is none', [HEADER, line({ version: '2-u' }), END], 2, 'a record id is a counter'],
+    ['an origin that is none', [HEADER, line({ version: '2-u' }), END], 2, 'a record ID must be a counter'],
     ['a time that is none', [HEADER, line({ timeMs: -1 }), END], 2, 'timeMs: '],
-    ['a value that is not base64', [HEADER, line({ value: 'Yg' }), END], 2, 'its value is not in base64'],
-    ['a value with more', [HEADER, line({ value: 'Yh==' }), END], 2, 'its value is not in base64'],
-    ['an empty key', [HEADER, line({ key: '' }), END], 2, 'a key is text of 1 to 1024 bytes'],
-    [
-      'half a character as key',
-      [HEADER, line({ key: '\ud800' }), END],
-      2,
-      'a key is text of 1 to 1024 bytes',
-    ],
+    ['a value that is not base64', [HEADER, line({ value: 'Yg' }), END], 2, 'the value is not valid base64'],
+    ['a value with more', [HEADER, line({ value: 'Yh==' }), END], 2, 'the value is not valid base64'],
+    ['an empty key', [HEADER, line({ key: '' }), END], 2, 'a key must be 1 to 1024 bytes'],
+    ['half a character as key', [HEADER, line({ key: '\ud800' }), END], 2, 'a key must be 1 to 1024 bytes'],
     [
       'a tombstone with a value',
       [HEADER, line({ key: 'k', tombstone: true }), END],
       2,
-      'a tombstone has a key',
+      'a tombstone must have a key',
     ],
     [
       'a tombstone of nothing',
       [HEADER, line({ tombstone: true, value: '' }), END],
       2,
-      'a tombstone has a key',
+      'a tombstone must have a key',
     ],
     [
       'two keys',
       [HEADER, line({ key: 'k', append: { id: '0'.repeat(32), attempt: 0 } }), END],
       2,
-      'a record has one key',
+      'a record cannot have both a put key and an append key',
     ],
     ['a short append key', [HEADER, line({ append: { id: '00', attempt: 0 } }), END], 2, 'append.id: '],
     [
@@ -333,7 +333,7 @@ describe('import', () => {
       'a value too long',
       [HEADER, line({ value: 'AAAA'.repeat(349526) }), END],
       2,
-      'a frame is longer than any record',
+      'a frame exceeds the maximum record size',
     ],
   ])('import: a bad line is refused and named (%s)', async (_, lines, number, message) => {
     await using opened = newStore('memory');
@@ -375,7 +375,7 @@ describe('import', () => {
       expect.objectContaining({ code: 'FORMAT_UNKNOWN' }),
     );
     await expect(importPartition(opened.store, [text], { partition: 'q' })).rejects.toEqual(
-      expect.objectContaining({ code: 'BAD_REQUEST', message: 'the export is of partition p, not of q' }),
+      expect.objectContaining({ code: 'BAD_REQUEST', message: 'the export contains partition p, not q' }),
     );
     expect(opened.store.partitions()).toEqual([]);
     expect(await importPartition(opened.store, [text], { partition: 'p' })).toMatchObject({ added: 2 });
@@ -392,7 +392,7 @@ describe('import', () => {
     await expect(importPartition(opened.store, [bad])).rejects.toEqual(
       expect.objectContaining({
         message: expect.stringMatching(
-          new RegExp(`^line 9002: .*; the first ${before} records are imported: .* goes on from there$`),
+          new RegExp(`^line 9002: .*; the first ${before} records were imported; .* to resume$`),
         ),
         details: { line: 9002, imported: before },
       }),
@@ -405,7 +405,7 @@ describe('import', () => {
     });
   });
 
-  test('import: what is trimmed here is left out, and told', async () => {
+  test('import: records that are trimmed here are skipped and reported', async () => {
     await using opened = new TestStore();
     await opened.store.trim('p', 1);
     expect(await importPartition(opened.store, [[HEADER, ONE, TWO, END].join('\n')])).toEqual({
@@ -413,7 +413,7 @@ describe('import', () => {
     });
   });
 
-  test('import: what comes after a fence is left out, and told', async () => {
+  test('import: records that arrive after a fence are skipped and reported', async () => {
     await using opened = new TestStore();
     await opened.store.fence('p', 1, 0);
     expect(await importPartition(opened.store, [[HEADER, ONE, TWO, END].join('\n')])).toEqual({

@@ -48,19 +48,23 @@ describe('import', () => {
   });
 
   test.each<[what: string, bytes: Uint8Array, message: RegExp]>([
-    ['gzip that was cut', gzipSync(TEXT).subarray(0, 60), /^the export is gzip'ed and cannot be unpacked: /],
+    ['gzip that was cut', gzipSync(TEXT).subarray(0, 60), /^cannot decompress the gzipped export: /],
     ['gzip in gzip', gzipSync(gzipSync(TEXT)), /^line 1: it is not UTF-8/],
     [
       'half a character of UTF-16',
       utf16le(`\ufeff${TEXT}`).subarray(0, -1),
-      /^the export begins as UTF-16, /,
+      /^the export starts as UTF-16 but is not valid UTF-16/,
     ],
     [
       'another text',
       Buffer.from('colours\n'),
-      /^line 1: an export has a record a line, and begins with \{"mendlog":/,
+      /^line 1: an export has one record per line and begins with \{"mendlog":/,
     ],
-    ['zip', Buffer.from('504b030414000000', 'hex'), /^the export is packed with zip: unpack it first$/],
+    [
+      'zip',
+      Buffer.from('504b030414000000', 'hex'),
+      /^the export is compressed with zip; decompress it first$/,
+    ],
   ])('import: what cannot be read is named (%s)', async (_, bytes, message) => {
     await expect(importPartition(newStore(), [bytes])).rejects.toEqual(
       expect.objectContaining({ code: 'MALFORMED', message: expect.stringMatching(message) }),

@@ -7,7 +7,7 @@ import { type RawAnswer, rawRequest, sendRaw } from './raw-http.js';
 import { seededBytes } from './seeded-bytes.js';
 import { temporaryFolder } from './temporary-folder.js';
 
-/** Long enough for whoever sends at once, on a busy machine too. */
+/** Long enough for a client that sends immediately, even on a busy machine. */
 const TIMEOUTS = { headersMs: 2000, requestMs: 3000 };
 const JSON_TYPE = { 'content-type': 'application/json' };
 
@@ -147,7 +147,7 @@ test.each<[what: string, bytes: string | Uint8Array, status: number, code: strin
   await neighbour.continues();
 });
 
-test('garbage on HTTP: a wrong method is told the right ones', async () => {
+test('garbage on HTTP: the response to a wrong method lists the allowed ones', async () => {
   const { text } = await sendRaw(node.url, rawRequest('PATCH /api/health'));
   expect(text.toLowerCase()).toContain('\r\nallow: get, head\r\n');
 });

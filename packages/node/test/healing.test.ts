@@ -9,7 +9,7 @@ import { TestCluster } from './test-cluster.js';
 
 type Job = Jobs['jobs'][number];
 
-/** A partition whose first primary is this node: while all are alive it coordinates and runs the jobs. */
+/** A partition whose first replica is this node, which coordinates and runs its jobs while all are up. */
 function partitionOf(id: string, prefix = 'orders'): string {
   for (let i = 0; ; i++) {
     const name = `${prefix}-${i}`;

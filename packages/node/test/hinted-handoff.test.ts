@@ -1,5 +1,5 @@
-// Hints wait while there is more to do than can be done, here or at their target, and lose nothing by that. One that is
-// damaged or refused, or dropped by hand, takes no other one with it.
+// Hint replay pauses without loss while this node or the target is busy. A corrupt, rejected or manually
+// dropped hint does not affect the others.
 
 import {
   decodePacked,
@@ -35,7 +35,7 @@ async function setUp({
   for (const counter of counters(1, hints)) await write(counter);
   const asked: number[][] = [];
   const lost: string[] = [];
-  const keeper = new HintedHandoff({
+  const handoff = new HintedHandoff({
     runtime: systemRuntime,
     store,
     isBusy: () => false,
@@ -56,14 +56,14 @@ async function setUp({
     ...options,
   });
   const attempts = () => store.hints({ limit: 100 }).map((hint) => hint.attempts);
-  return { store, write, keeper, asked, lost, attempts };
+  return { store, write, handoff, asked, lost, attempts };
 }
 
 const refusing = (code: 'OVERLOADED' | 'DISK_FULL') => async () => {
   throw new MendlogError(code, `it says ${code}`);
 };
 
-describe('hint keeper', () => {
+describe('hinted handoff', () => {
   beforeEach(() => {
     useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'Date'] });
   });
@@ -71,30 +71,30 @@ describe('hint keeper', () => {
     useRealTimers();
   });
 
-  test('hint keeper: a busy node replays nothing until it is no more', async () => {
+  test('hinted handoff: a busy node pauses replay until it is no longer busy', async () => {
     let isBusy = true;
-    const { keeper, asked } = await setUp({ isBusy: () => isBusy, give: refusing('DISK_FULL') });
+    const { handoff, asked } = await setUp({ isBusy: () => isBusy, give: refusing('DISK_FULL') });
     await vi.advanceTimersByTimeAsync(5000);
     expect(asked).toEqual([]);
     isBusy = false;
     await vi.advanceTimersByTimeAsync(500);
     expect(asked).toEqual([[1]]);
-    await keeper.close();
+    await handoff.close();
   });
 
-  test('hint keeper: a busy target costs a hint no attempt, another refusal does', async () => {
+  test('hinted handoff: a busy target does not count as a failed attempt, but other errors do', async () => {
     const busy = await setUp({ give: refusing('OVERLOADED') });
     await vi.advanceTimersByTimeAsync(1500);
     expect([busy.asked.length, busy.attempts()]).toEqual([3, [0]]);
     const full = await setUp({ give: refusing('DISK_FULL') });
     await vi.advanceTimersByTimeAsync(500);
     expect(full.attempts()).toEqual([1]);
-    await Promise.all([busy.keeper.close(), full.keeper.close()]);
+    await Promise.all([busy.handoff.close(), full.handoff.close()]);
   });
 
-  test('hint keeper: one that its target refuses for good is given up, and all others arrive (hints=20)', async () => {
+  test('hinted handoff: a permanently rejected hint is discarded, and all others arrive (hints=20)', async () => {
     const arrived = new Set<number>();
-    const { keeper, lost, store } = await setUp({
+    const { handoff, lost, store } = await setUp({
       hints: 20,
       give: async (brought) => {
         if (brought.includes(5)) throw new MendlogError('CLOCK_JUMP', 'too far ahead');
@@ -104,14 +104,14 @@ describe('hint keeper', () => {
     await vi.advanceTimersByTimeAsync(30_000);
     expect([...arrived].sort((a, b) => a - b)).toEqual(counters(1, 20).filter((counter) => counter !== 5));
     expect([store.hints({ limit: 1 }), lost]).toEqual([[], ['n2 p']]);
-    expect(keeper.stats()).toMatchObject({ pending: 0, replayed: 19, failed: 1 });
-    await keeper.close();
+    expect(handoff.stats()).toMatchObject({ pending: 0, replayed: 19, failed: 1 });
+    await handoff.close();
   });
 
-  test('hint keeper: damaged ones are told once, given up, and keep nobody waiting', async () => {
-    const told: string[] = [];
-    const log = { ...silentLog, warn: (message: string) => told.push(message) };
-    const { keeper, store, asked, lost } = await setUp({ hints: 3, log });
+  test('hinted handoff: corrupt hints are reported once and discarded, and do not block others', async () => {
+    const warnings: string[] = [];
+    const log = { ...silentLog, warn: (message: string) => warnings.push(message) };
+    const { handoff, store, asked, lost } = await setUp({ hints: 3, log });
     const [first, second] = store.hints({ limit: 2 });
     if (first === undefined || second === undefined) throw new Error('there are no hints');
     await store.putHint({ ...first, groups: [], isDamaged: true });
@@ -119,40 +119,40 @@ describe('hint keeper', () => {
     await vi.advanceTimersByTimeAsync(2000);
     expect(asked).toEqual([[3]]);
     expect(lost).toEqual(['n2', 'n2 p']);
-    expect(told).toEqual([
-      expect.stringContaining('a hint beyond reading'),
+    expect(warnings).toEqual([
+      expect.stringContaining('discarded a corrupt hint'),
       expect.stringContaining('records in a hint'),
     ]);
     expect(store.hintTargets()).toEqual([]);
-    await keeper.close();
+    await handoff.close();
   });
 
-  test('hint keeper: what is dropped while hints are replayed is what is left then, and later ones go (hints=40)', async () => {
+  test('hinted handoff: a drop during replay removes only the remaining hints, and later ones are replayed (hints=40)', async () => {
     let proceed = () => {};
     const held = new Promise<void>((resolve) => {
       proceed = resolve;
     });
-    const { keeper, asked, write, store } = await setUp({ hints: 40, give: () => held });
+    const { handoff, asked, write, store } = await setUp({ hints: 40, give: () => held });
     await vi.advanceTimersByTimeAsync(500);
     expect(asked).toEqual([counters(1, 16)]);
-    const dropped = keeper.drop('n2', 1);
+    const dropped = handoff.drop('n2', 1);
     proceed();
     expect(await dropped).toBe(24);
-    expect(keeper.stats()).toMatchObject({ pending: 0, replayed: 16, dropped: 24 });
+    expect(handoff.stats()).toMatchObject({ pending: 0, replayed: 16, dropped: 24 });
     await write(41);
     await vi.advanceTimersByTimeAsync(500);
     expect([asked.at(-1), store.hintTargets()]).toEqual([[41], []]);
-    await keeper.close();
+    await handoff.close();
   });
 
-  test('hint keeper: hints for a node that is no more expire', async () => {
+  test('hinted handoff: hints for a removed node expire', async () => {
     const isAlive = () => false;
-    const { keeper, store } = await setUp({ hints: 100, peers: { self: 'n1', isAlive, onAlive() {} } });
+    const { handoff, store } = await setUp({ hints: 100, peers: { self: 'n1', isAlive, onAlive() {} } });
     await vi.advanceTimersByTimeAsync(1000);
     expect(store.hintTargets()).toEqual(['n2']);
     vi.setSystemTime(Date.now() + HINT_POLICY_DEFAULT.expiryMs);
     await vi.advanceTimersByTimeAsync(1000);
-    expect([store.hintTargets(), keeper.stats().expired]).toEqual([[], 100]);
-    await keeper.close();
+    expect([store.hintTargets(), handoff.stats().expired]).toEqual([[], 100]);
+    await handoff.close();
   });
 });

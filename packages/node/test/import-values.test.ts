@@ -120,7 +120,7 @@ describe('import', () => {
     expect(prices.value('milk')).toBe('same');
   });
 
-  test('import: what is written anew lies above all that is there, the fence included', async () => {
+  test('import: rewritten records get versions above all existing ones, including the fence', async () => {
     const text = await exportOf({ key: 'bread', counter: 3, by: 1, value: 'of the export' });
     await using prices = await Prices.of(TODAY);
     await prices.store.fence('prices', 20, 0);

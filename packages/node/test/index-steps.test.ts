@@ -1,4 +1,4 @@
-// Steps of the index that end half way, seen from whoever tries again.
+// Index steps that fail halfway, as seen by the retry.
 import { expect, test } from 'vitest';
 import { VersionIndex } from '../src/storage/index/version-index.js';
 import { DiskWatch } from '../src/storage/lmdb/disk-watch.js';

@@ -1,4 +1,4 @@
-// Small commits are acknowledged when the journal has them: they outlive a crash, and a loss is told.
+// Small commits are acknowledged once journaled: they survive a crash, and any loss is reported.
 
 import { existsSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -97,7 +97,7 @@ describe('journal', () => {
     { journal: 'overwritten', change: spoil('mendlog', 'record 5'), kept: [1, 2, 3, 4], isLoss: true },
     { journal: 'missing', change: (path: string) => rmSync(path), kept: [1], isLoss: true },
   ])(
-    'after a crash, $journal: only a loss is told and ends the store id',
+    'after a crash, $journal: only a loss is reported and changes the store ID',
     async ({ change, kept, isLoss }) => {
       using folder = await crashedFolder();
       const dataDir = folder.path;
@@ -177,7 +177,7 @@ describe('journal', () => {
     expect(opened.store.storeId).toBe(storeId);
   });
 
-  test('one that cannot be made is told of, and not tried for each write', async () => {
+  test('a journal that cannot be created is reported, and not retried on each write', async () => {
     using folder = temporaryFolder();
     const onJournalFailure = vi.fn();
     const store = LmdbStore.open({ dataDir: folder.path, nodeId: 'n1', kernel, secret, onJournalFailure });
@@ -235,7 +235,7 @@ describe('journal', () => {
       using _ = withoutCheckpoints();
       for (const counter of [1, 2]) await write(store, record(counter));
       spoil('record 2')(journalOf(opened.dataDir));
-      await expect(store.backup(backup.path)).rejects.toThrow('no backup was made');
+      await expect(store.backup(backup.path)).rejects.toThrow('failed, and its partial files were removed');
     }
     expect((await store.backup(backup.path)).partitions).toMatchObject([{ records: 2 }]);
   });

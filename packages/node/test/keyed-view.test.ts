@@ -242,7 +242,7 @@ describe('retried appends', () => {
     append: { id, attempt: number },
   });
 
-  test('retried append: the first retry completes what is found, later ones write anew, one record stays (SPEC I9)', async () => {
+  test('retried append: the first retry completes an existing record, later ones write again, and one record remains (SPEC I9)', async () => {
     await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
     // As if the first attempt had reached one replica before its coordinator died.
     const left = frameOf(4, 'once', { append: { id, attempt: 0 } });
@@ -254,8 +254,8 @@ describe('retried appends', () => {
     const question = { partition: 'settings', key: appendKey(id) };
     const [held] = await service.readKeys([question], 'QUORUM');
     expect(bytesOf(held)).toEqual([...left]);
-    const anew = await write(service, attempt(2));
-    expect(anew.firstCounter).toBe(5);
+    const rewritten = await write(service, attempt(2));
+    expect(rewritten.firstCounter).toBe(5);
     await cluster.converged();
     const { frames } = await service.scan('settings', EVERYTHING, 'ALL');
     expect(frames.map((frame) => decodeFrame(frame).version.counter)).toEqual([5]);

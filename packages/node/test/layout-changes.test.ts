@@ -65,7 +65,7 @@ test('layout: folders that a backup was restored to take a raised factor, and mi
   for (const { service } of cluster.running) expect(await get(service)).toBe('blue');
 });
 
-test('layout: a dead node is exchanged for a new one, and the next one when that votes (n=3)', async () => {
+test('layout: a dead node is replaced, and the next one after the first is in sync (n=3)', async () => {
   await using cluster = await TestCluster.start(3);
   await cluster.stop('n3');
   await put(cluster.node('n1').service, 'on n1 and n2');
@@ -94,7 +94,7 @@ test('layout: a dead node is exchanged for a new one, and the next one when that
   );
   await cluster.stop('n1');
   await expect(cluster.start('n1', { peers: { n1, n2, n3 } })).rejects.toMatchObject(
-    badConfig(/^n3 was exchanged for another node, .*: give the node in its place a new id/),
+    badConfig(/^n3 was replaced by another node, .*: start it with a new ID/),
   );
 });
 
@@ -116,9 +116,9 @@ test('layout: nodes with lists that do not go together do not work together, and
     dataDir: join(folder.path, 'n3'),
     log,
   });
-  expect(lines).toContain('n3 is none of the nodes that n1 was started with: start n1 with it, or stop it');
+  expect(lines).toContain('n3 is not in the peer list of n1: add it to that list, or stop n3');
   await using _gateway = await createGateway({ listen: [listen], nodes: { n1 }, log });
-  expect(lines.join('\n')).toMatch(/^n1 was started with n1, n2 .*, and this gateway with n1 with/m);
+  expect(lines.join('\n')).toMatch(/^n1 was started with n1, n2 .*, but this gateway with n1 with/m);
 });
 
 test.each(['a folder of its own', 'a copy of the folder'])(
@@ -137,7 +137,9 @@ test.each(['a folder of its own', 'a copy of the folder'])(
     const second = { id: 'n2', dataDir, listen: '127.0.0.1:0', peers: cluster.urls };
     await expect(createNode(second)).rejects.toMatchObject(
       badConfig(
-        new RegExp(`^n2 is there twice: at ${cluster.urls.n2}, and at 127\\.0\\.0\\.1:0 on .+, which n1 `),
+        new RegExp(
+          `^duplicate node ID n2: it runs at ${cluster.urls.n2} and at 127\\.0\\.0\\.1:0 on .+, and n1 `,
+        ),
       ),
     );
     await cluster.allSeen();

@@ -43,9 +43,9 @@ test('lines: the level is in the query', async () => {
 });
 
 test.each<[string, string | Uint8Array<ArrayBuffer>, number, string]>([
-  ['no line', '', 400, 'there is no line'],
+  ['no line', '', 400, 'at least one line is required'],
   ['more lines than one write has', 'x\n'.repeat(4097), 400, 'at most 4096 records'],
-  ['more than a body holds', 'x'.repeat(2 * 1024 * 1024 + 1), 413, 'a body is limited to'],
+  ['more than a body holds', 'x'.repeat(2 * 1024 * 1024 + 1), 413, 'the body exceeds the limit of'],
   ['a value that is too large', `one\n${'x'.repeat(1024 * 1024 + 1)}`, 413, 'a value'],
   ['bytes that are no text', Uint8Array.of(0x61, 0x0a, 0xff), 400, 'the body is not UTF-8'],
 ])('lines: of %s nothing is written', async (_, body, status, why) => {

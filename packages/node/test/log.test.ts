@@ -1,9 +1,9 @@
-// Loggers that an app hands in: the facts of a line arrive, whichever order the logger has.
+// Application loggers receive the fields of each line, whatever their argument order.
 import { pino } from 'pino';
 import { expect, test } from 'vitest';
 import { logOf } from '../src/common/log.js';
 
-test('log: pino as it is gets the facts of a line, and its message', () => {
+test('log: an unmodified pino logger receives the fields and the message', () => {
   const lines: string[] = [];
   const log = logOf(pino({ base: null, timestamp: false }, { write: (line: string) => lines.push(line) }));
   log.info('node listens', { node: 'n1' });

@@ -1,4 +1,4 @@
-// A node's coordinator without its node: what is under way ends, also when the node closes meanwhile.
+// The coordinator in isolation: requests in flight settle, even if the node closes meanwhile.
 
 import { encodeDraft, MemoryStore, MendlogError, packItems } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
@@ -8,7 +8,7 @@ import { NodeCoordinator } from '../src/replication/coordinator/node-coordinator
 import { version } from './records.js';
 import { kernel, tagKeyOf } from './test-store.js';
 
-/** Two peers that seem to be alive; whoever connects to one finds that it is not. */
+/** Two peers that appear alive but refuse connections. */
 function coordinatorOf({ onConnect = () => {} }: { onConnect?: () => void } = {}): NodeCoordinator {
   const store = new MemoryStore({ storeId: 'in memory', kernel, tagKeyOf });
   return new NodeCoordinator({
@@ -51,7 +51,7 @@ describe('node coordinator', () => {
     await coordinator.close();
   });
 
-  test('node coordinator: closing ends where the counter round under way finds no majority', async () => {
+  test('node coordinator: close() completes when the counter round in flight finds no majority', async () => {
     let closed: Promise<void> | undefined;
     const coordinator = coordinatorOf({
       onConnect() {

@@ -65,6 +65,6 @@ test('node options: what is wrong is named, with what is expected or was meant',
     /^hints\.expiryMs is -1: expected an integer from 1 /,
   );
   expect(await message({ scrub: { pauseMS: 5 } })).toBe(
-    'there is no option scrub.pauseMS: did you mean scrub.pauseMs?',
+    'unknown option scrub.pauseMS: did you mean scrub.pauseMs?',
   );
 });

@@ -1,4 +1,4 @@
-// Whose requests a node answers: pages of other sites, and names that lead to it by somebody else's doing, get nowhere.
+// The origin guard rejects cross-site requests and DNS rebinding.
 import { createNode } from '@mendlog/node';
 import { describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
@@ -21,7 +21,7 @@ function refusal(
   return refused === undefined ? 'answered' : refused.message;
 }
 
-describe('sites', () => {
+describe('origin guard', () => {
   test.each<[what: string, asked: Asked, options?: SiteOptions]>([
     ['curl', { headers: { host: '127.0.0.1:8081' } }],
     ['HTTP/1.0', { headers: {} }],
@@ -46,7 +46,7 @@ describe('sites', () => {
       'a link on another site',
       { headers: { host: 'localhost:8081', 'sec-fetch-site': 'cross-site', 'sec-fetch-dest': 'document' } },
     ],
-  ])('sites: answered (%s)', (_, asked, options) => {
+  ])('origin guard: allowed (%s)', (_, asked, options) => {
     expect(refusal(asked, options)).toBe('answered');
   });
 
@@ -95,15 +95,15 @@ describe('sites', () => {
       { headers: { host: 'localhost:8081', 'sec-fetch-site': 'same-site', 'sec-fetch-dest': 'iframe' } },
       'another site',
     ],
-  ])('sites: refused (%s)', (_, asked, message, options) => {
+  ])('origin guard: rejected (%s)', (_, asked, message, options) => {
     expect(refusal(asked, options)).toContain(message);
   });
 
-  test('sites: an origin is told from what is none', () => {
+  test('origin guard: valid and invalid origins are distinguished', () => {
     expect(originOf('HTTPS://App.example.com:443/')).toBe('https://app.example.com');
     expect(originOf('chrome-extension://abcdef')).toBe('chrome-extension://abcdef');
     for (const text of ['*', 'null', 'app.example.com', 'https://*.example.com', 'https://a.example/path'])
-      expect(() => originOf(text), text).toThrow('looks like https://app.example.com');
+      expect(() => originOf(text), text).toThrow('expected e.g. https://app.example.com');
   });
 });
 
@@ -125,7 +125,7 @@ async function answerOfSocket(url: string, protocol: string | undefined, origin:
   });
 }
 
-test('sites: a node refuses another site on each way in, and lets an allowed one read', async () => {
+test('origin guard: a node rejects other origins on every endpoint, and lets an allowed one read', async () => {
   using folder = temporaryFolder();
   await using node = await createNode({
     id: 'n1',

@@ -10,7 +10,7 @@ import { temporaryFolder } from './temporary-folder.js';
 
 const VALUE = Buffer.from('x');
 const ONCE = { idempotent: false } as const;
-/** As many requests of a client as may be under way to one node. */
+/** The maximum number of requests that a client has in flight to one node. */
 const IN_FLIGHT_MAX = 16;
 
 const folder = temporaryFolder();
@@ -97,7 +97,7 @@ describe('overload', () => {
     const state = held();
     await using client = createClient({ nodes: [node.url], timeoutMs: 600 });
     const partition = client.partition('p', { codec: bytesCodec });
-    // A request each, called in one turn: no answer makes room for more than may be under way.
+    // One request each, all in one event-loop iteration, so no response frees a slot in between.
     const value = new Uint8Array(LIMITS.batchBytesTarget);
     const calls = Array.from({ length: 4 * IN_FLIGHT_MAX }, () => partition.append(value, ONCE));
     const ended = await Promise.allSettled(calls);

@@ -132,7 +132,7 @@ describe('partitions: options', () => {
 });
 
 describe('partitions: drop and trim (SPEC I5)', () => {
-  test('partitions: a dropped one is gone everywhere, and begins anew above what it used', async () => {
+  test('partitions: a dropped partition is gone everywhere, and restarts above its old counters', async () => {
     await using cluster = await TestCluster.start();
     const { service } = cluster.node('n1');
     await service.createPartition('orders', { consistency: 'ALL' });
@@ -159,7 +159,7 @@ describe('partitions: drop and trim (SPEC I5)', () => {
     expect(await append(service, 'orders')).toBe(9);
     await cluster.start('n3');
     await cluster.allSeen();
-    // Whoever is asked: the watermark of one of a quorum's replicas is enough.
+    // On any node: the watermark of one replica in the quorum is enough.
     for (const each of cluster.services) expect(await countersOf(each, 'orders')).toEqual([9]);
     await Promise.all(cluster.services.map((each) => each.trigger({ partitionId: 'orders' })));
     await cluster.converged();
@@ -217,7 +217,7 @@ describe('partitions: a trim between the version of a write and its storing', ()
     onTestFinished(() => spy.mockRestore());
   }
 
-  test('partitions: on every replica the write is refused as TRIMMED, and another try lies above', async () => {
+  test('partitions: every replica rejects the write as TRIMMED, and a retry gets a higher counter', async () => {
     await using cluster = await TestCluster.start();
     const { service } = cluster.node('n1');
     await append(service, 'orders', 5);
@@ -259,7 +259,7 @@ describe('partitions: trims that fail', () => {
 });
 
 describe('partitions: replicas that were away (SPEC I5)', () => {
-  test('partitions: created anew with more replicas, it begins above what was dropped on fewer', async () => {
+  test('partitions: recreated with more replicas, it starts above the counters dropped on fewer', async () => {
     await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
     const { service } = cluster.node('n1');
     await append(service, 'orders', 5);
@@ -336,7 +336,7 @@ describe('partitions: changes at the same time', () => {
         }),
       ),
     );
-    // Each was in force when it was answered.
+    // Each setting was current when its response was sent.
     expect(answers.map(({ retention }) => retention?.maxRecords)).toEqual(counters(11, 19));
     const kept = await Promise.all(cluster.services.map((each) => each.partition('orders')));
     expect(new Set(kept.map(({ retention }) => retention?.maxRecords)).size).toBe(1);

@@ -5,7 +5,7 @@ import { Placement } from '../src/replication/membership/placement.js';
 const NODES = ['n1', 'n2', 'n3', 'n4'];
 const PARTITIONS = Array.from({ length: 200 }, (_, i) => `p${i}`);
 
-test('placement: primaries are a prefix of the preference list, as long as the partition has replicas', () => {
+test('placement: the replica set is a prefix of the preference list, with one node per replica', () => {
   const factors = new Map([
     ['p1', 1],
     ['p2', 4],
@@ -24,7 +24,7 @@ test('placement: primaries are a prefix of the preference list, as long as the p
   expect(placement.replicaSet('p1')).toHaveLength(2);
 });
 
-test('placement: partitions with the same primaries in the same order have the same list', () => {
+test('placement: partitions with the same replicas in the same order share one list', () => {
   const placement = new Placement(NODES, 2);
   const lists = new Set(PARTITIONS.map((partition) => placement.replicaSet(partition)));
   expect(lists.size).toBe(new Set([...lists].map((list) => list.join())).size);

@@ -82,13 +82,13 @@ beforeEach(() => {
   };
 });
 
-/** Resolves to the answer, or to what the caller is told instead. */
+/** Resolves to the response, or to the error that the caller sees. */
 async function outcomeOf(
   { ask, path, type }: Pick<Way, 'ask' | 'path' | 'type'>,
   input: unknown,
   context: Partial<CallContext> = {},
 ) {
-  const answers: HandlerTable = new Map(
+  const handlers: HandlerTable = new Map(
     WAYS.map((way) => [
       way.path,
       async (given) => {
@@ -103,7 +103,7 @@ async function outcomeOf(
     warn: (message: string, facts: unknown) => warned.push([message, facts]),
   };
   const ctx = {
-    answers,
+    handlers,
     log,
     identity: PEER,
     spend: () => {},
@@ -125,25 +125,25 @@ describe.each(WAYS)('procedures ($how)', (way) => {
   const { how, path, input, malformed, valid } = way;
 
   test(`procedures: a MendlogError reaches the caller as it is, and is not logged (${how})`, async () => {
-    const told = await outcomeOf(way, input);
-    expect(told).toEqual({ code: 'TRIMMED', message: 'the records are gone', details: { to: 5 } });
+    const outcome = await outcomeOf(way, input);
+    expect(outcome).toEqual({ code: 'TRIMMED', message: 'the records are gone', details: { to: 5 } });
     expect(asked).toEqual([[path, input]]);
     expect(warned).toEqual([]);
   });
 
-  test(`procedures: what nobody foresaw is logged, and the caller is told no more than that (${how})`, async () => {
+  test(`procedures: an unexpected error is logged, and the caller sees only a generic message (${how})`, async () => {
     const secret = new Error('a path of the machine');
     answer = () => {
       throw secret;
     };
-    const told = await outcomeOf(way, input);
-    expect(told).toEqual({ code: 'INTERNAL', message: 'an internal error; the node has logged it' });
+    const outcome = await outcomeOf(way, input);
+    expect(outcome).toEqual({ code: 'INTERNAL', message: 'internal error; see the node log' });
     expect(warned).toEqual([['a procedure failed', { path, error: secret }]]);
   });
 
   test(`procedures: malformed input is refused by its name, and nothing is asked or logged (${how})`, async () => {
-    const told = await outcomeOf(way, malformed);
-    expect(told).toMatchObject({
+    const outcome = await outcomeOf(way, malformed);
+    expect(outcome).toMatchObject({
       code: 'BAD_REQUEST',
       message: expect.stringMatching(/^(partition|counter)/),
     });
@@ -156,7 +156,7 @@ describe.each(WAYS)('procedures ($how)', (way) => {
     expect([asked.length, warned]).toEqual([1, []]);
   });
 
-  test(`procedures: a call counts while it is under way, with its bytes, however it ends (${how}; SPEC I8)`, async () => {
+  test(`procedures: a call and its bytes are counted while in flight, however it ends (${how}; SPEC I8)`, async () => {
     let end = () => {};
     const ended = new Promise<void>((resolve) => {
       end = resolve;
@@ -180,8 +180,8 @@ describe.each(WAYS)('procedures ($how)', (way) => {
     };
     // Each has room only where the one before it has left its bytes.
     for (const what of [input, malformed, input]) {
-      const told = await outcomeOf(way, what, { bytes: BYTES_FOR_A_CLIENT });
-      expect(told).toMatchObject({ code: what === malformed ? 'BAD_REQUEST' : 'INTERNAL' });
+      const outcome = await outcomeOf(way, what, { bytes: BYTES_FOR_A_CLIENT });
+      expect(outcome).toMatchObject({ code: what === malformed ? 'BAD_REQUEST' : 'INTERNAL' });
       expect(gate.calls).toBe(0);
     }
   });
@@ -213,7 +213,7 @@ describe('procedures of peers', () => {
   });
 
   test('procedures: a gateway has none of the peers', async () => {
-    expect(await outcomeOf(way, way.input, { answers: new Map() })).toMatchObject({ code: 'NOT_FOUND' });
+    expect(await outcomeOf(way, way.input, { handlers: new Map() })).toMatchObject({ code: 'NOT_FOUND' });
     expect(asked).toEqual([]);
   });
 });
@@ -232,8 +232,8 @@ test.each([
   'procedures: what is not declared is refused, and nothing is asked (%s %s)',
   async (type, path) => {
     const ask = (ctx: CallContext, { input }: IncomingCall) => dispatchCall(ctx, { type, path, input });
-    const told = await outcomeOf({ ask, type: 'query', path }, {});
-    expect(told).toMatchObject({ code: 'NOT_FOUND', message: `there is no ${type} ${path}` });
+    const outcome = await outcomeOf({ ask, type: 'query', path }, {});
+    expect(outcome).toMatchObject({ code: 'NOT_FOUND', message: `unknown ${type} ${path}` });
     expect([asked, warned]).toEqual([[], []]);
   },
 );

@@ -1,4 +1,4 @@
-// Lone commits go without a counter round: their coordinator proposes versions, and peers accept or refuse them.
+// Fast-path writes skip the counter round: the coordinator picks versions, and peers accept or reject them.
 import { encodePacked, preferenceList } from '@mendlog/core';
 import { describe, expect, test } from 'vitest';
 import { draftsOf, frame, groupOf } from './records.js';
@@ -14,8 +14,8 @@ async function append(cluster: TestCluster, value: string): Promise<number> {
   return outcome.firstCounter;
 }
 
-describe('proposals', () => {
-  test('proposal: what both peers know better gets a version above theirs, and all hold it once (n=3)', async () => {
+describe('fast-path writes', () => {
+  test('fast path: a write that both peers reject gets a version above theirs, and is stored once everywhere (n=3)', async () => {
     await using cluster = await TestCluster.start();
     const first = [];
     for (let i = 1; i <= 10; i++) first.push(await append(cluster, `lone ${i}`));
@@ -31,7 +31,7 @@ describe('proposals', () => {
     expect(summary?.partitions.map(({ records }) => records)).toEqual([first.length + 3]);
   });
 
-  test('proposal: a replica stores what lies above its head, and nothing of what does not', async () => {
+  test('fast path: a replica stores only writes above its head', async () => {
     await using cluster = await TestCluster.start();
     const propose = (counter: number) => {
       const packed = encodePacked([groupOf(PARTITION, [frame(counter)]), groupOf('another', [frame(7)])]);

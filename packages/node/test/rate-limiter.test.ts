@@ -1,4 +1,4 @@
-// How much one token or address may ask for, and what whoever asks for more is told.
+// Rate limits per token or address, and the error that a caller over the limit gets.
 import { MendlogError } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
 import { expect, test } from 'vitest';
@@ -16,31 +16,31 @@ function refusalOf(spend: () => void): MendlogError | undefined {
   }
 }
 
-test('allowances: a second ahead is let through, and what is over it is told when to come again', () => {
+test('rate limiter: allows a one-second burst, then reports when to retry', () => {
   let nowMs = 0;
-  const allowances = new RateLimiter({ requestsPerSecond: 10, nowMs: () => nowMs });
-  for (let i = 0; i < 10; i++) allowances.spend('a', 0);
-  const refusal = refusalOf(() => allowances.spend('a', 0));
+  const limiter = new RateLimiter({ requestsPerSecond: 10, nowMs: () => nowMs });
+  for (let i = 0; i < 10; i++) limiter.spend('a', 0);
+  const refusal = refusalOf(() => limiter.spend('a', 0));
   expect(refusal).toMatchObject({ code: 'RATE_LIMITED', httpStatus: 429, retryable: true });
   nowMs += Number(refusal?.details.retryAfterMs);
-  expect(refusalOf(() => allowances.spend('a', 0))).toBeUndefined();
-  expect(refusalOf(() => allowances.spend('a', 0))).toBeDefined();
-  // Nobody pays for somebody else.
-  expect(refusalOf(() => allowances.spend('b', 0))).toBeUndefined();
-  expect(allowances.refused).toBe(2);
+  expect(refusalOf(() => limiter.spend('a', 0))).toBeUndefined();
+  expect(refusalOf(() => limiter.spend('a', 0))).toBeDefined();
+  // Each caller has its own budget.
+  expect(refusalOf(() => limiter.spend('b', 0))).toBeUndefined();
+  expect(limiter.refused).toBe(2);
 });
 
-test('allowances: one large request is taken, and paid for by those after it', () => {
+test('rate limiter: accepts one large request, and delays those after it', () => {
   let nowMs = 0;
-  const allowances = new RateLimiter({ bytesPerSecond: 1000, nowMs: () => nowMs });
-  allowances.spend('a', 5000);
+  const limiter = new RateLimiter({ bytesPerSecond: 1000, nowMs: () => nowMs });
+  limiter.spend('a', 5000);
   nowMs = 3999;
-  expect(refusalOf(() => allowances.spend('a', 1))?.message).toContain('1000 bytes a second');
+  expect(refusalOf(() => limiter.spend('a', 1))?.message).toContain('1000 bytes per second');
   nowMs = 4002;
-  expect(refusalOf(() => allowances.spend('a', 1))).toBeUndefined();
+  expect(refusalOf(() => limiter.spend('a', 1))).toBeUndefined();
 });
 
-test('allowances: over REST, and for WebSockets of one address', async () => {
+test('rate limiter: applies to REST and to the WebSockets of one address', async () => {
   using folder = temporaryFolder();
   const limits = { requestsPerSecond: 3, connectionsPerAddress: 2 };
   await using node = await createNode({ dataDir: folder.path, limits });
@@ -67,7 +67,7 @@ test('allowances: over REST, and for WebSockets of one address', async () => {
   for (const socket of sockets) socket.terminate();
 });
 
-test('allowances: a body sent in chunks counts too (50 kB at 1 kB/s)', async () => {
+test('rate limiter: a chunked body counts too (50 kB at 1 kB/s)', async () => {
   using folder = temporaryFolder();
   await using node = await createNode({ dataDir: folder.path, limits: { bytesPerSecond: 1000 } });
   const write = (body: BodyInit) => {

@@ -96,7 +96,7 @@ describe('read repair', () => {
   });
 
   test.each(['ONE', 'QUORUM'] as const)(
-    'read repair: a record that the disk of one replica has changed is read elsewhere, and given back to it (level=%s)',
+    'read repair: a record that is corrupt on one replica is read from another, and repaired (level=%s)',
     async (level) => {
       await using cluster = await TestCluster.start(3, { readRepair: 'blocking' });
       const bytes = frame(1, 'a value that the disk will change');

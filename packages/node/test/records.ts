@@ -22,7 +22,7 @@ export function frame(counter: number, value = '', origin: number | bigint = 1):
   return encodeFrame({ version: version(counter, origin), timeMs: 1_000, value: Buffer.from(value) });
 }
 
-/** Of a record with a key. */
+/** Only for keyed records. */
 export function frameOf(
   counter: number,
   value: string,

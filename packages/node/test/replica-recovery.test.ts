@@ -1,5 +1,5 @@
-// A node whose disk was lost, on real processes' code: it never says "absent" of what was acknowledged, says why it does
-// not vote, catches up by itself, and votes again.
+// A node that lost its disk never reports an acknowledged record as absent. It reports that it is recovering,
+// catches up by itself and becomes in sync again.
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -70,7 +70,7 @@ async function untilVotes(cluster: TestCluster, id: string): Promise<void> {
   );
 }
 
-describe('votes', () => {
+describe('replica recovery', () => {
   test.each(['wiped', 'restored from a backup'])(
     'votes: a store that was %s misses nothing that was acknowledged, and votes when it has caught up (n=3)',
     async (what) => {
@@ -132,7 +132,7 @@ describe('votes', () => {
     },
   );
 
-  test('votes: a lost disk is made good while the others go on, by sessions that nobody asked for', async () => {
+  test('replica recovery: a lost disk is refilled automatically while the other nodes keep serving', async () => {
     await using cluster = await TestCluster.start(3);
     for (let i = 0; i < 20; i++)
       expect(await put(cluster, 'n1', `${i}`, { partition: `p${i}` })).toMatchObject({ ok: true });
@@ -153,7 +153,7 @@ describe('votes', () => {
     for (let i = 1; i < 20; i++) expect(await get(cluster, 'n3', `p${i}`)).toBe(`${i}`);
   });
 
-  test('votes: a vote survives a restart, and two of three that begin a cluster do not wait for the third', async () => {
+  test('replica recovery: in-sync state survives a restart, and two of three new nodes do not wait for the third', async () => {
     await using cluster = await TestCluster.start(3);
     for (const id of cluster.ids) await cluster.stop(id);
     for (const id of cluster.ids) rmSync(cluster.dataDirOf(id), { recursive: true });

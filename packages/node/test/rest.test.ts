@@ -6,8 +6,13 @@ import { temporaryFolder } from './temporary-folder.js';
 
 test.each([
   ['a level in the query', '?consistency=ALL', {}, 'PUT /api/keys/:partitionId/:key takes no query'],
-  ['another key in the body', '', { key: 'other' }, 'key is one in the path and another one beside it'],
-  ['another partition in the body', '', { partitionId: 'q' }, 'partitionId is one in the path'],
+  [
+    'another key in the body',
+    '',
+    { key: 'other' },
+    'key in the path conflicts with key in the query or body',
+  ],
+  ['another partition in the body', '', { partitionId: 'q' }, 'partitionId in the path conflicts'],
 ])('rest: a put with %s is BAD_REQUEST, and nothing is written', async (_, query, more, why) => {
   using folder = temporaryFolder();
   await using node = await createNode({ id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0' });
@@ -63,39 +68,37 @@ test('rest: the keys . and .. are keys like others (sent as they are)', async ()
   }
 });
 
-test('rest: what was typed wrong into a query is told in its own words', async () => {
+test('rest: an invalid query parameter gets a specific message', async () => {
   using folder = temporaryFolder();
   await using node = await createNode({ id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0' });
-  const toldFor = async (path: string, init?: RequestInit) => {
+  const responseTo = async (path: string, init?: RequestInit) => {
     const answer = await fetch(`${node.url}${path}`, init);
     const { detail }: { detail?: string } = await answer.json();
     return `${answer.status} ${detail}`;
   };
-  expect(await toldFor('/api/scan/p?limit=0')).toBe('400 limit: expected a whole number from 1 to 1000');
-  expect(await toldFor('/api/scan/p?reverse=1')).toBe('400 reverse: expected true or false');
+  expect(await responseTo('/api/scan/p?limit=0')).toBe('400 limit: expected a whole number from 1 to 1000');
+  expect(await responseTo('/api/scan/p?reverse=1')).toBe('400 reverse: expected true or false');
   for (const time of ['2026-11-24', '24.11.2026', '2026-11-24T12:00:00', '1797555301943000000', 'now'])
-    expect(await toldFor(`/api/scan/p?fromTime=${time}`), time).toMatch(
-      /^400 fromTime: a time has a date, a time of day and a zone, as 2026-11-24T12:00:00Z, or is /,
+    expect(await responseTo(`/api/scan/p?fromTime=${time}`), time).toMatch(
+      /^400 fromTime: expected a date and time with a zone, such as 2026-11-24T12:00:00Z, or milliseconds /,
     );
   const drop = { method: 'POST', body: '{"target": "node9"}' };
-  expect(await toldFor('/api/hints/drop', drop)).toBe('404 there is no node node9; the nodes are n1');
+  expect(await responseTo('/api/hints/drop', drop)).toBe('404 unknown node node9; the nodes are n1');
   const inBody = { method: 'DELETE', body: '{"consistency": "ALL"}' };
-  expect(await toldFor('/api/keys/p/k', inBody)).toBe(
+  expect(await responseTo('/api/keys/p/k', inBody)).toBe(
     '400 DELETE /api/keys/:partitionId/:key takes no body: consistency belongs in the query',
   );
-  expect(await toldFor('/api/keys/p/k', { method: 'DELETE', body: '{}' })).toBe('200 undefined');
+  expect(await responseTo('/api/keys/p/k', { method: 'DELETE', body: '{}' })).toBe('200 undefined');
   const quoted = { method: 'POST', body: "'{partitionId:p}'" };
-  expect(await toldFor('/api/write', quoted)).toBe(
-    '400 the body is not JSON: line 1: texts stand in straight double quotes: "like this"',
+  expect(await responseTo('/api/write', quoted)).toBe(
+    '400 the body is not JSON: line 1: strings must use straight double quotes: "like this"',
   );
-  expect(await toldFor('/')).toBe('404 there is no path /: /openapi.json lists all');
-  expect(await toldFor('/api/partitions/p', { method: 'PUT' })).toBe(
-    '400 PUT /api/partitions/:partitionId needs a body, if only {}',
+  expect(await responseTo('/')).toBe('404 unknown path /: see /openapi.json');
+  expect(await responseTo('/api/partitions/p', { method: 'PUT' })).toBe(
+    '400 PUT /api/partitions/:partitionId requires a body, even if only {}',
   );
   const latin = { method: 'POST', body: Buffer.from('{"partitionId": "p", "message": "café"}', 'latin1') };
-  expect(await toldFor('/api/write', latin)).toMatch(
-    /^400 the body is not UTF-8: save text with that encoding/,
-  );
+  expect(await responseTo('/api/write', latin)).toMatch(/^400 the body is not UTF-8: encode text as UTF-8/);
   const twice = { method: 'POST', body: '{"partitionId": "p", "message": "old", "message": "new"}' };
-  expect(await toldFor('/api/write', twice)).toBe('400 message stands twice in the body: say it once');
+  expect(await responseTo('/api/write', twice)).toBe('400 duplicate key message in the body');
 });

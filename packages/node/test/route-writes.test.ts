@@ -6,7 +6,7 @@ import { routeWrites } from '../src/replication/coordinator/route-writes.js';
 const groupOf = (partition: string) => packItems(partition, [encodeDraft({ value: Buffer.from('x') })]);
 
 describe('route writes', () => {
-  test('route writes: outcomes are in the order of the groups, whoever coordinates them', async () => {
+  test('route writes: outcomes are in the order of the groups, whichever nodes coordinate them', async () => {
     const outcomes = await routeWrites(['p1', 'q1', 'p2', 'none'].map(groupOf), {
       coordinatorOf(partition) {
         if (partition !== 'none') return partition.slice(0, 1);
@@ -30,11 +30,14 @@ describe('route writes', () => {
     ['CLOSED', 'CONNECTION_LOST'],
     ['CONNECTION_LOST', 'CONNECTION_LOST'],
     ['UNREACHABLE', 'UNREACHABLE'],
-  ])('route writes: a coordinator that does not answer may have written (%s is %s)', async (thrown, told) => {
-    const outcomes = await routeWrites([groupOf('p')], {
-      coordinatorOf: () => 'n2',
-      send: () => Promise.reject(new MendlogError(thrown, 'no answer')),
-    });
-    expect(outcomes).toMatchObject([{ ok: false, error: { code: told } }]);
-  });
+  ])(
+    'route writes: a coordinator that does not answer may have written (%s is %s)',
+    async (thrown, reported) => {
+      const outcomes = await routeWrites([groupOf('p')], {
+        coordinatorOf: () => 'n2',
+        send: () => Promise.reject(new MendlogError(thrown, 'no answer')),
+      });
+      expect(outcomes).toMatchObject([{ ok: false, error: { code: reported } }]);
+    },
+  );
 });

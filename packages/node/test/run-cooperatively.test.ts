@@ -1,4 +1,4 @@
-// Long work in pieces: others have their turn between two, and it ends with whoever waits for it.
+// Long work runs in slices, yields between them, and stops when its caller cancels.
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { runCooperatively } from '../src/common/run-cooperatively.js';
@@ -11,7 +11,7 @@ function* counting(to: number, seen: number[]): Generator<void, string> {
   return 'done';
 }
 
-test('in pieces: others have their turn between two pieces', async () => {
+test('runCooperatively: other tasks run between two slices', async () => {
   const seen: number[] = [];
   const work = runCooperatively(systemRuntime, counting(3, seen));
   setImmediate(() => seen.push(0));
@@ -20,7 +20,7 @@ test('in pieces: others have their turn between two pieces', async () => {
   expect(seen.indexOf(0)).toBeLessThan(seen.indexOf(3));
 });
 
-test('in pieces: it ends where its caller has gone, and what is done by then is given', async () => {
+test('runCooperatively: stops when the caller cancels, and returns the partial result', async () => {
   const seen: number[] = [];
   const caller = { isCancelled: false };
   const work = runCooperatively(systemRuntime, counting(3, seen), caller);

@@ -1,4 +1,4 @@
-// What the disk changes of records that nobody reads is found, and given back by another replica.
+// The scrub finds corruption in records that are never read, and repairs it from another replica.
 import { rmSync } from 'node:fs';
 import { decodePacked, itemsOf } from '@mendlog/core';
 import { expect, test } from 'vitest';
@@ -28,7 +28,7 @@ async function bytesAt(cluster: TestCluster, id: string, counter: number): Promi
   return decodePacked(packed).flatMap((group) => [...itemsOf(group)].map(hex));
 }
 
-test('scrub: records that the disk of one replica has changed come back without being read', async () => {
+test('scrub: corrupt records on one replica are repaired without being read', async () => {
   await using cluster = await TestCluster.start(3, { scrub: AT_ONCE });
   for (const id of cluster.ids) await cluster.storeOnlyOn(id, [groupOf('orders', FRAMES)]);
   await cluster.stop('n1');
@@ -55,12 +55,12 @@ test('scrub: records that the disk of one replica has changed come back without 
   expect(new Set(await cluster.roots()).size).toBe(1);
 });
 
-test('scrub: a damaged record that nobody can give back stays known as damaged, and walks go on', async () => {
+test('scrub: a corrupt record with no intact copy stays flagged, and scrubbing continues', async () => {
   await using cluster = await TestCluster.start(3, { scrub: AT_ONCE });
   await cluster.storeOnlyOn('n1', [groupOf('orders', FRAMES)]);
   await cluster.stop('n1');
   spoilFrame(cluster.dataDirOf('n1'), FRAMES[16] as Uint8Array, 40);
-  // Over an index made anew too.
+  // Also after the index is rebuilt.
   rmSync(`${cluster.dataDirOf('n1')}/index`, { recursive: true });
   await cluster.start('n1');
   await eventually(

@@ -1,4 +1,4 @@
-// A disk that changes what was written.
+// Helpers that corrupt data on disk.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
@@ -21,7 +21,7 @@ export function spoilFrames(dataDir: string, frames: readonly Uint8Array[], offs
   writeFileSync(path, file);
 }
 
-/** Changes a bit of what an entry's table says of the record with this frame; the version is told by the frame. */
+/** Flips a bit in the entry table row of this frame's record, which is found by its version. */
 export function spoilTable(dataDir: string, bytes: Uint8Array, part: 'version' | 'tag' | 'end'): void {
   const path = join(dataDir, 'log/data.mdb');
   const file = readFileSync(path);

@@ -5,7 +5,7 @@ import { type PacePorts, StepPace } from '../src/storage/index/step-pace.js';
 class HeldPace implements PacePorts {
   now = 1000;
   hurried = false;
-  /** What it was told to wait, 0 for a turn. */
+  /** The requested delays; 0 means a yield to the event loop. */
   readonly rests: number[] = [];
 
   nowMs(): number {

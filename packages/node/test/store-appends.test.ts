@@ -28,7 +28,7 @@ const idOf = (number: number) => {
 };
 
 /** Who holds these keys. */
-function told(store: Store, keys: readonly RecordKey[]): unknown[] {
+function holdersOf(store: Store, keys: readonly RecordKey[]): unknown[] {
   return store.keyStates('p', keys).map((state) => {
     if (typeof state === 'string') return state;
     return { attempt: state.attempt, version: state.version, tag: hex(state.tag) };
@@ -46,7 +46,7 @@ test(`appends: keys that ascend, repeat and come late are held as in memory (rou
     let highest = 100;
     const nextId = () => {
       const kind = random();
-      // Of one that was appended before, or of another client that was slower; as a rule a new one.
+      // Usually a new key, but sometimes an earlier one or that of a slower client.
       if (kind < 0.02) return draw(highest) + 1;
       if (kind < 0.08) return highest - draw(10);
       highest += 1 + draw(3);
@@ -76,7 +76,7 @@ test(`appends: keys that ascend, repeat and come late are held as in memory (rou
     const keys = Array.from({ length: highest }, (_, i) => appendKey(idOf(i + 1)));
     const expectAlike = (when: string) => {
       expect(framesOf(opened.store, 'p').map(hex), when).toEqual(framesOf(oracle, 'p').map(hex));
-      expect(told(opened.store, keys), when).toEqual(told(oracle, keys));
+      expect(holdersOf(opened.store, keys), when).toEqual(holdersOf(oracle, keys));
     };
     for (const groups of batches) {
       const results = await Promise.all([opened.store.apply(groups, []), oracle.apply(groups, [])]);
@@ -91,7 +91,7 @@ test(`appends: keys that ascend, repeat and come late are held as in memory (rou
       const index = join(opened.dataDir, 'index');
       for (const name of readdirSync(index)) rmSync(join(index, name), { recursive: true });
     });
-    expectAlike('from an index made anew');
+    expectAlike('from a rebuilt index');
     expect((await (opened.store as LmdbStore).verify()).findings).toEqual([]);
   }
 });

@@ -1,7 +1,7 @@
 // What the model test does to a store on LMDB and to its oracle in memory, command by command, and draws at random.
 //
-// A crash takes the store's files as they are while the work is under way, and goes on from there. The oracle goes back
-// to where that work had come: whatever was acknowledged is done, of the rest a beginning, each batch whole or not at all.
+// A crash copies the store's files while work is in flight and continues from the copy. The oracle rolls back
+// to match: all acknowledged work, plus a prefix of the rest, with each batch applied atomically.
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -19,8 +19,8 @@ import { expect } from 'vitest';
 import type { LmdbStore } from '../src/storage/lmdb-store.js';
 import { groupOf, version } from './records.js';
 import type { Deed, Oracle } from './store-oracle.js';
+import { arrivedIn, expectTimesFound, type SnapshotScope, snapshotOf } from './store-snapshot.js';
 import type { TestStore } from './test-store.js';
-import { type Asked, arrivedIn, expectTimesFound, toldBy } from './told-by-store.js';
 
 const PARTITIONS = ['p', 'q'];
 const idOf = (last: number) => Uint8Array.from({ length: 16 }, (_, i) => (i === 15 ? last : 0));
@@ -43,7 +43,7 @@ const COUNTERS = [1, 2, 3, 4, 5, 24, 25, 26, 249, 250, 251];
 
 const risingIds = COUNTERS.flatMap((_, counter) => [1, 2].map((origin) => idOf(2 * counter + origin)));
 const KEYS: RecordKey[] = [putKey('a'), putKey('b'), ...risingIds.map((id) => appendKey(id))];
-const ASKED: Asked = { partitions: PARTITIONS, counters: COUNTERS, keys: KEYS };
+const SCOPE: SnapshotScope = { partitions: PARTITIONS, counters: COUNTERS, keys: KEYS };
 
 const anyRecord = fc.record({
   counter: fc.integer({ min: 0, max: COUNTERS.length - 1 }),
@@ -127,7 +127,7 @@ type StoreCommand = fc.AsyncCommand<Oracle, Real>;
 const followed = new WeakMap<Store, Map<string, unknown>>();
 
 /** The summaries as somebody has them who looks only at what the store says has changed. */
-function toldChanges(store: LmdbStore): unknown[] {
+function trackedSummaries(store: LmdbStore): unknown[] {
   const known = followed.get(store) ?? new Map<string, unknown>();
   followed.set(store, known);
   for (const name of store.takeChanged()) known.set(name, store.summary(name));
@@ -139,13 +139,13 @@ function command(name: string, perform: (oracle: Oracle, real: Real) => Promise<
   return {
     check: () => true,
     async run(oracle, real) {
-      toldChanges(real.opened.store as LmdbStore);
+      trackedSummaries(real.opened.store as LmdbStore);
       await perform(oracle, real);
       const { store } = real.opened;
-      expect(toldChanges(store as LmdbStore)).toEqual(PARTITIONS.map((name) => store.summary(name)));
-      expect(toldBy(store, ASKED)).toEqual(toldBy(oracle.store, ASKED));
-      expect(arrivedIn(store, ASKED)).toEqual(arrivedIn(oracle.store, ASKED));
-      expectTimesFound(store, ASKED);
+      expect(trackedSummaries(store as LmdbStore)).toEqual(PARTITIONS.map((name) => store.summary(name)));
+      expect(snapshotOf(store, SCOPE)).toEqual(snapshotOf(oracle.store, SCOPE));
+      expect(arrivedIn(store, SCOPE)).toEqual(arrivedIn(oracle.store, SCOPE));
+      expectTimesFound(store, SCOPE);
     },
     toString: () => name,
   };
@@ -189,15 +189,15 @@ function toCrash(work: Work, isIndexing: boolean, turns: number): StoreCommand {
     await opened.crash();
     await inFlight;
     if (work.leavesWork) await opened.store.cleaned();
-    const told = toldBy(opened.store, ASKED);
+    const actual = snapshotOf(opened.store, SCOPE);
     const possible = [];
     for (let done = deeds.length; done >= 0; done--) {
       const survivor = await oracle.with(deeds.filter((deed, i) => i < done || sure.has(deed)));
-      const toldThen = toldBy(survivor.store, ASKED);
-      if (isDeepStrictEqual(told, toldThen)) return oracle.become(survivor);
-      possible.push(toldThen);
+      const candidate = snapshotOf(survivor.store, SCOPE);
+      if (isDeepStrictEqual(actual, candidate)) return oracle.become(survivor);
+      possible.push(candidate);
     }
-    expect(possible).toContainEqual(told);
+    expect(possible).toContainEqual(actual);
   });
 }
 

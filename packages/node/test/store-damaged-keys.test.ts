@@ -1,4 +1,4 @@
-// Keys that the disk has changed, under an index that is made anew from what it has: nobody gets another's record by them.
+// Corrupt keys under a rebuilt index: a lookup never returns the record of another key.
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { appendKey, putKey, type RecordKey } from '@mendlog/core';
@@ -9,7 +9,7 @@ import { spoilFrame } from './spoil-frame.js';
 import { framesOf, hex, UNBOUNDED } from './store-digests.js';
 import { TestStore } from './test-store.js';
 
-/** Of a frame: behind its header and the length of its key, or the attempt. */
+/** The key's offset in a frame: after the header and the key length or attempt number. */
 const LAST_KEY_BYTE_AT = { put: 26 + 2 + 4, append: 26 + 1 + 15 };
 
 const id = (last: number) => Uint8Array.from({ length: 16 }, (_, i) => (i === 15 ? last : 0));

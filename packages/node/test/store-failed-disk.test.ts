@@ -1,5 +1,5 @@
-// A disk that fails once, or for a while: a commit is there whole or not at all, whoever made it learns which, and the store
-// goes on when the disk does.
+// A disk that fails once or for a while: commits are atomic, the caller learns the outcome, and the store
+// resumes when the disk does. These are LMDB failures; journal.test.ts covers the journal.
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -34,7 +34,7 @@ function keepFailing(): { end(): void } {
 const codeOf = (thrown: unknown) => (thrown instanceof MendlogError ? thrown.code : String(thrown));
 
 describe.skipIf(!canFail)('store: a disk that fails', () => {
-  test('failed disk: of commits under way those that fail are not there, and all others are', async () => {
+  test('failed disk: of the commits in flight, the failed ones are absent and all others are stored', async () => {
     await using opened = new TestStore();
     const { store } = opened;
     await store.apply([groupOf('orders', [frame(1)])], []);

@@ -1,4 +1,4 @@
-// What the disk changes is found, never given out, and mended or set aside.
+// Corruption is detected, never returned to readers, and repaired or quarantined.
 
 import {
   cpSync,
@@ -69,7 +69,7 @@ const kindsOf = (findings: readonly { kind: string }[]) =>
   [...new Set(findings.map(({ kind }) => kind))].sort();
 
 describe('integrity: verify', () => {
-  test('integrity: a store with records of every kind is sound, after a restart and over a new index too', async () => {
+  test('integrity: a store with records of every kind is intact, also after a restart and an index rebuild', async () => {
     await using opened = new TestStore();
     await fill(opened.store);
     for (const spoil of [
@@ -90,7 +90,7 @@ describe('integrity: verify', () => {
     { where: 'its flags', offset: 1 },
     { where: 'its key', offset: 29 },
   ])(
-    'integrity: a record that the disk has changed in $where is found, and sound when it came again',
+    'integrity: a record with corruption in $where is detected, and intact once stored again',
     async ({ offset }) => {
       await using opened = new TestStore();
       await fill(opened.store);
@@ -145,7 +145,7 @@ describe('integrity: verify', () => {
     await opened.reopen();
     const store = lmdbStore(opened);
     expect(store.damaged()).toEqual([]);
-    // Not absent, and not given out: whoever asks for it learns of it, and finds it.
+    // The record is neither reported absent nor returned: a read detects the corruption.
     expect(store.list('keyed', EVERYTHING)).toEqual(listed);
     expect(store.readVersions('keyed', [version(177)], UNBOUNDED)).toEqual([]);
     expect(store.damaged()).toEqual(found);
@@ -158,7 +158,7 @@ describe('integrity: verify', () => {
   });
 
   test.each(['version', 'tag', 'end'] as const)(
-    'integrity: an entry whose table the disk has changed is found, its records are not given out (in a %s)',
+    'integrity: a corrupt entry table is detected, and its records are not returned (in a %s)',
     async (part) => {
       await using opened = new TestStore();
       await fill(opened.store);
@@ -264,7 +264,7 @@ describe('integrity: an index that says something else than the log', () => {
     { what: 'how many bytes an entry has', table: 'live', spoil: flipped(11) },
     { what: 'a lost share of an entry', table: 'live', spoil: () => undefined },
   ] as const)(
-    'integrity: $what is found, and the index is made anew at the next start',
+    'integrity: $what is detected, and the index is rebuilt at the next start',
     async ({ table, spoil }) => {
       await using opened = new TestStore();
       await fill(opened.store);
@@ -351,7 +351,7 @@ describe('integrity: an index that says something else than the log', () => {
     ['blocks', (_: Buffer, value: Buffer) => value.subarray(0, value.length - 1)],
     ['live', (_: Buffer, value: Buffer) => value.subarray(0, 4)],
   ] as const)(
-    'index: one into which what is above its watermark cannot be brought is made anew (table=%s)',
+    'index: it is rebuilt if the entries above its watermark cannot be applied (table=%s)',
     async (table, spoil) => {
       await using opened = new TestStore();
       const frames = counters(1, 60).map((counter) => frame(counter, 'v'));
@@ -364,11 +364,11 @@ describe('integrity: an index that says something else than the log', () => {
       using image = temporaryFolder();
       copyAsCrashed(opened.dataDir, image.path);
       await change(image.path, table, spoil);
-      const told: string[] = [];
-      const onDamage = (what: string) => void told.push(what);
+      const reports: string[] = [];
+      const onDamage = (what: string) => void reports.push(what);
       const store = LmdbStore.open({ dataDir: image.path, nodeId: 'n1', kernel, secret, onDamage });
       try {
-        expect(told).toEqual([expect.stringMatching(/made anew/)]);
+        expect(reports).toEqual([expect.stringMatching(/cannot be updated and is rebuilt/)]);
         expect(framesOf(store, 'orders')).toEqual(held);
         expect(await store.verify()).toMatchObject({ isSound: true, records: 60 });
       } finally {
@@ -377,7 +377,7 @@ describe('integrity: an index that says something else than the log', () => {
     },
   );
 
-  test.each([0.3, 0.6, 0.9])('index: one whose file is cut is made anew (left=%d)', async (left) => {
+  test.each([0.3, 0.6, 0.9])('index: a truncated index is rebuilt (left=%d)', async (left) => {
     await using opened = new TestStore();
     await fill(opened.store);
     const before = summariesOf(opened.store);
@@ -392,12 +392,12 @@ describe('integrity: an index that says something else than the log', () => {
 });
 
 describe('log: one that cannot be trusted', () => {
-  const options = (dataDir: string, told: string[] = []) => ({
+  const options = (dataDir: string, reports: string[] = []) => ({
     dataDir,
     nodeId: 'n1',
     kernel,
     secret,
-    onDamage: (what: string) => void told.push(what),
+    onDamage: (what: string) => void reports.push(what),
   });
   const cutTo = (share: number) => (path: string) =>
     truncateSync(path, Math.floor((statSync(path).size * share) / 4096) * 4096);
@@ -422,10 +422,10 @@ describe('log: one that cannot be trusted', () => {
       expect(() => LmdbStore.open(options(folder.path))).toThrow(
         expect.objectContaining({ code: 'LOG_DAMAGED' }),
       );
-      const told: string[] = [];
-      const wiped = openStore(options(folder.path, told));
-      expect(told).toEqual([
-        expect.stringMatching(/damaged.*set aside in .*store-1, and this node begins without/),
+      const reports: string[] = [];
+      const wiped = openStore(options(folder.path, reports));
+      expect(reports).toEqual([
+        expect.stringMatching(/damaged.*set aside in .*store-1, and this node starts empty/),
       ]);
       expect(wiped.partitions()).toEqual([]);
       expect(wiped.storeId).not.toBe(storeId);
@@ -491,9 +491,9 @@ describe('log: one that cannot be trusted', () => {
     await store.close();
     spoilTable(folder.path, frames[16] as Uint8Array, 'version');
     rmSync(join(folder.path, 'index'), { recursive: true });
-    const told: string[] = [];
-    const reopened = openStore(options(folder.path, told));
-    expect(told).toEqual([expect.stringMatching(/^1 entries of the log are lost/)]);
+    const reports: string[] = [];
+    const reopened = openStore(options(folder.path, reports));
+    expect(reports).toEqual([expect.stringMatching(/^1 entries of the log are lost/)]);
     expect(reopened.storeId).not.toBe(storeId);
     expect(framesOf(reopened, 'plain').map(hex)).toEqual(frames.filter((_, i) => i !== 16).map(hex));
     expect(readdirSync(join(folder.path, 'set-aside'))).toEqual(['entry-17']);
@@ -515,16 +515,16 @@ describe('log: one that cannot be trusted', () => {
       await fill(store);
       await store.close();
       spoil(join(folder.path, 'log'));
-      // Whoever only wants to look changes nothing.
+      // A read-only check changes nothing.
       expect(() => LmdbStore.open(options(folder.path))).toThrow(
         expect.objectContaining({
           code: 'LOG_DAMAGED',
-          message: expect.stringMatching(/is gone: there is nothing in/),
+          message: expect.stringMatching(/is gone: .* is missing or empty/),
         }),
       );
-      const told: string[] = [];
-      const wiped = openStore(options(folder.path, told));
-      expect(told).toEqual([expect.stringMatching(/is gone.*begins without records$/)]);
+      const reports: string[] = [];
+      const wiped = openStore(options(folder.path, reports));
+      expect(reports).toEqual([expect.stringMatching(/is gone.*starts empty$/)]);
       expect(wiped.storeId).not.toBe(store.storeId);
       expect(wiped.partitions()).toEqual([]);
       await wiped.close();
@@ -544,7 +544,7 @@ describe('log: one that cannot be trusted', () => {
     expect(() => LmdbStore.open(options(folder.path))).toThrow(
       expect.objectContaining({
         code: 'LOG_DAMAGED',
-        message: expect.stringMatching(/another one than the store/),
+        message: expect.stringMatching(/belongs to a different store/),
       }),
     );
     const wiped = openStore(options(folder.path));

@@ -1,4 +1,4 @@
-// What lies behind the store: entries of the log, an index that can be made anew, room that is given back.
+// The storage layout: log entries, a rebuildable index, and space reclamation.
 import { cpSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LIMITS, LISTING_ENTRY_BYTES, MendlogError, packItems } from '@mendlog/core';
@@ -62,10 +62,10 @@ describe('log entry', () => {
     );
   });
 
-  test('log entry: one that is written anew keeps the ordinals of those left', () => {
+  test('log entry: a rewritten entry keeps the ordinals of the remaining records', () => {
     const [parts = []] = planEntries(groupsOf([3, 4, 5, 6], [7]));
     const first = writer.write(parts, 7);
-    // The frame of the second is changed by the disk: it goes on with the tag of what it was.
+    // The second frame is corrupt, and keeps its original hash.
     first.frame(1).set([0], 27);
     const entry = writer.rewrite(
       first,
@@ -126,7 +126,7 @@ describe('index', () => {
       'no database',
       (path: string) => writeFileSync(join(path, readdirSync(path)[0] ?? '', 'data.mdb'), 'x'.repeat(9000)),
     ],
-  ])('index: one that is %s is made anew from the log', async (_, spoil) => {
+  ])('index: one that is %s is rebuilt from the log', async (_, spoil) => {
     await using opened = new TestStore();
     await using other = new TestStore();
     await other.store.apply([groupOf('others', [frame(1)]), groupOf('orders', [frame(9)])], []);
@@ -176,14 +176,14 @@ test.each([1, 4])(
   },
 );
 
-describe('store: a record that the disk has changed', () => {
+describe('store: a corrupt record', () => {
   test.each([
     ['its value', 30, 'kept'],
     ['its format', 0, 'kept'],
     ['its counter', 9, 'kept'],
-    ['its value', 30, 'made anew'],
-    ['its format', 0, 'made anew'],
-    ['its counter', 9, 'made anew'],
+    ['its value', 30, 'rebuilt'],
+    ['its format', 0, 'rebuilt'],
+    ['its counter', 9, 'rebuilt'],
   ])(
     'store: changed in %s: it is listed and never given out, others are, and it is taken again (byte=%i, index=%s)',
     async (_, offset, index) => {
@@ -193,7 +193,7 @@ describe('store: a record that the disk has changed', () => {
       await opened.store.cleaned();
       await opened.store.close();
       spoilFrame(opened.dataDir, frames[16] as Uint8Array, offset);
-      if (index === 'made anew') rmSync(join(opened.dataDir, 'index'), { recursive: true });
+      if (index === 'rebuilt') rmSync(join(opened.dataDir, 'index'), { recursive: true });
       await opened.reopen();
       const sound = frames.filter((_, i) => i !== 16).map(hex);
       expect(framesOf(opened.store, 'orders').map(hex)).toEqual(sound);
@@ -233,7 +233,7 @@ describe('store: a record that the disk has changed', () => {
     expect(framesOf(opened.store, 'orders').map(hex)).toEqual([hex(high)]);
   });
 
-  test('store: an entry in which it lies is written anew with it', async () => {
+  test('store: it is preserved when its entry is rewritten', async () => {
     await using opened = new TestStore();
     const lasting = frame(1, 'a short value that stays');
     await opened.store.apply(
@@ -366,7 +366,7 @@ describe('store: a commit that fails', () => {
       await expect(store.trim('orders', 5)).rejects.toMatchObject({ code: 'DISK_FULL' });
     }
     expect(framesOf(store, 'orders')).toHaveLength(10);
-    // Nothing of it is left: what lies below it is taken, and a smaller trim brings none of it into force.
+    // The failed trim leaves no trace: records below it are accepted, and a smaller trim does not revive it.
     expect(await store.apply([groupOf('orders', [frame(4)])], [])).toMatchObject({ added: 0, trimmed: [] });
     await store.trim('orders', 1);
     await opened.reopen();
@@ -377,7 +377,7 @@ describe('store: a commit that fails', () => {
     expect(opened.store.summary('orders')).toMatchObject({ trimmedTo: 5 });
   });
 
-  test('store: a trim that failed, and was written with records all the same, is in force with the next', async () => {
+  test('store: a failed trim that was persisted with later records takes effect with the next trim', async () => {
     await using opened = new TestStore();
     const { store } = opened;
     const late = deferred<'fails'>();
@@ -455,7 +455,7 @@ describe('store: room', () => {
     }
   });
 
-  test('store: entries of which little is live are written anew, and what is live stays (partitions=2)', async () => {
+  test('store: mostly dead entries are rewritten, and live records are kept (partitions=2)', async () => {
     await using opened = new TestStore();
     const lasting = counters(1, 500).map((counter) => frame(counter, `lasting ${counter}`));
     const passing = counters(1, 500).map((counter) => frame(counter, VALUE));
@@ -473,7 +473,7 @@ describe('store: room', () => {
       expectDigestsOf(opened.store, 'lasting', lasting);
       if (when === 'before') await opened.reopen();
     }
-    // The index is made anew from entries that were written anew.
+    // Rebuild the index from the rewritten entries.
     await opened.store.close();
     rmSync(join(opened.dataDir, 'index'), { recursive: true });
     await opened.reopen();

@@ -1,5 +1,5 @@
-// The engine on LMDB against its oracle in memory: whatever is done to both, they answer alike, with what is in the
-// overlay, in the index and on its way between them, after restarts and crashes and over an index made anew.
+// Model test: the LMDB engine and its in-memory oracle return the same results, whether data is in the
+// overlay, in the index or moving between them, and after restarts, crashes and index rebuilds.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { LmdbStore } from '../src/storage/lmdb-store.js';

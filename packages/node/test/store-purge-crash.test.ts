@@ -1,5 +1,5 @@
-// A process dies by SIGKILL while it deletes and purges: no key that was deleted is back, over the index that is there and
-// over one made anew. MENDLOG_CRASH_ROUNDS says how many deaths.
+// A process is killed with SIGKILL while it deletes and purges. No deleted key comes back, with the existing
+// index or a rebuilt one. MENDLOG_CRASH_ROUNDS sets the number of kills.
 import { once } from 'node:events';
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -67,7 +67,7 @@ class Story {
     this.#purgedTo = Math.max(this.#purgedTo, deed.purgedTo);
   }
 
-  /** Opens the store and compares; what was found of the deed under way is so from then on. */
+  /** Opens the store and compares. The outcome found for the operation in flight is expected from then on. */
   async check(dataDir: string, overNewIndex: boolean): Promise<void> {
     if (overNewIndex)
       for (const name of readdirSync(join(dataDir, 'index')))
@@ -117,7 +117,7 @@ function textOf(held: ReadonlyMap<string, number>): string {
     .join(', ');
 }
 
-/** One message after another, until so many acknowledgements have come; then the process dies with one under way. */
+/** Sends messages until enough are acknowledged, then kills the process with one in flight. */
 async function deleteAndDie(dataDir: string, story: Story, deaths: number): Promise<void> {
   const child = forkStore(dataDir);
   const exited = once(child, 'exit');

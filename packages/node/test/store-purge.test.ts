@@ -47,9 +47,9 @@ async function loseTheIndex(opened: TestStore): Promise<void> {
 }
 
 async function expectPurged(opened: TestStore, held: readonly Uint8Array[]): Promise<void> {
-  for (const when of ['now', 'after a restart', 'over an index made anew']) {
+  for (const when of ['now', 'after a restart', 'after an index rebuild']) {
     if (when === 'after a restart') await opened.reopen();
-    if (when === 'over an index made anew') await loseTheIndex(opened);
+    if (when === 'after an index rebuild') await loseTheIndex(opened);
     await opened.store.cleaned();
     expect(framesOf(opened.store, 'orders').map(hex), when).toEqual(held.map(hex));
     expectDigestsOf(opened.store, 'orders', held);
@@ -59,7 +59,7 @@ async function expectPurged(opened: TestStore, held: readonly Uint8Array[]): Pro
 }
 
 describe('purge', () => {
-  test('purge: what a tombstone had deleted stays away over an index made anew, though its entries are live', async () => {
+  test('purge: deleted records stay deleted after an index rebuild, though their entries are live', async () => {
     await using opened = new TestStore();
     const { held, above, deletedAt } = await fill(opened);
     await opened.store.fence('orders', deletedAt, 0);
@@ -93,7 +93,7 @@ describe('purge', () => {
     await expectPurged(opened, above);
   });
 
-  test('purge: a tombstone that the disk has changed goes with its key', async () => {
+  test('purge: a corrupt tombstone is removed with its key', async () => {
     await using opened = new TestStore();
     const { held, above, deletedAt } = await fill(opened);
     await opened.store.fence('orders', deletedAt, 0);

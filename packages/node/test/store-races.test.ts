@@ -1,5 +1,5 @@
-// Batches, trims, hints and checks on top of each other, with commits that fail as on a full disk: at any moment as many
-// records are listed as are counted, no check accuses a sound store, and restarts and an index made anew change nothing.
+// Concurrent batches, trims, hints and checks, with commits failing as on a full disk. Listings always match
+// counts, no check flags an intact store, and restarts and index rebuilds change nothing.
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -27,7 +27,7 @@ const TOP_LEVEL = DIGEST_LAYOUT.levels - 1;
 const disk = { isFull: (_folder: string): boolean => false };
 fillDiskWhere((folder) => disk.isFull(folder));
 
-/** The record of a counter: no coordinator gives a version out twice, so everything is told by it. */
+/** The record for a counter. Versions are never reused, so the counter determines all its fields. */
 function recordOf(counter: number): Uint8Array {
   const draw = (counter * 2_654_435_761) % 997;
   const value = Buffer.from(`${counter} `.repeat(1 + (draw % 50)));

@@ -1,5 +1,5 @@
-// The shares of entries are written with the end of a step, which many slices make: wherever a step is cut short, retried or
-// found by a restart, they are those of an index that is made anew.
+// Entry shares are written at the end of a multi-slice step. Wherever a step is interrupted, retried or
+// resumed after a restart, they match those of a rebuilt index.
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { open } from 'lmdb';

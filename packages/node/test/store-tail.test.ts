@@ -9,7 +9,7 @@ import { TestStore } from './test-store.js';
 
 const WIDE = { recordsMax: 1000, bytesMax: 1_000_000 };
 
-test('tail: a record that the disk has changed is left out, and comes when it arrives again', async () => {
+test('tail: a corrupt record is skipped, and delivered when it arrives again', async () => {
   await using opened = new TestStore();
   const frames = counters(1, 20).map((counter) => frame(counter, `the value of ${counter}`));
   await opened.store.apply([groupOf('a', frames)], []);
@@ -21,7 +21,7 @@ test('tail: a record that the disk has changed is left out, and comes when it ar
   expect(records.map(({ frame }) => hex(frame))).toEqual([hex(frames[4] as Uint8Array)]);
 });
 
-test('tail: a cursor finds what comes after everything was trimmed and the index was made anew', async () => {
+test('tail: a cursor finds new records after a full trim and an index rebuild', async () => {
   await using opened = new TestStore();
   for (const counter of counters(1, 50)) await opened.store.apply([groupOf('a', [frame(counter)])], []);
   const { cursor } = opened.store.tail(WIDE);

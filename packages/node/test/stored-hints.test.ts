@@ -1,4 +1,4 @@
-// Hints as they lie on disk: whatever the disk changes of one is known, and those of earlier releases are read.
+// Hints on disk: any corruption is detected, and hints of earlier releases remain readable.
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -186,7 +186,7 @@ export class TestCluster implements AsyncDisposable {
     for (const id of ids) await this.ask(id, ({ peer }) => peer.purge.mutate({ partition, counter }));
   }
 
-  /** Every running node sees every other running one, and that all of them vote. */
+  /** Waits until every running node sees all the others as up and in sync. */
   async allSeen(): Promise<void> {
     for (const node of this.running) {
       await eventually(

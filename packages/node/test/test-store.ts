@@ -6,7 +6,7 @@ import { EntrySlabs } from '../src/storage/log/entry-slabs.js';
 import { copyAsCrashed } from './crash-image.js';
 import { temporaryFolder } from './temporary-folder.js';
 
-// What is given back is overwritten at once: whoever still reads it is found out in every test of the store.
+// Released buffers are overwritten immediately, so that every store test detects a use after release.
 const { give } = EntrySlabs.prototype;
 EntrySlabs.prototype.give = function (bytes) {
   bytes.fill(0xff);

@@ -60,7 +60,7 @@ afterAll(async () => {
   expect(failures).toEqual([]);
 });
 
-async function told(reason: string): Promise<void> {
+async function expectLogged(reason: string): Promise<void> {
   await eventually(
     { for: `the reason ${reason}` },
     () => faults.splice(0),
@@ -107,10 +107,10 @@ describe('TLS-PSK: one port', () => {
     const refusal = await connection.call.cluster.health.query().catch(toMendlogError);
     expect(refusal).toMatchObject({
       code: 'UNAUTHORIZED',
-      message: `${node.url} has another cluster secret`,
+      message: `${node.url} has a different cluster secret`,
     });
     connection.close();
-    await told('wrong-secret');
+    await expectLogged('wrong-secret');
     await neighbour.continues();
   });
 
@@ -121,7 +121,7 @@ describe('TLS-PSK: one port', () => {
     await expect(once(socket, 'secureConnect')).rejects.toMatchObject({
       code: expect.stringContaining('PSK_IDENTITY'),
     });
-    await told('wrong-secret');
+    await expectLogged('wrong-secret');
     await neighbour.continues();
   });
 
@@ -136,7 +136,7 @@ describe('TLS-PSK: one port', () => {
     ['garbage', 'a record of nonsense', Buffer.concat([Buffer.of(0x16, 3, 1, 0, 50), Buffer.alloc(50)])],
   ])('TLS-PSK: %s (%s)', async (reason, _, bytes) => {
     await sendRaw(node.url, bytes);
-    await told(reason);
+    await expectLogged(reason);
     await neighbour.continues();
   });
 
@@ -211,9 +211,9 @@ describe.skipIf(outside === undefined)(`TLS-PSK: off loopback (${outside})`, () 
   });
 
   test.each<[what: string, secret: string | undefined, words: RegExp]>([
-    ['without the secret', undefined, /needs TLS with the cluster secret/],
-    ['with another secret', 'quite another secret', /has another cluster secret/],
-  ])('TLS-PSK: a client %s is UNAUTHORIZED, and told why', async (_, secret, words) => {
+    ['without the secret', undefined, /require TLS with the cluster secret/],
+    ['with another secret', 'quite another secret', /has a different cluster secret/],
+  ])('TLS-PSK: a client %s gets UNAUTHORIZED with the reason', async (_, secret, words) => {
     await using other = await newNode('strict', { listen });
     await using client = createClient({ nodes: [other.url], secret, timeoutMs: 500 });
     const refusal = await client

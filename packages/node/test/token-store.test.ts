@@ -11,7 +11,7 @@ import { TokenStore, type TokenStoreOptions } from '../src/replication/tokens/to
 
 const nowMs = () => 1000;
 
-function keeperWith(keep: (tokens: readonly TokenEntry[]) => void): TokenStore {
+function tokenStoreWith(keep: (tokens: readonly TokenEntry[]) => void): TokenStore {
   const peers = { self: 'n1', nodeIds: ['n1'], isAlive: () => true, onHeartbeat() {} };
   const log = { debug() {}, info() {}, warn() {} };
   const options = { peers, log, nowMs, kept: { tokens: [], keep } };
@@ -20,15 +20,15 @@ function keeperWith(keep: (tokens: readonly TokenEntry[]) => void): TokenStore {
 
 test('tokens: prefixes that are too long together are refused, and the file stays readable', async () => {
   let kept: readonly TokenEntry[] = [];
-  const keeper = keeperWith((tokens) => {
+  const tokenStore = tokenStoreWith((tokens) => {
     kept = tokens;
   });
-  const { create } = tokenHandlers(systemRuntime, keeper, nowMs);
+  const { create } = tokenHandlers(systemRuntime, tokenStore, nowMs);
   let identity = OWNER;
   const made = async (length: number) => {
     const caller = { identity } as unknown as RequestCaller;
     const { id } = await create({ name: 'a tenant', prefix: 'p'.repeat(length), read: ['*'] }, caller);
-    const token = keeper.find(id);
+    const token = tokenStore.find(id);
     if (token !== undefined) identity = identityOf(token);
   };
   await made(100);
@@ -38,10 +38,10 @@ test('tokens: prefixes that are too long together are refused, and the file stay
   expect(TokenEntryShape.array().parse(kept)).toHaveLength(2);
 });
 
-test('tokens: what the disk did not take is written when it is told again', () => {
+test('tokens: a change that failed to persist is written when it is received again', () => {
   let isFull = true;
   let kept: readonly TokenEntry[] = [];
-  const keeper = keeperWith((tokens) => {
+  const tokenStore = tokenStoreWith((tokens) => {
     if (isFull) throw new Error('the disk is full');
     kept = tokens;
   });
@@ -56,8 +56,8 @@ test('tokens: what the disk did not take is written when it is told again', () =
     expiresMs: 2000,
     revoked: true,
   };
-  expect(() => keeper.learn([token])).toThrow('the disk is full');
+  expect(() => tokenStore.learn([token])).toThrow('the disk is full');
   isFull = false;
-  keeper.learn([token]);
+  tokenStore.learn([token]);
   expect(kept).toEqual([token]);
 });

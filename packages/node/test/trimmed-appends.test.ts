@@ -51,7 +51,7 @@ describe('trimmed appends: on three nodes', () => {
     expect(await recordsAt(again)).toBe(0);
   });
 
-  test('trimmed appends: what one replica alone held was consumed by nobody, and is written anew', async () => {
+  test('trimmed appends: a record that only one replica held was not consumed, and is written again', async () => {
     await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
     await cluster.storeOnlyOn('n2', [groupOf('jobs', [frameOf(4, 'once', { append: { id, attempt: 0 } })])]);
     const { service } = cluster.node('n1');

@@ -51,6 +51,6 @@ test.each([
   '',
   -1,
   1.5,
-])('typed time: what may mean several times, or none, is told (%j)', (typed) => {
-  expect(readTime(typed)).toMatch(/^a time has a date, a time of day and a zone/);
+])('typed time: an ambiguous or invalid time is rejected (%j)', (typed) => {
+  expect(readTime(typed)).toMatch(/^expected a date and time with a zone/);
 });

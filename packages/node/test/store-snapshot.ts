@@ -1,4 +1,4 @@
-// All that the storage port tells of a store with little in it, to be compared with what another one tells.
+// A snapshot of everything that a small store exposes through its port, for comparison with another store.
 import {
   allRows,
   DIGEST_LAYOUT,
@@ -14,14 +14,14 @@ import { version } from './records.js';
 import { framesOf, hex, UNBOUNDED } from './store-digests.js';
 
 /** What may be in the store. */
-export interface Asked {
+export interface SnapshotScope {
   readonly partitions: readonly string[];
   readonly counters: readonly number[];
   readonly keys: readonly RecordKey[];
 }
 
 /** Everything but how far a trim has come, and what it remembers of what it took. */
-export function toldBy(store: Store, { partitions, counters, keys }: Asked) {
+export function snapshotOf(store: Store, { partitions, counters, keys }: SnapshotScope) {
   return partitions.map((partition) => {
     const { cleanedTo: _, retried: _told, root, ...summary } = store.summary(partition) ?? {};
     const everything = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 5 };
@@ -50,7 +50,7 @@ export function toldBy(store: Store, { partitions, counters, keys }: Asked) {
 }
 
 /** All that is held, in the order of arrival, read in pages of a few records. */
-export function arrivedIn(store: Store, { partitions }: Asked): string[] {
+export function arrivedIn(store: Store, { partitions }: SnapshotScope): string[] {
   const held = new Set(
     partitions.flatMap((partition) =>
       framesOf(store, partition).map((bytes) => `${partition} ${hex(bytes)}`),
@@ -66,7 +66,7 @@ export function arrivedIn(store: Store, { partitions }: Asked): string[] {
 }
 
 /** Ranges of a time leave out no record of it that is held. */
-export function expectTimesFound(store: Store, { partitions }: Asked): void {
+export function expectTimesFound(store: Store, { partitions }: SnapshotScope): void {
   for (const partition of partitions) {
     const held = framesOf(store, partition).map(decodeFrame);
     for (const fromMs of [0, 1000, 2000, 3000]) {

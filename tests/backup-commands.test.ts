@@ -16,7 +16,7 @@ const RECORDS = 30_000;
 const TRIES_MAX = 20;
 const ORIGIN = '0000000000001';
 
-/** Told now and then, so never or often as the machine is fast or slow. */
+/** Progress lines are printed periodically, so their number depends on the machine's speed. */
 const PROGRESS = expect.stringMatching(/^( {2}\S.*\n)*$/);
 
 let folder: TemporaryFolder;
@@ -63,7 +63,7 @@ async function interrupted(args: readonly string[], path: string, signal: NodeJS
   return status !== 0;
 }
 
-/** The same, as often as it takes to be in time. */
+/** Repeats that until the signal arrives in time. */
 async function interruptedInTime(
   args: readonly string[],
   { made, path, signal }: { made: string; path: string; signal: NodeJS.Signals },
@@ -85,7 +85,7 @@ describe('backup', () => {
       expect(made.stdout).toMatch(new RegExp(`^backup of ${summary.source} in backup\n$`));
       const verified = await run('verify-backup', 'backup');
       expect(verified).toMatchObject({ status: 0, stderr: PROGRESS });
-      expect(verified.stdout).toMatch(new RegExp(`^the backup of ${summary.source} is sound, made 2`));
+      expect(verified.stdout).toMatch(new RegExp(`^the backup of ${summary.source} is intact, created 2`));
       const restored = await run('restore', 'backup', '--to', 'restored');
       expect(restored).toMatchObject({ status: 0, stderr: PROGRESS });
       expect(restored.stdout).toMatch(/^restored is a data folder of node1, from the backup of node1 /);
@@ -118,13 +118,13 @@ describe('backup', () => {
     remove('none');
     expectOneSentence(
       await run('backup', '--data', 'none', '--to', 'x'),
-      'none is no data folder of a node: it has no meta.json',
+      'none is not a data directory: it has no meta.json',
     );
     expectOneSentence(await run('backup', '--to', 'x'), /^dataDir is not set: give --data, /);
     expectOneSentence(await run('backup', '--data', 'data'), /--to <dir>' not specified/);
     expectOneSentence(
       await run('backup', '--data', 'data', '--to', 'data/inside'),
-      'the folder data/inside is in the data folder data: name one outside of it',
+      'the directory data/inside is inside the data directory data; choose one outside it',
     );
     for (const command of [
       ['backup', '--data', 'data'],
@@ -132,7 +132,7 @@ describe('backup', () => {
     ])
       expectOneSentence(
         await run(...command, '--to', 'tmp/..'),
-        'the folder tmp/.. is not empty: name one that is, or that is not there yet',
+        'the directory tmp/.. is not empty; choose an empty or new directory',
       );
     expectOneSentence(
       await run('restore', 'backup', '--to', 'x', '--id', 'no/de'),
@@ -144,11 +144,11 @@ describe('backup', () => {
     ])
       expectOneSentence(
         await run(...command),
-        'data is no backup, or one that was cut short: it has no manifest.json',
+        'data is not a backup, or is incomplete: it has no manifest.json',
       );
     expectOneSentence(
       await run('serve', '--id', 'node1', '--data', 'backup', '--listen', '127.0.0.1:0'),
-      'backup is a backup, which no node may change: restore it into another folder with mendlog restore',
+      'backup is a backup, which a node must not modify; restore it into another directory with mendlog restore',
     );
     expect([existsSync(at('none')), existsSync(at('x')), existsSync(at('data/inside'))]).toEqual([
       false,
@@ -166,7 +166,7 @@ describe('backup', () => {
       (said) => said.includes(' listens on '),
     );
     const host = hostname();
-    const sentence = `the data folder data is in use by process ${node.pid} on ${host} (node node1); stop it first`;
+    const sentence = `the data directory data is in use by process ${node.pid} on ${host} (node node1); stop it first`;
     for (const command of [
       ['backup', '--data', 'data', '--to', 'x'],
       ['export', '--data', 'data', '--partition', 'events'],
@@ -183,7 +183,7 @@ describe('backup', () => {
     async (path) => {
       const moment = { made: 'cut', path: `cut/${path}`, signal: 'SIGKILL' } as const;
       await interruptedInTime(['backup', '--data', 'data', '--to', 'cut'], moment);
-      const sentence = 'cut is no backup, or one that was cut short: it has no manifest.json';
+      const sentence = 'cut is not a backup, or is incomplete: it has no manifest.json';
       expectOneSentence(await run('verify-backup', 'cut'), sentence);
       expectOneSentence(await run('restore', 'cut', '--to', 'x'), sentence);
       expectOneSentence(await run('backup', '--data', 'data', '--to', 'cut'), /is not empty/);
@@ -197,13 +197,13 @@ describe('backup', () => {
   );
 
   test(
-    'restore: killed while it goes on, no node starts on what is there (moment=log/data.mdb)',
+    'restore: no node starts on the data of a killed restore (moment=log/data.mdb)',
     async () => {
       const moment = { made: 'cut', path: 'cut/log/data.mdb', signal: 'SIGKILL' } as const;
       await interruptedInTime(['restore', 'backup', '--to', 'cut'], moment);
       expectOneSentence(
         await run('serve', '--id', 'node1', '--data', 'cut', '--listen', '127.0.0.1:0'),
-        'cut holds a restore that was cut short: remove it and restore again',
+        'cut holds an incomplete restore; remove it and restore again',
       );
       expectOneSentence(await run('restore', 'backup', '--to', 'cut'), /is not empty/);
       remove('cut');
@@ -243,7 +243,7 @@ describe('export', () => {
       expect(readFileSync(at('lines.json'), 'utf8')).toBe(exported.stdout);
       expectOneSentence(
         await run('export', '--data', 'data', '--partition', 'events', '--to', 'lines.json'),
-        'cannot write the file lines.json: it is there already, and nothing is written over',
+        'cannot write the file lines.json: it already exists and will not be overwritten',
       );
 
       await makeEmpty('other', 'node2');
@@ -270,10 +270,14 @@ describe('export', () => {
       [
         'cut.json',
         '{"mendlog":"partition","format":1,"partition":"e","head":0,"trimmedTo":0}\n',
-        'line 2: the last line is missing: the export was cut after 0 records; nothing was imported',
+        'line 2: the end marker is missing: the export is truncated after 0 records; nothing was imported',
       ],
-      ['bad.json', '{}\n', 'line 1: an export has a record a line, and begins with {"mendlog":"partition"'],
-      ['empty.json', '', 'line 1: there is none: the first line names the partition'],
+      [
+        'bad.json',
+        '{}\n',
+        'line 1: an export has one record per line and begins with {"mendlog":"partition"',
+      ],
+      ['empty.json', '', 'line 1: the export is empty; expected a partition header'],
     ];
     await makeEmpty('fresh', 'node3');
     for (const [name, text, sentence] of bad) {
@@ -282,15 +286,15 @@ describe('export', () => {
     }
     expectOneSentence(
       await run('import', '--data', 'fresh', '--partition', 'p', 'lines.json'),
-      'the export is of partition events, not of p',
+      'the export contains partition events, not p',
     );
     expectOneSentence(
       await run('import', '--data', 'fresh', 'missing.json'),
-      'cannot read the export missing.json: there is no such file',
+      'cannot read the export missing.json: no such file',
     );
     expectOneSentence(
       await run('import', '--data', 'fresh', 'tmp'),
-      'cannot read the export tmp: it is a folder, not a file',
+      'cannot read the export tmp: it is a directory',
     );
     expectOneSentence(
       await run('export', '--data', 'data', '--partition', 'none'),
@@ -343,15 +347,15 @@ describe('export', () => {
       stdout: '1 record of prices read, 1 of them new\n',
     });
     expect(await run('import', '--data', 'prices', 'old.json')).toMatchObject({
-      stdout: '1 record of prices read, 0 of them new; 1 present value kept, which --overwrite replaces\n',
+      stdout: '1 record of prices read, 0 of them new; 1 existing value kept (use --overwrite to replace)\n',
     });
     expect(await run('import', '--data', 'prices', '--overwrite', 'old.json')).toMatchObject({
-      stdout: '1 record of prices read, 1 of them new; 1 key had another value before\n',
+      stdout: '1 record of prices read, 1 of them new; 1 key overwritten\n',
     });
     remove('prices', 'today.json', 'old.json');
   });
 
-  test('check: a sound folder is said to be sound, what the disk has changed is named, and status 1', async () => {
+  test('check: intact data passes, and a corrupt record is reported with status 1', async () => {
     await makeEmpty('checked', 'node7');
     const lines = [
       { mendlog: 'partition', format: 1, partition: 'few', head: 3, trimmedTo: 0 },
@@ -366,7 +370,7 @@ describe('export', () => {
     expect(await run('import', '--data', 'checked', 'few.json')).toMatchObject({ status: 0 });
     expect(await run('check', '--data', 'checked')).toMatchObject({
       status: 0,
-      stdout: '3 records of node7, 141 bytes: all as written\n',
+      stdout: '3 records of node7, 141 bytes: no corruption found\n',
     });
     const path = at('checked/log/data.mdb');
     const file = readFileSync(path);
@@ -377,25 +381,25 @@ describe('export', () => {
     expect(await run('check', '--data', 'checked')).toMatchObject({
       status: 1,
       stdout:
-        '3 records of node7, 141 bytes: 1 thing found\n' +
-        `  the disk has changed record 2-${ORIGIN} of few: it comes back from another replica\n`,
+        '3 records of node7, 141 bytes: 1 problem found\n' +
+        `  record 2-${ORIGIN} of few is corrupt; it will be repaired from another replica\n`,
     });
-    expectOneSentence(await run('check', '--data', 'none'), /none is no data folder of a node/);
+    expectOneSentence(await run('check', '--data', 'none'), /none is not a data directory/);
     remove('checked', 'few.json');
   });
 
-  test('check and backup: a journal that a crash has left, and that is gone, is told of', async () => {
+  test('check and backup: a journal that is missing after a crash is reported', async () => {
     await makeEmpty('crashed', 'node8');
     const loseJournal = () => {
       writeMeta(at('crashed'), { ...readMeta(at('crashed')), hasJournal: true });
     };
-    const told = expect.stringContaining('the journal is damaged or missing');
+    const warning = expect.stringContaining('the journal is damaged or missing');
     loseJournal();
-    expect(await run('check', '--data', 'crashed')).toMatchObject({ status: 1, stdout: told });
+    expect(await run('check', '--data', 'crashed')).toMatchObject({ status: 1, stdout: warning });
     loseJournal();
     expect(await run('backup', '--data', 'crashed', '--to', 'of-crashed')).toMatchObject({
       status: 0,
-      stderr: told,
+      stderr: warning,
     });
     remove('crashed', 'of-crashed');
   });

@@ -21,7 +21,7 @@ interface Meta {
 
 let folder: TemporaryFolder;
 let basePort: number;
-/** Of a data folder that node1 has made. */
+/** The meta.json of a data directory created by node1. */
 let meta: Meta;
 
 const at = (name: string) => join(folder.path, name);
@@ -74,12 +74,12 @@ describe('arguments', () => {
     [['fly'], "unknown command 'fly'; see mendlog --help"],
     [['--wings'], "unknown option '--wings'; see mendlog --help"],
     [['demo', '--wings'], "unknown option '--wings'; see mendlog --help"],
-    [['demo', 'x.log'], "'x.log' belongs to no option; see mendlog --help"],
-    [['import', 'a', 'b'], "'b' belongs to no option; see mendlog --help"],
+    [['demo', 'x.log'], "unexpected argument 'x.log'; see mendlog --help"],
+    [['import', 'a', 'b'], "unexpected argument 'b'; see mendlog --help"],
     [['demo', '--input'], "option '--input <file...>' argument missing; see mendlog --help"],
-    [['demo', '--base-port', '0'], /a port is a number from 1 to 65528; see mendlog --help$/],
-    [['demo', '--base-port', '65529'], /a port is a number from 1 to 65528; see mendlog --help$/],
-    [['demo', '--base-port', 'http'], /a port is a number from 1 to 65528; see mendlog --help$/],
+    [['demo', '--base-port', '0'], /expected a port from 1 to 65528; see mendlog --help$/],
+    [['demo', '--base-port', '65529'], /expected a port from 1 to 65528; see mendlog --help$/],
+    [['demo', '--base-port', 'http'], /expected a port from 1 to 65528; see mendlog --help$/],
     [
       ['serve', '--id', 'n', '--data', 'd', '--listen', 'here'],
       /^--listen is "[^"]+": expected an address such as 127\.0\.0\.1:8081/,
@@ -117,10 +117,10 @@ describe('arguments', () => {
 
 describe('input', () => {
   test.each([
-    ['missing.log', 'cannot read the input file missing.log: there is no such file'],
-    ['good.log/x', 'cannot read the input file good.log/x: there is no such file'],
-    ['folder', 'cannot read the input file folder: it is a folder, not a file'],
-    ['long.log', 'long.log has a line of 1048577 bytes, and a record holds 1048576'],
+    ['missing.log', 'cannot read the input file missing.log: no such file'],
+    ['good.log/x', 'cannot read the input file good.log/x: no such file'],
+    ['folder', 'cannot read the input file folder: it is a directory'],
+    ['long.log', 'long.log has a line of 1048577 bytes, but the record size limit is 1048576'],
   ])('input: a file that cannot be written to the log is named (%s)', async (name, sentence) => {
     expectOneSentence(await demo('--input', 'good.log', name), sentence);
   });
@@ -132,8 +132,8 @@ describe('input', () => {
 
 describe('secret', () => {
   test.each([
-    ['missing-secret', 'cannot read the secret file missing-secret: there is no such file'],
-    ['folder', 'cannot read the secret file folder: it is a folder, not a file'],
+    ['missing-secret', 'cannot read the secret file missing-secret: no such file'],
+    ['folder', 'cannot read the secret file folder: it is a directory'],
     ['short-secret', 'the cluster secret has 5 bytes, and at least 16 are needed'],
     ['empty-secret', 'the cluster secret has 0 bytes, and at least 16 are needed'],
   ])('secret: a file without a good one is refused (%s)', async (name, sentence) => {
@@ -156,14 +156,14 @@ describe('ports', () => {
       const ending = await demo('--input', 'good.log', '--data', 'data-of-no-demo');
       expectOneSentence(
         ending,
-        `port ${basePort + offset} is taken; stop what uses it, or choose others with --base-port`,
+        `port ${basePort + offset} is already in use; free it, or choose other ports with --base-port`,
       );
       expect(readdirSync(folder.path)).not.toContain('data-of-no-demo');
     },
   );
 
   test('ports: a taken one is named (serve, gateway)', async () => {
-    const sentence = `cannot listen on 127.0.0.1:${basePort + 1}: the port is taken; stop what uses it or choose another`;
+    const sentence = `cannot listen on 127.0.0.1:${basePort + 1}: the port is in use; free it or choose another`;
     await using _taken = await occupied(basePort + 1);
     expectOneSentence(await serve('--id', 'node1', '--data', 'data-without-port'), sentence);
     const listen = [`127.0.0.1:${basePort}`, `127.0.0.1:${basePort + 1}`];
@@ -174,11 +174,14 @@ describe('ports', () => {
 
 describe('data folder', () => {
   test.each([
-    ['good.log', /^cannot use the data folder .*good\.log: there is a file of that name$/],
-    ['good.log/x', /^cannot use the data folder .*good\.log\/x: a part of the path is a file, not a folder$/],
+    ['good.log', /^cannot use the data directory .*good\.log: a file with that name exists$/],
+    [
+      'good.log/x',
+      /^cannot use the data directory .*good\.log\/x: a component of the path is not a directory$/,
+    ],
     // Node's recursive mkdir never returns from there.
-    ['/proc/mendlog', 'cannot use the data folder /proc/mendlog: no folder can be made there'],
-    ['', '--data is "": expected a folder'],
+    ['/proc/mendlog', 'cannot use the data directory /proc/mendlog: a directory cannot be created there'],
+    ['', '--data is "": expected a directory'],
   ])('data folder: one that cannot be made is named (%j)', async (path, sentence) => {
     expectOneSentence(await demo('--input', 'good.log', '--data', path), sentence);
     expectOneSentence(await serve('--id', 'node1', '--data', path), sentence);
@@ -196,7 +199,7 @@ describe('data folder', () => {
     const ending = await run(['serve', '--id', 'node1', ...args]);
     expectOneSentence(
       ending,
-      `the data folder ${at('used')} is in use by process ${first.pid} on ${hostname()} (node node1 at 127.0.0.1:${basePort + 1}); stop it first`,
+      `the data directory ${at('used')} is in use by process ${first.pid} on ${hostname()} (node node1 at 127.0.0.1:${basePort + 1}); stop it first`,
     );
   });
 
@@ -209,12 +212,12 @@ describe('data folder', () => {
     [
       'of a later format',
       (meta: Meta) => ({ ...meta, format: meta.format + 10 }),
-      / has store format [0-9]+, and /,
+      / has store format [0-9]+, but /,
     ],
     [
       'of something else',
       () => ({}),
-      /meta\.json is not the description of a Mendlog data folder, .* --recover /,
+      /meta\.json is corrupt or does not describe a Mendlog data directory: .* --recover /,
     ],
   ])('data folder: %s', async (what, change, sentence) => {
     const data = at(what.replaceAll(' ', '-'));
@@ -235,7 +238,7 @@ describe('data folder', () => {
     writeFileSync(join(data, 'log'), 'no database');
     expectOneSentence(
       await serve('--id', 'node1', '--data', data),
-      /^cannot use the data folder .*broken: .+/,
+      /^cannot use the data directory .*broken: .+/,
     );
   });
 });

@@ -1,14 +1,14 @@
-// Which writes of a group commit wait for the same answers.
+// Which writes of a group commit share a quorum.
 import { expect, test } from 'vitest';
 import { PATIENT } from '../src/coordination/caller.js';
 import { cohortsOf, type PendingWrite } from '../src/coordination/group-commit.js';
 import { packItems } from '../src/protocol/packed.js';
 
-const primaries = ['a', 'b', 'c'];
+const replicas = ['a', 'b', 'c'];
 const write = (partition: string, needed = 2): PendingWrite => ({
   group: packItems(partition, []),
   caller: PATIENT,
-  primaries,
+  replicas,
   level: 'QUORUM',
   needed,
   isCarried: false,
@@ -18,16 +18,16 @@ const write = (partition: string, needed = 2): PendingWrite => ({
   end: () => {},
 });
 
-test('cohorts: partitions on which a replica may have no vote are apart, each one for all of its writes', () => {
+test('cohorts: each partition that a replica may be recovering gets its own cohort', () => {
   const writes = ['p', 'x', 'q', 'y', 'x', 'p', 'x'].map((partition) => write(partition));
   const isInSyncOn = (partition: string, node: string) => node !== 'b' || !['x', 'y'].includes(partition);
   const cohorts = cohortsOf([...writes, write('x', 3)], { self: 'a', isInSyncOn });
-  const told = cohorts.map((cohort) => [
+  const reported = cohorts.map((cohort) => [
     cohort.writes.map(({ group }) => group.partition).join(''),
     cohort.quorum.needed,
     cohort.isApart,
   ]);
-  expect(told).toEqual([
+  expect(reported).toEqual([
     ['pqp', 2, false],
     ['xxx', 2, true],
     ['x', 3, true],
@@ -35,7 +35,7 @@ test('cohorts: partitions on which a replica may have no vote are apart, each on
   ]);
 });
 
-test('cohorts: the order of the primaries makes no difference', () => {
-  const other = { ...write('q'), primaries: ['c', 'a', 'b'] };
+test('cohorts: the order of the replicas makes no difference', () => {
+  const other = { ...write('q'), replicas: ['c', 'a', 'b'] };
   expect(cohortsOf([write('p'), other], { self: 'a', isInSyncOn: () => true })).toHaveLength(1);
 });

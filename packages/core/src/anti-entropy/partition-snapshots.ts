@@ -1,6 +1,4 @@
-/**
- * Partitions as a whole: all records of each and what stands for them, taken at one moment. Many small ones fit one message.
- */
+/** A partition's records and summary, taken at one instant. Many small snapshots fit in one message. */
 
 import { PAGE_BYTES_MAX, type RangeStore } from '../coordination/serve-range-request.js';
 import { ROW_BYTES } from '../digest/kernel.js';
@@ -30,42 +28,44 @@ export function replicaSummary(store: Pick<Store, 'summary'>, partition: string)
   return { root, trimmedTo, purgedTo, retried };
 }
 
-/** How many records a side holds. */
+/** The number of records in a replica's summary. */
 export function recordsOf({ root }: Pick<ReplicaSummary, 'root'>): number {
   return rowCount(root);
 }
 
-/** The first of these partitions, one at least: as many as fit a page. Of one that does not fit some records are missing. */
+/** Snapshots as many leading partitions as fit in a page, at least one. A large one may be incomplete. */
 export function partitionSnapshots(
   store: RangeStore & Pick<Store, 'summary'>,
   partitions: readonly string[],
 ): PartitionSnapshot[] {
-  const wholes: PartitionSnapshot[] = [];
+  const snapshots: PartitionSnapshot[] = [];
   let bytes = 0;
   let records = 0;
   for (const partition of partitions) {
     const side = replicaSummary(store, partition);
     records += recordsOf(side);
-    if (wholes.length > 0 && (bytes >= PAGE_BYTES_MAX || records > LIMITS.fillPageRecords)) break;
+    if (snapshots.length > 0 && (bytes >= PAGE_BYTES_MAX || records > LIMITS.fillPageRecords)) break;
     const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: LIMITS.batchRecordsMax };
     const { frames } = store.readRange(partition, range, PAGE_BYTES_MAX);
     const group = packItems(partition, frames);
     bytes += group.bytes.length;
-    wholes.push({ records: group, side });
+    snapshots.push({ records: group, side });
   }
-  return wholes;
+  return snapshots;
 }
 
-/** Whether all records are there that the side tells of: some may be damaged, or too many. */
+/** Whether the snapshot has all the records in its summary. Corrupt or excess ones may be missing. */
 export function isWhole({ records, side }: PartitionSnapshot): boolean {
   return records.ends.length === recordsOf(side);
 }
 
-/** Throws MALFORMED where this is no answer about the first of these partitions. */
-export function checkSnapshots(asked: readonly string[], wholes: readonly PartitionSnapshot[]): void {
-  const isAnswer =
-    wholes.length >= Math.min(1, asked.length) &&
-    wholes.length <= asked.length &&
-    wholes.every(({ records, side }, i) => records.partition === asked[i] && side.root.length === ROW_BYTES);
-  if (!isAnswer) throw new MendlogError('MALFORMED', 'other partitions were asked for');
+/** Throws MALFORMED unless the snapshots cover a prefix of the requested partitions. */
+export function checkSnapshots(requested: readonly string[], snapshots: readonly PartitionSnapshot[]): void {
+  const isValid =
+    snapshots.length >= Math.min(1, requested.length) &&
+    snapshots.length <= requested.length &&
+    snapshots.every(
+      ({ records, side }, i) => records.partition === requested[i] && side.root.length === ROW_BYTES,
+    );
+  if (!isValid) throw new MendlogError('MALFORMED', 'the snapshots do not match the requested partitions');
 }

@@ -1,15 +1,15 @@
 /**
  * The counter round of a group commit, after Attiya, Bar-Noy and Dolev ("Sharing memory robustly in
- * message-passing systems", JACM 1995): a majority of each partition's replicas, this node among them, tells
- * the highest counter that it knows, before versions are given. So a write whose call began after another's
- * acknowledgement gets the higher version, whichever nodes coordinated the two.
+ * message-passing systems", JACM 1995). Before versions are assigned, a majority of each partition's replicas
+ * (counting this node if it is one) report their highest counter. A write that starts after another is
+ * acknowledged therefore gets a higher version, whichever nodes coordinate them.
  *
- * No more peers are asked than are needed, until one of them fails or is slow.
+ * Only as many peers as needed are queried, until one fails or is slow.
  */
 import { majorityOf } from '../consistency.js';
 import { type Cohort, partitionsOf } from './group-commit.js';
 
-/** In the place of a counter: the replica has no vote on the partition. */
+/** Sent instead of a counter by a replica that is still recovering the partition. */
 export const NO_VOTE = -1;
 
 export interface HeadsRequest {
@@ -17,16 +17,16 @@ export interface HeadsRequest {
   readonly partitions: readonly string[];
 }
 
-/** What is asked about the partitions of one cohort. */
+/** The state of the round for one cohort. */
 interface Part {
   readonly cohort: Cohort;
   readonly partitions: readonly string[];
-  /** Who may still be asked. */
+  /** Peers not queried yet. */
   readonly left: string[];
   readonly waiting: Set<HeadsRequest>;
-  /** Those that have said so, this node included. */
+  /** Replicas known to be recovering, including this node. */
   readonly withoutVote: string[];
-  /** Answers that are needed still. */
+  /** Number of responses still needed. */
   missing: number;
 }
 
@@ -35,11 +35,11 @@ interface RoundPorts {
   isInSyncOn(partition: string, node: string): boolean;
 }
 
-export type Hopeless = Pick<Part, 'cohort' | 'withoutVote'>;
+export type FailedCohort = Pick<Part, 'cohort' | 'withoutVote'>;
 
 export class CounterRound {
   readonly #parts: Part[] = [];
-  readonly #asked = new Map<HeadsRequest, Part[]>();
+  readonly #requested = new Map<HeadsRequest, Part[]>();
 
   constructor(cohorts: readonly Cohort[], ports: RoundPorts) {
     const { self } = ports;
@@ -48,7 +48,7 @@ export class CounterRound {
       const partitions = partitionsOf(cohort.writes);
       const isNodeInSync = (node: string) =>
         !cohort.isApart || partitions.every((partition) => ports.isInSyncOn(partition, node));
-      // Those that may have no vote are asked last.
+      // Replicas that may be recovering are queried last.
       const left = cohort.replicas
         .filter((node) => node !== self)
         .sort((a, b) => Number(isNodeInSync(b)) - Number(isNodeInSync(a)));
@@ -65,8 +65,8 @@ export class CounterRound {
     return this.#parts.every(({ missing }) => missing <= 0);
   }
 
-  /** The next questions: as many as answers are missing, or to everybody that is left. */
-  ask(isUsable: (node: string) => boolean, everybody = false): HeadsRequest[] {
+  /** Returns the next requests: one per missing response, or one to every remaining peer. */
+  nextRequests(isUsable: (node: string) => boolean, everybody = false): HeadsRequest[] {
     const partsOf = new Map<string, Part[]>();
     for (const part of this.#parts) {
       if (part.missing <= 0) continue;
@@ -82,31 +82,31 @@ export class CounterRound {
       }
     }
     return [...partsOf].map(([node, parts]) => {
-      const question = { node, partitions: parts.flatMap(({ partitions }) => partitions) };
-      this.#asked.set(question, parts);
-      for (const { waiting } of parts) waiting.add(question);
-      return question;
+      const request = { node, partitions: parts.flatMap(({ partitions }) => partitions) };
+      this.#requested.set(request, parts);
+      for (const { waiting } of parts) waiting.add(request);
+      return request;
     });
   }
 
-  /** A counter, or NO_VOTE, for each partition of the question. */
-  told(question: HeadsRequest, heads: readonly number[]): void {
+  /** Records a response: a counter or NO_VOTE for each requested partition. */
+  responded(request: HeadsRequest, heads: readonly number[]): void {
     let at = 0;
-    for (const part of this.#asked.get(question) ?? []) {
-      const told = heads.slice(at, at + part.partitions.length);
+    for (const part of this.#requested.get(request) ?? []) {
+      const reported = heads.slice(at, at + part.partitions.length);
       at += part.partitions.length;
-      if (!part.waiting.delete(question)) continue;
-      if (told.includes(NO_VOTE)) part.withoutVote.push(question.node);
+      if (!part.waiting.delete(request)) continue;
+      if (reported.includes(NO_VOTE)) part.withoutVote.push(request.node);
       else part.missing--;
     }
   }
 
-  failed(question: HeadsRequest): void {
-    for (const part of this.#asked.get(question) ?? []) part.waiting.delete(question);
+  failed(request: HeadsRequest): void {
+    for (const part of this.#requested.get(request) ?? []) part.waiting.delete(request);
   }
 
-  /** Cohorts of which no majority can be heard any more; the round goes on without them. */
-  takeHopeless(): Hopeless[] {
+  /** Removes and returns the cohorts that can no longer reach a majority. */
+  takeFailed(): FailedCohort[] {
     const hopeless = this.#parts.filter(({ missing, waiting }) => missing > waiting.size);
     for (const part of hopeless) part.missing = 0;
     return hopeless;

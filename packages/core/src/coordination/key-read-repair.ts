@@ -1,10 +1,10 @@
-/** What replicas are given that lack records of a read, in messages that a connection takes. */
+/** Builds read repairs for replicas that lack records, split to fit the message size limit. */
 import { type PackedGroup, packItems } from '../protocol/packed.js';
 import type { KeyQuery } from './key-read-ports.js';
 import type { Winner } from './key-winner.js';
 import { cutRepairs } from './repair-batches.js';
 
-interface Asked {
+interface HasQuery {
   readonly question: KeyQuery;
 }
 
@@ -19,8 +19,7 @@ export interface KeyRepair<Read> {
   readonly groups: readonly PackedGroup[];
 }
 
-/** What each replica is to be given. */
-export function keyRepairs<Read extends Asked>({
+export function keyRepairs<Read extends HasQuery>({
   reads,
   winners,
 }: {
@@ -42,7 +41,7 @@ export function keyRepairs<Read extends Asked>({
   );
 }
 
-function keyRepair<Read extends Asked>(node: string, lacked: readonly Lacked<Read>[]): KeyRepair<Read> {
+function keyRepair<Read extends HasQuery>(node: string, lacked: readonly Lacked<Read>[]): KeyRepair<Read> {
   const frames = new Map<string, Uint8Array[]>();
   for (const { read, frame } of lacked) {
     const { partition } = read.question;

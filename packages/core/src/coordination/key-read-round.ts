@@ -1,4 +1,4 @@
-/** Reads of keys that ask the same replicas, together. */
+/** A batch of key reads that query the same replicas. */
 import type { Level } from '../consistency.js';
 import { type Caller, lastDeadlineMs } from './caller.js';
 import type { KeyQuery, KeyResponses } from './key-read-ports.js';
@@ -9,36 +9,36 @@ import { type Exclusion, ReplicaSelection } from './replica-selection.js';
 export interface PendingRead {
   readonly question: KeyQuery;
   readonly caller: Caller;
-  readonly primaries: readonly string[];
+  readonly replicas: readonly string[];
   readonly level: Level;
   readonly needed: number;
   readonly repair: ReadRepairMode;
   /** Replicas that do not count, and why. */
   readonly excluded: ReadonlyMap<string, Exclusion>;
-  /** Its request has been answered with as many bytes as it may be. */
+  /** Whether the request's response has reached its byte limit. */
   readonly isOverfull: () => boolean;
   readonly end: (outcome: KeyOutcome) => void;
 }
 
-export class KeyReadRound extends ReplicaSelection<RoundAsk, KeyResponses> {
+export class KeyReadRound extends ReplicaSelection<RoundRequest, KeyResponses> {
   readonly id: number;
   reads: PendingRead[];
   readonly repair: ReadRepairMode;
-  /** The last one of its reads. */
+  /** The latest deadline among the reads. */
   readonly deadlineMs: number;
-  /** What is waited for, and who has answered, is of this phase. */
+  /** The pending requests and the responses belong to this phase. */
   phase: 'asking' | 'fetching' | 'repairing' = 'asking';
-  /** Of each read, in order. */
+  /** One per read, in order. */
   winners: (Winner | undefined)[] = [];
-  /** Of appends that nobody holds. */
+  /** Reads of appends that have been trimmed. */
   readonly trimmed = new Map<PendingRead, TrimmedAppend>();
-  /** It counts no more among those under way. */
+  /** The round no longer counts toward the in-flight limit. */
   isReleased = false;
 
-  /** They agree in whom they ask, and how many. */
+  /** All reads must share a replica set and quorum size. */
   constructor(id: number, reads: PendingRead[]) {
-    const [{ primaries, needed, repair, excluded }] = reads as [PendingRead];
-    super(primaries, needed, excluded);
+    const [{ replicas, needed, repair, excluded }] = reads as [PendingRead];
+    super(replicas, needed, excluded);
     this.id = id;
     this.reads = reads;
     this.repair = repair;
@@ -46,13 +46,12 @@ export class KeyReadRound extends ReplicaSelection<RoundAsk, KeyResponses> {
   }
 }
 
-/** Of one replica. */
-export interface RoundAsk {
+/** A round's request to one replica. */
+export interface RoundRequest {
   readonly round: KeyReadRound;
   readonly node: string;
   readonly sinceMs: number;
-  /** What it is about. */
   readonly reads: readonly PendingRead[];
-  /** Of one replica more, while others are given what they lack. */
+  /** Set for the query to an additional replica while read repairs are in flight. */
   readonly isExtra?: true;
 }

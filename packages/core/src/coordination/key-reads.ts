@@ -1,17 +1,16 @@
 /**
- * Coordinates reads of keys: asks R replicas who holds each, gives those that lack it the record, and answers when R
- * replicas hold it, so that no later quorum read can miss what this one answers (Attiya, Bar-Noy and Dolev).
+ * Coordinates key reads. Queries R replicas, repairs those that lack the winning record, and responds once R
+ * replicas hold it, so that no later quorum read can miss it (Attiya, Bar-Noy and Dolev).
  *
- *   submit --> [ ask R replicas: one for records too --> missing records --> repair ] --> answer
+ *   submit --> [ query R replicas: one for records too --> missing records --> repair ] --> respond
  *
- * A replica that is given a record has to flush it. One more is asked meanwhile: where it holds the record already, R
- * replicas do, and nobody waits for the flush.
+ * A repair needs a flush, so one more replica is queried meanwhile. If it already holds the record, then R
+ * replicas do, and the read does not wait for the flush.
  *
- * What is asked in one turn of the event loop goes out together, a round for each set of replicas. While many rounds are
- * under way what comes waits, and so gathers. "Absent"
- * is an answer; a replica that does not know, fails or is slow is replaced by another one as long as
- * there are any. A synchronous state machine: events are its methods, what it wants done are calls of its
- * ports.
+ * Reads submitted in one event-loop iteration are batched into one round per replica set. While many rounds
+ * are in flight, new reads queue up and form larger batches. "Absent" is a valid response; a replica that
+ * does not know, fails or is slow is replaced while others remain. This is a synchronous state machine: its
+ * methods are events and its port calls are effects.
  */
 import { MendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
@@ -21,7 +20,7 @@ import type { KeyReadPorts, KeyResponses } from './key-read-ports.js';
 import { GONE, KeyReadQueue } from './key-read-queue.js';
 import { type KeyRepair, keyRepairs } from './key-read-repair.js';
 import type { KeyOutcome, KeyReadRequest } from './key-read-request.js';
-import { KeyReadRound, type PendingRead, type RoundAsk } from './key-read-round.js';
+import { KeyReadRound, type PendingRead, type RoundRequest } from './key-read-round.js';
 import { isHeldBy, trimmedAppend, winnerOf } from './key-winner.js';
 import type { Exclusion } from './replica-selection.js';
 import { Speculation } from './speculative-reads.js';
@@ -31,13 +30,13 @@ export class KeyReads {
   readonly #queue: KeyReadQueue;
   readonly #speculation = new Speculation();
   readonly #rounds = new Map<number, KeyReadRound>();
-  readonly #asks = new Map<number, RoundAsk>();
-  /** Repairs that are under way still, of reads that did not have to wait for them. */
+  readonly #requests = new Map<number, RoundRequest>();
+  /** In-flight repairs whose reads did not have to wait for them. */
   readonly #unawaited = new Set<number>();
   /** Rounds that are not slow. */
   #inFlight = 0;
   #nextRound = 1;
-  #nextAsk = 1;
+  #nextRequest = 1;
   #isScheduled = false;
 
   constructor(ports: KeyReadPorts) {
@@ -45,7 +44,7 @@ export class KeyReads {
     this.#queue = new KeyReadQueue(ports);
   }
 
-  /** Rounds that have asked one replica more than they needed, since one was late. */
+  /** Number of rounds that queried an extra replica because one was late. */
   get speculative(): number {
     return this.#speculation.made;
   }
@@ -54,14 +53,14 @@ export class KeyReads {
     return this.#queue.length;
   }
 
-  /** More comes than goes: what is less important than reads is to wait. */
+  /** True if reads arrive faster than they complete. Lower-priority work should wait. */
   get isOverloaded(): boolean {
     return this.#queue.isStalled;
   }
 
-  /** Calls back once, with an outcome for each question in order. */
-  submit(request: KeyReadRequest, answer: (outcomes: KeyOutcome[]) => void): void {
-    this.#queue.submit(request, answer);
+  /** Calls back once, with an outcome for each query in order. */
+  submit(request: KeyReadRequest, respond: (outcomes: KeyOutcome[]) => void): void {
+    this.#queue.submit(request, respond);
     this.#schedule();
   }
 
@@ -76,23 +75,23 @@ export class KeyReads {
     this.#queue.turned();
   }
 
-  answered(id: number, answers: KeyResponses): void {
+  answered(id: number, responses: KeyResponses): void {
     const ask = this.#take(id);
     if (ask === undefined) return;
     const { round, node, reads } = ask;
-    // Of those beyond what is needed only the quick ones are waited for: they would say that all are quick.
+    // Extra queries are awaited only when they are fast, so they would bias the latency estimate.
     if (node !== this.#ports.self && !ask.isExtra) this.#speculation.answered(ask, this.#ports.elapsedMs());
     if (this.#isGivenUp(round)) return;
-    if (ask.isExtra) this.#extraAnswered(ask, answers);
-    else if (answers.states.length !== reads.length) this.#leave(ask);
-    else if (round.phase === 'fetching') this.#fetched(ask, answers);
+    if (ask.isExtra) this.#extraResponded(ask, responses);
+    else if (responses.states.length !== reads.length) this.#leave(ask);
+    else if (round.phase === 'fetching') this.#fetched(ask, responses);
     else {
-      round.answers.set(node, answers);
-      if (round.answers.size >= round.needed) this.#merge(round);
+      round.responses.set(node, responses);
+      if (round.responses.size >= round.needed) this.#merge(round);
     }
   }
 
-  /** A node did not answer, or did not store what it was given. */
+  /** A node did not respond, or did not store a repair. */
   failed(id: number): void {
     this.#unawaited.delete(id);
     const ask = this.#take(id);
@@ -112,7 +111,7 @@ export class KeyReads {
     this.#proceed(round);
   }
 
-  /** Those asked take long: one more may be asked, if there is one, and other rounds do not wait for this one. */
+  /** The round is slow: it stops blocking other rounds and may query one more replica. */
   isSlow(id: number): void {
     const round = this.#rounds.get(id);
     if (round === undefined || this.#isGivenUp(round)) return;
@@ -121,14 +120,14 @@ export class KeyReads {
     const [node] = this.#usable(round);
     if (node === undefined || !this.#speculation.isDue(round.waiting.values(), this.#ports.elapsedMs()))
       return;
-    this.#ask({ round, node, reads: round.reads }, true);
+    this.#query({ round, node, reads: round.reads }, true);
   }
 
-  /** A node has another store than before: nobody holds what the one before has told of. Such reads are made anew. */
+  /** A node's store was replaced, so its earlier responses are void. The affected reads are restarted. */
   storeReplaced(node: string): void {
     for (const round of [...this.#rounds.values()]) {
-      const isAsked = [...round.waiting.values()].some((ask) => ask.node === node);
-      if (!isAsked && !round.answers.has(node)) continue;
+      const isQueried = [...round.waiting.values()].some((ask) => ask.node === node);
+      if (!isQueried && !round.responses.has(node)) continue;
       this.#again(round, round.reads, { node, why: 'failed' });
       this.#end(round);
     }
@@ -139,12 +138,12 @@ export class KeyReads {
     if (round === undefined) return;
     const needed = [...round.waiting.values()].filter(({ isExtra }) => !isExtra);
     const waiting = needed.map(({ node }) => node).join(', ');
-    const error = new MendlogError('READ_TIMEOUT', `${waiting} did not answer in time`).toShape();
+    const error = new MendlogError('READ_TIMEOUT', `${waiting} did not respond in time`).toShape();
     for (const { end } of round.reads) end({ ok: false, error });
     this.#end(round);
   }
 
-  /** Nobody waits for any read of the round: it ends, and nothing more is asked or repaired for it. */
+  /** Ends the round, without further queries or repairs, if all its reads were abandoned. */
   #isGivenUp(round: KeyReadRound): boolean {
     if (!round.reads.every(({ caller }) => caller.isCancelled)) return false;
     for (const { end } of round.reads) end(GONE);
@@ -165,7 +164,7 @@ export class KeyReads {
     this.#speculation.begun();
     const { lateAfterMs } = this.#speculation;
     this.#ports.startTimers(round.id, { lateAfterMs, deadlineMs: round.deadlineMs });
-    this.#askMore(round, round.needed);
+    this.#queryMore(round, round.needed);
   }
 
   #usable(round: KeyReadRound): string[] {
@@ -174,19 +173,19 @@ export class KeyReads {
     return round.candidates(this.#ports, isNodeInSync);
   }
 
-  /** Asks so many more; where there are not enough, the reads fail. */
-  #askMore(round: KeyReadRound, count: number): void {
+  /** Queries `count` more replicas, or fails the reads if too few are available. */
+  #queryMore(round: KeyReadRound, count: number): void {
     const usable = this.#usable(round);
     if (usable.length < count) {
       this.#fail(round);
       return;
     }
-    const isFirst = round.answers.size === 0 && round.waiting.size === 0;
+    const isFirst = round.responses.size === 0 && round.waiting.size === 0;
     for (const [i, node] of usable.slice(0, count).entries())
-      this.#ask({ round, node, reads: round.reads }, isFirst && i === 0);
+      this.#query({ round, node, reads: round.reads }, isFirst && i === 0);
   }
 
-  #ask(what: Omit<RoundAsk, 'sinceMs'>, withRecords: boolean): void {
+  #query(what: Omit<RoundRequest, 'sinceMs'>, withRecords: boolean): void {
     const { round, node, reads } = what;
     const id = this.#wait(what);
     const questions = reads.map(({ question }) => question);
@@ -194,20 +193,20 @@ export class KeyReads {
     this.#ports.ask(id, node, { questions, withRecords, replicas: replicas.length, deadlineMs });
   }
 
-  /** The number of an ask that its round waits for. */
-  #wait(what: Omit<RoundAsk, 'sinceMs'>): number {
-    const id = this.#nextAsk++;
+  /** Registers a request that the round waits for, and returns its ID. */
+  #wait(what: Omit<RoundRequest, 'sinceMs'>): number {
+    const id = this.#nextRequest++;
     const ask = { sinceMs: this.#ports.elapsedMs(), ...what };
     what.round.waiting.set(id, ask);
-    this.#asks.set(id, ask);
+    this.#requests.set(id, ask);
     return id;
   }
 
-  /** The ask with this number, once; undefined where nobody waits for it any more. */
-  #take(id: number): RoundAsk | undefined {
-    const ask = this.#asks.get(id);
+  /** Removes and returns a pending request; undefined if it is no longer awaited. */
+  #take(id: number): RoundRequest | undefined {
+    const ask = this.#requests.get(id);
     if (ask === undefined) return undefined;
-    this.#asks.delete(id);
+    this.#requests.delete(id);
     ask.round.waiting.delete(id);
     return ask;
   }
@@ -217,22 +216,22 @@ export class KeyReads {
     if (round.phase === 'asking')
       for (const ask of round.waiting.values())
         if (ask.node !== this.#ports.self) this.#speculation.givenUp(ask, nowMs);
-    for (const id of round.waiting.keys()) this.#asks.delete(id);
+    for (const id of round.waiting.keys()) this.#requests.delete(id);
     round.waiting.clear();
   }
 
-  /** Somebody else is asked in its place; what it held, or was to be given, is read anew without it. */
-  #leave({ round, node, reads }: RoundAsk): void {
+  /** Replaces a failed replica. After the query phase, the affected reads restart without it. */
+  #leave({ round, node, reads }: RoundRequest): void {
     if (round.phase === 'asking') {
       round.excluded.set(node, 'failed');
-      if (round.answers.size + round.waiting.size < round.needed) this.#askMore(round, 1);
+      if (round.responses.size + round.waiting.size < round.needed) this.#queryMore(round, 1);
       return;
     }
     this.#again(round, reads, { node, why: 'failed' });
     this.#proceed(round);
   }
 
-  /** Takes reads out of a round, and reads them anew: without a node, where one is named. */
+  /** Removes reads from a round and requeues them, optionally excluding a node. */
   #again(
     round: KeyReadRound,
     reads: readonly PendingRead[],
@@ -254,25 +253,25 @@ export class KeyReads {
   #proceed(round: KeyReadRound): void {
     for (const { isExtra } of round.waiting.values()) if (!isExtra) return;
     if (round.phase === 'fetching') this.#repair(round);
-    else this.#answer(round);
+    else this.#respond(round);
   }
 
   #merge(round: KeyReadRound): void {
     this.#forget(round);
     round.phase = 'fetching';
-    round.winners = round.reads.map((_, i) => winnerOf(round.answers, i));
+    round.winners = round.reads.map((_, i) => winnerOf(round.responses, i));
     const { reads } = round;
     for (const [i, read] of reads.entries()) {
       if (round.winners[i] !== undefined || read.question.key[0] !== APPEND_NAMESPACE) continue;
-      const trimmed = trimmedAppend(round.answers, i);
+      const trimmed = trimmedAppend(round.responses, i);
       if (trimmed !== undefined) round.trimmed.set(read, trimmed);
     }
-    // Whoever does not know the holder of a key does not count, nor who has no vote on its partition.
-    for (const [node, { states }] of round.answers) {
+    // A replica does not count if it does not know the key's state or is recovering the partition.
+    for (const [node, { states }] of round.responses) {
       const unknown = reads.filter((_, i) => states[i] === 'unknown');
       if (unknown.length > 0) this.#again(round, unknown, { node, why: 'failed' });
-      const voteless = reads.filter((_, i) => states[i] === 'no vote');
-      if (voteless.length > 0) this.#again(round, voteless, { node, why: 'no vote' });
+      const recovering = reads.filter((_, i) => states[i] === 'no vote');
+      if (recovering.length > 0) this.#again(round, recovering, { node, why: 'no vote' });
     }
     const unread = new Map<string, PendingRead[]>();
     for (const [i, winner] of round.winners.entries()) {
@@ -280,16 +279,16 @@ export class KeyReads {
       const read = round.reads[i] as PendingRead;
       unread.set(winner.holder, [...(unread.get(winner.holder) ?? []), read]);
     }
-    for (const [node, wanted] of unread) this.#ask({ round, node, reads: wanted }, true);
+    for (const [node, wanted] of unread) this.#query({ round, node, reads: wanted }, true);
     this.#proceed(round);
   }
 
   /**
-   * The holder may hold something newer by now, which nobody else has then, or nothing. An answer has room for so
-   * many records: those behind the last that it gives are read anew, together with what has come meanwhile. They
-   * get nearer to the front each time, so this ends.
+   * Handles fetched records. By now the holder may have a newer record, which the others then lack, or none.
+   * Records that did not fit in the response are requeued. They move closer to the front each time, so this
+   * terminates.
    */
-  #fetched({ round, node, reads }: RoundAsk, { states, frames }: KeyResponses): void {
+  #fetched({ round, node, reads }: RoundRequest, { states, frames }: KeyResponses): void {
     const unread: PendingRead[] = [];
     const leftOut: PendingRead[] = [];
     const last = lastGiven(frames);
@@ -303,7 +302,7 @@ export class KeyReads {
       if (order < 0) unread.push(read);
       else if (frame === undefined) (last !== -1 && i > last ? leftOut : unread).push(read);
       else if (isHeld) {
-        const others = [...round.answers.keys()].filter((other) => other !== node);
+        const others = [...round.responses.keys()].filter((other) => other !== node);
         const lacking = order === 0 ? winner.lacking : others;
         round.winners[at] = { ...winner, holding, frame, lacking };
       }
@@ -318,37 +317,37 @@ export class KeyReads {
     const repairs = round.repair === 'off' ? NO_REPAIRS : keyRepairs(round);
     const isAwaited = round.repair === 'blocking';
     const numbered = repairs.map(({ node, reads, groups }) => {
-      const id = isAwaited ? this.#wait({ round, node, reads }) : this.#nextAsk++;
+      const id = isAwaited ? this.#wait({ round, node, reads }) : this.#nextRequest++;
       return { id, node, groups, reads };
     });
     for (const { id, node, groups, reads } of numbered) this.#ports.give(id, node, groups, reads);
-    if (round.waiting.size === 0) this.#answer(round);
-    else this.#askExtra(round);
+    if (round.waiting.size === 0) this.#respond(round);
+    else this.#queryExtra(round);
   }
 
-  /** Where each record is lacked by one replica, one that was not asked yet may make up for it, for all or for none. */
-  #askExtra(round: KeyReadRound): void {
-    // Nobody slows down for a replica that takes its repairs slowly: then reads wait for it again.
+  /** If only one replica lacks each record, an unqueried replica can complete the quorum, for all or none. */
+  #queryExtra(round: KeyReadRound): void {
+    // Backpressure: if a replica falls behind on repairs, reads wait for it again.
     if (this.#unawaited.size >= LIMITS.unansweredReadRoundsMax) return;
     const lacked = round.reads.filter((_, i) => (round.winners[i]?.lacking.length ?? 0) > 0);
     if (round.winners.some((winner) => (winner?.lacking.length ?? 0) > 1)) return;
     const [node] = this.#usable(round);
-    if (node !== undefined) this.#ask({ round, node, reads: lacked, isExtra: true }, false);
+    if (node !== undefined) this.#query({ round, node, reads: lacked, isExtra: true }, false);
   }
 
-  #extraAnswered({ round, reads }: RoundAsk, answers: KeyResponses): void {
+  #extraResponded({ round, reads }: RoundRequest, responses: KeyResponses): void {
     for (const [i, read] of reads.entries()) {
       const winner = round.winners[round.reads.indexOf(read)];
-      // Read anew by now, or on as many replicas as it has to be.
+      // Already requeued, or already on enough replicas.
       if (winner === undefined || winner.repaired) continue;
-      if (!isHeldBy(answers, i, winner.holding)) return;
+      if (!isHeldBy(responses, i, winner.holding)) return;
     }
     for (const winner of round.winners) if (winner?.lacking.length === 1) winner.repaired = true;
     for (const id of round.waiting.keys()) this.#unawaited.add(id);
-    this.#answer(round);
+    this.#respond(round);
   }
 
-  #answer(round: KeyReadRound): void {
+  #respond(round: KeyReadRound): void {
     for (const [i, read] of round.reads.entries()) {
       const winner = round.winners[i];
       const trimmed = round.trimmed.get(read);
@@ -381,7 +380,7 @@ export class KeyReads {
 }
 
 const NO_REPAIRS: readonly KeyRepair<PendingRead>[] = [];
-/** The place of the last record that there is; -1 where there is none. */
+/** The index of the last frame present; -1 if there is none. */
 function lastGiven(frames: KeyResponses['frames']): number {
   let last = frames.length - 1;
   while (last >= 0 && frames[last] === undefined) last--;

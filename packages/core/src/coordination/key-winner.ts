@@ -1,4 +1,4 @@
-/** Which record holds a key, by the answers of several replicas, and which of them lack it. */
+/** Finds a key's winning record among replica responses, and the replicas that lack it. */
 import { compareHoldings, type KeyHolding } from '../protocol/key-claims.js';
 import { compareClaims } from '../record-key.js';
 import { compareVersions, type Version } from '../version.js';
@@ -13,23 +13,23 @@ export interface Winner {
 }
 
 /**
- * Of the replicas' answers to one question the holder with the highest claim; nobody where that is trimmed. An append
- * that was made again may have been trimmed at a lower version than an earlier attempt has, which stays superseded.
+ * Returns the record with the highest claim for query `i`, or undefined if it is trimmed. A retried append
+ * may be trimmed at a lower version than an earlier attempt, which stays superseded.
  */
-export function winnerOf(answers: ReadonlyMap<string, KeyResponses>, i: number): Winner | undefined {
-  const trimmedTo = trimmedToOf(answers, i);
+export function winnerOf(responses: ReadonlyMap<string, KeyResponses>, i: number): Winner | undefined {
+  const trimmedTo = trimmedToOf(responses, i);
   let best: { holding: KeyHolding; node: string } | undefined;
-  for (const [node, { states }] of answers) {
+  for (const [node, { states }] of responses) {
     const state = states[i];
     if (state === undefined || typeof state === 'string') continue;
-    if (state.version.counter > trimmedTo && isPurged(answers, i, state.version)) continue;
+    if (state.version.counter > trimmedTo && isPurged(responses, i, state.version)) continue;
     if (best === undefined || compareHoldings(state, best.holding) > 0) best = { holding: state, node };
   }
   if (best === undefined || best.holding.version.counter <= trimmedTo) return undefined;
   const { holding, node } = best;
   let frame: Uint8Array | undefined;
   const lacking: string[] = [];
-  for (const [other, { states, frames }] of answers) {
+  for (const [other, { states, frames }] of responses) {
     const state = states[i];
     const holds = state !== undefined && typeof state !== 'string' && compareHoldings(state, holding) === 0;
     if (holds) frame ??= frames[i];
@@ -38,42 +38,42 @@ export function winnerOf(answers: ReadonlyMap<string, KeyResponses>, i: number):
   return { holding, frame, holder: node, lacking, repaired: false };
 }
 
-/** What replicas say of an append that none of them holds any more. */
+/** What the replicas remember about a trimmed append. */
 export interface TrimmedAppend {
-  /** Of its record; the lowest where nobody remembers. */
+  /** The record's version; VERSION_LOWEST if no replica remembers it. */
   readonly version: Version;
-  /** Replicas that held this very record. */
+  /** Number of replicas that held this exact record. */
   readonly holders: number;
-  /** Replicas that have never held any. */
+  /** Number of replicas that never held a record with this key. */
   readonly strangers: number;
 }
 
-/** Undefined where no replica has held it, or may have. */
+/** Returns undefined if every replica is certain that it never held the append. */
 export function trimmedAppend(
-  answers: ReadonlyMap<string, KeyResponses>,
+  responses: ReadonlyMap<string, KeyResponses>,
   i: number,
 ): TrimmedAppend | undefined {
   let strangers = 0;
-  const told: KeyHolding[] = [];
-  for (const { states } of answers.values()) {
+  const reported: KeyHolding[] = [];
+  for (const { states } of responses.values()) {
     const state = states[i];
     if (state === 'absent') strangers++;
-    else if (state !== undefined && typeof state !== 'string') told.push(state);
+    else if (state !== undefined && typeof state !== 'string') reported.push(state);
   }
-  const [first, ...others] = told;
+  const [first, ...others] = reported;
   if (first === undefined) return undefined;
   const { version } = others.reduce((best, one) => (compareClaims(one, best) > 0 ? one : best), first);
-  const holders = told.filter((one) => compareVersions(one.version, version) === 0).length;
+  const holders = reported.filter((one) => compareVersions(one.version, version) === 0).length;
   return { version, holders, strangers };
 }
 
-function trimmedToOf(answers: ReadonlyMap<string, KeyResponses>, i: number): number {
+function trimmedToOf(responses: ReadonlyMap<string, KeyResponses>, i: number): number {
   let trimmedTo = 0;
-  for (const answer of answers.values()) trimmedTo = Math.max(trimmedTo, answer.trimmedTo[i] ?? 0);
+  for (const response of responses.values()) trimmedTo = Math.max(trimmedTo, response.trimmedTo[i] ?? 0);
   return trimmedTo;
 }
 
-/** Whether a replica's answer to a question is this very holder: something newer may be gone elsewhere. */
+/** Whether the replica holds exactly this record. A newer one does not count: it may be gone elsewhere. */
 export function isHeldBy({ states, trimmedTo }: KeyResponses, i: number, holding: KeyHolding): boolean {
   const state = states[i];
   if (state === undefined || typeof state === 'string') return false;
@@ -81,14 +81,15 @@ export function isHeldBy({ states, trimmedTo }: KeyResponses, i: number, holding
 }
 
 /**
- * Whether a replica has purged as far and does not hold it: then no replica did when it purged, and whoever said so told
- * of an earlier time. What has deleted it may be gone by now, and would not be found. Who has purged as far as that
- * replica and holds it knows better: then the other has lost it. An earlier purge, which the record outlived, proves nothing.
+ * Whether the record was deleted and its tombstone purged. If a replica has purged past the version and lacks
+ * it, no replica held it at purge time, so a response that reports it is stale. The exception is a holder
+ * that has purged at least as far: then the other replica lost the record. Surviving an earlier purge proves
+ * nothing.
  */
-function isPurged(answers: ReadonlyMap<string, KeyResponses>, i: number, version: Version): boolean {
-  /** The highest purge watermarks of those that hold it, and of those that do not. */
+function isPurged(responses: ReadonlyMap<string, KeyResponses>, i: number, version: Version): boolean {
+  /** The highest purge watermarks among replicas that hold the record, and among those that lack it. */
   let [heldAt, lackedAt] = [0, 0];
-  for (const { states, purgedTo } of answers.values()) {
+  for (const { states, purgedTo } of responses.values()) {
     const state = states[i];
     if (state === undefined || state === 'unknown' || state === 'no vote') continue;
     const isHeld = state !== 'absent' && compareVersions(state.version, version) === 0;

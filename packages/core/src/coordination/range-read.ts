@@ -1,4 +1,4 @@
-/** One read of ranges: what it is at, whom it may ask, and what it asks next. */
+/** The state of one range read: its phase, its candidate replicas and its next request. */
 import { type ErrorShape, MendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import type { Listing, VersionRange } from '../protocol/listing.js';
@@ -29,7 +29,7 @@ export interface AdmittedRead {
   readonly end: (result: RangeReadResult) => void;
 }
 
-/** What a replica is asked; undefined where it is given records. */
+/** A request to a replica. `question` is undefined for a read repair. */
 interface RangeAsk {
   readonly node: string;
   readonly question: RangeRequest | undefined;
@@ -47,7 +47,7 @@ export class RangeRead extends ReplicaSelection<RangeAsk, RangeResponse> {
   readonly #ports: Pick<RangeReadPorts, 'self' | 'isAlive' | 'isInSyncOn'>;
   readonly #tasks: readonly RangeTask[];
   #page: { readonly node: string; readonly pages: readonly RangePage[] } | undefined;
-  /** Who takes part in the rounds of listings. */
+  /** The replicas that take part in the listing rounds. */
   #chosen: readonly string[] = [];
 
   constructor(ports: Pick<RangeReadPorts, 'self' | 'isAlive' | 'isInSyncOn'>, admitted: AdmittedRead) {
@@ -71,26 +71,26 @@ export class RangeRead extends ReplicaSelection<RangeAsk, RangeResponse> {
     return this.#tasks.map(({ outcome }) => outcome).filter((outcome) => outcome !== undefined);
   }
 
-  /** Whether anything of it is from this node, or may come from there. */
+  /** Whether the read has used this node or is waiting for it. */
   concerns(node: string): boolean {
-    const isAsked = [...this.waiting.values()].some((ask) => ask.node === node);
-    return isAsked || this.answers.has(node) || this.#page?.node === node || this.#chosen.includes(node);
+    const isQueried = [...this.waiting.values()].some((ask) => ask.node === node);
+    return isQueried || this.responses.has(node) || this.#page?.node === node || this.#chosen.includes(node);
   }
 
-  /** Who may still be asked in this phase. */
+  /** The replicas that can still be queried in this phase. */
   usable(): string[] {
     const isNodeInSync = (node: string) => this.#ports.isInSyncOn(this.partition, node);
     return this.candidates(this.#ports, isNodeInSync)
-      .filter((node) => this.#mayAnswer(node))
+      .filter((node) => this.#mayRespond(node))
       .filter((node) => this.phase !== 'digests' || this.#page?.node !== node);
   }
 
-  pagesQuestion(): RangeRequest {
+  pagesRequest(): RangeRequest {
     return { ask: 'pages', partition: this.partition, ranges: this.open.map(({ range }) => range) };
   }
 
-  /** About what the pages prove, above the watermark of who gave them: below it the others have nothing to say. */
-  digestsQuestion(node: string, pages: readonly RangePage[]): RangeRequest {
+  /** Requests digests of the ranges that the pages prove, above the trim watermark of their source. */
+  digestsRequest(node: string, pages: readonly RangePage[]): RangeRequest {
     this.#page = { node, pages };
     const { open } = this;
     const ranges = pages.map((page, i) => {
@@ -101,19 +101,21 @@ export class RangeRead extends ReplicaSelection<RangeAsk, RangeResponse> {
     return { ask: 'digests', partition: this.partition, ranges };
   }
 
-  /** Ranges of which the replicas hold the same have their outcomes. */
+  /** Settles the ranges on which the replicas agree. */
   compareDigests(): void {
     const { node = '', pages = [] } = this.#page ?? {};
     const { open } = this;
-    const others = [...this.answers.values()].flatMap((one) => (one.ask === 'digests' ? [one.digests] : []));
+    const others = [...this.responses.values()].flatMap((one) =>
+      one.ask === 'digests' ? [one.digests] : [],
+    );
     for (const [i, page] of pages.entries()) {
       const digests = others.map((all) => all[i]).filter((digest) => digest !== undefined);
       open[i]?.settle(page, digests);
     }
-    this.#chosen = [node, ...this.answers.keys()];
+    this.#chosen = [node, ...this.responses.keys()];
   }
 
-  /** Who is to list the open ranges: the same as before, as far as those are left. Throws where there are too few. */
+  /** Picks replicas to list the open ranges, preferring earlier choices. Throws if too few remain. */
   listers(): string[] {
     const usable = this.usable();
     if (usable.length < this.needed) throw this.tooFewLeft();
@@ -121,27 +123,27 @@ export class RangeRead extends ReplicaSelection<RangeAsk, RangeResponse> {
     return [...usable.filter(isChosen), ...usable.filter((node) => !isChosen(node))].slice(0, this.needed);
   }
 
-  listingsQuestion(): RangeRequest {
+  listingsRequest(): RangeRequest {
     return { ask: 'listings', partition: this.partition, ranges: this.open.map(({ range }) => range) };
   }
 
   /** Listings of the open ranges, by replica. */
   takeListings(): Map<string, readonly Listing[]> {
     const listings = new Map<string, readonly Listing[]>();
-    for (const [node, one] of this.answers) if (one.ask === 'listings') listings.set(node, one.listings);
+    for (const [node, one] of this.responses) if (one.ask === 'listings') listings.set(node, one.listings);
     this.#chosen = [...listings.keys()];
     return listings;
   }
 
-  /** An answer has to fit a message. Throws TOO_LARGE where it does not, and more is to come. */
+  /** Throws TOO_LARGE if the results so far exceed the message limit. Called while ranges remain open. */
   checkBytes(): void {
     let bytes = 0;
     for (const { frames } of this.outcomes) for (const { length } of frames) bytes += length;
     if (bytes > LIMITS.messageBytesMax)
-      throw new MendlogError('TOO_LARGE', 'the records of one read are over its limit: read fewer at once');
+      throw new MendlogError('TOO_LARGE', 'the result exceeds the size limit; read fewer records at once');
   }
 
-  /** It begins anew, without this node. */
+  /** Restarts the read, excluding this node. */
   restart(without: string): void {
     this.excluded.set(without, 'failed');
     for (const task of this.#tasks) task.outcome = undefined;
@@ -151,11 +153,11 @@ export class RangeRead extends ReplicaSelection<RangeAsk, RangeResponse> {
   }
 
   tooFewLeft(): MendlogError {
-    return this.tooFew(this.#ports, (node) => this.#mayAnswer(node));
+    return this.tooFew(this.#ports, (node) => this.#mayRespond(node));
   }
 
-  /** A peer that may have no vote says so itself. */
-  #mayAnswer(node: string): boolean {
+  /** A peer that may be recovering is still queried, since it reports its own state. */
+  #mayRespond(node: string): boolean {
     return node !== this.#ports.self || this.#ports.isInSyncOn(this.partition, node);
   }
 }

@@ -1,15 +1,15 @@
 /**
- * Coordinates reads of ranges: asks R replicas what they hold, gives asked replicas what they lack, and answers. With
- * blocking repair what an answer holds is on every asked replica, hence on a read quorum, before the caller sees it.
+ * Coordinates range reads: queries R replicas, repairs those that lack records, and responds. With blocking
+ * repair, every returned record is on a read quorum before the caller sees it.
  *
- *   page of the nearest --> digests of the others --equal--------------------------------------> answer
+ *   page of the nearest --> digests of the others --equal--------------------------------------> respond
  *                                                 \-> listings --> records --> keys --> repair --/
  *
- * Where the digests of all asked replicas are equal over what the page proves, it is the page of all. Only where they
- * differ do replicas list what they hold (listed-ranges.ts). "Absent" is an answer; a replica that fails or is slow is
- * replaced by another one as long as there are any. A record with a key that some replica lacks may be replaced by
- * another one: such keys are looked up. A synchronous state machine: events are its methods, what it wants done are calls
- * of its ports.
+ * If all digests match over the range that the page proves, the page is the result. Replicas list their
+ * records only where digests differ (listed-ranges.ts). "Absent" is a valid response; a replica that fails or
+ * is slow is replaced while others remain. A keyed record that some replica lacks may have been superseded,
+ * so its key is looked up. This is a synchronous state machine: its methods are events and its port calls are
+ * effects.
  */
 import { type Level, responsesNeeded } from '../consistency.js';
 import { MendlogError, toMendlogError } from '../errors.js';
@@ -31,14 +31,14 @@ export interface RangeReadRequest {
   readonly ranges: readonly VersionRange[];
   readonly level: Level;
   readonly repair: ReadRepairMode;
-  /** Who waits for the outcomes; a patient one unless told. */
+  /** Defaults to a caller that waits indefinitely. */
   readonly caller?: Caller | undefined;
 }
 
 interface Ask {
   readonly read: RangeRead;
   readonly node: string;
-  /** Undefined where it gives records. */
+  /** Undefined for a read repair. */
   readonly question: RangeRequest | undefined;
 }
 
@@ -46,9 +46,9 @@ export class RangeReads {
   readonly #ports: RangeReadPorts;
   readonly #keys: Pick<KeyReads, 'submit'>;
   readonly #reads = new Map<number, RangeRead>();
-  readonly #asks = new Map<number, Ask>();
+  readonly #requests = new Map<number, Ask>();
   #nextRead = 1;
-  #nextAsk = 1;
+  #nextRequest = 1;
 
   constructor(ports: RangeReadPorts, keys: Pick<KeyReads, 'submit'>) {
     this.#ports = ports;
@@ -63,12 +63,12 @@ export class RangeReads {
     return this.#reads.has(id);
   }
 
-  /** Calls back once, with an outcome for each range in order. Returns the read's number. */
-  submit(request: RangeReadRequest, answer: (result: RangeReadResult) => void): number {
+  /** Calls back once, with an outcome for each range in order. Returns the read's ID. */
+  submit(request: RangeReadRequest, respond: (result: RangeReadResult) => void): number {
     const id = this.#nextRead++;
     const { partition, ranges, level, repair, caller = PATIENT } = request;
     const end = (result: RangeReadResult) => {
-      answer(result);
+      respond(result);
       if (result.ok && this.#ports.comparesAll()) this.#compareAll(request);
     };
     try {
@@ -76,52 +76,52 @@ export class RangeReads {
       const needed = responsesNeeded(level, replicas.length);
       this.#begin({ id, partition, ranges, replicas, needed, repair, caller, end });
     } catch (thrown) {
-      answer({ ok: false, error: toMendlogError(thrown).toShape() });
+      respond({ ok: false, error: toMendlogError(thrown).toShape() });
     }
     return id;
   }
 
-  /** Its caller has gone: it ends as REQUEST_TIMEOUT, and nothing more is asked or repaired for it. */
+  /** Ends an abandoned read with REQUEST_TIMEOUT, without further queries or repairs. */
   cancel(id: number): void {
     const read = this.#reads.get(id);
     if (read !== undefined) this.#fail(read, callerGone());
   }
 
-  answered(id: number, answer: RangeResponse): void {
+  answered(id: number, response: RangeResponse): void {
     const ask = this.#take(id);
     if (ask?.question === undefined) return;
     const { read, node, question } = ask;
     this.#within(read, () => {
       try {
-        checkRangeResponse(question, answer);
+        checkRangeResponse(question, response);
       } catch {
         this.#leave(ask);
         return;
       }
-      if (question.ask === 'frames' && answer.ask === 'frames') {
-        read.round?.fetched(node, question.versions, answer);
+      if (question.ask === 'frames' && response.ask === 'frames') {
+        read.round?.fetched(node, question.versions, response);
         this.#fetch(read);
         return;
       }
-      read.answers.set(node, answer);
-      if (answer.ask === 'pages') this.#paged(read, node, answer.pages);
-      else if (answer.ask === 'digests' && read.answers.size + 1 >= read.needed) this.#compare(read);
-      else if (answer.ask === 'listings' && read.answers.size >= read.needed) this.#merge(read);
+      read.responses.set(node, response);
+      if (response.ask === 'pages') this.#paged(read, node, response.pages);
+      else if (response.ask === 'digests' && read.responses.size + 1 >= read.needed) this.#compare(read);
+      else if (response.ask === 'listings' && read.responses.size >= read.needed) this.#merge(read);
     });
   }
 
-  /** A node did not answer, or did not store what it was given; or its answer is that it has no vote. */
+  /** A node did not respond, did not store a repair, or reported that it is recovering. */
   failed(id: number, why: Exclusion = 'failed'): void {
     const ask = this.#take(id);
     if (ask !== undefined) this.#within(ask.read, () => this.#leave(ask, why));
   }
 
-  /** A node has another store than before: nobody holds what the one before has told of. Such reads are made anew. */
+  /** A node's store was replaced, so its earlier responses are void. The affected reads are restarted. */
   storeReplaced(node: string): void {
     for (const read of [...this.#reads.values()].filter((one) => one.concerns(node)))
       this.#within(read, () => {
         read.restart(node);
-        this.#askPage(read);
+        this.#queryPage(read);
       });
   }
 
@@ -131,7 +131,7 @@ export class RangeReads {
       this.#within(ask.read, () => this.#settle(ask.read, true));
   }
 
-  /** Those asked take long: one more is asked, if there is one. */
+  /** The queried replicas are slow, so one more is queried if available. */
   isSlow(id: number): void {
     const read = this.#reads.get(id);
     if (read === undefined) return;
@@ -139,37 +139,40 @@ export class RangeReads {
       this.#fail(read, callerGone());
       return;
     }
-    const asked = [...read.waiting.values()];
-    for (const { node } of asked) read.late.add(node);
-    const [question] = asked.map((ask) => ask.question);
+    const requested = [...read.waiting.values()];
+    for (const { node } of requested) read.late.add(node);
+    const [request] = requested.map((ask) => ask.question);
     const [node] = read.usable();
-    if (node === undefined || question === undefined || question.ask === 'frames') return;
-    this.#ask(read, node, question);
+    if (node === undefined || request === undefined || request.ask === 'frames') return;
+    this.#query(read, node, request);
   }
 
   timeUp(id: number): void {
     const read = this.#reads.get(id);
     if (read === undefined) return;
     const waiting = [...read.waiting.values()].map(({ node }) => node).join(', ');
-    this.#fail(read, new MendlogError('READ_TIMEOUT', `${waiting || 'the replicas'} did not answer in time`));
+    this.#fail(
+      read,
+      new MendlogError('READ_TIMEOUT', `${waiting || 'the replicas'} did not respond in time`),
+    );
   }
 
   #begin(admitted: AdmittedRead): void {
     if (this.#reads.size >= LIMITS.rangeReadsMax)
-      throw new MendlogError('OVERLOADED', 'too many reads of ranges are under way; try again later');
+      throw new MendlogError('OVERLOADED', 'too many range reads are in progress; try again later');
     const { id, caller, needed } = admitted;
     if (caller.isCancelled) throw callerGone();
     const read = new RangeRead(this.#ports, admitted);
     this.#reads.set(id, read);
     this.#ports.startTimers(id, caller.deadlineMs);
     this.#within(read, () => {
-      if (read.open.length === 0) this.#answer(read);
+      if (read.open.length === 0) this.#respond(read);
       else if (read.usable().length < needed) throw read.tooFewLeft();
-      else this.#askPage(read);
+      else this.#queryPage(read);
     });
   }
 
-  /** Compares all live replicas behind the answer; what goes wrong there is anti-entropy's to mend. */
+  /** Compares all live replicas in the background. Failures are left to anti-entropy. */
   #compareAll({ partition, ranges }: RangeReadRequest): void {
     const replicas = this.#ports.replicaSet(partition);
     const live = replicas.filter(
@@ -181,28 +184,28 @@ export class RangeReads {
     this.#begin({ id: this.#nextRead++, partition, ranges, replicas, needed, ...how });
   }
 
-  /** What goes wrong in one step ends the read; none is made that nobody waits for. */
+  /** Runs a step unless the read was abandoned. An error in the step fails the read. */
   #within(read: RangeRead, step: () => void): void {
     try {
       if (read.caller.isCancelled) throw callerGone();
       step();
     } catch (thrown) {
-      // Of one that is over, the caller has thrown.
+      // If the read has already ended, the error came from the caller's callback.
       if (read.isOver) throw thrown;
       this.#fail(read, toMendlogError(thrown));
     }
   }
 
-  #askPage(read: RangeRead): void {
+  #queryPage(read: RangeRead): void {
     this.#enter(read, 'page');
-    this.#askMore(read, 1, read.pagesQuestion());
+    this.#queryMore(read, 1, read.pagesRequest());
   }
 
   #paged(read: RangeRead, node: string, pages: readonly RangePage[]): void {
-    const question = read.digestsQuestion(node, pages);
+    const request = read.digestsRequest(node, pages);
     this.#enter(read, 'digests');
     if (read.needed === 1) this.#compare(read);
-    else this.#askMore(read, read.needed - 1, question);
+    else this.#queryMore(read, read.needed - 1, request);
   }
 
   #compare(read: RangeRead): void {
@@ -210,15 +213,15 @@ export class RangeReads {
     this.#proceed(read);
   }
 
-  /** Ranges without an outcome are listed; where there are none, the read is answered. */
+  /** Lists the ranges that have no outcome yet, or responds if there are none. */
   #proceed(read: RangeRead): void {
     if (read.open.length === 0) {
-      this.#answer(read);
+      this.#respond(read);
       return;
     }
     read.checkBytes();
     this.#enter(read, 'listings');
-    for (const node of read.listers()) this.#ask(read, node, read.listingsQuestion());
+    for (const node of read.listers()) this.#query(read, node, read.listingsRequest());
   }
 
   #merge(read: RangeRead): void {
@@ -236,7 +239,7 @@ export class RangeReads {
     this.#fetch(read);
   }
 
-  /** Fetches what is wanted, turn by turn: what one holder cannot give is asked of the next. */
+  /** Fetches the wanted records in rounds, trying the next holder for any that one cannot read. */
   #fetch(read: RangeRead): void {
     const round = read.round as ListedRanges;
     if (read.waiting.size > 0) return;
@@ -244,12 +247,12 @@ export class RangeReads {
     for (const [node, versions] of wanted) {
       for (let at = 0; at < versions.length; at += LIMITS.batchRecordsMax) {
         const part = versions.slice(at, at + LIMITS.batchRecordsMax);
-        this.#ask(read, node, { ask: 'frames', partition: read.partition, versions: part });
+        this.#query(read, node, { ask: 'frames', partition: read.partition, versions: part });
       }
     }
     if (wanted.size > 0) return;
     for (const node of round.makePages()) read.excluded.set(node, 'failed');
-    // What the disk of a replica has changed it gets again, whatever the mode.
+    // Corrupt records are always repaired, whatever the read repair mode.
     this.#give(read, round.unreadable(), false);
     this.#lookUpKeys(read, round);
   }
@@ -282,14 +285,14 @@ export class RangeReads {
     if (read.waiting.size === 0) this.#settle(read, false);
   }
 
-  /** Events may come in between where it is awaited, and not before this returns. */
+  /** Sends read repairs. If `isAwaited`, their results arrive as events after this returns. */
   #give(read: RangeRead, lacking: Lacking, isAwaited: boolean): void {
     for (const { node, groups } of recordRepairs(read.partition, lacking)) {
-      const id = this.#nextAsk++;
+      const id = this.#nextRequest++;
       if (isAwaited) {
         const ask = { read, node, question: undefined };
         read.waiting.set(id, ask);
-        this.#asks.set(id, ask);
+        this.#requests.set(id, ask);
       }
       this.#ports.give(id, node, groups);
     }
@@ -301,23 +304,23 @@ export class RangeReads {
     this.#proceed(read);
   }
 
-  #answer(read: RangeRead): void {
+  #respond(read: RangeRead): void {
     this.#close(read);
     read.end({ ok: true, outcomes: read.outcomes });
   }
 
-  /** Somebody else is asked in its place; what it was to give, or to be given, is listed anew without it. */
+  /** Replaces a failed replica. After a failed fetch or repair, the ranges are listed again without it. */
   #leave({ read, node, question }: Ask, why: Exclusion = 'failed'): void {
     read.excluded.set(node, why);
     switch (question?.ask) {
       case 'pages':
-        if (read.waiting.size === 0) this.#askMore(read, 1, question);
+        if (read.waiting.size === 0) this.#queryMore(read, 1, question);
         break;
       case 'digests':
-        if (read.answers.size + read.waiting.size + 1 < read.needed) this.#askMore(read, 1, question);
+        if (read.responses.size + read.waiting.size + 1 < read.needed) this.#queryMore(read, 1, question);
         break;
       case 'listings':
-        if (read.answers.size + read.waiting.size < read.needed) this.#askMore(read, 1, question);
+        if (read.responses.size + read.waiting.size < read.needed) this.#queryMore(read, 1, question);
         break;
       default:
         read.round = undefined;
@@ -325,39 +328,39 @@ export class RangeReads {
     }
   }
 
-  #askMore(read: RangeRead, count: number, question: RangeRequest): void {
+  #queryMore(read: RangeRead, count: number, request: RangeRequest): void {
     const usable = read.usable();
     if (usable.length < count) throw read.tooFewLeft();
-    for (const node of usable.slice(0, count)) this.#ask(read, node, question);
+    for (const node of usable.slice(0, count)) this.#query(read, node, request);
   }
 
-  #ask(read: RangeRead, node: string, question: RangeRequest): void {
-    const id = this.#nextAsk++;
+  #query(read: RangeRead, node: string, question: RangeRequest): void {
+    const id = this.#nextRequest++;
     const ask = { read, node, question };
     read.waiting.set(id, ask);
-    this.#asks.set(id, ask);
+    this.#requests.set(id, ask);
     const { replicas, caller } = read;
     this.#ports.ask(id, node, { question, replicas: replicas.length, deadlineMs: caller.deadlineMs });
   }
 
-  /** The ask with this number, once; undefined where nobody waits for it any more. */
+  /** Removes and returns a pending request; undefined if it is no longer awaited. */
   #take(id: number): Ask | undefined {
-    const ask = this.#asks.get(id);
+    const ask = this.#requests.get(id);
     if (ask === undefined) return undefined;
-    this.#asks.delete(id);
+    this.#requests.delete(id);
     ask.read.waiting.delete(id);
     return ask;
   }
 
   #enter(read: RangeRead, phase: Phase): void {
     this.#forget(read);
-    read.answers.clear();
+    read.responses.clear();
     read.phase = phase;
   }
 
   #forget(read: RangeRead): void {
     for (const id of read.waiting.keys()) {
-      this.#asks.delete(id);
+      this.#requests.delete(id);
       this.#ports.drop(id);
     }
     read.waiting.clear();
@@ -378,7 +381,7 @@ export class RangeReads {
 
 const NOTHING: Lacking = new Map();
 
-/** Throws what the look-up of a key failed with. */
+/** Rethrows the error of a failed key lookup. */
 function frameOf(outcome: KeyOutcome | undefined): Uint8Array | undefined {
   if (outcome?.ok === false) throw MendlogError.fromShape(outcome.error);
   return outcome?.frame;

@@ -1,15 +1,14 @@
 /**
- * Coordinates writes: gathers what waits into a group commit, gives it versions, has it stored here and on
- * the other primaries, and answers each request when enough replicas have flushed it.
+ * Coordinates writes: batches queued writes into a group commit, assigns versions, stores it on the replicas,
+ * and responds to each request once enough replicas have flushed it.
  *
- *   submit --> queue --> [ counter round --> versions --> store here | at peers | hints ] --> answer
- *                         \____________ one group commit, several under way ____________/
+ *   submit --> queue --> [ counter round --> versions --> store here | at peers | hints ] --> respond
+ *                         \____________ one group commit, several in flight ____________/
  *
- * A synchronous state machine: events are its methods, what it wants done are calls of its ports. A write
- * joins only a round that begins after the write arrived: the group is closed before its round begins. Rounds
- * overlap and may end in any order; versions are given in the order of the groups, so that what a client sends
- * one after another is ordered as it was sent. A commit that comes while nothing else is under way goes without a
- * round: see fast-path-write.ts.
+ * A synchronous state machine: its methods are events and its port calls are effects. A write joins only a
+ * counter round that starts after it arrived, because a commit is closed before its round starts. Rounds
+ * overlap and finish in any order, but versions are assigned in commit order, so a client's writes are
+ * ordered as sent. A lone commit may skip the round: see fast-path-write.ts.
  */
 import { MendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
@@ -18,15 +17,15 @@ import { BufferViews } from '../protocol/buffer-views.js';
 import type { PackedGroup } from '../protocol/packed.js';
 import { checkFrame } from '../record.js';
 import { AssignedHeads } from './assigned-heads.js';
-import { type Commit, groupsOf, isAnswered, refuseSome } from './commit.js';
+import { type Commit, groupsOf, hasAllOutcomes, refuseSome } from './commit.js';
 import { hintsFor } from './commit-hints.js';
 import { CounterRound, type HeadsRequest, NO_VOTE } from './counter-round.js';
-import type { Proposal } from './fast-path-write.js';
+import type { FastPathWrite } from './fast-path-write.js';
 import { cohortsOf, type PendingWrite, partitionsOf, splitCohort } from './group-commit.js';
 import { countTooLate, type RefusingMark } from './stale-writes.js';
 import { VersionSequencer } from './version-sequencer.js';
 import type { WriteOutcome } from './write.js';
-import { answerOf, countAnswer, loseAnswer, settleCohort } from './write-outcomes.js';
+import { countResponse, responseOf, settleCohort, withdrawAcknowledgement } from './write-outcomes.js';
 import type { WritePorts } from './write-ports.js';
 import { WriteQueue, type WriteRequest } from './write-queue.js';
 
@@ -35,7 +34,7 @@ export class WriteCoordinator {
   readonly #heads: AssignedHeads;
   readonly #queue: WriteQueue;
   readonly #commits = new Map<number, Commit>();
-  readonly #turns: VersionSequencer;
+  readonly #sequencer: VersionSequencer;
   #inFlight = 0;
   #nextCommit = 1;
   #isScheduled = false;
@@ -44,29 +43,29 @@ export class WriteCoordinator {
     this.#ports = ports;
     this.#heads = new AssignedHeads((partition) => ports.storedHead(partition));
     this.#queue = new WriteQueue(ports, this.#heads);
-    this.#turns = new VersionSequencer(ports, this.#heads, (commit) => this.#replicate(commit));
+    this.#sequencer = new VersionSequencer(ports, this.#heads, (commit) => this.#replicate(commit));
   }
 
   get queuedBytes(): number {
     return this.#queue.bytes;
   }
 
-  /** More comes than goes: what is less important than writes is to wait. */
+  /** True if writes arrive faster than they complete. Lower-priority work should wait. */
   get isOverloaded(): boolean {
     return this.#queue.isStalled;
   }
 
-  /** Nothing is queued and every replica has answered. */
+  /** Nothing is queued and every replica has responded. */
   get isIdle(): boolean {
     return this.#queue.length === 0 && this.#commits.size === 0;
   }
 
-  /** The highest counter this node knows of: stored, or given to a write that is under way. */
+  /** The highest counter this node knows: stored, or assigned to a write in flight. */
   head(partition: string): number {
     return this.#heads.head(partition);
   }
 
-  /** What this node tells a counter round: its highest counters, or NO_VOTE. */
+  /** This node's response to a counter round: per partition, its highest counter or NO_VOTE. */
   reportHeads(partitions: readonly string[]): number[] {
     const { self } = this.#ports;
     return partitions.map((partition) =>
@@ -75,15 +74,15 @@ export class WriteCoordinator {
   }
 
   /** Calls back once, with an outcome for each group in order. */
-  submit(request: WriteRequest, answer: (outcomes: WriteOutcome[]) => void): void {
-    this.#queue.submit(request, answer);
+  submit(request: WriteRequest, respond: (outcomes: WriteOutcome[]) => void): void {
+    this.#queue.submit(request, respond);
     if (this.#queue.length === 0 || this.#isScheduled) return;
     this.#isScheduled = true;
-    // Everything that arrives in this turn of the event loop joins one commit.
+    // Everything that arrives in this event-loop iteration joins one commit.
     this.#ports.schedule();
   }
 
-  /** Begins as many group commits as may be under way. */
+  /** Starts as many group commits as the in-flight limits allow. */
   pump(): void {
     this.#isScheduled = false;
     while (
@@ -97,26 +96,26 @@ export class WriteCoordinator {
     this.#queue.turned();
   }
 
-  headsReceived(id: number, question: HeadsRequest, heads: readonly number[]): void {
+  headsReceived(id: number, request: HeadsRequest, heads: readonly number[]): void {
     const commit = this.#commits.get(id);
-    if (commit !== undefined) this.#turns.headsReceived(commit, question, heads);
+    if (commit !== undefined) this.#sequencer.headsReceived(commit, request, heads);
   }
 
-  headsFailed(id: number, question: HeadsRequest): void {
+  headsFailed(id: number, request: HeadsRequest): void {
     const commit = this.#commits.get(id);
-    if (commit !== undefined) this.#turns.headsFailed(commit, question);
+    if (commit !== undefined) this.#sequencer.headsFailed(commit, request);
   }
 
-  /** A replica takes long: the next commit does not wait for this one. */
+  /** A replica is slow, so the next commit does not wait for this one. */
   isSlow(id: number): void {
     const commit = this.#commits.get(id);
     if (commit === undefined) return;
     this.#release(commit);
-    this.#turns.isSlow(commit);
+    this.#sequencer.isSlow(commit);
     this.pump();
   }
 
-  /** What a peer says to a proposal: whether it has a vote on all these partitions, and knows no counter as high. */
+  /** Whether to accept a fast-path write: this node must be in sync and know no counter as high. */
   accepts(groups: readonly PackedGroup[]): boolean {
     const { self } = this.#ports;
     const views = new BufferViews();
@@ -127,33 +126,33 @@ export class WriteCoordinator {
     );
   }
 
-  /** A peer has refused a proposal, and stored nothing. */
+  /** A peer refused a fast-path write and stored nothing. */
   proposalRefused(id: number, node: string): void {
-    this.#turns.proposalRefused();
+    this.#sequencer.proposalRefused();
     const commit = this.#commits.get(id);
-    if (commit?.proposal === undefined) return;
-    if (commit.proposal.verdict === 'proven') this.#ports.storeAt(commit.id, node, groupsOf(commit, node));
+    if (commit?.fastPath === undefined) return;
+    if (commit.fastPath.verdict === 'proven') this.#ports.storeAt(commit.id, node, groupsOf(commit, node));
     else {
-      commit.proposal.refused(node);
-      this.#judge(commit, commit.proposal);
+      commit.fastPath.refused(node);
+      this.#judge(commit, commit.fastPath);
     }
   }
 
   stored(id: number, node: string, { trimmed, fenced }: Pick<ApplyResult, 'trimmed' | 'fenced'>): void {
     const commit = this.#commits.get(id);
     if (commit === undefined) return;
-    if (commit.proposal?.verdict === 'open') this.#prove(commit, commit.proposal, node);
+    if (commit.fastPath?.verdict === 'open') this.#prove(commit, commit.fastPath, node);
     for (const { partition, fencedTo } of fenced)
       this.#tooLate(commit, node, { code: 'FENCED', partition, upTo: fencedTo });
     for (const { partition, trimmedTo } of trimmed) {
       this.#tooLate(commit, node, { code: 'TRIMMED', partition, upTo: trimmedTo });
       this.#ports.takeOverTrim({ partition, trimmedTo });
     }
-    for (const cohort of commit.cohorts) countAnswer(cohort, { node, self: this.#ports.self });
-    this.#answered(commit, node);
+    for (const cohort of commit.cohorts) countResponse(cohort, { node, self: this.#ports.self });
+    this.#responded(commit, node);
   }
 
-  /** A trim or a fence came in between. What is written from now on lies above it. */
+  /** A trim or fence overtook the write. Later writes get counters above it. */
   #tooLate(commit: Commit, node: string, mark: RefusingMark): void {
     this.#heads.learn([mark.partition], [mark.upTo]);
     countTooLate(commit, { node, self: this.#ports.self }, mark);
@@ -162,34 +161,31 @@ export class WriteCoordinator {
   notStored(id: number, node: string, failure: MendlogError): void {
     const commit = this.#commits.get(id);
     if (commit === undefined) return;
-    if (commit.proposal?.verdict === 'open') {
-      commit.proposal.failed(node, failure);
-      this.#judge(commit, commit.proposal);
+    if (commit.fastPath?.verdict === 'open') {
+      commit.fastPath.failed(node, failure);
+      this.#judge(commit, commit.fastPath);
       return;
     }
-    for (const cohort of commit.cohorts) countAnswer(cohort, { node, self: this.#ports.self, failure });
-    // What was to be carried for others and could not be kept is not tried again: the writer has been told so.
+    for (const cohort of commit.cohorts) countResponse(cohort, { node, self: this.#ports.self, failure });
+    // Hints that carry records are not retried after a local failure, which the writer has seen.
     const hints =
       node === this.#ports.self
         ? commit.hints.filter(({ payload }) => payload === undefined)
         : hintsFor(commit.cohorts, node, this.#ports);
     for (const hint of hints) this.#ports.keepHint(hint);
-    this.#answered(commit, node);
+    this.#responded(commit, node);
   }
 
   /**
-   * A node has another store than before. What the one before has acknowledged is lost with it, and counts no more: writes
-   * whose outcome is not known yet do without it, and hints are kept for the new one.
+   * A node's store was replaced, so its acknowledgements are lost. Pending writes stop counting them, and
+   * hints are kept for the new store.
    */
   storeReplaced(node: string): void {
-    const failure = new MendlogError(
-      'CONNECTION_LOST',
-      `${node} has another store than it had when it was asked`,
-    );
+    const failure = new MendlogError('CONNECTION_LOST', `the store of ${node} was replaced during the write`);
     for (const commit of [...this.#commits.values()]) {
       if (!commit.isVersioned) continue;
-      if (commit.unanswered.has(node)) this.notStored(commit.id, node, failure);
-      else if (loseAnswer(commit.cohorts, node, failure)) {
+      if (commit.pending.has(node)) this.notStored(commit.id, node, failure);
+      else if (withdrawAcknowledgement(commit.cohorts, node, failure)) {
         for (const hint of hintsFor(commit.cohorts, node, this.#ports)) this.#ports.keepHint(hint);
         this.#checkOver(commit);
       }
@@ -197,12 +193,12 @@ export class WriteCoordinator {
   }
 
   /**
-   * Other nodes are the primaries of the partition now: what those before acknowledge counts no more. What has no version yet is
-   * refused, and of the rest nobody knows.
+   * The partition's replica set changed, so acknowledgements from the old one no longer count. Writes without
+   * a version are rejected; the outcome of the others is unknown.
    */
   moved(partition: string): void {
     const isOpen = ({ group, isRefused }: PendingWrite) => group.partition === partition && !isRefused;
-    const why = `${partition} was given other replicas meanwhile`;
+    const why = `the replica set of ${partition} changed during the write`;
     const refusal = new MendlogError('UNAVAILABLE', `${why}: nothing was written`);
     this.#queue.refuse(partition, refusal);
     for (const commit of [...this.#commits.values()]) {
@@ -211,7 +207,7 @@ export class WriteCoordinator {
     }
   }
 
-  /** Ends writes that have versions, whatever replicas say later. */
+  /** Fails writes that already have versions, regardless of later responses. */
   #leaveBehind(commit: Commit, isLeft: (write: PendingWrite) => boolean, failure: MendlogError): void {
     const left = commit.cohorts
       .filter(({ isSettled }) => !isSettled)
@@ -235,22 +231,22 @@ export class WriteCoordinator {
     this.#checkOver(commit);
   }
 
-  /** Refuses what waits and what comes; what is under way goes on to its end. */
+  /** Rejects queued and future writes. Writes in flight run to completion. */
   close(): void {
     this.#queue.close();
   }
 
   #begin(writes: readonly PendingWrite[]): void {
     const cohorts = cohortsOf(writes, this.#ports);
-    const proposal = this.#turns.proposalFor(cohorts, this.#commits.values());
+    const fastPath = this.#sequencer.fastPathFor(cohorts, this.#commits.values());
     const commit: Commit = {
       id: this.#nextCommit++,
       writes,
       cohorts,
-      round: new CounterRound(proposal === undefined ? cohorts : [], this.#ports),
-      proposal,
+      round: new CounterRound(fastPath === undefined ? cohorts : [], this.#ports),
+      fastPath,
       isVersioned: false,
-      unanswered: new Set(),
+      pending: new Set(),
       hints: [],
       isDoneHere: false,
       isReleased: false,
@@ -258,49 +254,49 @@ export class WriteCoordinator {
     };
     this.#commits.set(commit.id, commit);
     this.#inFlight++;
-    this.#turns.add(commit);
+    this.#sequencer.add(commit);
   }
 
-  /** A peer has accepted it: from now on it is a commit as any other. */
-  #prove(commit: Commit, proposal: Proposal, node: string): void {
-    proposal.accepted(node);
+  /** A peer accepted the fast-path write, so it continues as a normal commit. */
+  #prove(commit: Commit, fastPath: FastPathWrite, node: string): void {
+    fastPath.accepted(node);
     this.#ports.storeHere(commit.id, groupsOf(commit, this.#ports.self), commit.hints);
-    for (const peer of proposal.refusers) this.#ports.storeAt(commit.id, peer, groupsOf(commit, peer));
-    for (const [peer, failure] of proposal.failures) this.notStored(commit.id, peer, failure);
-    this.#turns.decided(commit);
+    for (const peer of fastPath.refusers) this.#ports.storeAt(commit.id, peer, groupsOf(commit, peer));
+    for (const [peer, failure] of fastPath.failures) this.notStored(commit.id, peer, failure);
+    this.#sequencer.decided(commit);
   }
 
-  #judge(commit: Commit, proposal: Proposal): void {
-    const { verdict } = proposal;
+  #judge(commit: Commit, fastPath: FastPathWrite): void {
+    const { verdict } = fastPath;
     if (verdict === 'open') return;
-    if (verdict === 'unknown') this.#leaveInDoubt(commit, proposal);
-    else if (this.#turns.canRestart(commit)) this.#turns.restart(commit);
-    else this.#refuseProposed(commit);
-    this.#turns.decided(commit);
+    if (verdict === 'unknown') this.#leaveInDoubt(commit, fastPath);
+    else if (this.#sequencer.canRestart(commit)) this.#sequencer.restart(commit);
+    else this.#refuseFastPath(commit);
+    this.#sequencer.decided(commit);
   }
 
-  /** It lies nowhere, and those behind it have gone ahead while it was slow, or its writers are answered. */
-  #refuseProposed(commit: Commit): void {
-    const why = 'replicas know of higher counters, and later writes have gone ahead: nothing was written';
-    this.#endProposed(commit, 'refused', new MendlogError('UNAVAILABLE', why));
+  /** Rejects a refuted fast-path write that cannot restart: it was overtaken, or has timed out. */
+  #refuseFastPath(commit: Commit): void {
+    const why = 'replicas have higher counters and later writes overtook this one: nothing was written';
+    this.#endFastPath(commit, 'refused', new MendlogError('UNAVAILABLE', why));
   }
 
-  /** A peer may have it: it is not stored here, and no hint can be kept. */
-  #leaveInDoubt(commit: Commit, { failures }: Proposal): void {
-    this.#endProposed(
+  /** A peer may have the fast-path write. It is not stored locally, so no hint can be kept. */
+  #leaveInDoubt(commit: Commit, { failures }: FastPathWrite): void {
+    this.#endFastPath(
       commit,
       'failed',
-      [...failures.values()].find((failure) => answerOf(failure) === 'failed'),
+      [...failures.values()].find((failure) => responseOf(failure) === 'failed'),
     );
     this.#ports.mayDiffer(partitionsOf(commit.writes));
   }
 
-  #endProposed(commit: Commit, answer: 'refused' | 'failed', failure: MendlogError | undefined): void {
+  #endFastPath(commit: Commit, response: 'refused' | 'failed', failure: MendlogError | undefined): void {
     for (const cohort of commit.cohorts) {
-      for (const node of cohort.replicas) cohort.quorum.answer(node, answer);
+      for (const node of cohort.replicas) cohort.quorum.answer(node, response);
       settleCohort(cohort, failure);
     }
-    commit.unanswered.clear();
+    commit.pending.clear();
     commit.isDoneHere = true;
     this.#checkOver(commit);
   }
@@ -310,46 +306,46 @@ export class WriteCoordinator {
     const replicas = new Set(commit.cohorts.flatMap(({ replicas }) => replicas));
     if (replicas.size > 0) this.#ports.startTimer(commit.id, 'time-up');
     const down = [...replicas].filter((node) => !this.#ports.isAlive(node));
-    for (const node of replicas) if (!down.includes(node)) commit.unanswered.add(node);
-    // Known to be down: its hint is written with the records themselves.
+    for (const node of replicas) if (!down.includes(node)) commit.pending.add(node);
+    // Hints for replicas known to be down are written together with the records.
     commit.hints = down.flatMap((node) => hintsFor(commit.cohorts, node, this.#ports));
-    if (commit.hints.some(({ payload }) => payload !== undefined)) commit.unanswered.add(self);
+    if (commit.hints.some(({ payload }) => payload !== undefined)) commit.pending.add(self);
     for (const { isCarried, quorum, replicas: all } of commit.cohorts)
       if (isCarried && !all.some((node) => down.includes(node))) quorum.answer(self, 'refused');
-    commit.isDoneHere = !commit.unanswered.has(self);
-    // As a rule all replicas are given the same: then it is the same array.
+    commit.isDoneHere = !commit.pending.has(self);
+    // Usually all replicas get the same groups, so they share one array.
     const [first, ...others] = commit.cohorts;
     const same = first && others.length === 0 ? groupsOf(commit, first.replicas[0] ?? '') : undefined;
     const groupsFor = (node: string) =>
       same !== undefined && first?.replicas.includes(node) ? same : groupsOf(commit, node);
-    const isProposed = commit.proposal !== undefined;
-    for (const node of [...commit.unanswered]) {
+    const isFastPath = commit.fastPath !== undefined;
+    for (const node of [...commit.pending]) {
       if (node === self) continue;
-      if (isProposed) this.#ports.proposeAt(commit.id, node, groupsFor(node));
+      if (isFastPath) this.#ports.proposeAt(commit.id, node, groupsFor(node));
       else this.#ports.storeAt(commit.id, node, groupsFor(node));
     }
-    if (!commit.isDoneHere && !isProposed) this.#ports.storeHere(commit.id, groupsFor(self), commit.hints);
+    if (!commit.isDoneHere && !isFastPath) this.#ports.storeHere(commit.id, groupsFor(self), commit.hints);
     for (const node of down) {
       const failure = new MendlogError('UNREACHABLE', `node ${node} is not alive`);
-      for (const cohort of commit.cohorts) countAnswer(cohort, { node, self, failure, isAsked: false });
+      for (const cohort of commit.cohorts) countResponse(cohort, { node, self, failure, isQueried: false });
     }
     this.#checkOver(commit);
   }
 
-  #answered(commit: Commit, node: string): void {
-    commit.unanswered.delete(node);
+  #responded(commit: Commit, node: string): void {
+    commit.pending.delete(node);
     if (node === this.#ports.self) commit.isDoneHere = true;
     this.#checkOver(commit);
   }
 
-  /** The next commit may begin when all is answered and stored here; slow peers go on by themselves. */
+  /** The next commit may start once all outcomes are reported and stored locally. Slow peers finish later. */
   #checkOver(commit: Commit): void {
-    if (isAnswered(commit) && commit.isDoneHere && !commit.isOver) {
+    if (hasAllOutcomes(commit) && commit.isDoneHere && !commit.isOver) {
       commit.isOver = true;
       this.#ports.stopTimers(commit.id);
       this.#release(commit);
     }
-    if (commit.isOver && commit.unanswered.size === 0) this.#commits.delete(commit.id);
+    if (commit.isOver && commit.pending.size === 0) this.#commits.delete(commit.id);
     this.pump();
   }
 
@@ -360,7 +356,7 @@ export class WriteCoordinator {
   }
 }
 
-/** Of a group as a peer is sent it; the view is of the whole buffer in which it lies. Throws MALFORMED. */
+/** The first counter of a replicated group. `view` covers its whole buffer. Throws MALFORMED. */
 function firstCounterIn({ bytes, ends }: PackedGroup, view: DataView): number {
   return checkFrame(view, bytes.byteOffset, bytes.byteOffset + (ends[0] ?? 0));
 }

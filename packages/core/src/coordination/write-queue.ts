@@ -1,6 +1,6 @@
 /**
- * Writes that wait for a group commit. What could not be written anyway is refused before it waits, and what nobody waits for
- * any more before it is taken.
+ * Writes waiting for a group commit. Writes that cannot succeed are rejected before they are queued, and
+ * abandoned writes are dropped when they are dequeued.
  */
 
 import { BoundedQueue, tooMany } from '../bounded-queue.js';
@@ -17,18 +17,18 @@ import { refusedWrite, type WriteOptions, type WriteOutcome } from './write.js';
 import type { WritePorts } from './write-ports.js';
 
 export interface WriteRequest extends Omit<WriteOptions, 'level'> {
-  /** Drafts that are checked; they get their versions where they lie, and in a copy if these have to be given anew. */
+  /** Validated drafts. They are stamped with versions in place, or in a copy if versions are reassigned. */
   readonly groups: readonly PackedGroup[];
-  /** The level of a group's partition, where the call has none of its own. */
+  /** The call's consistency level, or else the partition's. */
   readonly levelOf: (partition: string) => WriteLevel;
-  /** Who waits for the outcomes; a patient one unless told. */
+  /** Defaults to a caller that waits indefinitely. */
   readonly caller?: Caller | undefined;
 }
 
-/** A group of a request, and what is looked up once for all of them. */
-interface AskedGroup {
+/** A group, with lookups that are shared across its request. */
+interface SubmittedGroup {
   readonly group: PackedGroup;
-  /** Of the whole buffer in which it lies. */
+  /** Covers the whole buffer that contains the group. */
   readonly view: DataView;
   /** How many of these nodes are alive. */
   readonly aliveOf: (nodes: readonly string[]) => number;
@@ -37,7 +37,7 @@ interface AskedGroup {
 export class WriteQueue {
   readonly #ports: WritePorts;
   readonly #heads: AssignedHeads;
-  readonly #line = new BoundedQueue<PendingWrite>({
+  readonly #queue = new BoundedQueue<PendingWrite>({
     itemsMax: LIMITS.writeQueueGroupsMax,
     bytesMax: LIMITS.writeQueueBytesMax,
     waitMsMax: LIMITS.queueWaitMsMax,
@@ -51,53 +51,53 @@ export class WriteQueue {
   }
 
   get length(): number {
-    return this.#line.length;
+    return this.#queue.length;
   }
 
   get bytes(): number {
-    return this.#line.bytes;
+    return this.#queue.bytes;
   }
 
-  /** More comes than goes. */
+  /** True if writes arrive faster than they complete. */
   get isStalled(): boolean {
-    return this.#line.isStalled;
+    return this.#queue.isStalled;
   }
 
   /** Calls back once, with an outcome for each group in order. */
-  submit(request: WriteRequest, answer: (outcomes: WriteOutcome[]) => void): void {
+  submit(request: WriteRequest, respond: (outcomes: WriteOutcome[]) => void): void {
     const { groups } = request;
     const outcomes = new Array<WriteOutcome>(groups.length);
     let open = groups.length;
     const end = (index: number, outcome: WriteOutcome) => {
       outcomes[index] = outcome;
-      if (--open === 0) answer(outcomes);
+      if (--open === 0) respond(outcomes);
     };
-    if (open === 0) answer(outcomes);
+    if (open === 0) respond(outcomes);
     const nowMs = this.#ports.elapsedMs();
     const views = new BufferViews();
     const aliveOf = this.#aliveCounter();
     for (let index = 0; index < groups.length; index++) {
       const group = groups[index] as PackedGroup;
       try {
-        const asked = { group, view: views.of(group), aliveOf };
-        const pending = this.#admit(asked, request, (outcome) => end(index, outcome));
-        this.#line.add(pending, group.bytes.length, nowMs);
+        const requested = { group, view: views.of(group), aliveOf };
+        const pending = this.#admit(requested, request, (outcome) => end(index, outcome));
+        this.#queue.add(pending, group.bytes.length, nowMs);
       } catch (thrown) {
         end(index, refusedWrite(toMendlogError(thrown)));
       }
     }
   }
 
-  /** The oldest writes that fit one commit. Those whose caller has gone are refused on the way. */
+  /** Dequeues the oldest writes that fit in one commit, rejecting abandoned ones. */
   takeGroup(): PendingWrite[] {
     const taken: PendingWrite[] = [];
     const gone: PendingWrite[] = [];
     let bytes = 0;
     let records = 0;
-    for (let write = this.#line.oldest; write !== undefined; write = this.#line.oldest) {
+    for (let write = this.#queue.oldest; write !== undefined; write = this.#queue.oldest) {
       const { group, caller } = write;
       if (write.isRefused) {
-        this.#line.takeOldest();
+        this.#queue.takeOldest();
         continue;
       }
       const isCancelled = caller.isCancelled;
@@ -105,7 +105,7 @@ export class WriteQueue {
         bytes + group.bytes.length <= LIMITS.batchBytesTarget &&
         records + group.ends.length <= LIMITS.batchRecordsMax;
       if (!isCancelled && taken.length > 0 && !fits) break;
-      this.#line.takeOldest();
+      this.#queue.takeOldest();
       if (isCancelled) gone.push(write);
       else {
         bytes += group.bytes.length;
@@ -117,25 +117,25 @@ export class WriteQueue {
     return taken;
   }
 
-  /** As many were taken as may be under way. */
+  /** Call after dequeuing as many writes as may be in flight. */
   turned(): void {
-    this.#line.turned(this.#ports.elapsedMs());
+    this.#queue.turned(this.#ports.elapsedMs());
   }
 
-  /** Refuses those of a partition that wait. */
+  /** Rejects a partition's queued writes. */
   refuse(partition: string, refusal: MendlogError): void {
-    for (const write of this.#line.items)
+    for (const write of this.#queue.items)
       if (write.group.partition === partition && !write.isRefused) refuseWrite(write, refusal);
   }
 
-  /** Refuses what waits and what comes. */
+  /** Rejects queued and future writes. */
   close(): void {
     this.#isClosed = true;
     const refusal = new MendlogError('CLOSED', 'the node is closing: nothing was written');
-    for (const write of this.#line.takeAll()) if (!write.isRefused) write.end(refusal, 0);
+    for (const write of this.#queue.takeAll()) if (!write.isRefused) write.end(refusal, 0);
   }
 
-  /** To be used at once. Lists of primaries are few, and as a rule the same array each: then each is looked at once. */
+  /** Counts live nodes, caching by array identity. The result is valid only for immediate use. */
   #aliveCounter(): (nodes: readonly string[]) => number {
     const counted = new Map<readonly string[], number>();
     return (nodes) => {
@@ -148,27 +148,26 @@ export class WriteQueue {
     };
   }
 
-  /** Refuses before anything is queued what could not be written anyway. */
+  /** Rejects a write that cannot succeed before it is queued. */
   #admit(
-    { group, view, aliveOf }: AskedGroup,
+    { group, view, aliveOf }: SubmittedGroup,
     { levelOf, order = 'real-time', caller = PATIENT }: WriteRequest,
-    answer: (outcome: WriteOutcome) => void,
+    respond: (outcome: WriteOutcome) => void,
   ): PendingWrite {
     if (this.#isClosed) throw new MendlogError('CLOSED', 'the node is closing');
-    if (!this.#line.hasRoom(group.bytes.length)) throw this.#line.refusal(this.#ports.elapsedMs());
+    if (!this.#queue.hasRoom(group.bytes.length)) throw this.#queue.refusal(this.#ports.elapsedMs());
     const level = levelOf(group.partition);
-    const primaries = this.#ports.replicaSet(group.partition);
-    const needed = acknowledgementsNeeded(level, primaries.length);
-    const isCarried = level === 'ANY' && !primaries.includes(this.#ports.self);
-    if (aliveOf(primaries) + (isCarried ? 1 : 0) < needed)
-      throw tooFewReplicas(this.#ports, primaries, needed);
+    const replicas = this.#ports.replicaSet(group.partition);
+    const needed = acknowledgementsNeeded(level, replicas.length);
+    const isCarried = level === 'ANY' && !replicas.includes(this.#ports.self);
+    if (aliveOf(replicas) + (isCarried ? 1 : 0) < needed) throw tooFewReplicas(this.#ports, replicas, needed);
     this.#raiseTo(group, view);
     // Below a majority of acknowledgements there is no real-time order to keep.
-    const inRealTime = order === 'real-time' && level !== 'ANY' && needed >= majorityOf(primaries.length);
+    const inRealTime = order === 'real-time' && level !== 'ANY' && needed >= majorityOf(replicas.length);
     const pending: PendingWrite = {
       group,
       caller,
-      primaries,
+      replicas,
       level,
       needed,
       isCarried,
@@ -176,21 +175,21 @@ export class WriteQueue {
       firstCounter: 0,
       isRefused: false,
       end: (result, acks) => {
-        if (result !== 'acknowledged') answer(refusedWrite(result));
+        if (result !== 'acknowledged') respond(refusedWrite(result));
         else {
           const { firstCounter } = pending;
-          answer({ ok: true, firstCounter, origin: this.#ports.incarnation, acks, level });
+          respond({ ok: true, firstCounter, origin: this.#ports.incarnation, acks, level });
         }
       },
     };
     return pending;
   }
 
-  /** Whoever writes has seen a counter, where the draft says so: what it caused is above. */
+  /** Raises the head to the counter the client has seen, so that the write is ordered after it. */
   #raiseTo({ partition, bytes }: PackedGroup, view: DataView): void {
     const floor = draftFloor(view, bytes.byteOffset);
     if (floor === 0) return;
-    // Anybody may say so, and counters are not given back.
+    // Any client can claim a counter, and counters never decrease, so the jump is limited.
     if (floor > this.#heads.head(partition) + LIMITS.floorJumpMax) {
       const why = `counter ${floor} is too far ahead of ${this.#heads.head(partition)}: nothing was written`;
       throw new MendlogError('CLOCK_JUMP', why);
@@ -201,10 +200,10 @@ export class WriteQueue {
 
 export function tooFewReplicas(
   ports: Pick<WritePorts, 'isAlive'>,
-  primaries: readonly string[],
+  replicas: readonly string[],
   needed: number,
 ): MendlogError {
-  const missing = primaries.filter((node) => !ports.isAlive(node));
+  const missing = replicas.filter((node) => !ports.isAlive(node));
   return new MendlogError(
     'UNAVAILABLE',
     `${needed} replicas are needed and ${missing.join(', ')} cannot be reached: nothing was written`,

@@ -1,17 +1,17 @@
 /**
- * The write accumulator: one write, its replicas' answers, and what they amount to.
+ * Counts replica responses to one write and decides its outcome.
  *
- * Pure: events in, state out. An acknowledgement means that the replica has flushed the record.
- * Once decided the verdict stays; later answers still tell which replicas need a hint.
+ * A pure state machine. An acknowledgement means that the replica has flushed the record. A verdict is final;
+ * later responses only determine which replicas need a hint.
  *
  *   waiting --acks = needed--> acknowledged
  *           --every replica refused------------------------------------> refused
  *           --so many failed that needed is out of reach, or time is up--> unknown
  *
- * There is no "failed": a write that was sent may surface later, so short of its level its
- * outcome is unknown, unless each replica has said that it stored nothing (as on a full disk).
- * While all answers say so, the last one is waited for even when the level is out of reach.
- * A write that cannot reach its level is refused before it is sent.
+ * There is no "failed" verdict: a write that was sent may surface later, so its outcome is unknown unless
+ * every replica reports that it stored nothing (a full disk, for example). While all responses so far are
+ * refusals, the rest are awaited even if the level is out of reach. A write that cannot reach its level is
+ * rejected before it is sent.
  */
 
 export type WriteVerdict = 'waiting' | 'acknowledged' | 'refused' | 'unknown';
@@ -19,24 +19,24 @@ export type ReplicaResponse = 'pending' | 'acknowledged' | 'refused' | 'failed';
 
 export class WriteQuorum {
   readonly needed: number;
-  readonly #answers = new Map<string, ReplicaResponse>();
+  readonly #responses = new Map<string, ReplicaResponse>();
   #acks = 0;
   #refusals = 0;
   #pending: number;
   #verdict: WriteVerdict = 'waiting';
 
-  /** `replicas` are those the write was sent to. */
+  /** `replicas` are the nodes the write was sent to. */
   constructor(replicas: readonly string[], needed: number) {
     this.needed = needed;
     this.#pending = replicas.length;
-    for (const replica of replicas) this.#answers.set(replica, 'pending');
+    for (const replica of replicas) this.#responses.set(replica, 'pending');
     this.#decide();
   }
 
-  /** Goes on by itself from what is known now. */
+  /** Returns an independent copy of the current state. */
   copy(): WriteQuorum {
     const copy = new WriteQuorum([], this.needed);
-    for (const [replica, answer] of this.#answers) copy.#answers.set(replica, answer);
+    for (const [replica, response] of this.#responses) copy.#responses.set(replica, response);
     copy.#acks = this.#acks;
     copy.#refusals = this.#refusals;
     copy.#pending = this.#pending;
@@ -52,21 +52,21 @@ export class WriteQuorum {
     return this.#acks;
   }
 
-  /** The first answer of a replica counts; a stranger's and a second one are ignored. */
-  answer(replica: string, answer: Exclude<ReplicaResponse, 'pending'>): WriteVerdict {
-    if (this.#answers.get(replica) !== 'pending') return this.#verdict;
-    this.#answers.set(replica, answer);
+  /** Records a replica's first response. Duplicates and responses from other nodes are ignored. */
+  answer(replica: string, response: Exclude<ReplicaResponse, 'pending'>): WriteVerdict {
+    if (this.#responses.get(replica) !== 'pending') return this.#verdict;
+    this.#responses.set(replica, response);
     this.#pending--;
-    if (answer === 'acknowledged') this.#acks++;
-    if (answer === 'refused') this.#refusals++;
+    if (response === 'acknowledged') this.#acks++;
+    if (response === 'refused') this.#refusals++;
     this.#decide();
     return this.#verdict;
   }
 
-  /** What a replica has acknowledged is lost. Returns whether that changes something: a verdict that is reached stays. */
+  /** Withdraws a replica's acknowledgement unless the verdict is final. Returns whether it did. */
   lose(replica: string): boolean {
-    if (this.#verdict !== 'waiting' || this.#answers.get(replica) !== 'acknowledged') return false;
-    this.#answers.set(replica, 'failed');
+    if (this.#verdict !== 'waiting' || this.#responses.get(replica) !== 'acknowledged') return false;
+    this.#responses.set(replica, 'failed');
     this.#acks--;
     this.#decide();
     return true;
@@ -80,11 +80,11 @@ export class WriteQuorum {
   #decide(): void {
     if (this.#verdict !== 'waiting') return;
     if (this.#acks >= this.needed) this.#verdict = 'acknowledged';
-    else if (this.#refusals > 0 && this.#refusals === this.#answers.size) this.#verdict = 'refused';
+    else if (this.#refusals > 0 && this.#refusals === this.#responses.size) this.#verdict = 'refused';
     else if (this.#acks + this.#pending < this.needed && !this.#mayBeRefused()) this.#verdict = 'unknown';
   }
 
   #mayBeRefused(): boolean {
-    return this.#refusals > 0 && this.#refusals + this.#pending === this.#answers.size;
+    return this.#refusals > 0 && this.#refusals + this.#pending === this.#responses.size;
   }
 }

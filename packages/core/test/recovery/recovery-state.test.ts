@@ -1,8 +1,8 @@
-// Who votes: a new cluster at once, a new store in an old one when it has caught up, and never on what it cannot know.
+// A new cluster is in sync immediately. A new store in an existing cluster must catch up first.
 import { describe, expect, test } from 'vitest';
 import { COMPARED_PAGE_MAX } from '../../src/recovery/catch-up.js';
 import type { HandshakeResponse } from '../../src/recovery/recovery-marker.js';
-import { HeldVotes } from './fake-recovery-ports.js';
+import { HeldRecovery } from './fake-recovery-ports.js';
 
 const BEATS_FOR_ALL = 4;
 const stranger = (node: string): HandshakeResponse => ({
@@ -13,15 +13,15 @@ const stranger = (node: string): HandshakeResponse => ({
 const newOne = (node: string): HandshakeResponse => ({ storeId: `${node}1`, votes: false, knows: 'nothing' });
 const NOTE = { storeId: 'a1', known: { b: 'b1', c: 'c1' } };
 
-function beats(node: HeldVotes, count = BEATS_FOR_ALL): void {
+function beats(node: HeldRecovery, count = BEATS_FOR_ALL): void {
   for (let i = 0; i < count; i++) node.votes.beat();
 }
 
-/** A new store in a cluster that has been there before; both peers are told of it. */
-function newcomer(options: ConstructorParameters<typeof HeldVotes>[0] = {}): HeldVotes {
-  const node = new HeldVotes(options);
+/** A new store in an existing cluster. Both peers know of it. */
+function newcomer(options: ConstructorParameters<typeof HeldRecovery>[0] = {}): HeldRecovery {
+  const node = new HeldRecovery(options);
   for (const other of node.ports.others) node.votes.welcomed(other, stranger(other));
-  // Those that were told before the last one are compared anew.
+  // Peers notified before the last one are compared again.
   const { tick } = node.votes;
   node.ports.comparisons.splice(
     0,
@@ -30,7 +30,7 @@ function newcomer(options: ConstructorParameters<typeof HeldVotes>[0] = {}): Hel
   return node;
 }
 
-test('store votes: a new store says what it is about to bring from whom, until it has', () => {
+test('recovery: a new store reports what it will fetch from which peer, until it has', () => {
   const node = newcomer();
   const { tick } = node.votes;
   const brings = () => ['p', 'q'].map((partition) => node.votes.brings(partition, 'b'));
@@ -39,36 +39,36 @@ test('store votes: a new store says what it is about to bring from whom, until i
   expect(brings()).toEqual([true, false]);
   node.votes.brought('p', 'b', tick);
   expect(brings()).toEqual([false, false]);
-  // Where nobody tells it who holds what it begins with nothing, and others may bring it.
-  const waiting = new HeldVotes();
+  // Without a catalog it starts nothing, so other repairs may fetch the partition.
+  const waiting = new HeldRecovery();
   waiting.ports.learning = [];
   waiting.votes.welcomed('b', stranger('b'));
   expect(waiting.votes.brings('p', 'b')).toBe(false);
 });
 
-describe('store votes: a new cluster', () => {
-  test('store votes: a node alone votes at its first beat, and notes it (n=1)', () => {
-    const node = new HeldVotes({ nodes: ['a'] });
+describe('recovery: a new cluster', () => {
+  test('recovery: a single node is in sync at its first beat, and saves the marker (n=1)', () => {
+    const node = new HeldRecovery({ nodes: ['a'] });
     expect(node.votes.isInSyncOn('p')).toBe(true);
     node.votes.beat();
     node.flush();
     expect(node.votes.isInSync).toBe(true);
   });
 
-  test('store votes: as soon as all are here, empty, and know of nothing (n=3)', () => {
-    const node = new HeldVotes();
+  test('recovery: as soon as all are here, empty, and know of nothing (n=3)', () => {
+    const node = new HeldRecovery();
     node.votes.welcomed('b', newOne('b'));
     expect([node.ports.notes, node.votes.isInSyncOn('p')]).toEqual([[], false]);
     node.votes.welcomed('c', newOne('c'));
     expect(node.ports.notes).toEqual([NOTE]);
-    // Not before it is flushed: a store that votes remembers so.
+    // Not until the marker is flushed: an in-sync store must remember it.
     expect(node.votes.isInSync).toBe(false);
     node.flush();
     expect(node.votes.isInSyncOn('p')).toBe(true);
   });
 
-  test('store votes: a majority will do when the others do not come (n=3)', () => {
-    const node = new HeldVotes();
+  test('recovery: a majority will do when the others do not come (n=3)', () => {
+    const node = new HeldRecovery();
     node.votes.welcomed('b', newOne('b'));
     beats(node, BEATS_FOR_ALL - 1);
     expect(node.ports.notes).toEqual([]);
@@ -76,28 +76,28 @@ describe('store votes: a new cluster', () => {
     expect(node.ports.notes).toEqual([{ storeId: 'a1', known: { b: 'b1' } }]);
   });
 
-  test('store votes: a minority never is a new cluster, nor those that are gone (n=3, 5)', () => {
-    const alone = new HeldVotes();
+  test('recovery: a minority never is a new cluster, nor those that are gone (n=3, 5)', () => {
+    const alone = new HeldRecovery();
     beats(alone, 20);
-    const gone = new HeldVotes();
+    const gone = new HeldRecovery();
     gone.votes.welcomed('b', newOne('b'));
     gone.ports.down.add('b');
     beats(gone);
-    const two = new HeldVotes({ nodes: ['a', 'b', 'c', 'd', 'e'] });
+    const two = new HeldRecovery({ nodes: ['a', 'b', 'c', 'd', 'e'] });
     two.votes.welcomed('b', newOne('b'));
     beats(two);
     for (const { ports, votes } of [alone, gone, two])
       expect([ports.notes, votes.isInSync, votes.isInSyncOn('p')]).toEqual([[], false, false]);
   });
 
-  test('store votes: of two that find each other both vote, whoever does so first (n=3, one missing)', () => {
+  test('recovery: two nodes that find each other are both in sync, in either order (n=3, one missing)', () => {
     for (const order of ['ab', 'ba']) {
-      const nodes = { a: new HeldVotes({ self: 'a' }), b: new HeldVotes({ self: 'b' }) };
+      const nodes = { a: new HeldRecovery({ self: 'a' }), b: new HeldRecovery({ self: 'b' }) };
       const [first, second] = order === 'ab' ? [nodes.a, nodes.b] : [nodes.b, nodes.a];
       first.greets(second);
       beats(first);
       first.flush();
-      // The first has a vote by now, and remembers the store of the second.
+      // The first is in sync by now, and remembers the store of the second.
       second.greets(first);
       beats(second);
       second.flush();
@@ -110,22 +110,22 @@ describe('store votes: a new cluster', () => {
     }
   });
 
-  test('store votes: one that comes later catches up first, and others that hear of it wait as well (n=3)', () => {
-    const founded = new HeldVotes({ self: 'a', note: { storeId: 'a1', known: { b: 'b1' } } });
-    const late = new HeldVotes({ self: 'c' });
+  test('recovery: one that comes later catches up first, and others that hear of it wait as well (n=3)', () => {
+    const founded = new HeldRecovery({ self: 'a', note: { storeId: 'a1', known: { b: 'b1' } } });
+    const late = new HeldRecovery({ self: 'c' });
     late.greets(founded);
     beats(late, 20);
     expect([late.ports.notes, late.votes.isInSync]).toEqual([[], false]);
     // It says so to others, which may not be able to ask the founder.
-    const other = new HeldVotes({ self: 'b', storeId: 'b2' });
+    const other = new HeldRecovery({ self: 'b', storeId: 'b2' });
     other.greets(late);
     beats(other, 20);
     expect([other.ports.notes, other.votes.isInSync]).toEqual([[], false]);
   });
 
-  test('store votes: a store with records is no new cluster, and says so (n=3, restored)', () => {
-    const restored = new HeldVotes({ self: 'a', wasEmpty: false });
-    const empty = new HeldVotes({ self: 'b' });
+  test('recovery: a store with records is no new cluster, and says so (n=3, restored)', () => {
+    const restored = new HeldRecovery({ self: 'a', wasEmpty: false });
+    const empty = new HeldRecovery({ self: 'b' });
     restored.greets(empty);
     empty.greets(restored);
     beats(restored, 20);
@@ -133,8 +133,8 @@ describe('store votes: a new cluster', () => {
     expect([restored.ports.notes, empty.ports.notes]).toEqual([[], []]);
   });
 
-  test('store votes: a note that could not be flushed is tried again', () => {
-    const node = new HeldVotes({ nodes: ['a'] });
+  test('recovery: a marker that could not be flushed is retried', () => {
+    const node = new HeldRecovery({ nodes: ['a'] });
     node.votes.beat();
     node.votes.beat();
     expect(node.ports.notes.length).toBe(1);
@@ -144,20 +144,20 @@ describe('store votes: a new cluster', () => {
   });
 });
 
-describe('store votes: a new store in a cluster', () => {
-  test('store votes: the note of another store is none (wiped and restored from a backup)', () => {
-    const node = new HeldVotes({ note: { ...NOTE, storeId: 'a0' }, wasEmpty: false });
+describe('recovery: a new store in a cluster', () => {
+  test('recovery: the marker of another store does not count (wiped and restored from a backup)', () => {
+    const node = new HeldRecovery({ note: { ...NOTE, storeId: 'a0' }, wasEmpty: false });
     expect([node.votes.isInSync, node.votes.isInSyncOn('p')]).toEqual([false, false]);
-    expect(new HeldVotes({ note: NOTE }).votes.isInSyncOn('p')).toBe(true);
+    expect(new HeldRecovery({ note: NOTE }).votes.isInSyncOn('p')).toBe(true);
   });
 
-  test('store votes: when every other primary is told, compared and nothing differs (n=3)', () => {
-    const node = new HeldVotes();
+  test('recovery: in sync once every other replica is notified and compared, with no difference (n=3)', () => {
+    const node = new HeldRecovery();
     node.votes.welcomed('b', stranger('b'));
     node.compared('b', []);
     expect(node.votes.waitsFor('p')).toEqual(['c']);
     node.votes.welcomed('c', stranger('c'));
-    // What was compared before all had been told is not enough.
+    // Comparisons made before all were notified are not enough.
     expect(node.votes.waitsFor('p')).toEqual(['b', 'c']);
     node.compared('b', []);
     expect(node.votes.isInSyncOn('p')).toBe(false);
@@ -168,7 +168,7 @@ describe('store votes: a new store in a cluster', () => {
     expect(node.votes.isInSync).toBe(true);
   });
 
-  test('store votes: what differs takes a session with each, partition by partition', () => {
+  test('recovery: what differs takes a session with each, partition by partition', () => {
     const node = newcomer();
     node.compared('b', ['p', 'q']);
     node.compared('c', ['p'], { last: 'z' });
@@ -196,8 +196,8 @@ describe('store votes: a new store in a cluster', () => {
     expect([node.votes.isInSync, node.votes.nextSessions(10)]).toEqual([true, []]);
   });
 
-  test('store votes: a session that began before the last peer was told brings nothing', () => {
-    const node = new HeldVotes();
+  test('recovery: a session that began before the last peer was notified does not count', () => {
+    const node = new HeldRecovery();
     node.votes.welcomed('b', stranger('b'));
     node.compared('b', ['p']);
     const { tick } = node.votes;
@@ -210,8 +210,8 @@ describe('store votes: a new store in a cluster', () => {
     expect(node.votes.isInSyncOn('p')).toBe(true);
   });
 
-  test('store votes: a comparison that began before the last peer was told counts for nothing', () => {
-    const node = new HeldVotes();
+  test('recovery: a comparison that began before the last peer was notified does not count', () => {
+    const node = new HeldRecovery();
     node.votes.welcomed('b', stranger('b'));
     node.votes.welcomed('c', stranger('c'));
     node.compared('b', []);
@@ -221,8 +221,8 @@ describe('store votes: a new store in a cluster', () => {
     expect(node.votes.waitsFor('p')).toEqual([]);
   });
 
-  test('store votes: a primary that is down is waited for, where it is one (n=4, replicas=3)', () => {
-    const node = new HeldVotes({
+  test('recovery: a node that is down delays only the partitions it replicates (n=4, replicas=3)', () => {
+    const node = new HeldRecovery({
       nodes: ['a', 'b', 'c', 'd'],
       primaries: { p: ['a', 'b', 'c'], q: ['d', 'a', 'b'] },
     });
@@ -234,12 +234,12 @@ describe('store votes: a new store in a cluster', () => {
       ['d'],
       ['d'],
     ]);
-    // It votes on p all the same while it catches up with d.
+    // It stays in sync on p while it catches up with d.
     node.votes.welcomed('d', stranger('d'));
     expect([node.votes.isInSyncOn('p'), node.votes.waitsFor('q')]).toEqual([true, ['d', 'b']]);
   });
 
-  test('store votes: a comparison that fails is made again when the peer is heard of', () => {
+  test('recovery: a comparison that fails is made again when the peer is heard of', () => {
     const node = newcomer();
     const [{ tick } = { tick: 0 }] = node.ports.comparisons.splice(0);
     node.votes.beat();
@@ -253,7 +253,7 @@ describe('store votes: a new store in a cluster', () => {
     expect(node.ports.comparisons).toEqual([{ node: 'b', tick, after: '' }]);
   });
 
-  test('store votes: pages of partitions are compared one after another, as few as are open (bounds)', () => {
+  test('recovery: pages of partitions are compared one after another, as few as are open (bounds)', () => {
     const node = newcomer();
     const names = Array.from({ length: COMPARED_PAGE_MAX }, (_, i) => `p${String(i).padStart(5, '0')}`);
     node.compared('c', []);
@@ -276,8 +276,8 @@ describe('store votes: a new store in a cluster', () => {
     expect(node.votes.isInSyncOn('r')).toBe(true);
   });
 
-  test('store votes: nothing is compared, or voted on, before enough nodes have told who holds what (n=5)', () => {
-    const node = new HeldVotes({ nodes: ['a', 'b', 'c', 'd', 'e'], primaries: { mine: ['a'] } });
+  test('recovery: nothing is compared or in sync until enough nodes have sent their catalog (n=5)', () => {
+    const node = new HeldRecovery({ nodes: ['a', 'b', 'c', 'd', 'e'], primaries: { mine: ['a'] } });
     node.ports.learning = [];
     for (const other of node.ports.others) node.votes.welcomed(other, stranger(other));
     expect(node.ports.learning).toEqual(['b', 'c', 'd', 'e']);
@@ -292,7 +292,7 @@ describe('store votes: a new store in a cluster', () => {
     expect([node.votes.isInSyncOn('mine'), node.ports.comparisons.length]).toEqual([true, 4]);
   });
 
-  test('store votes: what two nodes do not both hold any more is not waited for (dropped, other replicas)', () => {
+  test('recovery: what two nodes do not both hold any more is not waited for (dropped, other replicas)', () => {
     const primaries: Record<string, readonly string[]> = {};
     const node = newcomer({ primaries });
     node.compared('b', ['p', 'q']);
@@ -303,9 +303,12 @@ describe('store votes: a new store in a cluster', () => {
     expect(node.ports.notes).toEqual([NOTE]);
   });
 
-  test('store votes: two new stores at a time catch up with each other and the third (n=3)', () => {
-    const sound = new HeldVotes({ self: 'a', note: NOTE });
-    const [b, c] = [new HeldVotes({ self: 'b', storeId: 'b2' }), new HeldVotes({ self: 'c', storeId: 'c2' })];
+  test('recovery: two new stores at a time catch up with each other and the third (n=3)', () => {
+    const sound = new HeldRecovery({ self: 'a', note: NOTE });
+    const [b, c] = [
+      new HeldRecovery({ self: 'b', storeId: 'b2' }),
+      new HeldRecovery({ self: 'c', storeId: 'c2' }),
+    ];
     for (const node of [b, c]) {
       node.greets(sound);
       node.greets(node === b ? c : b);
@@ -317,9 +320,9 @@ describe('store votes: a new store in a cluster', () => {
   });
 });
 
-describe('store votes: what is known of others', () => {
-  test('store votes: another store under a known name is told of, once, and is new until it votes', () => {
-    const node = new HeldVotes({ note: NOTE });
+describe('recovery: what is known of others', () => {
+  test('recovery: a replaced store is reported once, and is new until it is in sync', () => {
+    const node = new HeldRecovery({ note: NOTE });
     expect(node.votes.greeted('b', { storeId: 'b1', votes: true }).knows).toBe('you');
     expect([node.ports.replaced, node.votes.isNodeInSync('b')]).toEqual([[], true]);
     for (let i = 0; i < 3; i++)
@@ -337,14 +340,14 @@ describe('store votes: what is known of others', () => {
     expect(node.votes.greeted('b', { storeId: 'b1', votes: false }).knows).toBe('another');
   });
 
-  test('store votes: a store that was replaced while this node was down is told of as well', () => {
-    const node = new HeldVotes({ note: NOTE });
+  test('recovery: a store that was replaced while this node was down is reported too', () => {
+    const node = new HeldRecovery({ note: NOTE });
     node.votes.welcomed('c', { storeId: 'c2', votes: false, knows: 'you' });
     expect(node.ports.replaced).toEqual(['c']);
   });
 
-  test('store votes: nothing is kept of nodes of another cluster', () => {
-    const node = new HeldVotes({ note: NOTE });
+  test('recovery: nothing is kept of nodes of another cluster', () => {
+    const node = new HeldRecovery({ note: NOTE });
     for (const storeId of ['x1', 'x2']) node.votes.greeted('x', { storeId, votes: true });
     node.votes.beat();
     expect([node.ports.replaced, node.ports.notes, node.votes.isNodeInSync('x')]).toEqual([[], [], false]);

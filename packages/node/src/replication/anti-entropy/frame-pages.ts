@@ -9,15 +9,15 @@ import {
 } from '@mendlog/core';
 import type { PeerConnection } from '../membership/peer-liveness.js';
 
-/** `unread` are those that the peer holds and cannot read. */
+/** `unread` lists the versions that the peer holds but cannot read. */
 export async function* framePages(
   peer: PeerConnection,
   partition: string,
   versions: readonly Version[],
 ): AsyncGenerator<Pick<FramesResponse, 'frames' | 'unread'>> {
   for (let at = 0; at < versions.length; ) {
-    const asked = versions.slice(at, at + LIMITS.fillPageRecords);
-    const { packed, unread, reached } = await peer.call.peer.frames.query({ partition, versions: asked });
+    const batch = versions.slice(at, at + LIMITS.fillPageRecords);
+    const { packed, unread, reached } = await peer.call.peer.frames.query({ partition, versions: batch });
     if (!(reached >= 1))
       throw new MendlogError('MALFORMED', 'a response covers none of the requested records');
     yield { frames: decodePacked(packed).flatMap((group) => [...itemsOf(group)]), unread };

@@ -1,6 +1,6 @@
 /**
- * Performs an anti-entropy session between this replica and one peer: fetches what core's state
- * machine asks for from both sides, hands it in, and moves the records it names.
+ * Runs an anti-entropy session with one peer: feeds core's state machine the data it requests from both
+ * replicas, and transfers the records it selects.
  */
 
 import {
@@ -42,17 +42,17 @@ export interface SessionPeers {
   readonly kernel: DigestKernel;
   readonly store: Store;
   readonly peer: PeerConnection;
-  /** A preview raises no watermark, and needs none. */
+  /** Omitted for a preview, which raises no watermark. */
   readonly purges?: Pick<PurgeAdoption, 'raise'>;
 }
 
 export async function runSession(
-  sides: SessionPeers,
+  replicas: SessionPeers,
   partition: string,
   options: SessionOptions,
 ): Promise<SessionReport> {
-  const { runtime, kernel, store } = sides;
-  const { peer } = sides.peer.call;
+  const { runtime, kernel, store } = replicas;
+  const { peer } = replicas.peer.call;
   const session = new AntiEntropySession(kernel, options);
   const bytes = { sent: 0, received: 0 };
   let unread = 0;
@@ -76,7 +76,7 @@ export async function runSession(
         break;
       }
       case 'purge': {
-        adopted += (await sides.purges?.raise(partition, step.purgeTo)) ?? 0;
+        adopted += (await replicas.purges?.raise(partition, step.purgeTo)) ?? 0;
         await peer.purge.mutate({ partition, counter: step.purgeTo });
         step = session.raised();
         break;
@@ -112,12 +112,12 @@ export async function runSession(
       }
       case 'transfer': {
         const { purgedTo } = step;
-        const pulled = await pull(sides, { partition, items: step.pull, purgedTo });
-        const pushed = await push(sides, { partition, items: step.push, purgedTo });
+        const pulled = await pull(replicas, { partition, items: step.pull, purgedTo });
+        const pushed = await push(replicas, { partition, items: step.push, purgedTo });
         bytes.received += pulled.received + pushed.received;
         bytes.sent += pulled.sent + pushed.sent;
         unread += pulled.unread + pushed.unread;
-        // All others go where they belong first.
+        // Unreadable records fail the session only at the end, after all others are transferred.
         step = session.transferred(pulled.vanished + pulled.unread);
         break;
       }
@@ -125,7 +125,7 @@ export async function runSession(
         if (unread > 0)
           throw new MendlogError(
             'NOT_FOUND',
-            `${unread} times a record could not be read where it is listed`,
+            `${unread} reads of listed records failed: the records are corrupt`,
           );
         return {
           ...step.outcome,
@@ -137,40 +137,41 @@ export async function runSession(
   }
 }
 
-/** What a transfer cost, and how many of its records were not there to be moved. */
+/** The bytes that a transfer used, and how many of its records could not be transferred. */
 interface Transfer {
   readonly sent: number;
   readonly received: number;
-  /** Listed where they are, and damaged. */
+  /** Records that are listed but corrupt. */
   readonly unread: number;
-  /** Gone since they were found. */
+  /** Records that were removed after they were listed. */
   readonly vanished: number;
 }
 
-/** Records that are to be moved, from a side that has purged up to there. */
+/** The records to transfer, and the purge watermark of their source. */
 interface Moved {
   readonly partition: string;
   readonly items: readonly RecordItem[];
   readonly purgedTo: number;
 }
 
-/** Brings the records here. */
-async function pull(sides: SessionPeers, { partition, items, purgedTo }: Moved): Promise<Transfer> {
+/** Fetches the records from the peer. */
+async function pull(replicas: SessionPeers, { partition, items, purgedTo }: Moved): Promise<Transfer> {
   const total = { sent: 0, received: 0, unread: 0, vanished: 0 };
   for (let at = 0; at < items.length; ) {
-    const asked = items.slice(at, at + LIMITS.recordItemsMax);
-    const packedItems = packRecordItems(asked);
-    const answer = await sides.peer.call.peer.items.query({ partition, items: packedItems });
-    const { answered, vanished } = answer;
-    const frames = framesAsked(partition, asked, answer.packed);
-    const unread = unreadItems(asked.length, { frames, answered, vanished });
+    const requested = items.slice(at, at + LIMITS.recordItemsMax);
+    const packedItems = packRecordItems(requested);
+    const response = await replicas.peer.call.peer.items.query({ partition, items: packedItems });
+    const { answered, vanished } = response;
+    const frames = requestedFrames(partition, requested, response.packed);
+    const unread = unreadItems(requested.length, { frames, answered, vanished });
     if (frames.length > 0) {
-      const { trimmed, purged } = await sides.store.apply([packItems(partition, frames)], [], { purgedTo });
-      // A watermark has risen since: what lies at or below it is not taken.
+      const groups = [packItems(partition, frames)];
+      const { trimmed, purged } = await replicas.store.apply(groups, [], { purgedTo });
+      // A watermark has risen in the meantime, and records at or below it were rejected.
       if (trimmed.length + purged.length > 0) total.vanished++;
     }
     total.sent += packedItems.length;
-    total.received += answer.packed.length;
+    total.received += response.packed.length;
     total.unread += unread;
     total.vanished += vanished;
     at += answered;
@@ -178,9 +179,13 @@ async function pull(sides: SessionPeers, { partition, items, purgedTo }: Moved):
   return total;
 }
 
-/** What was not asked for is not taken, and nothing twice: one record does not stand for another. */
-function framesAsked(partition: string, asked: readonly RecordItem[], packed: Uint8Array): Uint8Array[] {
-  const wanted = new Set(asked.map(({ counter }) => counter));
+/** Drops unrequested and duplicate frames, so that one record cannot be counted in place of another. */
+function requestedFrames(
+  partition: string,
+  requested: readonly RecordItem[],
+  packed: Uint8Array,
+): Uint8Array[] {
+  const wanted = new Set(requested.map(({ counter }) => counter));
   const frames = new Map<string, Uint8Array>();
   for (const group of decodePacked(packed)) {
     if (group.partition !== partition) continue;
@@ -192,17 +197,18 @@ function framesAsked(partition: string, asked: readonly RecordItem[], packed: Ui
   return [...frames.values()];
 }
 
-/** Gives the records to the peer. */
-async function push(sides: SessionPeers, { partition, items, purgedTo }: Moved): Promise<Transfer> {
+/** Sends the records to the peer. */
+async function push(replicas: SessionPeers, { partition, items, purgedTo }: Moved): Promise<Transfer> {
   const total = { sent: 0, received: 0, unread: 0, vanished: 0 };
   for (let at = 0; at < items.length; ) {
-    const given = serveItems(sides.store, partition, items.slice(at, at + LIMITS.recordItemsMax));
-    const packed = encodePacked([packItems(partition, given.frames)]);
-    if (given.frames.length > 0) await sides.peer.call.peer.store.mutate({ packed, source: { purgedTo } });
+    const served = serveItems(replicas.store, partition, items.slice(at, at + LIMITS.recordItemsMax));
+    const packed = encodePacked([packItems(partition, served.frames)]);
+    if (served.frames.length > 0)
+      await replicas.peer.call.peer.store.mutate({ packed, source: { purgedTo } });
     total.sent += packed.length;
-    total.unread += given.answered - given.vanished - given.frames.length;
-    total.vanished += given.vanished;
-    at += given.answered;
+    total.unread += served.answered - served.vanished - served.frames.length;
+    total.vanished += served.vanished;
+    at += served.answered;
   }
   return total;
 }

@@ -1,8 +1,8 @@
 /**
- * Takes over the trim watermarks of a peer that has become alive: this node, or the peer, may have been
- * away while a partition was trimmed. Until it knows, it would serve what is gone, and give out counters
- * below the watermark to writes that ask for no quorum. So it would with early attempts of appends whose last one was
- * trimmed: the peer tells of these too.
+ * Adopts the trim watermarks of a peer that has come up, since either node may have missed a trim. Until then
+ * this node would serve trimmed records, and assign counters below the watermark to writes that need no
+ * quorum. It would also serve earlier attempts of appends whose last attempt was trimmed, so it fetches the
+ * peer's list of those too.
  */
 
 import {
@@ -29,43 +29,43 @@ export class WatermarkSync {
     this.#peers = parts.peers;
     this.#log = parts.log;
     parts.peers.onAlive((peerId) => {
-      const run = this.#takeOver(peerId)
+      const run = this.#adoptFrom(peerId)
         .catch((thrown: unknown) => {
           const error = toMendlogError(thrown).message;
-          this.#log.warn('trim watermarks could not be taken over', { peer: peerId, error });
+          this.#log.warn('could not adopt the trim watermarks of a peer', { peer: peerId, error });
         })
         .finally(() => this.#inFlight.delete(run));
       this.#inFlight.add(run);
     });
   }
 
-  /** Resolves when what is being taken over is flushed. */
+  /** Resolves when the watermarks being adopted are flushed. */
   async settled(): Promise<void> {
     await Promise.all(this.#inFlight);
   }
 
-  async #takeOver(peerId: string): Promise<void> {
+  async #adoptFrom(peerId: string): Promise<void> {
     for await (const [partition, there] of summariesOf(this.#peers, peerId)) {
       const here = replicaSummary(this.#store, partition);
-      const isTold = (there.retried?.length ?? 0) > 0 && !rememberTheSame(here, there);
-      if (there.trimmedTo <= here.trimmedTo && !isTold) continue;
+      const hasOtherRetries = (there.retried?.length ?? 0) > 0 && !rememberTheSame(here, there);
+      if (there.trimmedTo <= here.trimmedTo && !hasOtherRetries) continue;
       const { peer } = this.#peers.connectionTo(peerId).call;
-      const retried = isTold ? (await peer.retriedAppends.query({ partition })).packed : undefined;
+      const retried = hasOtherRetries ? (await peer.retriedAppends.query({ partition })).packed : undefined;
       await adoptTrim(this.#store, { partition, counter: there.trimmedTo, retried });
     }
   }
 }
 
-/** What a live peer holds of each partition: root and watermark, fetched page by page. */
+/** Yields the root and watermarks of each partition on a live peer, fetched page by page. */
 export async function* summariesOf(
   peers: Peers,
   peerId: string,
-): AsyncGenerator<[partition: string, side: ReplicaSummary], void, undefined> {
+): AsyncGenerator<[partition: string, summary: ReplicaSummary], void, undefined> {
   for (let after = ''; ; ) {
     const { roots } = await peers.connectionTo(peerId).call.peer.roots.query({ after, limit: PAGE });
-    for (const { partition, ...side } of roots) yield [partition, side];
+    for (const { partition, ...summary } of roots) yield [partition, summary];
     const last = roots.at(-1)?.partition;
-    // Names ascend, so that the pages of a peer that repeats itself end as well.
+    // Names must ascend, so the loop also ends if a peer repeats a page.
     if (last === undefined || last <= after || roots.length < PAGE) return;
     after = last;
   }

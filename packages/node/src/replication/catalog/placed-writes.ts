@@ -1,4 +1,4 @@
-/** Stores what coordinators write, of the partitions that are placed here, and knows when all of it is flushed. */
+/** Stores coordinators' writes to the partitions placed here, and tracks when they are flushed. */
 import {
   type ApplyResult,
   type CatalogState,
@@ -8,8 +8,8 @@ import {
   type Store,
 } from '@mendlog/core';
 
-/** Writes that were begun between two looks at them. */
-interface Turn {
+/** The writes started between two calls of `settled`. */
+interface Epoch {
   open: number;
   end: () => void;
 }
@@ -17,7 +17,7 @@ interface Turn {
 export class PlacedWrites {
   readonly #store: Pick<Store, 'apply'>;
   readonly #catalog: Pick<CatalogState, 'isPlacedHere'>;
-  #turn: Turn = { open: 0, end: () => {} };
+  #epoch: Epoch = { open: 0, end: () => {} };
   #ended: Promise<unknown> = Promise.resolve();
 
   constructor(store: Pick<Store, 'apply'>, catalog: Pick<CatalogState, 'isPlacedHere'>) {
@@ -25,30 +25,30 @@ export class PlacedWrites {
     this.#catalog = catalog;
   }
 
-  /** `replicas`: how many another node that coordinates them counts on. */
+  /** `replicas` is the replica count that a remote coordinator assumes for each group. */
   async apply(
     groups: readonly PackedGroup[],
     hints: readonly HintBatch[],
     replicas?: readonly number[],
   ): Promise<ApplyResult> {
     const { taken, fenced } = placedGroups(groups, this.#catalog, replicas);
-    const turn = this.#turn;
-    turn.open++;
+    const epoch = this.#epoch;
+    epoch.open++;
     try {
       const result = await this.#store.apply(taken, hints);
       return fenced.length === 0 ? result : { ...result, fenced: [...result.fenced, ...fenced] };
     } finally {
-      if (--turn.open === 0) turn.end();
+      if (--epoch.open === 0) epoch.end();
     }
   }
 
-  /** Resolves when no write is under way any more that has begun by now. */
+  /** Resolves when all writes started so far have finished. */
   async settled(): Promise<void> {
-    const turn = this.#turn;
-    if (turn.open > 0) {
-      this.#turn = { open: 0, end: () => {} };
+    const epoch = this.#epoch;
+    if (epoch.open > 0) {
+      this.#epoch = { open: 0, end: () => {} };
       const ended = new Promise<void>((resolve) => {
-        turn.end = resolve;
+        epoch.end = resolve;
       });
       this.#ended = Promise.all([this.#ended, ended]);
     }

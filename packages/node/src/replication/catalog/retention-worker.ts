@@ -1,6 +1,6 @@
 /**
- * Keeps partitions within their retention: now and then core's state machine looks at the oldest records of each partition
- * that this node leads and that has limits, and has what is over them trimmed, page by page, on all replicas.
+ * Enforces retention. Periodically, core's state machine examines the oldest records of each partition that
+ * this node leads and that has limits, and the excess is trimmed page by page on all replicas.
  */
 
 import {
@@ -31,30 +31,30 @@ export interface RetentionWorkerOptions {
   readonly clocks: Pick<Clocks, 'sureMs'>;
   readonly placement: Placement;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;
-  /** Levels a partition with a peer; resolves with whether everything is here that the peer held when it began. */
+  /** Syncs a partition with a peer. Resolves to true if this node has all that the peer had at the start. */
   readonly compare: (partition: string, nodeId: string) => Promise<boolean>;
   readonly log: Log;
   readonly observer?: ReplicationObserver | undefined;
   readonly intervalMs: number;
 }
 
-/** What is left then goes on by itself, and is looked at in the next turn. */
+/** Any remaining cleanup continues in the background, and is checked in the next pass. */
 const TRIM_STEPS_MAX = 16;
 
 export class RetentionWorker {
   readonly #options: RetentionWorkerOptions;
-  readonly #turns: PeriodicTask;
+  readonly #task: PeriodicTask;
 
   constructor(options: RetentionWorkerOptions) {
     this.#options = options;
-    this.#turns = new PeriodicTask(options.runtime, options.intervalMs, () => this.#turn());
+    this.#task = new PeriodicTask(options.runtime, options.intervalMs, () => this.#trimAll());
   }
 
   async close(): Promise<void> {
-    await this.#turns.close();
+    await this.#task.close();
   }
 
-  async #turn(): Promise<void> {
+  async #trimAll(): Promise<void> {
     const { catalog, log, peers, placement } = this.#options;
     for (const { partition, options } of catalog.existing()) {
       const leader = peers.firstAlive(placement.replicaSet(partition));
@@ -69,7 +69,7 @@ export class RetentionWorker {
 
   async #trim(partition: string): Promise<void> {
     const { store, catalog, clocks, peers, placement, recovery } = this.#options;
-    const turn = new RetentionPass({
+    const pass = new RetentionPass({
       self: peers.self,
       partition,
       get primaries() {
@@ -81,37 +81,37 @@ export class RetentionWorker {
       nowMs: () => clocks.sureMs(),
     });
     const onTrim = this.#options.observer?.retentionPass(partition);
-    let step = turn.start();
-    while (step.need !== 'nothing' && !this.#turns.isClosed) {
+    let step = pass.start();
+    while (step.need !== 'nothing' && !this.#task.isClosed) {
       if (step.need === 'trim') {
         await this.#options.changes.expectCurrentOptions(partition);
         onTrim?.(step.counter);
       }
-      step = await this.#perform(partition, turn, step);
+      step = await this.#perform(partition, pass, step);
     }
   }
 
   async #perform(
     partition: string,
-    turn: RetentionPass,
+    pass: RetentionPass,
     step: Exclude<RetentionStep, { need: 'nothing' }>,
   ): Promise<RetentionStep> {
     const { store, changes } = this.#options;
     switch (step.need) {
       case 'cleaned':
         await this.#clean(partition);
-        return turn.cleaned();
+        return pass.cleaned();
       case 'level':
-        return turn.synced(await this.#level(partition, step.nodes));
+        return pass.synced(await this.#syncWith(partition, step.nodes));
       case 'tombstones':
-        return turn.counted(await runCooperatively(this.#options.runtime, countTombstones(store, partition)));
+        return pass.counted(await runCooperatively(this.#options.runtime, countTombstones(store, partition)));
       case 'trim':
         await changes.trimReplicas(partition, step.counter);
-        return turn.trimmed();
+        return pass.trimmed();
     }
   }
 
-  /** On a disk that is short it takes many small steps, of which a call waits for one. */
+  /** When disk space is low, a trim takes many small steps, and each call waits for only one. */
   async #clean(partition: string): Promise<void> {
     for (let step = 0; step < TRIM_STEPS_MAX; step++) {
       const { trimmedTo = 0, cleanedTo = 0 } = this.#options.store.summary(partition) ?? {};
@@ -120,7 +120,7 @@ export class RetentionWorker {
     }
   }
 
-  async #level(partition: string, nodeIds: readonly string[]): Promise<boolean> {
+  async #syncWith(partition: string, nodeIds: readonly string[]): Promise<boolean> {
     for (const nodeId of nodeIds) if (!(await this.#options.compare(partition, nodeId))) return false;
     return true;
   }

@@ -1,4 +1,4 @@
-/** Performs what the coordination of reads of keys decides: asks replicas, repairs them, keeps time. */
+/** The I/O ports of core's key reads: requests to replicas, read repair and timers. */
 
 import {
   type Coordinator,
@@ -32,18 +32,18 @@ export interface KeyReadAdapterOptions {
   readonly traced: TracedWork;
 }
 
-/** What is late is looked at again after that. */
-const AGAIN_MS = 50;
+/** The interval at which a slow read is checked again. */
+const RECHECK_MS = 50;
 
 type Reads = Coordinator['reads'];
 
-/** `reads` is what these ports are for; it is asked for when it is there. */
+/** `reads` is a getter, because the state machine is created after its ports. */
 export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads): KeyReadPorts {
   const { store, peers, runtime, placement, recovery, metrics, log, readTimeoutMs, traced } = options;
   const running = new Map<number, Timer>();
-  const how = { timeoutMs: readTimeoutMs };
+  const opts = { timeoutMs: readTimeoutMs };
 
-  const answersOf = async (
+  const fetchKeys = async (
     node: string,
     { questions, withRecords, replicas, deadlineMs }: KeyAsk,
     traceparent: string | undefined,
@@ -60,7 +60,7 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
     return unpackKeyResponses(questions, await keys.query(input, { timeoutMs, traceparent }));
   };
   const failed = (ask: number, node: string, error: unknown) => {
-    log.debug('a replica did not take part in a read of keys', { node, error });
+    log.debug('a replica failed during a key read', { node, error });
     reads().failed(ask);
   };
 
@@ -79,7 +79,7 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
         if (leftMs <= lateMs) set(leftMs, () => reads().timeUp(round));
         else
           set(lateMs, () => {
-            wait(AGAIN_MS);
+            wait(RECHECK_MS);
             reads().isSlow(round);
           });
       };
@@ -92,9 +92,9 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
     ask(ask, node, what) {
       const work = { node, parts: () => what.questions };
       traced
-        .run('read', work, (traceparent) => answersOf(node, what, traceparent))
+        .run('read', work, (traceparent) => fetchKeys(node, what, traceparent))
         .then(
-          (answers) => reads().answered(ask, answers),
+          (responses) => reads().answered(ask, responses),
           (error: unknown) => failed(ask, node, error),
         );
     },
@@ -102,7 +102,7 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
       metrics.readRepair();
       const work = { node, parts: () => found.map(({ question }) => question) };
       traced
-        .run('repair', work, () => sendReadRepair(options, { node, groups }, how))
+        .run('repair', work, () => sendReadRepair(options, { node, groups }, opts))
         .then(
           () => reads().given(ask),
           (error: unknown) => failed(ask, node, error),

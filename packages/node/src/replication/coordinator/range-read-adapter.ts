@@ -1,4 +1,4 @@
-/** Performs what the coordination of reads of ranges decides: asks replicas, repairs them, keeps time. */
+/** The I/O ports of core's range reads: requests to replicas, read repair and timers. */
 
 import {
   type DigestKernel,
@@ -31,16 +31,16 @@ export interface RangeReadAdapterOptions {
   readonly metrics: Pick<ReplicationMetrics, 'readRepair'>;
   readonly log: Log;
   readonly readTimeoutMs: number;
-  /** How likely a read also compares the live replicas beyond those its level asks, in the background. */
+  /** The probability that a read also compares all other live replicas in the background. */
   readonly readRepairChance: number;
-  /** This node has more to do than it can: it compares no more than it has to. */
+  /** Optional comparisons are skipped while this node is overloaded. */
   readonly isBusy: () => boolean;
 }
 
-/** One more replica is asked whenever those asked have not answered for so long. */
+/** Each time this passes without enough responses, the read is also sent to one more replica. */
 const SLOW_MS = 50;
 
-/** `reads` is what these ports are for; it is asked for when it is there. */
+/** `reads` is a getter, because the state machine is created after its ports. */
 export function rangeReadPorts(options: RangeReadAdapterOptions, reads: () => RangeReads): RangeReadPorts {
   const {
     store,
@@ -58,38 +58,38 @@ export function rangeReadPorts(options: RangeReadAdapterOptions, reads: () => Ra
   const running = new Map<number, { readonly slow: Timer; readonly end: Timer }>();
   const calls = new Map<number, AbortController>();
 
-  const answerOf = async (
+  const fetchRanges = async (
     node: string,
-    { question, deadlineMs, ...asked }: RangeAsk,
+    { question, deadlineMs, ...request }: RangeAsk,
     signal: AbortSignal,
   ): Promise<RangeResponse> => {
     const { ask, partition } = question;
-    const replicas = placement.counted(asked.replicas);
+    const replicas = placement.counted(request.replicas);
     if (node === peers.self) {
       if (ask !== 'frames') recovery.expectInSync(partition, replicas);
       return serveRangeRequest(store, kernel, question);
     }
     const { pages, digests, list, frames } = peers.connectionTo(node).call.peer;
-    const how = { signal, timeoutMs: timeLeftMs(runtime, deadlineMs, readTimeoutMs) };
+    const opts = { signal, timeoutMs: timeLeftMs(runtime, deadlineMs, readTimeoutMs) };
     switch (ask) {
       case 'pages': {
         const input = { partition, replicas, ranges: [...question.ranges] };
-        return { ask, pages: unpackPages(await pages.query(input, how)) };
+        return { ask, pages: unpackPages(await pages.query(input, opts)) };
       }
       case 'digests':
-        return { ask, ...(await digests.query({ partition, replicas, ranges: [...question.ranges] }, how)) };
+        return { ask, ...(await digests.query({ partition, replicas, ranges: [...question.ranges] }, opts)) };
       case 'listings': {
         const ranges = question.ranges.map((range) => ({ partition, range }));
-        return { ask, ...(await list.query({ ranges, asVote: true, replicas }, how)) };
+        return { ask, ...(await list.query({ ranges, asVote: true, replicas }, opts)) };
       }
       case 'frames': {
         const input = { partition, versions: [...question.versions] };
-        const { packed, ...rest } = await frames.query(input, how);
+        const { packed, ...rest } = await frames.query(input, opts);
         return { ask, frames: decodeItems(packed), ...rest };
       }
     }
   };
-  /** Until it has ended, the call can be dropped. */
+  /** Starts a call that `drop` can abort until it ends. */
   const call = <Value>(
     ask: number,
     node: string,
@@ -100,7 +100,7 @@ export function rangeReadPorts(options: RangeReadAdapterOptions, reads: () => Ra
     start(controller.signal)
       .finally(() => calls.delete(ask))
       .then(done, (error: unknown) => {
-        log.debug('a replica did not take part in a read of ranges', { node, error });
+        log.debug('a replica failed during a range read', { node, error });
         reads().failed(ask, toMendlogError(error).code === 'NO_VOTE' ? 'no vote' : 'failed');
       });
   };
@@ -124,8 +124,8 @@ export function rangeReadPorts(options: RangeReadAdapterOptions, reads: () => Ra
     },
     ask: (ask, node, what) =>
       call(ask, node, {
-        start: (signal) => answerOf(node, what, signal),
-        done: (answer) => reads().answered(ask, answer),
+        start: (signal) => fetchRanges(node, what, signal),
+        done: (response) => reads().answered(ask, response),
       }),
     give: (ask, node, groups) =>
       call(ask, node, {

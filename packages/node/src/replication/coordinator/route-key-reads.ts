@@ -1,4 +1,4 @@
-/** Splits a read of keys by the node to ask. */
+/** Splits a key read by target node. */
 import {
   type KeyOutcome,
   type KeyQuery,
@@ -10,25 +10,25 @@ import {
 import { splitByNode } from './split-by-node.js';
 
 export interface KeyReadRoutes {
-  /** Throws where no node can be asked. */
+  /** Throws if no node is available. */
   nodeOf(partition: string): string;
   /** One outcome for each key of the groups, in order. */
   ask(nodeId: string, groups: PackedGroup[]): Promise<KeyOutcome[]>;
 }
 
-export function readKeysByNode(questions: readonly KeyQuery[], routes: KeyReadRoutes): Promise<KeyOutcome[]> {
-  return splitByNode(questions, {
+export function readKeysByNode(queries: readonly KeyQuery[], routes: KeyReadRoutes): Promise<KeyOutcome[]> {
+  return splitByNode(queries, {
     nodeOf: ({ partition }) => routes.nodeOf(partition),
-    ask: (nodeId, part) => routes.ask(nodeId, packKeyQueries(part)),
-    notAsked: failureOf,
-    unanswered: failureOf,
+    send: (nodeId, part) => routes.ask(nodeId, packKeyQueries(part)),
+    unrouted: failureOf,
+    failed: failureOf,
     leftOut: NO_OUTCOME,
   });
 }
 
 const NO_OUTCOME: KeyOutcome = {
   ok: false,
-  error: new MendlogError('INTERNAL', 'the node answered without an outcome for this key').toShape(),
+  error: new MendlogError('INTERNAL', 'the response has no outcome for this key').toShape(),
 };
 
 function failureOf(thrown: unknown): KeyOutcome {

@@ -1,4 +1,3 @@
-/** Splits a write by coordinator. */
 import {
   MendlogError,
   type PackedGroup,
@@ -9,7 +8,7 @@ import {
 import { splitByNode } from './split-by-node.js';
 
 export interface WriteRoutes {
-  /** Throws where no replica can coordinate. */
+  /** Throws if no replica can coordinate. */
   coordinatorOf(partition: string): string;
   /** One outcome for each group, in order. */
   send(nodeId: string, groups: PackedGroup[]): Promise<WriteOutcome[]>;
@@ -18,20 +17,20 @@ export interface WriteRoutes {
 export function routeWrites(groups: readonly PackedGroup[], routes: WriteRoutes): Promise<WriteOutcome[]> {
   return splitByNode(groups, {
     nodeOf: ({ partition }) => routes.coordinatorOf(partition),
-    ask: (nodeId, part) => routes.send(nodeId, part),
-    notAsked: refusalOf,
-    unanswered: unansweredOf,
+    send: (nodeId, part) => routes.send(nodeId, part),
+    unrouted: refusalOf,
+    failed: failureOf,
     leftOut: NO_OUTCOME,
   });
 }
 
 const NO_OUTCOME: WriteOutcome = {
   ok: false,
-  error: { code: 'INTERNAL', message: 'the coordinator answered without an outcome for this group' },
+  error: { code: 'INTERNAL', message: 'the response of the coordinator has no outcome for this group' },
 };
 
-/** CLOSED: the connection was closed here, perhaps while the coordinator wrote. */
-function unansweredOf(thrown: unknown): WriteOutcome {
+/** CLOSED means that the connection was closed locally, possibly while the coordinator was writing. */
+function failureOf(thrown: unknown): WriteOutcome {
   const { code, message } = toMendlogError(thrown);
   if (code !== 'CLOSED') return refusalOf(thrown);
   return refusedWrite(new MendlogError('CONNECTION_LOST', `${message}: the outcome is unknown`));

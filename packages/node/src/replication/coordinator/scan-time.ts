@@ -1,7 +1,6 @@
 /**
- * A scan of what was written at a time: replicas say where such records lie, and only that is read.
- *
- * A page may end early, even without a record: then `next` says where to go on.
+ * Scans by time window: the replicas report which counter ranges hold such records, and only those are read.
+ * A page may end early, even with no records; `next` then gives the position to resume from.
  */
 import {
   decodeFrame,
@@ -23,10 +22,10 @@ import type { RangeCoordinator } from './range-coordinator.js';
 import { clipped } from './time-ranges.js';
 
 const READ_RECORDS = 1000;
-/** Reads that one page makes, however few of their records are of the time. */
+/** The maximum number of reads per page, however few of their records match. */
 const READS_MAX = 16;
-/** How often replicas are asked where records of a time lie, before a scan begins at the end of its range. */
-const ASKS_MAX = 16;
+/** The maximum number of requests for time ranges before a reverse scan can start. */
+const SURVEYS_MAX = 16;
 
 interface TimedScan {
   readonly range: VersionRange;
@@ -40,20 +39,20 @@ interface ScanTimeParts {
   readonly survey: Pick<PartitionSurvey, 'timeRanges'>;
 }
 
-/** Rejects as a read of a range does, and with TOO_LARGE in reverse, where what is to be read has too many parts. */
+/** Rejects like a range read, and with TOO_LARGE if a reverse scan covers too many separate ranges. */
 export async function scanTime(
   { ranges: reads, survey }: ScanTimeParts,
   partition: string,
   { range, window, level, caller }: TimedScan,
 ): Promise<ReadOutcome> {
   const { descending = false } = range;
-  const ask = (from: number) => survey.timeRanges(partition, { time: window, from }, level, caller);
-  const told = await ask(range.from.counter);
-  const { isKnown } = told;
-  const { ranges, next: later } = descending ? await allRanges(told, range.to.counter, ask) : told;
+  const locate = (from: number) => survey.timeRanges(partition, { time: window, from }, level, caller);
+  const located = await locate(range.from.counter);
+  const { isKnown } = located;
+  const { ranges, next: later } = descending ? await allRanges(located, range.to.counter, locate) : located;
   const found: Uint8Array[] = [];
   let isRepaired = false;
-  let readsMade = 0;
+  let readCount = 0;
   const page = (next: Version | undefined): ReadOutcome => {
     const left = found[range.limit];
     return {
@@ -66,9 +65,9 @@ export async function scanTime(
   for (const given of descending ? ranges.toReversed() : ranges) {
     let part = partOf(range, given);
     while (part !== undefined) {
-      if (found.length >= range.limit || readsMade >= READS_MAX)
+      if (found.length >= range.limit || readCount >= READS_MAX)
         return page(descending ? part.to : part.from);
-      readsMade++;
+      readCount++;
       const [outcome]: ReadOutcome[] = await reads.read(partition, [part], level, caller);
       if (outcome === undefined) break;
       for (const frame of outcome.frames) if (isWithin(frame, window)) found.push(frame);
@@ -81,25 +80,28 @@ export async function scanTime(
   return page(isBeyond ? undefined : { counter: later, origin: ORIGIN_LOWEST });
 }
 
-/** Whoever begins at the end has to know where it is. */
+/** A reverse scan starts at the last range, so it needs all ranges up front. */
 async function allRanges(
   first: TimeRanges,
   end: number,
-  ask: (from: number) => Promise<TimeRanges>,
+  locate: (from: number) => Promise<TimeRanges>,
 ): Promise<TimeRanges> {
   const ranges = [...first.ranges];
   let { next } = first;
-  for (let asks = 1; next !== undefined && next <= end; asks++) {
-    if (asks >= ASKS_MAX)
-      throw new MendlogError('TOO_LARGE', 'the records of this time are too scattered: name a shorter range');
-    const told = await ask(next);
-    ranges.push(...told.ranges);
-    next = told.next;
+  for (let surveys = 1; next !== undefined && next <= end; surveys++) {
+    if (surveys >= SURVEYS_MAX)
+      throw new MendlogError(
+        'TOO_LARGE',
+        'the records in this time window are too scattered for a reverse scan; use a shorter range',
+      );
+    const located = await locate(next);
+    ranges.push(...located.ranges);
+    next = located.next;
   }
   return { ranges, next: undefined };
 }
 
-/** What of a range lies in these counters, to be read in its order. */
+/** The part of `range` within the given counters, in the same direction. */
 function partOf(range: VersionRange, given: IndexRange): VersionRange | undefined {
   const counters = clipped(given, { from: range.from.counter, to: range.to.counter });
   if (counters === undefined) return undefined;
@@ -111,7 +113,7 @@ function partOf(range: VersionRange, given: IndexRange): VersionRange | undefine
   };
 }
 
-/** By the clock of the coordinator that wrote the record. */
+/** Uses the timestamp from the coordinator that wrote the record. */
 function isWithin(frame: Uint8Array, { fromMs, toMs }: TimeWindow): boolean {
   const { timeMs } = decodeFrame(frame);
   return timeMs >= fromMs && timeMs <= toMs;

@@ -1,10 +1,10 @@
 /**
- * Who greets this node with a heartbeat, and may be its peer: a node that it was given, in the only process of that id, under
- * a layout that goes with its own. Whoever is refused does not count this node as alive, and so gets no quorum with it.
+ * Decides whether the sender of a heartbeat may be a peer: it must be in the peer list, be the only process
+ * with its ID, and have a compatible layout. A rejected node sees this one as down, so they form no quorum.
  *
- * Two processes with one id, by a mistyped id or a copied folder, look like one whose store changes with each heartbeat.
- * The one that answers at the address that this node was given is the right one. It is asked anew when another process
- * greets: one that has ended, and is started again or replaced, does not answer, and the new one is let in at once.
+ * Two processes with one ID (a typo or a copied data directory) look like one node whose store changes with
+ * each heartbeat. The one at the configured address wins. That address is probed when a different process
+ * sends a heartbeat: after a restart or replacement the old one is gone, so the new one is admitted at once.
  */
 import { type ClusterLayout, layoutChange, layoutText, MendlogError } from '@mendlog/core';
 import type { Log } from '../../common/log.js';
@@ -13,45 +13,45 @@ import type { Peers } from './peer-liveness.js';
 
 export interface AdmissionOptions {
   readonly peers: Peers;
-  /** Of this node, as it tells it others. */
+  /** The process ID that this node reports in heartbeats. */
   readonly process: string;
   readonly layout: ClusterLayout;
   readonly log: Log;
 }
 
-/** A process that does not answer within this time is taken for one that has ended. */
-const ANSWER_MS = 250;
+/** A process that does not respond within this time is assumed to have exited. */
+const PROBE_TIMEOUT_MS = 250;
 const LINES_MAX = 100;
 
 export class Admission {
   readonly #options: AdmissionOptions;
-  /** The process that last answered at each peer's address. */
+  /** The process that last responded at each peer's address. */
   readonly #processes = new Map<string, string | undefined>();
-  /** What was said, so that it is said once. */
-  readonly #said = new Set<string>();
+  /** Warnings already logged, to avoid repeating them. */
+  readonly #logged = new Set<string>();
 
   constructor(options: AdmissionOptions) {
     this.#options = options;
     options.peers.onHeartbeat((nodeId, { process }) => this.#processes.set(nodeId, process));
   }
 
-  /** Rejects with BAD_CONFIG, whose `details.refused` says for what. */
-  async expectPeer(greeting: HeartbeatRequest): Promise<void> {
+  /** Rejects with BAD_CONFIG; `details.refused` gives the reason. */
+  async expectPeer(request: HeartbeatRequest): Promise<void> {
     const { peers, process } = this.#options;
-    const { node } = greeting;
+    const { node } = request;
     if (node === peers.self) {
-      // The address of a peer may lead a node to itself: the answer tells it.
-      if (greeting.process === undefined || greeting.process === process) return;
-      throw this.#twin(greeting);
+      // A peer's address may point to this node itself. The sender detects that from the response.
+      if (request.process === undefined || request.process === process) return;
+      throw this.#duplicateId(request);
     }
-    // One that is alone serves a second node without knowing it: what it acknowledges is read by both.
+    // A single-node cluster serves an unlisted second node: both read what it acknowledges.
     if (!peers.nodeIds.includes(node) && peers.nodeIds.length > 1)
       throw this.#refusal(
         'stranger',
-        `${node} is none of the nodes that ${peers.self} was started with: start ${peers.self} with it, or stop it`,
+        `${node} is not in the peer list of ${peers.self}: add it to that list, or stop ${node}`,
       );
-    this.#compareLayouts(greeting);
-    await this.#expectOnlyOne(greeting);
+    this.#compareLayouts(request);
+    await this.#expectOnlyOne(request);
   }
 
   #compareLayouts({ node, layout }: HeartbeatRequest): void {
@@ -62,46 +62,46 @@ export class Admission {
     const what = `${node} was started with ${layoutText(layout)}, and ${self} with ${layoutText(own)}`;
     if (change === 'unsafe')
       throw this.#refusal('layout', `${what}: they would look for records in different places`);
-    this.#say(`${what}: give all nodes the same`);
+    this.#warnOnce(`${what}: use the same settings on all nodes`);
   }
 
-  async #expectOnlyOne(greeting: HeartbeatRequest): Promise<void> {
+  async #expectOnlyOne(request: HeartbeatRequest): Promise<void> {
     const { peers } = this.#options;
-    const { node, process } = greeting;
+    const { node, process } = request;
     const known = this.#processes.get(node);
     if (process === undefined || known === undefined || known === process || !peers.isAlive(node)) return;
     const other = await this.#processAt(node);
-    if (other !== undefined && other !== process) throw this.#twin(greeting);
+    if (other !== undefined && other !== process) throw this.#duplicateId(request);
   }
 
-  #twin({ node, at = 'an unknown address' }: HeartbeatRequest): MendlogError {
+  #duplicateId({ node, at = 'an unknown address' }: HeartbeatRequest): MendlogError {
     const { peers } = this.#options;
     const message =
-      `${node} is there twice: at ${peers.urlOf(node)}, and at ${at}, which ${peers.self} refuses: ` +
-      'stop one of them, or give it an id and a folder of its own';
+      `duplicate node ID ${node}: it runs at ${peers.urlOf(node)} and at ${at}, and ${peers.self} rejects the latter; ` +
+      'stop one of them, or give it its own ID and data directory';
     return this.#refusal('twin', message);
   }
 
   async #processAt(nodeId: string): Promise<string | undefined> {
     try {
       const { heartbeat } = this.#options.peers.connectionTo(nodeId).call.peer;
-      return (await heartbeat.query({}, { timeoutMs: ANSWER_MS })).process;
+      return (await heartbeat.query({}, { timeoutMs: PROBE_TIMEOUT_MS })).process;
     } catch {
       return undefined;
     }
   }
 
   #refusal(refused: RefusedFor, message: string): MendlogError {
-    this.#say(message);
+    this.#warnOnce(message);
     return new MendlogError('BAD_CONFIG', message, { details: { refused } });
   }
 
-  #say(line: string): void {
-    if (this.#said.has(line) || this.#said.size >= LINES_MAX) return;
-    this.#said.add(line);
+  #warnOnce(line: string): void {
+    if (this.#logged.has(line) || this.#logged.size >= LINES_MAX) return;
+    this.#logged.add(line);
     this.#options.log.warn(line);
   }
 }
 
-/** What a node is refused for as a peer. */
+/** Why a peer is rejected: it is not in the peer list, or has an incompatible layout or a duplicate ID. */
 export type RefusedFor = 'stranger' | 'layout' | 'twin';

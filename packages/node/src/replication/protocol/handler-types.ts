@@ -1,4 +1,4 @@
-/** What follows from a table of declared calls: the type of what answers them, and of what asks them. */
+/** Derives handler and client types from a table of declared RPCs. */
 import type { Mutation, Query, Subscription } from '@mendlog/transport/calls';
 import type { z } from 'zod';
 import type { BinaryCall } from './binary-call.js';
@@ -8,35 +8,35 @@ interface Json<Type extends string, Input extends z.ZodType, Output extends z.Zo
   readonly declared: { readonly type: Type; readonly input: Input; readonly output: Output };
 }
 
-/** A function for each call of a subject, by its name. */
-export type Handlers<Subject> = { readonly [Name in keyof Subject]: Answer<Subject[Name]> };
+/** A handler for each RPC in a group, by name. */
+export type Handlers<Subject> = { readonly [Name in keyof Subject]: HandlerOf<Subject[Name]> };
 
-type Answer<Call> =
+type HandlerOf<Call> =
   Call extends Json<string, infer Input, infer Output>
-    ? (input: z.output<Input>, caller: RequestCaller) => Given<z.input<Output>>
+    ? (input: z.output<Input>, caller: RequestCaller) => MaybePromise<z.input<Output>>
     : Call extends BinaryCall<'subscription', infer Input, infer Item>
       ? (input: z.output<Input>, caller: RequestCaller) => AsyncIterable<Item>
       : Call extends BinaryCall<string, infer Input, infer Output>
-        ? (input: z.output<Input>, caller: RequestCaller) => Given<Output>
+        ? (input: z.output<Input>, caller: RequestCaller) => MaybePromise<Output>
         : never;
 
-type Given<Output> = Output | Promise<Output>;
+type MaybePromise<Output> = Output | Promise<Output>;
 
-/** What a connection's `call` offers of a table of subjects. */
+/** The type of a connection's `call` for a table of RPC groups. */
 export type CallsOf<Subjects> = {
   readonly [Subject in keyof Subjects]: {
-    readonly [Name in keyof Subjects[Subject]]: Asked<Subjects[Subject][Name]>;
+    readonly [Name in keyof Subjects[Subject]]: ClientCall<Subjects[Subject][Name]>;
   };
 };
 
-type Asked<Call> =
+type ClientCall<Call> =
   Call extends Json<infer Type, infer Input, infer Output>
-    ? AskedAs<Type, z.input<Input>, z.output<Output>>
+    ? CallOfType<Type, z.input<Input>, z.output<Output>>
     : Call extends BinaryCall<infer Type, infer Input, infer Output>
-      ? AskedAs<Type, z.input<Input>, Output>
+      ? CallOfType<Type, z.input<Input>, Output>
       : never;
 
-type AskedAs<Type, Input, Output> = Type extends 'query'
+type CallOfType<Type, Input, Output> = Type extends 'query'
   ? Query<Input, Output>
   : Type extends 'mutation'
     ? Mutation<Input, Output>

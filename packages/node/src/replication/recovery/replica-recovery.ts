@@ -1,6 +1,6 @@
 /**
- * Has core decide whether this node's store votes, and does what that takes: keeps the note, compares partitions with
- * peers, queues the sessions that are needed, and says what it waits for.
+ * Drives core's recovery state machine, which decides whether this store is in sync. Persists the recovery
+ * marker, compares partitions with peers, queues the needed sessions, and logs which nodes it is waiting for.
  */
 
 import {
@@ -32,12 +32,12 @@ export interface ReplicaRecoveryOptions {
   readonly peers: Peers;
   readonly placement: Placement;
   readonly log: Log;
-  /** Brings here what a peer knows of who holds what. */
+  /** Fetches a peer's catalog, which determines placement. */
   readonly fetchCatalog: (nodeId: string) => Promise<void>;
   /** Copies a peer's promises and accepted entries. */
   readonly inheritCatalog: (nodeId: string) => Promise<void>;
   readonly cluster: Pick<ClusterGuard, 'hasJoined' | 'inSync'> | undefined;
-  /** Whether this node holds the partition, also for who counts on so many replicas of it. */
+  /** Whether the partition is placed here, and its replica count matches the one that a caller assumes. */
   readonly isPlacedHere: (partition: string, counted?: number) => boolean;
 }
 
@@ -45,14 +45,14 @@ export interface ReplicaRecoveryOptions {
 type QueueSession = (partition: string, nodes: string[]) => Promise<unknown>;
 
 const BEAT_MS = 250;
-/** Sessions that are asked for at a time. */
+/** The maximum number of sessions queued at a time. */
 const SESSIONS_MAX = 2048;
 const NAMES_SHOWN_MAX = 10;
 
 export class ReplicaRecovery {
   readonly #runtime: Runtime;
   readonly #options: ReplicaRecoveryOptions;
-  #votes: RecoveryState;
+  #state: RecoveryState;
   readonly #timer: Timer;
   readonly #listeners = new Set<() => void>();
   readonly #onStoreReplaced: ((nodeId: string) => void)[] = [];
@@ -61,56 +61,59 @@ export class ReplicaRecovery {
   #restartedMs = 0;
   #isQueueing = false;
   #isClosed = false;
-  /** What was last said, so that it is said once. */
-  #lastSaid = '';
+  /** The last state that was logged, to avoid repeating it. */
+  #lastLogged = '';
 
   constructor(options: ReplicaRecoveryOptions) {
     this.#options = options;
     this.#runtime = options.runtime;
-    this.#votes = this.#newVotes();
-    options.peers.onHeartbeat((nodeId, welcome, askedMs) => {
+    this.#state = this.#newState();
+    options.peers.onHeartbeat((nodeId, response, sentMs) => {
       // An earlier heartbeat announced the previous store id.
-      if (askedMs >= this.#restartedMs) this.#votes.welcomed(nodeId, welcome);
-      this.#tell();
+      if (sentMs >= this.#restartedMs) this.#state.welcomed(nodeId, response);
+      this.#notify();
     });
     this.#timer = this.#runtime.setInterval(() => this.#beat(), BEAT_MS);
-    this.#votes.beat();
+    this.#state.beat();
   }
 
-  /** The store has taken a new id, and recovers from the beginning. Work in flight still reports to the old state. */
+  /** Restarts recovery after the store took a new ID. Work in flight still reports to the old state. */
   restart(): void {
     this.#restartedMs = this.#runtime.now();
     const { peers } = this.#options;
-    this.#votes = this.#newVotes();
+    this.#state = this.#newState();
     for (const listener of this.#onStoreReplaced) listener(peers.self);
     this.#runtime.queueMicrotask(() => peers.beatAll());
   }
 
-  #newVotes(): RecoveryState {
+  #newState(): RecoveryState {
     const { store, peers, placement, cluster, log } = this.#options;
-    const votes: RecoveryState = new RecoveryState(
+    const state: RecoveryState = new RecoveryState(
       {
         self: peers.self,
         storeId: store.storeId,
         others: peers.nodeIds.filter((nodeId) => nodeId !== peers.self),
-        // A note of any store says that there was a cluster, which may have records that are not here.
+        // Any recovery marker means that a cluster existed, which may have records that are not here.
         wasEmpty:
           store.voteNote() === undefined &&
           cluster?.hasJoined !== true &&
           store.partitions().every(({ records }) => records === 0),
         replicaSet: (partition) => placement.replicaSet(partition),
         isAlive: (nodeId) => peers.isAlive(nodeId),
-        keep: (note, occasion) => this.#track(this.#keep(votes, note, occasion)),
-        learn: (nodeId) => this.#track(this.#learn(votes, nodeId)),
-        compare: (nodeId, work) => this.#track(this.#compare(votes, nodeId, work)),
+        keep: (marker, occasion) => this.#track(this.#persistMarker(state, marker, occasion)),
+        learn: (nodeId) => this.#track(this.#learn(state, nodeId)),
+        compare: (nodeId, work) => this.#track(this.#compare(state, nodeId, work)),
         storeReplaced: (nodeId) => {
-          log.warn('a peer has another store than before: it votes when it has caught up', { peer: nodeId });
+          log.warn(
+            'a peer now runs on another store; the new store counts towards quorums once it has caught up',
+            { peer: nodeId },
+          );
           for (const listener of this.#onStoreReplaced) listener(nodeId);
         },
       },
       store.voteNote(),
     );
-    return votes;
+    return state;
   }
 
   /** Anti-entropy registers here: it starts after recovery, whose state it needs. */
@@ -118,89 +121,88 @@ export class ReplicaRecovery {
     this.#queueSession = queueSession;
   }
 
-  /** Calls back when a peer has another store than before. */
   onStoreReplaced(listener: (nodeId: string) => void): void {
     this.#onStoreReplaced.push(listener);
   }
 
-  /** What this node tells its peers. */
+  /** This node's handshake request. `votes` means that it is in sync on all partitions. */
   get greeting(): HandshakeRequest {
-    return { storeId: this.#options.store.storeId, votes: this.#votes.isInSync };
+    return { storeId: this.#options.store.storeId, votes: this.#state.isInSync };
   }
 
-  greeted(nodeId: string, greeting: HandshakeRequest): HandshakeResponse {
-    const welcome = this.#votes.greeted(nodeId, greeting);
-    this.#tell();
-    return welcome;
+  greeted(nodeId: string, request: HandshakeRequest): HandshakeResponse {
+    const response = this.#state.greeted(nodeId, request);
+    this.#notify();
+    return response;
   }
 
-  /** `replicas`: how many another node that asks counts on. */
+  /** `replicas` is the replica count that a remote caller assumes. */
   isInSyncHere(partition: string, replicas?: number): boolean {
-    return this.#votes.isInSyncOn(partition) && this.#options.isPlacedHere(partition, replicas);
+    return this.#state.isInSyncOn(partition) && this.#options.isPlacedHere(partition, replicas);
   }
 
-  /** Exact of this node. Of a peer: whether it has said that it votes on all partitions. */
+  /** Exact for this node. For a peer, whether it has reported being in sync on all partitions. */
   isInSyncOn(partition: string, nodeId: string): boolean {
     return nodeId === this.#options.peers.self
       ? this.isInSyncHere(partition)
-      : this.#votes.isNodeInSync(nodeId);
+      : this.#state.isNodeInSync(nodeId);
   }
 
-  /** Whether this node is about to bring here what another one holds of the partition. */
+  /** Whether this node is about to fetch the partition from that node. */
   brings(partition: string, nodeId: string): boolean {
-    return this.#votes.brings(partition, nodeId);
+    return this.#state.brings(partition, nodeId);
   }
 
-  /** Throws NO_VOTE where this node has none on the partition, or not for who counts on another number of replicas. */
+  /** Throws NO_VOTE if this node is not in sync on the partition, or the caller's replica count differs. */
   expectInSync(partition: string, replicas?: number): void {
     const { peers, isPlacedHere } = this.#options;
     if (!isPlacedHere(partition, replicas)) {
-      const why = `${partition} is not placed on ${peers.self}, or it is being decided which nodes hold it`;
+      const why = `${partition} is not placed on ${peers.self}, or its placement is still being decided`;
       throw new MendlogError('NO_VOTE', why);
     }
-    const missing = this.#votes.waitsFor(partition);
+    const missing = this.#state.waitsFor(partition);
     if (missing.length === 0) return;
     throw new MendlogError(
       'NO_VOTE',
-      `the store of ${peers.self} is new and waits for ${missing.join(', ')} to vote on ${partition}`,
+      `${peers.self} is recovering ${partition} and is waiting for ${missing.join(', ')}`,
       { details: { missing } },
     );
   }
 
-  /** Undefined where it votes on all partitions. */
+  /** The progress of recovery; undefined if this node is in sync on all partitions. */
   withoutVote(): RecoveryStatus | undefined {
-    if (this.#votes.isInSync) return undefined;
+    if (this.#state.isInSync) return undefined;
     const { store, placement, peers } = this.#options;
     const known = new Set(store.partitions().map(({ partition }) => partition));
-    for (const partition of this.#votes.open) known.add(partition);
+    for (const partition of this.#state.open) known.add(partition);
     const names = [...known]
       .filter((partition) => placement.replicaSet(partition).includes(peers.self))
-      .filter((partition) => !this.#votes.isInSyncOn(partition))
+      .filter((partition) => !this.#state.isInSyncOn(partition))
       .sort();
     return {
       partitions: names.length,
       first: names.slice(0, NAMES_SHOWN_MAX),
-      waitsFor: [...this.#votes.missing],
+      waitsFor: [...this.#state.missing],
     };
   }
 
-  /** What is to be called with the end of a session that begins now. */
+  /** Call when a session begins, and call the returned function when it ends. */
   sessionBegins(): (partition: string, nodeId: string, report: Pick<SessionOutcome, 'isWhole'>) => void {
-    const votes = this.#votes;
-    const { tick } = votes;
+    const state = this.#state;
+    const { tick } = state;
     return (partition, nodeId, { isWhole }) => {
       if (!isWhole) return;
-      votes.brought(partition, nodeId, tick);
-      this.#tell();
+      state.brought(partition, nodeId, tick);
+      this.#notify();
     };
   }
 
-  /** Resolves when so many nodes vote, this one included; at once where not so many are alive, or when time is up. */
+  /** Waits until `count` nodes, including this one, are in sync. Returns on timeout, or if too few are up. */
   async untilInSync(count: number, timeoutMs: number): Promise<void> {
     const { peers } = this.#options;
     const isEnough = () =>
-      this.#votes.isInSync &&
-      peers.nodeIds.filter((nodeId) => this.#votes.isNodeInSync(nodeId)).length >= count;
+      this.#state.isInSync &&
+      peers.nodeIds.filter((nodeId) => this.#state.isNodeInSync(nodeId)).length >= count;
     const alive = peers.nodeIds.filter((nodeId) => peers.isAlive(nodeId)).length;
     if (alive < count || isEnough()) return;
     await new Promise<void>((resolve) => {
@@ -224,9 +226,9 @@ export class ReplicaRecovery {
   }
 
   #beat(): void {
-    this.#votes.beat();
-    this.#say();
-    if (this.#votes.isInSync || this.#isQueueing) return;
+    this.#state.beat();
+    this.#logState();
+    if (this.#state.isInSync || this.#isQueueing) return;
     this.#isQueueing = true;
     this.#track(
       this.#queueOpen().finally(() => {
@@ -237,50 +239,49 @@ export class ReplicaRecovery {
 
   async #queueOpen(): Promise<void> {
     if (this.#isClosed) return;
-    // Together, so that one flush keeps many. One that is refused, since the partition has just been dropped, keeps no other
-    // waiting.
+    // Concurrently, so one flush persists many jobs, and a rejected one (a dropped partition) blocks none.
     await Promise.all(
-      this.#votes
+      this.#state
         .nextSessions(SESSIONS_MAX)
-        .map(({ partition, nodes }) => this.#queueSession?.(partition, [...nodes]).catch(this.#notDone)),
+        .map(({ partition, nodes }) => this.#queueSession?.(partition, [...nodes]).catch(this.#logFailure)),
     );
   }
 
-  async #keep(votes: RecoveryState, note: VoteNote, occasion: NoteOccasion): Promise<void> {
+  async #persistMarker(state: RecoveryState, marker: VoteNote, occasion: NoteOccasion): Promise<void> {
     const { store, peers, cluster, inheritCatalog } = this.#options;
     try {
       if (occasion === 'recovered')
         await Promise.all(peers.nodeIds.filter((nodeId) => nodeId !== peers.self).map(inheritCatalog));
-      if (note.storeId !== store.storeId) return;
-      if (occasion !== 'peer changed') cluster?.inSync(note);
-      await store.putVoteNote(note);
+      if (marker.storeId !== store.storeId) return;
+      if (occasion !== 'peer changed') cluster?.inSync(marker);
+      await store.putVoteNote(marker);
     } catch (thrown) {
-      votes.notKept();
+      state.notKept();
       throw thrown;
     }
-    const isNews = !votes.isInSync;
-    votes.kept(note);
-    if (isNews) peers.beatAll();
-    this.#say();
-    this.#tell();
+    const becomesInSync = !state.isInSync;
+    state.kept(marker);
+    if (becomesInSync) peers.beatAll();
+    this.#logState();
+    this.#notify();
   }
 
-  async #learn(votes: RecoveryState, nodeId: string): Promise<void> {
+  async #learn(state: RecoveryState, nodeId: string): Promise<void> {
     try {
       await this.#options.fetchCatalog(nodeId);
-      votes.learned(nodeId);
+      state.learned(nodeId);
     } catch (thrown) {
-      votes.notLearned(nodeId);
+      state.notLearned(nodeId);
       throw thrown;
     }
   }
 
-  async #compare(votes: RecoveryState, nodeId: string, { tick, after }: CompareWork): Promise<void> {
+  async #compare(state: RecoveryState, nodeId: string, { tick, after }: CompareWork): Promise<void> {
     try {
-      votes.compared(nodeId, tick, await this.#pageOf(nodeId, after));
-      this.#tell();
+      state.compared(nodeId, tick, await this.#pageOf(nodeId, after));
+      this.#notify();
     } catch (thrown) {
-      votes.notCompared(nodeId, tick);
+      state.notCompared(nodeId, tick);
       throw thrown;
     }
     if (!this.#isClosed) this.#beat();
@@ -295,39 +296,39 @@ export class ReplicaRecovery {
     if (!isLast && last <= after) throw new MendlogError('MALFORMED', `${nodeId} repeats its partitions`);
     const differing = roots
       .filter(({ partition }) => {
-        const primaries = placement.replicaSet(partition);
-        return primaries.includes(nodeId) && primaries.includes(peers.self);
+        const replicas = placement.replicaSet(partition);
+        return replicas.includes(nodeId) && replicas.includes(peers.self);
       })
       .filter((there) => !summariesAreEqual(replicaSummary(store, there.partition), there));
     return { differing: differing.map(({ partition }) => partition), last, isLast };
   }
 
   #track(work: Promise<void>): void {
-    const tracked = work.catch(this.#notDone).finally(() => this.#inFlight.delete(tracked));
+    const tracked = work.catch(this.#logFailure).finally(() => this.#inFlight.delete(tracked));
     this.#inFlight.add(tracked);
   }
 
-  readonly #notDone = (thrown: unknown): void => {
+  readonly #logFailure = (thrown: unknown): void => {
     const { code, message } = toMendlogError(thrown);
-    this.#options.log.debug('what a new store needs was not done', { code, message });
+    this.#options.log.debug('a recovery step was not done and will be retried', { code, message });
   };
 
-  #tell(): void {
+  #notify(): void {
     for (const listener of this.#listeners) listener();
   }
 
-  #say(): void {
-    const { missing } = this.#votes;
-    const said = this.#votes.isInSync ? 'votes' : `waits for ${missing.join(', ')}`;
-    if (said === this.#lastSaid) return;
-    // That it votes is worth a word where it has not, for a while.
-    const isUsual = this.#lastSaid === '' && this.#votes.isInSync;
-    this.#lastSaid = said;
+  #logState(): void {
+    const { missing } = this.#state;
+    const summary = this.#state.isInSync ? 'in sync' : `waits for ${missing.join(', ')}`;
+    if (summary === this.#lastLogged) return;
+    // Being in sync is only logged after a recovery.
+    const isUsual = this.#lastLogged === '' && this.#state.isInSync;
+    this.#lastLogged = summary;
     if (isUsual) return;
     const { log } = this.#options;
-    if (this.#votes.isInSync) log.info('this store votes on all partitions');
+    if (this.#state.isInSync) log.info('recovery finished: the new store is in sync on all partitions');
     else
-      log.info('this store is new: it votes on a partition when it has caught up', {
+      log.info('recovering a new store; it counts towards the quorums of a partition once it has caught up', {
         waitsFor: [...missing],
       });
   }

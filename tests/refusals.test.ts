@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { checkedJson } from '../packages/node/src/storage/data-folder/checked-json.js';
+import { checkedJson } from '../packages/node/src/storage/data-dir/checked-json.js';
 import { expectNothingRuns, expectOneSentence } from './support/account.js';
 import { mendlog, runMendlog } from './support/command.js';
 import { eventually } from './support/eventually.js';

@@ -38,7 +38,7 @@ async function untilNoJobIsLeft(nodes: Nodes): Promise<void> {
   );
 }
 
-async function carryOut(
+async function execute(
   step: Extract<Step, { directive: string }>,
   nodes: Nodes,
   basePort: number,
@@ -75,7 +75,7 @@ describe('REST page', () => {
       const given: { at: number; length: number; answer: Answer }[] = [];
       for (const step of steps) {
         if ('directive' in step) {
-          await carryOut(step, nodes, basePort);
+          await execute(step, nodes, basePort);
           continue;
         }
         const answer = await curl(step.command, basePort);

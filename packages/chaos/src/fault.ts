@@ -4,7 +4,7 @@
  * A link is one direction between two nodes: the bytes that the first sends to the second, regardless of
  * which one opened the connection.
  */
-import type { Passage } from '@mendlog/testing/link';
+import type { LinkMode } from '@mendlog/testing/link';
 
 export const NODE_IDS = ['node1', 'node2', 'node3'] as const;
 export type NodeId = (typeof NODE_IDS)[number];
@@ -104,7 +104,7 @@ function bothDirections(a: NodeId, b: NodeId): DirectedLink[] {
   ];
 }
 
-export function passageOf({ kind }: Fault): Passage {
+export function passageOf({ kind }: Fault): LinkMode {
   if (kind === 'slow') return 'open';
   return kind === 'refuse' ? 'refuse' : 'hold';
 }

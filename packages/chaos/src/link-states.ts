@@ -1,21 +1,21 @@
 /** The state of every link between nodes. */
-import type { Passage } from '@mendlog/testing/link';
+import type { LinkMode } from '@mendlog/testing/link';
 import { type Fault, linksOf, NODE_IDS, type NodeId, passageOf } from './fault.js';
 
 export interface LinkState {
   readonly from: NodeId;
   readonly to: NodeId;
-  readonly passage: Passage;
+  readonly passage: LinkMode;
   readonly delayMs: number;
 }
 
-const SEVERITY: Readonly<Record<Passage, number>> = { open: 0, hold: 1, refuse: 2 };
+const SEVERITY: Readonly<Record<LinkMode, number>> = { open: 0, hold: 1, refuse: 2 };
 
 /** The state of each link under these faults. The most severe fault wins. */
 export function linkStatesUnder(faults: readonly Fault[]): LinkState[] {
   return NODE_IDS.flatMap((from) =>
     NODE_IDS.map((to) => {
-      let passage: Passage = 'open';
+      let passage: LinkMode = 'open';
       let delayMs = 0;
       for (const fault of faults) {
         if (!linksOf(fault).some((link) => link.from === from && link.to === to)) continue;

@@ -1,8 +1,8 @@
 /** `mendlog backup`: backs up a stopped node. For a running node, use MendlogNode.backup(). */
 import type { BackupManifest } from '@mendlog/node/backup';
+import { bytesInWords, counted, percentOf } from './format.js';
 import { Narrator } from './narrator.js';
 import { type FolderOptions, openStoppedNode } from './stopped-node.js';
-import { bytesInWords, counted, percentOf } from './words.js';
 
 export interface BackupCommandOptions extends FolderOptions {
   readonly to: string;

@@ -1,9 +1,9 @@
 /** `mendlog check`: verifies the integrity of a stopped node's data. */
 import { formatVersion } from '@mendlog/core';
 import type { IntegrityFinding } from '@mendlog/node/storage';
+import { bytesInWords, counted } from './format.js';
 import { Narrator } from './narrator.js';
 import { type FolderOptions, openStoppedNode } from './stopped-node.js';
-import { bytesInWords, counted } from './words.js';
 
 /** Maximum number of findings to print. */
 const SHOWN_MAX = 20;

@@ -9,7 +9,7 @@ import { writePrivateFile } from './private-file.js';
 import { restCall, useCredentials } from './rest-call.js';
 import { keptToken } from './saved-token.js';
 import { readSecret } from './secret.js';
-import { whileStarting } from './startup-notice.js';
+import { whileStarting } from './startup-retry.js';
 
 const SECRET_BYTES = 32;
 const ALL = ['*'];

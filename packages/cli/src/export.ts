@@ -1,9 +1,9 @@
 /** `mendlog export`: writes a partition as JSON Lines to stdout or a file. */
 import { exportPartition } from '@mendlog/node/backup';
+import { counted } from './format.js';
 import { Narrator } from './narrator.js';
 import { writingTo } from './output.js';
 import { type FolderOptions, openStoppedNode } from './stopped-node.js';
-import { counted } from './words.js';
 
 export interface ExportCommandOptions extends FolderOptions {
   readonly partition: string;

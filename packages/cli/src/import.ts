@@ -5,9 +5,9 @@ import { addAbortSignal, type Readable } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
 import { type ImportResult, importPartition } from '@mendlog/node/backup';
 import { whyUnreadable } from './file-errors.js';
+import { counted } from './format.js';
 import { Narrator } from './narrator.js';
 import { type FolderOptions, openStoppedNode } from './stopped-node.js';
-import { counted } from './words.js';
 
 export interface ImportCommandOptions extends FolderOptions {
   readonly partition?: string;

@@ -2,7 +2,7 @@
 import type { Client, CreateTokenOptions, Token } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import { readPrivateFile, writePrivateFile } from './private-file.js';
-import { whileStarting } from './startup-notice.js';
+import { whileStarting } from './startup-retry.js';
 
 /** Keeps a valid token, whatever its permissions. Rejects with BAD_CONFIG if the file is not a token. */
 export async function keptToken(

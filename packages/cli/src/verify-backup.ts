@@ -4,9 +4,9 @@ import { type VerifyProgress, verifyBackup } from '@mendlog/node/backup';
 import { secretOfFolder } from '@mendlog/node/storage';
 import { summaryOf } from './backup.js';
 import { readConfig } from './config.js';
+import { bytesInWords, percentOf } from './format.js';
 import { Narrator } from './narrator.js';
 import { readSecrets } from './secret.js';
-import { bytesInWords, percentOf } from './words.js';
 
 export interface VerifyBackupOptions {
   readonly secretFile?: string;

@@ -74,7 +74,7 @@ export class GetBatcher {
     const { partition, key, level } = get;
     const lane = this.#laneOf(this.#pool.pick(partition), level);
     const nowMs = this.#pool.runtime.now();
-    if (this.#waiting >= LIMITS.readQueueMax || !lane.queue.hasRoom(key.length))
+    if (this.#waiting >= LIMITS.readQueueMax || !lane.queue.hasCapacity(key.length))
       throw lane.queue.refusal(nowMs);
     get.deadlineMs = nowMs + this.#timeoutMs;
     lane.queue.add(get, key.length, nowMs);

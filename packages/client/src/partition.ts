@@ -112,7 +112,7 @@ export class Partition<T> {
     return promised(options, () => {
       checkNames('append', options, OPTION_NAMES.append);
       const { batcher, budget, codec, ordered, pool } = this.#options;
-      if (pool.isReady) batcher.checkRoom(this.name);
+      if (pool.isReady) batcher.checkCapacity(this.name);
       const bytes = encoded(codec, value);
       checkPipeline(options);
       const how = this.#how(options);

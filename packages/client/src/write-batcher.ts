@@ -88,7 +88,7 @@ export class WriteBatcher {
       const bytes = draftBytes(draft);
       const lane = this.#laneOf(this.#pool.pick(partition));
       const nowMs = this.#pool.runtime.now();
-      if (this.#waitingBytes + bytes > LIMITS.writeQueueBytesMax || !lane.queue.hasRoom(bytes))
+      if (this.#waitingBytes + bytes > LIMITS.writeQueueBytesMax || !lane.queue.hasCapacity(bytes))
         throw lane.queue.refusal(nowMs);
       const deadlineMs = nowMs + this.#timeoutMs;
       lane.queue.add({ partition, draft, bytes, deadlineMs, how, span, resolve, reject }, bytes, nowMs);
@@ -98,9 +98,9 @@ export class WriteBatcher {
   }
 
   /** Throws if a write would be rejected whatever its value, which saves encoding that value. */
-  checkRoom(partition: string): void {
+  checkCapacity(partition: string): void {
     const { queue } = this.#laneOf(this.#pool.peek(partition));
-    if (!queue.hasRoom(0)) throw queue.refusal(this.#pool.runtime.now());
+    if (!queue.hasCapacity(0)) throw queue.refusal(this.#pool.runtime.now());
   }
 
   #laneOf(connection: NodeConnection): Lane {

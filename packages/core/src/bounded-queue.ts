@@ -73,7 +73,7 @@ export class BoundedQueue<Item> {
   }
 
   /** Whether an item of this size is admitted. `inFlight` counts dequeued items that still use capacity. */
-  hasRoom(bytes: number, inFlight = 0): boolean {
+  hasCapacity(bytes: number, inFlight = 0): boolean {
     const { itemsMax, bytesMax } = this.#bounds;
     return !this.#isStalled && this.length + inFlight < itemsMax && this.#bytes + bytes <= bytesMax;
   }
@@ -87,7 +87,7 @@ export class BoundedQueue<Item> {
     return this.#refusal;
   }
 
-  /** Enqueues unconditionally. Call `hasRoom` first to enforce the bounds. */
+  /** Enqueues unconditionally. Call `hasCapacity` first to enforce the bounds. */
   add(item: Item, bytes: number, nowMs: number): void {
     this.#entries.push({ item, bytes, sinceMs: nowMs });
     this.#bytes += bytes;

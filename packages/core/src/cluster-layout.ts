@@ -75,7 +75,7 @@ export function layoutChange(
  * Whether the previous layout can be forgotten once all nodes of the new one are in sync, because a majority
  * holds each record again. That is not guaranteed if a node was only removed.
  */
-export function isMadeGood(before: ClusterLayout, after: ClusterLayout): boolean {
+export function canForgetLayout(before: ClusterLayout, after: ClusterLayout): boolean {
   return after.nodes.length >= before.nodes.length;
 }
 

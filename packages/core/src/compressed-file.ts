@@ -8,6 +8,6 @@ const BEGINNINGS: readonly (readonly [packing: string, begin: readonly number[]]
 ];
 
 /** Detects the compression format from the first four bytes; undefined if there is none. */
-export function packingOf(bytes: Uint8Array): string | undefined {
+export function compressionOf(bytes: Uint8Array): string | undefined {
   return BEGINNINGS.find(([, begin]) => begin.every((byte, i) => bytes[i] === byte))?.[0];
 }

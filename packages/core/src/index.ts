@@ -133,21 +133,21 @@ export {
 export { RetentionPass, type RetentionStep } from './catalog/retention-pass.js';
 export {
   CLOCKS_APART_MS,
-  type ClockNote,
+  type ClockReport,
   type ClocksApart,
   ClusterClock,
 } from './clock/cluster-clock.js';
 export type { ClockReading } from './clock/trusted-time.js';
 export {
   type ClusterLayout,
-  isMadeGood,
+  canForgetLayout,
   type KnownLayout,
   type LayoutFacts,
   layoutAfter,
   layoutChange,
   layoutText,
 } from './cluster-layout.js';
-export { packingOf } from './compressed-file.js';
+export { compressionOf } from './compressed-file.js';
 export {
   acknowledgementsNeeded,
   CONSISTENCY_LEVELS,
@@ -159,10 +159,10 @@ export {
   WRITE_LEVELS,
   type WriteLevel,
 } from './consistency.js';
-export { type Caller, callerGone, PATIENT } from './coordination/caller.js';
+export { type Caller, NO_DEADLINE, requestAbandoned } from './coordination/caller.js';
 export { Coordinator } from './coordination/coordinator.js';
 export { type HeadsRequest, NO_VOTE } from './coordination/counter-round.js';
-export type { KeyAsk, KeyQuery, KeyReadPorts, KeyResponses } from './coordination/key-read-ports.js';
+export type { KeyQuery, KeyReadPorts, KeyRequest, KeyResponses } from './coordination/key-read-ports.js';
 export type { KeyOutcome, KeyReadRequest, ReadRepairMode } from './coordination/key-read-request.js';
 export { packKeyQueries } from './coordination/pack-key-queries.js';
 export type {
@@ -173,7 +173,7 @@ export type {
   RangeResponse,
 } from './coordination/range-messages.js';
 export type { RangeReadResult } from './coordination/range-read.js';
-export type { RangeAsk, RangeReadPorts } from './coordination/range-read-ports.js';
+export type { RangeQuery, RangeReadPorts } from './coordination/range-read-ports.js';
 export { type RangeReadRequest, RangeReads } from './coordination/range-reads.js';
 export type { RangeOutcome } from './coordination/range-task.js';
 export {
@@ -383,7 +383,7 @@ export {
   UNDONE_MAX,
 } from './recovery/cluster-identity.js';
 export type { HandshakeRequest, HandshakeResponse, VoteNote } from './recovery/recovery-marker.js';
-export type { NoteOccasion } from './recovery/recovery-state.js';
+export type { MarkerReason } from './recovery/recovery-state.js';
 export {
   type CompareWork,
   type OpenSession,

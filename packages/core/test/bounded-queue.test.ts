@@ -10,17 +10,17 @@ describe('bounded queue', () => {
   test('bounded queue: rejects at the item limit, and admits again after a dequeue (SPEC I8)', () => {
     const line = new BoundedQueue<number>(BOUNDS);
     for (const item of [1, 2, 3]) line.add(item, 1, 0);
-    expect([line.hasRoom(1), line.refusal(10)]).toMatchObject([false, overloaded(50)]);
+    expect([line.hasCapacity(1), line.refusal(10)]).toMatchObject([false, overloaded(50)]);
     expect(line.takeOldest()).toBe(1);
-    expect([line.hasRoom(1), line.hasRoom(1, 1)]).toEqual([true, false]);
+    expect([line.hasCapacity(1), line.hasCapacity(1, 1)]).toEqual([true, false]);
   });
 
   test('bounded queue: full in bytes, exactly (SPEC I8)', () => {
     const line = new BoundedQueue<number>(BOUNDS);
     line.add(1, 60, 0);
-    expect([line.hasRoom(40), line.hasRoom(41)]).toEqual([true, false]);
+    expect([line.hasCapacity(40), line.hasCapacity(41)]).toEqual([true, false]);
     line.takeOldest();
-    expect([line.bytes, line.hasRoom(100)]).toEqual([0, true]);
+    expect([line.bytes, line.hasCapacity(100)]).toEqual([0, true]);
   });
 
   test('bounded queue: rejects new items while the oldest has waited too long after a drain (SPEC I8)', () => {
@@ -28,19 +28,19 @@ describe('bounded queue', () => {
     line.add(1, 1, 0);
     line.add(2, 1, 300);
     line.turned(500);
-    expect(line.hasRoom(1)).toBe(true);
+    expect(line.hasCapacity(1)).toBe(true);
     line.turned(501);
-    expect([line.hasRoom(1), line.refusal(620)]).toMatchObject([false, overloaded(620)]);
+    expect([line.hasCapacity(1), line.refusal(620)]).toMatchObject([false, overloaded(620)]);
     line.takeOldest();
     line.turned(700);
-    expect(line.hasRoom(1)).toBe(true);
+    expect(line.hasCapacity(1)).toBe(true);
   });
 
   test('bounded queue: a short queue has a longer wait limit (SPEC I8)', () => {
     const line = new BoundedQueue<number>({ ...BOUNDS, short: { itemsMax: 1, waitMsMax: 2000 } });
     const hasRoomAt = (nowMs: number) => {
       line.turned(nowMs);
-      return line.hasRoom(1);
+      return line.hasCapacity(1);
     };
     for (const item of [1, 2]) line.add(item, 1, 0);
     expect(hasRoomAt(501)).toBe(false);
@@ -60,7 +60,7 @@ describe('bounded queue', () => {
   test('bounded queue: a process pause is not a stall unless a drain leaves items behind', () => {
     const line = new BoundedQueue<number>(BOUNDS);
     line.add(1, 1, 0);
-    expect(line.hasRoom(1)).toBe(true);
+    expect(line.hasCapacity(1)).toBe(true);
     line.takeOldest();
     line.turned(10_000);
     expect(line.isStalled).toBe(false);

@@ -115,9 +115,9 @@ class Nodes {
         }
         return change.accepted(answers);
       }
-      case 'telling':
+      case 'announce':
         for (const node of reached) this.at(node).keep(this.at(node).learn([step.entry]).slots);
-        return change.told(new Set(reached));
+        return change.announced(new Set(reached));
     }
   }
 
@@ -149,7 +149,7 @@ describe('catalog change', () => {
     'catalog change: a new store inherits an accepted move, unless it holds records (records=%d)',
     (records) => {
       const nodes = new Nodes();
-      nodes.change('a', { replicationFactor: 1 }, { reach: () => ['a', 'b'], until: 'telling' });
+      nodes.change('a', { replicationFactor: 1 }, { reach: () => ['a', 'b'], until: 'announce' });
       nodes.heads.set('c', records);
       nodes.at('c').keep(nodes.at('c').inherit(nodes.at('a').ballots('', 10)));
       expect(nodes.at('c').undecided).toEqual(records === 0 ? [P] : []);
@@ -166,7 +166,7 @@ describe('catalog change', () => {
   test('catalog change: what too few have accepted is left out, though one of them is back', () => {
     const nodes = new Nodes();
     const reach = (need: string) => (need === 'promises' ? NODES : ['b']);
-    expect(nodes.change('a', { replicationFactor: 1 }, { reach, until: 'telling' })).toBe('unknown');
+    expect(nodes.change('a', { replicationFactor: 1 }, { reach, until: 'announce' })).toBe('unknown');
     expect(nodes.at('b').undecided).toEqual([P]);
     expect(nodes.at('b').isPlacedHere(P)).toBe(false);
     expect(nodes.change('c', { consistency: 'TWO' })).toBe('changed');
@@ -176,7 +176,7 @@ describe('catalog change', () => {
 
   test('catalog change: what a majority may have accepted is completed first', () => {
     const nodes = new Nodes();
-    expect(nodes.change('a', { replicationFactor: 1 }, { until: 'telling' })).toBeUndefined();
+    expect(nodes.change('a', { replicationFactor: 1 }, { until: 'announce' })).toBeUndefined();
     expect(nodes.entries).toEqual([undefined, undefined, undefined]);
     // Of the two that accepted it one is there; the third could be the other one.
     let before: CatalogEntry | undefined;
@@ -213,7 +213,7 @@ describe('catalog change', () => {
   test('catalog change: an acceptor learns which replica sets need majorities', () => {
     const nodes = new Nodes(['a', 'b', 'c', 'd', 'e']);
     expect(nodes.change('a', { replicationFactor: 5 })).toBe('changed');
-    expect(nodes.change('b', { replicationFactor: 1 }, { until: 'telling' })).toBeUndefined();
+    expect(nodes.change('b', { replicationFactor: 1 }, { until: 'announce' })).toBeUndefined();
     const accepted = nodes.at('c').promise(P, version(0)).answer.accepted;
     expect(accepted?.lists).toEqual([nodes.ids]);
   });

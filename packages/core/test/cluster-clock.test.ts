@@ -57,7 +57,7 @@ class Clocks {
       const reading = this.reading(i);
       const note = { timeMs: reading.wallMs, sureMs: from.ownTrustedMs(reading) };
       for (const [j, to] of this.clocks.entries())
-        if (j !== i && !this.isDown[j]) to.told(`n${i + 1}`, note, this.reading(j).elapsedMs);
+        if (j !== i && !this.isDown[j]) to.observe(`n${i + 1}`, note, this.reading(j).elapsedMs);
     }
   }
 
@@ -186,8 +186,8 @@ describe('cluster clock', () => {
     const nodes = ['n1', 'n2', 'n3'];
     const again = new ClusterClock({ self: 'n1', nodes, sureMs: START - DAY }, clocks.reading(0));
     const { wallMs: timeMs, elapsedMs } = clocks.reading(1);
-    again.told('n2', { timeMs, sureMs: timeMs }, elapsedMs);
-    again.told('n3', { timeMs, sureMs: timeMs }, elapsedMs);
+    again.observe('n2', { timeMs, sureMs: timeMs }, elapsedMs);
+    again.observe('n3', { timeMs, sureMs: timeMs }, elapsedMs);
     again.beat(clocks.reading(0));
     expect(again.ownTrustedMs(clocks.reading(0))).toBe(START);
   });

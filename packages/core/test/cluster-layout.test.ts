@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import {
   type ClusterLayout,
-  isMadeGood,
+  canForgetLayout,
   type KnownLayout,
   type LayoutFacts,
   layoutChange,
@@ -88,7 +88,7 @@ test('layout: no change that is safe hides an acknowledged record (up to 5 nodes
 
 test('layout: the former one is forgotten only where a majority holds each record again (up to 5 nodes)', () => {
   for (const [before, after] of changes()) {
-    if (layoutChange(before, after) !== 'safe' || !isMadeGood(before, after)) continue;
+    if (layoutChange(before, after) !== 'safe' || !canForgetLayout(before, after)) continue;
     for (const partition of PARTITIONS) {
       const { now, writers } = moved(partition, before, after);
       const fewest = Math.min(...writers.map(({ holders }) => holders.length));

@@ -1,13 +1,13 @@
 // Which writes of a group commit share a quorum.
 import { expect, test } from 'vitest';
-import { PATIENT } from '../src/coordination/caller.js';
+import { NO_DEADLINE } from '../src/coordination/caller.js';
 import { cohortsOf, type PendingWrite } from '../src/coordination/group-commit.js';
 import { packItems } from '../src/protocol/packed.js';
 
 const replicas = ['a', 'b', 'c'];
 const write = (partition: string, needed = 2): PendingWrite => ({
   group: packItems(partition, []),
-  caller: PATIENT,
+  caller: NO_DEADLINE,
   replicas,
   level: 'QUORUM',
   needed,

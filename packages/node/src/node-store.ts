@@ -16,8 +16,8 @@ import { chooseSecret } from './startup/choose-secret.js';
 import { expectSameCluster } from './startup/cluster-probe.js';
 import type { BackupOptions } from './storage/backup/create-backup.js';
 import type { BackupManifest } from './storage/backup/manifest.js';
-import { keepTime, timeInFolder } from './storage/data-folder/clock-file.js';
-import { keepTokens, tokensInFolder } from './storage/data-folder/tokens-file.js';
+import { loadTrustedTime, saveTrustedTime } from './storage/data-dir/clock-file.js';
+import { loadTokens, saveTokens } from './storage/data-dir/tokens-file.js';
 import { openStore } from './storage/open-store.js';
 
 interface StoreDisk {
@@ -82,10 +82,10 @@ async function storeInFolder(
   const notes: NodeNotes = {
     layout: () => store.layout(),
     putLayout: (layout) => store.putLayout(layout),
-    sureMs: () => timeInFolder(dataDir, onDamage),
-    putSureMs: (sureMs) => keepTime(dataDir, sureMs),
-    tokens: () => tokensInFolder(dataDir, onDamage),
-    putTokens: (tokens) => keepTokens(dataDir, tokens),
+    sureMs: () => loadTrustedTime(dataDir, onDamage),
+    putSureMs: (sureMs) => saveTrustedTime(dataDir, sureMs),
+    tokens: () => loadTokens(dataDir, onDamage),
+    putTokens: (tokens) => saveTokens(dataDir, tokens),
   };
   const close = async (): Promise<void> => {
     // The index keeps a record's key even if its frame is later corrupted. On failure, the next start indexes

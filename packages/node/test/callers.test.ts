@@ -4,13 +4,13 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import {
   type Caller,
-  callerGone,
   encodeDraft,
   encodePacked,
-  PATIENT,
+  NO_DEADLINE,
   packItems,
   preferenceList,
   refusedWrite,
+  requestAbandoned,
 } from '@mendlog/core';
 import { Connection } from '@mendlog/transport/connection';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
@@ -60,9 +60,9 @@ afterEach(() => {
 function heldWrites(): Caller[] {
   const callers: Caller[] = [];
   vi.spyOn(NodeCoordinator.prototype, 'write').mockImplementation(async (groups, _options, caller) => {
-    callers.push(caller ?? PATIENT);
+    callers.push(caller ?? NO_DEADLINE);
     await new Promise<void>((resolve) => caller?.signal?.addEventListener('abort', () => resolve()));
-    return groups.map(() => refusedWrite(callerGone()));
+    return groups.map(() => refusedWrite(requestAbandoned()));
   });
   return callers;
 }

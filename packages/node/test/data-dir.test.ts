@@ -5,8 +5,8 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { loadKernel } from '@mendlog/merkle';
 import { expect, test } from 'vitest';
-import { checkedJson } from '../src/storage/data-folder/checked-json.js';
-import { LEGACY_FORMAT, STORE_FORMAT } from '../src/storage/data-folder/meta.js';
+import { checkedJson } from '../src/storage/data-dir/checked-json.js';
+import { LEGACY_FORMAT, STORE_FORMAT } from '../src/storage/data-dir/meta.js';
 import { LmdbStore } from '../src/storage/lmdb-store.js';
 import { filesOf } from './files-of.js';
 import { frame, groupOf } from './records.js';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { MendlogError } from '@mendlog/core';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { DiskRoom } from '../src/storage/disk-room.js';
+import { DiskSpace } from '../src/storage/disk-space.js';
 import { Journal } from '../src/storage/journal/journal.js';
 import type { LmdbStore } from '../src/storage/lmdb-store.js';
 import { canFail, failNextCommit } from './failing-disk.js';
@@ -26,7 +26,7 @@ afterEach(() => {
 /** The disk takes nothing until the test says so. */
 function keepFailing(): { end(): void } {
   const spy = vi
-    .spyOn(DiskRoom.prototype, 'tryOut')
+    .spyOn(DiskSpace.prototype, 'tryOut')
     .mockRejectedValue(Object.assign(new Error('the disk fails, says the test'), { code: 'EIO' }));
   return { end: () => spy.mockRestore() };
 }

@@ -6,7 +6,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { LISTING_ENTRY_BYTES, putKey, rangeOfCounters } from '@mendlog/core';
 import { open } from 'lmdb';
 import { expect, test, vi } from 'vitest';
-import { readMeta } from '../src/storage/data-folder/meta.js';
+import { readMeta } from '../src/storage/data-dir/meta.js';
 import { makeLmdbFileSafe } from '../src/storage/lmdb/lmdb-file.js';
 import { LmdbStore } from '../src/storage/lmdb-store.js';
 import { LOG_SCHEMA } from '../src/storage/log/metadata-tables.js';

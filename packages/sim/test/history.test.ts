@@ -70,7 +70,7 @@ describe('history line', () => {
     [{ end: 9 }, '"end" is before "start"'],
     [{ end: null }, '"end" is null only where "outcome" is unknown'],
     [{ outcome: 'maybe' }, '"outcome" is ok, fail or unknown, not "maybe"'],
-    [{ partition: 'a/b' }, expect.stringMatching(/^"partition": a partition name has /)],
+    [{ partition: 'a/b' }, expect.stringMatching(/^"partition": a partition name must have /)],
     [{ partition: 1 }, '"partition" is text, not 1'],
     [{ key: '' }, expect.stringMatching(/^"key": a key is text of /)],
     [{ key: 1 }, '"key" is text or null, not 1'],

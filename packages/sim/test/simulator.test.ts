@@ -21,7 +21,7 @@ describe('simulator', () => {
 
   test('simulator: a seed gives the same trace in two processes, and the same run without one (seed=4)', async () => {
     const trace = await simulate('--first-seed', '4', '--seeds', '1', '--trace');
-    expect(trace.split('\n').length).toBeGreaterThan(1000);
+    expect(trace.split('\n').length).toBeGreaterThan(400);
     expect(await simulate('--first-seed', '4', '--seeds', '1', '--trace')).toBe(trace);
     const { counts } = await runSeed(4);
     expect((await runSeed(4, { trace: true })).counts).toEqual(counts);

@@ -2,11 +2,11 @@
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 
 /** hold: data is held back. refuse: connections are reset and new ones are rejected. */
-export type Passage = 'open' | 'hold' | 'refuse';
+export type LinkMode = 'open' | 'hold' | 'refuse';
 
 /** The set of waiters is bounded: at most two per connection. */
 export class LinkGate {
-  #state: Passage = 'open';
+  #state: LinkMode = 'open';
   #delayMs = 0;
   readonly #waiting = new Set<() => void>();
 
@@ -14,7 +14,7 @@ export class LinkGate {
     return this.#state === 'refuse';
   }
 
-  set(state: Passage, delayMs = 0): void {
+  set(state: LinkMode, delayMs = 0): void {
     this.#state = state;
     this.#delayMs = delayMs;
     if (state === 'hold') return;

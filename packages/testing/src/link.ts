@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import type { LinkGate } from './link-gate.js';
 
-export { LinkGate, type Passage } from './link-gate.js';
+export { LinkGate, type LinkMode } from './link-gate.js';
 
 const HOST = '127.0.0.1';
 const CONNECTIONS_MAX = 1000;

@@ -8,7 +8,7 @@
  * Nodes advertise their peer addresses, so clients use links too. Isolating a node does not cut them off.
  */
 import { Link } from './link.js';
-import { LinkGate, type Passage } from './link-gate.js';
+import { LinkGate, type LinkMode } from './link-gate.js';
 
 /** isolated: cut off from its peers but reachable by clients. paused: responds to no one. */
 export type NodeState = 'running' | 'isolated' | 'paused' | 'killed';
@@ -88,7 +88,7 @@ export class Network {
   }
 }
 
-const LINK_STATES: Readonly<Record<NodeState, Passage>> = {
+const LINK_STATES: Readonly<Record<NodeState, LinkMode>> = {
   running: 'open',
   paused: 'hold',
   isolated: 'refuse',
@@ -96,7 +96,7 @@ const LINK_STATES: Readonly<Record<NodeState, Passage>> = {
 };
 
 /** Returns the more restrictive of the two nodes' link states. */
-function linkStateBetween(caller: NodeState, called: NodeState): Passage {
+function linkStateBetween(caller: NodeState, called: NodeState): LinkMode {
   const both = [LINK_STATES[caller], LINK_STATES[called]];
   return both.find((one) => one === 'refuse') ?? both.find((one) => one === 'hold') ?? 'open';
 }

@@ -22,7 +22,7 @@ import type { Outcome, OutgoingCall, SendCall, SentCall } from './outgoing-call.
 import { PendingCalls } from './pending-calls.js';
 import { TRACED_PROTOCOL } from './protocol.js';
 import type { Timer } from './runtime.js';
-import { Silence } from './silence-detector.js';
+import { SilenceDetector } from './silence-detector.js';
 import type { Dial, MessageSocket, NetworkPorts } from './socket.js';
 import { systemNetwork } from './websocket.js';
 
@@ -62,7 +62,7 @@ export class Connection<Calls extends object> {
   readonly #options: ConnectionOptions;
   #keys: readonly ConnectionKey[];
   readonly #pending: PendingCalls;
-  readonly #silence: Silence;
+  readonly #silence: SilenceDetector;
   readonly #openWaiters = new Set<() => void>();
   readonly #ports: NetworkPorts;
   #attempt: ReturnType<Dial> | undefined;
@@ -86,7 +86,7 @@ export class Connection<Calls extends object> {
       runtime,
       onTimeout: (id) => this.#sendMessage({ id, type: 'cancel' }),
     });
-    this.#silence = new Silence({
+    this.#silence = new SilenceDetector({
       runtime,
       isWaiting: () => this.#pending.isWaiting,
       ping: () => this.#socket?.ping(),

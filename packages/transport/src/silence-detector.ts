@@ -10,19 +10,19 @@ import type { Runtime, Timer } from './runtime.js';
 const CHECK_MS = 500;
 const SILENT_CHECKS_MAX = 3;
 
-export interface SilenceOptions {
+export interface SilenceDetectorOptions {
   readonly runtime: Runtime;
   readonly isWaiting: () => boolean;
   readonly ping: () => void;
 }
 
-export class Silence {
-  readonly #options: SilenceOptions;
+export class SilenceDetector {
+  readonly #options: SilenceDetectorOptions;
   #timer: Timer | undefined;
   #wasHeard = true;
   #silentChecks = 0;
 
-  constructor(options: SilenceOptions) {
+  constructor(options: SilenceDetectorOptions) {
     this.#options = options;
   }
 

@@ -1,7 +1,7 @@
 // When a node with pending calls counts as silent, and when it stops being so.
 
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { Silence } from '../src/silence-detector.js';
+import { SilenceDetector } from '../src/silence-detector.js';
 import { systemRuntime } from '../src/system-runtime.js';
 import { fakeTimersOf } from './fake-timers.js';
 
@@ -17,7 +17,7 @@ describe('silence', () => {
 
   function watched() {
     const side = { waiting: true, pings: 0 };
-    const silence = new Silence({
+    const silence = new SilenceDetector({
       runtime: systemRuntime,
       isWaiting: () => side.waiting,
       ping: () => {

@@ -8,7 +8,7 @@ import { basename, join } from 'node:path';
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { pathAsMeant } from '../expand-path.js';
 import { whyUnreadable } from '../file-errors.js';
-import type { Lines } from '../written.js';
+import type { Lines } from '../write-tracker.js';
 import { logText } from './log-text.js';
 
 /** The partition is named after the file, sanitised and made unique among the inputs. */

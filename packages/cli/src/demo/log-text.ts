@@ -1,13 +1,13 @@
 /** Decodes log files that are gzipped (logrotate) or in UTF-16 (Windows). */
 import { gunzipSync } from 'node:zlib';
-import { isUtf16, messageOf, packingOf, textOf } from '@mendlog/core';
+import { compressionOf, isUtf16, messageOf, textOf } from '@mendlog/core';
 
 const GZIP = '1f8b';
 const MARK_UTF8 = 'efbbbf';
 
 /** Returns other input unchanged. Throws if the input cannot be decoded. */
 export function logText(bytes: Uint8Array, bytesMax: number): Uint8Array {
-  const packing = packingOf(bytes);
+  const packing = compressionOf(bytes);
   if (packing !== undefined) throw new Error(`it is compressed with ${packing}: decompress it first`);
   const begin = Buffer.from(bytes.subarray(0, 3)).toString('hex');
   if (begin.startsWith(GZIP)) return logText(unzipped(bytes, bytesMax), bytesMax);

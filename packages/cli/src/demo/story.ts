@@ -1,10 +1,10 @@
 /** The demo scenario: write, kill a node, keep writing, drop hints, restart, replay, repair and verify. */
 import { type Client, MendlogError } from '@mendlog/client';
 import type { ClusterProcesses } from '../cluster-processes.js';
+import { counted } from '../format.js';
 import { GatewayApi } from '../gateway-api.js';
 import type { Narrator } from '../narrator.js';
-import { counted } from '../words.js';
-import { Written } from '../written.js';
+import { Written } from '../write-tracker.js';
 import type { InputFile } from './input.js';
 
 export interface StoryResult {

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
 import { type ClusterProcesses, NODE_IDS } from '../cluster-processes.js';
 import type { GatewayApi } from '../gateway-api.js';
-import { Written } from '../written.js';
+import { Written } from '../write-tracker.js';
 import { generateLines } from './generated-lines.js';
 import { differences, digestOf, type ReplicaRecords, readReplica, recordName } from './replica-records.js';
 import { must, type Steps } from './steps.js';

@@ -2,10 +2,10 @@
 import type { PartitionDetails, PartitionTotals } from '@mendlog/client';
 import { type ConsistencyLevel, MendlogError } from '@mendlog/core';
 import { typedAnswer } from '../confirm-prompt.js';
+import { counted } from '../format.js';
 import { foundPartition } from '../found-partition.js';
 import { type ClusterOptions, runningCluster } from '../running-cluster.js';
 import { printRows } from '../table.js';
-import { counted } from '../words.js';
 
 export interface SettingsCommandOptions extends ClusterOptions {
   readonly replicas?: number;

@@ -1,9 +1,9 @@
 /** `mendlog status`: shows the health of the cluster and the problems of each node. */
 import type { Health } from '@mendlog/node';
 import { TRY_AGAIN } from '../exit-status.js';
+import { counted, shownUrl } from '../format.js';
 import { type ClusterOptions, runningCluster } from '../running-cluster.js';
 import { printRows } from '../table.js';
-import { counted, shownUrl } from '../words.js';
 
 type NodeHealth = Health['nodes'][number];
 

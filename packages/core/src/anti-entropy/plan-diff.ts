@@ -71,7 +71,7 @@ export function planDiff(segments: readonly DifferingSegment[], options: { trimm
   for (const differing of segments) {
     if (isListed(differing, options.trimmedTo)) listed.push(differing.segment);
     else {
-      if (!open.hasRoom(differing)) close();
+      if (!open.hasCapacity(differing)) close();
       open.add(differing);
     }
   }
@@ -123,7 +123,7 @@ class Batch {
   #there = 0;
   #differences = 0;
 
-  hasRoom(differing: DifferingSegment): boolean {
+  hasCapacity(differing: DifferingSegment): boolean {
     return (
       this.#segments.length < LIMITS.rangesMax &&
       this.#here + differing.recordsHere <= RECORDS_PER_SKETCH &&

@@ -1,8 +1,8 @@
 /**
  * The proposer for a change to one catalog entry. The change takes effect once a majority has accepted it.
  *
- *   promises --> learning --> content --> acceptances of the peers, then of this node --> telling --> nothing
- *      ^              \--one that others have begun--> acceptances ... --> telling --\
+ *   promises --> learning --> content --> acceptances of the peers, then of this node --> announce --> nothing
+ *      ^              \--one that others have begun--> acceptances ... --> announce --\
  *      \-----------------------------------------------------------------------------/
  *
  * Each entry is a separate CASPaxos register (Rystsov, 2018). A change builds on the entry that a majority
@@ -40,7 +40,7 @@ export type ChangeStep =
   /** Ask these nodes to accept, after sending them the committed entry that the proposal builds on. */
   | { readonly need: 'acceptances'; readonly entry: ProposedEntry; readonly nodes: readonly string[] }
   /** Announce the committed entry to all reachable nodes. */
-  | { readonly need: 'telling'; readonly entry: CatalogEntry }
+  | { readonly need: 'announce'; readonly entry: CatalogEntry }
   | { readonly need: 'nothing'; readonly outcome: ChangeOutcome };
 
 export type ChangeOutcome =
@@ -151,7 +151,7 @@ export class CatalogChange {
     if (entry === undefined) throw new TypeError('nothing was proposed yet');
     for (const [node, response] of responses) if (response === 'accepted') this.#accepted.add(node);
     const accepted = [...this.#accepted, ...this.#older];
-    if (this.#isMajority(accepted)) return { need: 'telling', entry: { ...entry, chosen: true } };
+    if (this.#isMajority(accepted)) return { need: 'announce', entry: { ...entry, chosen: true } };
     if (!this.#requested.includes(self) && this.#promises.has(self) && this.#isMajority([...accepted, self]))
       return this.#requestAcceptance(entry, [self]);
     if (this.#isCompletion) return this.#end('contested');
@@ -165,7 +165,7 @@ export class CatalogChange {
   }
 
   /** Takes the nodes that have learned the committed entry. */
-  told(nodes: ReadonlySet<string>): ChangeStep {
+  announced(nodes: ReadonlySet<string>): ChangeStep {
     if (this.#isCompletion) return this.#round();
     return end(this.#isMajority([...nodes]) ? 'changed' : 'unknown');
   }

@@ -170,14 +170,14 @@ export class CatalogState {
   }
 
   /** Throws OVERLOADED if the partition needs a new entry and the catalog is full. */
-  expectRoom(partition: string): void {
+  expectCapacity(partition: string): void {
     if (!this.#slots.has(partition) && this.#slots.size >= LIMITS.catalogEntriesMax) throw tooMany();
   }
 
-  /** Throws OVERLOADED like `expectRoom`. */
+  /** Throws OVERLOADED like `expectCapacity`. */
   promise(partition: string, version: Version): { answer: CatalogPromise; slots: readonly CatalogSlot[] } {
     this.raise(version.counter);
-    this.expectRoom(partition);
+    this.expectCapacity(partition);
     const slot = this.#slots.get(partition) ?? emptySlot(partition);
     const isGiven = compareVersions(version, this.#highestOf(slot)) > 0;
     const answer = {

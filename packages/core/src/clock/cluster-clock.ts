@@ -13,7 +13,7 @@ import { majorityOf } from '../consistency.js';
 import { type ClockReading, type TrustedTime, trustedTimeAfter } from './trusted-time.js';
 
 /** The times that a node reports to its peers, in milliseconds since the Unix epoch. */
-export interface ClockNote {
+export interface ClockReport {
   readonly timeMs: number;
   readonly sureMs: number;
 }
@@ -43,7 +43,7 @@ export class ClusterClock {
   readonly #peers: number;
   /** False for a gateway, whose clock does not count. */
   readonly #isNode: boolean;
-  readonly #reports = new Map<string, ClockNote & { readonly elapsedMs: number }>();
+  readonly #reports = new Map<string, ClockReport & { readonly elapsedMs: number }>();
   #last: ClockReading;
   #trusted: TrustedTime;
   #apart: ClocksApart | undefined;
@@ -68,7 +68,7 @@ export class ClusterClock {
   }
 
   /** Records a peer's report, received at local monotonic time `elapsedMs`. */
-  told(node: string, note: ClockNote, elapsedMs: number): void {
+  observe(node: string, note: ClockReport, elapsedMs: number): void {
     this.#reports.set(node, { ...note, elapsedMs });
   }
 
@@ -113,7 +113,7 @@ export class ClusterClock {
   }
 
   /** The peers' recent reports, advanced by the time since they arrived. */
-  #heard({ elapsedMs }: ClockReading, of: (note: ClockNote) => number): Map<string, number> {
+  #heard({ elapsedMs }: ClockReading, of: (note: ClockReport) => number): Map<string, number> {
     const times = new Map<string, number>();
     for (const [node, note] of this.#reports) {
       const agoMs = elapsedMs - note.elapsedMs;

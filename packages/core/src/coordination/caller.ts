@@ -12,7 +12,7 @@ export interface Caller {
 }
 
 /** A caller that waits indefinitely, for a node's own requests. */
-export const PATIENT: Caller = { isCancelled: false, deadlineMs: Number.POSITIVE_INFINITY };
+export const NO_DEADLINE: Caller = { isCancelled: false, deadlineMs: Number.POSITIVE_INFINITY };
 
 /** The latest deadline among the callers. */
 export function lastDeadlineMs(waiting: Iterable<{ readonly caller: Caller }>): number {
@@ -22,7 +22,7 @@ export function lastDeadlineMs(waiting: Iterable<{ readonly caller: Caller }>): 
 }
 
 /** The error for a request that was abandoned before anything was sent or stored. */
-export function callerGone(): MendlogError {
+export function requestAbandoned(): MendlogError {
   return new MendlogError(
     'REQUEST_TIMEOUT',
     'the request timed out or was cancelled before it started; it had no effect',

@@ -5,7 +5,7 @@ import { BufferViews } from '../protocol/buffer-views.js';
 import { itemStart, type PackedGroup } from '../protocol/packed.js';
 import { isStamped, stampDraft, unstampDraft } from '../record.js';
 import type { AssignedHeads } from './assigned-heads.js';
-import { callerGone } from './caller.js';
+import { requestAbandoned } from './caller.js';
 import type { CounterRound } from './counter-round.js';
 import type { FastPathWrite } from './fast-path-write.js';
 import { type Cohort, type PendingWrite, refuseWrite } from './group-commit.js';
@@ -64,7 +64,7 @@ export function refuseSome(commit: Commit, refused: ReadonlySet<PendingWrite>, r
 /** Rejects writes whose callers gave up during the counter round. Nothing is written yet. */
 export function refuseGone(commit: Commit): void {
   const gone = commit.writes.filter(({ isRefused, caller }) => !isRefused && caller.isCancelled);
-  if (gone.length > 0) refuseSome(commit, new Set(gone), callerGone());
+  if (gone.length > 0) refuseSome(commit, new Set(gone), requestAbandoned());
 }
 
 /** Rejects cohorts that have lost too many replicas since admission. Nothing is written yet. */

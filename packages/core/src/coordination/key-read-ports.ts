@@ -36,7 +36,7 @@ export interface KeyReadPorts {
   startTimers(round: number, times: RoundTimes): void;
   stopTimers(round: number): void;
   /** Queries a node, possibly this one. Always calls `answered` or `failed`, never synchronously. */
-  ask(ask: number, node: string, what: KeyAsk): void;
+  ask(ask: number, node: string, what: KeyRequest): void;
   /** Sends read repairs to a node, possibly this one. Calls `given` or `failed`, never synchronously. */
   give(
     ask: number,
@@ -52,7 +52,7 @@ export interface RoundTimes {
   readonly deadlineMs: number;
 }
 
-export interface KeyAsk {
+export interface KeyRequest {
   readonly questions: readonly KeyQuery[];
   readonly withRecords: boolean;
   /** The replication factor that the read assumes. A node that knows a different one does not count. */

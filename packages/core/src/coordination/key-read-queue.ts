@@ -8,7 +8,7 @@ import { responsesNeeded } from '../consistency.js';
 import { MendlogError, toMendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { checkRecordKey } from '../record-key.js';
-import { callerGone, PATIENT } from './caller.js';
+import { NO_DEADLINE, requestAbandoned } from './caller.js';
 import { replicaSetOf } from './group-commit.js';
 import type { KeyQuery, KeyReadPorts } from './key-read-ports.js';
 import type { KeyOutcome, KeyReadRequest } from './key-read-request.js';
@@ -41,7 +41,7 @@ export class KeyReadQueue {
 
   /** Calls back once, with an outcome for each query in order. */
   submit(request: KeyReadRequest, respond: (outcomes: KeyOutcome[]) => void): void {
-    const { questions, levelOf, repair, bytesMax = Number.POSITIVE_INFINITY, caller = PATIENT } = request;
+    const { questions, levelOf, repair, bytesMax = Number.POSITIVE_INFINITY, caller = NO_DEADLINE } = request;
     const outcomes = new Array<KeyOutcome>(questions.length);
     let open = questions.length;
     let bytes = 0;
@@ -61,7 +61,7 @@ export class KeyReadQueue {
       try {
         const nowMs = this.#ports.elapsedMs();
         const inFlight = this.#open - this.#queue.length;
-        if (!this.#queue.hasRoom(bytesOf(question), inFlight)) throw this.#queue.refusal(nowMs);
+        if (!this.#queue.hasCapacity(bytesOf(question), inFlight)) throw this.#queue.refusal(nowMs);
         // An invalid key would fail the whole round.
         checkRecordKey(question.key);
         const replicas = this.#ports.replicaSet(question.partition);
@@ -140,7 +140,7 @@ const TOO_MUCH: KeyOutcome = failureOf(
 );
 
 /** The outcome of an abandoned read. */
-export const GONE: KeyOutcome = failureOf(callerGone());
+export const GONE: KeyOutcome = failureOf(requestAbandoned());
 
 function failureOf(thrown: unknown): KeyOutcome {
   return { ok: false, error: toMendlogError(thrown).toShape() };

@@ -2,7 +2,7 @@
 import type { PackedGroup } from '../protocol/packed.js';
 import type { RangeRequest } from './range-messages.js';
 
-export interface RangeAsk {
+export interface RangeQuery {
   readonly question: RangeRequest;
   /** The replication factor that the read assumes. A node that knows a different one does not count. */
   readonly replicas: number;
@@ -26,7 +26,7 @@ export interface RangeReadPorts {
    * Queries a node, possibly this one. Always calls `answered` or `failed`, never synchronously. A node that
    * is recovering the partition rejects page, digest and listing requests with NO_VOTE.
    */
-  ask(ask: number, node: string, what: RangeAsk): void;
+  ask(ask: number, node: string, what: RangeQuery): void;
   /** Sends read repairs to a node, possibly this one. Calls `given` or `failed`, never synchronously. */
   give(ask: number, node: string, groups: readonly PackedGroup[]): void;
   /** The response to this request is no longer needed. */

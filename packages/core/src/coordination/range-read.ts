@@ -30,12 +30,12 @@ export interface AdmittedRead {
 }
 
 /** A request to a replica. `question` is undefined for a read repair. */
-interface RangeAsk {
+interface RangeQuery {
   readonly node: string;
   readonly question: RangeRequest | undefined;
 }
 
-export class RangeRead extends ReplicaSelection<RangeAsk, RangeResponse> {
+export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
   readonly id: number;
   readonly partition: string;
   readonly repair: ReadRepairMode;

@@ -15,7 +15,7 @@ import { type Level, responsesNeeded } from '../consistency.js';
 import { MendlogError, toMendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import type { VersionRange } from '../protocol/listing.js';
-import { type Caller, callerGone, PATIENT } from './caller.js';
+import { type Caller, NO_DEADLINE, requestAbandoned } from './caller.js';
 import { checkRangeResponse } from './check-range-response.js';
 import type { KeyOutcome, ReadRepairMode } from './key-read-request.js';
 import type { KeyReads } from './key-reads.js';
@@ -66,7 +66,7 @@ export class RangeReads {
   /** Calls back once, with an outcome for each range in order. Returns the read's ID. */
   submit(request: RangeReadRequest, respond: (result: RangeReadResult) => void): number {
     const id = this.#nextRead++;
-    const { partition, ranges, level, repair, caller = PATIENT } = request;
+    const { partition, ranges, level, repair, caller = NO_DEADLINE } = request;
     const end = (result: RangeReadResult) => {
       respond(result);
       if (result.ok && this.#ports.comparesAll()) this.#compareAll(request);
@@ -84,7 +84,7 @@ export class RangeReads {
   /** Ends an abandoned read with REQUEST_TIMEOUT, without further queries or repairs. */
   cancel(id: number): void {
     const read = this.#reads.get(id);
-    if (read !== undefined) this.#fail(read, callerGone());
+    if (read !== undefined) this.#fail(read, requestAbandoned());
   }
 
   answered(id: number, response: RangeResponse): void {
@@ -136,7 +136,7 @@ export class RangeReads {
     const read = this.#reads.get(id);
     if (read === undefined) return;
     if (read.caller.isCancelled) {
-      this.#fail(read, callerGone());
+      this.#fail(read, requestAbandoned());
       return;
     }
     const requested = [...read.waiting.values()];
@@ -161,7 +161,7 @@ export class RangeReads {
     if (this.#reads.size >= LIMITS.rangeReadsMax)
       throw new MendlogError('OVERLOADED', 'too many range reads are in progress; try again later');
     const { id, caller, needed } = admitted;
-    if (caller.isCancelled) throw callerGone();
+    if (caller.isCancelled) throw requestAbandoned();
     const read = new RangeRead(this.#ports, admitted);
     this.#reads.set(id, read);
     this.#ports.startTimers(id, caller.deadlineMs);
@@ -180,14 +180,14 @@ export class RangeReads {
     );
     const needed = live.length;
     if (needed < 2 || this.#reads.size >= LIMITS.rangeReadsMax) return;
-    const how = { repair: 'blocking', caller: PATIENT, end: () => {} } as const;
+    const how = { repair: 'blocking', caller: NO_DEADLINE, end: () => {} } as const;
     this.#begin({ id: this.#nextRead++, partition, ranges, replicas, needed, ...how });
   }
 
   /** Runs a step unless the read was abandoned. An error in the step fails the read. */
   #within(read: RangeRead, step: () => void): void {
     try {
-      if (read.caller.isCancelled) throw callerGone();
+      if (read.caller.isCancelled) throw requestAbandoned();
       step();
     } catch (thrown) {
       // If the read has already ended, the error came from the caller's callback.

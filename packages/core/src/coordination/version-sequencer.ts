@@ -86,7 +86,7 @@ export class VersionSequencer {
   }
 
   /** A peer refused a fast-path write, so the next commits use counter rounds. */
-  proposalRefused(): void {
+  fastPathRefused(): void {
     this.#alone = -ALONE_AFTER_REFUSAL;
   }
 

@@ -127,8 +127,8 @@ export class WriteCoordinator {
   }
 
   /** A peer refused a fast-path write and stored nothing. */
-  proposalRefused(id: number, node: string): void {
-    this.#sequencer.proposalRefused();
+  fastPathRefused(id: number, node: string): void {
+    this.#sequencer.fastPathRefused();
     const commit = this.#commits.get(id);
     if (commit?.fastPath === undefined) return;
     if (commit.fastPath.verdict === 'proven') this.#ports.storeAt(commit.id, node, groupsOf(commit, node));
@@ -321,7 +321,7 @@ export class WriteCoordinator {
     const isFastPath = commit.fastPath !== undefined;
     for (const node of [...commit.pending]) {
       if (node === self) continue;
-      if (isFastPath) this.#ports.proposeAt(commit.id, node, groupsFor(node));
+      if (isFastPath) this.#ports.sendFastPath(commit.id, node, groupsFor(node));
       else this.#ports.storeAt(commit.id, node, groupsFor(node));
     }
     if (!commit.isDoneHere && !isFastPath) this.#ports.storeHere(commit.id, groupsFor(self), commit.hints);

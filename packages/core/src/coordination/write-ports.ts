@@ -37,8 +37,8 @@ export interface WritePorts {
    * if the callers have left: a versioned record belongs on every replica, and an aborted call costs a hint.
    */
   storeAt(commit: number, node: string, groups: readonly PackedGroup[]): void;
-  /** Like `storeAt`, but only if the peer `accepts` the groups; otherwise calls `proposalRefused`. */
-  proposeAt(commit: number, node: string, groups: readonly PackedGroup[]): void;
+  /** Like `storeAt`, but only if the peer `accepts` the groups; otherwise calls `fastPathRefused`. */
+  sendFastPath(commit: number, node: string, groups: readonly PackedGroup[]): void;
   /** Stores a hint separately from its records. */
   keepHint(hint: HintBatch): void;
   /** Requests a comparison: a write may be on some replicas, but is neither here nor in a hint. */

@@ -11,7 +11,7 @@ import { BufferViews } from '../protocol/buffer-views.js';
 import type { PackedGroup } from '../protocol/packed.js';
 import { draftFloor } from '../record.js';
 import type { AssignedHeads } from './assigned-heads.js';
-import { type Caller, callerGone, PATIENT } from './caller.js';
+import { type Caller, NO_DEADLINE, requestAbandoned } from './caller.js';
 import { type PendingWrite, refuseWrite } from './group-commit.js';
 import { refusedWrite, type WriteOptions, type WriteOutcome } from './write.js';
 import type { WritePorts } from './write-ports.js';
@@ -113,7 +113,7 @@ export class WriteQueue {
         taken.push(write);
       }
     }
-    for (const { end } of gone) end(callerGone(), 0);
+    for (const { end } of gone) end(requestAbandoned(), 0);
     return taken;
   }
 
@@ -151,11 +151,11 @@ export class WriteQueue {
   /** Rejects a write that cannot succeed before it is queued. */
   #admit(
     { group, view, aliveOf }: SubmittedGroup,
-    { levelOf, order = 'real-time', caller = PATIENT }: WriteRequest,
+    { levelOf, order = 'real-time', caller = NO_DEADLINE }: WriteRequest,
     respond: (outcome: WriteOutcome) => void,
   ): PendingWrite {
     if (this.#isClosed) throw new MendlogError('CLOSED', 'the node is closing');
-    if (!this.#queue.hasRoom(group.bytes.length)) throw this.#queue.refusal(this.#ports.elapsedMs());
+    if (!this.#queue.hasCapacity(group.bytes.length)) throw this.#queue.refusal(this.#ports.elapsedMs());
     const level = levelOf(group.partition);
     const replicas = this.#ports.replicaSet(group.partition);
     const needed = acknowledgementsNeeded(level, replicas.length);

@@ -29,7 +29,7 @@ export interface RecoveryPorts {
   replicaSet(partition: string): readonly string[];
   isAlive(node: string): boolean;
   /** Saves the marker. Calls `kept` once it is flushed or `notKept` on failure, never synchronously. */
-  keep(note: VoteNote, occasion: NoteOccasion): void;
+  keep(note: VoteNote, occasion: MarkerReason): void;
   /** Fetches a peer's catalog. Calls `learned` or `notLearned`. */
   learn(node: string): void;
   /** Compares a peer's partitions after a name. Calls `compared` or `notCompared` with the same tick. */
@@ -39,7 +39,7 @@ export interface RecoveryPorts {
 }
 
 /** Before a `recovered` marker is saved, the store must inherit the catalog ballots of all its peers. */
-export type NoteOccasion = 'founded' | 'recovered' | 'peer changed';
+export type MarkerReason = 'founded' | 'recovered' | 'peer changed';
 
 export interface CompareWork {
   readonly tick: number;
@@ -115,7 +115,7 @@ export class RecoveryState {
   }
 
   /** Handles a peer's handshake request and returns the response. */
-  greeted(node: string, { storeId, votes }: HandshakeRequest): HandshakeResponse {
+  onHandshakeRequest(node: string, { storeId, votes }: HandshakeRequest): HandshakeResponse {
     this.#sees(node, storeId, votes);
     const knows =
       this.#note?.known[node] === storeId
@@ -127,7 +127,7 @@ export class RecoveryState {
   }
 
   /** Handles a peer's handshake response, which confirms that it knows of this store. */
-  welcomed(node: string, { storeId, votes, knows }: HandshakeResponse): void {
+  onHandshakeResponse(node: string, { storeId, votes, knows }: HandshakeResponse): void {
     this.#sees(node, storeId, votes);
     if (this.#isInSync || !this.#ports.others.includes(node)) return;
     if (knows === 'another') this.#isNewcomer = true;
@@ -296,7 +296,7 @@ export class RecoveryState {
     if (isNews) this.#keep(known, 'peer changed');
   }
 
-  #keep(known: VoteNote['known'], occasion: NoteOccasion): void {
+  #keep(known: VoteNote['known'], occasion: MarkerReason): void {
     if (this.#isKeeping) return;
     this.#isKeeping = true;
     this.#ports.keep({ storeId: this.#ports.storeId, known }, occasion);

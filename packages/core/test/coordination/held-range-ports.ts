@@ -3,7 +3,7 @@
 import type { KeyOutcome, KeyReadRequest } from '../../src/coordination/key-read-request.js';
 import type { RangeRequest, RangeResponse } from '../../src/coordination/range-messages.js';
 import type { RangeReadResult } from '../../src/coordination/range-read.js';
-import type { RangeAsk, RangeReadPorts } from '../../src/coordination/range-read-ports.js';
+import type { RangeQuery, RangeReadPorts } from '../../src/coordination/range-read-ports.js';
 import { type RangeReadRequest, RangeReads } from '../../src/coordination/range-reads.js';
 import { type RangeStore, serveRangeRequest } from '../../src/coordination/serve-range-request.js';
 import { compareHoldings, type KeyHolding } from '../../src/protocol/key-claims.js';
@@ -53,7 +53,7 @@ class HeldRangePorts implements RangeReadPorts {
     this.timers.delete(read);
   }
 
-  ask(id: number, node: string, { question }: RangeAsk): void {
+  ask(id: number, node: string, { question }: RangeQuery): void {
     this.held.push({ id, node, question });
   }
 

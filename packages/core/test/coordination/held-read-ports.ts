@@ -1,7 +1,7 @@
 // Fake key read ports. Requests are held until a test responds, in any order.
 import type {
-  KeyAsk,
   KeyReadPorts,
+  KeyRequest,
   KeyResponses,
   RoundTimes,
 } from '../../src/coordination/key-read-ports.js';
@@ -12,7 +12,7 @@ import type { PackedGroup } from '../../src/protocol/packed.js';
 import { encodeFrame } from '../../src/record.js';
 import { utf8, version } from '../bytes.js';
 
-export interface HeldAsk extends KeyAsk {
+export interface HeldAsk extends KeyRequest {
   readonly id: number;
   readonly node: string;
 }
@@ -74,7 +74,7 @@ export class HeldReadPorts implements KeyReadPorts {
     this.timers.delete(round);
   }
 
-  ask(id: number, node: string, what: KeyAsk): void {
+  ask(id: number, node: string, what: KeyRequest): void {
     this.asks.push({ id, node, ...what });
   }
 
@@ -163,7 +163,7 @@ export class ReadEvents {
 }
 
 function answersTo(
-  { questions, withRecords }: KeyAsk,
+  { questions, withRecords }: KeyRequest,
   heldOf: (place: number) => Held,
   { trimmedTo = 0, purgedTo = 0, withoutFrames = () => false }: AnswerOptions,
 ): KeyResponses {

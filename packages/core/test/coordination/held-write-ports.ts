@@ -97,7 +97,7 @@ export class HeldWritePorts implements WritePorts {
     this.stores.push({ commit, node, groups, hints: [], isProposal: false });
   }
 
-  proposeAt(commit: number, node: string, groups: readonly PackedGroup[]): void {
+  sendFastPath(commit: number, node: string, groups: readonly PackedGroup[]): void {
     this.stores.push({ commit, node, groups, hints: [], isProposal: true });
   }
 
@@ -165,7 +165,7 @@ export class WriteEvents {
 
   refuseProposal(node: string): HeldStore {
     const held = this.#takeStore(node);
-    this.#writes.proposalRefused(held.commit, node);
+    this.#writes.fastPathRefused(held.commit, node);
     return held;
   }
 

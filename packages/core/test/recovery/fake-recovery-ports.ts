@@ -78,11 +78,11 @@ export class HeldRecovery {
 
   /** Performs a handshake with a peer, as a heartbeat does. */
   greets(other: HeldRecovery): void {
-    const welcome = other.votes.greeted(this.node, {
+    const welcome = other.votes.onHandshakeRequest(this.node, {
       storeId: this.ports.storeId,
       votes: this.votes.isInSync,
     });
-    this.votes.welcomed(other.node, welcome);
+    this.votes.onHandshakeResponse(other.node, welcome);
   }
 
   /** Flushes the oldest pending recovery marker. */

@@ -20,7 +20,7 @@ function beats(node: HeldRecovery, count = BEATS_FOR_ALL): void {
 /** A new store in an existing cluster. Both peers know of it. */
 function newcomer(options: ConstructorParameters<typeof HeldRecovery>[0] = {}): HeldRecovery {
   const node = new HeldRecovery(options);
-  for (const other of node.ports.others) node.votes.welcomed(other, stranger(other));
+  for (const other of node.ports.others) node.votes.onHandshakeResponse(other, stranger(other));
   // Peers notified before the last one are compared again.
   const { tick } = node.votes;
   node.ports.comparisons.splice(
@@ -42,7 +42,7 @@ test('recovery: a new store reports what it will fetch from which peer, until it
   // Without a catalog it starts nothing, so other repairs may fetch the partition.
   const waiting = new HeldRecovery();
   waiting.ports.learning = [];
-  waiting.votes.welcomed('b', stranger('b'));
+  waiting.votes.onHandshakeResponse('b', stranger('b'));
   expect(waiting.votes.brings('p', 'b')).toBe(false);
 });
 
@@ -57,9 +57,9 @@ describe('recovery: a new cluster', () => {
 
   test('recovery: as soon as all are here, empty, and know of nothing (n=3)', () => {
     const node = new HeldRecovery();
-    node.votes.welcomed('b', newOne('b'));
+    node.votes.onHandshakeResponse('b', newOne('b'));
     expect([node.ports.notes, node.votes.isInSyncOn('p')]).toEqual([[], false]);
-    node.votes.welcomed('c', newOne('c'));
+    node.votes.onHandshakeResponse('c', newOne('c'));
     expect(node.ports.notes).toEqual([NOTE]);
     // Not until the marker is flushed: an in-sync store must remember it.
     expect(node.votes.isInSync).toBe(false);
@@ -69,7 +69,7 @@ describe('recovery: a new cluster', () => {
 
   test('recovery: a majority will do when the others do not come (n=3)', () => {
     const node = new HeldRecovery();
-    node.votes.welcomed('b', newOne('b'));
+    node.votes.onHandshakeResponse('b', newOne('b'));
     beats(node, BEATS_FOR_ALL - 1);
     expect(node.ports.notes).toEqual([]);
     node.votes.beat();
@@ -80,11 +80,11 @@ describe('recovery: a new cluster', () => {
     const alone = new HeldRecovery();
     beats(alone, 20);
     const gone = new HeldRecovery();
-    gone.votes.welcomed('b', newOne('b'));
+    gone.votes.onHandshakeResponse('b', newOne('b'));
     gone.ports.down.add('b');
     beats(gone);
     const two = new HeldRecovery({ nodes: ['a', 'b', 'c', 'd', 'e'] });
-    two.votes.welcomed('b', newOne('b'));
+    two.votes.onHandshakeResponse('b', newOne('b'));
     beats(two);
     for (const { ports, votes } of [alone, gone, two])
       expect([ports.notes, votes.isInSync, votes.isInSyncOn('p')]).toEqual([[], false, false]);
@@ -153,10 +153,10 @@ describe('recovery: a new store in a cluster', () => {
 
   test('recovery: in sync once every other replica is notified and compared, with no difference (n=3)', () => {
     const node = new HeldRecovery();
-    node.votes.welcomed('b', stranger('b'));
+    node.votes.onHandshakeResponse('b', stranger('b'));
     node.compared('b', []);
     expect(node.votes.waitsFor('p')).toEqual(['c']);
-    node.votes.welcomed('c', stranger('c'));
+    node.votes.onHandshakeResponse('c', stranger('c'));
     // Comparisons made before all were notified are not enough.
     expect(node.votes.waitsFor('p')).toEqual(['b', 'c']);
     node.compared('b', []);
@@ -198,10 +198,10 @@ describe('recovery: a new store in a cluster', () => {
 
   test('recovery: a session that began before the last peer was notified does not count', () => {
     const node = new HeldRecovery();
-    node.votes.welcomed('b', stranger('b'));
+    node.votes.onHandshakeResponse('b', stranger('b'));
     node.compared('b', ['p']);
     const { tick } = node.votes;
-    node.votes.welcomed('c', stranger('c'));
+    node.votes.onHandshakeResponse('c', stranger('c'));
     node.compared('b', ['p']);
     node.compared('c', []);
     node.votes.brought('p', 'b', tick);
@@ -212,8 +212,8 @@ describe('recovery: a new store in a cluster', () => {
 
   test('recovery: a comparison that began before the last peer was notified does not count', () => {
     const node = new HeldRecovery();
-    node.votes.welcomed('b', stranger('b'));
-    node.votes.welcomed('c', stranger('c'));
+    node.votes.onHandshakeResponse('b', stranger('b'));
+    node.votes.onHandshakeResponse('c', stranger('c'));
     node.compared('b', []);
     node.compared('c', []);
     expect(node.votes.waitsFor('p')).toEqual(['b']);
@@ -226,7 +226,7 @@ describe('recovery: a new store in a cluster', () => {
       nodes: ['a', 'b', 'c', 'd'],
       primaries: { p: ['a', 'b', 'c'], q: ['d', 'a', 'b'] },
     });
-    for (const other of ['b', 'c']) node.votes.welcomed(other, stranger(other));
+    for (const other of ['b', 'c']) node.votes.onHandshakeResponse(other, stranger(other));
     node.compared('b', []);
     for (const other of ['b', 'c']) node.compared(other, []);
     expect([node.votes.isInSyncOn('p'), node.votes.waitsFor('q'), node.votes.missing]).toEqual([
@@ -235,7 +235,7 @@ describe('recovery: a new store in a cluster', () => {
       ['d'],
     ]);
     // It stays in sync on p while it catches up with d.
-    node.votes.welcomed('d', stranger('d'));
+    node.votes.onHandshakeResponse('d', stranger('d'));
     expect([node.votes.isInSyncOn('p'), node.votes.waitsFor('q')]).toEqual([true, ['d', 'b']]);
   });
 
@@ -279,7 +279,7 @@ describe('recovery: a new store in a cluster', () => {
   test('recovery: nothing is compared or in sync until enough nodes have sent their catalog (n=5)', () => {
     const node = new HeldRecovery({ nodes: ['a', 'b', 'c', 'd', 'e'], primaries: { mine: ['a'] } });
     node.ports.learning = [];
-    for (const other of node.ports.others) node.votes.welcomed(other, stranger(other));
+    for (const other of node.ports.others) node.votes.onHandshakeResponse(other, stranger(other));
     expect(node.ports.learning).toEqual(['b', 'c', 'd', 'e']);
     node.votes.learned('b');
     node.votes.notLearned('c');
@@ -323,32 +323,32 @@ describe('recovery: a new store in a cluster', () => {
 describe('recovery: what is known of others', () => {
   test('recovery: a replaced store is reported once, and is new until it is in sync', () => {
     const node = new HeldRecovery({ note: NOTE });
-    expect(node.votes.greeted('b', { storeId: 'b1', votes: true }).knows).toBe('you');
+    expect(node.votes.onHandshakeRequest('b', { storeId: 'b1', votes: true }).knows).toBe('you');
     expect([node.ports.replaced, node.votes.isNodeInSync('b')]).toEqual([[], true]);
     for (let i = 0; i < 3; i++)
-      expect(node.votes.greeted('b', { storeId: 'b2', votes: false }).knows).toBe('another');
+      expect(node.votes.onHandshakeRequest('b', { storeId: 'b2', votes: false }).knows).toBe('another');
     expect([node.ports.replaced, node.votes.isNodeInSync('b')]).toEqual([['b'], false]);
     node.votes.beat();
     expect(node.ports.notes).toEqual([]);
-    node.votes.greeted('b', { storeId: 'b2', votes: true });
+    node.votes.onHandshakeRequest('b', { storeId: 'b2', votes: true });
     node.votes.beat();
     expect([node.ports.notes, node.votes.isNodeInSync('b')]).toEqual([
       [{ storeId: 'a1', known: { b: 'b2', c: 'c1' } }],
       true,
     ]);
     node.flush();
-    expect(node.votes.greeted('b', { storeId: 'b1', votes: false }).knows).toBe('another');
+    expect(node.votes.onHandshakeRequest('b', { storeId: 'b1', votes: false }).knows).toBe('another');
   });
 
   test('recovery: a store that was replaced while this node was down is reported too', () => {
     const node = new HeldRecovery({ note: NOTE });
-    node.votes.welcomed('c', { storeId: 'c2', votes: false, knows: 'you' });
+    node.votes.onHandshakeResponse('c', { storeId: 'c2', votes: false, knows: 'you' });
     expect(node.ports.replaced).toEqual(['c']);
   });
 
   test('recovery: nothing is kept of nodes of another cluster', () => {
     const node = new HeldRecovery({ note: NOTE });
-    for (const storeId of ['x1', 'x2']) node.votes.greeted('x', { storeId, votes: true });
+    for (const storeId of ['x1', 'x2']) node.votes.onHandshakeRequest('x', { storeId, votes: true });
     node.votes.beat();
     expect([node.ports.replaced, node.ports.notes, node.votes.isNodeInSync('x')]).toEqual([[], [], false]);
   });

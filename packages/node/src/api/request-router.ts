@@ -10,7 +10,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { callerGone, LIMITS } from '@mendlog/core';
+import { LIMITS, requestAbandoned } from '@mendlog/core';
 import { Abandonment } from '@mendlog/transport/abandonment';
 import { createBinaryAdapter } from '@mendlog/transport/adapter';
 import { ConnectionFaults } from '@mendlog/transport/connection-faults';
@@ -158,7 +158,7 @@ export function createRequestRouter({ gate, sites, log, ...rest }: RouterOptions
 function disconnection(response: ServerResponse): CallerAbandonment {
   const abandonment = new Abandonment();
   response.on('close', () => {
-    if (!response.writableEnded) abandonment.abandon(callerGone());
+    if (!response.writableEnded) abandonment.abandon(requestAbandoned());
   });
   return abandonment;
 }

@@ -4,8 +4,8 @@ import { chmodSync, constants, mkdirSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { BackupManifest } from '../storage/backup/manifest.js';
-import { flushToDisk } from '../storage/data-folder/durable-file.js';
-import { peekMeta, type StoreMeta, writeMeta } from '../storage/data-folder/meta.js';
+import { flushToDisk } from '../storage/data-dir/durable-file.js';
+import { peekMeta, type StoreMeta, writeMeta } from '../storage/data-dir/meta.js';
 
 export interface CopyOptions {
   readonly from: string;

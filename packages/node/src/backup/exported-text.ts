@@ -4,7 +4,7 @@
  */
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { codeOf, MendlogError, messageOf, packingOf } from '@mendlog/core';
+import { codeOf, compressionOf, MendlogError, messageOf } from '@mendlog/core';
 
 export type Chunks = AsyncIterable<Uint8Array | string> | Iterable<Uint8Array | string>;
 
@@ -40,7 +40,7 @@ async function* decodedAs(
   const bytes = bytesOf(chunks);
   try {
     const first = await firstBytes(bytes);
-    const packing = packingOf(first);
+    const packing = compressionOf(first);
     if (packing !== undefined)
       throw new MendlogError('MALFORMED', `the export is compressed with ${packing}; decompress it first`);
     const encoding = encodings.find(({ begin }) => begin.every((byte, i) => first[i] === byte));

@@ -5,8 +5,8 @@ import { checkNodeId } from '../common/peer-list.js';
 import { checkFiles, type FileWork } from '../storage/backup/backup-files.js';
 import type { BackupManifest } from '../storage/backup/manifest.js';
 import { TargetDirectory } from '../storage/backup/target-directory.js';
-import { lockDataDir } from '../storage/data-folder/data-dir-lock.js';
-import { dataDirError } from '../storage/data-folder/make-data-dir.js';
+import { lockDataDir } from '../storage/data-dir/data-dir-lock.js';
+import { dataDirError } from '../storage/data-dir/make-data-dir.js';
 import { copyBackup } from './copy-backup.js';
 
 export interface RestoreOptions extends FileWork {

@@ -1,6 +1,6 @@
 /** The steps that all calls share, on any transport: context, admission control and error handling. */
 
-import { callerGone, MendlogError, toMendlogError } from '@mendlog/core';
+import { MendlogError, requestAbandoned, toMendlogError } from '@mendlog/core';
 import type { Clock } from '@mendlog/transport/runtime';
 import { startSpan } from '@mendlog/transport/tracing';
 import { initTRPC, TRPCError } from '@trpc/server';
@@ -100,7 +100,7 @@ export async function handleAdmitted(
     identity,
     traceparent,
   });
-  if (caller.isCancelled) throw callerGone();
+  if (caller.isCancelled) throw requestAbandoned();
   gate.enter(path, bytes);
   let failure: MendlogError | undefined;
   try {

@@ -4,7 +4,7 @@ export { isLoopback, ownerProof } from '@mendlog/transport/psk';
 export { nearestName } from '@mendlog/core';
 export { clusterSecret, clusterSecrets } from '../common/cluster-secret.js';
 export { peersFromText } from '../common/peer-list.js';
-export { makeDataDir } from '../storage/data-folder/make-data-dir.js';
+export { makeDataDir } from '../storage/data-dir/make-data-dir.js';
 export { dataDirOf, gatewayOptionsOf, nodeOptionsOf } from './options.js';
 export {
   mergeSettings,

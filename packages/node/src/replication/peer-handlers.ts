@@ -69,7 +69,7 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
       const response =
         request === undefined
           ? { ...recovery.greeting, knows: 'another' as const }
-          : recovery.greeted(request.node, request);
+          : recovery.onHandshakeRequest(request.node, request);
       return {
         node: nodeId,
         catalog: catalog.digest,
@@ -193,6 +193,6 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
     tokens: () => ({ tokens: tokens.tokens }),
     learnTokens: ({ tokens: received }) => tokens.learn(received),
     partition: ({ partition }) => changes.details(partition),
-    changePartition: (change) => changes.carryOut(change),
+    changePartition: (change) => changes.execute(change),
   };
 }

@@ -6,7 +6,7 @@ import type { DigestKernel, SecretReadings } from '@mendlog/core';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
 import type { NodeCalls } from '../calls/all-calls.js';
 import { connectionKey, isLongEnough, longEnough } from '../common/cluster-secret.js';
-import { secretOfFolder } from '../storage/data-folder/secret-of-folder.js';
+import { secretOfFolder } from '../storage/data-dir/stored-secret.js';
 
 interface Readings {
   readonly kernel: DigestKernel;

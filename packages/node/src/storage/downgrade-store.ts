@@ -3,11 +3,11 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
-import { lockDataDir } from './data-folder/data-dir-lock.js';
-import { flushFolder } from './data-folder/durable-file.js';
-import { dataDirError } from './data-folder/make-data-dir.js';
-import { LEGACY_FORMAT } from './data-folder/meta.js';
-import { keepLegacyTokens, tokensInFolder } from './data-folder/tokens-file.js';
+import { lockDataDir } from './data-dir/data-dir-lock.js';
+import { flushFolder } from './data-dir/durable-file.js';
+import { dataDirError } from './data-dir/make-data-dir.js';
+import { LEGACY_FORMAT } from './data-dir/meta.js';
+import { loadTokens, saveLegacyTokens } from './data-dir/tokens-file.js';
 import type { ArrivalLog } from './log/arrival-log.js';
 import { openLog } from './open-log.js';
 import type { LmdbStoreOptions } from './store-options.js';
@@ -30,7 +30,7 @@ export async function downgradeStore(options: LmdbStoreOptions): Promise<void> {
     rmSync(join(dataDir, 'index', log.id), { recursive: true, force: true });
     if (existsSync(join(dataDir, 'index'))) flushFolder(join(dataDir, 'index'));
     await log.downgrade();
-    keepLegacyTokens(dataDir, tokensInFolder(dataDir, onDamage));
+    saveLegacyTokens(dataDir, loadTokens(dataDir, onDamage));
     meta.update({ format: LEGACY_FORMAT });
   } catch (cause) {
     throw dataDirError(dataDir, cause);

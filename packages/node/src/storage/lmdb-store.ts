@@ -7,7 +7,7 @@
  *
  * Payloads are stored in arrival order, so a write costs one sequential put however many partitions it
  * touches. Only the index has scattered writes; it is small and updated in batches. It follows the log and
- * can be rebuilt from it. docs/storage.md describes the layout and the guarantees of each part.
+ * can be rebuilt from it. docs/internals/storage.md describes the layout and the guarantees of each part.
  */
 
 import type { IntegrityStep, Placeholder } from '@mendlog/core';
@@ -38,9 +38,9 @@ import type { DiskTrouble } from '../common/disk-trouble.js';
 import { Backups } from './backup/backups.js';
 import type { BackupOptions } from './backup/create-backup.js';
 import type { BackupManifest } from './backup/manifest.js';
-import { type DataDirLock, lockDataDir } from './data-folder/data-dir-lock.js';
-import { handOver } from './data-folder/folder-owner.js';
-import { dataDirError, makeDataDir } from './data-folder/make-data-dir.js';
+import { type DataDirLock, lockDataDir } from './data-dir/data-dir-lock.js';
+import { chownToDirOwner } from './data-dir/dir-owner.js';
+import { dataDirError, makeDataDir } from './data-dir/make-data-dir.js';
 import type { VersionIndex } from './index/version-index.js';
 import { IntegrityCheck } from './integrity/integrity-check.js';
 import { type IntegrityReport, reportOf } from './integrity/integrity-report.js';
@@ -84,7 +84,7 @@ export class LmdbStore extends StoreReads implements Store {
     const opened = new Set<ArrivalLog | VersionIndex>();
     try {
       const store = new LmdbStore(options, lock, opened);
-      handOver(options.dataDir);
+      chownToDirOwner(options.dataDir);
       return store;
     } catch (cause) {
       for (const environment of opened) void environment.close();

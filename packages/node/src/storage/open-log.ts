@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { flushNames } from './data-folder/durable-file.js';
+import { flushNames } from './data-dir/durable-file.js';
 import {
   checkLogIsSame,
   checkLogIsThere,
@@ -11,8 +11,8 @@ import {
   ensureMeta,
   rewriteLostMeta,
   upgradeMeta,
-} from './data-folder/meta.js';
-import { OpenMeta } from './data-folder/open-meta.js';
+} from './data-dir/meta.js';
+import { OpenMeta } from './data-dir/open-meta.js';
 import { legacyApplied } from './index/index-tables.js';
 import { markForRebuild } from './index/open-index.js';
 import { DiskWatch } from './lmdb/disk-watch.js';

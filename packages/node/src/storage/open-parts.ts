@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { ArrivalListeners, LIMITS } from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
-import type { OpenMeta } from './data-folder/open-meta.js';
+import type { OpenMeta } from './data-dir/open-meta.js';
 import { Fingerprints } from './fingerprints.js';
 import type { GoneRecords } from './index/change-writer.js';
 import { IndexFollower } from './index/index-follower.js';

@@ -2,7 +2,7 @@
 import { type DigestKernel, ROW_BYTES } from '@mendlog/core';
 import { RowChanges } from './index/row-changes.js';
 import type { IndexedPartition } from './index/table-keys.js';
-import { DamagedRecords } from './integrity/corrupt-record-set.js';
+import { CorruptRecordSet } from './integrity/corrupt-record-set.js';
 import type { LocatedRecord, Run } from './log/located-record.js';
 import type { LoggedPartition } from './log/metadata-tables.js';
 import { KeyHolders } from './overlay/key-holders.js';
@@ -23,7 +23,7 @@ export class PartitionState {
   gathered = 0;
   readonly holders = new KeyHolders();
   readonly leaving = new SupersededRecords();
-  readonly damaged = new DamagedRecords(() => this.onDamaged());
+  readonly damaged = new CorruptRecordSet(() => this.onDamaged());
   readonly name: string;
   readonly id: number;
   /** The key for its record hashes. */

@@ -10,9 +10,9 @@ import {
   type StoreRun,
 } from '@mendlog/core';
 import type { Lineage } from '../replication/ports/lineage.js';
-import type { StoreMeta } from './data-folder/meta.js';
-import type { OpenMeta } from './data-folder/open-meta.js';
-import { isOfDamage } from './lmdb/store-error.js';
+import type { StoreMeta } from './data-dir/meta.js';
+import type { OpenMeta } from './data-dir/open-meta.js';
+import { isCorruptionError } from './lmdb/store-error.js';
 import type { ArrivalLog } from './log/arrival-log.js';
 import type { Partitions } from './partitions.js';
 
@@ -46,7 +46,7 @@ export class StoreLineage implements Lineage {
       this.#runs = runs;
     } catch (cause) {
       // A store on a full or failing disk must open for reads and trims. It continues its previous run.
-      if (isOfDamage(cause)) throw cause;
+      if (isCorruptionError(cause)) throw cause;
     }
   }
 

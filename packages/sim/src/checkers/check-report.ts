@@ -5,7 +5,7 @@
 import { formatVersion } from '@mendlog/core';
 import type { Operation } from '../history/history-line.js';
 
-/** Of docs/testing.md. */
+/** Of docs/internals/testing.md. */
 export type Invariant = 'I3' | 'I4' | 'I5' | 'I6' | 'I9' | 'I10';
 
 export interface Violation {

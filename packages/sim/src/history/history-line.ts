@@ -1,7 +1,7 @@
 /**
  * What a history consists of: what each client asked for and was told, and what the cluster held at the end.
  *
- * docs/testing.md has the format in which these are written, and what every field means.
+ * docs/internals/testing.md has the format in which these are written, and what every field means.
  */
 import type { Version } from '@mendlog/core';
 

@@ -78,7 +78,7 @@ export class CatalogMonitor {
     const observer: CatalogChangeObserver = {
       step: (step, committed) => {
         if (step.need === 'content') before = committed;
-        else if (step.need === 'telling') this.#committed(step.entry);
+        else if (step.need === 'announce') this.#committed(step.entry);
         else if (step.need === 'nothing') end(step.outcome);
         else if (step.need === 'acceptances' && previous === 'learning') this.#completing(step.entry, begun);
         else if (step.need === 'acceptances' && previous === 'content') {

@@ -34,13 +34,13 @@ export interface TailItem {
 
 export const batches = {
   /** Permissions are checked per record, since a batch can mix operations. */
-  write: mutation(BatchWriteInput, 'token').answers<PackedOutcomes>(),
+  write: mutation(BatchWriteInput, 'token').returns<PackedOutcomes>(),
 
   /** Groups of record keys. */
   get: query(
     z.object({ packed: Bytes, consistency: AnyLevel.optional() }),
     'read',
-  ).answers<PackedKeyOutcomes>(),
+  ).returns<PackedKeyOutcomes>(),
 
   read: query(
     z.object({
@@ -49,7 +49,7 @@ export const batches = {
       consistency: AnyLevel.optional(),
     }),
     'read',
-  ).answers<{ readonly records: { readonly frames: readonly Uint8Array[]; readonly repaired: boolean }[] }>(),
+  ).returns<{ readonly records: { readonly frames: readonly Uint8Array[]; readonly repaired: boolean }[] }>(),
 
   scan: query(
     z.object({
@@ -59,7 +59,7 @@ export const batches = {
       consistency: AnyLevel.optional(),
     }),
     'read',
-  ).answers<{
+  ).returns<{
     readonly packed: Uint8Array;
     readonly next?: Version | undefined;
     readonly isKnown: boolean;
@@ -75,8 +75,8 @@ export const batches = {
       fromVersion: VersionShape.optional(),
     }),
     'read',
-  ).answers<TailItem>(),
+  ).returns<TailItem>(),
 
   /** Returns the current end of this node's arrival order. */
-  tailEnd: query(z.object({ partition: PartitionId, after }), 'read').answers<TailEnd>(),
+  tailEnd: query(z.object({ partition: PartitionId, after }), 'read').returns<TailEnd>(),
 };

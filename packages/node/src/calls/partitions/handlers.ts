@@ -4,7 +4,7 @@ import { mergePartitions, type Store } from '@mendlog/core';
 import type { Catalog } from '../../replication/catalog/catalog.js';
 import type { PartitionChanges } from '../../replication/catalog/partition-changes.js';
 import { partitionTotals } from '../../replication/catalog/partition-totals.js';
-import { coordinatorOf } from '../../replication/coordinator/coordinator-of.js';
+import { coordinatorOf } from '../../replication/coordinator/choose-coordinator.js';
 import type { Peers } from '../../replication/membership/peer-liveness.js';
 import type { Placement } from '../../replication/membership/placement.js';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
@@ -28,7 +28,7 @@ export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partiti
   /** Executes a change on the partition's coordinator. */
   const change = async (input: PartitionChange): Promise<PartitionDetails> => {
     const coordinator = coordinatorOf(parts, input.partition);
-    if (coordinator === peers.self) return await changes.carryOut(input);
+    if (coordinator === peers.self) return await changes.execute(input);
     return await peers.connectionTo(coordinator).call.peer.changePartition.mutate(input);
   };
 

@@ -3,7 +3,7 @@
  * one coordinator message, one commit and one metrics update. Partitions do not wait for each other.
  */
 
-import { callerGone, LIMITS, MendlogError, toMendlogError, type WriteLevel } from '@mendlog/core';
+import { LIMITS, MendlogError, requestAbandoned, toMendlogError, type WriteLevel } from '@mendlog/core';
 import type { Clock, Runtime } from '@mendlog/transport/runtime';
 import { RequestCaller } from '../../replication/protocol/request-caller.js';
 
@@ -103,7 +103,7 @@ export class RequestCoalescer<Level extends WriteLevel, Item, Result> {
 
 /** Rejects and filters out requests whose callers have cancelled. */
 function isStillAwaited({ caller, reject }: Pending<unknown, never>): boolean {
-  if (caller.isCancelled) reject(callerGone());
+  if (caller.isCancelled) reject(requestAbandoned());
   return !caller.isCancelled;
 }
 

@@ -60,7 +60,7 @@ export class CatalogProposer {
    */
   async change(partition: string, decide: Decide): Promise<void> {
     const { catalog, incarnation, peers } = this.#options;
-    catalog.expectRoom(partition);
+    catalog.expectCapacity(partition);
     const change = new CatalogChange({
       self: peers.self,
       partition,
@@ -169,10 +169,10 @@ export class CatalogProposer {
           ),
         );
       }
-      case 'telling': {
+      case 'announce': {
         const entries = [step.entry];
         const responses = await this.#callLive(peers.nodeIds, (merge) => merge({ entries }));
-        return change.told(new Set(responses.keys()));
+        return change.announced(new Set(responses.keys()));
       }
     }
   }

@@ -97,8 +97,8 @@ export class Catalog {
   }
 
   /** Throws OVERLOADED if the catalog is full. */
-  expectRoom(partition: string): void {
-    this.#state.expectRoom(partition);
+  expectCapacity(partition: string): void {
+    this.#state.expectCapacity(partition);
   }
 
   get size(): number {

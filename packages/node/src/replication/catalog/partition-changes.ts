@@ -49,7 +49,7 @@ export class PartitionChanges {
     this.#options = options;
   }
 
-  async carryOut(change: PartitionChange): Promise<PartitionDetails> {
+  async execute(change: PartitionChange): Promise<PartitionDetails> {
     switch (change.change) {
       case 'create':
         return await this.create(change.partition, change.options);

@@ -3,8 +3,8 @@
 import {
   type Coordinator,
   encodePacked,
-  type KeyAsk,
   type KeyReadPorts,
+  type KeyRequest,
   type KeyResponses,
   packKeyQueries,
   type Store,
@@ -45,7 +45,7 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
 
   const fetchKeys = async (
     node: string,
-    { questions, withRecords, replicas, deadlineMs }: KeyAsk,
+    { questions, withRecords, replicas, deadlineMs }: KeyRequest,
     traceparent: string | undefined,
   ): Promise<KeyResponses> => {
     const groups = packKeyQueries(questions);

@@ -1,12 +1,12 @@
 /** Queries a partition's replicas for metadata, without reading or repairing records. */
 
 import {
-  callerGone,
   type ErrorCode,
   type Level,
   LIMITS,
   type Listing,
   MendlogError,
+  requestAbandoned,
   responsesNeeded,
   type Store,
   type TimeWindow,
@@ -114,7 +114,7 @@ export class PartitionSurvey {
     const rank = (nodeId: string) =>
       responses.has(nodeId) ? 0 : nodeId === peers.self ? 1 : recovery.isInSyncOn(partition, nodeId) ? 2 : 3;
     for (;;) {
-      if (caller.isCancelled) throw callerGone();
+      if (caller.isCancelled) throw requestAbandoned();
       const usable = replicaSet.filter((nodeId) => peers.isAlive(nodeId) && !failed.has(nodeId));
       const required = needed(usable.length);
       if (usable.length < required) throw tooFew(replicaSet, { usable, needed: required, failed });

@@ -3,7 +3,7 @@
 import {
   type DigestKernel,
   decodeItems,
-  type RangeAsk,
+  type RangeQuery,
   type RangeReadPorts,
   type RangeReads,
   type RangeResponse,
@@ -60,7 +60,7 @@ export function rangeReadPorts(options: RangeReadAdapterOptions, reads: () => Ra
 
   const fetchRanges = async (
     node: string,
-    { question, deadlineMs, ...request }: RangeAsk,
+    { question, deadlineMs, ...request }: RangeQuery,
     signal: AbortSignal,
   ): Promise<RangeResponse> => {
     const { ask, partition } = question;

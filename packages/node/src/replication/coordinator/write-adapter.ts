@@ -106,7 +106,7 @@ export function writePorts(
         send(peers.connectionTo(node).call.peer, { timeoutMs: writeTimeoutMs, traceparent }),
       );
       options.onAcknowledged?.(node, stored?.position);
-      if (stored === undefined) writes().proposalRefused(commit, node);
+      if (stored === undefined) writes().fastPathRefused(commit, node);
       else writes().stored(commit, node, stored);
     } catch (thrown) {
       writes().notStored(commit, node, toMendlogError(thrown));
@@ -180,7 +180,7 @@ export function writePorts(
     storeHere: (commit, groups, kept) => void storeHere(commit, groups, kept),
     storeAt: (commit, node, groups) =>
       void sendTo(node, commit, groups, ({ store }, opts) => store.mutate(packedOnce(groups), opts)),
-    proposeAt: (commit, node, groups) =>
+    sendFastPath: (commit, node, groups) =>
       void sendTo(node, commit, groups, async ({ propose }, opts) => {
         const { stored } = await propose.mutate(packedOnce(groups), opts);
         return stored;

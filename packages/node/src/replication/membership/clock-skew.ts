@@ -4,8 +4,8 @@
  */
 
 import {
-  type ClockNote,
   type ClockReading,
+  type ClockReport,
   type ClocksApart,
   ClusterClock,
   toMendlogError,
@@ -51,13 +51,13 @@ export class Clocks {
       const receivedMs = this.#runtime.now();
       // Assume the peer read its clock halfway. A long round trip, as in a process pause, is too imprecise.
       const isKnown = receivedMs - sentMs <= ROUND_TRIP_MAX_MS;
-      if (clock !== undefined && isKnown) this.#clock.told(nodeId, clock, (sentMs + receivedMs) / 2);
+      if (clock !== undefined && isKnown) this.#clock.observe(nodeId, clock, (sentMs + receivedMs) / 2);
     });
     this.#timer = this.#runtime.setInterval(() => this.#beat(), BEAT_MS);
   }
 
   /** The clock readings sent to peers. `sureMs` is the trusted time. */
-  get note(): ClockNote {
+  get note(): ClockReport {
     const now = this.#reading();
     return { timeMs: now.wallMs, sureMs: Math.floor(this.#clock.ownTrustedMs(now)) };
   }

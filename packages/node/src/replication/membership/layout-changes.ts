@@ -8,7 +8,7 @@
 
 import {
   type ClusterLayout,
-  isMadeGood,
+  canForgetLayout,
   type KnownLayout,
   type LayoutFacts,
   layoutAfter,
@@ -104,7 +104,7 @@ export class LayoutRecorder {
 
   constructor({ notes, layout, peers, isInSync, log }: LayoutRecorderOptions) {
     const before = notes.layout();
-    if (before === undefined || layoutChange(before, layout) === 'none' || !isMadeGood(before, layout))
+    if (before === undefined || layoutChange(before, layout) === 'none' || !canForgetLayout(before, layout))
       return;
     peers.onHeartbeat((nodeId, { votes, layout: theirs }) => {
       if (this.#persisting !== undefined) return;

@@ -16,10 +16,10 @@ export interface BinaryCall<Type extends string, Input extends z.ZodType, Output
   };
 }
 
-/** `query(Input, 'read').answers<Output>()`. */
+/** `query(Input, 'read').returns<Output>()`. */
 function declaring<Type extends string>(type: Type) {
   return <Input extends z.ZodType>(input: Input, needs: Needs = 'operate') => ({
-    answers: <Output>(): BinaryCall<Type, Input, Output> => ({ declared: { type, input, needs } }),
+    returns: <Output>(): BinaryCall<Type, Input, Output> => ({ declared: { type, input, needs } }),
   });
 }
 

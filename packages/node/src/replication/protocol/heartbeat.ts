@@ -2,7 +2,7 @@
 
 import type {
   ApplyResult,
-  ClockNote,
+  ClockReport,
   ClusterClaim,
   ClusterLayout,
   HandshakeRequest,
@@ -41,7 +41,7 @@ export interface Heartbeat extends HandshakeResponse, HistoryFields {
   /** The digest of the responder's catalog, one row of 24 bytes. */
   readonly catalog: Uint8Array;
   /** The responder's wall clock and trusted time (`sureMs`). Missing from earlier releases. */
-  readonly clock?: ClockNote;
+  readonly clock?: ClockReport;
   /** The digest of the responder's access tokens. */
   readonly tokens?: string;
   /** As in HeartbeatRequest. */

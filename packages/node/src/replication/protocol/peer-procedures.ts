@@ -136,39 +136,39 @@ export const peer = {
   /** `from` names a sender that is listening. Rejects with BAD_CONFIG if the sender is not a valid peer. */
   heartbeat: query(
     z.object({ from: NodeId.optional(), store: HandshakeRequest.optional() }),
-  ).answers<Heartbeat>(),
-  totals: query(NoInput).answers<NodeTotals>(),
-  history: query(NoInput).answers<NodeHistory>(),
+  ).returns<Heartbeat>(),
+  totals: query(NoInput).returns<NodeTotals>(),
+  history: query(NoInput).returns<NodeHistory>(),
 
   /** The highest counter of each partition, or NO_VOTE if this replica is not in sync on it. */
-  heads: query(Partitions).answers<{
+  heads: query(Partitions).returns<{
     readonly heads: number[];
   }>(),
   /** Forwarded writes for this node to coordinate. */
-  write: mutation(BatchWriteInput).answers<PackedOutcomes>(),
+  write: mutation(BatchWriteInput).returns<PackedOutcomes>(),
   /** Looks up the current version of each key and, if requested, its record. */
   keys: query(
     z.object({ packed: Bytes, withRecords: z.boolean(), replicas: ReplicaCounts }),
-  ).answers<PackedKeyResponses>(),
+  ).returns<PackedKeyResponses>(),
   /** Writes are FENCED if the partition is placed elsewhere, or its placement is being decided. */
-  store: mutation(RecordsToStore).answers<Acknowledgement>(),
+  store: mutation(RecordsToStore).returns<Acknowledgement>(),
   /** A fast-path write: like `store`, but stores nothing unless this replica knows only lower counters. */
-  propose: mutation(z.object({ packed: Bytes, replicas: ReplicaCounts })).answers<{
+  propose: mutation(z.object({ packed: Bytes, replicas: ReplicaCounts })).returns<{
     readonly stored: Acknowledgement | undefined;
   }>(),
   /**
    * Hint replay, which a busy replica defers. Unlike `store`, it does not check placement, because the
    * records may have been acknowledged.
    */
-  replay: mutation(RecordsToStore).answers<ApplyResult>(),
+  replay: mutation(RecordsToStore).returns<ApplyResult>(),
 
   /** These four correspond to the methods of Store. */
-  trim: mutation(PartitionAndCounter.extend({ retried: Bytes.optional() })).answers<void>(),
-  retriedAppends: query(PartitionOnly).answers<{ readonly packed: Uint8Array }>(),
-  fence: mutation(PartitionAndCounter.extend({ purgedTo: Counter })).answers<{ readonly raised: boolean }>(),
-  purge: mutation(PartitionAndCounter).answers<void>(),
+  trim: mutation(PartitionAndCounter.extend({ retried: Bytes.optional() })).returns<void>(),
+  retriedAppends: query(PartitionOnly).returns<{ readonly packed: Uint8Array }>(),
+  fence: mutation(PartitionAndCounter.extend({ purgedTo: Counter })).returns<{ readonly raised: boolean }>(),
+  purge: mutation(PartitionAndCounter).returns<void>(),
   /** A digest of this replica's records up to `upTo`. Without it, only the fence and the purge watermark. */
-  purgeDigest: query(z.object({ partition: PartitionId, upTo: Counter.optional() })).answers<PurgeDigest>(),
+  purgeDigest: query(z.object({ partition: PartitionId, upTo: Counter.optional() })).returns<PurgeDigest>(),
 
   list: query(
     z.object({
@@ -177,13 +177,13 @@ export const peer = {
       asVote: z.boolean().optional(),
       replicas: ReplicaCount.optional(),
     }),
-  ).answers<{ readonly listings: Listing[] }>(),
+  ).returns<{ readonly listings: Listing[] }>(),
   /** As many pages as fit in a response, at least one. Throws NO_VOTE, as do `digests` and `timeRanges`. */
-  pages: query(Ranges).answers<PackedPages>(),
-  digests: query(Ranges).answers<{ readonly digests: readonly RangeDigest[] }>(),
-  frames: query(Versions).answers<Packed<FramesResponse>>(),
+  pages: query(Ranges).returns<PackedPages>(),
+  digests: query(Ranges).returns<{ readonly digests: readonly RangeDigest[] }>(),
+  frames: query(Versions).returns<Packed<FramesResponse>>(),
   /** For records of which no replica has an intact copy. */
-  placeholders: query(Versions).answers<{ readonly placeholders: readonly Placeholder[] }>(),
+  placeholders: query(Versions).returns<{ readonly placeholders: readonly Placeholder[] }>(),
   /** The counter ranges that hold records of a time window, and whether the partition has any records. */
   timeRanges: query(
     z.object({
@@ -194,28 +194,28 @@ export const peer = {
       from: Counter,
       limit: z.int().min(1).max(LIMITS.rangesMax),
     }),
-  ).answers<TimeRanges & { readonly isKnown: boolean }>(),
+  ).returns<TimeRanges & { readonly isKnown: boolean }>(),
 
   /** Partition summaries (`sides`), and the partitions this node will soon fetch from `from` (`brought`). */
-  sides: query(Partitions.extend({ from: NodeId.optional() })).answers<{
+  sides: query(Partitions.extend({ from: NodeId.optional() })).returns<{
     readonly sides: readonly ReplicaSummary[];
     readonly brought: readonly string[];
   }>(),
   /** Snapshots of as many of these partitions as fit in a response, at least one. */
-  wholes: query(Partitions).answers<PackedSnapshots>(),
+  wholes: query(Partitions).returns<PackedSnapshots>(),
   /** Stores snapshots. Returns each partition's new summary (`sides`), and whether all of it was stored. */
   fill: mutation(
     z.object({ packed: Bytes, sides: z.array(ReplicaSummaryShape).max(LIMITS.batchGroupsMax).readonly() }),
-  ).answers<{
+  ).returns<{
     readonly sides: readonly ReplicaSummary[];
     readonly taken: readonly boolean[];
   }>(),
 
   /** Range streaming: the first page of records in a counter range, and the counter to resume from. */
-  stretch: query(PartitionOnly.extend({ from: Counter, to: Counter })).answers<PackedRange>(),
+  stretch: query(PartitionOnly.extend({ from: Counter, to: Counter })).returns<PackedRange>(),
 
   /** The records for the items of a session, as many as fit in a response. */
-  items: query(z.object({ partition: PartitionId, items: Bytes })).answers<Packed<ItemsResponse>>(),
+  items: query(z.object({ partition: PartitionId, items: Bytes })).returns<Packed<ItemsResponse>>(),
   /** `answer` holds the sketch symbols; it is undefined if the segments hold too much for a sketch. */
   symbols: query(
     z
@@ -228,17 +228,17 @@ export const peer = {
       .refine(({ first, symbols }) => first + symbols <= LIMITS.sketchSymbolsMax, {
         error: `a sketch has at most ${LIMITS.sketchSymbolsMax} symbols`,
       }),
-  ).answers<{ readonly answer: SymbolsResponse | undefined }>(),
+  ).returns<{ readonly answer: SymbolsResponse | undefined }>(),
   rows: query(
     z.object({
       partition: PartitionId,
       level: z.int().min(0).max(10),
       ranges: z.array(z.object({ from: Counter, to: Counter })).max(LIMITS.rowsMax),
     }),
-  ).answers<{ readonly rows: Uint8Array }>(),
-  root: query(PartitionOnly).answers<ReplicaSummary>(),
+  ).returns<{ readonly rows: Uint8Array }>(),
+  root: query(PartitionOnly).returns<ReplicaSummary>(),
   /** The summaries of this replica's partitions in name order, starting after the given name. */
-  roots: query(PageOfNames).answers<{
+  roots: query(PageOfNames).returns<{
     readonly roots: (ReplicaSummary & { readonly partition: string })[];
   }>(),
   /** Responds when the writes that arrived before it are flushed. */
@@ -247,13 +247,13 @@ export const peer = {
       fingerprints: Bytes.refine(({ length }) => length <= VERIFIED_MAX * FINGERPRINT_BYTES),
       suspects: z.array(PartitionId).max(VERIFIED_MAX),
     }),
-  ).answers<FingerprintResponse>(),
+  ).returns<FingerprintResponse>(),
   held: query(
     z.object({ after: z.object({ process: z.string().max(100), revision: Counter }).optional() }),
-  ).answers<HeldChanges>(),
-  tree: query(z.object({ partition: PartitionId, reach: Counter })).answers<TreeView>(),
+  ).returns<HeldChanges>(),
+  tree: query(z.object({ partition: PartitionId, reach: Counter })).returns<TreeView>(),
   /** Compares this replica with another node's. */
-  compare: query(z.object({ partition: PartitionId, other: NodeId })).answers<MerkleComparison>(),
+  compare: query(z.object({ partition: PartitionId, other: NodeId })).returns<MerkleComparison>(),
   /** Queues a repair job here, for a node that found missing records or received a repair request. */
   repair: mutation(
     z.object({
@@ -262,12 +262,12 @@ export const peer = {
       nodes: z.array(NodeId).optional(),
       priority: z.int().optional(),
     }),
-  ).answers<{ readonly jobId: string }>(),
+  ).returns<{ readonly jobId: string }>(),
 
   /** A page of entries in name order. Missing names with counters up to `forgottenTo` were dropped. */
-  catalog: query(PageOfNames).answers<{ readonly entries: CatalogEntry[]; readonly forgottenTo: number }>(),
+  catalog: query(PageOfNames).returns<{ readonly entries: CatalogEntry[]; readonly forgottenTo: number }>(),
   /** For a recovering node: a page of accepted entries in name order. */
-  ballots: query(PageOfNames).answers<CatalogBallots>(),
+  ballots: query(PageOfNames).returns<CatalogBallots>(),
   /** A node of an earlier release responds with its entries only. */
   mergeCatalog: mutation(
     z.object({
@@ -279,12 +279,12 @@ export const peer = {
       }).optional(),
       seal: Counter.optional(),
     }),
-  ).answers<CatalogResponse>(),
+  ).returns<CatalogResponse>(),
   /** All access tokens that the node knows. An earlier release has none. */
-  tokens: query(NoInput).answers<{ readonly tokens: readonly TokenEntry[] }>(),
+  tokens: query(NoInput).returns<{ readonly tokens: readonly TokenEntry[] }>(),
   /** Responds when the tokens are flushed. */
-  learnTokens: mutation(z.object({ tokens: z.array(TokenEntryShape).max(LIMITS.tokensMax) })).answers<void>(),
-  partition: query(PartitionOnly).answers<PartitionDetails>(),
+  learnTokens: mutation(z.object({ tokens: z.array(TokenEntryShape).max(LIMITS.tokensMax) })).returns<void>(),
+  partition: query(PartitionOnly).returns<PartitionDetails>(),
   /** Executes a change on this node, whether or not it considers itself the leader. */
   changePartition: mutation(
     z.discriminatedUnion('change', [
@@ -293,5 +293,5 @@ export const peer = {
       PartitionOnly.extend({ change: z.literal('trim'), to: Counter }),
       PartitionOnly.extend({ change: z.literal('drop') }),
     ]),
-  ).answers<PartitionDetails>(),
+  ).returns<PartitionDetails>(),
 };

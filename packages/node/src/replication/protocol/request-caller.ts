@@ -1,7 +1,7 @@
 /** The caller of a request: its identity, its cancellation, and the deadline for calls made on its behalf. */
 
 import { setMaxListeners } from 'node:events';
-import { type Caller, callerGone } from '@mendlog/core';
+import { type Caller, requestAbandoned } from '@mendlog/core';
 import type { Clock } from '@mendlog/transport/runtime';
 import { type Identity, OWNER } from './identity.js';
 
@@ -70,7 +70,7 @@ export const LOCAL_CALLER = new RequestCaller(undefined, Number.POSITIVE_INFINIT
 /** The time until the deadline, capped at `mostMs`. Throws REQUEST_TIMEOUT if the deadline has passed. */
 export function timeLeftMs(clock: Clock, deadlineMs: number, mostMs: number): number {
   const leftMs = deadlineMs - clock.now();
-  if (leftMs <= 0) throw callerGone();
+  if (leftMs <= 0) throw requestAbandoned();
   return Math.min(leftMs, mostMs);
 }
 
@@ -83,7 +83,7 @@ interface ForwardOptions {
 
 /** Propagates a caller's deadline, signal and trace to an RPC. Throws REQUEST_TIMEOUT if it has cancelled. */
 export function forwardedFor(caller: RequestCaller): ForwardOptions {
-  if (caller.isCancelled) throw callerGone();
+  if (caller.isCancelled) throw requestAbandoned();
   const { signal, deadlineMs, traceparent } = caller;
   // Each forwarded call adds a listener. Their number is bounded, but Node.js would warn of a leak.
   if (signal !== undefined) setMaxListeners(0, signal);

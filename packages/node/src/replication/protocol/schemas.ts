@@ -16,7 +16,7 @@ export const PartitionId = z
   .string()
   .regex(
     PARTITION_NAME_PATTERN,
-    'a partition name has 1 to 200 of the characters A-Z a-z 0-9 . _ - and is not . or ..',
+    'a partition name must have 1 to 200 of the characters A-Z a-z 0-9 . _ - and cannot be . or ..',
   )
   .meta({ examples: ['partition-1'] });
 export const PartitionInput = z.strictObject({ partitionId: PartitionId });

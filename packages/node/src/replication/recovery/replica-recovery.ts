@@ -9,8 +9,8 @@ import {
   type CompareWork,
   type HandshakeRequest,
   type HandshakeResponse,
+  type MarkerReason,
   MendlogError,
-  type NoteOccasion,
   RecoveryState,
   replicaSummary,
   type SessionOutcome,
@@ -70,7 +70,7 @@ export class ReplicaRecovery {
     this.#state = this.#newState();
     options.peers.onHeartbeat((nodeId, response, sentMs) => {
       // An earlier heartbeat announced the previous store id.
-      if (sentMs >= this.#restartedMs) this.#state.welcomed(nodeId, response);
+      if (sentMs >= this.#restartedMs) this.#state.onHandshakeResponse(nodeId, response);
       this.#notify();
     });
     this.#timer = this.#runtime.setInterval(() => this.#beat(), BEAT_MS);
@@ -130,8 +130,8 @@ export class ReplicaRecovery {
     return { storeId: this.#options.store.storeId, votes: this.#state.isInSync };
   }
 
-  greeted(nodeId: string, request: HandshakeRequest): HandshakeResponse {
-    const response = this.#state.greeted(nodeId, request);
+  onHandshakeRequest(nodeId: string, request: HandshakeRequest): HandshakeResponse {
+    const response = this.#state.onHandshakeRequest(nodeId, request);
     this.#notify();
     return response;
   }
@@ -247,7 +247,7 @@ export class ReplicaRecovery {
     );
   }
 
-  async #persistMarker(state: RecoveryState, marker: VoteNote, occasion: NoteOccasion): Promise<void> {
+  async #persistMarker(state: RecoveryState, marker: VoteNote, occasion: MarkerReason): Promise<void> {
     const { store, peers, cluster, inheritCatalog } = this.#options;
     try {
       if (occasion === 'recovered')

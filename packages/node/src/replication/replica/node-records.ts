@@ -11,7 +11,7 @@ import {
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Catalog } from '../catalog/catalog.js';
-import { coordinatorOf } from '../coordinator/coordinator-of.js';
+import { coordinatorOf } from '../coordinator/choose-coordinator.js';
 import type { NodeCoordinator } from '../coordinator/node-coordinator.js';
 import type { PartitionSurvey } from '../coordinator/partition-survey.js';
 import type { RangeCoordinator } from '../coordinator/range-coordinator.js';

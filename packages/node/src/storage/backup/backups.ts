@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import type { Store } from '@mendlog/core';
-import type { OpenMeta } from '../data-folder/open-meta.js';
+import type { OpenMeta } from '../data-dir/open-meta.js';
 import type { IndexFollower } from '../index/index-follower.js';
 import { isMarkedForRebuild, markForRebuild } from '../index/open-index.js';
 import type { VersionIndex } from '../index/version-index.js';

@@ -10,8 +10,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import { z } from 'zod';
-import { writeDurably } from '../data-folder/durable-file.js';
-import { LEGACY_FORMAT, STORE_FORMAT } from '../data-folder/meta.js';
+import { writeDurably } from '../data-dir/durable-file.js';
+import { LEGACY_FORMAT, STORE_FORMAT } from '../data-dir/meta.js';
 
 export const MANIFEST_FILE = 'manifest.json';
 const FORMAT = 1;

@@ -5,7 +5,7 @@
 import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
-import { dataDirError, makeDataDir } from '../data-folder/make-data-dir.js';
+import { dataDirError, makeDataDir } from '../data-dir/make-data-dir.js';
 
 /** Everything that a backup or restore creates in the directory. */
 const CREATED = [

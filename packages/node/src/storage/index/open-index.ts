@@ -7,7 +7,7 @@ import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { toMendlogError } from '@mendlog/core';
 import { makeLmdbFileSafe } from '../lmdb/lmdb-file.js';
-import { isOfDamage, isOfFolder } from '../lmdb/store-error.js';
+import { isCorruptionError, isDirectoryError } from '../lmdb/store-error.js';
 import type { IndexFollower } from './index-follower.js';
 import { INDEX_SCHEMA } from './index-tables.js';
 import { VersionIndex, type VersionIndexOptions } from './version-index.js';
@@ -64,7 +64,7 @@ export function openFollowedIndex(options: FollowedIndexOptions): FollowedIndex 
     void index.close();
   } catch (cause) {
     void index.close();
-    if (!isOfDamage(cause)) throw cause;
+    if (!isCorruptionError(cause)) throw cause;
     onDamage?.(`the index cannot be updated and is rebuilt from the log: ${toMendlogError(cause).message}`);
   }
   markForRebuild(index.path);
@@ -84,7 +84,7 @@ function openIndex({ path, logId, index: options, onDamage }: FollowedIndexOptio
     makeLmdbFileSafe(folder, INDEX_SCHEMA);
     return new VersionIndex(folder, options);
   } catch (cause) {
-    if (!existsSync(folder) || isOfFolder(cause)) throw cause;
+    if (!existsSync(folder) || isDirectoryError(cause)) throw cause;
     onDamage?.(`the index is rebuilt from the log: ${toMendlogError(cause).message}`);
     rmSync(folder, { recursive: true });
     return new VersionIndex(folder, options);

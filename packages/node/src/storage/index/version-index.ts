@@ -87,7 +87,7 @@ export class VersionIndex extends IndexReader {
    * Throws DISK_FULL if there is not enough disk space to index `lagBytes` of the log. Small records with
    * scattered keys take more space in the index than in the log.
    */
-  checkRoom(lagBytes: number): void {
+  checkCapacity(lagBytes: number): void {
     this.tables.env.checkRoomForAll(lagBytes);
   }
 

@@ -8,7 +8,7 @@ import { formatVersion, type Version } from '@mendlog/core';
 /** Limit per partition. Beyond it the oldest are forgotten, and detected again when read. */
 const DAMAGED_MAX = 4096;
 
-export class DamagedRecords {
+export class CorruptRecordSet {
   readonly #versions = new Map<string, Version>();
   readonly #onFirst: () => void;
 

@@ -21,7 +21,7 @@ import {
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { codeOf } from '@mendlog/core';
-import { flushFolder } from '../data-folder/durable-file.js';
+import { flushFolder } from '../data-dir/durable-file.js';
 import { BATCH_BYTES_MAX, BLOCK_BYTES } from './journal-batch.js';
 
 const NAME = 'journal';

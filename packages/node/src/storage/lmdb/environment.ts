@@ -17,7 +17,7 @@ import { MendlogError } from '@mendlog/core';
 import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { type Key, open, type RootDatabaseOptions } from 'lmdb';
-import { DiskRoom, type Purpose } from '../disk-room.js';
+import { DiskSpace, type Purpose } from '../disk-space.js';
 import { Attempts } from './attempts.js';
 import { DiskWatch } from './disk-watch.js';
 import { undoTransaction } from './lmdb-file.js';
@@ -55,7 +55,7 @@ interface Trouble {
 export class Environment {
   readonly path: string;
   readonly #options: EnvironmentOptions;
-  readonly #room: DiskRoom;
+  readonly #room: DiskSpace;
   readonly #watch: DiskWatch;
   readonly #tables: Pick<Table<unknown, string>, 'name' | 'openIn' | 'getStats'>[] = [];
   readonly #copies = new Set<Promise<void>>();
@@ -71,7 +71,7 @@ export class Environment {
     this.path = path;
     this.#watch = options.watch ?? new DiskWatch();
     this.#options = options;
-    this.#room = new DiskRoom(path, {
+    this.#room = new DiskSpace(path, {
       // A failed environment has no statistics.
       end: () => (this.#opened.failure === undefined ? this.#opened.end : 0),
       room: () => (this.#opened.failure === undefined ? this.#freeBytesInFile() : 0),
@@ -102,8 +102,8 @@ export class Environment {
   async #commit(write: () => void, bytes?: number): Promise<void> {
     if (this.#trouble !== undefined) await isInTime(this.#trouble.attempts.next(), OUTCOME_TIMEOUT_MS);
     if (this.#trouble !== undefined || this.#isClosed) throw this.#refusal();
-    if (bytes === undefined) this.checkRoom(0, 'upkeep');
-    else this.checkRoom(bytes);
+    if (bytes === undefined) this.checkCapacity(0, 'upkeep');
+    else this.checkCapacity(bytes);
     try {
       await this.#opened.write(write);
     } catch (cause) {
@@ -115,7 +115,7 @@ export class Environment {
 
   /** A synchronous maintenance commit. Throws LMDB's errors unchanged. */
   commitSync(write: () => void): void {
-    this.checkRoom(0, 'upkeep');
+    this.checkCapacity(0, 'upkeep');
     this.#opened.root.transactionSync(write);
   }
 
@@ -160,7 +160,7 @@ export class Environment {
   }
 
   /** Throws DISK_FULL if there is no disk space for about `bytes` of records, or for maintenance. */
-  checkRoom(bytes: number, purpose: Purpose = 'records'): void {
+  checkCapacity(bytes: number, purpose: Purpose = 'records'): void {
     try {
       this.#room.check(bytes, purpose);
     } catch (cause) {
@@ -179,9 +179,9 @@ export class Environment {
     return this.#trouble === undefined && !this.#isClosed && this.#room.fitsWell(bytes);
   }
 
-  /** Like checkRoom(), for a backlog committed gradually. If it fits, an earlier rejection is cleared. */
+  /** Like checkCapacity(), for a backlog committed gradually. If it fits, an earlier rejection is cleared. */
   checkRoomForAll(bytes: number): void {
-    this.checkRoom(bytes);
+    this.checkCapacity(bytes);
     this.#refusedBytes = 0;
   }
 

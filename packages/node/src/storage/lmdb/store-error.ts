@@ -14,7 +14,7 @@ const MDB_PANIC = -30_795;
 const FREE_BYTES_MIN = 1024 * 1024;
 
 /** Whether opening failed because the directory is unusable, rather than because of its contents. */
-export function isOfFolder(thrown: unknown): boolean {
+export function isDirectoryError(thrown: unknown): boolean {
   const code = codeOf(thrown);
   // System errors are positive numbers here, and LMDB errors negative.
   const isOfSystem = typeof code === 'number' ? code > 0 : /^E[A-Z]+$/.test(String(code));
@@ -22,8 +22,8 @@ export function isOfFolder(thrown: unknown): boolean {
 }
 
 /** Whether the error may be due to corrupt data, rather than disk space, permissions or a failing disk. */
-export function isOfDamage(thrown: unknown): boolean {
-  return !isOfFolder(thrown) && !isDiskError(thrown);
+export function isCorruptionError(thrown: unknown): boolean {
+  return !isDirectoryError(thrown) && !isDiskError(thrown);
 }
 
 function isDiskError(thrown: unknown): thrown is MendlogError {

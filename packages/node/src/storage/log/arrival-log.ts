@@ -18,7 +18,7 @@ import { join } from 'node:path';
 import { codeOf, type DigestKernel, MendlogError } from '@mendlog/core';
 import { z } from 'zod';
 import { lowerBound } from '../bytes/lower-bound.js';
-import type { StoreMeta } from '../data-folder/meta.js';
+import type { StoreMeta } from '../data-dir/meta.js';
 import { arrivalKey, arrivalLookup, arrivalOfKey } from '../index/table-keys.js';
 import { CommitQueue, type CommittedRecords } from '../journal/commit-queue.js';
 import { Journal, type Recovery } from '../journal/journal.js';

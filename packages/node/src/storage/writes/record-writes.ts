@@ -101,7 +101,7 @@ export class RecordWrites {
     let own: Promise<void> | undefined;
     if (sorted.groups.length > 0 || hints.length > 0) {
       // The index needs disk space for everything that the log accepts.
-      index.checkRoom(follower.lagBytes);
+      index.checkCapacity(follower.lagBytes);
       own = commits.commit(sorted, hints);
     }
     await own;

@@ -14,13 +14,13 @@ import { checkedJson, parseCheckedJson } from './checked-json.js';
 const FILE = 'clock.json';
 const ClockFile = z.strictObject({ sureMs: z.number() });
 
-export async function keepTime(dataDir: string, sureMs: number): Promise<void> {
+export async function saveTrustedTime(dataDir: string, sureMs: number): Promise<void> {
   const path = join(dataDir, FILE);
   await writeFile(`${path}.new`, checkedJson(FILE, { sureMs }));
   await rename(`${path}.new`, path);
 }
 
-export function timeInFolder(dataDir: string, onDamage: (what: string) => void): number | undefined {
+export function loadTrustedTime(dataDir: string, onDamage: (what: string) => void): number | undefined {
   let text = '';
   try {
     text = readFileSync(join(dataDir, FILE), 'utf8');

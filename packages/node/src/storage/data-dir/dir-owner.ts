@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
  * Transfers files that root created in another user's directory to that user, so that a non-root service can
  * still open it after root has run, say, `mendlog check`.
  */
-export function handOver(dataDir: string): void {
+export function chownToDirOwner(dataDir: string): void {
   if (process.geteuid?.() !== 0) return;
   const { uid, gid } = statSync(dataDir);
   if (uid === 0) return;
@@ -15,8 +15,8 @@ export function handOver(dataDir: string): void {
       const path = join(dataDir, name);
       const stat = lstatSync(path);
       // A file with other hard links may belong to anyone.
-      const isOfFolder = stat.isDirectory() || stat.nlink === 1;
-      if (stat.uid === 0 && isOfFolder) lchownSync(path, uid, gid);
+      const isDirectoryError = stat.isDirectory() || stat.nlink === 1;
+      if (stat.uid === 0 && isDirectoryError) lchownSync(path, uid, gid);
     }
   } catch {
     // Not every file system supports chown. A later permission error names the owner.

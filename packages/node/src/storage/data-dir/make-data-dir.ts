@@ -7,7 +7,7 @@
 import { accessSync, constants, existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { codeOf, MendlogError, messageOf } from '@mendlog/core';
-import { whyNotAllowed } from './folder-owner.js';
+import { whyNotAllowed } from './dir-owner.js';
 
 const REASONS: Readonly<Record<string, string>> = {
   EEXIST: 'a file with that name exists',

@@ -45,7 +45,7 @@ export interface FileUse {
   room(): number;
 }
 
-export class DiskRoom {
+export class DiskSpace {
   readonly folder: string;
   readonly #use: FileUse;
   /** Checks are skipped until then, because hundreds of commits per second would each pay for one. */

@@ -1,7 +1,7 @@
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { fakeTimersOf } from '../../transport/test/fake-timers.js';
-import { DiskRoom } from '../src/storage/disk-room.js';
+import { DiskSpace } from '../src/storage/disk-space.js';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 
@@ -36,7 +36,7 @@ afterEach(() => {
   useRealTimers();
 });
 
-const newRoom = () => new DiskRoom('/folder', { end: () => file.end, room: () => file.room });
+const newRoom = () => new DiskSpace('/folder', { end: () => file.end, room: () => file.room });
 const FULL = expect.objectContaining({ code: 'DISK_FULL' });
 
 /** How often it looks at the disk for these writes, so many milliseconds apart. */

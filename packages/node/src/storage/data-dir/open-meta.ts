@@ -1,7 +1,7 @@
 /** The meta.json of an open store. */
 
 import { randomUUID } from 'node:crypto';
-import { handOver } from './folder-owner.js';
+import { chownToDirOwner } from './dir-owner.js';
 import { type StoreMeta, writeMeta } from './meta.js';
 
 export class OpenMeta {
@@ -21,7 +21,7 @@ export class OpenMeta {
   update(fields: Partial<StoreMeta>): void {
     this.#current = { ...this.#current, ...fields };
     writeMeta(this.#dataDir, this.#current);
-    handOver(this.#dataDir);
+    chownToDirOwner(this.#dataDir);
   }
 
   /** The store ID vouches for all acknowledged writes, so a store that may have lost any takes a new one. */

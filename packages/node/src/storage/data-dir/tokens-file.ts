@@ -12,7 +12,7 @@ const TokenFile = z.object({ tokens: TokenEntryShape.array() });
 const LegacyFile = z.array(z.unknown()).transform((tokens) => ({ tokens }));
 
 /** A corrupt file is reported, set aside and grants nothing; the node fetches the tokens from its peers. */
-export function tokensInFolder(dataDir: string, onDamage: (what: string) => void): TokenEntry[] {
+export function loadTokens(dataDir: string, onDamage: (what: string) => void): TokenEntry[] {
   const path = join(dataDir, FILE);
   if (!existsSync(path)) return [];
   const text = readFileSync(path, 'utf8');
@@ -25,15 +25,15 @@ export function tokensInFolder(dataDir: string, onDamage: (what: string) => void
     onDamage(`${FILE} is corrupt and was set aside; the node fetches the tokens from its peers`);
     return [];
   }
-  if (text.startsWith('[')) keepTokens(dataDir, tokens);
+  if (text.startsWith('[')) saveTokens(dataDir, tokens);
   return tokens;
 }
 
-export function keepTokens(dataDir: string, tokens: readonly TokenEntry[]): void {
+export function saveTokens(dataDir: string, tokens: readonly TokenEntry[]): void {
   writeDurably(join(dataDir, FILE), checkedJson(FILE, { tokens }));
 }
 
 /** Writes the file in store format 8. */
-export function keepLegacyTokens(dataDir: string, tokens: readonly TokenEntry[]): void {
+export function saveLegacyTokens(dataDir: string, tokens: readonly TokenEntry[]): void {
   writeDurably(join(dataDir, FILE), `${JSON.stringify(tokens)}\n`);
 }

@@ -15,9 +15,9 @@ import { isolate } from './faults/fault.js';
 import { FaultInjector } from './faults/fault-injector.js';
 import type { History } from './history/history.js';
 import type { FinalRead } from './history/history-line.js';
+import { checkLostRecord, checkSecondCluster } from './invariants/epilogues.js';
 import { checkKeysKept, differenceOf, finalReadOf } from './invariants/final-state.js';
 import { Monitors } from './invariants/monitors.js';
-import { checkSecondCluster } from './invariants/second-cluster.js';
 import {
   kindOfPartition,
   type PartitionKind,
@@ -48,7 +48,6 @@ export interface RunResult {
 }
 
 const EVENTS_MAX = 2_000_000;
-const DEADLINE_MS = 60_000;
 /** With a node down, its peers and clients first have to notice. */
 const FAILOVER_MS = 20_000;
 
@@ -101,22 +100,6 @@ async function run(world: World, scenario: Scenario): Promise<void> {
   await scheduler.sleep(scenario.durationMs);
   injector.heal();
 
-  /** Polls until `problem` returns nothing. Resolves with false, and reports the last problem, after the deadline. */
-  const eventually = async (
-    invariant: string,
-    problem: () => Promise<string | undefined> | string | undefined,
-    timeoutMs = DEADLINE_MS,
-  ): Promise<boolean> => {
-    const deadlineMs = scheduler.nowMs + timeoutMs;
-    for (let found = await problem(); found !== undefined; found = await problem()) {
-      if (scheduler.nowMs > deadlineMs) {
-        world.violated(invariant, `${timeoutMs} ms without a fault, and ${found}`);
-        return false;
-      }
-      await scheduler.sleep(100);
-    }
-    return true;
-  };
   const failing = (call: 'write' | 'read') => async (): Promise<string | undefined> => {
     // One after another, so that low limits are not reached.
     for (const workload of workloads)
@@ -127,32 +110,32 @@ async function run(world: World, scenario: Scenario): Promise<void> {
     tail?.missing().length ? `a tail lacks ${tail.missing().slice(0, 5)}` : undefined;
 
   const isHealed =
-    (await eventually('I16', () =>
+    (await world.eventually('I16', () =>
       running > 0 ? 'a call has not ended' : unrecovered(cluster, injector),
     )) &&
-    (await eventually('I16', failing('write'))) &&
-    (await eventually('I2', () => unconverged(context)));
+    (await world.eventually('I16', failing('write'))) &&
+    (await world.eventually('I2', () => unconverged(context)));
   const untrimmed = scenario.partitions.filter((partition) => kindOfPartition(partition) !== 'trimmed');
   const finals = isHealed ? untrimmed.map((partition) => finalReadOf(cluster, partition)) : [];
   if (isHealed) {
     checkDisks(context);
-    await eventually('I16', failing('read'));
-    await eventually('I14', tailBehind);
+    await world.eventually('I16', failing('read'));
+    await world.eventually('I14', tailBehind);
   }
   checkHistories(context, finals);
   if (world.violations.length > 0) return;
 
+  world.count(scenario.epilogue);
   if (scenario.epilogue === 'minority down') {
     const machine = random.of(cluster.machines);
-    world.count('minority down');
     if (random.chance(0.5)) isolate(cluster, machine);
     else await machine.shutDown();
-    if (await eventually('I16', failing('write'), FAILOVER_MS))
-      await eventually('I16', tailBehind, FAILOVER_MS);
-  } else if (scenario.epilogue === 'second cluster') {
+    if (await world.eventually('I16', failing('write'), FAILOVER_MS))
+      await world.eventually('I16', tailBehind, FAILOVER_MS);
+  } else if (scenario.epilogue !== 'no epilogue') {
     await Promise.all(workloads.map((workload) => workload.close()));
     cluster.observeWith(new Monitors(cluster));
-    await checkSecondCluster(cluster);
+    await (scenario.epilogue === 'second cluster' ? checkSecondCluster(cluster) : checkLostRecord(cluster));
   }
 }
 

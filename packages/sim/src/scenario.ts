@@ -59,7 +59,7 @@ export interface Scenario {
   /** How far the other clocks are from true time, at most. */
   readonly clockSkewMs: number;
   /** A last experiment on the healed cluster. */
-  readonly epilogue: 'none' | 'minority down' | 'second cluster';
+  readonly epilogue: 'no epilogue' | 'minority down' | 'second cluster' | 'lost record';
 }
 
 export function kindOfPartition(partition: string): PartitionKind {
@@ -114,7 +114,7 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
           unheard === undefined || id === unheard || hasDataLoss ? [] : [[id, unheard] as const],
         ),
       ],
-      epilogue: 'none',
+      epilogue: 'no epilogue',
     };
   },
 
@@ -131,7 +131,7 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       areHintsSafe: false,
       wrongClocks: [...nodeIds, ...nodeIds].slice(first, first + random.below(Math.ceil(nodeIds.length / 2))),
       clockSkewMs: 20,
-      epilogue: 'none',
+      epilogue: 'no epilogue',
     };
   },
 };
@@ -202,7 +202,8 @@ function recordsScenario(random: Random, healing = random.of([HEALINGS[0], ...HE
     wrongClocks: [],
     clockSkewMs: 5000,
     epilogue: random.weighted({
-      none: 6,
+      'no epilogue': 6,
+      'lost record': replicationFactor < 2 ? 0 : 0.5,
       'minority down': replicationFactor < 3 ? 0 : 2,
       'second cluster': replicationFactor === 3 && nodeIds.length === 3 ? 1 : 0,
     }),

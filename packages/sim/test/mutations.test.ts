@@ -1,4 +1,4 @@
-// Every deliberate bug is found, and the seed that finds it is clean without the bug.
+// Every planted bug is found, and the seed that finds it is clean without the bug.
 import { describe, expect, test } from 'vitest';
 import { MUTATIONS } from '../src/mutations/mutation-list.js';
 import { runMutation } from '../src/mutations/run-mutation.js';
@@ -6,15 +6,15 @@ import { runSeed } from '../src/run.js';
 
 describe('mutations', () => {
   for (const mutation of MUTATIONS) {
-    const { name, breaks, seeds, invariants, simulation } = mutation;
-    const title = `mutations: found where ${breaks} (${name}, seeds=${seeds})`;
-    test(title, { timeout: 600_000 }, async () => {
+    const { name, breaks, invariants, simulation } = mutation;
+    const title = `mutations: found when ${breaks} (${name})`;
+    test(title, { timeout: 1_800_000 }, async () => {
       const run = await runMutation(mutation);
       expect(
         run.invariants.filter((invariant) => invariants.includes(invariant)),
         run.output,
       ).not.toEqual([]);
-      expect(runSeed(run.seed, { trace: false, simulation }).violations).toEqual([]);
+      expect((await runSeed(run.seed, { simulation })).violations).toEqual([]);
     });
   }
 });

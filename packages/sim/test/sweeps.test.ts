@@ -20,6 +20,7 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     for (const name of [
       'rollback without --recover',
       'second cluster',
+      'lost record',
       ...[1, 2, 3, 4, 5].map((n) => `${n} replicas`),
     ])
       expect(perRun(name), name).toBeGreaterThan(0.02);

@@ -24,6 +24,8 @@ export interface SeenPositions {
   readonly peers: Readonly<Record<string, StorePosition>>;
   /** This store's generation. */
   readonly generation: number;
+  /** The store that took it. A restored store finds its predecessor's here. */
+  readonly storeId?: string;
 }
 
 export const RUNS_MAX = 64;

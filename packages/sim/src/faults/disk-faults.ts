@@ -70,7 +70,10 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
       const { storeId, runs, changes } = disk.meta;
       const isNoticed = cluster.othersThan(machine).some((other) => {
         const seen = other.disk.meta.seen?.peers[machine.id];
-        return seen !== undefined && (seen.storeId !== storeId || !hasPassed(runs, changes, seen));
+        return (
+          seen !== undefined &&
+          (seen.storeId === storeId ? !hasPassed(runs, changes, seen) : disk.meta.seen?.storeId === storeId)
+        );
       });
       disk.isStale = true;
       if (!isNoticed || !cluster.network.isHealthy) disk.renew();

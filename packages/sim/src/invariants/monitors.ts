@@ -15,6 +15,8 @@ export class Monitors implements NodeObserver {
   readonly ledger: RecordLedger;
   readonly catalog: CatalogMonitor;
   readonly retention: RetentionMonitor;
+  /** How many pages of scans did not reach the end of their range. */
+  partialPages = 0;
   readonly #cluster: Cluster;
   readonly #replicas: ReplicaMonitor;
 
@@ -61,6 +63,7 @@ export class Monitors implements NodeObserver {
       const range = { ...input.range, limit: Math.min(input.range.limit, pageRecordsMax) };
       const page = await scan({ ...input, range }, caller);
       onPage(decodeItems(page.packed));
+      if (page.next !== undefined) this.partialPages++;
       return page;
     };
     Object.assign(batches, { write: this.#watched(machine, batches.write), scan: watchedScan });

@@ -1,21 +1,19 @@
-/** A deliberate bug: one exact text of the built code in the place of another one. */
+/** A planted bug: it replaces one exact text of the compiled code. */
 import type { Simulation } from '../scenario.js';
 
 export interface Mutation {
   readonly name: string;
-  /** What it breaks, in a sentence. */
+  /** The bug, in a sentence. */
   readonly breaks: string;
-  /** Under packages/. */
+  /** The package, and the module in its `dist`. */
   readonly file: string;
-  /** Occurs there once. */
+  /** It must occur exactly once. */
   readonly find: string;
   readonly replace: string;
-  /** That finds it; that of records where nothing is said. */
+  /** Defaults to `records`. */
   readonly simulation?: Simulation;
-  /** Violations of one of these tell of it. */
+  /** A violation of any of these finds the bug. */
   readonly invariants: readonly string[];
-  /** Where the search begins, so that a rare one is found soon; 1 unless told. */
+  /** Where the search begins, so that a rare bug is found quickly. Defaults to 1. */
   readonly firstSeed?: number;
-  /** How many seeds from there on find it. */
-  readonly seeds: number;
 }

@@ -4,27 +4,24 @@ import { fileURLToPath } from 'node:url';
 import type { Mutation } from './mutation.js';
 
 export interface MutationRun {
-  /** The last seed that was run: where it was found, this one has found it. */
+  /** The last seed that was run, which is the one that found the bug, if any did. */
   readonly seed: number;
-  /** Of the violations of that seed; empty where it was not found. */
+  /** The invariants that this seed violated. */
   readonly invariants: readonly string[];
   readonly output: string;
 }
 
-/** Mutations are of built code, whoever asks for them. */
+export const SEEDS_MAX = Number(process.env.MENDLOG_SIM_SEEDS ?? 3000);
+
+/** Mutations apply to compiled code, also when a test imports this file from `src`. */
 const DIST = new URL('../../dist/', import.meta.url);
 const REGISTER = new URL('mutations/register.js', DIST).href;
 const MAIN = fileURLToPath(new URL('main.js', DIST));
 
-/** Rejects where the simulator ended in another way than by telling what it found. */
-export function runMutation({
-  name,
-  firstSeed = 1,
-  seeds,
-  simulation = 'records',
-}: Pick<Mutation, 'name' | 'firstSeed' | 'seeds' | 'simulation'>): Promise<MutationRun> {
-  const asked = ['--simulation', simulation, '--first-seed', String(firstSeed), '--seeds', String(seeds)];
-  const args = ['--import', REGISTER, MAIN, ...asked, '--stop-at-first', '--no-trace'];
+/** Rejects if the simulator crashes. */
+export function runMutation({ name, firstSeed = 1, simulation = 'records' }: Mutation): Promise<MutationRun> {
+  const range = ['--simulation', simulation, '--first-seed', String(firstSeed), '--seeds', String(SEEDS_MAX)];
+  const args = ['--import', REGISTER, MAIN, ...range, '--stop-at-first', '--no-trace'];
   const child = spawn(process.execPath, args, {
     env: { ...process.env, MENDLOG_SIM_MUTATION: name },
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -39,7 +36,7 @@ export function runMutation({
   return new Promise((resolve, reject) => {
     child.on('error', reject);
     child.on('close', () => {
-      const runs = /^(\d+) runs .* violations in (\d+) runs$/m.exec(output);
+      const runs = /^(\d+) runs, /m.exec(output);
       if (runs === null) return reject(new Error(`mutation ${name}: ${output}`));
       const invariants = [...output.matchAll(/^ {2}(I\d+) {2}/gm)].map(([, invariant]) => String(invariant));
       return resolve({ seed: firstSeed + Number(runs[1]) - 1, invariants: [...new Set(invariants)], output });

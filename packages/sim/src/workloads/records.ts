@@ -116,7 +116,8 @@ export class RecordsWorkload implements Workload {
 
   /** Resolves with whether it succeeded. */
   async #scan(partition: Partition<string>): Promise<boolean> {
-    const { recorder, cluster } = this.#context;
+    const { recorder, cluster, monitors } = this.#context;
+    const { partialPages } = monitors;
     const { random } = cluster.world;
     const from = random.chance(0.5)
       ? undefined
@@ -133,7 +134,7 @@ export class RecordsWorkload implements Workload {
       for await (const { version, key = null, value } of partition.scan(options))
         records.push({ version: versionOf(version), key, value });
     });
-    const isOnePage = cluster.scenario.pageRecordsMax === undefined;
+    const isOnePage = monitors.partialPages === partialPages;
     if (outcome === 'ok' && kindOfPartition(partition.name) === 'strict')
       recorder.scans.judge(start, reverse ? records.reverse() : records, { isWhole: true, isOnePage });
     return outcome === 'ok';

@@ -27,6 +27,7 @@ export type Link = `${string}>${string}`;
 const NORMAL: Latency = { delayMsMax: 3, lateRate: 0, lateMsMax: 0 };
 const DELAY_MS_MIN = 0.05;
 const HANDSHAKE_TIMEOUT_MS = 2000;
+const TRACED_CHARACTERS_MAX = 1200;
 
 export class Network {
   /** By host. */
@@ -144,5 +145,5 @@ function describeMessage(bytes: Uint8Array, sender: 'client' | 'server'): string
       .toString('latin1')
       .replaceAll(/[^ -~]+/g, '.'),
   );
-  return `${readable.slice(0, 400)} #${createHash('sha256').update(bytes).digest('hex').slice(0, 8)}`;
+  return `${readable.slice(0, TRACED_CHARACTERS_MAX)} #${createHash('sha256').update(bytes).digest('hex').slice(0, 8)}`;
 }

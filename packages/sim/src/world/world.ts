@@ -16,6 +16,8 @@ export type Counts = Record<string, number>;
 
 /** True time when a run begins. */
 const START_MS = 1_800_000_000_000;
+const DEADLINE_MS = 60_000;
+const POLL_MS = 100;
 const VIOLATIONS_PER_INVARIANT_MAX = 10;
 
 export class World {
@@ -37,6 +39,23 @@ export class World {
 
   count(name: string): void {
     this.counts[name] = (this.counts[name] ?? 0) + 1;
+  }
+
+  /** Polls until `problem` returns nothing. If it still does at the deadline, that is a violation. */
+  async eventually(
+    invariant: string,
+    problem: () => Promise<string | undefined> | string | undefined,
+    timeoutMs = DEADLINE_MS,
+  ): Promise<boolean> {
+    const deadlineMs = this.scheduler.nowMs + timeoutMs;
+    for (let found = await problem(); found !== undefined; found = await problem()) {
+      if (this.scheduler.nowMs > deadlineMs) {
+        this.violated(invariant, `after ${timeoutMs} ms without a fault, ${found}`);
+        return false;
+      }
+      await this.scheduler.sleep(POLL_MS);
+    }
+    return true;
   }
 
   violated(invariant: string, message: string, subject = '', atMs = this.scheduler.nowMs): void {

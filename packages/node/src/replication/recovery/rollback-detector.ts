@@ -27,6 +27,8 @@ export class RollbackDetector {
   readonly #options: RollbackDetectorOptions;
   readonly #seen: Map<string, StorePosition>;
   readonly #saves: PeriodicTask;
+  /** The store that had taken its generation before this process started. */
+  readonly #establishedStore: string | undefined;
   #generation: number;
   #isDirty = false;
 
@@ -36,6 +38,7 @@ export class RollbackDetector {
     this.#options = options;
     this.#seen = new Map(Object.entries(stored?.peers ?? {}));
     this.#generation = stored?.generation ?? 0;
+    this.#establishedStore = stored?.storeId;
     this.#saves = new PeriodicTask(options.runtime, SAVE_MS, () => this.#save());
   }
 
@@ -87,8 +90,8 @@ export class RollbackDetector {
     if (seen === undefined) return;
     const isOwn = seen.storeId === lineage.storeId;
     if (isOwn ? lineage.hasPassed(seen) : seen.generation < this.#generation) return;
-    // A store passes its predecessors before it is in sync, so any store it has not passed is a successor.
-    if (isOwn || isInSync()) {
+    // A store passes its predecessors at first contact, so any store it has not passed since is a successor.
+    if (isOwn || isInSync() || this.#establishedStore === lineage.storeId) {
       log.warn('the data directory was rolled back or copied; recovering from the other replicas', { peer });
       recover();
     }
@@ -110,6 +113,7 @@ export class RollbackDetector {
       await lineage.putSeenPositions({
         peers: Object.fromEntries(this.#seen),
         generation: this.#generation,
+        storeId: lineage.storeId,
       });
     } catch (error) {
       this.#isDirty = true;

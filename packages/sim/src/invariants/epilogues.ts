@@ -1,0 +1,61 @@
+/** Last experiments on a healed cluster, with faults that go beyond what its other invariants survive. */
+import type { Cluster } from '../cluster/cluster.js';
+import { Disk, recordName } from '../cluster/disk.js';
+import { versionOf } from '../workloads/recorder.js';
+
+const MERGE_MS = 3000;
+
+/**
+ * I17: two histories never merge. A majority loses its disks while the third node is down, founds a new cluster and takes
+ * a write. When the third node returns, both sides keep exactly their own records.
+ */
+export async function checkSecondCluster(cluster: Cluster): Promise<void> {
+  const { world, machines, scenario } = cluster;
+  const [partition = ''] = scenario.partitions;
+  const survivor = world.random.of(machines);
+  const founders = cluster.othersThan(survivor);
+  survivor.crash();
+  for (const machine of founders) machine.replaceDisk(new Disk(world));
+  await Promise.all(founders.map((machine) => machine.start()));
+  await using client = cluster.connect('founder');
+  const append = (): Promise<string | undefined> =>
+    client
+      .partition(partition)
+      .append('new')
+      .then(
+        () => undefined,
+        () => 'a majority of empty nodes takes no write',
+      );
+  if (!(await world.eventually('I16', append))) return;
+  const records = (): string =>
+    JSON.stringify(
+      machines.map(({ disk }) => [...(disk.contents.partitions.get(partition)?.records.keys() ?? [])]),
+    );
+  const before = records();
+  await survivor.start(() => {});
+  await world.scheduler.sleep(MERGE_MS);
+  if (records() !== before)
+    world.violated('I17', `${survivor.id} has exchanged records with another cluster`, partition);
+}
+
+/** I16: a record that is corrupt on all replicas does not keep a node from recovering its lost disk. */
+export async function checkLostRecord(cluster: Cluster): Promise<void> {
+  const { world } = cluster;
+  const partition = 'spoiled';
+  const replicas = cluster.replicasOf(partition);
+  await using client = cluster.connect('spoiler');
+  const write = (value: string): Promise<{ version: string }> =>
+    client.partition(partition).append(value, { consistency: 'ALL' });
+  const [lost, kept] = [await write('lost'), await write('kept')].map(({ version }) => ({
+    partition,
+    version: versionOf(version),
+  }));
+  if (lost === undefined || kept === undefined) return;
+  for (const { disk } of replicas) disk.corrupt.set(recordName(lost), lost);
+  const machine = world.random.of(replicas);
+  machine.replaceDisk(new Disk(world));
+  await machine.start();
+  await world.eventually('I16', () =>
+    machine.disk.isInSync && machine.disk.holds(kept) ? undefined : `${machine.id} has not recovered`,
+  );
+}

@@ -7,3 +7,4 @@ export { NO_DISK } from './node-store.js';
 export type { Lineage } from './replication/ports/lineage.js';
 export type { CatalogChangeObserver, ReplicationObserver } from './replication/ports/observer.js';
 export { unpackOutcomes } from './replication/protocol/packed-outcomes.js';
+export { LOCAL_CALLER } from './replication/protocol/request-caller.js';

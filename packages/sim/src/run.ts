@@ -17,6 +17,7 @@ import type { History } from './history/history.js';
 import type { FinalRead } from './history/history-line.js';
 import { checkLostRecord, checkSecondCluster } from './invariants/epilogues.js';
 import { checkKeysKept, differenceOf, finalReadOf } from './invariants/final-state.js';
+import type { LedgerRecord } from './invariants/record-ledger.js';
 import { Monitors } from './invariants/monitors.js';
 import {
   kindOfPartition,
@@ -100,11 +101,11 @@ async function run(world: World, scenario: Scenario): Promise<void> {
   await scheduler.sleep(scenario.durationMs);
   injector.heal();
 
-  const failing = (call: 'write' | 'read') => async (): Promise<string | undefined> => {
-    // One after another, so that low limits are not reached.
-    for (const workload of workloads)
-      if ((await workload[call]?.()) === false) return `a ${call} of ${workload.constructor.name} fails`;
-    return undefined;
+  const succeed = async (call: 'write' | 'read', timeoutMs?: number): Promise<boolean> => {
+    const failure = (workload: Workload) => async (): Promise<string | undefined> =>
+      (await workload[call]?.()) === false ? `a ${call} of ${workload.constructor.name} fails` : undefined;
+    const results = await Promise.all(workloads.map((one) => world.eventually('I16', failure(one), timeoutMs)));
+    return results.every(Boolean);
   };
   const tailBehind = (): string | undefined =>
     tail?.missing().length ? `a tail lacks ${tail.missing().slice(0, 5)}` : undefined;
@@ -113,13 +114,13 @@ async function run(world: World, scenario: Scenario): Promise<void> {
     (await world.eventually('I16', () =>
       running > 0 ? 'a call has not ended' : unrecovered(cluster, injector),
     )) &&
-    (await world.eventually('I16', failing('write'))) &&
+    (await succeed('write')) &&
     (await world.eventually('I2', () => unconverged(context)));
   const untrimmed = scenario.partitions.filter((partition) => kindOfPartition(partition) !== 'trimmed');
   const finals = isHealed ? untrimmed.map((partition) => finalReadOf(cluster, partition)) : [];
   if (isHealed) {
     checkDisks(context);
-    await world.eventually('I16', failing('read'));
+    await succeed('read');
     await world.eventually('I14', tailBehind);
   }
   checkHistories(context, finals);
@@ -130,7 +131,7 @@ async function run(world: World, scenario: Scenario): Promise<void> {
     const machine = random.of(cluster.machines);
     if (random.chance(0.5)) isolate(cluster, machine);
     else await machine.shutDown();
-    if (await world.eventually('I16', failing('write'), FAILOVER_MS))
+    if (await succeed('write', FAILOVER_MS))
       await world.eventually('I16', tailBehind, FAILOVER_MS);
   } else if (scenario.epilogue !== 'no epilogue') {
     await Promise.all(workloads.map((workload) => workload.close()));
@@ -158,12 +159,15 @@ function unrecovered({ machines }: Cluster, injector: FaultInjector): string | u
 async function unconverged({ cluster, monitors }: WorkloadContext): Promise<string | undefined> {
   const difference = monitors.catalog.difference() ?? differenceOf(cluster);
   if (difference === undefined || cluster.scenario.healing !== 'hints alone') return difference;
-  // A fast-path write with an unknown outcome leaves no hint.
+  // A fast-path write with an unknown outcome is not on its coordinator, and leaves no hint.
+  const isInDoubt = (record: LedgerRecord): boolean =>
+    record.acknowledgedMs === Number.POSITIVE_INFINITY &&
+    cluster.machines.some(({ node, disk }) => node?.replica.incarnation === record.version.origin && !disk.holds(record));
   for (const partitionId of cluster.scenario.partitions)
     if (
       monitors.ledger
         .all(partitionId)
-        .some(({ acknowledgedMs }) => acknowledgedMs === Number.POSITIVE_INFINITY)
+        .some(isInDoubt)
     )
       await cluster.machines[0]?.node?.service.trigger({ partitionId }).catch(() => {});
   return difference;

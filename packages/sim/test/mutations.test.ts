@@ -11,8 +11,7 @@ describe('mutations', () => {
     test(title, { timeout: 1_800_000 }, async () => {
       const run = await runMutation(mutation);
       expect(
-        run.invariants.filter((invariant) => invariants.includes(invariant)),
-        run.output,
+        run.violations.filter(({ invariant }) => invariants.includes(invariant)), JSON.stringify(run),
       ).not.toEqual([]);
       expect((await runSeed(run.seed, { simulation })).violations).toEqual([]);
     });

@@ -61,6 +61,8 @@ export class Disk {
   readonly corrupt = new Map<string, StoredRecord>();
   /** It was rolled back, and its node has not noticed yet. */
   isStale = false;
+  /** When another disk replaced it. */
+  lostMs = Number.POSITIVE_INFINITY;
   isFull = false;
   /** What a slow disk adds to a flush, at most. */
   slowMsMax = 0;

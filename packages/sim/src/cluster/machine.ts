@@ -126,6 +126,7 @@ export class Machine {
   /** Crashes, and will start with another data directory. */
   replaceDisk(disk: Disk): void {
     this.crash();
+    this.disk.lostMs = this.#options.world.scheduler.nowMs;
     this.lostDisks.push(this.disk);
     this.disk = disk;
   }

@@ -1,6 +1,6 @@
 /** Connects the monitors to the nodes: to their stores, their request handlers, and their decisions. */
-import { decodeItems, decodePacked, itemsOf, type PackedGroup } from '@mendlog/core';
-import { type CatalogChangeObserver, type NodeHandlers, unpackOutcomes } from '@mendlog/node/internal';
+import { decodeItems, decodePacked, itemsOf, NO_VOTE, type PackedGroup } from '@mendlog/core';
+import { type CatalogChangeObserver, LOCAL_CALLER, type NodeHandlers, unpackOutcomes } from '@mendlog/node/internal';
 import type { Cluster } from '../cluster/cluster.js';
 import type { Disk } from '../cluster/disk.js';
 import type { Machine, NodeObserver } from '../cluster/machine.js';
@@ -17,6 +17,7 @@ export class Monitors implements NodeObserver {
   readonly retention: RetentionMonitor;
   /** How many pages of scans did not reach the end of their range. */
   partialPages = 0;
+  readonly #peerHandlers = new Map<Machine, NodeHandlers['peer']>();
   readonly #cluster: Cluster;
   readonly #replicas: ReplicaMonitor;
 
@@ -57,6 +58,7 @@ export class Monitors implements NodeObserver {
 
   serving(machine: Machine, { batches, peer }: NodeHandlers): void {
     const { scan } = batches;
+    this.#peerHandlers.set(machine, peer);
     const { pageRecordsMax = Number.POSITIVE_INFINITY } = this.#cluster.scenario;
     const watchedScan: typeof scan = async (input, caller) => {
       const onPage = this.#replicas.scanning(machine, input.partition, input.consistency ?? 'QUORUM');
@@ -70,13 +72,23 @@ export class Monitors implements NodeObserver {
     Object.assign(peer, { write: this.#watched(machine, peer.write) });
   }
 
+  #checkReplicas(partition: string): void {
+    this.catalog.checkPlacement(partition);
+    for (const [machine, peer] of this.#peerHandlers) {
+      if (machine.lostDisks.length === 0 || !this.#cluster.network.listeners.has(machine.id)) continue;
+      if (!this.#cluster.currentReplicasOf(partition, machine).includes(machine)) continue;
+      const response = peer.heads({ partitions: [partition] }, LOCAL_CALLER);
+      if ('heads' in response && response.heads[0] !== NO_VOTE) this.#replicas.inSync(machine, partition);
+    }
+  }
+
   #watched(machine: Machine, write: WriteHandler): WriteHandler {
     return async (input, caller) => {
       const groups = decodePacked(input.packed);
-      const onOutcomes = groups.map((group) => this.#replicas.writing(machine, group, input.order));
+      const onOutcomes = groups.map((group) => this.#replicas.writing(machine, group));
       const packed = await write(input, caller);
       for (const [i, outcome] of unpackOutcomes(packed).entries()) onOutcomes[i]?.(outcome);
-      for (const { partition } of groups) this.catalog.checkPlacement(partition);
+      for (const { partition } of groups) this.#checkReplicas(partition);
       return packed;
     };
   }

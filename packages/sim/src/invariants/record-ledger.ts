@@ -1,4 +1,4 @@
-/** Every record that any disk has flushed, and when it was acknowledged. It checks I6: no version has two records. */
+/** Every record that any disk has flushed, and when it was acknowledged. I6: no version has two records. I9: no rejected write is stored. */
 import {
   compareClaims,
   decodeFrame,
@@ -30,6 +30,8 @@ const UNFLUSHED_MS_MAX = 20_000;
 export class RecordLedger {
   readonly #world: World;
   readonly #partitions = new Map<string, Map<string, LedgerRecord>>();
+  readonly #rejected = new Set<string>();
+  readonly #stored = new Set<string>();
   readonly #rivals = new Map<string, LedgerRecord[]>();
 
   constructor(world: World) {
@@ -45,6 +47,7 @@ export class RecordLedger {
         this.#world.violated('I6', `${partition}/${name} is the version of two different records`, partition);
       return known;
     }
+    this.#note(partition, frame, this.#stored);
     const { key, attempt = 0, isTombstone = false } = frameKey(frame) ?? {};
     const unit = `${partition}/${key === undefined ? name : key.join()}`;
     const rivals = this.#rivals.get(unit) ?? [];
@@ -55,6 +58,11 @@ export class RecordLedger {
     this.#rivals.set(unit, rivals);
     this.#partitions.set(partition, (this.#partitions.get(partition) ?? new Map()).set(name, record));
     return record;
+  }
+
+  /** A node has responded that nothing was written. */
+  rejected(partition: string, frame: Uint8Array): void {
+    this.#note(partition, frame, this.#rejected);
   }
 
   find(partition: string, version: Version): LedgerRecord | undefined {
@@ -74,5 +82,12 @@ export class RecordLedger {
         record.version.counter > trimmedTo &&
         record.rivals.every((rival) => compareClaims(rival, record) <= 0),
     );
+  }
+
+  #note(partition: string, frame: Uint8Array, frames: Set<string>): void {
+    const text = `${partition} ${Buffer.from(frame).toString('latin1')}`;
+    frames.add(text);
+    if (this.#stored.has(text) && this.#rejected.has(text))
+      this.#world.violated('I9', `${partition}/${formatVersion(frameVersion(frame))} was rejected, and is stored`, partition);
   }
 }

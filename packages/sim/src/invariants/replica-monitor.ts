@@ -5,7 +5,8 @@
  *   I4   when a scan with blocking repair responds, enough replicas have what it returns
  *   I5   a key never goes back to an older record, and no scan returns what was trimmed before it began
  *   I10  a coordinator gives ascending versions to the writes that reach it one after another
- *   I13  a purge removes no live record, and its watermark rises only when it is true
+ *   I13  a purge removes no live record, and its watermark rises only when it is true; a replica that has lost data
+ *        counts toward quorums only when it has the acknowledged records again
  */
 import {
   acknowledgementsNeeded,
@@ -24,6 +25,7 @@ import {
 import type { Cluster } from '../cluster/cluster.js';
 import { type Disk, recordName, type StoredRecord } from '../cluster/disk.js';
 import type { Machine } from '../cluster/machine.js';
+import { outcomeOf } from '../history/error-outcome.js';
 import type { LedgerRecord, RecordLedger } from './record-ledger.js';
 
 export class ReplicaMonitor {
@@ -31,7 +33,7 @@ export class ReplicaMonitor {
   readonly #ledger: RecordLedger;
   /** The record that last held each key on each disk. A key is identified by its `rivals`. */
   readonly #holders = new WeakMap<Disk, Map<unknown, LedgerRecord>>();
-  /** Acknowledged writes by coordinator, partition and level. */
+  /** Acknowledged writes by coordinator and partition. */
   readonly #pipelines = new Map<string, { readonly arrival: number; readonly counter: number }[]>();
   #arrivals = 0;
 
@@ -56,14 +58,18 @@ export class ReplicaMonitor {
   }
 
   /** A group of drafts reaches a node. The result takes its outcome. */
-  writing(machine: Machine, group: PackedGroup, order: string | undefined): (outcome: WriteOutcome) => void {
+  writing(machine: Machine, group: PackedGroup): (outcome: WriteOutcome) => void {
     const { partition } = group;
     const arrival = this.#arrivals++;
     const replicasBefore = this.#fewestReplicas(partition);
     const requestedMs = this.#cluster.world.scheduler.nowMs;
     const isRetry = [...itemsOf(group)].some((draft) => (frameKey(draft)?.attempt ?? 0) > 0);
     return (outcome) => {
-      if (!outcome.ok) return;
+      if (!outcome.ok) {
+        // A coordinator writes the versions into the drafts, which makes them the frames that replicas would store.
+        if (outcomeOf('put', outcome.error.code) === 'fail') for (const draft of itemsOf(group)) this.#ledger.rejected(partition, draft);
+        return;
+      }
       const { firstCounter, origin, level } = outcome;
       const needed = acknowledgementsNeeded(level, Math.min(replicasBefore, this.#fewestReplicas(partition)));
       for (let i = 0; i < group.ends.length; i++)
@@ -73,7 +79,7 @@ export class ReplicaMonitor {
         );
       // A retry may be acknowledged at the version of an earlier attempt.
       if (isRetry || origin !== machine.node?.replica.incarnation) return;
-      const name = JSON.stringify([origin, partition, level, order]);
+      const name = `${origin} ${partition}`;
       const pipeline = this.#pipelines.get(name) ?? [];
       if (pipeline.some((other) => other.arrival < arrival !== other.counter < firstCounter))
         this.#violated(
@@ -108,6 +114,15 @@ export class ReplicaMonitor {
           );
       }
     };
+  }
+
+  /** The node counts toward the quorums of this partition. */
+  inSync({ id, disk, lostDisks }: Machine, partition: string): void {
+    const trimmedTo = Math.max(...this.#allDisks().map(({ flushed }) => flushed.trimmedTo(partition)));
+    const missing = this.#ledger
+      .live(partition, trimmedTo)
+      .find((record) => !disk.holds(record) && lostDisks.some((lost) => lost.holds(record) && record.acknowledgedMs < lost.lostMs));
+    if (missing !== undefined) this.#violated('I13', `${id} is in sync without ${recordName(missing)}, which it had acknowledged`, partition);
   }
 
   /** A purge or a discard begins. The result is called when it is done. */

@@ -1,5 +1,5 @@
 /** A planted bug: it replaces one exact text of the compiled code. */
-import type { Simulation } from '../scenario.js';
+import type { Scenario, Simulation } from '../scenario.js';
 
 export interface Mutation {
   readonly name: string;
@@ -14,6 +14,8 @@ export interface Mutation {
   readonly simulation?: Simulation;
   /** A violation of any of these finds the bug. */
   readonly invariants: readonly string[];
+  /** The search skips the seeds whose scenarios are unlikely to show the bug. */
+  readonly needs?: (scenario: Scenario) => boolean;
   /** Where the search begins, so that a rare bug is found quickly. Defaults to 1. */
   readonly firstSeed?: number;
 }

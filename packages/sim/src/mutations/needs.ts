@@ -1,0 +1,33 @@
+/** Conditions on scenarios, with which the search for a mutation skips most seeds. */
+import type { FaultKind } from '../faults/fault-kinds.js';
+import type { Scenario } from '../scenario.js';
+
+type Condition = (scenario: Scenario) => boolean;
+
+export function all(...conditions: Condition[]): Condition {
+  return (scenario) => conditions.every((condition) => condition(scenario));
+}
+
+/** Many faults, mostly of these kinds. */
+export function faults(...kinds: FaultKind[]): Condition {
+  return ({ faultKinds, faults: count }) =>
+    count >= 6 && faultKinds.length <= kinds.length + 1 && kinds.every((kind) => faultKinds.includes(kind));
+}
+
+export function healing(how: Scenario['healing']): Condition {
+  return (scenario) => scenario.healing === how;
+}
+
+export function epilogue(which: Scenario['epilogue']): Condition {
+  return (scenario) => scenario.epilogue === which;
+}
+
+const threeNodes: Condition = ({ nodeIds, node }) => nodeIds.length === 3 && node.replicationFactor === 3;
+export const twoCoordinators: Condition = (scenario) => scenario.blocked.length > 0 && threeNodes(scenario);
+export const busy: Condition = (scenario) => scenario.thinkMsMax <= 80 && scenario.blocked.length === 0 && threeNodes(scenario);
+export const impatient: Condition = ({ clientTimeoutMs }) => clientTimeoutMs < 300;
+export const purges: Condition = ({ node }) => node.tombstones?.purgeIntervalMs === 150;
+export const scans: Condition = ({ hasScans }) => hasScans;
+export const noScans: Condition = ({ hasScans }) => !hasScans;
+export const tokens: Condition = ({ node }) => node.access === 'tokens';
+export const wrongClocks: Condition = (scenario) => scenario.wrongClocks.length > 0;

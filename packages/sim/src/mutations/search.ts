@@ -1,0 +1,20 @@
+/** Runs the seeds that suit a mutation, with it applied, and prints the first violation as JSON. */
+import { register } from 'node:module';
+import { SCENARIOS } from '../scenario.js';
+import { Random } from '../world/random.js';
+import { MUTATIONS } from './mutation-list.js';
+import type { MutationRun } from './run-mutation.js';
+
+const [name, firstSeed, runsMax] = process.argv.slice(2);
+const mutation = MUTATIONS.find((one) => one.name === name);
+if (mutation === undefined) throw new Error(`there is no mutation ${name}`);
+const { simulation = 'records', needs = () => true } = mutation;
+register('./load-hook.js', import.meta.url, { data: { ...mutation, needs: undefined } });
+const { runSeed } = await import('../run.js');
+
+let result: MutationRun = { seed: 0, runs: 0, violations: [] };
+for (let seed = Number(firstSeed); result.runs < Number(runsMax) && result.violations.length === 0; seed++) {
+  if (!needs(SCENARIOS[simulation](new Random(seed)))) continue;
+  result = { seed, runs: result.runs + 1, violations: (await runSeed(seed, { simulation })).violations };
+}
+console.log(JSON.stringify(result));

@@ -85,7 +85,7 @@ describe('backup', () => {
       expect(made.stdout).toMatch(new RegExp(`^backup of ${summary.source} in backup\n$`));
       const verified = await run('verify-backup', 'backup');
       expect(verified).toMatchObject({ status: 0, stderr: PROGRESS });
-      expect(verified.stdout).toMatch(new RegExp(`^the backup of ${summary.source} is intact, created 2`));
+      expect(verified.stdout).toMatch(new RegExp(`^the backup of ${summary.source} is sound, made 2`));
       const restored = await run('restore', 'backup', '--to', 'restored');
       expect(restored).toMatchObject({ status: 0, stderr: PROGRESS });
       expect(restored.stdout).toMatch(/^restored is a data folder of node1, from the backup of node1 /);
@@ -347,10 +347,10 @@ describe('export', () => {
       stdout: '1 record of prices read, 1 of them new\n',
     });
     expect(await run('import', '--data', 'prices', 'old.json')).toMatchObject({
-      stdout: '1 record of prices read, 0 of them new; 1 existing value kept (use --overwrite to replace)\n',
+      stdout: '1 record of prices read, 0 of them new; 1 present value kept, which --overwrite replaces\n',
     });
     expect(await run('import', '--data', 'prices', '--overwrite', 'old.json')).toMatchObject({
-      stdout: '1 record of prices read, 1 of them new; 1 key overwritten\n',
+      stdout: '1 record of prices read, 1 of them new; 1 key had another value before\n',
     });
     remove('prices', 'today.json', 'old.json');
   });
@@ -370,7 +370,7 @@ describe('export', () => {
     expect(await run('import', '--data', 'checked', 'few.json')).toMatchObject({ status: 0 });
     expect(await run('check', '--data', 'checked')).toMatchObject({
       status: 0,
-      stdout: '3 records of node7, 141 bytes: no corruption found\n',
+      stdout: '3 records of node7, 141 bytes: all as written\n',
     });
     const path = at('checked/log/data.mdb');
     const file = readFileSync(path);
@@ -381,8 +381,8 @@ describe('export', () => {
     expect(await run('check', '--data', 'checked')).toMatchObject({
       status: 1,
       stdout:
-        '3 records of node7, 141 bytes: 1 problem found\n' +
-        `  record 2-${ORIGIN} of few is corrupt; it will be repaired from another replica\n`,
+        '3 records of node7, 141 bytes: 1 thing found\n' +
+        `  the disk has changed record 2-${ORIGIN} of few: it comes back from another replica\n`,
     });
     expectOneSentence(await run('check', '--data', 'none'), /none is not a data directory/);
     remove('checked', 'few.json');

@@ -27,15 +27,16 @@ export async function runCheck(
     onProgress: (count) => narrator.progress(`${counted(count, 'record')} checked`),
   });
   narrator.clear();
+  // Scripts parse these lines: keep their wording.
   const checked = `${counted(records, 'record')} of ${node.nodeId}, ${bytesInWords(bytes)}`;
   if (isSound && atOpening.length === 0) {
-    process.stdout.write(`${checked}: no corruption found\n`);
+    process.stdout.write(`${checked}: all as written\n`);
     return 0;
   }
   const found = atOpening.length + counts.record + counts.entry + counts.index;
   const lines = [...atOpening, ...findings.map(inWords)].slice(0, SHOWN_MAX).map((text) => `  ${text}\n`);
   const more = found > lines.length ? `  and ${found - lines.length} more\n` : '';
-  process.stdout.write(`${checked}: ${counted(found, 'problem')} found\n${lines.join('')}${more}`);
+  process.stdout.write(`${checked}: ${counted(found, 'thing')} found\n${lines.join('')}${more}`);
   return 1;
 }
 
@@ -43,11 +44,11 @@ function inWords(finding: IntegrityFinding): string {
   switch (finding.kind) {
     case 'record': {
       const version = formatVersion(finding.version);
-      return `record ${version} of ${finding.partition} is corrupt; it will be repaired from another replica`;
+      return `the disk has changed record ${version} of ${finding.partition}: it comes back from another replica`;
     }
     case 'entry':
-      return `the table of log entry ${finding.arrival} is corrupt`;
+      return `the disk has changed the table of entry ${finding.arrival} of the log`;
     case 'index':
-      return `the index will be rebuilt at the next start: ${finding.what}`;
+      return `the index is made anew at the next start: ${finding.what}`;
   }
 }

@@ -36,12 +36,13 @@ export async function runImport(
 
 function inWords(result: ImportResult): string {
   const { partition, records, added, kept, replaced, trimmedTo, fencedTo } = result;
+  // Scripts parse this line: keep its wording.
   return [
     `${counted(records, 'record')} of ${partition} read, ${added} of them new`,
-    replaced > 0 ? `; ${counted(replaced, 'key')} overwritten` : '',
-    kept > 0 ? `; ${counted(kept, 'existing value')} kept (use --overwrite to replace)` : '',
-    trimmedTo > 0 ? `; records at or below ${trimmedTo} were skipped (already trimmed)` : '',
-    fencedTo > 0 ? `; new records at or below ${fencedTo} were skipped (FENCED)` : '',
+    replaced > 0 ? `; ${counted(replaced, 'key')} had another value before` : '',
+    kept > 0 ? `; ${counted(kept, 'present value')} kept, which --overwrite replaces` : '',
+    trimmedTo > 0 ? `; what lies at or below ${trimmedTo} is trimmed here and was left out` : '',
+    fencedTo > 0 ? `; new records at or below ${fencedTo} come too late (FENCED) and were left out` : '',
   ].join('');
 }
 

@@ -29,7 +29,8 @@ export async function runVerifyBackup(
     onProgress: (progress) => narrator.progress(progressInWords(progress)),
   });
   narrator.clear();
-  process.stdout.write(`the backup of ${summaryOf(manifest)} is intact, created ${manifest.madeAt}\n`);
+  // Scripts parse this line: keep its wording.
+  process.stdout.write(`the backup of ${summaryOf(manifest)} is sound, made ${manifest.madeAt}\n`);
   return 0;
 }
 

@@ -70,11 +70,9 @@ test('peers: a table has medians, spreads, the worst disturbance and all errors'
 
 test('peers: the page keeps its prose and loses its old figures', () => {
   const results = { command: 'c', date: 'd', machine: 'm', systems: [], rows: [row('Mendlog', [{}])] };
-  const old = ['run', 'ahead', 'tables']
-    .map((name) => `prose <!-- ${name} -->old<!-- /${name} -->`)
-    .join('\n');
+  const old = ['run', 'tables'].map((name) => `prose <!-- ${name} -->old<!-- /${name} -->`).join('\n');
   const page = pageWith(old, results);
-  expect(page.match(/prose|old/g)).toEqual(['prose', 'prose', 'prose']);
+  expect(page.match(/prose|old/g)).toEqual(['prose', 'prose']);
   expect(pageWith(page, results)).toBe(page);
   expect(() => pageWith('prose', results)).toThrow('<!-- run -->');
 });

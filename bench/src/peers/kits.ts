@@ -43,7 +43,7 @@ export function install(kit: Kit): void {
   try {
     execFileSync(command, args, { cwd: folder, stdio: 'inherit' });
   } catch (cause) {
-    throw new Error(`${command} is missing or has failed: docs/peers.md says what is needed`, { cause });
+    throw new Error(`${command} is missing or has failed: docs/comparison.md says what is needed`, { cause });
   }
   writeFileSync(marker, '');
 }

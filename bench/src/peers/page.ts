@@ -1,6 +1,6 @@
-/** The parts of docs/peers.md that come from a run. Each stands between `<!-- name -->` and `<!-- /name -->`. */
+/** The parts of docs/comparison.md that come from a run. Each stands between `<!-- name -->` and `<!-- /name -->`. */
 import type { Results } from './results.js';
-import { aheadTable, loadTables, table } from './tables.js';
+import { loadTables, table } from './tables.js';
 
 export function pageWith(page: string, { command, date, machine, systems, rows }: Results): string {
   const versions = table(
@@ -9,7 +9,6 @@ export function pageWith(page: string, { command, date, machine, systems, rows }
   );
   const parts = {
     run: `\`${command}\` on ${date}: ${machine}.\n\n${versions}`,
-    ahead: aheadTable(rows),
     tables: loadTables(rows),
   };
   return Object.entries(parts).reduce((text, [name, part]) => {

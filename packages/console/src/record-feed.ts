@@ -53,25 +53,31 @@ export function useFeed(
 
   useEffect(() => {
     if (isPaused || until !== undefined) return undefined;
+    // The cleanup can run while a request is in flight, when there is no timer to clear.
+    let isStopped = false;
     const follow = async () => {
       if (document.hidden) return;
       const last = newest.current;
       const from = last === undefined ? {} : { from: last };
       try {
         const page = await api().records.scan.query({ partitionId, limit: PAGE, ...from });
+        if (isStopped) return;
         const fresh = page.records.filter(({ version }) => version !== last).reverse();
         if (fresh.length > 0) setRecords((before) => [...fresh, ...before].slice(0, KEPT_MAX));
         setFailure(undefined);
       } catch (thrown) {
         const error = failureOf(thrown);
-        if (error.code !== 'NOT_FOUND') setFailure(error);
+        if (!isStopped && error.code !== 'NOT_FOUND') setFailure(error);
       }
     };
     let timer = window.setTimeout(async function poll() {
       await follow();
-      timer = window.setTimeout(poll, FOLLOW_MS);
+      if (!isStopped) timer = window.setTimeout(poll, FOLLOW_MS);
     }, FOLLOW_MS);
-    return () => window.clearTimeout(timer);
+    return () => {
+      isStopped = true;
+      window.clearTimeout(timer);
+    };
   }, [partitionId, until, isPaused]);
 
   return { records, hasMore: next !== undefined, isLoading, failure, more: () => void load(next) };

@@ -5,7 +5,7 @@
 #
 # Needs cargo-fuzz, which is installed where it is missing. The sanitizer is a feature of the nightly compiler;
 # RUSTC_BOOTSTRAP lets any compiler have it. New inputs go to a folder of this run: the seeds in fuzz/corpus
-# are made by scripts/make-fuzz-corpus.mjs. An input that fails is kept in fuzz/artifacts, and libFuzzer
+# are made by fuzz/make-corpus.mjs. An input that fails is kept in fuzz/artifacts, and libFuzzer
 # prints the command that replays it.
 set -euo pipefail
 

@@ -18,20 +18,27 @@ const staticSteps = [
   },
   { name: 'rules about sources', args: [script('check-source.mjs')] },
   { name: 'links and files that pages name', args: [script('check-links.mjs')] },
-  { name: 'types of the tests', args: [tool('typescript/bin/tsc'), '-p', 'tsconfig.test.json'] },
+  { name: 'types of the tests', args: [tool('typescript/bin/tsc'), '-p', 'tests/tsconfig.test.json'] },
   { name: 'types of the console', args: [tool('typescript/bin/tsc'), '-p', 'packages/console'] },
   { name: 'the console that nodes serve', args: [script('check-console.mjs')] },
   {
     name: 'import direction and cycles',
     args: [
       tool('dependency-cruiser/bin/dependency-cruise.mjs'),
-      ...['--config', 'dependency-cruiser.cjs'],
+      ...['--config', script('dependency-cruiser.cjs')],
       ...['packages', 'bench', 'examples', 'tests', 'tests-ci', 'scripts'],
+      ...['crates/merkle/vectors', 'crates/merkle/fuzz/make-corpus.mjs'],
     ],
   },
   {
     name: 'unused files, exports and dependencies',
-    args: [tool('knip/bin/knip.js'), '--no-progress', '--treat-config-hints-as-errors'],
+    args: [
+      tool('knip/bin/knip.js'),
+      '--config',
+      script('knip.json'),
+      '--no-progress',
+      '--treat-config-hints-as-errors',
+    ],
   },
 ];
 
@@ -192,7 +199,7 @@ switch (process.argv[2]) {
     for (const step of [samples, packedAndBuilt]) runStep(step);
     break;
   case '--ci':
-    runVitest('vitest.ci.config.ts');
+    runVitest('tests-ci/vitest.config.ts');
     break;
   default:
     runVitest('vitest.config.ts', ...longTests.map((file) => `--exclude=${file}`));

@@ -110,6 +110,6 @@ test('installed: the commands, a node in a server, and the cluster of a test (np
   const printed = await project.run(`
     npm install --prefer-offline '${tarball}'
     export INSTALLED_PACKAGE=$PWD/node_modules/mendlog NO_COLOR=1
-    cd '${ROOT}' && node_modules/.bin/vitest run --config vitest.installed.config.ts`);
+    cd '${ROOT}' && node_modules/.bin/vitest run --config tests-ci/vitest.installed.config.ts`);
   expect(printed).toMatch(/Test Files +3 passed/);
 }, 600_000);

@@ -17,7 +17,7 @@ const CONFIG = resolve(import.meta.dirname, 'schemathesis.toml');
 const SECRET = 'a secret for the tests of the document';
 const OWNER = ownerProof(Buffer.from(SECRET));
 const seed = Number(process.env.MENDLOG_FUZZ_SEED ?? Math.floor(Math.random() * 2 ** 31));
-const replay = `MENDLOG_FUZZ_SEED=${seed} node_modules/.bin/vitest run --config vitest.ci.config.ts openapi`;
+const replay = `MENDLOG_FUZZ_SEED=${seed} node_modules/.bin/vitest run --config tests-ci/vitest.config.ts openapi`;
 
 describe('openapi', () => {
   const folder = temporaryFolder();

@@ -1,5 +1,5 @@
 //! The vectors that every kernel must pass, made from the oracle in TypeScript
-//! by scripts/make-vectors.mjs. A vector that names an error must be refused
+//! by vectors/make-vectors.mjs. A vector that names an error must be refused
 //! and leave the output as it was.
 
 mod support;

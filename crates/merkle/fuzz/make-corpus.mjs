@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-const crate = new URL('../crates/merkle/', import.meta.url);
+const crate = new URL('../', import.meta.url);
 const vectorsOf = (call) => JSON.parse(readFileSync(new URL(`vectors/${call}.json`, crate), 'utf8'));
 const bytesOf = (text) =>
   typeof text === 'string'

@@ -1,7 +1,9 @@
 // Tests that need more than Node.js: root, or a tool that .ci/run installs. A missing one fails the test.
+import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 
 export default defineConfig({
+  root: join(import.meta.dirname, '..'),
   test: {
     include: ['tests-ci/**/*.test.ts'],
     pool: 'forks',

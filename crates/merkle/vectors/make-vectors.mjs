@@ -9,9 +9,11 @@
 import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { createOracleKernel } from '../packages/core/dist/digest/oracle.js';
+import { createOracleKernel } from '../../../packages/core/dist/digest/oracle.js';
 
-const blake3 = createRequire(import.meta.url)('blake3-wasm');
+// packages/core declares this dependency.
+const core = new URL('../../../packages/core/package.json', import.meta.url);
+const blake3 = createRequire(core)('blake3-wasm');
 const oracle = createOracleKernel({
   deriveKey: (context, material) => blake3.deriveKey(context, material),
   keyedHash: (key, bytes) => blake3.keyedHash(Buffer.from(key), bytes),
@@ -748,7 +750,7 @@ const trees = { merkleTree, diffTrees, merklePath, verifyPath };
 const all = { deriveKey, tags, groupTags, addTags, sumRows, foldRows, diffRows, ...trees, ...sketch };
 for (const [call, vectors] of Object.entries(all)) {
   const lines = vectors.map((vector) => `  ${JSON.stringify(vector)}`);
-  const path = fileURLToPath(new URL(`../crates/merkle/vectors/${call}.json`, import.meta.url));
+  const path = fileURLToPath(new URL(`./${call}.json`, import.meta.url));
   writeFileSync(path, `[\n${lines.join(',\n')}\n]\n`);
   console.log(`${call}: ${vectors.length} vectors`);
 }

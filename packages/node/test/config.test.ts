@@ -289,6 +289,11 @@ describe('config', () => {
     );
   });
 
+  test('config: JSON that is truncated or too deeply nested gets no diagnosis, and no exception', () => {
+    expect(jsonSyntaxError('{"id": ')).toBeUndefined();
+    expect(jsonSyntaxError(`${'['.repeat(99_000)}x`)).toBeUndefined();
+  });
+
   test('config: quotes and line ends around a variable mean nothing', () => {
     const found = settingsOfEnvironment({ MENDLOG_ID: '"n1"', MENDLOG_MERKLE_DEPTH: '8\r\n' });
     expect(Object.fromEntries(found)).toEqual({ id: 'n1', 'merkle.depth': 8 });

@@ -2,10 +2,15 @@
 import { describe, expect, test } from 'vitest';
 import { retentionPage, syncedWith } from '../src/catalog/retention-page.js';
 import type { PartitionSummary } from '../src/ports/store.js';
+import { packListingEntries } from '../src/protocol/listing.js';
 import { encodeFrame } from '../src/record.js';
 import { utf8, version } from './bytes.js';
 
-const frames = [6, 7, 8, 9].map((counter) =>
+const counters = [6, 7, 8, 9];
+const entries = packListingEntries(
+  counters.map((counter) => ({ version: version(counter), tag: new Uint8Array() })),
+);
+const frames = counters.map((counter) =>
   encodeFrame({ version: version(counter), timeMs: 1, value: utf8('x') }),
 );
 /** Four records of ten are left; a trim has taken those up to 5. */
@@ -14,6 +19,7 @@ const storeWith = ({ records, cleanedTo }: Pick<PartitionSummary, 'records' | 'c
     ...{ partition: 'orders', records, bytes: 100, head: 9, trimmedTo: 5, cleanedTo },
     ...{ fencedTo: 0, purgedTo: 0, root: new Uint8Array(), retried: new Uint8Array() },
   }),
+  list: () => ({ entries, truncated: false, trimmedTo: 5, head: 9 }),
   readRange: () => ({ frames, truncated: false }),
 });
 

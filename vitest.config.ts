@@ -13,5 +13,7 @@ export default defineConfig({
     hookTimeout: 60_000,
     // A test that is focused by mistake hides all others.
     allowOnly: false,
+    // Node.js loads built packages faster than Vite transforms them. vi.mock() does not reach into them.
+    server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
   },
 });

@@ -43,10 +43,13 @@ const staticSteps = [
 ];
 
 /**
- * Test files that take five seconds or more: they search for each planted bug, or start process after process. The store, the
- * simulator, a cluster and kill-during-writes do so too, and stay among the quick ones: they are what Mendlog is for.
+ * Test files that take four seconds or more: they search for each planted bug, or start process after process. The store, the
+ * simulator, clusters, access control, ordered appends and kill-during-writes do so too, and stay among the quick ones: they
+ * are what Mendlog is for.
  */
 const longTests = [
+  'bench/test/cluster-turns.test.ts',
+  'packages/chaos/test/schedule.test.ts',
   'packages/cli/test/help.test.ts',
   'packages/client/test/partition-changes.test.ts',
   'packages/client/test/retried-append.test.ts',
@@ -57,36 +60,44 @@ const longTests = [
   'packages/node/test/append-pages.test.ts',
   'packages/node/test/backup-refusals.test.ts',
   'packages/node/test/backup.test.ts',
+  'packages/node/test/catalog-cleaner.test.ts',
   'packages/node/test/catalog.test.ts',
   'packages/node/test/certificates.test.ts',
+  'packages/node/test/cluster-identity.test.ts',
+  'packages/node/test/corruption-sweep.test.ts',
   'packages/node/test/data-dir-lock.test.ts',
+  'packages/node/test/divergence-detector.test.ts',
   'packages/node/test/export-import.test.ts',
+  'packages/node/test/fingerprints.test.ts',
   'packages/node/test/garbage-http.test.ts',
   'packages/node/test/garbage-websocket.test.ts',
   'packages/node/test/healing.test.ts',
   'packages/node/test/keyed-view.test.ts',
   'packages/node/test/layout-changes.test.ts',
   'packages/node/test/metrics.test.ts',
+  'packages/node/test/overload.test.ts',
   'packages/node/test/partitions.test.ts',
-  'packages/node/test/cluster-identity.test.ts',
-  'packages/node/test/corruption-sweep.test.ts',
-  'packages/node/test/divergence-detector.test.ts',
+  'packages/node/test/range-coordinator.test.ts',
   'packages/node/test/recovery.test.ts',
+  'packages/node/test/replica-recovery.test.ts',
   'packages/node/test/restore-sweep.test.ts',
   'packages/node/test/rollback.test.ts',
   'packages/node/test/session-sketch.test.ts',
   'packages/node/test/store-appends.test.ts',
   'packages/node/test/store-crash.test.ts',
+  'packages/node/test/store-failed-disk.test.ts',
   'packages/node/test/store-integrity.test.ts',
   'packages/node/test/store-layout.test.ts',
   'packages/node/test/store-model.test.ts',
   'packages/node/test/store-purge-crash.test.ts',
   'packages/node/test/store-races.test.ts',
+  'packages/node/test/store-shares.test.ts',
   'packages/node/test/tail.test.ts',
+  'packages/node/test/tls-psk.test.ts',
   'packages/node/test/tombstone-purger.test.ts',
-  'packages/node/test/replica-recovery.test.ts',
   'packages/sim/test/mutations.test.ts',
   'packages/sim/test/sweeps.test.ts',
+  'packages/transport/test/connection-faults.test.ts',
   'tests/any-level.test.ts',
   'tests/backup-commands.test.ts',
   'tests/chaos.test.ts',
@@ -97,7 +108,9 @@ const longTests = [
   'tests/configuration.test.ts',
   'tests/demo.test.ts',
   'tests/dev.test.ts',
+  'tests/earlier-release.test.ts',
   'tests/endings.test.ts',
+  'tests/examples.test.ts',
   'tests/forms.test.ts',
   'tests/integration-command.test.ts',
   'tests/load-test.test.ts',
@@ -105,6 +118,9 @@ const longTests = [
   'tests/rest-page.test.ts',
   'tests/silent-peer.test.ts',
 ];
+
+const missingTests = longTests.filter((file) => !fs.existsSync(path.join(root, file)));
+if (missingTests.length > 0) throw new Error(`longTests names missing files: ${missingTests.join(', ')}`);
 
 const samples = { name: 'documentation samples', args: [script('check-docs.mjs')] };
 const packed = { name: 'packed packages in an empty project', args: [script('check-packed.mjs')] };
@@ -170,6 +186,13 @@ function runVitest(config, ...filters) {
   report(status === 0, 'tests', startMs);
 }
 
+function runQuick() {
+  const withoutLong = longTests.map((file) => `--exclude=${file}`);
+  // The core has no I/O, clock or randomness, so its test files can share a process and its loaded modules.
+  runVitest('vitest.config.ts', 'packages/core/test/', '--no-isolate', ...withoutLong);
+  runVitest('vitest.config.ts', '--exclude=packages/core/test/**', ...withoutLong);
+}
+
 function runAll() {
   for (const step of staticSteps) runStep(step);
   runVitest('vitest.config.ts');
@@ -202,7 +225,7 @@ switch (process.argv[2]) {
     runVitest('tests-ci/vitest.config.ts');
     break;
   default:
-    runVitest('vitest.config.ts', ...longTests.map((file) => `--exclude=${file}`));
+    runQuick();
     console.log(
       'Left to npm run test:all: format and types, planted bugs, chaos, every command with its mistakes, and the samples of the docs.',
     );

@@ -17,8 +17,8 @@ import type { History } from './history/history.js';
 import type { FinalRead } from './history/history-line.js';
 import { checkLostRecord, checkSecondCluster } from './invariants/epilogues.js';
 import { checkKeysKept, differenceOf, finalReadOf } from './invariants/final-state.js';
-import type { LedgerRecord } from './invariants/record-ledger.js';
 import { Monitors } from './invariants/monitors.js';
+import type { LedgerRecord } from './invariants/record-ledger.js';
 import {
   kindOfPartition,
   type PartitionKind,
@@ -49,6 +49,8 @@ export interface RunResult {
 }
 
 const EVENTS_MAX = 2_000_000;
+/** Less than the longest repair schedule, so that hints and the divergence detector have to do it. */
+const CONVERGENCE_MS = 40_000;
 /** With a node down, its peers and clients first have to notice. */
 const FAILOVER_MS = 20_000;
 
@@ -104,7 +106,9 @@ async function run(world: World, scenario: Scenario): Promise<void> {
   const succeed = async (call: 'write' | 'read', timeoutMs?: number): Promise<boolean> => {
     const failure = (workload: Workload) => async (): Promise<string | undefined> =>
       (await workload[call]?.()) === false ? `a ${call} of ${workload.constructor.name} fails` : undefined;
-    const results = await Promise.all(workloads.map((one) => world.eventually('I16', failure(one), timeoutMs)));
+    const results = await Promise.all(
+      workloads.map((one) => world.eventually('I16', failure(one), timeoutMs)),
+    );
     return results.every(Boolean);
   };
   const tailBehind = (): string | undefined =>
@@ -115,7 +119,7 @@ async function run(world: World, scenario: Scenario): Promise<void> {
       running > 0 ? 'a call has not ended' : unrecovered(cluster, injector),
     )) &&
     (await succeed('write')) &&
-    (await world.eventually('I2', () => unconverged(context)));
+    (await world.eventually('I2', () => unconverged(context), CONVERGENCE_MS));
   const untrimmed = scenario.partitions.filter((partition) => kindOfPartition(partition) !== 'trimmed');
   const finals = isHealed ? untrimmed.map((partition) => finalReadOf(cluster, partition)) : [];
   if (isHealed) {
@@ -131,8 +135,7 @@ async function run(world: World, scenario: Scenario): Promise<void> {
     const machine = random.of(cluster.machines);
     if (random.chance(0.5)) isolate(cluster, machine);
     else await machine.shutDown();
-    if (await succeed('write', FAILOVER_MS))
-      await world.eventually('I16', tailBehind, FAILOVER_MS);
+    if (await succeed('write', FAILOVER_MS)) await world.eventually('I16', tailBehind, FAILOVER_MS);
   } else if (scenario.epilogue !== 'no epilogue') {
     await Promise.all(workloads.map((workload) => workload.close()));
     cluster.observeWith(new Monitors(cluster));
@@ -162,13 +165,11 @@ async function unconverged({ cluster, monitors }: WorkloadContext): Promise<stri
   // A fast-path write with an unknown outcome is not on its coordinator, and leaves no hint.
   const isInDoubt = (record: LedgerRecord): boolean =>
     record.acknowledgedMs === Number.POSITIVE_INFINITY &&
-    cluster.machines.some(({ node, disk }) => node?.replica.incarnation === record.version.origin && !disk.holds(record));
+    cluster.machines.some(
+      ({ node, disk }) => node?.replica.incarnation === record.version.origin && !disk.holds(record),
+    );
   for (const partitionId of cluster.scenario.partitions)
-    if (
-      monitors.ledger
-        .all(partitionId)
-        .some(isInDoubt)
-    )
+    if (monitors.ledger.all(partitionId).some(isInDoubt))
       await cluster.machines[0]?.node?.service.trigger({ partitionId }).catch(() => {});
   return difference;
 }

@@ -50,7 +50,7 @@ export interface Scenario {
 
   readonly faultKinds: readonly FaultKind[];
   readonly faults: number;
-  /** For the whole run, the first node of each pair cannot connect to the second. */
+  /** For the whole run, the first host of each pair cannot connect to the second. */
   readonly blocked: readonly (readonly [string, string])[];
   /** For the whole run. */
   readonly latency: Partial<Latency> | undefined;
@@ -91,7 +91,8 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       nodeIds,
       nodeIds.length,
     ).primaries;
-    // The node that holds the partition least often cannot reach the others, so it learns late who the replicas are.
+    // No peer can connect to the last node of the preference list, so it learns late who the replicas are. One client
+    // uses only that node.
     const unheard = random.chance(0.5) ? (rest.at(-1) ?? second) : undefined;
     return {
       ...base,
@@ -109,9 +110,11 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       areHintsSafe: false,
       faultKinds: [...someOf(random, TRANSIENT_FAULTS), ...(hasDataLoss ? DATA_LOSS_FAULTS : [])],
       blocked: [
-        ...(random.chance(0.3) && !hasDataLoss ? [[second, first] as const] : []),
+        ...(random.chance(0.3) && !hasDataLoss ? splitBetween(first, second) : []),
         ...nodeIds.flatMap((id) =>
-          unheard === undefined || id === unheard || hasDataLoss ? [] : [[id, unheard] as const],
+          unheard === undefined || id === unheard || hasDataLoss
+            ? []
+            : [[id, unheard] as const, ['client1', id] as const],
         ),
       ],
       epilogue: 'no epilogue',
@@ -119,7 +122,7 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
   },
 
   retention(random) {
-    const base = recordsScenario(random, 'hints and anti-entropy');
+    const base = recordsScenario(random, 'hints and anti-entropy', 'kept-1');
     const { nodeIds } = base;
     const first = random.below(nodeIds.length);
     return {
@@ -136,7 +139,11 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
   },
 };
 
-function recordsScenario(random: Random, healing = random.of([HEALINGS[0], ...HEALINGS])): Scenario {
+function recordsScenario(
+  random: Random,
+  healing = random.of([HEALINGS[0], ...HEALINGS]),
+  shared = 'strict-1',
+): Scenario {
   const replicationFactor = random.chance(0.75) ? 3 : random.of([1, 2, 4, 5]);
   const nodeIds = NODE_IDS.slice(
     0,
@@ -154,7 +161,7 @@ function recordsScenario(random: Random, healing = random.of([HEALINGS[0], ...HE
   const purgeIntervalMs = isHintsAlone ? 0 : random.of([0, 150, 150, 400]);
   const isTight = !isHintsAlone && random.chance(0.25);
   // Two nodes coordinate the same partition, and late responses make what they know stale.
-  const [first = '', second] = preferenceList('strict-1', nodeIds, replicationFactor).primaries;
+  const [first = '', second] = preferenceList(shared, nodeIds, replicationFactor).primaries;
   const isSplit = second !== undefined && random.chance(0.2);
   const lateRate = isSplit ? 0.2 : random.of([0, 0, 0.02]);
   return {
@@ -162,7 +169,8 @@ function recordsScenario(random: Random, healing = random.of([HEALINGS[0], ...HE
     nodeIds,
     node: {
       replicationFactor,
-      writeTimeoutMs: timeoutMs,
+      // Fences follow twice this behind the head, so with a short one late messages meet them.
+      writeTimeoutMs: purgeIntervalMs > 0 && random.chance(0.3) ? random.between(60, 120) : timeoutMs,
       readTimeoutMs: timeoutMs,
       hints,
       reconciliation: { intervalMs: isHintsAlone ? 0 : random.of([3000, 60_000]) },
@@ -186,7 +194,8 @@ function recordsScenario(random: Random, healing = random.of([HEALINGS[0], ...HE
     partitions: isSplit
       ? ['strict-1']
       : ['strict-1', 'strict-2', 'loose-1', ...(isHintsAlone ? [] : ['trimmed-1'])],
-    keys: ['x', 'y', 'z'].slice(0, random.between(1, 3)),
+    // With many keys, some stay deleted until their tombstones are purged.
+    keys: [...'mnopqrstuxyz'].slice(-random.of([1, 2, 3, 12])),
     durationMs: random.between(2000, 6000),
     thinkMsMax: random.of(isSplit ? [4, 16] : [20, 80, 200, 400]),
     clientTimeoutMs: Math.ceil(timeoutMs * random.of([0.3, 1, 2])),
@@ -194,7 +203,7 @@ function recordsScenario(random: Random, healing = random.of([HEALINGS[0], ...HE
     areHintsSafe: purgeIntervalMs === 0 && hints === HINTS_KEPT && !losesData({ faultKinds }),
     faultKinds,
     faults: random.between(2, 10),
-    blocked: isSplit ? [[second, first]] : [],
+    blocked: isSplit ? splitBetween(first, second) : [],
     latency:
       lateRate === 0
         ? undefined
@@ -208,6 +217,11 @@ function recordsScenario(random: Random, healing = random.of([HEALINGS[0], ...HE
       'second cluster': replicationFactor === 3 && nodeIds.length === 3 ? 1 : 0,
     }),
   };
+}
+
+/** The second node takes the first for down, and so do some clients: both nodes coordinate. */
+function splitBetween(first: string, second: string): Scenario['blocked'] {
+  return [second, 'client2', 'client3', 'operator'].map((host) => [host, first]);
 }
 
 /** Often only a few kinds, which then overlap with themselves: swarm testing (Groce et al., ISSTA 2012). */

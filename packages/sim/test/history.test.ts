@@ -72,7 +72,7 @@ describe('history line', () => {
     [{ outcome: 'maybe' }, '"outcome" is ok, fail or unknown, not "maybe"'],
     [{ partition: 'a/b' }, expect.stringMatching(/^"partition": a partition name must have /)],
     [{ partition: 1 }, '"partition" is text, not 1'],
-    [{ key: '' }, expect.stringMatching(/^"key": a key is text of /)],
+    [{ key: '' }, expect.stringMatching(/^"key": a key must be /)],
     [{ key: 1 }, '"key" is text or null, not 1'],
     [{ key: null }, 'a put has a "key"'],
     [{ op: 'append' }, 'an append has a "key" of null'],

@@ -11,7 +11,8 @@ describe('mutations', () => {
     test(title, { timeout: 1_800_000 }, async () => {
       const run = await runMutation(mutation);
       expect(
-        run.violations.filter(({ invariant }) => invariants.includes(invariant)), JSON.stringify(run),
+        run.violations.filter(({ invariant }) => invariants.includes(invariant)),
+        JSON.stringify(run),
       ).not.toEqual([]);
       expect((await runSeed(run.seed, { simulation })).violations).toEqual([]);
     });

@@ -18,7 +18,8 @@ import { createServer } from './server.js';
 import { SimStore, type StoreObserver } from './store.js';
 
 /** How checks watch a node. */
-export interface NodeObserver extends StoreObserver, ReplicationObserver {
+export interface NodeObserver extends StoreObserver {
+  decisionsOf(machine: Machine): ReplicationObserver;
   /** May wrap the handlers in place. */
   serving(machine: Machine, handlers: NodeHandlers): void;
 }
@@ -77,7 +78,7 @@ export class Machine {
       {
         ...network.portsOf(process),
         kernel,
-        observer,
+        observer: observer.decisionsOf(this),
         openStorage: async ({ secrets }) => ({ ...storage, secret: secrets.meant }),
         createServer: (options) => {
           if ('peer' in options.answers) observer.serving(this, options.answers);

@@ -3,6 +3,7 @@
  *
  *   - A version has one entry, no node goes back to an older one, and each committed entry builds on all before it.
  *   - A change that succeeded is what the next change finds, or an ancestor of that. One that failed is never committed.
+ *   - No read succeeds with the replica set from before a partition has grown.
  *   - A node that has recovered keeps the promises of its lost disk.
  *   - Every majority of a partition's replicas has each acknowledged record. A drop removes none that came after it.
  *
@@ -22,6 +23,7 @@ import {
 import type { CatalogChangeObserver } from '@mendlog/node/internal';
 import type { Cluster } from '../cluster/cluster.js';
 import type { Disk } from '../cluster/disk.js';
+import type { Machine } from '../cluster/machine.js';
 import type { LedgerRecord, RecordLedger } from './record-ledger.js';
 
 /** The content of an entry and its ancestry, whichever node proposes it under whichever version. */
@@ -128,6 +130,24 @@ export class CatalogMonitor {
           partition,
           `${id} is in sync, and has forgotten its promise of ${sharedBallots.get(id)}`,
         );
+  }
+
+  /** A read reaches a node. The result is called if it succeeds. */
+  reading(machine: Machine, partition: string): () => void {
+    const log = this.#logOf(partition);
+    const { latest } = log;
+    const known = (): number => this.#cluster.currentReplicasOf(partition, machine).length;
+    const entry = machine.disk.contents.catalog.get(partition);
+    const isStale =
+      latest !== undefined &&
+      known() < this.#cluster.replicasOf(partition, latest.options.replicationFactor).length;
+    return () => {
+      if (isStale && log.latest === latest && machine.disk.contents.catalog.get(partition) === entry)
+        this.#violated(
+          partition,
+          `${machine.id} has read from ${known()} replicas under ${entryText(latest)}`,
+        );
+    };
   }
 
   /** The acknowledged records that no committed drop has removed. */

@@ -1,6 +1,6 @@
 /** Last experiments on a healed cluster, with faults that go beyond what its other invariants survive. */
 import type { Cluster } from '../cluster/cluster.js';
-import { Disk, recordName } from '../cluster/disk.js';
+import { Disk, recordName, type StoredRecord } from '../cluster/disk.js';
 import { versionOf } from '../workloads/recorder.js';
 
 const MERGE_MS = 3000;
@@ -44,12 +44,17 @@ export async function checkLostRecord(cluster: Cluster): Promise<void> {
   const partition = 'spoiled';
   const replicas = cluster.replicasOf(partition);
   await using client = cluster.connect('spoiler');
-  const write = (value: string): Promise<{ version: string }> =>
-    client.partition(partition).append(value, { consistency: 'ALL' });
-  const [lost, kept] = [await write('lost'), await write('kept')].map(({ version }) => ({
-    partition,
-    version: versionOf(version),
-  }));
+  const records: StoredRecord[] = [];
+  const put = async (): Promise<string | undefined> => {
+    const result = await client
+      .partition(partition)
+      .put(`${records.length}`, 0, { consistency: 'ALL' })
+      .catch(() => undefined);
+    if (result !== undefined) records.push({ partition, version: versionOf(result.version) });
+    return records.length < 2 ? 'puts at ALL fail' : undefined;
+  };
+  await world.eventually('I16', put);
+  const [lost, kept] = records;
   if (lost === undefined || kept === undefined) return;
   for (const { disk } of replicas) disk.corrupt.set(recordName(lost), lost);
   const machine = world.random.of(replicas);

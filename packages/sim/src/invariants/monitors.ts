@@ -1,6 +1,11 @@
 /** Connects the monitors to the nodes: to their stores, their request handlers, and their decisions. */
 import { decodeItems, decodePacked, itemsOf, NO_VOTE, type PackedGroup } from '@mendlog/core';
-import { type CatalogChangeObserver, LOCAL_CALLER, type NodeHandlers, unpackOutcomes } from '@mendlog/node/internal';
+import {
+  LOCAL_CALLER,
+  type NodeHandlers,
+  type ReplicationObserver,
+  unpackOutcomes,
+} from '@mendlog/node/internal';
 import type { Cluster } from '../cluster/cluster.js';
 import type { Disk } from '../cluster/disk.js';
 import type { Machine, NodeObserver } from '../cluster/machine.js';
@@ -48,27 +53,40 @@ export class Monitors implements NodeObserver {
     this.catalog.inSync(disk);
   }
 
-  catalogChange(partition: string): CatalogChangeObserver {
-    return this.catalog.changing(partition);
-  }
-
-  retentionPass(partition: string): (counter: number) => void {
-    return this.retention.passing(partition);
+  decisionsOf({ disk }: Machine): ReplicationObserver {
+    return {
+      catalogChange: (partition) => this.catalog.changing(partition),
+      retentionPass: (partition) => this.retention.passing(disk, partition),
+    };
   }
 
   serving(machine: Machine, { batches, peer }: NodeHandlers): void {
-    const { scan } = batches;
+    const { scan, get } = batches;
     this.#peerHandlers.set(machine, peer);
     const { pageRecordsMax = Number.POSITIVE_INFINITY } = this.#cluster.scenario;
     const watchedScan: typeof scan = async (input, caller) => {
       const onPage = this.#replicas.scanning(machine, input.partition, input.consistency ?? 'QUORUM');
+      const onRead = this.catalog.reading(machine, input.partition);
       const range = { ...input.range, limit: Math.min(input.range.limit, pageRecordsMax) };
       const page = await scan({ ...input, range }, caller);
       onPage(decodeItems(page.packed));
+      onRead();
       if (page.next !== undefined) this.partialPages++;
       return page;
     };
-    Object.assign(batches, { write: this.#watched(machine, batches.write), scan: watchedScan });
+    const watchedGet: typeof get = async (input, caller) => {
+      const onReads = decodePacked(input.packed).map(({ partition }) =>
+        this.catalog.reading(machine, partition),
+      );
+      const outcomes = await get(input, caller);
+      if (outcomes.failed.length === 0) for (const onRead of onReads) onRead();
+      return outcomes;
+    };
+    Object.assign(batches, {
+      write: this.#watched(machine, batches.write),
+      scan: watchedScan,
+      get: watchedGet,
+    });
     Object.assign(peer, { write: this.#watched(machine, peer.write) });
   }
 

@@ -1,6 +1,6 @@
 /** Every record that any disk has flushed, and when it was acknowledged. I6: no version has two records. I9: no rejected write is stored. */
 import {
-  compareClaims,
+  compareVersions,
   decodeFrame,
   formatVersion,
   frameKey,
@@ -17,7 +17,7 @@ export interface LedgerRecord extends KeyClaim, StoredRecord {
   /** All records of its key, itself included. */
   readonly rivals: readonly LedgerRecord[];
   /** True time of its write, as near as anybody knows. */
-  readonly writtenMs: number;
+  writtenMs: number;
   /** Virtual time. Infinity until it is acknowledged. */
   acknowledgedMs: number;
   /** When the request that was acknowledged reached its node. */
@@ -88,6 +88,15 @@ export class RecordLedger {
     const text = `${partition} ${Buffer.from(frame).toString('latin1')}`;
     frames.add(text);
     if (this.#stored.has(text) && this.#rejected.has(text))
-      this.#world.violated('I9', `${partition}/${formatVersion(frameVersion(frame))} was rejected, and is stored`, partition);
+      this.#world.violated(
+        'I9',
+        `${partition}/${formatVersion(frameVersion(frame))} was rejected, and is stored`,
+        partition,
+      );
   }
+}
+
+/** The order of the records of one key. It repeats the rule in core, so that a bug planted there shows. */
+export function compareClaims(a: KeyClaim, b: KeyClaim): number {
+  return a.attempt - b.attempt || compareVersions(a.version, b.version);
 }

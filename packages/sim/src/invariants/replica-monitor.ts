@@ -10,7 +10,6 @@
  */
 import {
   acknowledgementsNeeded,
-  compareClaims,
   compareVersions,
   decodePacked,
   formatVersion,
@@ -26,7 +25,7 @@ import type { Cluster } from '../cluster/cluster.js';
 import { type Disk, recordName, type StoredRecord } from '../cluster/disk.js';
 import type { Machine } from '../cluster/machine.js';
 import { outcomeOf } from '../history/error-outcome.js';
-import type { LedgerRecord, RecordLedger } from './record-ledger.js';
+import { compareClaims, type LedgerRecord, type RecordLedger } from './record-ledger.js';
 
 export class ReplicaMonitor {
   readonly #cluster: Cluster;
@@ -44,6 +43,12 @@ export class ReplicaMonitor {
 
   stored(disk: Disk, record: LedgerRecord): void {
     const { partition, rivals } = record;
+    if (
+      record.isTombstone &&
+      disk.holds(record) &&
+      record.version.counter <= disk.flushed.purgedTo(partition)
+    )
+      this.#violated('I5', `the purged tombstone ${recordName(record)} is back`, partition);
     const holders = this.#holders.get(disk) ?? new Map<unknown, LedgerRecord>();
     this.#holders.set(disk, holders);
     const [before, now] = [holders.get(rivals), rivals.find((rival) => disk.holds(rival))];
@@ -63,11 +68,13 @@ export class ReplicaMonitor {
     const arrival = this.#arrivals++;
     const replicasBefore = this.#fewestReplicas(partition);
     const requestedMs = this.#cluster.world.scheduler.nowMs;
+    const { trueMs } = this.#cluster.world;
     const isRetry = [...itemsOf(group)].some((draft) => (frameKey(draft)?.attempt ?? 0) > 0);
     return (outcome) => {
       if (!outcome.ok) {
         // A coordinator writes the versions into the drafts, which makes them the frames that replicas would store.
-        if (outcomeOf('put', outcome.error.code) === 'fail') for (const draft of itemsOf(group)) this.#ledger.rejected(partition, draft);
+        if (outcomeOf('put', outcome.error.code) === 'fail')
+          for (const draft of itemsOf(group)) this.#ledger.rejected(partition, draft);
         return;
       }
       const { firstCounter, origin, level } = outcome;
@@ -79,6 +86,8 @@ export class ReplicaMonitor {
         );
       // A retry may be acknowledged at the version of an earlier attempt.
       if (isRetry || origin !== machine.node?.replica.incarnation) return;
+      const first = this.#ledger.find(partition, { counter: firstCounter, origin });
+      if (first !== undefined) first.writtenMs = Math.max(first.writtenMs, trueMs);
       const name = `${origin} ${partition}`;
       const pipeline = this.#pipelines.get(name) ?? [];
       if (pipeline.some((other) => other.arrival < arrival !== other.counter < firstCounter))
@@ -121,8 +130,17 @@ export class ReplicaMonitor {
     const trimmedTo = Math.max(...this.#allDisks().map(({ flushed }) => flushed.trimmedTo(partition)));
     const missing = this.#ledger
       .live(partition, trimmedTo)
-      .find((record) => !disk.holds(record) && lostDisks.some((lost) => lost.holds(record) && record.acknowledgedMs < lost.lostMs));
-    if (missing !== undefined) this.#violated('I13', `${id} is in sync without ${recordName(missing)}, which it had acknowledged`, partition);
+      .find(
+        (record) =>
+          !disk.holds(record) &&
+          lostDisks.some((lost) => lost.holds(record) && record.acknowledgedMs < lost.lostMs),
+      );
+    if (missing !== undefined)
+      this.#violated(
+        'I13',
+        `${id} is in sync without ${recordName(missing)}, which it had acknowledged`,
+        partition,
+      );
   }
 
   /** A purge or a discard begins. The result is called when it is done. */

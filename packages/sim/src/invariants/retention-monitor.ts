@@ -5,11 +5,11 @@
  * A leader decides while others write, delete and configure. So every record that was live at some time since its pass
  * began counts in its favour, and so does every setting that was current since then.
  */
-import { compareClaims, compareVersions, type Retention } from '@mendlog/core';
+import { compareVersions, type Retention } from '@mendlog/core';
 import type { Cluster } from '../cluster/cluster.js';
-import { recordName } from '../cluster/disk.js';
+import { type Disk, recordName } from '../cluster/disk.js';
 import type { CatalogMonitor } from './catalog-monitor.js';
-import type { LedgerRecord, RecordLedger } from './record-ledger.js';
+import { compareClaims, type LedgerRecord, type RecordLedger } from './record-ledger.js';
 
 /** How far correct clocks, and what nodes report of them, may be from true time. */
 const SKEW_MS_MAX = 1600;
@@ -27,12 +27,17 @@ export class RetentionMonitor {
   }
 
   /** A pass begins. The result is called before each of its trims. */
-  passing(partition: string): (counter: number) => void {
+  passing(leader: Disk, partition: string): (counter: number) => void {
     const { world } = this.#cluster;
     const beganMs = world.scheduler.nowMs;
     const entries = this.#catalog.entriesFromNow(partition);
     return (counter) => {
       world.count('retention trim');
+      const unseen = this.#live(partition).find(
+        (record) => record.acknowledgedMs < beganMs && !leader.holds(record),
+      );
+      if (unseen !== undefined)
+        world.violated('I12', `a leader trims without knowing of ${recordName(unseen)}`, partition);
       const limits = entries().flatMap(({ options }) => options.retention ?? []);
       for (const record of this.#live(partition).filter(({ version }) => version.counter <= counter)) {
         const newer = this.#countNewer(record, beganMs);

@@ -24,10 +24,14 @@ export function epilogue(which: Scenario['epilogue']): Condition {
 
 const threeNodes: Condition = ({ nodeIds, node }) => nodeIds.length === 3 && node.replicationFactor === 3;
 export const twoCoordinators: Condition = (scenario) => scenario.blocked.length > 0 && threeNodes(scenario);
-export const busy: Condition = (scenario) => scenario.thinkMsMax <= 80 && scenario.blocked.length === 0 && threeNodes(scenario);
+export const busy: Condition = (scenario) =>
+  scenario.thinkMsMax <= 80 && scenario.blocked.length === 0 && threeNodes(scenario);
 export const impatient: Condition = ({ clientTimeoutMs }) => clientTimeoutMs < 300;
 export const purges: Condition = ({ node }) => node.tombstones?.purgeIntervalMs === 150;
 export const scans: Condition = ({ hasScans }) => hasScans;
 export const noScans: Condition = ({ hasScans }) => !hasScans;
 export const tokens: Condition = ({ node }) => node.access === 'tokens';
 export const wrongClocks: Condition = (scenario) => scenario.wrongClocks.length > 0;
+export const earlyFences: Condition = (scenario) =>
+  purges(scenario) && (scenario.node.writeTimeoutMs ?? 0) <= 120;
+export const manyKeys: Condition = ({ keys }) => keys.length > 3;

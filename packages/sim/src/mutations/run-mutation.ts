@@ -17,6 +17,11 @@ export interface MutationRun {
 const SEARCH = fileURLToPath(new URL('../../dist/mutations/search.js', import.meta.url));
 
 export async function runMutation({ name, firstSeed = 1 }: Mutation, runsMax = 2000): Promise<MutationRun> {
-  const { stdout } = await promisify(execFile)(process.execPath, [SEARCH, name, `${firstSeed}`, `${runsMax}`]);
+  const { stdout } = await promisify(execFile)(process.execPath, [
+    SEARCH,
+    name,
+    `${firstSeed}`,
+    `${runsMax}`,
+  ]);
   return JSON.parse(stdout);
 }

@@ -1,6 +1,5 @@
 /** Runs the seeds that suit a mutation, with it applied, and prints the first violation as JSON. */
 import { register } from 'node:module';
-import { SCENARIOS } from '../scenario.js';
 import { Random } from '../world/random.js';
 import { MUTATIONS } from './mutation-list.js';
 import type { MutationRun } from './run-mutation.js';
@@ -10,6 +9,8 @@ const mutation = MUTATIONS.find((one) => one.name === name);
 if (mutation === undefined) throw new Error(`there is no mutation ${name}`);
 const { simulation = 'records', needs = () => true } = mutation;
 register('./load-hook.js', import.meta.url, { data: { ...mutation, needs: undefined } });
+// Production code must not be loaded before the hook is registered.
+const { SCENARIOS } = await import('../scenario.js');
 const { runSeed } = await import('../run.js');
 
 let result: MutationRun = { seed: 0, runs: 0, violations: [] };

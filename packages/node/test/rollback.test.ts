@@ -41,6 +41,26 @@ test.concurrent.each(['a stopped node', 'a running node', 'a store that was repl
   },
 );
 
+test.concurrent('rollback: a snapshot from the middle of a recovery does not get its store id back', async () => {
+  await using cluster = await TestCluster.start();
+  await put(cluster, 'first', ALL);
+  await cluster.allSeen();
+  // With n3 down, the new store of n1 cannot finish its recovery.
+  await Promise.all([cluster.stop('n1'), cluster.stop('n3')]);
+  cluster.wipe('n1');
+  await cluster.start('n1');
+  await cluster.stop('n1');
+  cluster.copy('n1', 'snapshot');
+  cluster.wipe('n1');
+  await cluster.startAll({}, ['n1', 'n3']);
+  await cluster.allSeen();
+  await cluster.stop('n1');
+  cluster.copy('snapshot', 'n1');
+  await cluster.start('n1');
+  await cluster.allSeen();
+  expect(storeIdOf(cluster, 'n1')).not.toBe(storeIdOf(cluster, 'snapshot'));
+});
+
 function ledBy(id: string, { ids }: TestCluster): string {
   return (
     counters(1, 99)

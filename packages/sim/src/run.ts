@@ -162,14 +162,19 @@ function unrecovered({ machines }: Cluster, injector: FaultInjector): string | u
 async function unconverged({ cluster, monitors }: WorkloadContext): Promise<string | undefined> {
   const difference = monitors.catalog.difference() ?? differenceOf(cluster);
   if (difference === undefined || cluster.scenario.healing !== 'hints alone') return difference;
-  // A fast-path write with an unknown outcome is not on its coordinator, and leaves no hint.
+  // A fast-path write with an unknown outcome is not on its coordinator, and leaves a repair job instead of a hint.
+  // That job may run before the write has reached a replica.
+  const jobs = cluster.machines.flatMap(({ disk }) => disk.flushed.jobs());
   const isInDoubt = (record: LedgerRecord): boolean =>
     record.acknowledgedMs === Number.POSITIVE_INFINITY &&
     cluster.machines.some(
       ({ node, disk }) => node?.replica.incarnation === record.version.origin && !disk.holds(record),
     );
   for (const partitionId of cluster.scenario.partitions)
-    if (monitors.ledger.all(partitionId).some(isInDoubt))
+    if (
+      monitors.ledger.all(partitionId).some(isInDoubt) ||
+      jobs.some(({ partition }) => partition === partitionId)
+    )
       await cluster.machines[0]?.node?.service.trigger({ partitionId }).catch(() => {});
   return difference;
 }

@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 /**
- * Judges a file with a history: `node packages/sim/dist/check-history.js FILE`.
+ * Checks a history file: `node packages/sim/dist/check-history.js FILE`.
  *
- * Status 0 where every check holds, 1 where one is violated, 2 where the file could not be judged.
+ * Exits with 0 if every check passes, 1 on a violation, and 2 if the file could not be checked.
  */
 import { createReadStream } from 'node:fs';
 import { checkHistory } from './checkers/check-history.js';
@@ -11,7 +11,7 @@ import type { History } from './history/history.js';
 import { readHistory } from './history/read-history.js';
 
 const VIOLATED = 1;
-const NOT_JUDGED = 2;
+const NOT_CHECKED = 2;
 
 async function run(args: readonly string[]): Promise<number> {
   const [file, ...others] = args;
@@ -28,9 +28,9 @@ async function run(args: readonly string[]): Promise<number> {
   return reports.every(({ violationCount }) => violationCount === 0) ? 0 : VIOLATED;
 }
 
-function refuse(sentence: string): number {
-  console.error(`check-history: ${sentence}`);
-  return NOT_JUDGED;
+function refuse(message: string): number {
+  console.error(`check-history: ${message}`);
+  return NOT_CHECKED;
 }
 
 function summaryOf({ operations, finals }: History): string {

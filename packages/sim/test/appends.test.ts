@@ -1,4 +1,4 @@
-// Appends against the final read: each exactly once where it was acknowledged, and in the order of its client.
+// Checks appends against the final read: exactly once at the acknowledged version, and in session order.
 import { describe, expect, test } from 'vitest';
 import { checkExactlyOnce, checkSessionOrder } from '../src/checkers/appends.js';
 import { finalOf, madeHistory, operationOf } from './made-operations.js';
@@ -29,32 +29,27 @@ describe('exactly-once append (SPEC I9)', () => {
       'an acknowledged append is lost: client 100: append "a" at 1-0000000000001, ok, from 0 to 1',
     ],
     [
-      'one that is there twice',
+      'one that appears twice',
       ['append a 0..1 @1'],
       ['a@1', 'a@2'],
-      /^an append is there 2 times, at 1-0{12}1, 2-0{12}1: /,
+      /^an append appears 2 times, at 1-0{12}1, 2-0{12}1: /,
     ],
     [
-      'one that is there at another version',
+      'one that appears at another version',
       ['append a 0..1 @1'],
       ['a@2'],
-      /^an acknowledged append is at 2-0{12}1: /,
+      /^an acknowledged append moved to 2-0{12}1: /,
     ],
-    ['an unknown one that is there twice', ['append? a 0..1'], ['a@1', 'a@2'], /^an append is there 2 times/],
+    ['an unknown one that appears twice', ['append? a 0..1'], ['a@1', 'a@2'], /^an append appears 2 times/],
     [
       'one that is listed twice at one version',
       ['append? a 0..1'],
       ['a@1', 'a@1'],
-      /^an append is there 2 times/,
+      /^an append appears 2 times/,
     ],
-    [
-      'a failed one that is there',
-      ['append! a 0..1'],
-      ['a@1'],
-      /^an append that failed is there, at 1-0{12}1: /,
-    ],
-    ['one of nobody', [], ['a@1'], '"a", at 1-0000000000001, was appended by nobody'],
-    ['a put among the appended', ['put a 0..1 @1'], ['a@1'], /was appended by nobody$/],
+    ['a failed one that appears', ['append! a 0..1'], ['a@1'], /^a failed append appears at 1-0{12}1: /],
+    ['a record that was never appended', [], ['a@1'], '"a", at 1-0000000000001, was never appended'],
+    ['a put among the appended', ['put a 0..1 @1'], ['a@1'], /was never appended$/],
   ])('exactly-once append: %s is a violation', (_, lines, records, message) => {
     const { violationCount, violations } = checkExactlyOnce(madeHistory(...lines, finalOf(...records)));
     expect(violationCount).toBe(1);
@@ -63,7 +58,7 @@ describe('exactly-once append (SPEC I9)', () => {
     );
   });
 
-  test('exactly-once append: a partition without a final read cannot be judged', () => {
+  test('exactly-once append: a partition without a final read is unchecked', () => {
     const elsewhere = { ...operationOf('append b 0..1 @1'), partition: 'p2' };
     expect(checkExactlyOnce(madeHistory('append a 0..1 @1', elsewhere, finalOf('a@1')))).toMatchObject({
       checked: 1,
@@ -72,14 +67,14 @@ describe('exactly-once append (SPEC I9)', () => {
     });
   });
 
-  test("exactly-once append: the record of one partition is nobody's in another", () => {
+  test('exactly-once append: a record in the wrong partition is a violation', () => {
     const elsewhere = { ...operationOf('append a 0..1 @1'), partition: 'p2' };
     expect(checkExactlyOnce(madeHistory(elsewhere, finalOf('a@1'))).violationCount).toBe(1);
   });
 });
 
 describe('session order (SPEC I10)', () => {
-  test('session order: pipelined appends and those of other clients are free', () => {
+  test('session order: pipelined appends and those of other clients are unconstrained', () => {
     const history = madeHistory(
       'append a 0..5 @2 #1',
       'append b 4..6 @1 #1',

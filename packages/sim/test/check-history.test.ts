@@ -1,4 +1,4 @@
-// The command that judges a file: what it prints, and how it ends.
+// The check-history command: its output and exit status.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -24,7 +24,7 @@ function checkLines(...lines: readonly (string | HistoryLine)[]) {
   return check(file);
 }
 
-test('check-history: a right history has a verdict for each check, and status 0', () => {
+test('check-history: a valid history has a verdict for each check, and status 0', () => {
   const ending = checkLines(
     'put a 0..1 @1 #1',
     'get a 2..3 @1 #2',
@@ -48,7 +48,7 @@ ok    I5   trimmed records stay away: 0 violations, 0 checked
   });
 });
 
-test('check-history: a violation is told with its operations, and status 1', () => {
+test('check-history: a violation is reported with its operations, and status 1', () => {
   const { status, stdout } = checkLines(
     'put a 0..1 @1 #1',
     'put b 2..3 @2 #1',
@@ -69,14 +69,14 @@ FAIL  I3   reads after acknowledged writes: 1 violation, 1 checked
 `);
 });
 
-test('check-history: what could not be judged is told', () => {
+test('check-history: unchecked operations are reported', () => {
   const { status, stdout } = checkLines('append a 0..1 @1', 'put b 0..1');
   expect(status).toBe(0);
   expect(stdout).toContain('exactly-once append: 0 violations, 0 checked, 1 that it cannot judge\n');
   expect(stdout).toContain('unique versions: 0 violations, 1 checked, 1 that it cannot judge\n');
 });
 
-test('check-history: a file that is no history, no file and no argument end with status 2', () => {
+test('check-history: an invalid file, a missing file and a missing argument exit with status 2', () => {
   const file = join(folder, 'broken.jsonl');
   writeFileSync(file, 'nonsense\n');
   expect(check(file)).toEqual({

@@ -1,4 +1,4 @@
-/** The slowest linearizability checker, straight from the definition: every order of every choice of operations. */
+/** A brute-force linearizability checker: tries every order of every subset of operations. */
 import type { Operation } from '../src/history/history-line.js';
 
 interface Placed {
@@ -9,7 +9,7 @@ interface Placed {
 const endOf = ({ outcome, end }: Operation) =>
   outcome === 'ok' && end !== null ? end : Number.POSITIVE_INFINITY;
 
-/** For operations of one key, and few of them. */
+/** Handles only a few operations, all on one key. */
 export function hasSomeOrder(operations: readonly Operation[]): boolean {
   const left = operations.filter(
     ({ op, outcome }) => outcome === 'ok' || (outcome === 'unknown' && op !== 'get'),

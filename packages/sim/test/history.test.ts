@@ -1,4 +1,4 @@
-// The history format: what is written is read again, and what is not as documented is refused with its line.
+// The history format: lines round-trip, and invalid lines are rejected with their line number.
 import { LIMITS } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
 import { describe, expect, test } from 'vitest';
@@ -57,38 +57,35 @@ describe('history line', () => {
     ['nothing', '', 'it is not JSON'],
     ['an array', '[]', 'it is not a JSON object'],
     ['null', 'null', 'it is not a JSON object'],
-  ])('history line: what is no object is refused (%s)', (_, text, message) => {
+  ])('history line: a non-object is rejected (%s)', (_, text, message) => {
     expect(() => parseLine(text)).toThrow(expect.objectContaining({ code: 'MALFORMED', message }));
   });
 
   test.each<[Record<string, unknown>, string]>([
-    [{ op: 'read' }, '"op" is put, get, delete, append, trim or final, not "read"'],
-    [{ client: -1 }, '"client" is an integer from 0 to 2^53 - 1, not -1'],
-    [{ client: '1' }, '"client" is an integer from 0 to 2^53 - 1, not "1"'],
-    [{ start: 1.5 }, '"start" is an integer from 0 to 2^53 - 1, not 1.5'],
-    [{ end: 2 ** 53 }, '"end" is an integer from 0 to 2^53 - 1, not 9007199254740992'],
+    [{ op: 'read' }, '"op" must be put, get, delete, append, trim or final, not "read"'],
+    [{ client: -1 }, '"client" must be an integer from 0 to 2^53 - 1, not -1'],
+    [{ client: '1' }, '"client" must be an integer from 0 to 2^53 - 1, not "1"'],
+    [{ start: 1.5 }, '"start" must be an integer from 0 to 2^53 - 1, not 1.5'],
+    [{ end: 2 ** 53 }, '"end" must be an integer from 0 to 2^53 - 1, not 9007199254740992'],
     [{ end: 9 }, '"end" is before "start"'],
-    [{ end: null }, '"end" is null only where "outcome" is unknown'],
-    [{ outcome: 'maybe' }, '"outcome" is ok, fail or unknown, not "maybe"'],
+    [{ end: null }, '"end" may be null only if "outcome" is unknown'],
+    [{ outcome: 'maybe' }, '"outcome" must be ok, fail or unknown, not "maybe"'],
     [{ partition: 'a/b' }, expect.stringMatching(/^"partition": a partition name must have /)],
-    [{ partition: 1 }, '"partition" is text, not 1'],
+    [{ partition: 1 }, '"partition" must be text, not 1'],
     [{ key: '' }, expect.stringMatching(/^"key": a key must be /)],
-    [{ key: 1 }, '"key" is text or null, not 1'],
-    [{ key: null }, 'a put has a "key"'],
-    [{ op: 'append' }, 'an append has a "key" of null'],
-    [{ op: 'append', key: null, version: null }, 'an append that is ok has a "version"'],
-    [{ op: 'delete' }, 'a delete has a "value" of null'],
-    [
-      { op: 'get', outcome: 'fail', version: null },
-      'a get that is not ok has a "value" of null: it returned none',
-    ],
-    [{ value: null }, 'a put has a "value"'],
-    [{ value: {} }, '"value" is text, not {}'],
-    [{ outcome: 'unknown' }, '"version" is null where the outcome is not ok'],
-    [{ version: '1042' }, '"version" is a version such as 1042-0k3v9x2m7q1ab, not "1042"'],
-    [{ version: 1042 }, '"version" is a version such as 1042-0k3v9x2m7q1ab, not 1042'],
-    [{ note: 'x' }, '"note" is no field of it'],
-  ])('history line: an operation that is not as documented is refused (%j)', (change, message) => {
+    [{ key: 1 }, '"key" must be text or null, not 1'],
+    [{ key: null }, 'a put must have a "key"'],
+    [{ op: 'append' }, 'an append must have a null "key"'],
+    [{ op: 'append', key: null, version: null }, 'a successful append must have a "version"'],
+    [{ op: 'delete' }, 'a delete must have a null "value"'],
+    [{ op: 'get', outcome: 'fail', version: null }, 'an unsuccessful get must have a null "value"'],
+    [{ value: null }, 'a put must have a "value"'],
+    [{ value: {} }, '"value" must be text, not {}'],
+    [{ outcome: 'unknown' }, '"version" must be null unless "outcome" is ok'],
+    [{ version: '1042' }, '"version" must be a version such as 1042-0k3v9x2m7q1ab, not "1042"'],
+    [{ version: 1042 }, '"version" must be a version such as 1042-0k3v9x2m7q1ab, not 1042'],
+    [{ note: 'x' }, 'unknown field "note"'],
+  ])('history line: an invalid operation is rejected (%j)', (change, message) => {
     expect(() => parseLine(JSON.stringify(PUT))).not.toThrow();
     expect(() => parseLine(JSON.stringify({ ...PUT, ...change }))).toThrow(
       expect.objectContaining({ code: 'MALFORMED', message }),
@@ -96,7 +93,7 @@ describe('history line', () => {
   });
 
   test.each(Object.keys(PUT).filter((name) => name !== 'op'))(
-    'history line: every field is needed (%s)',
+    'history line: every field is required (%s)',
     (name) => {
       const fields = Object.entries(PUT).filter(([other]) => other !== name);
       expect(() => parseLine(JSON.stringify(Object.fromEntries(fields)))).toThrow(`"${name}" is missing`);
@@ -104,11 +101,11 @@ describe('history line', () => {
   );
 
   test.each<[Record<string, unknown>, string]>([
-    [{ to: -1 }, '"to" is an integer from 0 to 2^53 - 1, not -1'],
-    [{ to: null }, 'a trim that is ok has a "to"'],
-    [{ end: null }, '"end" is null only where "outcome" is unknown'],
-    [{ client: 1 }, '"client" is no field of it'],
-  ])('history line: a trim that is not as documented is refused (%j)', (change, message) => {
+    [{ to: -1 }, '"to" must be an integer from 0 to 2^53 - 1, not -1'],
+    [{ to: null }, 'a successful trim must have a "to"'],
+    [{ end: null }, '"end" may be null only if "outcome" is unknown'],
+    [{ client: 1 }, 'unknown field "client"'],
+  ])('history line: an invalid trim is rejected (%j)', (change, message) => {
     expect(parseLine(JSON.stringify(TRIM))).toEqual(TRIM);
     expect(() => parseLine(JSON.stringify({ ...TRIM, ...change }))).toThrow(
       expect.objectContaining({ code: 'MALFORMED', message }),
@@ -116,8 +113,8 @@ describe('history line', () => {
   });
 
   test.each<[Record<string, unknown>, string]>([
-    [{ records: {} }, '"records" is an array'],
-    [{ records: [['1-0000000000001']] }, '"records[0]" is a pair of version and value'],
+    [{ records: {} }, '"records" must be an array'],
+    [{ records: [['1-0000000000001']] }, '"records[0]" must be a pair of version and value'],
     [
       {
         records: [
@@ -125,11 +122,11 @@ describe('history line', () => {
           ['1', 'b'],
         ],
       },
-      expect.stringMatching(/^"records\[1\]\[0\]" is a version/),
+      expect.stringMatching(/^"records\[1\]\[0\]" must be a version/),
     ],
-    [{ records: [['1-0000000000001', null]] }, '"records[0][1]" is text, not null'],
-    [{ client: 1 }, '"client" is no field of it'],
-  ])('history line: a final read that is not as documented is refused (%j)', (change, message) => {
+    [{ records: [['1-0000000000001', null]] }, '"records[0][1]" must be text, not null'],
+    [{ client: 1 }, 'unknown field "client"'],
+  ])('history line: an invalid final read is rejected (%j)', (change, message) => {
     expect(() => parseLine(JSON.stringify(FINAL))).not.toThrow();
     expect(() => parseLine(JSON.stringify({ ...FINAL, ...change }))).toThrow(
       expect.objectContaining({ code: 'MALFORMED', message }),
@@ -148,7 +145,7 @@ describe('history line', () => {
 describe('history', () => {
   const { seed, replay } = seedOf('history.test.ts');
 
-  test(`history: what was written is read again, in pieces of any size (seed=${seed})`, async () => {
+  test(`history: lines round-trip in chunks of any size (seed=${seed})`, async () => {
     const random = new Seeded(seed);
     const options = {
       operations: 200,
@@ -166,7 +163,7 @@ describe('history', () => {
     }
   });
 
-  test('history: no bytes are no operations, and the last line feed may be missing', async () => {
+  test('history: an empty file has no operations, and the last line feed may be missing', async () => {
     expect(await read('')).toEqual({ operations: [], trims: [], finals: new Map() });
     expect((await read(JSON.stringify(PUT))).operations).toHaveLength(1);
   });
@@ -178,29 +175,29 @@ describe('history', () => {
     [
       'a value written twice',
       `${JSON.stringify(PUT)}\n${JSON.stringify({ ...PUT, key: 'other' })}\n`,
-      'line 2: its "value" was written before: values of writes are unique',
+      'line 2: duplicate "value": written values must be unique',
     ],
     [
       'an operation after a final read',
       `${JSON.stringify(FINAL)}\n${JSON.stringify(PUT)}\n`,
-      'line 2: an operation comes before all final lines',
+      'line 2: operations must precede all final lines',
     ],
     [
       'a trim of keys',
       `${JSON.stringify(PUT)}\n${JSON.stringify(TRIM)}\n`,
-      'line 2: partition p1 is trimmed: it has appends alone',
+      'line 2: partition p1 cannot have both trims and keys',
     ],
     [
       'a key in a trimmed partition',
       `${JSON.stringify(TRIM)}\n${JSON.stringify(PUT)}\n`,
-      'line 2: partition p1 is trimmed: it has appends alone',
+      'line 2: partition p1 cannot have both trims and keys',
     ],
     [
       'a second final read',
       `${JSON.stringify(FINAL)}\n${JSON.stringify(FINAL)}\n`,
-      'line 2: there is a final line of partition p1 already',
+      'line 2: partition p1 already has a final line',
     ],
-  ])('history: a line that is wrong is named (%s)', async (_, text, message) => {
+  ])('history: an error names the invalid line (%s)', async (_, text, message) => {
     await expect(read(text)).rejects.toMatchObject({ code: 'MALFORMED', message, details: { line: 2 } });
   });
 
@@ -217,24 +214,24 @@ describe('history', () => {
     for (const chunkBytes of [7, 1000]) {
       await expect(read(line, { lineBytesMax: line.length - 2, chunkBytes })).rejects.toMatchObject({
         code: 'TOO_LARGE',
-        message: `line 1: a line has at most ${line.length - 2} bytes`,
+        message: `line 1: line exceeds ${line.length - 2} bytes`,
       });
     }
     expect(HISTORY_LIMITS.lineBytesMax).toBeGreaterThan(LIMITS.valueBytesMax);
   });
 
-  test('history: a line over the number of lines is TOO_LARGE', async () => {
+  test('history: exceeding the line count is TOO_LARGE', async () => {
     const collector = new HistoryCollector({ linesMax: 2 });
     collector.add(operationOf('put a 0..1'));
     collector.add(finalOf());
     expect(() => collector.add({ ...finalOf(), partition: 'p2' })).toThrow(
-      expect.objectContaining({ code: 'TOO_LARGE', message: 'a history has at most 2 lines' }),
+      expect.objectContaining({ code: 'TOO_LARGE', message: 'history exceeds 2 lines' }),
     );
     await expect(read(linesOf([finalOf()]), { linesMax: 0 })).rejects.toMatchObject({ code: 'TOO_LARGE' });
   });
 
-  test('history: gets may return one value many times, and a failed write has used its value up', () => {
+  test('history: gets may return one value many times, and the value of a failed write cannot be reused', () => {
     expect(madeHistory('put a 0..1', 'get a 2..3', 'get a 4..5').operations).toHaveLength(3);
-    expect(() => madeHistory('put! a 0..1', 'append? a 2..3')).toThrow('values of writes are unique');
+    expect(() => madeHistory('put! a 0..1', 'append? a 2..3')).toThrow('written values must be unique');
   });
 });

@@ -1,6 +1,6 @@
 /**
- * The search of Wing and Gong with Lowe's just-in-time linearization and his cache of states, as in porcupine and
- * knossos: it knows nothing of what makes registers easy, and so can judge a checker that does.
+ * The search of Wing and Gong with Lowe's just-in-time linearization and state cache, as in porcupine and
+ * knossos. It uses no register-specific shortcuts, so it is an independent reference for our checker.
  */
 import type { Operation } from '../src/history/history-line.js';
 
@@ -12,7 +12,7 @@ interface Step {
 
 export type SearchVerdict = 'linearizable' | 'not linearizable' | 'undecided';
 
-/** For operations of one key. Undecided after so many steps. */
+/** Checks the operations of one key. The result is undecided if the step limit is reached. */
 export function searchOrder(operations: readonly Operation[], stepsMax: number): SearchVerdict {
   const wanted = operations
     .filter(({ op, outcome }) => outcome === 'ok' || (outcome === 'unknown' && op !== 'get'))

@@ -1,4 +1,4 @@
-// The linearizability checker against slower ones on random histories, and against histories known to be right.
+// Compares the linearizability checker with slower ones on random histories, and runs it on valid ones.
 
 import { Seeded } from '@mendlog/core/conformance';
 import { describe, expect, test } from 'vitest';
@@ -18,13 +18,13 @@ const SMALL_HISTORIES = Number(process.env.MENDLOG_SIM_HISTORIES ?? 4000);
 const LONGER_HISTORIES = Math.ceil(SMALL_HISTORIES / 40);
 const STEPS_MAX = 20_000;
 
-/** Deletes are what needs the most care, so some histories have many of them. */
+/** Deletes are the hardest case, so some histories have many of them. */
 const MIXTURES = [
   ['put', 'put', 'get', 'get', 'get', 'delete'],
   ['put', 'get', 'get', 'delete', 'delete'],
 ] as const;
 
-/** Anything at all on one key, with times that often meet and gets of any value, written or not. */
+/** Random operations on one key, with frequent timestamp ties and gets of arbitrary values. */
 function anyOperations(random: Seeded): Operation[] {
   const count = 1 + random.below(7);
   const times = 2 + random.below(12);
@@ -44,7 +44,7 @@ function operationsOf(lines: readonly HistoryLine[]): readonly Operation[] {
   return historyOf(lines).operations;
 }
 
-/** With what some gets returned exchanged. */
+/** Changes the results of some gets. */
 function disturbed(random: Seeded, operations: readonly Operation[]): Operation[] {
   const values = [null, ...operations.flatMap(({ op, value }) => (op === 'put' ? [value] : []))];
   return operations.map((operation) =>
@@ -52,7 +52,7 @@ function disturbed(random: Seeded, operations: readonly Operation[]): Operation[
   );
 }
 
-/** What a linearization is, checked one by one. */
+/** Checks an order against the definition of a linearization. */
 function expectLinearization(operations: readonly Operation[]): void {
   const intervals = intervalsOf(operations);
   const { order } = orderRegister(intervals);
@@ -65,7 +65,7 @@ function expectLinearization(operations: readonly Operation[]): void {
   for (const { operation, start, end } of order) {
     if (operation.op === 'get') expect(operation.value, replay).toBe(value);
     else value = operation.value;
-    // None before it in the order started only after it had ended.
+    // No earlier operation in the order started after this one ended.
     expect(end, replay).toBeGreaterThanOrEqual(latestStart);
     latestStart = Math.max(latestStart, start);
   }
@@ -139,7 +139,7 @@ describe('linearizable', () => {
     },
   );
 
-  test(`linearizable: a right history with one get changed to an older value is refused (SPEC I3; seed=${seed})`, () => {
+  test(`linearizable: a valid history with one get changed to an older value is rejected (SPEC I3; seed=${seed})`, () => {
     const random = new Seeded(seed);
     for (let round = 0; round < 50; round++) {
       const options = {

@@ -1,4 +1,4 @@
-// Linearizability, by histories that are known to be right or wrong, and by what is said of the wrong ones.
+// The linearizability checker on known valid and invalid histories, and its explanations.
 import { describe, expect, test } from 'vitest';
 import { VIOLATIONS_KEPT_MAX } from '../src/checkers/check-report.js';
 import { describeReport } from '../src/checkers/describe-report.js';
@@ -131,7 +131,7 @@ const BAD: readonly (readonly [what: string, core: number, ...operations: string
     'get - 8..9',
   ],
   [
-    'absence and presence by turns, with one delete',
+    'alternating absence and presence, with one delete',
     7,
     'put a 0..9',
     'put b 0..9',
@@ -144,7 +144,7 @@ const BAD: readonly (readonly [what: string, core: number, ...operations: string
   ['a delete that starts after the get of nothing', 2, 'put a 0..1', 'get - 2..3', 'delete 4..5'],
 ];
 
-describe('linearizable: histories that are right (SPEC I3)', () => {
+describe('linearizable: valid histories (SPEC I3)', () => {
   for (const [what, ...operations] of GOOD) {
     test(`linearizable: ${what}`, () => {
       expect(checkLinearizable(madeHistory(...operations))).toMatchObject({
@@ -157,7 +157,7 @@ describe('linearizable: histories that are right (SPEC I3)', () => {
   }
 });
 
-describe('linearizable: histories that are wrong (SPEC I3)', () => {
+describe('linearizable: invalid histories (SPEC I3)', () => {
   for (const [what, core, ...operations] of BAD) {
     test(`linearizable: ${what}`, () => {
       const { violationCount, violations } = checkLinearizable(madeHistory(...operations));
@@ -168,7 +168,7 @@ describe('linearizable: histories that are wrong (SPEC I3)', () => {
 });
 
 describe('linearizable: explanations', () => {
-  test('linearizable: a violation among much else names its key, its operations and how far all was well', () => {
+  test('linearizable: a violation in a long history reports its key, operations and valid prefix', () => {
     const turns = Array.from({ length: 200 }, (_, i) => [
       `put v${i} ${i * 10}..${i * 10 + 2}`,
       `get v${i} ${i * 10 + 4}..${i * 10 + 6}`,
@@ -193,11 +193,9 @@ describe('linearizable: explanations', () => {
 
   test('linearizable: a value without a write says whether a write of it failed', () => {
     const message = (...lines: string[]) => checkLinearizable(madeHistory(...lines)).violations[0]?.message;
-    expect(message('put! a 0..1', 'get a 2..3')).toBe(
-      'a get returned a value that only a write that failed was to write',
-    );
+    expect(message('put! a 0..1', 'get a 2..3')).toBe('a get returned the value of a failed write');
     expect(message('put a 0..1', 'get z 2..3')).toBe(
-      'a get returned a value that no write of the key had begun to write',
+      'a get returned a value that had not been written to the key',
     );
   });
 
@@ -211,7 +209,7 @@ describe('linearizable: explanations', () => {
   });
 
   test('linearizable: a contradiction of many operations is shown in part', () => {
-    // Each get of nothing takes a delete of its own, and there is one too few.
+    // Each get that finds nothing needs its own delete, and one is missing.
     const puts = Array.from({ length: 20 }, (_, i) => [
       `put v${i} ${i * 10}..${i * 10 + 1}`,
       `get - ${i * 10 + 3}..${i * 10 + 4}`,

@@ -1,8 +1,8 @@
 /**
- * Histories in shorthand, one operation of key k a line, each of a client of its own unless said otherwise:
+ * Shorthand for histories: one operation per line, by default on key k and from a separate client:
  *
- *   put a 0..10       acknowledged                put? a 0..10     of unknown outcome, told at 10
- *   put! a 0..10      failed                      put? a 0..       of unknown outcome, never told
+ *   put a 0..10       acknowledged                put? a 0..10     unknown outcome, returned at 10
+ *   put! a 0..10      failed                      put? a 0..       unknown outcome, never returned
  *   get a 0..10       returned a                  get - 0..10      returned absent
  *   delete 0..10                                  append a 0..10 @7 #3   at version 7, by client 3
  */
@@ -19,7 +19,7 @@ export function versionAt(counter: number): Version {
   return { counter, origin: '0000000000001' };
 }
 
-/** A version with the same counter, of another origin. */
+/** Returns a version with the same counter and a different origin. */
 export function twinOf(version: Version): Version {
   const twin = versionAfter(version);
   if (twin === undefined) throw new TypeError('there is none above the highest');
@@ -49,12 +49,12 @@ export function madeHistory(...lines: readonly (string | HistoryLine)[]): Histor
   return historyOf(lines.map((line, index) => (typeof line === 'string' ? operationOf(line, index) : line)));
 }
 
-/** An acknowledged trim from 10 to 20, unless said otherwise. */
+/** Returns a trim, by default acknowledged and running from 10 to 20. */
 export function trimOf(fields: Partial<Trim>): Trim {
   return { op: 'trim', partition: 'p1', to: null, start: 10, end: 20, outcome: 'ok', ...fields };
 }
 
-/** A final line of `a@1` and the like. */
+/** Builds a final line from records such as `a@1`. */
 export function finalOf(...records: readonly string[]): FinalRead {
   return {
     op: 'final',

@@ -1,4 +1,4 @@
-// The judge of scans: what it accepts, and each way in which a scan can be wrong.
+// The scan checker: valid scans, and each kind of violation.
 import type { Version } from '@mendlog/core';
 import { describe, expect, test } from 'vitest';
 import { ScanJudge, type ScannedRecord } from '../src/checkers/scan-judge.js';
@@ -18,7 +18,7 @@ const WHOLE = { isWhole: true, isOnePage: true };
 const IN_PAGES = { isWhole: true, isOnePage: false };
 const PART = { isWhole: false, isOnePage: true };
 
-class Told extends ScanJudge {
+class TestJudge extends ScanJudge {
   begun(key: string | null, value: string | null, isRetried = true): void {
     this.issue('p', { key, value, isRetried });
   }
@@ -32,15 +32,15 @@ class Told extends ScanJudge {
     this.judge(this.begin('p', undefined), records, WHOLE);
   }
 
-  /** The first words of what was found. */
+  /** The violation messages. */
   get found(): string[] {
     return this.reports().flatMap(({ violations }) => violations.map(({ message }) => message));
   }
 }
 
 describe('scan judge', () => {
-  test('scan judge: a scan with all that was acknowledged is right, and one may show what is not yet', () => {
-    const judge = new Told();
+  test('scan judge: a scan with all acknowledged writes is valid, with or without pending ones', () => {
+    const judge = new TestJudge();
     judge.acknowledged(null, 'x', 1);
     judge.acknowledged('k', 'y', 2);
     judge.acknowledged('d', 'z', 3);
@@ -53,18 +53,18 @@ describe('scan judge', () => {
   });
 
   test('scan judge: an append that was acknowledged before is missing, or at another version', () => {
-    const judge = new Told();
+    const judge = new TestJudge();
     judge.acknowledged(null, 'x', 1);
     judge.scan([]);
     judge.scan([append('x', 2)]);
     expect(judge.found).toEqual([
-      expect.stringMatching(/^a scan lacks x, acknowledged before at 1-/),
-      expect.stringMatching(/^a scan has x at 2-.*, acknowledged at 1-/),
+      expect.stringMatching(/^a scan missed x, acknowledged earlier at 1-/),
+      expect.stringMatching(/^a scan returned x at 2-.*, acknowledged at 1-/),
     ]);
   });
 
-  test('scan judge: what is acknowledged while the scan runs may be missing', () => {
-    const judge = new Told();
+  test('scan judge: writes acknowledged during the scan may be missing', () => {
+    const judge = new TestJudge();
     const start = judge.begin('p', undefined);
     judge.acknowledged(null, 'x', 1);
     judge.acknowledged('k', 'y', 2);
@@ -72,18 +72,18 @@ describe('scan judge', () => {
     expect(judge.found).toEqual([]);
   });
 
-  test('scan judge: a part is judged by what lies in it', () => {
-    const judge = new Told();
+  test('scan judge: a partial scan is checked only within its range', () => {
+    const judge = new TestJudge();
     for (let i = 1; i <= 5; i++) judge.acknowledged(null, `x${i}`, i);
     const from = judge.recent('p', 4);
     judge.judge(judge.begin('p', from), [append('x2', 2), append('x3', 3)], PART);
     expect(judge.found).toEqual([]);
     judge.judge(judge.begin('p', from), [append('x2', 2), append('x4', 4)], PART);
-    expect(judge.found).toEqual([expect.stringMatching(/^a scan lacks x3/)]);
+    expect(judge.found).toEqual([expect.stringMatching(/^a scan missed x3/)]);
   });
 
   test('scan judge: a record of a key is older than what was acknowledged, or is missing', () => {
-    const judge = new Told();
+    const judge = new TestJudge();
     judge.acknowledged('k', 'old', 1);
     judge.acknowledged('k', 'new', 2);
     judge.scan([record('k', 'old', 1)]);
@@ -91,14 +91,14 @@ describe('scan judge', () => {
     judge.acknowledged('k', null, 3);
     judge.scan([record('k', 'new', 2)]);
     expect(judge.found).toEqual([
-      expect.stringMatching(/^a scan has old at 1-.*, replaced before at 2-/),
-      'a scan lacks a record of this key, put before at 2-0000000000001',
-      expect.stringMatching(/^a scan has new at 2-.*, deleted before at 3-/),
+      expect.stringMatching(/^a scan returned old at 1-.*, replaced earlier at 2-/),
+      'a scan missed this key, written earlier at 2-0000000000001',
+      expect.stringMatching(/^a scan returned new at 2-.*, deleted earlier at 3-/),
     ]);
   });
 
-  test('scan judge: a delete of unknown outcome explains that nothing is there, a refused one does not', () => {
-    const judge = new Told();
+  test('scan judge: a delete of unknown outcome explains a missing key, a rejected one does not', () => {
+    const judge = new TestJudge();
     judge.acknowledged('k', 'x', 1);
     judge.begun('k', null);
     judge.end('p', { key: 'k', value: null }, 'fail');
@@ -110,8 +110,8 @@ describe('scan judge', () => {
     expect(judge.found).toHaveLength(1);
   });
 
-  test('scan judge: two records of a key are wrong where the newer one was there before', () => {
-    const judge = new Told();
+  test('scan judge: two records of a key are a violation if the newer one was already acknowledged', () => {
+    const judge = new TestJudge();
     judge.acknowledged('k', 'old', 1);
     const start = judge.begin('p', undefined);
     judge.acknowledged('k', 'new', 2);
@@ -119,77 +119,79 @@ describe('scan judge', () => {
     judge.judge(start, both, WHOLE);
     expect(judge.found).toEqual([]);
     judge.scan(both);
-    expect(judge.found).toEqual([expect.stringMatching(/^a scan shows old at 1-.* and new at 2-/)]);
+    expect(judge.found).toEqual([expect.stringMatching(/^a scan returned old at 1-.* and new at 2-/)]);
   });
 
   test('scan judge: an append is shown twice, and versions fall', () => {
-    const judge = new Told();
+    const judge = new TestJudge();
     judge.acknowledged(null, 'x', 2);
     judge.scan([append('x', 1), append('x', 2)]);
     judge.acknowledged(null, 'y', 3);
     judge.scan([append('y', 3), append('x', 2)]);
     expect(judge.found).toEqual([
-      expect.stringMatching(/^a scan shows x at 1-.* and x at 2-/),
-      expect.stringMatching(/^a scan shows 2-.* after 3-/),
+      expect.stringMatching(/^a scan returned x at 1-.* and x at 2-/),
+      expect.stringMatching(/^a scan returned 2-.* after 3-/),
     ]);
   });
 
-  test('scan judge: what a scan has shown is gone in a later one, also where nobody has acknowledged it', () => {
-    const judge = new Told();
+  test('scan judge: a record that disappears between scans is a violation, even if unacknowledged', () => {
+    const judge = new TestJudge();
     judge.begun(null, 'x');
     judge.scan([append('x', 1)]);
     judge.scan([]);
-    expect(judge.found).toEqual(['a scan lacks x, which an earlier one has shown']);
-    // Another attempt of it may have taken its place.
+    expect(judge.found).toEqual(['a scan missed x, which an earlier scan returned']);
+    // A retry may have replaced it.
     judge.scan([append('x', 2)]);
     expect(judge.found).toHaveLength(1);
   });
 
-  test('scan judge: what was refused is shown, before or after, or what nobody wrote', () => {
-    const judge = new Told();
+  test('scan judge: returning a rejected or never-written record is a violation', () => {
+    const judge = new TestJudge();
     judge.begun(null, 'x');
     judge.scan([append('x', 1)]);
     judge.end('p', { key: null, value: 'x' }, 'fail');
     judge.scan([append('x', 1)]);
     judge.scan([append('x', 1), append('strange', 2)]);
     expect(judge.found).toEqual([
-      'x was refused, and a scan has shown it before',
-      expect.stringMatching(/^a scan shows x at 1-.*, which was refused/),
-      expect.stringMatching(/^a scan shows x at 1-.*, which was refused/),
-      expect.stringMatching(/^a scan shows strange at 2-.*, which nobody wrote/),
+      'x was rejected after a scan had returned it',
+      expect.stringMatching(/^a scan returned x at 1-.*, which was rejected/),
+      expect.stringMatching(/^a scan returned x at 1-.*, which was rejected/),
+      expect.stringMatching(/^a scan returned strange at 2-.*, which was never written/),
     ]);
   });
 
   test('scan judge: several pages may miss a key or an append that is written meanwhile, one page may not', () => {
-    const judge = new Told();
+    const judge = new TestJudge();
     judge.acknowledged('k', 'old', 1);
     judge.begun('k', 'new');
     judge.judge(judge.begin('p', undefined), [], IN_PAGES);
     expect(judge.found).toEqual([]);
     judge.scan([]);
-    expect(judge.found).toEqual(['a scan lacks a record of this key, put before at 1-0000000000001']);
+    expect(judge.found).toEqual(['a scan missed this key, written earlier at 1-0000000000001']);
     judge.end('p', { key: 'k', value: 'new' }, 'fail');
     judge.judge(judge.begin('p', undefined), [], IN_PAGES);
     expect(judge.found).toHaveLength(2);
 
-    const appends = new Told();
+    const appends = new TestJudge();
     appends.begun(null, 'retried');
     appends.begun(null, 'once', false);
     appends.scan([append('retried', 1), append('once', 2)]);
     appends.judge(appends.begin('p', undefined), [], IN_PAGES);
-    expect(appends.found).toEqual(['a scan lacks once, which an earlier one has shown']);
+    expect(appends.found).toEqual(['a scan missed once, which an earlier scan returned']);
     appends.acknowledge('p', { key: null, value: 'retried', version: at(1) });
     appends.judge(appends.begin('p', undefined), [append('once', 2)], IN_PAGES);
     expect(appends.found.slice(1)).not.toEqual([]);
   });
 
-  test('scan judge: in pages too nothing is shown that was replaced before, and two of a key only if it was not', () => {
-    const judge = new Told();
+  test('scan judge: a multi-page scan may return a replaced record only if the replacement was pending', () => {
+    const judge = new TestJudge();
     judge.acknowledged('k', 'old', 1);
     judge.acknowledged('k', 'new', 2);
     judge.begun('k', 'newer');
     judge.judge(judge.begin('p', undefined), [record('k', 'old', 1)], IN_PAGES);
-    expect(judge.found).toEqual([expect.stringMatching(/^a scan has old at 1-.*, replaced before at 2-/)]);
+    expect(judge.found).toEqual([
+      expect.stringMatching(/^a scan returned old at 1-.*, replaced earlier at 2-/),
+    ]);
     judge.judge(judge.begin('p', undefined), [record('k', 'new', 2), record('k', 'newer', 3)], IN_PAGES);
     expect(judge.found).toHaveLength(1);
   });

@@ -11,7 +11,7 @@ export interface SimulatedOptions {
   readonly operations: number;
   readonly clients: number;
   readonly keys: number;
-  /** In a hundred writes. */
+  /** Percentage of writes. */
   readonly unknownPercent: number;
   readonly appendPercent: number;
   readonly deletePercent: number;
@@ -32,7 +32,7 @@ export function simulatedHistory(random: Seeded, options: SimulatedOptions): His
   const planned = Array.from({ length: options.operations }, (_, index) => {
     const client = index % options.clients;
     const operation = plan(random, options, { client, index, at: clocks[client] ?? 0 });
-    // A client goes on after its operation; one whose outcome never comes gives up on it.
+    // A client continues after its operation ends, or gives up if no response arrives.
     clocks[client] = (operation.end ?? operation.start + DURATION_MAX) + 1 + random.below(50);
     return operation;
   });

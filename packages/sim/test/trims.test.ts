@@ -1,4 +1,4 @@
-// Trims and drops: what they took is no loss, what lay above them is, and what they took does not come back.
+// Trims and drops: removed records do not count as lost and must not reappear. Later records must survive.
 import { describe, expect, test } from 'vitest';
 import { checkExactlyOnce } from '../src/checkers/appends.js';
 import { checkTrimmed } from '../src/checkers/trims.js';
@@ -14,14 +14,14 @@ describe('exactly-once append over trims (SPEC I9)', () => {
     ['before the end of a drop of unknown outcome', trimOf({ outcome: 'unknown', end: 30 }), 0],
     ['before such a drop, which never ended', trimOf({ outcome: 'unknown', end: null }), 0],
     ['after the end of a drop of unknown outcome', trimOf({ outcome: 'unknown', end: 29 }), 1],
-  ])('exactly-once append: one that is gone (%s)', (_, trim, violationCount) => {
+  ])('exactly-once append: a missing append (%s)', (_, trim, violationCount) => {
     const history = madeHistory('append a 30..31 @5', trim, finalOf());
     expect(checkExactlyOnce(history)).toMatchObject({ checked: 1, violationCount });
   });
 
-  test('exactly-once append: one that was trimmed may not be there at another version', () => {
+  test('exactly-once append: a trimmed append must not appear at another version', () => {
     const history = madeHistory('append a 0..1 @5', trimOf({ to: 5 }), finalOf('a@7'));
-    expect(checkExactlyOnce(history).violations[0]?.message).toMatch(/^an acknowledged append is at 7-/);
+    expect(checkExactlyOnce(history).violations[0]?.message).toMatch(/^an acknowledged append moved to 7-/);
   });
 });
 
@@ -30,12 +30,12 @@ describe('trimmed records stay away (SPEC I5)', () => {
     ['above the trim', trimOf({ to: 4 }), 0],
     ['at it', trimOf({ to: 5 }), 1],
     ['at one of unknown outcome', trimOf({ to: 5, outcome: 'unknown' }), 0],
-  ])('trimmed records stay away: what a final read has (%s)', (_, trim, violationCount) => {
+  ])('trimmed records stay away: a record in the final read (%s)', (_, trim, violationCount) => {
     const history = madeHistory('append a 0..1 @5', trim, finalOf('a@5'));
     expect(checkTrimmed(history)).toMatchObject({ invariant: 'I5', checked: 1, violationCount });
   });
 
-  test('trimmed records stay away: a partition without a final read cannot be judged', () => {
+  test('trimmed records stay away: a partition without a final read is unchecked', () => {
     expect(checkTrimmed(madeHistory(trimOf({ to: 5 })))).toMatchObject({ checked: 0, unchecked: 1 });
   });
 });

@@ -1,4 +1,4 @@
-// What versions show: two records under one, reads that go back, and writes against their order in real time.
+// Version checks: duplicate versions, non-monotonic reads, and writes that contradict real-time order.
 import { expect, test } from 'vitest';
 import {
   checkMonotonicReads,
@@ -10,7 +10,7 @@ import { finalOf, madeHistory, operationOf, twinOf, versionAt } from './made-ope
 
 const inPartition = (text: string, partition: string) => ({ ...operationOf(text), partition });
 
-test('unique versions: one record may be told of many times (SPEC I6)', () => {
+test('unique versions: one record may be observed many times (SPEC I6)', () => {
   const history = madeHistory(
     'put a 0..1 @1',
     'get a 2..3 @1',
@@ -101,7 +101,7 @@ test('reads after writes: a get that starts after an acknowledgement returns no 
   ]);
 });
 
-test('order of writes: writes that overlap, failed ones and other partitions are free (SPEC I3)', () => {
+test('order of writes: writes that overlap, failed ones and other partitions are unconstrained (SPEC I3)', () => {
   const history = madeHistory(
     'put b 0..5 @2',
     'put a 5..6 @1 in x',

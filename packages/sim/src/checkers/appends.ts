@@ -1,14 +1,14 @@
 /**
- * The checks of appends.
+ * Append checks.
  *
- *   I9   exactly-once append  every acknowledged append is in the final read once, at the version of its
- *                             acknowledgement, unless a trim may have taken it; one of unknown outcome is there at most
- *                             once, one that failed never, and nothing is there that nobody appended
- *   I10  session order        the appends of one client to a partition, awaited one after another, have ascending
- *                             versions, one of unknown outcome that was found included; and the final read has
- *                             them in the order of their versions
+ *   I9   exactly-once append  every acknowledged append appears once in the final read, at its acknowledged
+ *                             version, unless a trim may have removed it; an append with an unknown outcome
+ *                             appears at most once, a failed one never, and no other record appears
+ *   I10  session order        a client's sequential appends to a partition have ascending versions, including
+ *                             those with an unknown outcome that the final read found; the final read is
+ *                             sorted by version
  *
- * That appends of different clients, and puts among them, are ordered in real time is a check of versions.ts.
+ * versions.ts checks real-time order across clients, including puts.
  */
 import { compareVersions, formatVersion, type Version } from '@mendlog/core';
 import type { History } from '../history/history.js';
@@ -22,20 +22,20 @@ import { appendsWithVersions, judgeOrder } from './version-order.js';
 export function checkExactlyOnce(history: History): CheckReport {
   const builder = new ReportBuilder('I9', 'exactly-once append');
   const appends = history.operations.filter(({ op }) => op === 'append');
-  const judged = appends.filter(({ partition }) => history.finals.has(partition));
-  builder.checked = judged.length;
-  builder.unchecked = appends.length - judged.length;
+  const checkable = appends.filter(({ partition }) => history.finals.has(partition));
+  builder.checked = checkable.length;
+  builder.unchecked = appends.length - checkable.length;
   const byPartition = new Map(
-    groupsOf(judged, ({ partition }) => partition).map((group) => [group[0]?.partition ?? '', group]),
+    groupsOf(checkable, ({ partition }) => partition).map((group) => [group[0]?.partition ?? '', group]),
   );
   for (const final of history.finals.values()) {
     const trims = history.trims.filter(({ partition }) => partition === final.partition);
-    judgeFinal(builder, final, { appends: byPartition.get(final.partition) ?? [], trims });
+    checkFinalRead(builder, final, { appends: byPartition.get(final.partition) ?? [], trims });
   }
   return builder.report();
 }
 
-function judgeFinal(
+function checkFinalRead(
   builder: ReportBuilder,
   final: FinalRead,
   { appends, trims }: { readonly appends: readonly Operation[]; readonly trims: readonly Trim[] },
@@ -50,26 +50,30 @@ function judgeFinal(
   for (const append of appends) {
     const versions = versionsOf.get(append.value ?? '') ?? [];
     versionsOf.delete(append.value ?? '');
-    const wrong = wrongOf(append, versions, trims);
-    if (wrong === undefined) continue;
-    const message = `${wrong}: ${describeOperation(append)}`;
+    const problem = findProblem(append, versions, trims);
+    if (problem === undefined) continue;
+    const message = `${problem}: ${describeOperation(append)}`;
     builder.found(() => ({ partition, key: null, message, operations: [append] }));
   }
   for (const [value, versions] of versionsOf) {
-    const message = `${describeValue(value)}, at ${listed(versions)}, was appended by nobody`;
+    const message = `${describeValue(value)}, at ${listed(versions)}, was never appended`;
     builder.found(() => ({ partition, key: null, message, operations: [] }));
   }
 }
 
-function wrongOf(append: Operation, found: readonly Version[], trims: readonly Trim[]): string | undefined {
+function findProblem(
+  append: Operation,
+  found: readonly Version[],
+  trims: readonly Trim[],
+): string | undefined {
   const { outcome, version } = append;
-  if (found.length > 1) return `an append is there ${found.length} times, at ${listed(found)}`;
+  if (found.length > 1) return `an append appears ${found.length} times, at ${listed(found)}`;
   const [only] = found;
-  if (outcome === 'fail') return only && `an append that failed is there, at ${listed(found)}`;
+  if (outcome === 'fail') return only && `a failed append appears at ${listed(found)}`;
   if (outcome === 'unknown' || version === null) return undefined;
   if (only === undefined)
     return trims.some((trim) => mayHaveTaken(trim, append)) ? undefined : 'an acknowledged append is lost';
-  if (compareVersions(only, version) !== 0) return `an acknowledged append is at ${listed(found)}`;
+  if (compareVersions(only, version) !== 0) return `an acknowledged append moved to ${listed(found)}`;
   return undefined;
 }
 
@@ -91,7 +95,7 @@ export function checkSessionOrder(history: History): CheckReport {
   for (const { partition, records } of history.finals.values()) {
     for (const [index, { version }] of records.entries()) {
       const before = records[index - 1];
-      // Two records with one version are for I6 and I9 to judge.
+      // Duplicate versions are reported by I6 and I9.
       if (before === undefined || compareVersions(before.version, version) <= 0) continue;
       const message = `the final read has ${formatVersion(before.version)} before ${formatVersion(version)}`;
       builder.found(() => ({ partition, key: null, message, operations: [] }));

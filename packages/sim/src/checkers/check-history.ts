@@ -1,4 +1,4 @@
-/** All checks of a history, in the order of the invariants. */
+/** Runs every history check. */
 import type { History } from '../history/history.js';
 import { checkExactlyOnce, checkSessionOrder } from './appends.js';
 import type { CheckReport } from './check-report.js';

@@ -1,38 +1,38 @@
 /**
- * What every check returns: which invariant it is of, how much it judged, and what it found. Violations are counted
- * all and kept up to a bound, since a broken cluster breaks the same promise thousands of times.
+ * The result of a check: its invariant, how much it checked and the violations it found. All violations are
+ * counted but only the first few are kept, because a broken cluster violates an invariant thousands of times.
  */
 import { formatVersion } from '@mendlog/core';
 import type { Operation } from '../history/history-line.js';
 
-/** Of docs/internals/testing.md. */
+/** The invariants are defined in docs/internals/testing.md. */
 export type Invariant = 'I3' | 'I4' | 'I5' | 'I6' | 'I9' | 'I10';
 
 export interface Violation {
   readonly partition: string;
-  /** Null where it is not about one key. */
+  /** Null if the violation does not concern a single key. */
   readonly key: string | null;
-  /** What is wrong, in one sentence. */
+  /** A one-sentence description. */
   readonly message: string;
-  /** The operations that cannot all be as they are. */
+  /** The conflicting operations. */
   readonly operations: readonly Operation[];
 }
 
 export interface CheckReport<Found extends Violation = Violation> {
   readonly invariant: Invariant;
   readonly check: string;
-  /** Operations, or records of final lines, that were judged. */
+  /** The number of operations or final-read records checked. */
   readonly checked: number;
-  /** Operations that could not be judged, since what they are judged by is not in the history. */
+  /** The number of operations skipped because the history lacks the data to check them. */
   readonly unchecked: number;
   readonly violationCount: number;
-  /** The first ones. */
+  /** The first VIOLATIONS_KEPT_MAX violations. */
   readonly violations: readonly Found[];
 }
 
 export const VIOLATIONS_KEPT_MAX = 10;
 
-/** Gathers the violations of one check. */
+/** Collects the violations of one check. */
 export class ReportBuilder<Found extends Violation = Violation> {
   readonly #invariant: Invariant;
   readonly #check: string;
@@ -46,7 +46,7 @@ export class ReportBuilder<Found extends Violation = Violation> {
     this.#check = check;
   }
 
-  /** `violation` makes it where it is kept: an explanation may be dear. */
+  /** Calls `violation` only if the result is kept, because explaining one can be expensive. */
   found(violation: () => Found): void {
     this.#count += 1;
     if (this.#kept.length < VIOLATIONS_KEPT_MAX) this.#kept.push(violation());
@@ -71,7 +71,7 @@ export function describeValue(value: string | null): string {
   return JSON.stringify(value.length > VALUE_SHOWN_MAX ? `${value.slice(0, VALUE_SHOWN_MAX)}…` : value);
 }
 
-/** An operation in one line. */
+/** Formats an operation as one line. */
 export function describeOperation(operation: Operation): string {
   const { client, op, key, value, version, start, end, outcome } = operation;
   const what = op === 'get' && outcome === 'ok' ? ` -> ${describeValue(value)}` : '';

@@ -1,4 +1,4 @@
-/** A report as lines of text, short enough to be read whatever was found. */
+/** Formats a report as lines of text, with bounded length. */
 import { type CheckReport, describeOperation, type Violation } from './check-report.js';
 
 const OPERATIONS_SHOWN_MAX = 12;

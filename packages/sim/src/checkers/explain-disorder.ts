@@ -1,31 +1,31 @@
 /**
- * Makes of a history of one register that no order explains something a person can read: how far it could be
- * explained, and the fewest operations that contradict each other.
+ * Explains a non-linearizable register history: finds its longest linearizable prefix and a minimal set of
+ * conflicting operations.
  *
- * A linearizable history stays so without some of its gets, without a put and all gets of its value, without a
- * delete that nobody saw, and without all deletes and all gets that found nothing. So these are left out, large
- * pieces first (delta debugging, Zeller and Hildebrandt, IEEE TSE 2002), as long as what stays has no order: it is
- * evidence by itself.
+ * A linearizable history stays linearizable after removing any gets, a put with all gets of its value, an
+ * unobserved delete, or all deletes with all gets that found nothing. These are removed, largest chunks first
+ * (delta debugging, Zeller and Hildebrandt, IEEE TSE 2002), as long as the rest is still not linearizable, so
+ * the result is a counterexample by itself.
  */
 import type { Operation } from '../history/history-line.js';
 import { orderRegister } from './register-order.js';
 import type { Interval } from './register-units.js';
 
 export interface Disorder {
-  /** The operation at whose end the history became one that no order explains. */
+  /** The operation whose completion made the history non-linearizable. */
   readonly broken: Operation;
-  /** A linearization of everything until then. */
+  /** A linearization of the history up to that point. */
   readonly prefix: readonly Operation[];
-  /** The fewest operations found that contradict each other, by their starts. */
+  /** The smallest set of conflicting operations found, sorted by start time. */
   readonly core: readonly Operation[];
 }
 
-/** How many shorter histories are tried, at most, before the shortest so far is taken. */
+/** The maximum number of shrinking attempts. */
 const TRIALS_MAX = 2000;
 
 export function explainDisorder(intervals: readonly Interval[]): Disorder {
   const ended = intervals.filter(({ end }) => Number.isFinite(end)).sort((a, b) => a.end - b.end);
-  // Whatever has an order had one at every moment before, so the moment can be found by halves.
+  // Every prefix of a linearizable history is linearizable, so binary search finds the first failure.
   let [fine, broken] = [-1, ended.length - 1];
   while (broken - fine > 1) {
     const middle = (fine + broken) >> 1;
@@ -45,7 +45,7 @@ export function explainDisorder(intervals: readonly Interval[]): Disorder {
   };
 }
 
-/** What was known at the end of this one: what had not ended had an unknown outcome, and a get returned nothing. */
+/** The history as of the end of `last`: pending writes have an unknown outcome, pending gets are dropped. */
 function seenUntil(intervals: readonly Interval[], last: Interval | undefined): Interval[] {
   const until = last?.end ?? -1;
   return intervals
@@ -55,7 +55,7 @@ function seenUntil(intervals: readonly Interval[], last: Interval | undefined): 
 
 function fewest(intervals: readonly Interval[]): Interval[] {
   const trials = { left: TRIALS_MAX };
-  /** The fewest of these parts that, with the rest, still have no order. */
+  /** Shrinks `parts` while they and `rest` remain non-linearizable. */
   const kept = (parts: readonly Interval[][], rest: readonly Interval[] = []) => {
     const disordered = (some: readonly Interval[][]) =>
       !orderRegister([...rest, ...some.flat()]).linearizable;
@@ -74,11 +74,11 @@ function fewest(intervals: readonly Interval[]): Interval[] {
     alone(fewerGets.filter(isUnseen)),
     fewerGets.filter((interval) => !isUnseen(interval)),
   );
-  // Puts whose gets are gone, too.
+  // Also remove puts whose gets have been removed.
   return kept(byValue(fewerDeletes));
 }
 
-/** Where no get can have seen the effect of a delete, it is a write that nobody read. */
+/** Whether any get may have observed this delete. */
 function mayBeSeen(removal: Interval, among: readonly Interval[]): boolean {
   const puts = among.filter(({ operation, start }) => operation.op === 'put' && start > removal.end);
   const overwritten = puts.reduce((least, { end }) => Math.min(least, end), Number.POSITIVE_INFINITY);
@@ -88,7 +88,7 @@ function mayBeSeen(removal: Interval, among: readonly Interval[]): boolean {
   );
 }
 
-/** Operations that stand or fall together. */
+/** Groups operations by value. A group is kept or removed as a whole. */
 function byValue(intervals: readonly Interval[]): Interval[][] {
   const parts = new Map<string | null, Interval[]>();
   for (const interval of intervals) {
@@ -100,7 +100,7 @@ function byValue(intervals: readonly Interval[]): Interval[][] {
   return [...parts.values()];
 }
 
-/** Leaves out what it can while `holds` still does of the rest: halves, quarters, down to single parts. */
+/** Removes halves, then quarters, down to single parts, as long as `holds` is true of the rest. */
 function fewestParts<Part>(
   parts: readonly Part[],
   holds: (kept: readonly Part[]) => boolean,

@@ -1,7 +1,7 @@
-/** What is judged together: the operations of one key, of one partition, of one client. */
+/** Groups operations that are checked together: by key, partition or client. */
 import type { Operation } from '../history/history-line.js';
 
-/** In the order in which each group first occurs; `name` tells groups apart. */
+/** Groups items by `name`, in order of first occurrence. */
 export function groupsOf<Item>(items: readonly Item[], name: (item: Item) => string): Item[][] {
   const groups = new Map<string, Item[]>();
   for (const item of items) {
@@ -12,7 +12,7 @@ export function groupsOf<Item>(items: readonly Item[], name: (item: Item) => str
   return [...groups.values()];
 }
 
-/** A partition's name has no slash, so no two keys have one name. */
+/** The result is unique because partition names cannot contain a slash. */
 export function keyName({ partition, key }: Operation): string {
   return `${partition}/${key}`;
 }

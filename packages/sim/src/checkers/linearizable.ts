@@ -1,8 +1,8 @@
 /**
- * I3: the puts, gets and deletes of every key are those of a linearizable register.
+ * I3: the puts, gets and deletes of each key form a linearizable register.
  *
- * Linearizability is local (Herlihy and Wing, TOPLAS 1990): a history is linearizable where that of every object is.
- * So each key of each partition is judged by itself (Horn and Kroening's P-compositionality, FORTE 2015).
+ * Linearizability is local (Herlihy and Wing, TOPLAS 1990): a history is linearizable if each object's
+ * history is. So each key is checked separately (Horn and Kroening's P-compositionality, FORTE 2015).
  */
 import type { History } from '../history/history.js';
 import type { Operation } from '../history/history-line.js';
@@ -13,11 +13,11 @@ import { orderRegister } from './register-order.js';
 import { intervalsOf } from './register-units.js';
 
 export interface DisorderViolation extends Violation {
-  /** A linearization of the longest prefix that has one. */
+  /** A linearization of the longest linearizable prefix. */
   readonly prefix: readonly Operation[];
 }
 
-/** At most one violation a key. Keys are absent at first. */
+/** Reports at most one violation per key. Keys are initially absent. */
 export function checkLinearizable(history: History): CheckReport<DisorderViolation> {
   const builder = new ReportBuilder<DisorderViolation>('I3', 'linearizable registers');
   const keyed = history.operations.filter(({ op }) => op !== 'append');
@@ -52,10 +52,9 @@ interface Explained {
 function messageOf({ broken, prefix, core, failedValues }: Explained): string {
   const [only] = core;
   if (only !== undefined && core.length === 1) {
-    const wrote = failedValues.has(only.value)
-      ? 'only a write that failed was'
-      : 'no write of the key had begun';
-    return `a get returned a value that ${wrote} to write`;
+    return failedValues.has(only.value)
+      ? 'a get returned the value of a failed write'
+      : 'a get returned a value that had not been written to the key';
   }
   const before = `the ${prefix.length} operations that had ended before this one can be ordered`;
   return `no order explains these ${core.length} operations; ${before}: ${describeOperation(broken)}`;

@@ -1,29 +1,29 @@
 /**
- * The operations of one register, gathered into units that a linearization keeps together.
+ * Groups a register's operations into units that are contiguous in a linearization.
  *
- * Values of writes are unique, so a put and the gets that returned its value stand next to each other in every
- * linearization: after the next write nobody reads the value any more. They are one unit, a cluster as Gibbons and
- * Korach have it ("Testing Shared Memories", SIAM J. Comput. 1997). Deletes all write the same, absence, so a delete
- * and a get that found nothing are units of their own: any delete may explain any such get.
+ * Written values are unique, so a put and the gets that returned its value are adjacent in every
+ * linearization: the value cannot be read after the next write. They form one unit, which Gibbons and Korach
+ * call a cluster ("Testing Shared Memories", SIAM J. Comput. 1997). Each delete and each get that found
+ * nothing is a separate unit, because any delete may explain any such get.
  */
 import type { Operation } from '../history/history-line.js';
 import { groupsOf } from './groups.js';
 
-/** An operation that may have taken effect, and until when it must have. */
+/** An operation and the interval in which it may have taken effect. */
 export interface Interval {
   readonly operation: Operation;
   readonly start: number;
-  /** Infinity where the outcome is unknown: it takes effect at any time after its start, or never. */
+  /** Infinity if the outcome is unknown: the operation takes effect any time after its start, or never. */
   readonly end: number;
 }
 
 export interface Unit {
   readonly kind: 'put' | 'delete' | 'absence';
-  /** In an order that suits them: the write, then reads. */
+  /** In linearization order: the write, then the reads. */
   readonly members: readonly Interval[];
-  /** The first of its members to end has ended then: the unit stands before whatever starts after that. */
+  /** The earliest end of any member. The unit precedes everything that starts later. */
   readonly end: number;
-  /** The last of its members to start starts then: the unit stands after whatever ended before that. */
+  /** The latest start of any member. The unit follows everything that ended earlier. */
   readonly start: number;
 }
 
@@ -32,11 +32,11 @@ export interface RegisterUnits {
   readonly deletes: readonly Unit[];
   /** Gets that found nothing. */
   readonly absences: readonly Unit[];
-  /** Gets that no linearization can hold, with the put of their value if there is one. */
+  /** Gets that fit no linearization, each with the put of its value, if any. */
   readonly impossible: readonly Interval[];
 }
 
-/** What of these operations can have had an effect or was seen. */
+/** Returns the intervals of successful gets and of writes that may have taken effect. */
 export function intervalsOf(operations: readonly Operation[]): Interval[] {
   return operations
     .filter(({ op, outcome }) => (op === 'get' ? outcome === 'ok' : outcome !== 'fail'))
@@ -66,7 +66,7 @@ export function unitsOf(intervals: readonly Interval[]): RegisterUnits {
     readsOf.delete(put.operation.value);
     const tooEarly = reads.find(({ end }) => end < put.start);
     if (tooEarly !== undefined) impossible.push(put, tooEarly);
-    // One of unknown outcome that nobody saw constrains nothing: it may never have happened.
+    // An unobserved put with an unknown outcome adds no constraint: it may never have happened.
     else if (reads.length > 0 || put.end !== Number.POSITIVE_INFINITY) {
       puts.push(unitOf('put', [put, ...reads]));
     }
@@ -75,7 +75,7 @@ export function unitsOf(intervals: readonly Interval[]): RegisterUnits {
   return { puts, deletes, absences, impossible };
 }
 
-/** Reads of one unit are ordered by start, so that one that ended before another started stands before it. */
+/** Sorts the unit's reads by start time, which preserves their real-time order. */
 function unitOf(kind: Unit['kind'], members: readonly Interval[]): Unit {
   const [write, ...reads] = members;
   let end = Number.POSITIVE_INFINITY;

@@ -1,19 +1,19 @@
 /**
- * Judges scans while the run goes on, since a history has no place for them. A scan is read page by page, and pages
- * may be short, so it is no snapshot; what holds nevertheless:
+ * Checks scans during the run, because histories do not record them. A scan is read page by page and pages
+ * may be short, so it is not a snapshot. It still guarantees the following:
  *
- * - a scan has every write of its range that was acknowledged before it began, and nothing that was refused or that
- *   nobody wrote;
- * - what one scan has shown, a later one shows too, whoever reads: appends are never deleted here;
- * - a scan is in the order of versions, and shows two records of a key only where the newer one was not acknowledged
- *   when it began: it may have come between two pages.
+ * - a scan returns every write in its range that was acknowledged before it began, and no record that was
+ *   rejected or never written;
+ * - an append returned by one scan is returned by later scans of any client (appends are never deleted here);
+ * - a scan is sorted by version, and returns two records for a key only if the newer one was unacknowledged
+ *   when the scan began: it may have arrived between two pages.
  *
- * Each page asks a quorum of its own. Where a write of a key is under way on one replica alone, that replica no more
- * holds what the write replaces, and another quorum does not see the write: a scan of several pages may miss the key.
- * The same goes for an append that is sent again under its key, until it is acknowledged. One page misses neither.
+ * Each page reads from its own quorum. If an in-flight write has reached only one replica, that replica no
+ * longer holds the old record and another quorum does not see the new one, so a multi-page scan may miss the
+ * key. The same applies to a retried append until it is acknowledged. A single page misses neither.
  *
- * Time is the order in which the one process of all clients was told of things. Appends of unknown outcome may be
- * replaced by a later attempt of themselves, so they count by their value and not by their version.
+ * Time is the order of events in the one process that runs all clients. A retry may replace an append with an
+ * unknown outcome, so such appends are identified by value instead of by version.
  */
 import { compareVersions, formatVersion, type Version } from '@mendlog/core';
 import type { CheckReport } from './check-report.js';
@@ -26,20 +26,20 @@ export interface ScannedRecord {
   readonly value: string;
 }
 
-/** What a scan began with: it is judged by what was known then. */
+/** The state when a scan began, against which it is checked. */
 export interface ScanStart {
   readonly partition: string;
   readonly tick: number;
-  /** The first version of the range; undefined: all of it. */
+  /** The start of the range, or undefined for the whole partition. */
   readonly from: Acknowledged | undefined;
   /** By key, the highest acknowledged write before the scan. */
   readonly keys: ReadonlyMap<string, KeyWrite>;
 }
 
 export interface ScanExtent {
-  /** It went to the end of the partition. */
+  /** The scan reached the end of the partition. */
   readonly isWhole: boolean;
-  /** It is known to be the answer to one call. */
+  /** The scan is known to have come from a single response. */
   readonly isOnePage: boolean;
 }
 
@@ -55,11 +55,11 @@ export interface Acknowledged {
   readonly tick: number;
 }
 
-/** A write that begins; a delete has no value. */
+/** A write that is starting. A delete has no value. */
 export interface IssuedWrite {
   readonly key: string | null;
   readonly value: string | null;
-  /** It may be written anew until it is acknowledged, and take the place of itself. */
+  /** The write may be retried until it is acknowledged, replacing its earlier attempt. */
   readonly isRetried: boolean;
 }
 
@@ -69,27 +69,27 @@ interface Issued {
   readonly tick: number;
   outcome: 'pending' | 'ok' | 'fail' | 'unknown';
   acknowledgedTick: number | undefined;
-  /** When a scan that has ended had first shown it before it was acknowledged. */
+  /** When a completed scan first returned this write while it was unacknowledged. */
   shownTick: number | undefined;
 }
 
 interface KeyState {
   highest: KeyWrite | undefined;
   highestDelete: Version | undefined;
-  /** Writes of which the outcome is not known, now or for ever; and how many of them are deletes. */
+  /** The number of writes that are pending or have an unknown outcome, and of deletes among them. */
   open: number;
   openDeletes: number;
-  /** When a write of it began, or ended, last. */
+  /** When a write to this key last began or ended. */
   lastTick: number;
 }
 
 interface PartitionState {
-  /** In the order of versions. */
+  /** Sorted by version. */
   readonly appends: Acknowledged[];
   /** By value. */
   readonly issued: Map<string, Issued>;
   readonly keys: Map<string, KeyState>;
-  /** Values of appends that scans have shown before they were acknowledged. */
+  /** Values of appends that scans returned before they were acknowledged. */
   readonly shown: Set<string>;
 }
 
@@ -144,7 +144,7 @@ export class ScanJudge {
       known.highest = { version, isDelete: value === null };
   }
 
-  /** A write ended without an acknowledgement. */
+  /** Records that a write ended without an acknowledgement. */
   end(
     partition: string,
     write: { key: string | null; value: string | null },
@@ -163,10 +163,10 @@ export class ScanJudge {
     if (issued === undefined) return;
     issued.outcome = outcome;
     if (outcome === 'fail' && issued.shownTick !== undefined)
-      this.#reports.unacknowledged(partition, key, `${value} was refused, and a scan has shown it before`);
+      this.#reports.unacknowledged(partition, key, `${value} was rejected after a scan had returned it`);
   }
 
-  /** An append that was acknowledged about so many appends ago; undefined where there are not so many. */
+  /** Returns the `ago`-th newest acknowledged append, or undefined if there are fewer. */
   recent(partition: string, ago: number): Acknowledged | undefined {
     return this.#state(partition).appends.at(-ago);
   }
@@ -178,7 +178,7 @@ export class ScanJudge {
     return { partition, tick: ++this.#tick, from, keys };
   }
 
-  /** Records in the order of versions, whichever way they were read. */
+  /** `records` must be in ascending version order, regardless of the scan direction. */
   judge(start: ScanStart, records: readonly ScannedRecord[], extent: ScanExtent): void {
     const state = this.#state(start.partition);
     const to = extent.isWhole ? undefined : records.at(-1)?.version;
@@ -201,7 +201,7 @@ export class ScanJudge {
     return this.#reports.reports();
   }
 
-  /** Each record by itself, and beside the others of the scan, which become `byValue`. */
+  /** Checks each record alone and against the rest of the scan. Fills `byValue`. */
   #checkRecords(
     state: PartitionState,
     { partition, tick, keys }: ScanStart,
@@ -215,20 +215,32 @@ export class ScanJudge {
       const text = formatVersion(version);
       const issued = state.issued.get(value);
       if (issued === undefined || issued.key !== key)
-        this.#reports.unacknowledged(partition, key, `a scan shows ${value} at ${text}, which nobody wrote`);
+        this.#reports.unacknowledged(
+          partition,
+          key,
+          `a scan returned ${value} at ${text}, which was never written`,
+        );
       else if (issued.outcome === 'fail')
-        this.#reports.unacknowledged(partition, key, `a scan shows ${value} at ${text}, which was refused`);
+        this.#reports.unacknowledged(
+          partition,
+          key,
+          `a scan returned ${value} at ${text}, which was rejected`,
+        );
       if (before !== undefined && compareVersions(before, version) >= 0)
-        this.#reports.twice(partition, key, `a scan shows ${text} after ${formatVersion(before)}`);
+        this.#reports.twice(partition, key, `a scan returned ${text} after ${formatVersion(before)}`);
       before = version;
       const earlier = key === null ? byValue.get(value) : ofKey.get(key);
-      const wasThere =
+      const wasAcknowledged =
         key === null
           ? (issued?.acknowledgedTick ?? Number.POSITIVE_INFINITY) < tick
           : compareVersions(keys.get(key)?.version ?? NO_VERSION, version) >= 0;
-      if (earlier !== undefined && wasThere) {
+      if (earlier !== undefined && wasAcknowledged) {
         const at = formatVersion(earlier.version);
-        this.#reports.twice(partition, key, `a scan shows ${earlier.value} at ${at} and ${value} at ${text}`);
+        this.#reports.twice(
+          partition,
+          key,
+          `a scan returned ${earlier.value} at ${at} and ${value} at ${text}`,
+        );
       }
       if (key !== null) ofKey.set(key, record);
       byValue.set(value, record);
@@ -252,14 +264,14 @@ export class ScanJudge {
         this.#reports.missing(
           partition,
           null,
-          `a scan lacks ${append.value}, acknowledged before at ${text}`,
+          `a scan missed ${append.value}, acknowledged earlier at ${text}`,
         );
       else if (compareVersions(found.version, append.version) !== 0) {
         const at = formatVersion(found.version);
         this.#reports.missing(
           partition,
           null,
-          `a scan has ${append.value} at ${at}, acknowledged at ${text}`,
+          `a scan returned ${append.value} at ${at}, acknowledged at ${text}`,
         );
       }
     }
@@ -283,22 +295,22 @@ export class ScanJudge {
         this.#reports.missing(
           partition,
           key,
-          `a scan has ${found.value} at ${at}, ${what} before at ${text}`,
+          `a scan returned ${found.value} at ${at}, ${what} earlier at ${text}`,
         );
         continue;
       }
-      // It may lie before the range, behind what was read, or be deleted since.
+      // The record may be outside the scanned range, or may have been deleted since.
       if (isDelete || to !== undefined) continue;
       if (from !== undefined && compareVersions(version, from.version) < 0) continue;
       const { open, openDeletes, highestDelete, lastTick } = keyState(state, key);
       if (openDeletes > 0) continue;
       if (!isOnePage && (open > 0 || lastTick > tick)) continue;
       if (highestDelete !== undefined && compareVersions(highestDelete, version) > 0) continue;
-      this.#reports.missing(partition, key, `a scan lacks a record of this key, put before at ${text}`);
+      this.#reports.missing(partition, key, `a scan missed this key, written earlier at ${text}`);
     }
   }
 
-  /** What was acknowledged is looked for by `#checkAppends`; this is about the others. */
+  /** Checks unacknowledged appends that earlier scans returned. `#checkAppends` covers the rest. */
   #checkShown(
     state: PartitionState,
     { partition, tick, from }: ScanStart,
@@ -311,9 +323,10 @@ export class ScanJudge {
       if (issued?.shownTick === undefined || issued.shownTick > tick || byValue.has(value)) continue;
       const isSettled = !issued.isRetried || (issued.acknowledgedTick ?? Number.POSITIVE_INFINITY) < tick;
       if (!isOnePage && !isSettled) continue;
-      // All its attempts are in the range where the range began before it did.
+      // Every attempt is in the range only if the range's first append was acknowledged before this one
+      // began.
       if (from !== undefined && from.tick > issued.tick) continue;
-      this.#reports.gone(partition, null, `a scan lacks ${value}, which an earlier one has shown`);
+      this.#reports.gone(partition, null, `a scan missed ${value}, which an earlier scan returned`);
     }
   }
 
@@ -338,14 +351,14 @@ function keyState({ keys }: PartitionState, key: string): KeyState {
   return state;
 }
 
-/** Nearly always at the end. */
+/** Inserts in version order, searching from the end, where most appends belong. */
 function insert(appends: Acknowledged[], one: Acknowledged): void {
   let at = appends.length;
   while (at > 0 && compareVersions((appends[at - 1] as Acknowledged).version, one.version) > 0) at--;
   appends.splice(at, 0, one);
 }
 
-/** The place of the first append from this version on. */
+/** Returns the index of the first append at or after this version. */
 function firstFrom(appends: readonly Acknowledged[], version: Version): number {
   let low = 0;
   let high = appends.length;

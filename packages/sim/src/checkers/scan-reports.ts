@@ -1,4 +1,4 @@
-/** What was found in scans, as the reports of checks: counted all, and the first ones kept. */
+/** Collects scan violations into check reports. All are counted, and the first few are kept. */
 import { type CheckReport, type Invariant, VIOLATIONS_KEPT_MAX, type Violation } from './check-report.js';
 
 class Tally {
@@ -30,10 +30,10 @@ class Tally {
 }
 
 export class ScanReports {
-  readonly #missing = new Tally('I3', 'scans have what was acknowledged');
-  readonly #gone = new Tally('I4', 'scans have what scans have shown');
-  readonly #twice = new Tally('I9', 'scans are in order, without what was replaced');
-  readonly #unacknowledged = new Tally('I9', 'scans have only what was written');
+  readonly #missing = new Tally('I3', 'scans return acknowledged writes');
+  readonly #gone = new Tally('I4', 'monotonic scans');
+  readonly #twice = new Tally('I9', 'scans are sorted and omit replaced records');
+  readonly #unacknowledged = new Tally('I9', 'scans return only written records');
   #scans = 0;
 
   judged(): void {

@@ -1,19 +1,19 @@
 /**
- * What trims, and drops of whole partitions, have to do with appends.
+ * Checks how trims and partition drops affect appends.
  *
- *   I5  trimmed records stay away   no final read has a record that an acknowledged trim had taken
+ *   I5  trimmed records stay away   no final read contains a record removed by an acknowledged trim
  *
- * An append that a trim has taken, or may have, is not lost: checkExactlyOnce asks here.
+ * checkExactlyOnce does not count an append as lost if a trim may have removed it.
  */
 import { formatVersion } from '@mendlog/core';
 import type { History } from '../history/history.js';
 import type { Operation, Trim } from '../history/history-line.js';
 import { type CheckReport, describeValue, ReportBuilder } from './check-report.js';
 
-/** Whether a trim has taken this append, or may have: also one of unknown outcome, sooner or later. */
+/** Whether the trim may have removed this append. A trim with an unknown outcome may take effect later. */
 export function mayHaveTaken({ to, end, outcome }: Trim, { version, start }: Operation): boolean {
   if (outcome === 'fail') return false;
-  // What begins when it has ended is above all that it can take.
+  // An append that starts after the trim has ended is above anything the trim can remove.
   if (to === null) return start <= (end ?? Number.POSITIVE_INFINITY);
   return version !== null && version.counter <= to;
 }
@@ -32,7 +32,7 @@ export function checkTrimmed({ trims, finals }: History): CheckReport {
     const to = trimmedTo.get(partition) ?? 0;
     for (const { version, value } of records) {
       if (version.counter > to) continue;
-      const message = `${describeValue(value)} is there at ${formatVersion(version)}, trimmed to ${to}`;
+      const message = `${describeValue(value)} still exists at ${formatVersion(version)} after a trim to ${to}`;
       builder.found(() => ({ partition, key: null, message, operations: [] }));
     }
   }

@@ -1,6 +1,6 @@
 /**
- * The orders in which register-order.ts looks at the units that are left: by their ends, by their starts, and the
- * deletes that are enabled. Each goes over its units once; what is taken elsewhere is passed over.
+ * The queues of remaining units used by register-order.ts: by end time, by start time, and enabled deletes.
+ * Each makes one pass over its units and skips those taken through another queue.
  */
 import type { Unit } from './register-units.js';
 
@@ -14,13 +14,13 @@ export class UnitsByEnd {
     this.#taken = taken;
   }
 
-  /** Of the units that are left, the one that ends first. */
+  /** Returns the remaining unit that ends first. */
   first(): Unit | undefined {
     this.#next = this.#untakenFrom(this.#next);
     return this.#units[this.#next];
   }
 
-  /** When the next one after that ends. */
+  /** Returns the end time of the second remaining unit. */
   secondEnd(): number {
     return this.#units[this.#untakenFrom(this.#next + 1)]?.end ?? Number.POSITIVE_INFINITY;
   }
@@ -43,7 +43,7 @@ export class UnitsByStart {
     this.#taken = taken;
   }
 
-  /** One that is left and starts no later than this. */
+  /** Returns a remaining unit that starts at or before `bound`. */
   enabled(bound: number): Unit | undefined {
     let unit = this.#units[this.#next];
     while (unit !== undefined && this.#taken.has(unit)) {
@@ -54,11 +54,11 @@ export class UnitsByStart {
   }
 }
 
-/** Deletes in the order in which they start; of the enabled ones, the one that ends first. Each is given once. */
+/** Enables deletes in start order and returns the enabled one that ends first. Each is returned once. */
 export class Deletes {
   readonly #units: readonly Unit[];
   readonly #enabled: Unit[] = [];
-  /** Enabled ones of unknown outcome, which come last, in any order. */
+  /** Enabled deletes with an unknown outcome. They come last, in any order. */
   readonly #unknown: Unit[] = [];
   #next = 0;
 

@@ -1,8 +1,8 @@
 /**
- * Versions against real time: what every check of an order of versions has in common.
+ * Compares version order with real-time order. Shared by all version-order checks.
  *
- * Of all operations that ended before one started, only the highest version matters. So one pass suffices, over
- * the one kind by its ends and over the other by its starts.
+ * Only the highest version among the operations that ended before a given start matters. So one pass
+ * suffices, over `earlier` by end time and `later` by start time.
  */
 import { compareVersions, type Version } from '@mendlog/core';
 import type { History } from '../history/history.js';
@@ -20,15 +20,15 @@ interface Inversion {
 }
 
 export interface VersionOrder {
-  /** What sets the mark; only what is ok ends at a time that is known. */
+  /** Operations that set the lower bound. Only successful ones count, as only they have a known end. */
   readonly earlier: readonly Versioned[];
-  /** What may not be below it. */
+  /** Operations whose versions must not be below that bound. */
   readonly later: readonly Versioned[];
-  /** Whether the later one may have the same version: reads may, writes may not. */
+  /** Whether a later operation may have the same version: true for reads, false for writes. */
   readonly equal: boolean;
 }
 
-/** Counts the later ones as checked, and reports each that is below the mark. */
+/** Counts the `later` operations as checked and reports each one that violates the bound. */
 export function judgeOrder(builder: ReportBuilder, order: VersionOrder): void {
   builder.checked += order.later.length;
   for (const { earlier, later } of inversionsOf(order)) {
@@ -41,7 +41,7 @@ export function judgeOrder(builder: ReportBuilder, order: VersionOrder): void {
   }
 }
 
-/** Each of the later ones that started after the end of an earlier one with a version that is too high for it. */
+/** Yields each `later` operation whose version is too low for one that ended before it started. */
 function* inversionsOf({ earlier, later, equal }: VersionOrder): Generator<Inversion> {
   const ended = earlier
     .flatMap(({ operation, version }) =>
@@ -63,14 +63,14 @@ function* inversionsOf({ earlier, later, equal }: VersionOrder): Generator<Inver
   }
 }
 
-/** Those of the operations that were told a version. */
+/** Selects the operations that returned a version. */
 export function versionedOf(operations: readonly Operation[]): Versioned[] {
   return operations.flatMap((operation) =>
     operation.version === null ? [] : [{ operation, version: operation.version }],
   );
 }
 
-/** Acknowledged appends, and those of unknown outcome that a final read found: they have a version, and no end. */
+/** Returns acknowledged appends, and appends with an unknown outcome that a final read found. */
 export function appendsWithVersions(history: History): Versioned[] {
   const found = new Map<string, Version>();
   for (const { records } of history.finals.values()) {

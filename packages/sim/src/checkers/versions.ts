@@ -1,7 +1,6 @@
 /**
- * The checks that versions allow, each in one pass. Where the values of a key already contradict each other these
- * say more plainly what went wrong, and they find what values do not show. An operation that was told no version is
- * not judged.
+ * Single-pass checks based on versions. They explain linearizability violations more clearly, and find errors
+ * that values alone do not reveal. Operations that returned no version are skipped.
  *
  *   I6  unique versions     no version has two different records in a partition
  *   I4  monotonic reads     once a get of a key has returned a version, none that starts later returns an older one
@@ -16,32 +15,32 @@ import { type CheckReport, describeValue, ReportBuilder } from './check-report.j
 import { groupsOf, keyName } from './groups.js';
 import { appendsWithVersions, judgeOrder, versionedOf } from './version-order.js';
 
-interface Told {
+interface ObservedRecord {
   readonly partition: string;
   readonly version: Version;
   readonly key: string | null;
   /** Null for a tombstone. */
   readonly value: string | null;
-  /** None where a final read tells of it. */
+  /** Undefined if the record comes from a final read. */
   readonly operation?: Operation;
 }
 
-/** I6, of the records that acknowledgements, gets and final reads tell of. */
+/** I6, over the records seen in acknowledgements, gets and final reads. */
 export function checkUniqueVersions(history: History): CheckReport {
   const builder = new ReportBuilder('I6', 'unique versions');
-  const seen = new Map<string, Told>();
-  for (const told of recordsToldOf(history)) {
-    const { partition, version, key, value } = told;
+  const seen = new Map<string, ObservedRecord>();
+  for (const record of observedRecords(history)) {
+    const { partition, version, key, value } = record;
     const name = `${partition}/${formatVersion(version)}`;
     const other = seen.get(name);
     builder.checked += 1;
-    if (other === undefined) seen.set(name, told);
+    if (other === undefined) seen.set(name, record);
     else if (other.key !== key || other.value !== value) {
       builder.found(() => ({
         partition,
         key: null,
-        message: `${formatVersion(version)} is the version of ${describeRecord(other)} and of ${describeRecord(told)}`,
-        operations: [other.operation, told.operation].filter((operation) => operation !== undefined),
+        message: `${formatVersion(version)} is the version of ${describeRecord(other)} and of ${describeRecord(record)}`,
+        operations: [other.operation, record.operation].filter((operation) => operation !== undefined),
       }));
     }
   }
@@ -49,7 +48,7 @@ export function checkUniqueVersions(history: History): CheckReport {
   return builder.report();
 }
 
-function* recordsToldOf({ operations, finals }: History): Generator<Told> {
+function* observedRecords({ operations, finals }: History): Generator<ObservedRecord> {
   for (const { operation, version } of versionedOf(operations)) {
     const { partition, key, value } = operation;
     yield { partition, version, key, value, operation };
@@ -59,7 +58,7 @@ function* recordsToldOf({ operations, finals }: History): Generator<Told> {
   }
 }
 
-function describeRecord({ key, value }: Told): string {
+function describeRecord({ key, value }: ObservedRecord): string {
   if (key === null) return `the appended ${describeValue(value)}`;
   return value === null
     ? `the deleted ${describeValue(key)}`
@@ -78,7 +77,7 @@ export function checkMonotonicReads(history: History): CheckReport {
   return builder.report();
 }
 
-/** I3, the part that R + W > N alone gives. */
+/** I3: the part guaranteed by R + W > N alone. */
 export function checkReadsAfterWrites(history: History): CheckReport {
   const keyed = history.operations.filter(({ op, outcome }) => op !== 'append' && outcome === 'ok');
   const builder = new ReportBuilder('I3', 'reads after acknowledged writes');
@@ -93,7 +92,7 @@ export function checkReadsAfterWrites(history: History): CheckReport {
   return builder.report();
 }
 
-/** I3, the order of writes in real time: of puts, deletes and appends of all clients in a partition. */
+/** I3: the real-time order of puts, deletes and appends in a partition, across all clients. */
 export function checkWriteOrder(history: History): CheckReport {
   const builder = new ReportBuilder('I3', 'order of writes in real time');
   const keyed = history.operations.filter(({ op }) => op === 'put' || op === 'delete');

@@ -1,4 +1,4 @@
-/** Lines of a history as text, without the line feed: the fields in the order in which docs/internals/testing.md lists them. */
+/** Encodes a history line without its line feed. Fields are in the order of docs/internals/testing.md. */
 import { formatVersion } from '@mendlog/core';
 import type { HistoryLine } from './history-line.js';
 

@@ -1,7 +1,7 @@
 /**
- * What a history consists of: what each client asked for and was told, and what the cluster held at the end.
+ * The lines of a history: each client's requests and responses, and the cluster's final contents.
  *
- * docs/internals/testing.md has the format in which these are written, and what every field means.
+ * docs/internals/testing.md describes the file format and every field.
  */
 import type { Version } from '@mendlog/core';
 
@@ -15,15 +15,15 @@ export interface Operation {
   readonly client: number;
   readonly op: OperationKind;
   readonly partition: string;
-  /** Null for an append, and only for it. */
+  /** Null if and only if the operation is an append. */
   readonly key: string | null;
-  /** Written by a put or an append; returned by a get that is ok, null being absent. */
+  /** The value written by a put or append, or returned by a successful get (null if absent). */
   readonly value: string | null;
-  /** Told only where the outcome is ok, and always by such an append. */
+  /** Set only if the outcome is ok. Always set for a successful append. */
   readonly version: Version | null;
-  /** Nanoseconds, of one monotonic clock for all clients. */
+  /** Nanoseconds on a monotonic clock shared by all clients. */
   readonly start: number;
-  /** Null where no outcome ever came; it is unknown then. */
+  /** Null if no response arrived, in which case the outcome is unknown. */
   readonly end: number | null;
   readonly outcome: Outcome;
 }
@@ -40,11 +40,11 @@ export interface FinalRecord {
   readonly value: string;
 }
 
-/** A call that takes records away for good: a trim, or the drop of a whole partition. */
+/** A call that permanently removes records: a trim or a partition drop. */
 export interface Trim {
   readonly op: 'trim';
   readonly partition: string;
-  /** The highest counter that it takes; null: all that is there when it comes about, which nobody has told. */
+  /** The highest counter removed. Null if unknown: everything present when the call takes effect. */
   readonly to: number | null;
   readonly start: number;
   readonly end: number | null;
@@ -53,10 +53,10 @@ export interface Trim {
 
 export type HistoryLine = Operation | Trim | FinalRead;
 
-/** Bounds of a history; what is over one is TOO_LARGE. */
+/** History size limits. Exceeding one throws TOO_LARGE. */
 export const HISTORY_LIMITS = {
   /** Operations, trims and final reads. */
   linesMax: 2_000_000,
-  /** Bytes of one line; a final read has all records of its partition in one. */
+  /** Bytes per line. A final read holds all records of its partition in one line. */
   lineBytesMax: 64 * 1024 * 1024,
 } as const;

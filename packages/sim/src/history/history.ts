@@ -1,6 +1,6 @@
 /**
- * A whole history, and the rules that hold between its lines: the checkers tell from a value which write it is of,
- * so values are unique, and a final read comes after everything else, so nothing follows it.
+ * A complete history and the rules across its lines. Written values must be unique, because the checkers
+ * identify a write by its value. Final reads must come last.
  */
 import { MendlogError } from '@mendlog/core';
 import {
@@ -13,13 +13,13 @@ import {
 
 export interface History {
   readonly operations: readonly Operation[];
-  /** Of partitions that have appends alone. */
+  /** Allowed only in partitions without keys. */
   readonly trims: readonly Trim[];
   /** By partition. */
   readonly finals: ReadonlyMap<string, FinalRead>;
 }
 
-/** Takes the lines of a history one by one, from a file or from the clients themselves. */
+/** Collects history lines one by one, from a file or directly from the clients. */
 export class HistoryCollector {
   readonly #linesMax: number;
   readonly #operations: Operation[] = [];
@@ -34,17 +34,16 @@ export class HistoryCollector {
     this.#linesMax = options.linesMax ?? HISTORY_LIMITS.linesMax;
   }
 
-  /** Throws MALFORMED for a line that cannot come here, TOO_LARGE for one too many. */
+  /** Throws MALFORMED if the line breaks a rule, or TOO_LARGE if there are too many lines. */
   add(line: HistoryLine): void {
     if (this.#operations.length + this.#trims.length + this.#finals.size >= this.#linesMax) {
-      throw new MendlogError('TOO_LARGE', `a history has at most ${this.#linesMax} lines`);
+      throw new MendlogError('TOO_LARGE', `history exceeds ${this.#linesMax} lines`);
     }
     if (line.op === 'final') {
       this.#addFinal(line);
       return;
     }
-    if (this.#finals.size > 0)
-      throw new MendlogError('MALFORMED', 'an operation comes before all final lines');
+    if (this.#finals.size > 0) throw new MendlogError('MALFORMED', 'operations must precede all final lines');
     if (line.op === 'trim') {
       this.#trims.push(line);
       this.#trimmed.add(line.partition);
@@ -52,9 +51,9 @@ export class HistoryCollector {
       this.#addOperation(line);
       if (line.key !== null) this.#keyed.add(line.partition);
     }
-    // A trim takes keys too, and the checks of keys know nothing of that.
+    // A trim also removes keys, which the key checks do not model.
     if (this.#trimmed.has(line.partition) && this.#keyed.has(line.partition))
-      throw new MendlogError('MALFORMED', `partition ${line.partition} is trimmed: it has appends alone`);
+      throw new MendlogError('MALFORMED', `partition ${line.partition} cannot have both trims and keys`);
   }
 
   history(): History {
@@ -63,7 +62,7 @@ export class HistoryCollector {
 
   #addFinal(line: FinalRead): void {
     if (this.#finals.has(line.partition)) {
-      throw new MendlogError('MALFORMED', `there is a final line of partition ${line.partition} already`);
+      throw new MendlogError('MALFORMED', `partition ${line.partition} already has a final line`);
     }
     this.#finals.set(line.partition, line);
   }
@@ -71,7 +70,7 @@ export class HistoryCollector {
   #addOperation(line: Operation): void {
     if (line.op !== 'get' && line.value !== null) {
       if (this.#written.has(line.value)) {
-        throw new MendlogError('MALFORMED', 'its "value" was written before: values of writes are unique');
+        throw new MendlogError('MALFORMED', 'duplicate "value": written values must be unique');
       }
       this.#written.add(line.value);
     }
@@ -79,7 +78,7 @@ export class HistoryCollector {
   }
 }
 
-/** The history of these lines. Throws as HistoryCollector.add() does. */
+/** Builds a history from lines. Throws the same errors as HistoryCollector.add(). */
 export function historyOf(lines: Iterable<HistoryLine>): History {
   const collector = new HistoryCollector();
   for (const line of lines) collector.add(line);

@@ -1,6 +1,6 @@
 /**
- * One line of a history, read strictly: what is not as documented is an error, because a checker that passes over
- * what it does not understand accepts what it never looked at.
+ * Strict parser for history lines. Anything undocumented is an error, because a checker that skips input it
+ * does not understand would pass operations it never checked.
  */
 import { checkPartitionName, LIMITS, MendlogError, parseRecordId, putKey, type Version } from '@mendlog/core';
 import {
@@ -33,7 +33,7 @@ type Fields = Readonly<Record<string, unknown>>;
 /** Reads one line, without its line feed. Throws MALFORMED, or TOO_LARGE for one over a limit. */
 export function parseLine(text: string): HistoryLine {
   if (text.length > HISTORY_LIMITS.lineBytesMax) {
-    throw new MendlogError('TOO_LARGE', `a line has at most ${HISTORY_LIMITS.lineBytesMax} bytes`);
+    throw new MendlogError('TOO_LARGE', `line exceeds ${HISTORY_LIMITS.lineBytesMax} bytes`);
   }
   const fields = fieldsOf(text);
   if (fields.op === 'final') return finalRead(fields);
@@ -60,7 +60,7 @@ function fieldsOf(text: string): Fields {
 function checkNames(fields: Fields, names: readonly string[]): void {
   for (const name of names) if (!Object.hasOwn(fields, name)) throw malformed(`"${name}" is missing`);
   for (const name of Object.keys(fields)) {
-    if (!names.includes(name)) throw malformed(`${shown(name)} is no field of it`);
+    if (!names.includes(name)) throw malformed(`unknown field ${shown(name)}`);
   }
 }
 
@@ -76,33 +76,34 @@ function operation(fields: Fields): Operation {
     version: fields.version === null ? null : versionOf('version', fields.version),
     ...endingOf(fields),
   };
-  checkTogether(read);
+  checkConsistency(read);
   return read;
 }
 
-/** When a call began and ended, and how. */
+/** Parses a call's start, end and outcome. */
 function endingOf(fields: Fields): Pick<Operation, 'start' | 'end' | 'outcome'> {
   const start = wholeNumber('start', fields.start);
   const end = fields.end === null ? null : wholeNumber('end', fields.end);
   const outcome = oneOf(OUTCOMES, 'outcome', fields.outcome, 'ok, fail or unknown');
-  if (end === null && outcome !== 'unknown') throw malformed('"end" is null only where "outcome" is unknown');
+  if (end === null && outcome !== 'unknown')
+    throw malformed('"end" may be null only if "outcome" is unknown');
   if (end !== null && end < start) throw malformed('"end" is before "start"');
   return { start, end, outcome };
 }
 
-/** What the fields of one operation have to do with each other. Throws MALFORMED. */
-function checkTogether({ op, key, value, version, outcome }: Operation): void {
+/** Checks that an operation's fields are consistent. Throws MALFORMED. */
+function checkConsistency({ op, key, value, version, outcome }: Operation): void {
   if ((op === 'append') !== (key === null)) {
-    throw malformed(op === 'append' ? 'an append has a "key" of null' : `a ${op} has a "key"`);
+    throw malformed(op === 'append' ? 'an append must have a null "key"' : `a ${op} must have a "key"`);
   }
-  if ((op === 'put' || op === 'append') && value === null) throw malformed(`a ${op} has a "value"`);
-  if (op === 'delete' && value !== null) throw malformed('a delete has a "value" of null');
+  if ((op === 'put' || op === 'append') && value === null) throw malformed(`a ${op} must have a "value"`);
+  if (op === 'delete' && value !== null) throw malformed('a delete must have a null "value"');
   if (op === 'get' && outcome !== 'ok' && value !== null) {
-    throw malformed('a get that is not ok has a "value" of null: it returned none');
+    throw malformed('an unsuccessful get must have a null "value"');
   }
-  if (outcome !== 'ok' && version !== null) throw malformed('"version" is null where the outcome is not ok');
+  if (outcome !== 'ok' && version !== null) throw malformed('"version" must be null unless "outcome" is ok');
   if (outcome === 'ok' && op === 'append' && version === null) {
-    throw malformed('an append that is ok has a "version"');
+    throw malformed('a successful append must have a "version"');
   }
 }
 
@@ -110,46 +111,47 @@ function trim(fields: Fields): Trim {
   checkNames(fields, TRIM_FIELDS);
   const to = fields.to === null ? null : wholeNumber('to', fields.to);
   const ending = endingOf(fields);
-  if (to === null && ending.outcome === 'ok') throw malformed('a trim that is ok has a "to"');
+  if (to === null && ending.outcome === 'ok') throw malformed('a successful trim must have a "to"');
   return { op: 'trim', partition: partitionName(fields.partition), to, ...ending };
 }
 
 function finalRead(fields: Fields): FinalRead {
   checkNames(fields, FINAL_FIELDS);
   const { partition, records } = fields;
-  if (!Array.isArray(records)) throw malformed('"records" is an array');
+  if (!Array.isArray(records)) throw malformed('"records" must be an array');
   return { op: 'final', partition: partitionName(partition), records: records.map(finalRecord) };
 }
 
 function finalRecord(pair: unknown, index: number): FinalRecord {
   const name = `records[${index}]`;
-  if (!Array.isArray(pair) || pair.length !== 2) throw malformed(`"${name}" is a pair of version and value`);
+  if (!Array.isArray(pair) || pair.length !== 2)
+    throw malformed(`"${name}" must be a pair of version and value`);
   return { version: versionOf(`${name}[0]`, pair[0]), value: valueText(`${name}[1]`, pair[1]) };
 }
 
 function oneOf<T extends string>(known: readonly T[], name: string, given: unknown, list: string): T {
   const found = known.find((word) => word === given);
-  if (found === undefined) throw malformed(`"${name}" is ${list}, not ${shown(given)}`);
+  if (found === undefined) throw malformed(`"${name}" must be ${list}, not ${shown(given)}`);
   return found;
 }
 
 function wholeNumber(name: string, given: unknown): number {
   if (typeof given === 'number' && Number.isSafeInteger(given) && given >= 0) return given;
-  throw malformed(`"${name}" is an integer from 0 to 2^53 - 1, not ${shown(given)}`);
+  throw malformed(`"${name}" must be an integer from 0 to 2^53 - 1, not ${shown(given)}`);
 }
 
 function partitionName(given: unknown): string {
-  if (typeof given !== 'string') throw malformed(`"partition" is text, not ${shown(given)}`);
+  if (typeof given !== 'string') throw malformed(`"partition" must be text, not ${shown(given)}`);
   return explained('partition', given, checkPartitionName);
 }
 
 function keyOf(given: unknown): string | null {
   if (given === null) return null;
-  if (typeof given !== 'string') throw malformed(`"key" is text or null, not ${shown(given)}`);
+  if (typeof given !== 'string') throw malformed(`"key" must be text or null, not ${shown(given)}`);
   return explained('key', given, putKey);
 }
 
-/** The text, where `check` has no objection. */
+/** Returns the text if `check` accepts it, and otherwise throws MALFORMED. */
 function explained(name: string, text: string, check: (text: string) => unknown): string {
   try {
     check(text);
@@ -161,9 +163,9 @@ function explained(name: string, text: string, check: (text: string) => unknown)
 }
 
 function valueText(name: string, given: unknown): string {
-  if (typeof given !== 'string') throw malformed(`"${name}" is text, not ${shown(given)}`);
+  if (typeof given !== 'string') throw malformed(`"${name}" must be text, not ${shown(given)}`);
   if (given.length <= LIMITS.valueBytesMax) return given;
-  throw new MendlogError('TOO_LARGE', `"${name}" has at most ${LIMITS.valueBytesMax} characters`);
+  throw new MendlogError('TOO_LARGE', `"${name}" exceeds ${LIMITS.valueBytesMax} characters`);
 }
 
 function versionOf(name: string, given: unknown): Version {
@@ -173,7 +175,7 @@ function versionOf(name: string, given: unknown): Version {
   } catch (cause) {
     if (!(cause instanceof MendlogError)) throw cause;
   }
-  throw malformed(`"${name}" is a version such as 1042-0k3v9x2m7q1ab, not ${shown(given)}`);
+  throw malformed(`"${name}" must be a version such as 1042-0k3v9x2m7q1ab, not ${shown(given)}`);
 }
 
 const SHOWN_MAX = 60;

@@ -1,6 +1,6 @@
 /**
- * A history from its bytes, piece by piece as they come from a file: only one line of text is held at a time, and
- * whatever is wrong with one is said with its number.
+ * Reads a history from a stream of chunks, holding one line of text at a time. Errors include the line
+ * number.
  */
 import { MendlogError } from '@mendlog/core';
 import { type History, HistoryCollector } from './history.js';
@@ -14,7 +14,7 @@ export interface ReadOptions {
   readonly lineBytesMax?: number;
 }
 
-/** Throws MALFORMED or TOO_LARGE; `details.line` and the message have the number of the line, from 1. */
+/** Throws MALFORMED or TOO_LARGE, with the 1-based line number in `details.line` and in the message. */
 export async function readHistory(
   chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   options: ReadOptions = {},
@@ -43,7 +43,7 @@ export async function readHistory(
       from = feed + 1;
     }
   }
-  // A last line without a line feed counts as one: a file that was cut off in it does not parse.
+  // Parse a last line that has no line feed, so that a file truncated mid-line fails.
   if (bytes > 0) takeLine(pieces);
   return collector.history();
 }
@@ -66,7 +66,7 @@ function atLine(line: number, work: () => void): void {
 }
 
 function tooLong(line: number, bytesMax: number): MendlogError {
-  return new MendlogError('TOO_LARGE', `line ${line}: a line has at most ${bytesMax} bytes`, {
+  return new MendlogError('TOO_LARGE', `line ${line}: line exceeds ${bytesMax} bytes`, {
     details: { line },
   });
 }

@@ -1,12 +1,12 @@
-// Makes the package `mendlog` of the built packages: copies what `exports` and `bin` of the root's package.json reach into
-// dist/, and turns imports between the packages into relative ones.
+// Assembles the `mendlog` package: copies the files reachable from `exports` and `bin` in the root
+// package.json into dist/, and rewrites imports between packages as relative imports.
 //
 //   packages/client/dist/client.js -> dist/client/client.js
 //   packages/merkle/wasm/kernel_simd.wasm -> dist/merkle/wasm/kernel_simd.wasm
 'use strict';
 
 const fs = require('node:fs');
-// Files are named relative to the root, as git does.
+// Paths are relative to the repository root.
 const path = require('node:path').posix;
 
 const root = path.dirname(__dirname.replaceAll('\\', '/'));
@@ -22,11 +22,11 @@ const mainTexts = {
   'd.ts': `${mainCode}export type { MendlogNode } from './embedded/index.js';\n`,
 };
 
-/** Where a file names another: in an import or export, or as the address of a file beside it. */
+/** Matches a reference to another file: an import, an export or a relative URL. */
 const mention = /(\bfrom |\bimport |\bimport\(|\bnew URL\()(['"])([^'"\n]+)\2/g;
 const sourceMap = /^\/\/# sourceMappingURL=.*\n?/m;
 const docComment = /^ *\/\*\*\s[\s\S]*?\*\//gm;
-/** Brings the types of Node.js to an app whose tsconfig.json lists none. */
+/** Provides the Node.js types to an app whose tsconfig.json lists none. */
 const nodeTypes = '/// <reference types="node" />\n';
 
 function readManifest(folder) {
@@ -38,13 +38,13 @@ function write(file, content) {
   fs.writeFileSync(path.join(root, file), content);
 }
 
-/** The new place of a file of a package. A package's own manifest becomes that of the whole. */
+/** Returns a package file's destination. Each package's manifest maps to the root manifest. */
 function placeOf(file) {
   const [, name, rest] = /^packages\/([^/]+)\/(?:dist\/)?(.*)$/.exec(file);
   return rest === 'package.json' ? rest : `dist/${name}/${rest}`;
 }
 
-/** The file that is meant where another one names it. */
+/** Resolves a reference from one file to another. */
 function fileOf(specifier, from) {
   const isTypes = from.endsWith('.d.ts');
   if (specifier.startsWith('.')) {
@@ -56,22 +56,22 @@ function fileOf(specifier, from) {
   return path.join('packages', name, exports[`.${subpath}`][isTypes ? 'types' : 'default']);
 }
 
-/** An app installs the dependencies of the root's manifest: they have to be those of the packages. */
+/** Apps install the root manifest's dependencies, so these must match the packages' dependencies. */
 function checkDependency(specifier, file, dependencies) {
   const [name] = /^(@[^/]+\/)?[^/]+/.exec(specifier);
   const folder = file.split('/', 2).join('/');
   const range = readManifest(folder).dependencies?.[name];
   if (dependencies[name] === range) return;
-  throw new Error(`package.json and ${folder}/package.json have to list the same range of ${name}`);
+  throw new Error(`package.json and ${folder}/package.json must list the same version range for ${name}`);
 }
 
-/** Editors read doc comments from the declarations, so compiled code goes without. Its lines keep their numbers. */
+/** Strips doc comments from compiled code, preserving line numbers. Editors use the declarations. */
 function withoutDocComments(file, text) {
   if (!/\/dist\/.*\.js$/.test(file)) return text;
   return text.replace(docComment, (comment) => comment.replace(/[^\n]+/g, ''));
 }
 
-/** Copies a file and all that it names. */
+/** Copies a file and everything it references. */
 function copy(file, dependencies, copied) {
   const place = placeOf(file);
   if (place === 'package.json' || copied.has(place)) return;
@@ -108,7 +108,7 @@ function assemble() {
   for (const [, name, file] of JSON.stringify([exports, bin]).matchAll(/dist\/([^/"]+)\/([^"]+)/g)) {
     copy(`packages/${name}/dist/${file}`, dependencies, copied);
   }
-  // npm does so where it installs a package, but not everything that links a checkout does.
+  // npm does this on install, but some tools that link a checkout do not.
   for (const command of Object.values(bin)) fs.chmodSync(path.join(root, command), 0o755);
 }
 

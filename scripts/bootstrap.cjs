@@ -1,5 +1,5 @@
-// Entry of every npm script: says clearly when Node.js is too old, else hands over to prepare.cjs.
-// It is written in the oldest JavaScript, because a Node.js that is too old must still be able to parse it.
+// Entry point of every npm script: reports an unsupported Node.js version, or else runs prepare.cjs. It uses
+// only old JavaScript syntax so that any Node.js can parse it.
 'use strict';
 
 var required = [20, 19];

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Builds the native addon from crates/merkle into packages/merkle/native, for this platform.
 #
-# It is optional: without it the WASM kernel serves, which is checked in. Needs a Rust of the version that
-# crates/merkle/Cargo.toml names, and a C compiler to link with. For another platform, pass its Rust target:
-# the platforms that prebuilt addons are meant for are listed in packages/merkle/package.json.
+# The addon is optional: without it, the checked-in WASM kernel is used. Requires the Rust version in
+# crates/merkle/Cargo.toml and a C compiler for linking. To cross-compile, pass a Rust target.
+# packages/merkle/package.json lists the platforms for prebuilt addons.
 #
 #   scripts/build-native.sh [--target TRIPLE]
 set -euo pipefail
@@ -15,12 +15,12 @@ outdir=$root/packages/merkle/native
 export PATH="$PATH:${CARGO_HOME:-$HOME/.cargo}/bin"
 
 command -v cargo >/dev/null || {
-  echo 'build-native: no cargo: install Rust from https://rustup.rs' >&2
+  echo 'build-native: cargo not found: install Rust from https://rustup.rs' >&2
   exit 1
 }
 
 mkdir -p "$outdir"
-# The digest goes first: an addon that is interrupted in its making must not pass for a current one.
+# Remove the digest first, so that an interrupted build does not look up to date.
 rm -f "$outdir/SOURCES.sha256"
 cd "$root/packages/merkle"
 npx --yes --package "@napi-rs/cli@$NAPI_CLI_VERSION" napi build --platform --release --no-js \

@@ -1,9 +1,8 @@
 #!/usr/bin/env bash
 # Builds the WASM kernel from crates/merkle into packages/merkle/wasm, or the folder given.
 #
-# The result is checked in, so that a checkout needs no Rust. Beside the module
-# lies SOURCES.sha256, the digests of the sources that it was built from, by
-# which a test sees that a change of the crate came without a build.
+# The result is checked in, so a checkout needs no Rust. SOURCES.sha256, next to the module, holds the digests
+# of its sources. A test uses it to detect a crate change without a rebuild.
 #
 # Needs scripts/wasm-toolchain.sh to have run once on this machine.
 set -euo pipefail
@@ -30,8 +29,7 @@ grep -q "^wasm-bindgen = \"=$WASM_BINDGEN_VERSION\"" "$crate/wasm/Cargo.toml" ||
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-# Paths of this machine would enter the module with the messages of panics, and
-# make each machine's build another.
+# Local paths would end up in panic messages and make the build unreproducible.
 "$WASM_CARGO" fetch --quiet --locked --manifest-path "$crate/Cargo.toml"
 mapfile -t crate_paths < <(crate_path_flags)
 sysroot=$("$WASM_RUSTC" --print sysroot)
@@ -41,9 +39,9 @@ if ! [[ -x $sysroot/lib/rustlib/$("$WASM_RUSTC" -vV | sed -n 's/^host: //p')/bin
   export CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_LINKER=wasm-ld-19
 fi
 
-# build NAME FEATURE TARGET_FEATURE: one variant of the module, in $work/NAME.
-# A target folder of its own, so that no flag of another build is in it.
-# --no-opt: wasm-opt would add a tool whose version changes the result, for a few percent of size.
+# build NAME FEATURE TARGET_FEATURE: builds one variant of the module in $work/NAME, with a separate target
+# directory so that flags do not leak between builds. --no-opt skips wasm-opt, which saves a few percent of
+# size but makes the result depend on its version.
 build() {
   encode_rustflags "-Ctarget-feature=$3" "${crate_paths[@]}" \
     "--remap-path-prefix=$crate=/mendlog" "--remap-path-prefix=$sysroot/lib/rustlib/src/rust=/rust"
@@ -55,7 +53,7 @@ build() {
 # Every Node.js that is supported has SIMD; the scalar variant is for old browsers.
 build simd wasm-simd +simd128
 build scalar '' -simd128
-# The glue is of no variant: one serves both.
+# Both variants share the same glue code.
 diff "$work/simd/kernel.js" "$work/scalar/kernel.js" || die 'the two variants need different glue'
 
 for path in "$root" "$cargo_home" "$HOME/" "$work"; do
@@ -63,7 +61,7 @@ for path in "$root" "$cargo_home" "$HOME/" "$work"; do
 done
 
 mkdir -p "$outdir"
-# Whoever loads the module names it: a bundler must not see the name that the glue falls back to.
+# The caller supplies the module. Remove the glue's fallback URL so that bundlers do not resolve it.
 sed "s|module_or_path = new URL('kernel_bg.wasm', import.meta.url);|throw new TypeError('pass the module');|" \
   "$work/simd/kernel.js" >"$outdir/kernel.js"
 if grep -q 'new URL' "$outdir/kernel.js"; then die 'the glue has changed: it names a file itself'; fi

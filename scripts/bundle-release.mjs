@@ -2,7 +2,7 @@
 //
 //   node scripts/bundle-release.mjs CHECKOUT tests/fixtures/released-COMMIT.mjs.gz
 //
-// The kernel and all other dependencies are those of whoever loads it.
+// The kernel and all other dependencies are external, and are resolved where the bundle is loaded.
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
@@ -14,7 +14,7 @@ if (checkout === undefined || file === undefined) {
   console.error('usage: node scripts/bundle-release.mjs CHECKOUT FILE.mjs.gz');
   process.exit(2);
 }
-// Vitest brings it.
+// Installed as a dependency of Vitest.
 const requireFromVite = createRequire(
   createRequire(createRequire(import.meta.url).resolve('vitest/package.json')).resolve('vite/package.json'),
 );

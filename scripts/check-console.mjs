@@ -1,4 +1,4 @@
-// Builds the console once more, and compares: packages/node/page is in git, for whoever installs from there without a bundler.
+// Rebuilds the console and compares it with packages/node/page, which is checked in for installs from git.
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -22,7 +22,7 @@ try {
   const contentOf = (place) =>
     filesIn(place).map((file) => [file, fs.readFileSync(path.join(place, file), 'utf8')]);
   if (JSON.stringify(contentOf(folder)) !== JSON.stringify(contentOf(built)))
-    throw new Error('packages/node/page is not built from packages/console: npm run build:console');
+    throw new Error('packages/node/page is out of date with packages/console: run npm run build:console');
 } catch (thrown) {
   console.error(thrown.message);
   process.exitCode = 1;

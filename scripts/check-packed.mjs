@@ -1,5 +1,5 @@
-// Installs the packages as an app would get them: packs `mendlog` and the @mendlog/* packages, installs the tarballs with npm
-// into an empty project outside this workspace, compiles small apps there, and runs them, the command, and a test with Jest.
+// Packs `mendlog` and the @mendlog/* packages and installs the tarballs with npm into an empty project
+// outside this workspace. Then compiles and runs small apps, the CLI and a Jest test there.
 //
 //   node scripts/check-packed.mjs [--git]
 //
@@ -29,7 +29,7 @@ function node(what, args, options) {
   return run(what, process.execPath, args, options);
 }
 
-/** The mistakes of a tarball that neither a compiler nor a run would notice. */
+/** Checks a tarball for mistakes that compiling and running would not reveal. */
 function inspect(tarball) {
   const names = run('listing a tarball', 'tar', ['-tzf', tarball]).trim().split('\n');
   const unwanted = names.filter((name) => /\/test\/|\.tsbuildinfo$|\.log$|node_modules/.test(name));
@@ -41,7 +41,7 @@ function inspect(tarball) {
   node('publint', [tool('publint/src/cli.js'), 'run', tarball, '--strict']);
 }
 
-/** A repository with one commit, of what is in the working tree. */
+/** Creates a repository with the working tree as its only commit. */
 function gitUrl(repository) {
   const git = (...args) =>
     run('git', 'git', [`--git-dir=${repository}/.git`, `--work-tree=${root}`, ...args], { cwd: root });
@@ -51,7 +51,7 @@ function gitUrl(repository) {
   return `git+file://${repository}`;
 }
 
-/** Compiles as strictly as a careful user does, declarations of dependencies included. */
+/** Compiles in strict mode, including the declarations of dependencies. */
 function compile(project, config, files) {
   const compilerOptions = {
     target: 'ES2023',
@@ -75,10 +75,10 @@ try {
 
   const whole = node('packing', [path.join(root, 'scripts/pack.mjs'), path.join(folder, 'whole')]).trim();
   const { size } = fs.statSync(whole);
-  if (size > bytesMax) throw new Error(`${path.basename(whole)} has ${size} bytes, and may have ${bytesMax}`);
+  if (size > bytesMax) throw new Error(`${path.basename(whole)} has ${size} bytes; the limit is ${bytesMax}`);
   const parts = publicParts().map((part) => packPackage(part, path.join(folder, 'parts')));
   for (const tarball of [whole, ...parts]) inspect(tarball);
-  // A CommonJS program requires the ES modules: that needs no support of ours.
+  // A CommonJS program can require() the ES modules without a separate build.
   node('attw', [tool('@arethetypeswrong/cli/dist/index.js'), whole, '--profile', 'esm-only']);
 
   const mendlog = process.argv.includes('--git') ? gitUrl(path.join(folder, 'repository')) : whole;
@@ -86,7 +86,7 @@ try {
     cwd: project,
     shell: process.platform === 'win32',
   });
-  // No types of the app's own, as `tsc --init` has it.
+  // The app lists no types, as with `tsc --init`.
   compile(project, { module: 'NodeNext', types: [] }, ['app.ts', 'light.ts', 'packages.ts']);
   compile(project, { module: 'ESNext', moduleResolution: 'Bundler' }, ['app.ts']);
   for (const program of ['app.js', 'light.js', 'common.cjs', 'packages.js'])

@@ -1,4 +1,4 @@
-// Rules about sources that no linter of ours can state. Each names what it forbids, where, and what to do instead.
+// Source rules that our linters cannot express. Each says what it forbids, where, and what to do instead.
 import fs from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -85,7 +85,7 @@ for (const file of walk('.')) {
   }
 }
 
-// pnpm keeps its own file in step; npm's is for those who install the checkout itself.
+// pnpm keeps its own lock file up to date. npm's is for users who install the checkout itself.
 const read = (file) => JSON.parse(fs.readFileSync(path.join(root, file), 'utf8'));
 const { dependencies } = read('package.json');
 if (JSON.stringify(read('package-lock.json').packages[''].dependencies) !== JSON.stringify(dependencies)) {

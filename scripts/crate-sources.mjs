@@ -2,11 +2,9 @@
 //
 //   node scripts/crate-sources.mjs wasm|napi
 //
-// build-wasm.sh and build-native.sh keep them beside what they build as
-// SOURCES.sha256, and a test compares: so a checkout without Rust still sees a
-// kernel that is older than its sources. Only what enters the build counts, not
-// the crate's tests/.
-// Line ends are taken as LF, whatever the checkout made of them.
+// build-wasm.sh and build-native.sh save them next to their output as SOURCES.sha256. A test compares them,
+// so a stale kernel is detected even without Rust. Only build inputs count, not the crate's tests/. Line
+// endings are normalized to LF.
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -14,7 +12,7 @@ import { fileURLToPath } from 'node:url';
 const crate = new URL('../crates/merkle/', import.meta.url);
 
 const [binding] = process.argv.slice(2);
-if (binding !== 'wasm' && binding !== 'napi') throw new Error('say which binding: wasm or napi');
+if (binding !== 'wasm' && binding !== 'napi') throw new Error('specify a binding: wasm or napi');
 
 const rustFilesIn = (folder) =>
   readdirSync(fileURLToPath(new URL(folder, crate)), { recursive: true })

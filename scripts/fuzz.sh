@@ -1,12 +1,11 @@
 #!/usr/bin/env bash
-# Runs every fuzz target of crates/merkle for so many seconds each, 20 unless told.
+# Runs each fuzz target of crates/merkle for SECONDS (default 20).
 #
 #   scripts/fuzz.sh [SECONDS]
 #
-# Needs cargo-fuzz, which is installed where it is missing. The sanitizer is a feature of the nightly compiler;
-# RUSTC_BOOTSTRAP lets any compiler have it. New inputs go to a folder of this run: the seeds in fuzz/corpus
-# are made by fuzz/make-corpus.mjs. An input that fails is kept in fuzz/artifacts, and libFuzzer
-# prints the command that replays it.
+# Installs cargo-fuzz if it is missing. The sanitizer is a nightly feature, which RUSTC_BOOTSTRAP enables on
+# any compiler. New inputs go to a per-run directory; fuzz/make-corpus.mjs generates the seeds in fuzz/corpus.
+# A failing input is saved in fuzz/artifacts, and libFuzzer prints the command to replay it.
 set -euo pipefail
 
 CARGO_FUZZ_VERSION=0.13.2
@@ -27,7 +26,7 @@ failed=0
 for source in "$fuzz"/fuzz_targets/*.rs; do
   target=$(basename "$source" .rs)
   mkdir "$work/$target"
-  # The host is named, since cargo-fuzz would take that of its own build, which may have no standard library here.
+  # Pass the host target: cargo-fuzz defaults to its own, whose standard library may not be installed.
   cargo fuzz run --fuzz-dir "$fuzz" --target "$(rustc -vV | sed -n 's/^host: //p')" "$target" \
     "$work/$target" "$fuzz/corpus/$target" -- \
     -max_total_time="$seconds" -max_len="$INPUT_BYTES_MAX" -timeout="$INPUT_SECONDS_MAX" -print_final_stats=1 \

@@ -9,7 +9,7 @@ const fs = require('node:fs');
 const { setTimeout: sleep } = require('node:timers/promises');
 
 const pollMs = 100;
-/** A file without a process id yet is being written, unless it has been so for this long. */
+/** A lock file without a process id is assumed to be mid-write until it is this old. */
 const unwrittenMsMax = 5_000;
 const waitMsMax = 15 * 60_000;
 
@@ -51,15 +51,16 @@ function removeAbandoned(file) {
 /** Runs the work while no other process holds the lock on this file. */
 async function withLock(file, say, work) {
   const deadlineMs = Date.now() + waitMsMax;
-  let told = false;
+  let notified = false;
   while (!take(file)) {
     if (isAbandoned(file)) {
       removeAbandoned(file);
       continue;
     }
-    if (!told) say('Another command is preparing this checkout: waiting for it ...');
-    told = true;
-    if (Date.now() > deadlineMs) throw new Error(`waited too long for ${file}: remove it if nothing runs`);
+    if (!notified) say('Another command is preparing this checkout: waiting for it ...');
+    notified = true;
+    if (Date.now() > deadlineMs)
+      throw new Error(`timed out waiting for ${file}: remove it if no build is running`);
     await sleep(pollMs);
   }
   try {

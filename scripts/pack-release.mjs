@@ -1,9 +1,10 @@
-// Packs all that a release publishes, and prints the tarballs in the order to publish them: native kernels, parts, `mendlog`.
+// Packs a release and prints the tarballs in publishing order: native kernels, packages, `mendlog`.
 //
 //   npm run release:pack -- FOLDER [REPOSITORY_URL]
 //
-// Each addon in packages/merkle/native becomes a package. Only these tarballs name those as optional dependencies: any other
-// install would ask a registry for names that may not be ours yet. Provenance needs the URL of the repository.
+// Each addon in packages/merkle/native becomes a package. Only release tarballs list these as optional
+// dependencies: other installs would request names that we may not own yet. Provenance needs the repository
+// URL.
 import fs from 'node:fs';
 import path from 'node:path';
 import { manifestOf, packFiles, packPackage, publicParts } from './tarballs.mjs';
@@ -31,9 +32,9 @@ function kernelManifest(addon) {
 }
 
 function packRelease([folder, url]) {
-  if (folder === undefined) throw new Error('name a folder, as in npm run release:pack -- FOLDER');
+  if (folder === undefined) throw new Error('missing folder; usage: npm run release:pack -- FOLDER');
   const addons = fs.existsSync(native) ? fs.readdirSync(native).filter((name) => name.endsWith('.node')) : [];
-  if (addons.length === 0) throw new Error('there is no native kernel: run npm run build:native');
+  if (addons.length === 0) throw new Error('no native kernel found: run npm run build:native');
   const target = path.resolve(folder);
   const origin = url === undefined ? {} : { repository: { type: 'git', url: `git+${url}` } };
   const kernels = addons.map(kernelManifest);

@@ -1,5 +1,4 @@
-// Runs the one version of pnpm that this project is built with. npx fetches it when it is not there yet, so that
-// a machine needs nothing but Node.js and npm.
+// Runs the pinned version of pnpm. npx fetches it if it is missing, so only Node.js and npm are required.
 'use strict';
 
 const { spawnSync } = require('node:child_process');
@@ -11,7 +10,7 @@ function pnpm(args, options) {
   const env = { ...process.env };
   // In production mode the development dependencies would be left out, the compiler among them.
   delete env.NODE_ENV;
-  // For prepare.cjs, which calls this and which an install calls.
+  // Read by prepare.cjs, which both calls this and is called by an install.
   env.MENDLOG_INSTALLING = '1';
   // npx is a .cmd file on Windows, and only a shell runs those.
   const shell = process.platform === 'win32';

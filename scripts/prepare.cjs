@@ -1,14 +1,14 @@
-// Makes a fresh checkout usable, then runs what was asked for:
+// Makes a fresh checkout usable, then runs the requested command:
 //
 //   npm start, npm test ... -> bootstrap.cjs -> install (if the lock file changed)
-//                                            -> build   (if a source changed): packages/*/dist, and of them dist/
+//                                            -> build   (if a source changed): packages/*/dist, then dist/
 //                                            -> the command
 //
-// Both steps are skipped by comparing digests, so a second run costs a few milliseconds. Everything said here
-// goes to stderr: stdout belongs to the command.
+// Each step is skipped if its digest is unchanged, so a second run costs a few milliseconds. All messages go
+// to stderr, because stdout belongs to the command.
 //
-// npm and pnpm run the script "prepare" where they make a package of this repository. Then they have installed what the
-// build needs, and only that is built which belongs to the package.
+// npm and pnpm run the "prepare" script when they package this repository. They have already installed the
+// build dependencies by then, and only the code that ships in the package is built.
 'use strict';
 
 const { spawnSync } = require('node:child_process');
@@ -54,7 +54,7 @@ function packageFolders() {
   );
 }
 
-/** Those that tsc builds: the console is bundled, and what comes of it is in the repository. */
+/** The packages that tsc builds. The console is bundled instead, and its bundle is checked in. */
 function compiledFolders() {
   const { references } = JSON.parse(fs.readFileSync(path.join(root, 'tsconfig.json'), 'utf8'));
   return references.map((reference) => reference.path);
@@ -85,7 +85,7 @@ function digest(files) {
   return hash.digest('hex');
 }
 
-/** The platform is part of it: a folder copied to another kind of machine holds the wrong native binaries. */
+/** Includes the platform, because a checkout copied to another platform has the wrong native binaries. */
 function installDigest() {
   const manifests = ['.', ...packageFolders()].map((folder) => path.join(folder, 'package.json'));
   return `${digest(['pnpm-lock.yaml', 'pnpm-workspace.yaml', ...manifests])} ${process.platform}-${process.arch}`;
@@ -109,7 +109,7 @@ function buildDigest() {
   return digest([...shared, ...configs, ...sources]);
 }
 
-/** Outputs that should be there and are not, and outputs whose source is gone. */
+/** Finds missing outputs, and outputs whose source was removed. */
 function compareOutputs() {
   const missing = [];
   const stale = [];
@@ -166,7 +166,7 @@ function install() {
   say('Installing the dependencies with pnpm (the first time this takes about half a minute) ...');
   const startMs = performance.now();
   fs.rmSync(installRecord, { force: true });
-  // What npm has installed, pnpm cannot go on with.
+  // pnpm cannot reuse a node_modules that npm installed.
   if (fs.existsSync(npmRecord)) fs.rmSync(path.join(root, 'node_modules'), { recursive: true });
   run('Installing the dependencies', () =>
     pnpm(['install', '--frozen-lockfile', '--config.confirm-modules-purge=false'], {
@@ -204,7 +204,7 @@ function build() {
   const startMs = performance.now();
   fs.rmSync(buildRecord, { force: true });
   compile();
-  // tsc trusts its own record of a build; an output removed by hand comes back only when it is told to forget.
+  // tsc trusts its build info, so it regenerates a manually deleted output only when forced.
   if (compareOutputs().missing.length > 0) compile('--force');
   // tsc leaves the outputs of a removed source behind, and they would be packed.
   for (const file of compareOutputs().stale) fs.rmSync(path.join(root, file));
@@ -213,7 +213,7 @@ function build() {
   say(`Built the packages in ${seconds(startMs)}.`);
 }
 
-/** Where a package manager has just installed what package.json lists, no more is there, and no more is built. */
+/** Whether an external package manager installed the dependencies. If so, only the package is built. */
 function isInstalledByOthers() {
   const compilerIsThere = fs.existsSync(path.join(root, 'node_modules/typescript'));
   return compilerIsThere && (fs.existsSync(npmRecord) || !fs.existsSync(installRecord));
@@ -221,7 +221,7 @@ function isInstalledByOthers() {
 
 function buildForOthers() {
   const folders = [...publicPackages(), 'packages/embedded'];
-  // npm knows nothing of the workspace: there the packages find each other from the root.
+  // npm is unaware of the workspace, so the packages resolve each other from the root.
   const scope = path.join(root, 'node_modules/@mendlog');
   fs.mkdirSync(scope, { recursive: true });
   for (const folder of folders) {

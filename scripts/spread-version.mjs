@@ -1,4 +1,4 @@
-// Writes the version that changesets has given to the packages where changesets does not look.
+// Copies the version that changesets assigned to the packages into the files that changesets does not update.
 import fs from 'node:fs';
 import path from 'node:path';
 
@@ -7,7 +7,7 @@ const read = (file) => fs.readFileSync(path.join(root, file), 'utf8');
 const { version } = JSON.parse(read('package.json'));
 
 function replace(file, pattern, text) {
-  if (!pattern.test(read(file))) throw new Error(`${file} has nothing like ${pattern}`);
+  if (!pattern.test(read(file))) throw new Error(`${file} does not match ${pattern}`);
   fs.writeFileSync(path.join(root, file), read(file).replace(pattern, text));
 }
 

@@ -1,4 +1,4 @@
-// Makes tarballs of the built checkout. Each is packed from a folder of its own, with the manifest that its users need.
+// Packs the built checkout. Each tarball is packed from its own directory, with a manifest for publishing.
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';

@@ -1,9 +1,8 @@
 #!/usr/bin/env bash
-# What takes too long for every change: a store that is killed two hundred times, the power cut five hundred times, two
-# thousand random stories of a store beside its oracle, ten thousand simulated clusters, three real nodes under five
-# minutes of random faults, the corruption and restore sweeps, and every fuzz target of the crate for a minute.
-# About half an hour; needs a C compiler and
-# what scripts/fuzz.sh needs.
+# Tests that are too slow for every change: 200 store kills, 500 power cuts, 2,000 random store histories
+# checked against an oracle, 10,000 simulated clusters, three real nodes under five minutes of random faults,
+# the corruption and restore sweeps, and one minute of each fuzz target. Takes about half an hour. Requires a
+# C compiler and the prerequisites of scripts/fuzz.sh.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -15,6 +14,6 @@ MENDLOG_POWER_CUTS=${MENDLOG_POWER_CUTS:-500} node node_modules/vitest/vitest.mj
 MENDLOG_SWEEP_SEED=$RANDOM MENDLOG_SWEEP_ROUNDS=${MENDLOG_DAMAGED_STARTS:-500} node node_modules/vitest/vitest.mjs run corruption-sweep
 MENDLOG_SWEEP_SEED=$RANDOM MENDLOG_SWEEP_ROUNDS=${MENDLOG_RESTORE_ROUNDS:-20} node node_modules/vitest/vitest.mjs run restore-sweep
 node packages/sim/dist/main.js --seeds "${MENDLOG_SIM_SEEDS:-10000}"
-# Another seed each time: it prints the one that it takes, and how to have it again.
+# Uses a new seed each time, and prints it with the command to replay it.
 node scripts/bootstrap.cjs chaos --seconds "${MENDLOG_CHAOS_SECONDS:-300}"
 scripts/fuzz.sh 60

@@ -1,6 +1,6 @@
-// Runs the checks of this project that need only Node.js, and counts the results: those that take a few minutes, or with --all
-// every one. --rest runs only what is left out otherwise, --static what runs no code, --ci the tests that need more than
-// Node.js.
+// Runs the checks that need only Node.js and counts the results. By default it runs the quick ones (a few
+// minutes). --all runs every one, --rest only the slow ones, --static the static checks, and --ci the tests
+// that need more than Node.js.
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -43,9 +43,9 @@ const staticSteps = [
 ];
 
 /**
- * Test files that take four seconds or more: they search for each planted bug, or start process after process. The store, the
- * simulator, clusters, access control, ordered appends and kill-during-writes do so too, and stay among the quick ones: they
- * are what Mendlog is for.
+ * Test files that take four seconds or more, because they search for planted bugs or start many processes.
+ * The store, simulator, cluster, access control, ordered append and kill-during-writes tests are slow too,
+ * but stay in the default run because they cover the core guarantees.
  */
 const longTests = [
   'bench/test/cluster-turns.test.ts',
@@ -124,7 +124,7 @@ if (missingTests.length > 0) throw new Error(`longTests names missing files: ${m
 
 const samples = { name: 'documentation samples', args: [script('check-docs.mjs')] };
 const packed = { name: 'packed packages in an empty project', args: [script('check-packed.mjs')] };
-/** npm builds the package for it once more, which takes half a minute. */
+/** This check makes npm rebuild the package, which takes half a minute. */
 const packedAndBuilt = { name: `${packed.name}, built by npm from git`, args: [...packed.args, '--git'] };
 
 let passed = 0;

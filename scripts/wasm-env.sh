@@ -11,7 +11,7 @@ WASM_TARGET=wasm32-unknown-unknown
 # pinned in crates/merkle/wasm/Cargo.toml, and build-wasm.sh compares the two.
 WASM_BINDGEN_VERSION=0.2.130
 
-# Fails unless the compiler $1 has the standard library of the target.
+# Fails unless the compiler $1 has the target's standard library.
 has_wasm_std() {
   local libdir
   libdir=$("$1" --print target-libdir --target "$WASM_TARGET" 2>/dev/null) || return 1
@@ -19,7 +19,7 @@ has_wasm_std() {
   compgen -G "$libdir/libstd-*.rlib" >/dev/null || [[ -f $libdir/libstd.rlib ]]
 }
 
-# Sets WASM_RUSTC and WASM_CARGO, or fails where no compiler has the target.
+# Sets WASM_RUSTC and WASM_CARGO, or fails if no compiler has the target.
 find_wasm_rust() {
   local rustc
   for rustc in "$(command -v rustc || true)" /usr/bin/rustc; do
@@ -32,9 +32,9 @@ find_wasm_rust() {
   return 1
 }
 
-# Prints, one a line, the compiler flags that keep the paths of downloaded crates
-# out of what is built. To be called once the crates are fetched: the folder of
-# each registry is named after its address, so it must be there to be listed.
+# Prints the compiler flags that keep the paths of downloaded crates out of the build, one per line. Call it
+# after fetching the crates: each registry's directory is named after its address, so it must exist to be
+# listed.
 crate_path_flags() {
   local registry
   for registry in "${CARGO_HOME:-$HOME/.cargo}"/registry/src/*/; do
@@ -42,7 +42,7 @@ crate_path_flags() {
   done
 }
 
-# Sets CARGO_ENCODED_RUSTFLAGS, in which the unit separator parts the flags.
+# Sets CARGO_ENCODED_RUSTFLAGS, whose flags are delimited by the unit separator.
 encode_rustflags() {
   CARGO_ENCODED_RUSTFLAGS=$(IFS=$'\x1f' && printf '%s' "$*")
   export CARGO_ENCODED_RUSTFLAGS

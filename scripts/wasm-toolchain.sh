@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Makes this machine able to build the WASM kernel (scripts/build-wasm.sh).
+# Installs the toolchain for building the WASM kernel (scripts/build-wasm.sh).
 #
-# Only a change of the kernel needs it: the built module is checked in.
-# What is already there is skipped, so the script can be run again at any time.
+# Needed only to change the kernel, because the built module is checked in. Installed tools are skipped, so
+# the script is safe to rerun.
 #
 #   1. a Rust with the wasm32 standard library: the one on the PATH, else
 #      `rustup target add`, else Debian's packages with the library built from
@@ -21,7 +21,7 @@ say() { printf 'wasm-toolchain: %s\n' "$*" >&2; }
 add_with_rustup() {
   command -v rustup >/dev/null || return 1
   say "asking rustup for $WASM_TARGET"
-  # Bounded: where rustup's server is out of reach, Debian's way is next.
+  # Use a timeout, and fall back to Debian's packages if rustup's server is unreachable.
   timeout "$RUSTUP_SECONDS_MAX" rustup target add "$WASM_TARGET" && has_wasm_std rustc
 }
 
@@ -76,7 +76,7 @@ cargo_install() {
     return
   fi
   say "installing $2 $3"
-  # Not --locked: the lock files of these crates name versions that were withdrawn.
+  # Not --locked: the lock files of these crates name yanked versions.
   cargo install "$2" --version "$3" --force
 }
 

@@ -1,4 +1,4 @@
-// The client for web pages in a real Chromium: a page that writes, reads and follows, over a WebSocket and without one.
+// The browser client in a real Chromium: a page writes, reads and follows, with and without a WebSocket.
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
@@ -17,7 +17,7 @@ let node: MendlogNode;
 let browser: Browser;
 let server: Server;
 let url: string;
-/** Whether WebSockets get through, as they do not behind some proxies. */
+/** Whether WebSockets get through. Some proxies block them. */
 let hasSockets = true;
 
 beforeAll(async () => {

@@ -10,7 +10,7 @@ import { Containers, readServices } from './support/containers.js';
 const OPS = resolve(import.meta.dirname, '../ops');
 const NODES = ['node1', 'node2', 'node3'] as const;
 const CURL = ['curl', '--silent', '--show-error', '--fail'];
-/** What its image runs. */
+/** The command that the image runs. */
 const PROMETHEUS = [
   'prometheus',
   '--config.file=/etc/prometheus/prometheus.yml',

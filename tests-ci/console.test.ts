@@ -1,4 +1,4 @@
-// The console in a real Chromium, on real processes: what a person would do with it.
+// Typical user flows of the console, in a real Chromium against real processes.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -64,7 +64,7 @@ async function signIn(page: Page): Promise<void> {
 }
 
 async function expectAccessible(page: Page): Promise<void> {
-  // Not by a script element, which the page's own policy forbids.
+  // The page's content security policy forbids injecting a script element.
   await page.evaluate(axe.source);
   const violations = await page.evaluate(async () => {
     const run: () => Promise<{ violations: { id: string; nodes: { html: string }[] }[] }> = Reflect.get(

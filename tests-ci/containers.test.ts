@@ -1,4 +1,4 @@
-// Two containers on one volume, as in a rolling deployment: each has process numbers of its own. Needs root.
+// Two containers on one volume, as in a rolling deployment, each in its own PID namespace. Needs root.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -7,7 +7,7 @@ import { type Command, MAIN, startCommand } from '../tests/support/command.js';
 import { eventually } from '../tests/support/eventually.js';
 import { temporaryFolder } from '../tests/support/temporary-folder.js';
 
-/** `mendlog` as a container runs it: the first process of its own table. */
+/** Runs `mendlog` as a container does: as the first process in its own PID namespace. */
 function contained(args: readonly string[]): Command {
   const container = ['--pid', '--fork', '--mount-proc', '--kill-child'];
   return startCommand('unshare', [...container, process.execPath, MAIN, ...args]);

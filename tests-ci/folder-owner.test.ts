@@ -1,4 +1,4 @@
-// Root looks at the folder of a service that runs as another user. Needs root.
+// Root inspects the data directory of a service that runs as another user. Needs root.
 import { chmodSync, chownSync, lstatSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadKernel } from '@mendlog/merkle';

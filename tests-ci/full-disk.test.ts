@@ -13,7 +13,7 @@ import { type SmallDisk, smallDisk } from './support/small-disk.js';
 
 const MIB = 1024 * 1024;
 const VALUE_BYTES = 16 * 1024;
-/** More than the whole disk takes. */
+/** More than the capacity of the disk. */
 const APPENDS_MAX = 2000;
 
 describe('full disk', () => {
@@ -124,7 +124,7 @@ async function servedFrom(disk: SmallDisk): Promise<Served> {
 /** Acknowledged records, by version. */
 type Stored = Map<string, Buffer>;
 
-/** A partition that is to hold this. */
+/** Returns helpers for the `orders` partition, which is expected to hold `stored`. */
 function ordersOf(url: string, stored: Stored = new Map()) {
   const client = createClient({ nodes: [url] });
   const partition = client.partition('orders', { codec: bytesCodec });

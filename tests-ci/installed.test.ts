@@ -1,4 +1,5 @@
-// The package `mendlog` in an empty project: by npm and pnpm, on each Node.js, at both ends of the ranges of its dependencies.
+// Installs `mendlog` into an empty project with npm and pnpm, on each Node.js version, with the oldest and
+// newest allowed dependencies.
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { chromium } from 'playwright-core';

@@ -27,7 +27,7 @@ describe('openapi', () => {
 
   beforeAll(async () => {
     const basePort = await freeBasePort();
-    // The node asks for a token, and the gateway for none.
+    // The node requires a token; the gateway does not.
     const env = { MENDLOG_CLUSTER_SECRET: SECRET };
     nodes = new Nodes(folder.path, basePort, () => ({ ...env, MENDLOG_ACCESS: 'tokens' }));
     await nodes.start();

@@ -30,7 +30,7 @@ const SEED = Number(process.env.MENDLOG_POWER_SEED ?? Date.now() % 2 ** 31);
 const BATCHES = 400;
 const SECRET = 'a secret for tests only';
 const PARTITIONS = 6;
-/** The store makes all of these folders. */
+/** The store creates all of these directories. */
 const DATA = 'made/by/it';
 const ORIGIN = originFromBits(7n);
 const PAGE = { recordsMax: 100_000, bytesMax: 2 ** 40 };
@@ -42,7 +42,7 @@ function run(command: string, args: readonly string[], env: Record<string, strin
 }
 
 /** LMDB trusts unflushed data unless the machine has rebooted, which it detects by a stored boot id. */
-function startAnew(folder: string): void {
+function simulateReboot(folder: string): void {
   for (const name of existsSync(folder) ? readdirSync(folder) : []) {
     const path = join(folder, name, 'data.mdb');
     if (!existsSync(path)) continue;
@@ -56,7 +56,7 @@ function startAnew(folder: string): void {
   }
 }
 
-/** Batch number n holds a record or more of each of some partitions; every tenth is large. */
+/** Batch n holds one or more records for each of several partitions. Every tenth batch is large. */
 function batchOf(number: number): PackedGroup[] {
   const groups: PackedGroup[] = [];
   for (let p = 0; p < PARTITIONS; p++) {
@@ -155,9 +155,9 @@ test(`power cut: what was acknowledged is there, and no batch in part (SPEC I1, 
     afterPowerCut(operations, count, { folder: restarted, draw });
     const image = join(restarted, DATA);
     mkdirSync(image, { recursive: true });
-    // What is written in a new file and renamed is whole, which its test shows; here it is as it was.
+    // meta.json is replaced atomically by a rename, which is tested separately, so copy it unchanged.
     writeFileSync(join(image, 'meta.json'), readFileSync(join(data, 'meta.json')));
-    startAnew(join(image, 'index'));
+    simulateReboot(join(image, 'index'));
     const acknowledged = new Set(
       operations
         .slice(0, count)

@@ -1,4 +1,4 @@
-// All of a release but the publishing. Needs the native addon, and actionlint.
+// Runs every release step except publishing. Needs the native addon and actionlint.
 import { expect, test } from 'vitest';
 import { Project, ROOT } from './support/project.js';
 
@@ -30,7 +30,7 @@ test('release: the installed package loads the kernel of its platform, and works
     expect(repository.url, name).toBe(`git+${url}`);
     files[name] = `file:${tarball}`;
   }
-  // Overrides stand in for the registry: they install nothing that no package asks for.
+  // Overrides replace the registry. They install only packages that something depends on.
   const { mendlog, ...overrides } = files;
   project.write('package.json', JSON.stringify({ dependencies: { mendlog }, overrides }));
   await project.run('npm install --prefer-offline');

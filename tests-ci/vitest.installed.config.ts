@@ -1,5 +1,5 @@
-// The tests of what apps and shells use, on the package that is installed in the folder INSTALLED_PACKAGE.
-// tests-ci/installed.test.ts runs them.
+// Runs the public API and CLI tests against the package installed in INSTALLED_PACKAGE. Used by
+// tests-ci/installed.test.ts.
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import usual from '../vitest.config.js';

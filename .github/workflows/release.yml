@@ -1,4 +1,4 @@
-# A tag such as v1.2.3 publishes that version, with provenance. Started by hand, it does everything but publish.
+# A tag such as v1.2.3 publishes that version with provenance. A manual run does everything except publish.
 name: Release
 
 on:
@@ -17,7 +17,7 @@ jobs:
   kernels:
     strategy:
       matrix:
-        # An addon needs the glibc that it was built with, or a newer one: hence an old Ubuntu.
+        # Build on an old Ubuntu, because an addon requires at least the glibc version it was built with.
         include:
           - { target: x86_64-unknown-linux-gnu, runner: ubuntu-22.04 }
           - { target: x86_64-unknown-linux-musl, runner: ubuntu-22.04 }
@@ -70,7 +70,7 @@ jobs:
       - uses: actions/upload-artifact@v4
         with: { name: release, path: release }
 
-  # A job of its own, so that no dependency runs where the credentials are.
+  # A separate job, so that no dependency runs with access to the credentials.
   publish:
     if: github.event_name == 'push'
     needs: pack
@@ -92,7 +92,7 @@ jobs:
           while read -r packed; do
             tarball=./$(basename "$packed")
             package=$(tar -xzOf "$tarball" package/package.json | jq --raw-output '.name + "@" + .version')
-            # By its content: the same name and version from somebody else stop the release.
+            # Compare contents: the same name and version published by someone else stops the release.
             if [[ $(npm view "$package" dist.integrity 2>/dev/null) != "sha512-$(openssl sha512 -binary "$tarball" | base64 -w0)" ]]; then
               npm publish "$tarball" --provenance --access public --tag "$tag"
             fi

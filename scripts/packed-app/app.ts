@@ -1,4 +1,4 @@
-// What a user's first program looks like; scripts/check-packed.mjs compiles and runs it against the package.
+// A typical first program. scripts/check-packed.mjs compiles and runs it against the package.
 import { strict as assert } from 'node:assert';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

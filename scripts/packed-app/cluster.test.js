@@ -1,4 +1,4 @@
-// What a test against a cluster looks like, where `await using` is not there yet; it is run with Jest.
+// A typical cluster test for runtimes without `await using`. It is run with Jest.
 import { startCluster } from 'mendlog/testing';
 
 let cluster;

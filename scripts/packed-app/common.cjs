@@ -1,4 +1,4 @@
-// A program that is no ES module; scripts/check-packed.mjs runs it.
+// A CommonJS program. scripts/check-packed.mjs runs it.
 'use strict';
 
 const assert = require('node:assert').strict;

@@ -1,4 +1,4 @@
-// A service that only calls others: it must not load the parts of a node, such as the storage engine.
+// A client-only service. It must not load server code such as the storage engine.
 import { strict as assert } from 'node:assert';
 import { createClient } from 'mendlog/client';
 

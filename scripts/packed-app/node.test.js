@@ -1,4 +1,4 @@
-// What a user's first test looks like; scripts/check-packed.mjs runs it with Jest.
+// A typical first test. scripts/check-packed.mjs runs it with Jest.
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
-// Runs the services of ops/compose.yaml without an engine: each with its own network address, process table and root folder, in
-// which are its volumes and the program. Needs root, and the `ip`, `bwrap` and `setpriv` of Debian.
+// Runs the services of ops/compose.yaml without a container engine. Each gets its own network address, PID
+// namespace and root directory with its volumes and the program. Needs root, `ip`, `bwrap` and `setpriv`.
 import { spawnSync } from 'node:child_process';
 import { chownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -27,12 +27,12 @@ export function readServices(): Readonly<Record<string, Service>> {
   return JSON.parse(run('python3', ['-c', toJson], text)).services;
 }
 
-/** What ops/Dockerfile gives to every container, and a service may replace. */
+/** The defaults from ops/Dockerfile, which a service may override. */
 function readImage() {
   const text = readFileSync(join(OPS, 'Dockerfile'), 'utf8').replaceAll('\\\n', '');
   const match = (pattern: RegExp): string => {
     const value = pattern.exec(text)?.[1];
-    if (value === undefined) throw new Error(`ops/Dockerfile has nothing like ${pattern}`);
+    if (value === undefined) throw new Error(`ops/Dockerfile does not match ${pattern}`);
     return value;
   };
   const variables = match(/^ENV (.*)$/m).split(' ');
@@ -50,7 +50,7 @@ export class Containers implements Disposable {
   readonly #folder: string;
   readonly #networks: string[] = [];
 
-  /** The folder takes the volumes. Beside the services there is a host `outside`, which knows none of their names. */
+  /** Volumes are stored in the folder. An extra host, `outside`, cannot resolve the service names. */
   constructor(services: Readonly<Record<string, Service>>, folder: string) {
     this.#services = services;
     this.#folder = folder;
@@ -72,7 +72,7 @@ export class Containers implements Disposable {
     return `${SUBNET}.${Object.keys(this.#services).indexOf(name) + 2}`;
   }
 
-  /** Starts the container of a service with what our image and the compose file say of it, or with another program. */
+  /** Starts a service's container as the image and compose file define it, or with another program. */
   start(name: string, program?: readonly string[]): Command {
     const { entrypoint = this.#image.entrypoint, command = this.#image.command } = this.#serviceOf(name);
     return this.#startIn(name, program ?? [...entrypoint, ...command]);
@@ -85,7 +85,7 @@ export class Containers implements Disposable {
     return await ended;
   }
 
-  /** Status 0 where the service is healthy. */
+  /** Exits with 0 if the service is healthy. */
   async checkHealth(name: string): Promise<Ending> {
     const [, ...given] = this.#serviceOf(name).healthcheck?.test ?? ['CMD', ...this.#image.healthcheck];
     await using command = this.#startIn(name, given);
@@ -120,7 +120,7 @@ export class Containers implements Disposable {
   #startIn(name: string, command: readonly string[]): Command {
     const { environment, volumes = [] } = this.#services[name] ?? {};
     const variables = { ...this.#image.environment, ...environment, PATH: '/image:/usr/bin:/bin' };
-    // Parents that bwrap makes by itself are for root alone: hence each `--dir`.
+    // Parent directories that bwrap creates implicitly are accessible only to root, hence each `--dir`.
     const root = [
       '--perms 1777 --tmpfs /tmp --proc /proc --dev /dev --dir /etc --dir /image --ro-bind /usr /usr',
       '--symlink usr/bin /bin --symlink usr/lib /lib --symlink usr/lib64 /lib64',

@@ -37,7 +37,7 @@ export function readDashboards(): Dashboard[] {
     .map((name) => JSON.parse(readFileSync(join(FOLDER, name), 'utf8')));
 }
 
-/** Replaces `$name` and `${name}`. Throws where a variable is left that Grafana would leave too. */
+/** Replaces `$name` and `${name}`. Throws on a variable that Grafana would also leave unresolved. */
 export function substituted(expression: string, variables: Readonly<Record<string, string>>): string {
   return expression.replace(/\$\{?(\w+)\}?/g, (_, name: string) => {
     const value = variables[name];

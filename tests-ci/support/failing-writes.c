@@ -1,9 +1,9 @@
 /*
- * Lets LMDB's meta pages and the journal fail as a disk may: preloaded into a process.
+ * A preloaded library that makes writes to LMDB's meta pages and to the journal fail.
  *
- * While the file FAILING_WRITES is there, writing one of them in a folder whose path has the first word of that file fails with
- * the errno that is its second. With a third word the first write, which is to be flushed, gets into the memory of the system
- * before it fails, and LMDB cannot take it back.
+ * While the file FAILING_WRITES exists, these writes fail in directories whose path contains the file's first
+ * word, with its second word as errno. If there is a third word, the first write to be flushed reaches the
+ * page cache before it fails, and LMDB cannot undo it.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -18,7 +18,7 @@
 
 typedef ssize_t (*writes)(int, const void *, size_t, off_t);
 
-/** 0 where this write is to work, else its errno. */
+/** Returns the errno to inject, or 0 if the write should succeed. */
 static int failure(int file, off_t at, int *is_kept) {
   const char *control_file = getenv("FAILING_WRITES");
   if (control_file == NULL) return 0;

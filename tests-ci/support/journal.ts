@@ -1,4 +1,4 @@
-// Reads what write-journal.c wrote down, and builds what a disk may hold after a power cut at some point of it.
+// Reads the journal from write-journal.c and reconstructs a possible disk state after a power cut.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
@@ -39,10 +39,10 @@ export function readJournal(path: string): Operation[] {
 }
 
 /**
- * Writes the files as they may be when the power goes after the first `count` operations: a file has all
- * that was written before a flush of it began that had ended; of what came later each write is there, or not,
- * or up to a sector. A new name is there where the folder that has it was flushed since, and all names above it are; else it
- * may be gone, with everything below. `draw` gives a number from 0 up to its argument.
+ * Writes a possible state of the files after a power cut that follows the first `count` operations. A file
+ * keeps everything written before the start of a completed flush. Each later write is kept, lost or torn at a
+ * sector. A new entry survives if its directory was flushed since and all its ancestors survive; otherwise it
+ * may be lost with everything below it. `draw` returns a number from 0 up to its argument.
  */
 export function afterPowerCut(
   operations: readonly Operation[],
@@ -83,7 +83,7 @@ export function afterPowerCut(
   }
 }
 
-/** The folder that has a name; '' is the one that is watched. */
+/** Returns the parent directory; '' is the watched directory. */
 function folderOf(path: string): string {
   return path.includes('/') ? dirname(path) : '';
 }

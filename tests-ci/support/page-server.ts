@@ -20,7 +20,7 @@ interface Manifest {
 
 export interface PageServer extends AsyncDisposable {
   readonly url: string;
-  /** Paths that were asked for. */
+  /** The requested paths. */
   readonly paths: readonly string[];
 }
 

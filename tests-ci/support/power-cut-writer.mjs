@@ -1,11 +1,11 @@
-// Writes batches, each a line of a file in base64, to a store; run with the journal preloaded. The number of one that is
-// acknowledged is written to a file that is watched too, so that the order is known.
+// Writes batches (one base64 line each) to a store. Run it with the journal library preloaded. The number of
+// each acknowledged batch is written to another watched file, so that the order is known.
 import { openSync, readFileSync, writeSync } from 'node:fs';
 import { decodePacked } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { LmdbStore } from '@mendlog/node/storage';
 
-/** Where several wait together, many commits are too large for the store's journal. */
+/** With several concurrent writes, many commits are too large for the store's journal. */
 const OUTSTANDING = 6;
 const [dataDir, batchesFile, acksFile, secret] = process.argv.slice(2);
 const batches = readFileSync(batchesFile, 'utf8').trimEnd().split('\n');

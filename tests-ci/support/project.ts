@@ -12,12 +12,12 @@ export class Project implements Disposable {
   readonly path = this.#folder.path;
   readonly #env: NodeJS.ProcessEnv;
 
-  /** `node` names a folder in NODE_VERSIONS, where .ci/run installs them; by default it is the Node.js of the tests. */
+  /** `node` is a directory in NODE_VERSIONS, installed by .ci/run. Defaults to the current Node.js. */
   constructor(node?: string) {
     const { NODE_VERSIONS, PATH } = process.env;
     this.#env = {
       PATH: node === undefined ? PATH : `${NODE_VERSIONS}/${node}/bin:${PATH}`,
-      // The test runner's would let `require` find the packages of the workspace.
+      // The test runner's value would let `require` find the workspace packages.
       NODE_PATH: '',
       TMPDIR: this.path,
       npm_config_audit: 'false',
@@ -30,7 +30,7 @@ export class Project implements Disposable {
     return startCommand('bash', ['-euo', 'pipefail', '-c', script], { cwd: this.path, env: this.#env });
   }
 
-  /** What the script prints. It has to succeed. */
+  /** Returns the script's output. The script must succeed. */
   async run(script: string): Promise<string> {
     await using command = this.start(script);
     const { status, stdout, stderr } = await command.ended;

@@ -1,4 +1,4 @@
-// A real Prometheus process on the checked-in configuration, with other targets and a short interval, and its HTTP API.
+// Runs and queries a real Prometheus with the checked-in configuration, test targets and a short interval.
 import { spawn, spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -7,12 +7,12 @@ import { eventually } from '../../tests/support/eventually.js';
 const PROMETHEUS_FOLDER = resolve(import.meta.dirname, '../../ops/prometheus');
 const CHECKED_IN_TARGETS = ['127.0.0.1:8081', '127.0.0.1:8082', '127.0.0.1:8083'];
 
-/** What Grafana derives from a scrape interval of 1 s: four of them. */
+/** The interval that Grafana derives from a 1 s scrape interval: four scrapes. */
 export const RATE_INTERVAL = '4s';
 
 export interface Series {
   readonly metric: Readonly<Record<string, string>>;
-  /** Values that are numbers: what has no value at a time is left out. */
+  /** Numeric values only. Times without a value are omitted. */
   readonly values: readonly number[];
 }
 
@@ -97,12 +97,12 @@ export class Prometheus implements AsyncDisposable {
     return prometheus;
   }
 
-  /** The value now. Rejects with what Prometheus says of an expression that it cannot read. */
+  /** Runs an instant query. Rejects with Prometheus's error if the expression is invalid. */
   async query(expression: string): Promise<Series[]> {
     return seriesOf(await this.#get<QueryResult>('query', { query: expression }));
   }
 
-  /** The values of each second from a time to now. */
+  /** Runs a range query up to now, with a step of one second. */
   async queryRange(expression: string, fromMs: number): Promise<Series[]> {
     const [start, end] = [fromMs / 1000, Date.now() / 1000].map(String) as [string, string];
     return seriesOf(
@@ -110,7 +110,7 @@ export class Prometheus implements AsyncDisposable {
     );
   }
 
-  /** The sum of all series of an expression now; 0 where it has none. */
+  /** Returns the current sum of an expression's series, or 0 if there are none. */
   async sum(expression: string): Promise<number> {
     return (await this.query(expression)).reduce((sum, { values }) => sum + (values[0] ?? 0), 0);
   }

@@ -8,9 +8,9 @@ const KIB = 1024;
 
 export interface SmallDisk extends Disposable {
   readonly path: string;
-  /** Takes all space that is left. */
+  /** Fills the remaining space. */
   fill(): void;
-  /** Gives back what fill took. */
+  /** Frees the space used by fill. */
   free(): void;
 }
 

@@ -1,4 +1,4 @@
-// Tools that are no packages of npm: .ci/run installs them and puts them on the PATH.
+// Tools that are not npm packages. .ci/run installs them and puts them on the PATH.
 import { spawn } from 'node:child_process';
 
 export interface ToolEnding {

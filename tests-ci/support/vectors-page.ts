@@ -1,4 +1,4 @@
-// Runs in the browser: all vectors on the kernel of the page. `?scalar` in its address takes the variant without SIMD.
+// Runs all vectors on the kernel in the browser. `?scalar` in the URL selects the variant without SIMD.
 
 import type * as Browser from '../../packages/merkle/src/browser.js';
 import { allCases } from '../../packages/merkle/test/all-cases.js';

@@ -1,14 +1,14 @@
 /*
- * Preloaded into a process, writes down in one file everything that the process does to chosen files, in one
- * order: writes with their bytes, changes of length, flushes with where each began, and new names in folders. From that a
- * test builds what a disk may hold after a power cut: all that was flushed, and anything of what was not.
+ * A preloaded library that logs a process's operations on selected files, in order: writes with their data,
+ * truncations, flushes with their start positions, and new directory entries. A test uses the log to build a
+ * possible disk state after a power cut: all flushed data, and any part of the rest.
  *
  *   MENDLOG_JOURNAL        the file to write
- *   MENDLOG_JOURNAL_FOLDER this folder is watched, with all that is made in it
+ *   MENDLOG_JOURNAL_FOLDER the directory to watch, recursively
  *
  * A record: op u8 | durable u8 | path bytes u16 | data bytes u32 | number u64 | path | data; little-endian.
  *   op 1 write: number is the offset. op 2 truncate: number is the length.
- *   op 3 flush ended: number is the journal's length when it began. op 4 made: a file or a folder that was not there.
+ *   op 3 flush ended: number is the journal's length when it began. op 4: a file or directory was created.
  * A write through a descriptor that was opened with O_DSYNC is durable by itself.
  */
 #define _GNU_SOURCE
@@ -64,7 +64,7 @@ static void prepare(void) {
 
 static int is_watched(int fd) { return journal >= 0 && fd >= 0 && fd < FILES_MAX && paths[fd] != NULL; }
 
-/* The path below the folder, empty for itself; NULL elsewhere. */
+/* Returns the path relative to the watched directory, or NULL if it is outside. */
 static const char *below(const char *path) {
   size_t length = strlen(folder);
   if (journal < 0 || strncmp(path, folder, length) != 0) return NULL;

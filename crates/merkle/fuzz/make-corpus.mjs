@@ -1,5 +1,5 @@
-// Writes the seeds of the fuzz targets, crates/merkle/fuzz/corpus, from the vectors: each target's file says how its input
-// is laid out. A fuzzer that starts from messages that are right gets further than one that must guess them.
+// Generates the seed corpus in crates/merkle/fuzz/corpus from the test vectors. Each target's file describes
+// its input layout. A fuzzer gets further when it starts from valid messages.
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

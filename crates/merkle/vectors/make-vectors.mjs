@@ -1,8 +1,7 @@
 // Writes the vectors that every digest kernel must pass: crates/merkle/vectors/*.json.
 //
-// The cases are here, the answers come from the oracle in packages/core (run
-// the TypeScript build first). A case that must be refused says so here, and
-// the script fails where the oracle does not agree.
+// The cases are defined here, and the expected results come from the oracle in packages/core (run the
+// TypeScript build first). The script fails if the oracle disagrees with a case that expects an error.
 //
 // In the files bytes are hex, or { "pattern": n }: n bytes, byte i being i mod 251.
 
@@ -40,7 +39,7 @@ const zeros = (length) => '00'.repeat(length);
 const MAX = 2n ** 64n - 1n;
 const KEY = hex(Uint8Array.from({ length: 32 }, (_, i) => 200 + i));
 
-/** The case with its answer, or with the name of its error where `error` is given. */
+/** Returns the case with its expected result, or with its error name if `error` is given. */
 function answered(vector, call) {
   try {
     const answer = call();
@@ -62,7 +61,7 @@ const deriveKey = [
   answered(vector, () => ({ key: hex(oracle.deriveKey(vector.context, bytesOf(vector.material))) })),
 );
 
-/** Where `ends` is left out, each part is a frame. */
+/** If `ends` is omitted, each part is a frame. */
 const tags = [
   { name: 'no frames', frames: [] },
   { name: 'one empty frame', frames: [''] },
@@ -99,7 +98,7 @@ const tags = [
 
 const groupKey = (group) => hex(Uint8Array.from({ length: 32 }, (_, i) => (200 + 3 * group + i) % 256));
 
-/** The groups are lists of frames; where `groupEnds` or `ends` is left out, it is what they give. */
+/** Each group is a list of frames. `groupEnds` and `ends` are derived from them by default. */
 const groupTags = [
   { name: 'no groups', groups: [] },
   { name: 'one group', groups: [['00', 'ff01', '']] },
@@ -410,7 +409,7 @@ const foldRows = [
   });
 });
 
-/** The nodes of a tree over rows that count up, of which those of some leaves are changed. */
+/** Returns the nodes of a tree over sequential rows, with the rows of some leaves modified. */
 const treeOf = (depth, ...changedLeaves) => {
   const rows = Uint8Array.from({ length: 2 ** depth * 24 }, (_, i) => i % 251);
   for (const leaf of changedLeaves) rows[leaf * 24] ^= 1;
@@ -614,7 +613,7 @@ const subtractSketch = [
   }),
 );
 
-/** The item alone, as peeling writes it. */
+/** Encodes a single item as peeling outputs it. */
 const itemCell = (item, sign = 1) => (sign === 1 ? sketchOf(1, item) : sketchOf(1, items(0), item));
 const progressed = (...numbers) => numbers;
 const partly = (() => {

@@ -225,7 +225,11 @@ function clusterCommand(
 ): Command {
   return program
     .command(nameAndArguments, how)
-    .option('--cluster <url>', 'node or gateway URLs (default: MENDLOG_CLUSTER, then the local demo)', listed)
+    .option(
+      '--cluster <url>',
+      'node or gateway URLs (default: MENDLOG_CLUSTER, then the peers setting, then the local cluster)',
+      listed,
+    )
     .option('--json', 'print one JSON object per line')
     .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
     .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)');

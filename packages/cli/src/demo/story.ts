@@ -60,7 +60,7 @@ export async function runScenario({ cluster, client, files, narrator, signal }: 
     const beganMs = performance.now();
     const done = await written.write(files, from, to, (n) => narrator.progress(`${n} lines acknowledged`));
     const seconds = (performance.now() - beganMs) / 1000;
-    return `${counted(done, 'line')} acknowledged at QUORUM in ${seconds.toFixed(2)} s (${Math.round(done / seconds)} lines/s, each flushed on two nodes or three)`;
+    return `${counted(done, 'line')} acknowledged at QUORUM in ${seconds.toFixed(2)} s (${Math.round(done / seconds)} lines/s, each flushed on at least two nodes)`;
   };
 
   // Otherwise the cluster would repair itself before the demo could show what is missing.

@@ -35,6 +35,7 @@ import { type Service, serviceOf } from './service.js';
 export type NodeServer = Pick<ApiServer, 'listen' | 'close' | 'faults'>;
 
 export interface NodePorts<Server extends NodeServer> extends NetworkPorts {
+  readonly hostname: string;
   readonly kernel: DigestKernel;
   readonly observer?: ReplicationObserver;
   openStorage(context: StorageContext): Promise<NodeStore>;
@@ -61,7 +62,7 @@ export async function startNode<Server extends NodeServer>(
   const mode = accessMode(options.access, options.secret);
   const isOpen = mode === 'open' && !isLoopback(listen.host);
   const log = logOf(options.log);
-  const config = replicationConfigOf(options);
+  const config = replicationConfigOf(options, ports.hostname);
   const nodes = new Map(config.nodes);
   const peerUrls = [...nodes].flatMap(([id, url]) => (id === options.id ? [] : url));
   const address = nodes.get(options.id) || (listen.port > 0 ? options.listen : undefined);

@@ -1,5 +1,6 @@
 /** `createNode`: runs a node on the production ports (LMDB, HTTP, WebSockets and the system clock). */
 
+import { hostname } from 'node:os';
 import type { Duplex } from 'node:stream';
 import { loadKernel } from '@mendlog/merkle';
 import { systemNetwork } from '@mendlog/transport/websocket';
@@ -44,6 +45,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
   const options = checkNodeOptions(given);
   const { url, service, server, storage, close } = await startNode(options, {
     ...systemNetwork,
+    hostname: hostname(),
     kernel: loadKernel(),
     openStorage: (context) => openNodeStore(options, context),
     createServer: createApiServer,

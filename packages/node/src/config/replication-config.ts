@@ -1,6 +1,5 @@
 /** Applies defaults to the replication options. */
 
-import { hostname } from 'node:os';
 import { checkMerkleOptions, HINT_POLICY_DEFAULT, MERKLE_DEFAULT, responsesNeeded } from '@mendlog/core';
 import { NODE_DEFAULTS } from '../common/node-defaults.js';
 import { withDefaults } from '../common/with-defaults.js';
@@ -8,7 +7,7 @@ import type { ReplicationConfig } from '../replication/assembly/config.js';
 import type { NodeOptions } from './node-options.js';
 
 /** Throws BAD_CONFIG. This node's URL is empty if `peers` leaves it out. */
-export function replicationConfigOf(options: NodeOptions): ReplicationConfig {
+export function replicationConfigOf(options: NodeOptions, hostname: string): ReplicationConfig {
   const {
     id,
     replicationFactor = NODE_DEFAULTS.replicationFactor,
@@ -22,7 +21,7 @@ export function replicationConfigOf(options: NodeOptions): ReplicationConfig {
   return {
     self: id,
     nodes,
-    address: `${options.listen} on ${hostname()}`,
+    address: `${options.listen} on ${hostname}`,
     layout: { nodes: [...nodes.keys()].sort(), replicationFactor },
     consistency,
     writeTimeoutMs: options.writeTimeoutMs ?? NODE_DEFAULTS.writeTimeoutMs,

@@ -77,6 +77,7 @@ export class Machine {
       { ...node, log: this.#log() },
       {
         ...network.portsOf(process),
+        hostname: this.id,
         kernel,
         observer: observer.decisionsOf(this),
         openStorage: async ({ secrets }) => ({ ...storage, secret: secrets.meant }),

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tests that are too slow for every change: 200 store kills, 500 power cuts, 2,000 random store histories
-# checked against an oracle, 10,000 simulated clusters, three real nodes under five minutes of random faults,
-# the corruption and restore sweeps, and one minute of each fuzz target. Takes about half an hour. Requires a
+# checked against an oracle, 14,000 simulated clusters, three real nodes under five minutes of random faults,
+# the corruption and restore sweeps, and one minute of each fuzz target. Takes about an hour. Requires a
 # C compiler and the prerequisites of scripts/fuzz.sh.
 set -euo pipefail
 
@@ -13,7 +13,11 @@ MENDLOG_MODEL_RUNS=${MENDLOG_MODEL_RUNS:-2000} node node_modules/vitest/vitest.m
 MENDLOG_POWER_CUTS=${MENDLOG_POWER_CUTS:-500} node node_modules/vitest/vitest.mjs run --config tests-ci/vitest.config.ts tests-ci/power-cut.test.ts
 MENDLOG_SWEEP_SEED=$RANDOM MENDLOG_SWEEP_ROUNDS=${MENDLOG_DAMAGED_STARTS:-500} node node_modules/vitest/vitest.mjs run corruption-sweep
 MENDLOG_SWEEP_SEED=$RANDOM MENDLOG_SWEEP_ROUNDS=${MENDLOG_RESTORE_ROUNDS:-20} node node_modules/vitest/vitest.mjs run restore-sweep
-node packages/sim/dist/main.js --seeds "${MENDLOG_SIM_SEEDS:-10000}"
+seeds=${MENDLOG_SIM_SEEDS:-10000}
+node packages/sim/dist/main.js --seeds "$seeds"
+for simulation in partitions retention; do
+  node packages/sim/dist/main.js --simulation "$simulation" --seeds $(((seeds + 4) / 5))
+done
 # Uses a new seed each time, and prints it with the command to replay it.
 node scripts/bootstrap.cjs chaos --seconds "${MENDLOG_CHAOS_SECONDS:-300}"
 scripts/fuzz.sh 60

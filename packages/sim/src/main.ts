@@ -22,26 +22,11 @@ const USAGE = `usage: npm run sim -- [options]
   --trace             print every event; needs --seeds 1
 `;
 
-const { values } = parseArgs({
-  options: {
-    seeds: { type: 'string', default: '100' },
-    'first-seed': { type: 'string', default: '1' },
-    trace: { type: 'boolean', default: false },
-    'stop-at-first': { type: 'boolean', default: false },
-    'no-trace': { type: 'boolean', default: false },
-    simulation: { type: 'string', default: 'records' },
-    threads: { type: 'string', default: String(availableParallelism()) },
-    help: { type: 'boolean', short: 'h', default: false },
-  },
-});
+const { values, seeds, firstSeed, threads, simulation } = readArguments();
 if (values.help) {
   console.log(USAGE);
   process.exit();
 }
-const seeds = wholeNumber('--seeds', values.seeds);
-const firstSeed = wholeNumber('--first-seed', values['first-seed']);
-const threads = wholeNumber('--threads', values.threads);
-const simulation = simulationOf(values.simulation);
 
 const totals: Counts = {};
 const failed: SeedResult[] = [];
@@ -56,7 +41,7 @@ if (threads > 1 && !values.trace && !values['stop-at-first'])
   await runOnThreads(numbersFrom(firstSeed, seeds), { threads: Math.min(threads, seeds), simulation }, take);
 else {
   for (const seed of numbersFrom(firstSeed, seeds)) {
-    const result = await runSeed(seed, { trace: values.trace && seeds === 1, simulation });
+    const result = await runSeed(seed, { trace: values.trace, simulation });
     take(result);
     for (const line of result.trace.lines) console.log(formatTraceLine(line));
     if (failed.length > 0 && values['stop-at-first']) break;
@@ -65,11 +50,40 @@ else {
 failed.sort((a, b) => a.seed - b.seed);
 for (const [i, result] of failed.entries())
   await show(result, i < TRACES_MAX && !values['no-trace'] && !values.trace);
-const counted = Object.keys(totals)
-  .sort()
-  .map((name) => `${name} ${totals[name]}`);
-console.log(`${runs} runs, ${failed.length} with violations; ${counted.join(', ')}`);
+console.log('events in all runs:');
+for (const name of Object.keys(totals).sort()) console.log(`${String(totals[name]).padStart(10)}  ${name}`);
+console.log(`${runs} ${runs === 1 ? 'run' : 'runs'}, ${failed.length} with violations`);
 if (failed.length > 0) process.exitCode = 1;
+
+/** Exits with status 2 if they are invalid. */
+function readArguments() {
+  try {
+    const { values } = parseArgs({
+      options: {
+        seeds: { type: 'string', default: '100' },
+        'first-seed': { type: 'string', default: '1' },
+        trace: { type: 'boolean', default: false },
+        'stop-at-first': { type: 'boolean', default: false },
+        'no-trace': { type: 'boolean', default: false },
+        simulation: { type: 'string', default: 'records' },
+        threads: { type: 'string', default: String(availableParallelism()) },
+        help: { type: 'boolean', short: 'h', default: false },
+      },
+    });
+    const seeds = wholeNumber('--seeds', values.seeds, 1);
+    if (values.trace && seeds > 1) throw new TypeError('--trace needs --seeds 1');
+    return {
+      values,
+      seeds,
+      firstSeed: wholeNumber('--first-seed', values['first-seed'], 0),
+      threads: wholeNumber('--threads', values.threads, 1),
+      simulation: simulationOf(values.simulation),
+    };
+  } catch (error) {
+    console.error(`${error instanceof Error ? error.message : error}\n\n${USAGE}`);
+    return process.exit(2);
+  }
+}
 
 async function show({ seed, violations }: SeedResult, withTrace: boolean): Promise<void> {
   console.log(`seed ${seed}: ${violations.length} violations`);
@@ -98,8 +112,8 @@ function simulationOf(text: string): Simulation {
   throw new TypeError(`--simulation must be one of ${SIMULATIONS.join(', ')}, not ${text}`);
 }
 
-function wholeNumber(name: string, text: string): number {
+function wholeNumber(name: string, text: string, least: number): number {
   const number = Number(text);
-  if (Number.isSafeInteger(number) && number >= 0) return number;
-  throw new TypeError(`${name} must be a whole number, not ${text}`);
+  if (Number.isSafeInteger(number) && number >= least) return number;
+  throw new TypeError(`${name} must be a whole number of at least ${least}, not ${text}`);
 }

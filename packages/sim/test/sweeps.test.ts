@@ -28,8 +28,8 @@ describe('simulator', { timeout: 1_200_000 }, () => {
 
   test('simulator: partitions change one step after another (SPEC I1 I2 I3 I5 I6 I8 I11)', async () => {
     const perRun = await runSeeds('partitions', 200);
-    expect(perRun('change changed')).toBeGreaterThan(10);
-    expect(perRun('change unknown')).toBeGreaterThan(0.1);
+    expect(perRun('catalog change: changed')).toBeGreaterThan(10);
+    expect(perRun('catalog change: unknown')).toBeGreaterThan(0.1);
     expect(perRun('change completed by another')).toBeGreaterThan(0.1);
     expect(perRun(...of('ok'))).toBeGreaterThan(15);
     expect(perRun('scan ok')).toBeGreaterThan(10);
@@ -40,7 +40,7 @@ describe('simulator', { timeout: 1_200_000 }, () => {
   test('simulator: retention removes no record that it is to keep (SPEC I1 I2 I5 I6 I8 I11 I12)', async () => {
     const perRun = await runSeeds('retention', 30);
     expect(perRun('retention trim')).toBeGreaterThan(2);
-    expect(perRun('change changed')).toBeGreaterThan(1);
+    expect(perRun('catalog change: changed')).toBeGreaterThan(1);
     expect(perRun(...of('ok'))).toBeGreaterThan(100);
   });
 });

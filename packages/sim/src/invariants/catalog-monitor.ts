@@ -71,7 +71,7 @@ export class CatalogMonitor {
     let before: CatalogEntry | undefined;
     let begun: CatalogEntry[] = [];
     const end = (outcome: ChangeOutcome): void => {
-      world.count(`change ${outcome}`);
+      world.count(`catalog change: ${outcome}`);
       if (outcome === 'changed') log.succeeded.push(...proposed.slice(-1));
       if (outcome === 'changed' || outcome === 'unknown') return;
       for (const plan of proposed) plan.proposers.delete(observer);

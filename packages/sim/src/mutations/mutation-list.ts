@@ -36,7 +36,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'originFromBits(BigInt(self.charCodeAt(0)))',
     invariants: ['I6'],
     needs: all(busy, faults('power cut')),
-    firstSeed: 1923,
+    firstSeed: 2078,
   },
   {
     name: 'counters-not-kept',
@@ -71,9 +71,9 @@ export const MUTATIONS: readonly Mutation[] = [
     file: 'core/consistency',
     find: 'return Math.floor(replicationFactor / 2) + 1;',
     replace: 'return Math.ceil(replicationFactor / 2);',
-    invariants: ['I3', 'I4'],
+    invariants: ['I3', 'I4', 'I11', 'I13'],
     needs: all(faults('partition'), ({ node }) => node.replicationFactor === 2),
-    firstSeed: 45,
+    firstSeed: 1661,
   },
   {
     name: 'refused-by-one',
@@ -92,7 +92,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'if (cohort.inRealTime || true)',
     invariants: ['I3', 'I5'],
     needs: twoCoordinators,
-    firstSeed: 97,
+    firstSeed: 101,
   },
   {
     name: 'counter-round-too-small',
@@ -101,7 +101,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'majorityOf(cohort.replicas.length) - own;',
     replace: 'majorityOf(cohort.replicas.length) - own - 1;',
     invariants: ['I3', 'I5'],
-    firstSeed: 2,
+    firstSeed: 12,
   },
   {
     name: 'round-joined-late',
@@ -130,7 +130,7 @@ export const MUTATIONS: readonly Mutation[] = [
         if (commit.round.isOver)`,
     invariants: ['I10'],
     needs: busy,
-    firstSeed: 2,
+    firstSeed: 29,
   },
   {
     name: 'fast-path-below-head',
@@ -160,7 +160,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'some(() => false)',
     invariants: ['I2', 'I3', 'I5', 'I9', 'I10'],
     needs: all(busy, faults('connections reset')),
-    firstSeed: 2181,
+    firstSeed: 3715,
   },
   {
     name: 'read-repair-skipped',
@@ -169,7 +169,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: "const repairs = round.repair === 'off' ? NO_REPAIRS : keyRepairs(round);",
     replace: 'const repairs = NO_REPAIRS;',
     invariants: ['I1', 'I3', 'I4'],
-    firstSeed: 2,
+    firstSeed: 13,
   },
   {
     name: 'read-repair-not-awaited',
@@ -188,7 +188,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'if (responses === undefined)',
     invariants: ['I1', 'I3', 'I4'],
     needs: busy,
-    firstSeed: 32,
+    firstSeed: 340,
   },
   {
     name: 'refused-on-its-way',
@@ -198,7 +198,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: "write.end(write.caller.isCancelled ? new MendlogError('REQUEST_TIMEOUT', '') : result, acks);",
     invariants: ['I3', 'I9'],
     needs: all(busy, impatient, faults('slow disk')),
-    firstSeed: 1277,
+    firstSeed: 1649,
   },
   {
     name: 'one-response-too-few',
@@ -207,7 +207,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'if (round.responses.size >= round.needed)',
     replace: 'if (round.responses.size >= round.needed - 1)',
     invariants: ['I1', 'I3', 'I4'],
-    firstSeed: 2,
+    firstSeed: 12,
   },
   {
     name: 'unknown-counted',
@@ -217,7 +217,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'const unknown = [];',
     invariants: ['I3', 'I4'],
     needs: all(busy, faults('disk full', 'corrupt records')),
-    firstSeed: 16052,
+    firstSeed: 40432,
   },
   {
     name: 'attempts-by-version',
@@ -246,7 +246,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'return { r: replicas, w: replicas };',
     replace: 'return { r: 1, w: 1 };',
     invariants: ['I1'],
-    firstSeed: 3,
+    firstSeed: 12,
   },
   {
     name: 'lower-claim-wins',
@@ -265,7 +265,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'here.trimmedTo < 0',
     invariants: ['I2', 'I5'],
     needs: all(busy, healing('anti-entropy alone'), faults('connections blocked')),
-    firstSeed: 920,
+    firstSeed: 1271,
   },
   {
     name: 'pushed-nothing',
@@ -295,7 +295,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'push: []',
     invariants: ['I2'],
     needs: all(busy, noScans, healing('anti-entropy alone'), faults('disk full')),
-    firstSeed: 15974,
+    firstSeed: 81774,
   },
   {
     name: 'item-by-counter',
@@ -305,7 +305,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: '',
     invariants: ['I2', 'I13'],
     needs: all(twoCoordinators, noScans, healing('anti-entropy alone')),
-    firstSeed: 215,
+    firstSeed: 531,
   },
   {
     name: 'hint-dropped',
@@ -315,7 +315,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: ': [];',
     invariants: ['I2'],
     needs: all(busy, noScans, healing('hints alone'), faults('connections reset')),
-    firstSeed: 2181,
+    firstSeed: 2906,
   },
   {
     name: 'hint-for-the-dead-dropped',
@@ -346,7 +346,7 @@ export const MUTATIONS: readonly Mutation[] = [
         return left.length < others.length ? [] : left;`,
     invariants: ['I1', 'I3', 'I4', 'I9', 'I13'],
     needs: all(busy, faults('disk lost', 'disk full')),
-    firstSeed: 25727,
+    firstSeed: 42267,
   },
   {
     name: 'scan-page-not-compared',
@@ -355,7 +355,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'if (read.needed === 1)',
     replace: 'if (read.needed <= 2)',
     invariants: ['I3', 'I4', 'I5'],
-    firstSeed: 5,
+    firstSeed: 6,
   },
   {
     name: 'scan-counts-compared',
@@ -365,7 +365,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'let i = 16; i < a.length',
     invariants: ['I3', 'I4'],
     needs: all(busy, scans, faults('disk full')),
-    firstSeed: 9863,
+    firstSeed: 14562,
   },
   {
     name: 'scan-corruption-overlooked',
@@ -385,7 +385,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'for (const key of [])',
     invariants: ['I3', 'I9'],
     needs: all(busy, scans, faults('disk full')),
-    firstSeed: 2279,
+    firstSeed: 4497,
   },
   {
     name: 'scan-trim-not-merged',
@@ -395,7 +395,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'if (entry.version.counter < 0)',
     invariants: ['I5'],
     needs: all(busy, scans, faults('slow disk')),
-    firstSeed: 1850,
+    firstSeed: 16659,
   },
   {
     name: 'scan-next-skips',
@@ -415,7 +415,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'const before = versionBefore({ ...coveredTo, counter: coveredTo.counter - 1 });',
     invariants: ['I3'],
     needs: all(busy, scans),
-    firstSeed: 5,
+    firstSeed: 6,
   },
   {
     name: 'scan-repair-skipped',
@@ -425,7 +425,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'const lacked = NOTHING;',
     invariants: ['I4'],
     needs: all(busy, scans, faults('disk full')),
-    firstSeed: 7585,
+    firstSeed: 8537,
   },
   {
     name: 'scan-repair-not-awaited',
@@ -478,7 +478,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'const differing = this.#replicas.slice(0, -1).filter(',
     invariants: ['I2', 'I3', 'I4', 'I5', 'I13'],
     needs: all(busy, purges, faults('disk full')),
-    firstSeed: 8516,
+    firstSeed: 14547,
   },
   {
     name: 'purged-taken-back',
@@ -499,6 +499,7 @@ export const MUTATIONS: readonly Mutation[] = [
                 if (source === 'write') {`,
     invariants: ['I2', 'I3', 'I4', 'I5', 'I13'],
     needs: all(twoCoordinators, earlyFences, faults('connections blocked')),
+    firstSeed: 364666,
   },
   {
     name: 'chosen-by-too-few',
@@ -584,6 +585,7 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'partitions',
     invariants: ['I3', 'I11'],
     needs: ({ blocked }) => blocked.length > 1,
+    firstSeed: 244,
   },
   {
     name: 'read-by-former-replicas',
@@ -626,7 +628,7 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'retention',
     invariants: ['I12'],
     needs: wrongClocks,
-    firstSeed: 1,
+    firstSeed: 15,
   },
   {
     name: 'stamped-before-compared',
@@ -659,7 +661,7 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'retention',
     invariants: ['I12'],
     needs: all(busy, faults('corrupt records')),
-    firstSeed: 458,
+    firstSeed: 857,
   },
   {
     name: 'watermark-before-removal',
@@ -679,7 +681,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'if (true) {',
     invariants: ['I13'],
     needs: all(busy, purges, faults('restore')),
-    firstSeed: 9366,
+    firstSeed: 10140,
   },
   {
     name: 'rollback-not-detected',
@@ -699,7 +701,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: "'absorb' : 'same';",
     invariants: ['I17'],
     needs: epilogue('second cluster'),
-    firstSeed: 5,
+    firstSeed: 20,
   },
   {
     name: 'promises-forgotten',
@@ -710,7 +712,7 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'partitions',
     invariants: ['I11'],
     needs: ({ faultKinds }) => faultKinds.includes('disk lost'),
-    firstSeed: 1,
+    firstSeed: 3,
   },
   {
     name: 'corrupt-record-blocks-recovery',
@@ -750,7 +752,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'if (true ||',
     invariants: ['I16'],
     needs: all(tokens, faults('partition')),
-    firstSeed: 300,
+    firstSeed: 1401,
   },
   {
     name: 'token-change-not-replicated',
@@ -780,7 +782,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'this.#outageSinceMs = undefined;',
     invariants: ['I14', 'I16'],
     needs: epilogue('minority down'),
-    firstSeed: 29,
+    firstSeed: 119,
   },
   {
     name: 'ordered-appends-not-verified',
@@ -790,6 +792,6 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'settled',
     invariants: ['I10'],
     needs: all(busy, impatient, faults('slow disk')),
-    firstSeed: 47912,
+    firstSeed: 655974,
   },
 ];

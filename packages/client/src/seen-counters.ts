@@ -1,5 +1,5 @@
 /**
- * The highest counter that this client has read or written in each partition. Causal writes must get a higher
+ * The highest counter that this client has read or written in each partition. Its next write must get a higher
  * one. Beyond PARTITIONS_MAX the least recently updated partitions are evicted, and only real-time order is
  * guaranteed for them.
  */

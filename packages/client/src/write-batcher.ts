@@ -174,11 +174,11 @@ export class WriteBatcher {
     const wasOpen = connection.isOpen;
     try {
       const groups = grouped(batch);
-      const needsFloor = order === 'causal' || level === 'ANY';
       const packed = encodeDrafts(
         groups.map((writes) => {
           const { partition } = writes[0] as PendingWrite;
-          const floor = needsFloor ? this.#seen.of(partition) : 0;
+          // Always sent: only the node knows whether the level is below a majority.
+          const floor = this.#seen.of(partition);
           return { partition, drafts: writes.map(({ draft }) => draft), floor };
         }),
       );

@@ -30,13 +30,21 @@ interface CorruptRecordsOptions {
 const PASS_MS = 500;
 /** An intact copy may turn up later, with a restored backup. */
 const RETRY_MS = 10_000;
+/** Peers may have removed a record that this node is about to remove too, so a loss must be seen twice. */
+const CONFIRM_MS = 1000;
 const NAMED_MAX = 10;
+
+interface FailedRepair {
+  readonly atMs: number;
+  /** `missing`: every peer responded without a copy. `lost`: that has happened twice. */
+  readonly state: 'peer unreached' | 'missing' | 'lost';
+}
 
 export class CorruptRecords {
   readonly #options: CorruptRecordsOptions;
   readonly #passes: PeriodicTask;
   /** The last failed repair of each record that the store lists as corrupt. */
-  #failed = new Map<string, { readonly atMs: number; readonly isLost: boolean }>();
+  #failed = new Map<string, FailedRepair>();
   #peerReturnedMs = 0;
   #repairing: Promise<void> | undefined;
 
@@ -50,13 +58,11 @@ export class CorruptRecords {
 
   /** The records of which no replica has an intact copy; undefined if there are none. */
   get lost(): LostRecords | undefined {
-    const lost = this.#options.integrity
-      .damaged()
-      .flatMap(({ partition, versions }) =>
-        versions
-          .filter((version) => this.#failed.get(nameOf(partition, version))?.isLost)
-          .map((version) => ({ partitionId: partition, version: formatVersion(version) })),
-      );
+    const lost = this.#corrupt().flatMap(({ partition, versions }) =>
+      versions
+        .filter((version) => this.#failed.get(nameOf(partition, version))?.state === 'lost')
+        .map((version) => ({ partitionId: partition, version: formatVersion(version) })),
+    );
     return lost.length === 0 ? undefined : { count: lost.length, first: lost.slice(0, NAMED_MAX) };
   }
 
@@ -92,7 +98,7 @@ export class CorruptRecords {
 
   async #repairAll(): Promise<void> {
     const { integrity, log } = this.#options;
-    const damaged = integrity.damaged();
+    const damaged = this.#corrupt();
     const names = new Set(
       damaged.flatMap(({ partition, versions }) => versions.map((version) => nameOf(partition, version))),
     );
@@ -100,10 +106,7 @@ export class CorruptRecords {
     const lostBefore = this.lost?.count ?? 0;
     for (const { partition, versions } of damaged) {
       const atMs = this.#options.runtime.now();
-      const dueMs = Math.max(atMs - RETRY_MS, this.#peerReturnedMs);
-      const due = versions.filter(
-        (version) => (this.#failed.get(nameOf(partition, version))?.atMs ?? dueMs) <= dueMs,
-      );
+      const due = versions.filter((version) => this.#isDue(nameOf(partition, version), atMs));
       if (due.length === 0 || this.#passes.isClosed) continue;
       const { left, unreached } = await this.#fetchIntact(partition, due, 'repair');
       if (left.length < due.length)
@@ -112,10 +115,11 @@ export class CorruptRecords {
           records: due.length - left.length,
         });
       let newlyLost = 0;
-      for (const version of left) {
-        const wasLost = this.#failed.get(nameOf(partition, version))?.isLost === true;
-        if (!wasLost && unreached.length === 0) newlyLost++;
-        this.#failed.set(nameOf(partition, version), { atMs, isLost: wasLost || unreached.length === 0 });
+      for (const version of this.#untrimmed(partition, left)) {
+        const before = this.#failed.get(nameOf(partition, version))?.state;
+        const state = stateAfter(before, unreached.length === 0);
+        if (state === 'lost' && before !== 'lost') newlyLost++;
+        this.#failed.set(nameOf(partition, version), { atMs, state });
       }
       if (newlyLost > 0)
         log.warn('corrupt records have no intact copy on any replica', { partition, records: newlyLost });
@@ -124,6 +128,25 @@ export class CorruptRecords {
       await integrity
         .rememberDamaged()
         .catch((error: unknown) => log.debug('could not persist the list of lost records', { error }));
+  }
+
+  #isDue(name: string, nowMs: number): boolean {
+    const failed = this.#failed.get(name);
+    if (failed === undefined) return true;
+    if (failed.state === 'missing') return nowMs - failed.atMs >= CONFIRM_MS;
+    return failed.atMs <= Math.max(nowMs - RETRY_MS, this.#peerReturnedMs);
+  }
+
+  #corrupt(): { partition: string; versions: Version[] }[] {
+    return this.#options.integrity
+      .damaged()
+      .map(({ partition, versions }) => ({ partition, versions: this.#untrimmed(partition, versions) }));
+  }
+
+  /** The store lists a trimmed record as corrupt until it has reclaimed its space. */
+  #untrimmed(partition: string, versions: readonly Version[]): Version[] {
+    const trimmedTo = this.#options.store.trimmedTo(partition);
+    return versions.filter(({ counter }) => counter > trimmedTo);
   }
 
   async #fetchIntact(
@@ -149,6 +172,12 @@ export class CorruptRecords {
     }
     return { left: [...left.values()], unreached };
   }
+}
+
+function stateAfter(before: FailedRepair['state'] | undefined, allResponded: boolean): FailedRepair['state'] {
+  if (before === 'lost') return 'lost';
+  if (!allResponded) return 'peer unreached';
+  return before === 'missing' ? 'lost' : 'missing';
 }
 
 function nameOf(partition: string, version: Version): string {

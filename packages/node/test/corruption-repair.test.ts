@@ -9,7 +9,7 @@ test.each([
   { trimmedTo: 9, lost: 0 },
 ])('corrupt records: one that is trimmed right after a failed repair is not lost (%o)', async (expected) => {
   const state = { nowMs: 1, trimmedTo: 0 };
-  const warnings = [];
+  const warnings: number[] = [];
   const records = new CorruptRecords({
     runtime: { now: () => state.nowMs, setInterval() {} },
     store: { trimmedTo: () => state.trimmedTo },
@@ -19,8 +19,8 @@ test.each([
     },
     peers: { self: 'a', onAlive() {} },
     placement: { replicaSet: () => ['a'] },
-    log: { warn: (_, { records }) => warnings.push(records) },
-  });
+    log: { warn: (_: string, { records }: { records: number }) => warnings.push(records) },
+  } as unknown as ConstructorParameters<typeof CorruptRecords>[0]);
   await records.repair();
   await records.repair();
   expect(records.lost).toBeUndefined();

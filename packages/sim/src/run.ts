@@ -135,7 +135,8 @@ async function run(world: World, scenario: Scenario): Promise<void> {
     const machine = random.of(cluster.machines);
     if (random.chance(0.5)) isolate(cluster, machine);
     else await machine.shutDown();
-    if (await succeed('write', FAILOVER_MS)) await world.eventually('I16', tailBehind, FAILOVER_MS);
+    if ((await succeed('write', FAILOVER_MS)) && tail?.canContinueWithout(machine))
+      await world.eventually('I16', tailBehind, FAILOVER_MS);
   } else if (scenario.epilogue !== 'no epilogue') {
     await Promise.all(workloads.map((workload) => workload.close()));
     cluster.observeWith(new Monitors(cluster));

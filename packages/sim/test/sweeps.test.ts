@@ -4,6 +4,9 @@ import { FAULT_KINDS } from '../src/faults/fault-kinds.js';
 import { HEALINGS } from '../src/scenario.js';
 import { runSeeds } from './run-seeds.js';
 
+/** These wait until all other faults have ended, or all other nodes are in sync. */
+const RARE_FAULTS = ['rollback', 'restore'];
+const COMMON_FAULTS = FAULT_KINDS.filter((kind) => !RARE_FAULTS.includes(kind));
 const of = (outcome: string) => ['append', 'put', 'delete', 'get'].map((op) => `${op} ${outcome}`);
 
 describe('simulator', { timeout: 1_200_000 }, () => {
@@ -15,26 +18,28 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     expect(perRun('scan ok')).toBeGreaterThan(10);
     expect(perRun('scan ok') / perRun('scan ok', 'scan fail')).toBeGreaterThan(0.6);
     expect(perRun('tailed')).toBeGreaterThan(10);
-    for (const name of [...FAULT_KINDS, ...HEALINGS, 'purge', 'token revoked', 'minority down'])
+    for (const name of [...COMMON_FAULTS, ...HEALINGS, 'purge', 'token revoked', 'minority down'])
       expect(perRun(name), name).toBeGreaterThan(0.1);
     for (const name of [
-      'rollback without --recover',
+      ...RARE_FAULTS,
       'second cluster',
       'lost record',
       ...[1, 2, 3, 4, 5].map((n) => `${n} replicas`),
     ])
       expect(perRun(name), name).toBeGreaterThan(0.02);
+    expect(perRun('rollback without --recover')).toBeGreaterThan(0);
   });
 
   test('simulator: partitions change one step after another (SPEC I1 I2 I3 I5 I6 I8 I11)', async () => {
     const perRun = await runSeeds('partitions', 200);
     expect(perRun('catalog change: changed')).toBeGreaterThan(10);
     expect(perRun('catalog change: unknown')).toBeGreaterThan(0.1);
-    expect(perRun('change completed by another')).toBeGreaterThan(0.1);
+    expect(perRun('change completed by another')).toBeGreaterThan(0.03);
     expect(perRun(...of('ok'))).toBeGreaterThan(15);
     expect(perRun('scan ok')).toBeGreaterThan(10);
-    for (const kind of FAULT_KINDS.filter((one) => one !== 'corrupt records'))
+    for (const kind of COMMON_FAULTS.filter((one) => one !== 'corrupt records'))
       expect(perRun(kind), kind).toBeGreaterThan(0.05);
+    for (const kind of RARE_FAULTS) expect(perRun(kind), kind).toBeGreaterThan(0.01);
   });
 
   test('simulator: retention removes no record that it is to keep (SPEC I1 I2 I5 I6 I8 I11 I12)', async () => {

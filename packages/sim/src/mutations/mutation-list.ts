@@ -782,7 +782,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'this.#outageSinceMs = undefined;',
     invariants: ['I14', 'I16'],
     needs: epilogue('minority down'),
-    firstSeed: 119,
+    firstSeed: 146,
   },
   {
     name: 'ordered-appends-not-verified',

@@ -4,6 +4,7 @@
  */
 import { type Client, type TailCursor, textCodec } from '@mendlog/client';
 import { toMendlogError } from '@mendlog/core';
+import type { Machine } from '../cluster/machine.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
 const PARTITION = 'strict-1';
@@ -12,6 +13,7 @@ export class TailWorkload implements Workload {
   readonly #context: WorkloadContext;
   readonly #client: Client;
   readonly #delivered = new Set<string>();
+  readonly #firstStoreIds: ReadonlySet<string | undefined>;
   #from: 'start' | 'now' | TailCursor;
   /** It is owed the appends that began later. */
   #beganNs = 0;
@@ -20,6 +22,7 @@ export class TailWorkload implements Workload {
   constructor(context: WorkloadContext) {
     this.#context = context;
     this.#client = context.cluster.connect('consumer');
+    this.#firstStoreIds = new Set(context.cluster.machines.map(({ disk }) => disk.meta.storeId));
     this.#from = context.cluster.world.random.of(['start', 'now'] as const);
   }
 
@@ -39,6 +42,13 @@ export class TailWorkload implements Workload {
           op === 'append' && partition === PARTITION && outcome === 'ok' && start > this.#beganNs,
       )
       .flatMap(({ value }) => (value === null || this.#delivered.has(value) ? [] : value));
+  }
+
+  /** A tail does not fail over to a replica whose store was replaced: it waits for one that it knows. */
+  canContinueWithout(down: Machine): boolean {
+    return this.#context.cluster
+      .currentReplicasOf(PARTITION)
+      .some((machine) => machine !== down && this.#firstStoreIds.has(machine.disk.meta.storeId));
   }
 
   close(): Promise<void> {

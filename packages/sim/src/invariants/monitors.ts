@@ -36,8 +36,11 @@ export class Monitors implements NodeObserver {
 
   stored(disk: Disk, groups: readonly PackedGroup[]): void {
     for (const group of groups)
-      for (const frame of itemsOf(group))
-        this.#replicas.stored(disk, this.ledger.stored(group.partition, frame));
+      for (const frame of itemsOf(group)) {
+        const record = this.ledger.stored(group.partition, frame);
+        if (disk.holds(record)) this.ledger.kept(record);
+        this.#replicas.stored(disk, record);
+      }
   }
 
   removing(disk: Disk, partition: string): () => void {

@@ -47,7 +47,6 @@ export class RecordLedger {
         this.#world.violated('I6', `${partition}/${name} is the version of two different records`, partition);
       return known;
     }
-    this.#note(partition, frame, this.#stored);
     const { key, attempt = 0, isTombstone = false } = frameKey(frame) ?? {};
     const unit = `${partition}/${key === undefined ? name : key.join()}`;
     const rivals = this.#rivals.get(unit) ?? [];
@@ -58,6 +57,11 @@ export class RecordLedger {
     this.#rivals.set(unit, rivals);
     this.#partitions.set(partition, (this.#partitions.get(partition) ?? new Map()).set(name, record));
     return record;
+  }
+
+  /** A disk has kept the record: it was not trimmed, fenced or superseded on arrival. */
+  kept({ partition, frame }: LedgerRecord): void {
+    this.#note(partition, frame, this.#stored);
   }
 
   /** A node has responded that nothing was written. */

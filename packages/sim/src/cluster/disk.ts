@@ -117,6 +117,8 @@ export class Disk {
     apply: (store: MemoryStore) => Promise<Result>,
   ): Promise<Result> {
     return new Promise((resolve) => {
+      // Promise callbacks of a process can still run after its exit.
+      if (process.hasExited) return;
       this.#pending.push({ apply, acknowledge: () => resolve(apply(store)) });
       this.#flush(process);
       for (const waiter of this.#waiters.splice(0)) waiter();

@@ -40,6 +40,10 @@ export class SimProcess implements Runtime {
     this.#startedUs = world.scheduler.nowUs;
   }
 
+  get hasExited(): boolean {
+    return this.#state === 'exited';
+  }
+
   get isRunning(): boolean {
     return this.#state === 'running';
   }

@@ -1,7 +1,9 @@
 // Hints and anti-entropy jobs when things go wrong: expiry, failed attempts, restarts, schedule, priorities.
+import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
-import { encodePacked, LIMITS, preferenceList } from '@mendlog/core';
-import type { Jobs, Service } from '@mendlog/node';
+import { encodePacked, LIMITS, MemoryStore, preferenceList } from '@mendlog/core';
+import { loadKernel, partitionKey } from '@mendlog/merkle';
+import { clusterSecret, createNode, type Jobs, type Service } from '@mendlog/node';
 import { describe, expect, test } from 'vitest';
 import { eventually } from './eventually.js';
 import { counters, draftsOf, frame, groupOf } from './records.js';
@@ -89,7 +91,15 @@ describe('hints', () => {
 
 describe('anti-entropy', () => {
   test('anti-entropy: the schedule finds what differs and leaves equal partitions alone', async () => {
-    await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 100 } });
+    // A memory store has no divergence detector, which would race the schedule.
+    const kernel = loadKernel();
+    const tagKeyOf = (name: string) => partitionKey(kernel, clusterSecret(undefined, '127.0.0.1'), name);
+    await using cluster = await TestCluster.start(
+      3,
+      { reconciliation: { intervalMs: 100 } },
+      ({ dataDir: _, ...options }) =>
+        createNode({ ...options, store: new MemoryStore({ storeId: randomUUID(), kernel, tagKeyOf }) }),
+    );
     const [equal, different] = [partitionOf('n2'), partitionOf('n1')];
     // While the replicas are made, they are not yet what the schedule is to see.
     for (const service of cluster.services) await service.setPaused(true);

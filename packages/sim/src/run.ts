@@ -128,7 +128,7 @@ async function run(world: World, scenario: Scenario): Promise<void> {
     await world.eventually('I14', tailBehind);
   }
   checkHistories(context, finals);
-  if (world.violations.length > 0) return;
+  if (world.violations.length > 0) return tail?.stop();
 
   world.count(scenario.epilogue);
   if (scenario.epilogue === 'minority down') {
@@ -142,6 +142,7 @@ async function run(world: World, scenario: Scenario): Promise<void> {
     cluster.observeWith(new Monitors(cluster));
     await (scenario.epilogue === 'second cluster' ? checkSecondCluster(cluster) : checkLostRecord(cluster));
   }
+  tail?.stop();
 }
 
 function workloadsOf(context: WorkloadContext): Workload[] {

@@ -37,7 +37,7 @@ export class Monitors implements NodeObserver {
   stored(disk: Disk, groups: readonly PackedGroup[]): void {
     for (const group of groups)
       for (const frame of itemsOf(group)) {
-        const record = this.ledger.stored(group.partition, frame);
+        const record = this.ledger.offered(group.partition, frame);
         if (disk.holds(record)) this.ledger.kept(record);
         this.#replicas.stored(disk, record);
       }

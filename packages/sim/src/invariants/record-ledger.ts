@@ -32,13 +32,15 @@ export class RecordLedger {
   readonly #partitions = new Map<string, Map<string, LedgerRecord>>();
   readonly #rejected = new Set<string>();
   readonly #stored = new Set<string>();
+  readonly #kept = new Set<LedgerRecord>();
   readonly #rivals = new Map<string, LedgerRecord[]>();
 
   constructor(world: World) {
     this.#world = world;
   }
 
-  stored(partition: string, frame: Uint8Array): LedgerRecord {
+  /** A disk was asked to store the record. */
+  offered(partition: string, frame: Uint8Array): LedgerRecord {
     const version = frameVersion(frame);
     const name = formatVersion(version);
     const known = this.find(partition, version);
@@ -60,8 +62,10 @@ export class RecordLedger {
   }
 
   /** A disk has kept the record: it was not trimmed, fenced or superseded on arrival. */
-  kept({ partition, frame }: LedgerRecord): void {
-    this.#note(partition, frame, this.#stored);
+  kept(record: LedgerRecord): void {
+    if (this.#kept.has(record)) return;
+    this.#kept.add(record);
+    this.#note(record.partition, record.frame, this.#stored);
   }
 
   /** A node has responded that nothing was written. */

@@ -13,7 +13,7 @@ export class TailWorkload implements Workload {
   readonly #context: WorkloadContext;
   readonly #client: Client;
   readonly #delivered = new Set<string>();
-  readonly #firstStoreIds: ReadonlySet<string | undefined>;
+  readonly #firstStoreIds: ReadonlySet<string>;
   #from: 'start' | 'now' | TailCursor;
   /** It is owed the appends that began later. */
   #beganNs = 0;
@@ -51,13 +51,18 @@ export class TailWorkload implements Workload {
       .some((machine) => machine !== down && this.#firstStoreIds.has(machine.disk.meta.storeId));
   }
 
-  close(): Promise<void> {
+  /** Node.js keeps a combined abort signal alive while it has a listener, and with it the whole run. */
+  stop(): void {
     this.#running?.abort();
+  }
+
+  close(): Promise<void> {
+    this.stop();
     return this.#client.close();
   }
 
   #restart(): void {
-    this.#running?.abort();
+    this.stop();
     this.#running = new AbortController();
     void this.#follow(this.#running.signal);
   }

@@ -105,6 +105,7 @@ const longTests = [
   'tests/closed-cluster.test.ts',
   'tests/cluster-bench.test.ts',
   'tests/cluster-commands.test.ts',
+  'tests/cluster-workers.test.ts',
   'tests/configuration.test.ts',
   'tests/demo.test.ts',
   'tests/dev.test.ts',

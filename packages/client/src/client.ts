@@ -23,6 +23,7 @@ import {
 import { ReadBatcher } from './read-batcher.js';
 import { newRetryBudget } from './retry-budget.js';
 import { SeenCounters } from './seen-counters.js';
+import { snapshot } from './snapshot.js';
 import { type CreateTokenOptions, TOKEN_OPTION_NAMES, type Token, TokenChanges } from './token-changes.js';
 import { WriteBatcher } from './write-batcher.js';
 
@@ -103,7 +104,7 @@ export function createClientOn(network: NetworkPorts, options: ClientOptions): C
     keys: keysOf(options),
     onCircuit: options.onCircuit,
   });
-  const { consistency } = options;
+  const consistency = snapshot(options.consistency);
   const seen = new SeenCounters();
   const batcher = new WriteBatcher(pool, seen, timeoutMs);
   const gets = new GetBatcher(pool, timeoutMs);
@@ -132,14 +133,14 @@ export function createClientOn(network: NetworkPorts, options: ClientOptions): C
   ): Promise<PartitionDetails> {
     checkPartitionName(name);
     checkNames('createPartition', options, CHANGE_OPTION_NAMES.create);
-    return await changes.create(name, options);
+    return await changes.create(name, snapshot(options));
   }
 
   const tokenChanges = new TokenChanges(pool);
 
   async function createToken(name: string, options: CreateTokenOptions) {
     checkNames('createToken', options, TOKEN_OPTION_NAMES);
-    return await tokenChanges.create(name, options);
+    return await tokenChanges.create(name, snapshot(options));
   }
 
   const tokens = (options: ChangeOptions = {}) => tokenChanges.list(options);

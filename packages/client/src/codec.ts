@@ -1,6 +1,8 @@
 /** Converts values to and from bytes. The default is JSON; see also `textCodec` and `bytesCodec`. */
+import { isDeepStrictEqual, types } from 'node:util';
 
 export interface Codec<T> {
+  /** The client copies the result, so the codec may reuse its buffer. */
   encode(value: T): Uint8Array;
   decode(bytes: Uint8Array): T;
 }
@@ -23,24 +25,31 @@ function asUtf8<T>(textOf: (value: T) => string): Codec<T>['encode'] {
 }
 
 /**
- * Like `codec.encode()`, for bytes that the application never sees, so they may use Node's buffer pool.
- * Allocating a buffer per value would be a quarter of the client's cost per write.
+ * Like `codec.encode()`, but the bytes are the client's own: the application cannot change them while the
+ * write is queued or retried. They come from Node's buffer pool, because allocating a buffer per value would
+ * be a quarter of the client's cost per write.
  */
 export function encodePooled<T>(codec: Codec<T>, value: T): Uint8Array {
   const stringifier = stringifiers.get(codec.encode);
-  return stringifier === undefined ? codec.encode(value) : Buffer.from(stringifier.textOf(value));
+  if (stringifier !== undefined) return Buffer.from(stringifier.textOf(value));
+  const bytes = codec.encode(value);
+  if (!types.isUint8Array(bytes)) throw new TypeError('encode() must return a Uint8Array');
+  const copy = Buffer.allocUnsafe(bytes.length);
+  copy.set(bytes);
+  return copy;
 }
 
 /**
- * JSON codec. With a schema, values are validated on both write and read. A write is rejected if the schema
- * could not parse the value back from JSON, such as a Date under `z.date()`.
+ * JSON codec. With a schema, values are parsed on both write and read. A write is rejected if the value would
+ * not read back as it was stored, such as a Date under `z.date()`, or a number that the schema multiplies.
  */
 export function jsonCodec<T>(schema?: Schema<T>): Codec<T> {
   return {
     encode: asUtf8((value) => {
-      const text = JSON.stringify(schema === undefined ? value : schema.parse(value));
+      const parsed = schema === undefined ? value : schema.parse(value);
+      const text = JSON.stringify(parsed);
       if (text === undefined) throw new TypeError('the value cannot be serialized as JSON');
-      if (schema !== undefined) checkReadable(schema, text);
+      if (schema !== undefined) checkReadsBack(schema, parsed, text);
       return text;
     }),
     decode(bytes) {
@@ -50,9 +59,33 @@ export function jsonCodec<T>(schema?: Schema<T>): Codec<T> {
   };
 }
 
-function checkReadable<T>(schema: Schema<T>, text: string): void {
+function checkReadsBack<T>(schema: Schema<T>, stored: T, text: string): void {
+  if (types.isPromise(stored))
+    throw new TypeError('the schema returned a promise; parse() must be synchronous');
+  const read = parseStored(schema, text);
+  if (!isSameJson(text, JSON.stringify(read)))
+    throw new TypeError(
+      'the schema changes the value again when it is read; transform it before the write, or use a codec',
+    );
+  // JSON turns every Map and Set into {}, which hides the loss of their entries.
+  if (text.includes('{}') && !isSameJson(withEntries(stored), withEntries(read)))
+    throw new TypeError('JSON loses the entries of a Map or Set; use an array or object, or a codec');
+}
+
+/** Ignores the order of keys. */
+function isSameJson(text: string, other: string | undefined): boolean {
+  return text === other || (other !== undefined && isDeepStrictEqual(JSON.parse(text), JSON.parse(other)));
+}
+
+function withEntries(value: unknown): string {
+  return JSON.stringify(value, (_key, part) =>
+    (types.isMap(part) || types.isSet(part)) && part.size > 0 ? [...part] : part,
+  );
+}
+
+function parseStored<T>(schema: Schema<T>, text: string): T {
   try {
-    schema.parse(JSON.parse(text));
+    return schema.parse(JSON.parse(text));
   } catch (cause) {
     throw new TypeError('the value does not match the schema after a JSON round trip', { cause });
   }
@@ -70,7 +103,7 @@ export const textCodec: Codec<string> = {
 /** Raw bytes, passed through unchanged. */
 export const bytesCodec: Codec<Uint8Array> = {
   encode(value) {
-    if (!(value instanceof Uint8Array)) throw new TypeError(`expected a Uint8Array, not ${typeof value}`);
+    if (!types.isUint8Array(value)) throw new TypeError(`expected a Uint8Array, not ${typeof value}`);
     return value;
   },
   decode: (bytes) => bytes,

@@ -48,6 +48,7 @@ import type { ReadBatcher } from './read-batcher.js';
 import { type ReadRecord, RecordReader } from './record-reader.js';
 import { scanPages } from './scan-pages.js';
 import type { SeenCounters } from './seen-counters.js';
+import { snapshot } from './snapshot.js';
 import { TAIL_OPTION_NAMES, Tail, type TailedFrame, type TailOptions } from './tail.js';
 import type { TailCursor } from './tail-cursor.js';
 import { untilAborted } from './until-aborted.js';
@@ -177,7 +178,8 @@ export class Partition<T> {
     const recordKey = putKey(key);
     const { gets, pool } = this.#options;
     const { consistency = this.#options.consistency, signal } = options;
-    const send = () => gets.get(this.name, recordKey, consistency);
+    const level = snapshot(consistency);
+    const send = () => gets.get(this.name, recordKey, level);
     const frame = await (signal === undefined && pool.isReady
       ? send()
       : untilAborted(signal, () => pool.ready().then(send)));
@@ -197,7 +199,9 @@ export class Partition<T> {
     checkNames('read', options, OPTION_NAMES.read);
     const text = recordIdText(id);
     const { consistency = this.#options.consistency, signal } = options;
-    const frames = await untilAborted(signal, () => this.#options.reads.read(this.name, text, consistency));
+    const frames = await untilAborted(signal, () =>
+      this.#options.reads.read(this.name, text, snapshot(consistency)),
+    );
     const found = frames.map((frame) => this.#reader.read(frame));
     if (found.length <= 1) return found[0];
     throw new MendlogError(
@@ -211,7 +215,7 @@ export class Partition<T> {
 
   /** Iterates over a range of records in order of version, or in reverse. Fetches one page at a time. */
   scan(options: ScanOptions = {}): AsyncGenerator<ReadRecord<T>, void, undefined> {
-    return flattened(this.#scanned(options));
+    return flattened(this.#scanned(snapshot(options)));
   }
 
   async *#scanned(options: ScanOptions): AsyncGenerator<Generator<ReadRecord<T>, void, undefined>> {
@@ -254,7 +258,8 @@ export class Partition<T> {
    */
   tail(options: TailOptions = {}): AsyncGenerator<TailedRecord<T>, void, undefined> {
     checkNames('tail', options, TAIL_OPTION_NAMES);
-    return abortableIterator(options.signal, (signal) => flattened(this.#tailed({ ...options, signal })));
+    const given = snapshot(options);
+    return abortableIterator(options.signal, (signal) => flattened(this.#tailed({ ...given, signal })));
   }
 
   async *#tailed(options: TailOptions): AsyncGenerator<Generator<TailedRecord<T>, void, undefined>> {
@@ -284,7 +289,7 @@ export class Partition<T> {
    */
   async configure(options: ConfigureOptions): Promise<PartitionDetails> {
     checkNames('configure', options, CHANGE_OPTION_NAMES.configure);
-    return await this.#options.changes.configure(this.name, options);
+    return await this.#options.changes.configure(this.name, snapshot(options));
   }
 
   /** Removes all records up to and including this version or counter. Rejects like `configure()`. */
@@ -311,7 +316,7 @@ export class Partition<T> {
   #how({ consistency, order, signal }: WriteOptions): WriteHow {
     // Calls without options share one object, so the batcher can compare them by identity.
     if (consistency === undefined && order === undefined && signal === undefined) return this.#defaultHow;
-    return { level: consistency ?? this.#options.consistency, order, signal };
+    return { level: snapshot(consistency) ?? this.#options.consistency, order, signal };
   }
 }
 

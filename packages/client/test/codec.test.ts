@@ -19,6 +19,36 @@ describe('codec', () => {
     expect(() => jsonCodec<unknown>().encode(undefined)).toThrow(TypeError);
   });
 
+  it.each<[string, (value: never) => unknown, unknown, string]>([
+    [
+      'multiplies',
+      ({ cents }: { cents: number }) => ({ cents: cents * 100 }),
+      { cents: 3 },
+      'changes the value',
+    ],
+    ['changes its input', (list: number[]) => (list.push(0) > 0 ? list : []), [1], 'changes the value'],
+    ['reads nothing', (value: unknown) => (value === 1 ? 2 : undefined), 1, 'changes the value'],
+    ['makes a Map', (value: object) => new Map(Object.entries(value)), { a: 1 }, 'Map or Set'],
+    ['is asynchronous', async (value: unknown) => value, { a: 1 }, 'must be synchronous'],
+  ])('json: a value that would not read back as stored is refused (schema %s)', (_, parse, value, why) => {
+    expect(() => jsonCodec({ parse }).encode(value)).toThrow(why);
+  });
+
+  it.each<[string, (value: never) => unknown, unknown, unknown]>([
+    ['trims', (text: string) => text.trim(), ' tea ', 'tea'],
+    ['coerces a date', (time: string) => new Date(time), '1970-01-01', new Date(0)],
+    ['adds defaults', (value: object) => ({ tags: {}, note: undefined, ...value }), {}, { tags: {} }],
+    [
+      'reorders keys',
+      (value: object) => Object.fromEntries(Object.entries(value).reverse()),
+      { a: 1, b: 2 },
+      { a: 1, b: 2 },
+    ],
+  ])('json: a transform that has no further effect is accepted (schema %s)', (_, parse, value, read) => {
+    const codec = jsonCodec({ parse });
+    expect(codec.decode(codec.encode(value))).toEqual(read);
+  });
+
   it('text: bytes that are not UTF-8 are refused, a byte order mark stays', () => {
     expect(textCodec.decode(textCodec.encode('\u{feff}ü'))).toBe('\u{feff}ü');
     expect(() => textCodec.decode(Uint8Array.of(0xff))).toThrow(TypeError);

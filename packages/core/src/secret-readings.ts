@@ -47,5 +47,6 @@ function readings(meant: Uint8Array, ...others: readonly Uint8Array[]): SecretRe
 function withoutLineEnds(bytes: Uint8Array): Uint8Array {
   let end = bytes.length;
   while (LINE_ENDS.includes(bytes[end - 1])) end--;
-  return bytes.slice(0, end);
+  // A copy, because the caller may wipe its secret. A Buffer's slice() would share the memory.
+  return new Uint8Array(bytes.subarray(0, end));
 }

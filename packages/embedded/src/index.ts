@@ -22,6 +22,8 @@ export interface MendlogNode extends BareNode {
 export function createNode(options: LoneNodeOptions): Promise<MendlogNode>;
 export function createNode(options: NodeOptions): Promise<MendlogNode>;
 export async function createNode(options: NodeOptions | LoneNodeOptions): Promise<MendlogNode> {
+  // The caller may wipe its buffer once the node has started.
+  const ownSecret = ArrayBuffer.isView(options?.secret) ? new Uint8Array(options.secret) : options?.secret;
   // The branches select different overloads: neither accepts the union.
   const node = await (isLone(options) ? createBareNode(options) : createBareNode(options));
   const clients = new Set<Client>();
@@ -30,7 +32,7 @@ export async function createNode(options: NodeOptions | LoneNodeOptions): Promis
   const client: MendlogNode['client'] = (given = {}) => {
     if (isClosed) throw new MendlogError('CLOSED', `the node ${node.id} is closed`);
     // An explicit `token: undefined` must not fall back to the secret's full access.
-    const secret = 'token' in given && given.token === undefined ? undefined : options.secret;
+    const secret = 'token' in given && given.token === undefined ? undefined : ownSecret;
     const created = createClient({ ...given, nodes: [node], secret });
     clients.add(created);
     return withClose(created, async () => {

@@ -1,5 +1,5 @@
 /** The in-process API of an embedded node: the network calls as plain functions. */
-import type { PartitionOptions } from '@mendlog/core';
+import type { PackedGroup, PartitionOptions } from '@mendlog/core';
 import type { Health, Layout, Summary } from './calls/cluster/procedures.js';
 import type { NodeHandlers } from './calls/handler-table.js';
 import type { HintStats, HintsPage } from './calls/hints/procedures.js';
@@ -51,6 +51,11 @@ export interface Service extends RecordService {
   setPaused(paused: boolean): Promise<void>;
 }
 
+/** The coordinator keeps and modifies the bytes of a write, and the caller may reuse its own. */
+function copyOf({ partition, bytes, ends }: PackedGroup): PackedGroup {
+  return { partition, bytes: new Uint8Array(bytes), ends: ends.slice() };
+}
+
 export function serviceOf(
   records: RecordService,
   { cluster, partitions, merkle, hints, antiEntropy }: NodeHandlers,
@@ -58,15 +63,17 @@ export function serviceOf(
   const caller = LOCAL_CALLER;
   return {
     ...records,
+    write: async (groups, options, writer) => records.write(groups.map(copyOf), { ...options }, writer),
     layout: async () => cluster.layout(undefined, caller),
     health: async () => cluster.health(undefined, caller),
     summary: async () => cluster.summary(undefined, caller),
     metrics: async () => cluster.metrics(undefined, caller),
     partitions: async (page) => partitions.list(page, caller),
     partition: async (partitionId) => partitions.get({ partitionId }, caller),
-    createPartition: async (partitionId, options) => partitions.create({ partitionId, ...options }, caller),
+    createPartition: async (partitionId, options) =>
+      partitions.create({ partitionId, ...structuredClone(options) }, caller),
     configurePartition: async (partitionId, options) =>
-      partitions.configure({ partitionId, ...options }, caller),
+      partitions.configure({ partitionId, ...structuredClone(options) }, caller),
     trimPartition: async (partitionId, to) => partitions.trim({ partitionId, to }, caller),
     dropPartition: async (partitionId) => partitions.drop({ partitionId }, caller),
     merkleBuild: async (partitionId, nodeUrl) => merkle.build({ partitionId, nodeUrl }, caller),

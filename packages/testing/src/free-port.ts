@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from 'node:net';
 
 /** The port is not reserved: another process may take it before the node does. */
 export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
+  const server = createServer().listen({ port: 0, host: '127.0.0.1', exclusive: true });
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
   server.close();

@@ -36,7 +36,7 @@ export class Link {
   }
 
   async listen(): Promise<number> {
-    this.#server.listen(0, HOST);
+    this.#server.listen({ port: 0, host: HOST, exclusive: true });
     await once(this.#server, 'listening');
     return (this.#server.address() as AddressInfo).port;
   }

@@ -1,10 +1,12 @@
 /** The HTTP server of a node or gateway. It serves all APIs on one port, with and without TLS. */
+import cluster from 'node:cluster';
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo, isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
 import type { ConnectionFaults, FaultReason } from '@mendlog/transport/connection-faults';
 import { withDefaults } from '../common/with-defaults.js';
+import { WORKER_REMEDY } from '../common/worker-remedy.js';
 import { LocalConnections } from './local-connections.js';
 import { refuseRequest } from './malformed-request.js';
 import { addressOf, createRequestRouter, type RequestRouter, type RouterOptions } from './request-router.js';
@@ -28,8 +30,11 @@ export interface HttpTimeouts {
 }
 
 export interface ApiServer {
-  /** Resolves to the URL. Rejects with BAD_CONFIG if the address cannot be bound. */
-  listen(address: { host: string; port: number }): Promise<string>;
+  /**
+   * Resolves to the URL. Rejects with BAD_CONFIG if the address cannot be bound. Workers of node:cluster share
+   * the port only if `isShared` is set: a node's URL must lead to that node.
+   */
+  listen(address: { host: string; port: number; isShared?: boolean }): Promise<string>;
   /** Opens a connection for an in-process client. Returns undefined once the server is closed. */
   connect(): Duplex | undefined;
   close(): Promise<void>;
@@ -79,11 +84,11 @@ export function createApiServer({ psk, certificates, ...rest }: ApiServerOptions
   return {
     faults,
     requests,
-    async listen({ host, port }) {
+    async listen({ host, port, isShared = false }) {
       const server = newListener();
       await new Promise<void>((resolve, reject) => {
         server.once('error', (cause) => reject(cannotListen(host, port, cause)));
-        server.listen(port, host, resolve);
+        server.listen({ port, host, exclusive: !isShared }, resolve);
       });
       return urlOf(host, (server.address() as AddressInfo).port);
     },
@@ -111,7 +116,8 @@ function urlOf(host: string, port: number): string {
 
 function cannotListen(host: string, port: number, cause: Error): MendlogError {
   const code = 'code' in cause ? cause.code : undefined;
-  const reason = code === 'EADDRINUSE' ? 'the port is in use; free it or choose another' : cause.message;
+  const remedy = cluster.isWorker ? WORKER_REMEDY : 'free it or choose another';
+  const reason = code === 'EADDRINUSE' ? `the port is in use; ${remedy}` : cause.message;
   return new MendlogError('BAD_CONFIG', `cannot listen on ${host}:${port}: ${reason}`, { cause });
 }
 

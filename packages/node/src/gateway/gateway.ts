@@ -126,7 +126,9 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     await peers.firstContact();
     await tokens.settled();
     const urls: string[] = [];
-    for (const address of addresses) urls.push(await server.listen(address));
+    // Gateways are interchangeable, so workers of node:cluster may share a port that they name.
+    for (const address of addresses)
+      urls.push(await server.listen({ ...address, isShared: address.port > 0 }));
     return { urls, close, [Symbol.asyncDispose]: close };
   } catch (error) {
     await close();

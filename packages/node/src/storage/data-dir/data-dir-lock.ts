@@ -8,12 +8,14 @@
  * Releases up to 1efed09 took no lock and relied on the PID and start time at the beginning of the file.
  * Those are still written to keep such releases out, and their files are honored while the process lives.
  */
+import cluster from 'node:cluster';
 import { randomUUID } from 'node:crypto';
 import { closeSync, fstatSync, linkSync, openSync, readFileSync, rmSync, statSync, writeSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { codeOf, MendlogError } from '@mendlog/core';
 import { z } from 'zod';
+import { WORKER_REMEDY } from '../../common/worker-remedy.js';
 import { tryFlock } from './flock.js';
 import { isRunning, startTimeOf } from './process-table.js';
 
@@ -116,7 +118,7 @@ function isNamed(file: number, path: string): boolean {
 }
 
 function locked(dataDir: string, text: string): MendlogError {
-  const [pidText, , ...rest] = text.trim().split(' ');
+  const [pidText, startTime, ...rest] = text.trim().split(' ');
   const pid = Number(pidText);
   const owner = ownerIn(rest.join(' '));
   const { host, node, address } = owner;
@@ -126,9 +128,16 @@ function locked(dataDir: string, text: string): MendlogError {
   const of = node === undefined ? '' : ` (node ${node}${at})`;
   return new MendlogError(
     'DATA_DIR_LOCKED',
-    `the data directory ${dataDir} is in use by ${process}${on}${of}; stop it first`,
+    `the data directory ${dataDir} is in use by ${process}${on}${of}; ${remedyFor(pid, startTime, host)}`,
     { details: pid > 0 ? { pid, ...owner } : owner },
   );
+}
+
+function remedyFor(pid: number, startTime: string | undefined, host: string | undefined): string {
+  // A process in another container may have the same PID.
+  if (pid === process.pid && startTime === startTimeOf(pid) && host === hostname())
+    return 'that is this process: close the first node, or keep it on globalThis if modules are reloaded';
+  return cluster.isWorker ? `stop it first; ${WORKER_REMEDY}` : 'stop it first';
 }
 
 function ownerIn(text: string): z.infer<typeof Owner> {

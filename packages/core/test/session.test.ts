@@ -68,6 +68,14 @@ describe('session: finds the difference', () => {
     );
   });
 
+  test('session: a small partition is compared without descending the tree', () => {
+    const records = counters(1, 200).map((counter) => record(counter * 1000));
+    const [here, there] = [new MemoryReplica(records.slice(1)), new MemoryReplica(records)];
+    const session = new AntiEntropySession(oracleKernel, REPAIR);
+    expect(session.roots(here.root(), there.root())).toMatchObject({ need: 'rows', level: 0 });
+    expect(countersOf(runSession(here, there, REPAIR).pulled)).toEqual([1000]);
+  });
+
   test('session: an outage is a range, and both sides give what they have', () => {
     const here = new MemoryReplica(counters(1, 1000).map((counter) => record(counter)));
     const there = new MemoryReplica([

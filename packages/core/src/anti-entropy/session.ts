@@ -20,6 +20,7 @@
 import type { DigestKernel } from '../digest/kernel.js';
 import { ROW_BYTES } from '../digest/kernel.js';
 import { allRows, childRanges, DIGEST_LAYOUT, type IndexRange, segmentCounters } from '../digest/layout.js';
+import { rowCount } from '../digest/row-count.js';
 import { MendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import type { Listing } from '../protocol/listing.js';
@@ -166,7 +167,10 @@ export class AntiEntropySession {
     this.#rounds++;
     this.#isRoundWhole = true;
     this.#found = 0;
-    return this.#requestRows(DIGEST_LAYOUT.levels - 1, [allRows(DIGEST_LAYOUT.levels - 1)]);
+    // A small partition has no more segments than one step down the tree could return.
+    const isSmall = Math.max(rowCount(here.root), rowCount(there.root)) <= DIGEST_LAYOUT.fanout;
+    const level = isSmall ? 0 : DIGEST_LAYOUT.levels - 1;
+    return this.#requestRows(level, [allRows(level)]);
   }
 
   /** Both replicas have raised their watermarks. */

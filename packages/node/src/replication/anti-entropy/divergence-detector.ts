@@ -34,10 +34,12 @@ export interface DivergenceDetectorOptions {
   /** What this node's heartbeats report. */
   readonly status: () => DetectorStatus;
   readonly isPaused: () => boolean;
-  readonly repair: (partition: string) => Promise<unknown>;
+  /** `differing` are the peers that did not match. */
+  readonly repair: (partition: string, differing: readonly string[]) => Promise<unknown>;
 }
 
 type DetectorStatus = Pick<Heartbeat, 'votes' | 'hintsFor' | 'hasFingerprints'>;
+type NodeVerdict = ReplicaVerdict & { readonly nodeId: string };
 
 const ROUND_MS = 500;
 const TIMEOUT_MS = 1000;
@@ -97,9 +99,11 @@ export class DivergenceDetector {
     const { fresh, suspects } = this.#unverified.due((partition) => this.#leaderOf(partition) === peers.self);
     const verdicts = await this.#compare([...fresh, ...suspects], new Set(suspects));
     const nowMs = this.#runtime.now();
-    for (const [partition, ofReplicas] of verdicts)
-      if (this.#unverified.judge(partition, ofReplicas, nowMs) && !this.#rounds.isClosed)
-        repair(partition).catch(this.#failed);
+    for (const [partition, ofReplicas] of verdicts) {
+      if (!this.#unverified.judge(partition, ofReplicas, nowMs) || this.#rounds.isClosed) continue;
+      const differing = ofReplicas.flatMap(({ is, nodeId }) => (is === 'different' ? nodeId : []));
+      repair(partition, differing).catch(this.#failed);
+    }
   }
 
   #updateView(): void {
@@ -121,13 +125,13 @@ export class DivergenceDetector {
   async #compare(
     partitions: readonly string[],
     suspects: ReadonlySet<string>,
-  ): Promise<Map<string, ReplicaVerdict[]>> {
-    const { store, fingerprints } = this.#options;
-    const verdicts = new Map<string, ReplicaVerdict[]>();
+  ): Promise<Map<string, NodeVerdict[]>> {
+    const { store, fingerprints, peers } = this.#options;
+    const verdicts = new Map<string, NodeVerdict[]>();
     const byPeer = new Map([...this.#comparable].map((nodeId): [string, Sample[]] => [nodeId, []]));
     for (const partition of partitions) {
       const fingerprint = fingerprints.current(partition);
-      verdicts.set(partition, fingerprint === undefined ? [UNKNOWN] : []);
+      verdicts.set(partition, fingerprint === undefined ? [{ is: 'unknown', nodeId: peers.self }] : []);
       if (fingerprint === undefined) continue;
       const sample = suspects.has(partition)
         ? {
@@ -143,7 +147,7 @@ export class DivergenceDetector {
       [...byPeer].map(async ([nodeId, samples]) => {
         const found = await this.#verifyWith(nodeId, samples);
         for (const [i, { partition, fingerprint }] of samples.entries()) {
-          verdicts.get(partition)?.push(found[i] ?? UNKNOWN);
+          verdicts.get(partition)?.push({ ...(found[i] ?? UNKNOWN), nodeId });
           if (found[i]?.is !== 'equal') this.#previous.set(partition, fingerprint);
         }
       }),

@@ -187,7 +187,8 @@ export class AntiEntropy {
   /** A partition that already has a pending job with the same reason is not queued twice. */
   async queue(partition: string, reason: JobReason, options: JobOptions = {}): Promise<string> {
     const self = this.#options.peers.self;
-    const chosen = this.#othersOf(partition).filter((nodeId) => options.nodes?.includes(nodeId) ?? true);
+    const others = this.#othersOf(partition);
+    const chosen = [...new Set(options.nodes ?? others)].filter((nodeId) => others.includes(nodeId));
     if (chosen.length === 0 && options.nodes !== undefined) {
       throw new MendlogError(
         'BAD_REQUEST',
@@ -229,12 +230,14 @@ export class AntiEntropy {
   }
 
   /** Queues a job for a divergence, unless an open job already covers all live replicas. */
-  async diverged(partition: string): Promise<void> {
+  async diverged(partition: string, differing: readonly string[]): Promise<void> {
     const alive = this.#othersOf(partition).filter((nodeId) => this.#options.peers.isAlive(nodeId));
     const isCovered = this.#jobs
       .openOf(partition)
       .some(({ left }) => alive.every((nodeId) => left.includes(nodeId)));
-    if (!isCovered) await this.queueAtLeader(partition, 'divergence');
+    // The replicas that are known to differ are visited first.
+    const nodes = [...new Set([...differing, ...this.#options.placement.replicaSet(partition)])];
+    if (!isCovered) await this.queueAtLeader(partition, 'divergence', { nodes });
   }
 
   /** All jobs, newest first, with what each pending job is waiting for. */

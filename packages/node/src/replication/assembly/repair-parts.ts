@@ -87,7 +87,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
       ledger,
       status: () => ({ votes: recovery.greeting.votes, hintsFor: hints.targets, hasFingerprints: true }),
       isPaused: () => antiEntropy.isPaused,
-      repair: (partition) => antiEntropy.diverged(partition),
+      repair: (partition, differing) => antiEntropy.diverged(partition, differing),
     });
   const purger = new TombstonePurger({
     ...parts,

@@ -83,6 +83,7 @@ const longTests = [
   'packages/node/test/restore-sweep.test.ts',
   'packages/node/test/rollback.test.ts',
   'packages/node/test/session-sketch.test.ts',
+  'packages/node/test/shutdown.test.ts',
   'packages/node/test/store-appends.test.ts',
   'packages/node/test/store-crash.test.ts',
   'packages/node/test/store-failed-disk.test.ts',

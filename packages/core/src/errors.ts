@@ -142,6 +142,21 @@ export function toMendlogError(thrown: unknown): MendlogError {
   return new MendlogError('INTERNAL', messageOf(thrown), { cause: thrown });
 }
 
+/**
+ * The rejection of a call by a process that is shutting down. The call was not executed. Replicas and callers
+ * of every release read UNREACHABLE as "never received"; clients are sent UNAVAILABLE.
+ */
+export function drainingError(code: 'UNAVAILABLE' | 'UNREACHABLE' = 'UNAVAILABLE'): MendlogError {
+  return new MendlogError(code, 'the server is shutting down: nothing was written; retry on another', {
+    details: { isDraining: true },
+  });
+}
+
+/** Whether a call was not executed because its server is shutting down, so that another can take it. */
+export function isDraining(thrown: unknown): boolean {
+  return thrown instanceof MendlogError && thrown.details.isDraining === true;
+}
+
 /** Catch handler that ignores UNREACHABLE and CONNECTION_LOST and rethrows every other error. */
 export function unlessUnreachable(thrown: unknown): undefined {
   const error = toMendlogError(thrown);

@@ -232,10 +232,12 @@ export { prefixDigest } from './digest/prefix-digest.js';
 export { rowCount } from './digest/row-count.js';
 export { SketchDecoder, type SketchItem } from './digest/sketch-decoder.js';
 export {
+  drainingError,
   ERROR_CODES,
   type ErrorCode,
   type ErrorDetails,
   type ErrorShape,
+  isDraining,
   isErrorCode,
   MendlogError,
   toMendlogError,

@@ -5,7 +5,9 @@ import { isLoopback } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import { AdmissionControl } from './access/admission-control.js';
 import { Access, accessMode } from './access/authentication.js';
+import { drainServer } from './api/graceful-shutdown.js';
 import { OriginGuard } from './api/origin-guard.js';
+import { type Readiness, readinessOf } from './api/probes.js';
 import type { ApiServer, ApiServerOptions } from './api/server.js';
 import type { NodeCalls } from './calls/all-calls.js';
 import { authorizedHandlers } from './calls/authorization/authorized-handlers.js';
@@ -32,7 +34,7 @@ import {
 } from './replication/replica-lifecycle.js';
 import { type Service, serviceOf } from './service.js';
 
-export type NodeServer = Pick<ApiServer, 'listen' | 'close' | 'faults'>;
+export type NodeServer = Pick<ApiServer, 'listen' | 'drain' | 'close' | 'faults'>;
 
 export interface NodePorts<Server extends NodeServer> extends NetworkPorts {
   readonly hostname: string;
@@ -97,7 +99,9 @@ export async function startNode<Server extends NodeServer>(
   const handlers = nodeHandlers(replica, { metrics, totals, history });
   const gate = new AdmissionControl({ isBusy: replica.load.isBusy });
   const { token, psk } = connectionKey(kernel, secret);
+  let transition: Readiness | undefined = 'starting';
   const server = ports.createServer({
+    readiness: () => transition ?? readinessOf(replica.peers),
     answers: handlers,
     answersFor: (identity) => authorizedHandlers(identity, { runtime, handlers, records }),
     access: new Access({ mode, tokens, secret, peerToken: token }),
@@ -115,7 +119,10 @@ export async function startNode<Server extends NodeServer>(
 
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => {
-    closing ??= shutDown({ replica, server, storage });
+    // No load balancer sends calls to a node that failed to start.
+    const shutdown = transition === 'starting' ? {} : options.shutdown;
+    transition = 'shutting down';
+    closing ??= drainServer(runtime, server, shutdown).then(() => shutDown({ replica, server, storage }));
     return closing;
   };
   try {
@@ -123,6 +130,7 @@ export async function startNode<Server extends NodeServer>(
     const url = await server.listen(listen);
     if (nodes.get(options.id) === '') nodes.set(options.id, url);
     await joinCluster(replica);
+    transition = undefined;
     log.info('node listens', { node: options.id, url });
     if (isOpen)
       log.warn(

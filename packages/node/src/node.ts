@@ -30,7 +30,7 @@ export interface MendlogNode extends AsyncDisposable {
    * DISK_FULL, LOG_DAMAGED or CLOSED, leaving nothing behind.
    */
   backup(folder: string, options?: BackupOptions): Promise<BackupManifest>;
-  /** Drains in-flight writes, flushes the store and releases the port. */
+  /** Rejects new calls, answers those in flight, flushes the store and releases the port. */
   close(): Promise<void>;
 }
 

@@ -98,6 +98,8 @@ describe('config', () => {
         MENDLOG_LIMITS_REQUESTS_PER_SECOND: '22',
         MENDLOG_LIMITS_BYTES_PER_SECOND: '23',
         MENDLOG_LIMITS_CONNECTIONS_PER_ADDRESS: '24',
+        MENDLOG_SHUTDOWN_DELAY_MS: '31',
+        MENDLOG_SHUTDOWN_TIMEOUT_MS: '32',
       }),
     ]);
     const http = {
@@ -108,6 +110,7 @@ describe('config', () => {
       access: 'tokens',
       tls: { certFile: '/cert.pem', keyFile: '/key.pem', clientCaFile: '/ca.pem' },
       limits: { requestsPerSecond: 22, bytesPerSecond: 23, connectionsPerAddress: 24 },
+      shutdown: { delayMs: 31, timeoutMs: 32 },
     };
     expect(nodeOptionsOf(config)).toEqual({
       id: 'node1',

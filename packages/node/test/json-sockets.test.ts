@@ -14,8 +14,9 @@ interface Served extends AsyncDisposable {
 
 async function serve(options: Partial<JsonSocketsOptions>): Promise<Served> {
   const faults = new ConnectionFaults({ warn() {} });
-  // Nobody calls anything here.
-  const createContext = () => new Promise<never>(() => {});
+  const createContext = () => {
+    throw new Error('no connection of these tests sends its parameters');
+  };
   const sockets = new JsonSockets({ createContext, faults, otherClients: () => 0, ...options });
   const server: Server = createServer();
   server.on('upgrade', (request, socket, head) => sockets.handleUpgrade(request, socket, head));
@@ -27,7 +28,7 @@ async function serve(options: Partial<JsonSocketsOptions>): Promise<Served> {
   return {
     sockets,
     faults,
-    url: `ws://127.0.0.1:${port}/trpc`,
+    url: `ws://127.0.0.1:${port}/trpc?connectionParams=1`,
     async [Symbol.asyncDispose]() {
       sockets.close();
       server.closeAllConnections();

@@ -23,7 +23,7 @@ export interface BinaryAdapter {
   /** Counts of closed or rejected connections, by reason. */
   readonly faults: ConnectionFaults;
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
-
+  readonly drain: ServedConnections<IncomingMessage>['drain'];
   close(): void;
 }
 
@@ -79,6 +79,7 @@ export function createBinaryAdapter(options: BinaryAdapterOptions): BinaryAdapte
         webSocket.on('close', () => connection.onClose());
       });
     },
+    drain: (kind, timeoutMs) => served.drain(kind, timeoutMs),
     close() {
       served.close();
       server.close();

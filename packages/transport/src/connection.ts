@@ -20,7 +20,7 @@ import {
 } from './messages.js';
 import type { Outcome, OutgoingCall, SendCall, SentCall } from './outgoing-call.js';
 import { PendingCalls } from './pending-calls.js';
-import { TRACED_PROTOCOL } from './protocol.js';
+import { DRAINED_CLOSE_CODE, TRACED_PROTOCOL } from './protocol.js';
 import type { Timer } from './runtime.js';
 import { SilenceDetector } from './silence-detector.js';
 import type { Dial, MessageSocket, NetworkPorts } from './socket.js';
@@ -174,15 +174,16 @@ export class Connection<Calls extends object> {
           // The node closes with this code when the client's token has expired or was revoked.
           if (code === 1008)
             this.#refusal = new MendlogError('UNAUTHORIZED', `${this.url} closed the connection: ${reason}`);
-          this.#onSocketClosed();
+          this.#onSocketClosed(code === DRAINED_CLOSE_CODE ? Number.parseInt(reason, 10) : undefined);
         },
       },
     );
   }
 
-  #onSocketClosed(): void {
+  #onSocketClosed(lastAcceptedId: number | undefined): void {
     this.#socket = undefined;
     this.#silence.stop();
+    if (lastAcceptedId !== undefined) this.#pending.failAfter(lastAcceptedId);
     this.#pending.failAll(
       'CONNECTION_LOST',
       `the connection to ${this.url} closed before the response arrived`,

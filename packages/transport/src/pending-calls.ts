@@ -3,7 +3,7 @@
  * without a deadline that receives items before its final response.
  */
 
-import { MendlogError } from '@mendlog/core';
+import { drainingError, MendlogError } from '@mendlog/core';
 import { Deadlines } from './deadlines.js';
 import { GRANT_DEFAULT, type Grant } from './grant.js';
 import type { ResponseMessage } from './messages.js';
@@ -86,6 +86,12 @@ export class PendingCalls {
 
   #fail(id: number, error: MendlogError): void {
     this.#take(id)?.reject(error);
+  }
+
+  /** Rejects the calls that a draining server did not accept. */
+  failAfter(lastAcceptedId: number): void {
+    for (const id of [...this.#calls.keys()])
+      if (id > lastAcceptedId) this.#fail(id, drainingError('UNREACHABLE'));
   }
 
   failAll(code: 'CLOSED' | 'CONNECTION_LOST', message: string): void {

@@ -18,3 +18,9 @@ export function latestCommon(
   const known = new Set(offered);
   return supported.find((protocol) => known.has(protocol));
 }
+
+/**
+ * The WebSocket close code of a server that is shutting down. Like HTTP/2's GOAWAY, the close reason is the
+ * id of the last call that it accepted, so the caller knows that later ones were not executed.
+ */
+export const DRAINED_CLOSE_CODE = 4503;

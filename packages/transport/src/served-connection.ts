@@ -1,4 +1,4 @@
-import { type ErrorShape, LIMITS, MendlogError } from '@mendlog/core';
+import { drainingError, type ErrorShape, LIMITS, MendlogError } from '@mendlog/core';
 import { Abandonment } from './abandonment.js';
 import type { FaultReason } from './connection-faults.js';
 import { Credits } from './credits.js';
@@ -12,7 +12,8 @@ import {
   type ResponseMessage,
   type SubscribeMessage,
 } from './messages.js';
-import type { Runtime } from './runtime.js';
+import { DRAINED_CLOSE_CODE } from './protocol.js';
+import type { Runtime, Timer } from './runtime.js';
 import { sendItems } from './send-items.js';
 import type { MessageSocket, SocketEvents } from './socket.js';
 
@@ -25,6 +26,8 @@ export interface ServedConnectionOptions {
   /** Converts what a handler throws to the error that the caller receives. */
   readonly toErrorShape: (thrown: unknown) => ErrorShape;
   readonly grant: Grant;
+  /** The other side is a node or gateway. */
+  readonly isPeer: boolean;
   /** Called at most once, when a fault ends the connection. */
   readonly onFault: (reason: FaultReason) => void;
   readonly onClose: () => void;
@@ -49,6 +52,13 @@ interface ServedCall {
   readonly credits?: Credits;
 }
 
+interface Drain {
+  readonly timer: Timer;
+  /** A peer's calls that arrived during the drain. */
+  readonly heldIds: number[];
+  readonly onClosed: () => void;
+}
+
 const UNANSWERED_PINGS_MAX = 2;
 /** Grace period for the closing handshake, after which the socket is terminated. */
 const CLOSE_TIMEOUT_MS = 1000;
@@ -65,6 +75,8 @@ export class ServedConnection implements SocketEvents {
   /** Pings sent since the last message or pong. */
   #unansweredPings = 0;
   #ended = false;
+  #lastAcceptedId = 0;
+  #drain: Drain | undefined;
 
   constructor(socket: MessageSocket, options: ServedConnectionOptions) {
     this.#socket = socket;
@@ -84,6 +96,42 @@ export class ServedConnection implements SocketEvents {
   onClose(): void {
     this.#stop();
     this.#options.onClose();
+    this.#options.runtime.clearTimeout(this.#drain?.timer);
+    this.#drain?.onClosed();
+  }
+
+  /**
+   * Rejects new calls, and closes the connection once those in flight are answered, or after the timeout.
+   * Subscriptions end with the connection. Resolves when it has closed.
+   */
+  drain(timeoutMs: number): Promise<void> {
+    return new Promise((onClosed) => {
+      const timer = this.#options.runtime.setTimeout(() => this.#endDrain(), timeoutMs);
+      this.#drain = { timer, heldIds: [], onClosed };
+      this.#endDrainIfIdle();
+    });
+  }
+
+  /** A peer reroutes a rejected write at once, so it must not be told before its earlier ones have ended. */
+  #refuseWhileDraining({ heldIds }: Drain, id: number): void {
+    const { isPeer, grant } = this.#options;
+    if (isPeer && heldIds.length < grant.calls) heldIds.push(id);
+    else this.#send(refusal(id, drainingError(isPeer ? 'UNREACHABLE' : 'UNAVAILABLE').toShape()));
+  }
+
+  #endDrainIfIdle(): void {
+    if (this.#drain === undefined) return;
+    for (const { credits } of this.#calls.values()) if (credits === undefined) return;
+    this.#endDrain();
+  }
+
+  #endDrain(): void {
+    if (this.#ended) return;
+    // Earlier releases do not understand the close code.
+    const error = drainingError('UNREACHABLE').toShape();
+    for (const id of this.#drain?.heldIds ?? []) this.#send(refusal(id, error));
+    this.#end();
+    this.#socket.close(DRAINED_CLOSE_CODE, String(this.#lastAcceptedId));
   }
 
   /** Call periodically. Sends a ping, or ends the connection if the last two got no reply. */
@@ -132,7 +180,8 @@ export class ServedConnection implements SocketEvents {
         return;
       default:
         if (known !== undefined) throw new MendlogError('MALFORMED', 'two calls in flight have the same id');
-        if (this.#hasCapacityFor(bytes)) void this.#serve(request, bytes);
+        if (this.#drain !== undefined) this.#refuseWhileDraining(this.#drain, request.id);
+        else if (this.#hasCapacityFor(bytes)) void this.#serve(request, bytes);
         else this.#send(refusal(request.id, { code: 'OVERLOADED', message: 'too many calls in flight' }));
     }
   }
@@ -163,11 +212,13 @@ export class ServedConnection implements SocketEvents {
     } finally {
       this.#running--;
       this.#runningBytes -= bytes;
+      this.#endDrainIfIdle();
     }
   }
 
   #begin(request: CallMessage | SubscribeMessage): ServedCall {
     const { id } = request;
+    this.#lastAcceptedId = Math.max(this.#lastAcceptedId, id);
     const abandonment = new Abandonment();
     let call: ServedCall;
     if (request.type === 'subscription') {
@@ -221,6 +272,10 @@ export class ServedConnection implements SocketEvents {
   fail(reason: FaultReason): void {
     if (this.#ended) return;
     this.#options.onFault(reason);
+    this.#end();
+  }
+
+  #end(): void {
     this.#stop();
     this.#options.runtime.setTimeout(() => this.#socket.terminate(), CLOSE_TIMEOUT_MS).unref();
   }

@@ -34,6 +34,8 @@ export interface ServedConnectionsOptions<Request> {
   readonly toErrorShape: (thrown: unknown) => ErrorShape;
 }
 
+export type ConnectionKind = 'clients' | 'peers';
+
 const PING_MS = 10_000;
 /** How long a connection can outlive its token. */
 const REVOCATION_MS = 500;
@@ -93,12 +95,19 @@ export class ServedConnections<Request> {
       runtime: this.#runtime,
       toErrorShape,
       grant: this.grant,
+      isPeer: group === this.#peers,
       handler: handlerFor(request),
       onFault: (reason) => faults.record(reason, address),
       onClose: () => group.delete(connection),
     });
     group.set(connection, request);
     return connection;
+  }
+
+  /** Drains the open connections of one kind. The caller must not accept more of that kind. */
+  async drain(kind: ConnectionKind, timeoutMs: number): Promise<void> {
+    const group = kind === 'peers' ? this.#peers : this.#clients;
+    await Promise.all([...group.keys()].map((connection) => connection.drain(timeoutMs)));
   }
 
   close(): void {

@@ -166,6 +166,10 @@ export class TestServer implements AsyncDisposable {
     this.#port = address.port;
   }
 
+  async drain(...how: Parameters<BinaryAdapter['drain']>): Promise<void> {
+    await this.#running?.adapter.drain(...how);
+  }
+
   /** Every connection breaks and the port is free, as when the process dies. */
   async die(): Promise<void> {
     if (this.#running === undefined) return;

@@ -22,6 +22,9 @@ const REPLAY = 'peer.replay';
 
 const overloadedError = tooMany('calls');
 
+/** What a call passes before it is executed. */
+export type CallGate = Pick<AdmissionControl, 'enter' | 'leave'>;
+
 export class AdmissionControl {
   readonly #isBusy: () => boolean;
   readonly #callsMax: number;

@@ -12,10 +12,11 @@ import { applyWSSHandler, type CreateWSSContextFnOptions } from '@trpc/server/ad
 import { type WebSocket, WebSocketServer } from 'ws';
 import { router } from '../calls/all-calls.js';
 import type { CallContext } from '../calls/call-pipeline.js';
-import { rawResponse } from './malformed-request.js';
+import { JsonSocketCalls } from './json-socket-calls.js';
+import { endWith } from './malformed-request.js';
 
 export interface JsonSocketsOptions {
-  readonly createContext: (options: CreateWSSContextFnOptions) => CallContext | Promise<CallContext>;
+  readonly createContext: (options: CreateWSSContextFnOptions) => CallContext;
   readonly faults: ConnectionFaults;
   /** The number of client connections on the binary endpoint. */
   readonly otherClients: () => number;
@@ -33,11 +34,19 @@ export class JsonSockets {
   /** Pings sent since each socket was last active. */
   readonly #missedPings = new Map<WebSocket, number>();
   readonly #requests = new WeakMap<WebSocket, IncomingMessage>();
+  readonly #calls = new WeakMap<WebSocket, JsonSocketCalls>();
   readonly #timer: Timer;
 
   constructor(options: JsonSocketsOptions) {
     this.#options = options;
-    applyWSSHandler({ wss: this.#server, router, createContext: options.createContext });
+    applyWSSHandler({
+      wss: this.#server,
+      router,
+      createContext: (given) => {
+        const context = options.createContext(given);
+        return { ...context, gate: this.#callsOf(given.res).through(context.gate) };
+      },
+    });
     this.#timer = systemRuntime.setInterval(
       // Read pending input first, so that a stall in this process does not make clients look dead.
       () => systemRuntime.setImmediate(() => this.#ping()),
@@ -55,7 +64,7 @@ export class JsonSockets {
     const { remoteAddress } = request.socket;
     if (this.connections + otherClients() >= connectionsMax) {
       faults.record('too-many-connections', remoteAddress);
-      socket.end(rawResponse(503, 'text/plain', `too many connections (limit ${connectionsMax})\n`));
+      endWith(socket, 503, `too many connections (limit ${connectionsMax})\n`);
       return;
     }
     this.#server.handleUpgrade(request, socket, head, (webSocket) => {
@@ -80,10 +89,21 @@ export class JsonSockets {
     }
   }
 
+  /** Resolves when every connection has answered its calls in flight and closed. */
+  async drain(timeoutMs: number): Promise<void> {
+    await Promise.all([...this.#missedPings.keys()].map((socket) => this.#callsOf(socket).drain(timeoutMs)));
+  }
+
   close(): void {
     systemRuntime.clearInterval(this.#timer);
     for (const webSocket of this.#missedPings.keys()) webSocket.terminate();
     this.#server.close();
+  }
+
+  #callsOf(webSocket: WebSocket): JsonSocketCalls {
+    const calls = this.#calls.get(webSocket) ?? new JsonSocketCalls(webSocket);
+    this.#calls.set(webSocket, calls);
+    return calls;
   }
 
   #ping(): void {

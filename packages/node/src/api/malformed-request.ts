@@ -1,12 +1,16 @@
 /** Responds to requests that Node.js cannot parse with problem details, then closes the connection. */
 import type { Duplex } from 'node:stream';
 import type { ErrorShape, MendlogError } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { PROBLEM_TYPE, problemOf } from './error-responses.js';
+
+/** How long a rejected client has to read the response and disconnect. */
+const LINGER_MS = 1000;
 
 /** Rejects a WebSocket handshake. */
 export function refuseSocket(error: MendlogError, socket: Duplex): void {
   const problem = problemOf(error.toShape());
-  socket.end(rawResponse(problem.status, PROBLEM_TYPE, `${JSON.stringify(problem)}\n`));
+  endWith(socket, problem.status, `${JSON.stringify(problem)}\n`, PROBLEM_TYPE);
 }
 
 export function refuseRequest(error: Error, socket: Duplex): void {
@@ -15,18 +19,21 @@ export function refuseRequest(error: Error, socket: Duplex): void {
     return;
   }
   const problem = problemOf(...refusalOf('code' in error ? error.code : undefined));
-  socket.end(rawResponse(problem.status, PROBLEM_TYPE, `${JSON.stringify(problem)}\n`));
+  endWith(socket, problem.status, `${JSON.stringify(problem)}\n`, PROBLEM_TYPE);
 }
 
-/** Formats an HTTP response, with `connection: close`, for a socket that has no ServerResponse. */
-export function rawResponse(status: number, type: string, body: string): string {
+/** Sends an HTTP response on a socket that has no ServerResponse, and closes it even if the client does not. */
+export function endWith(socket: Duplex, status: number, body: string, type = 'text/plain'): void {
   const head = [
     `HTTP/1.1 ${status} ${REASONS[status] ?? 'Refused'}`,
     'connection: close',
     `content-type: ${type}; charset=utf-8`,
     `content-length: ${Buffer.byteLength(body)}`,
   ];
-  return `${head.join('\r\n')}\r\n\r\n${body}`;
+  socket.end(`${head.join('\r\n')}\r\n\r\n${body}`);
+  // Unread input would hide the client's disconnect.
+  socket.resume();
+  systemRuntime.setTimeout(() => socket.destroy(), LINGER_MS).unref();
 }
 
 const REASONS: Readonly<Record<number, string>> = {
@@ -35,6 +42,7 @@ const REASONS: Readonly<Record<number, string>> = {
   404: 'Not Found',
   408: 'Request Timeout',
   413: 'Content Too Large',
+  429: 'Too Many Requests',
   503: 'Service Unavailable',
   431: 'Request Header Fields Too Large',
 };

@@ -4,16 +4,18 @@
  *   /trpc/binary   WebSocket, binary: peers and the Mendlog client
  *   /trpc          WebSocket, JSON: standard tRPC clients
  *   /trpc/...      HTTP, JSON: standard tRPC clients
+ *   /livez /readyz probes
  *   anything else  REST
  */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { LIMITS, requestAbandoned } from '@mendlog/core';
+import { drainingError, LIMITS, requestAbandoned } from '@mendlog/core';
 import { Abandonment } from '@mendlog/transport/abandonment';
 import { createBinaryAdapter } from '@mendlog/transport/adapter';
 import { ConnectionFaults } from '@mendlog/transport/connection-faults';
+import type { ConnectionKind } from '@mendlog/transport/served-connections';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { isTraceparent } from '@mendlog/transport/tracing';
 import { createHTTPHandler } from '@trpc/server/adapters/standalone';
@@ -29,9 +31,12 @@ import { callContext } from './call-context.js';
 import { serveConsole } from './console-page.js';
 import { letRead, protectReader, servePreflight } from './cors-headers.js';
 import { retryAfterOf } from './error-responses.js';
+import type { Drainable } from './graceful-shutdown.js';
 import { JsonSockets } from './json-sockets.js';
-import { rawResponse, refuseSocket } from './malformed-request.js';
+import { endWith, refuseSocket } from './malformed-request.js';
+import { OpenResponses } from './open-responses.js';
 import type { OriginGuard } from './origin-guard.js';
+import { isAnonymousHealthCheck, type Readiness, serveProbe } from './probes.js';
 import { RequestGuard, type RequestGuardOptions } from './request-guard.js';
 import { refuse, serveRest } from './rest.js';
 
@@ -40,9 +45,10 @@ export interface RouterOptions extends RequestGuardOptions {
   readonly gate: AdmissionControl;
   readonly sites: OriginGuard;
   readonly log: Log;
+  readonly readiness: () => Readiness;
 }
 
-export interface RequestRouter {
+export interface RequestRouter extends Drainable {
   answer(request: IncomingMessage, response: ServerResponse): void;
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
   /** Closes all WebSockets. */
@@ -54,9 +60,11 @@ export interface RequestRouter {
 /** How often connections are checked for an expired or revoked token. */
 const TOKEN_CHECK_MS = 500;
 
-export function createRequestRouter({ gate, sites, log, ...rest }: RouterOptions): RequestRouter {
+export function createRequestRouter({ gate, sites, log, readiness, ...rest }: RouterOptions): RequestRouter {
   const guard = new RequestGuard(rest, systemRuntime);
   const server = { clock: systemRuntime, gate, log };
+  const responses = new OpenResponses();
+  const draining = new Set<ConnectionKind>();
   const contextOf = (
     request: IncomingMessage,
     abandonment: CallerAbandonment,
@@ -69,11 +77,20 @@ export function createRequestRouter({ gate, sites, log, ...rest }: RouterOptions
       deadlineMs: Number.POSITIVE_INFINITY,
       bytes: Number(request.headers['content-length'] ?? 0),
     });
+  /** A request is in flight from its first byte, so one that began before the drain is still executed. */
+  const lateRequests = new WeakSet<IncomingMessage>();
+  const httpContextOf = (request: IncomingMessage, abandonment: CallerAbandonment): CallContext => {
+    const context = contextOf(request, abandonment);
+    return lateRequests.has(request) ? { ...context, refusal: drainingError() } : context;
+  };
   const trpcHttp = createHTTPHandler({
     router,
     basePath: '/trpc/',
     maxBodySize: LIMITS.jsonBodyBytesMax,
-    createContext: ({ req, info }) => contextOf(req, abandonmentOf(info.signal)),
+    createContext({ req, res, info }) {
+      if (info.type === 'subscription') responses.markEndless(res);
+      return httpContextOf(req, abandonmentOf(info.signal));
+    },
     responseMeta({ errors }) {
       const [retryAfter] = errors.flatMap((error) => retryAfterOf(errorShapeOf(error)) ?? []);
       return {
@@ -101,6 +118,12 @@ export function createRequestRouter({ gate, sites, log, ...rest }: RouterOptions
   return {
     faults,
     answer(request, response) {
+      responses.add(response);
+      if (draining.size > 0) {
+        lateRequests.add(request);
+        response.setHeader('connection', 'close');
+      }
+      if (serveProbe(request, response, readiness)) return;
       const refusal = sites.refusalOf(request);
       if (refusal !== undefined) {
         faults.record('other-site', request.socket.remoteAddress);
@@ -110,7 +133,7 @@ export function createRequestRouter({ gate, sites, log, ...rest }: RouterOptions
       letRead(response, sites.foreignOriginOf(request));
       protectReader(request, response);
       const plaintextError = guard.refusalOf(request);
-      if (plaintextError !== undefined) {
+      if (plaintextError !== undefined && !isAnonymousHealthCheck(request)) {
         faults.record('plaintext', request.socket.remoteAddress);
         refuse(request, response, plaintextError);
         return;
@@ -118,18 +141,22 @@ export function createRequestRouter({ gate, sites, log, ...rest }: RouterOptions
       if (servePreflight(request, response)) return;
       if (serveConsole(request, response)) return;
       if (request.url?.startsWith('/trpc/')) trpcHttp(request, response);
-      else void serveRest(request, response, contextOf(request, disconnection(response)));
+      else void serveRest(request, response, httpContextOf(request, disconnection(response)));
     },
     upgrade(request, socket, head) {
       // Nothing else handles socket errors during the handshake.
       socket.on('error', () => socket.destroy());
+      const path = request.url?.split('?')[0];
+      if (draining.has(path === '/trpc/binary' && guard.isPeer(request) ? 'peers' : 'clients')) {
+        endWith(socket, 503, 'the server is shutting down\n');
+        return;
+      }
       const refusal = sites.refusalOfSocket(request);
       if (refusal !== undefined) {
         faults.record('other-site', addressOf(socket));
         refuseSocket(refusal, socket);
         return;
       }
-      const path = request.url?.split('?')[0];
       // The binary endpoint does this check itself, and reports it in the format that its clients expect.
       const plaintextError = path === '/trpc/binary' ? undefined : guard.refusalOf(request);
       if (plaintextError !== undefined) {
@@ -139,12 +166,17 @@ export function createRequestRouter({ gate, sites, log, ...rest }: RouterOptions
       }
       if (!guard.admitConnection(request)) {
         faults.record('too-many-connections', addressOf(socket));
-        socket.end(rawResponse(429, 'text/plain', 'too many connections from this address\n'));
+        endWith(socket, 429, 'too many connections from this address\n');
         return;
       }
       if (path === '/trpc/binary') binary.handleUpgrade(request, socket, head);
       else if (path === '/trpc') json.handleUpgrade(request, socket, head);
-      else socket.end(rawResponse(404, 'text/plain', 'no WebSocket endpoint at this path\n'));
+      else endWith(socket, 404, 'no WebSocket endpoint at this path\n');
+    },
+    async drain(kind, timeoutMs) {
+      draining.add(kind);
+      const others = kind === 'clients' ? [responses.drain(timeoutMs), json.drain(timeoutMs)] : [];
+      await Promise.all([binary.drain(kind, timeoutMs), ...others]);
     },
     close() {
       systemRuntime.clearInterval(tokenCheck);

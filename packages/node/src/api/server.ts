@@ -7,6 +7,7 @@ import { MendlogError } from '@mendlog/core';
 import type { ConnectionFaults, FaultReason } from '@mendlog/transport/connection-faults';
 import { withDefaults } from '../common/with-defaults.js';
 import { WORKER_REMEDY } from '../common/worker-remedy.js';
+import type { Drainable } from './graceful-shutdown.js';
 import { LocalConnections } from './local-connections.js';
 import { refuseRequest } from './malformed-request.js';
 import { addressOf, createRequestRouter, type RequestRouter, type RouterOptions } from './request-router.js';
@@ -29,7 +30,7 @@ export interface HttpTimeouts {
   readonly requestMs: number;
 }
 
-export interface ApiServer {
+export interface ApiServer extends Drainable {
   /**
    * Resolves to the URL. Rejects with BAD_CONFIG if the address cannot be bound. Workers of node:cluster share
    * the port only if `isShared` is set: a node's URL must lead to that node.
@@ -93,6 +94,7 @@ export function createApiServer({ psk, certificates, ...rest }: ApiServerOptions
       return urlOf(host, (server.address() as AddressInfo).port);
     },
     connect: () => local.connect(),
+    drain: requests.drain,
     async close() {
       local.close();
       requests.close();
@@ -101,7 +103,6 @@ export function createApiServer({ psk, certificates, ...rest }: ApiServerOptions
           ({ server, firstBytes }) =>
             new Promise<void>((resolve) => {
               server.close(() => resolve());
-              server.closeAllConnections();
               firstBytes.close();
             }),
         ),

@@ -21,7 +21,7 @@ export interface FirstByteOptions {
 }
 
 export interface FirstBytes {
-  /** Closes TLS connections and those that have not sent a byte yet. */
+  /** Closes all connections, including those that the HTTP server has handed over in an upgrade. */
   close(): void;
 }
 
@@ -51,13 +51,12 @@ export function serveTlsToo(
 
   server.on('connection', (socket: Socket) => {
     sockets.add(socket);
-    const forget = () => sockets.delete(socket);
     const end = () => socket.destroy();
     const giveUp = () => {
       faults.record('handshake-timeout', socket.remoteAddress);
       socket.destroy();
     };
-    socket.on('close', forget);
+    socket.on('close', () => sockets.delete(socket));
     socket.on('error', end);
     socket.on('end', end);
     socket.setTimeout(timeoutMs, giveUp);
@@ -72,8 +71,6 @@ export function serveTlsToo(
         return;
       }
       socket.off('error', end);
-      socket.off('close', forget);
-      forget();
       serveHttp(socket);
       socket.resume();
     });

@@ -5,7 +5,7 @@ import type { Clock } from '@mendlog/transport/runtime';
 import { startSpan } from '@mendlog/transport/tracing';
 import { initTRPC, TRPCError } from '@trpc/server';
 import { z } from 'zod';
-import type { AdmissionControl } from '../access/admission-control.js';
+import type { CallGate } from '../access/admission-control.js';
 import { audited, isAudited, logAudit } from '../access/audit-log.js';
 import { RejectionDelay } from '../access/rejection-delay.js';
 import type { Log } from '../common/log.js';
@@ -33,7 +33,7 @@ export interface CallContext {
   readonly abandonment: CallerAbandonment;
   /** The request size, if known. */
   readonly bytes: number;
-  readonly gate: AdmissionControl;
+  readonly gate: CallGate;
   /** The caller's deadline on the `performance.now()` clock, or Infinity if there is none. */
   readonly deadlineMs: number;
 }
@@ -56,6 +56,8 @@ export interface Shapes {
 export function admit(ctx: CallContext, path: string, needs: Needs): void {
   const { identity, address, log, refusal, spend, bytes } = ctx;
   if (refusal !== undefined) throw refusal;
+  // A load balancer's health checks must not compete with the callers behind it.
+  if (path === 'cluster.health') return;
   try {
     expectAllowed(identity, needs);
   } catch (thrown) {

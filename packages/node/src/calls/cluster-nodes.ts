@@ -1,6 +1,7 @@
 /** A gateway's view of the nodes: calls one replica or all nodes. It makes no replication decisions. */
 
 import { MendlogError, unlessUnreachable } from '@mendlog/core';
+import { rerouted, reroutedRead } from '../replication/coordinator/reroute.js';
 import type { Peers } from '../replication/membership/peer-liveness.js';
 import type { Placement } from '../replication/membership/placement.js';
 import type { NodeCalls } from './all-calls.js';
@@ -30,8 +31,19 @@ export class Nodes {
     throw this.#noneReached();
   }
 
-  replicaOf(partition: string): NodeCalls {
-    return this.callTo(this.coordinatorOf(partition));
+  /** Calls the partition's coordinator, or the next if that one is shutting down. */
+  forward<Result>(partition: string, send: (call: NodeCalls) => Promise<Result>): Promise<Result> {
+    return rerouted(() => send(this.callTo(this.coordinatorOf(partition))));
+  }
+
+  /** Like forward(), for a call without effects, which also survives the death of the coordinator. */
+  forwardRead<Result>(partition: string, send: (call: NodeCalls) => Promise<Result>): Promise<Result> {
+    let nodeId = '';
+    const forward = () => {
+      nodeId = this.coordinatorOf(partition);
+      return send(this.callTo(nodeId));
+    };
+    return reroutedRead(forward, () => !this.peers.isAlive(nodeId));
   }
 
   callTo(nodeId: string): NodeCalls {

@@ -7,6 +7,9 @@ export const NODE_DEFAULTS = {
   readRepairChance: 0,
   writeTimeoutMs: 2000,
   readTimeoutMs: 2000,
+  shutdownTimeoutMs: 5000,
+  /** Load balancers commonly reuse an idle connection for 60 s. */
+  keepAliveMs: 65_000,
   reconciliationIntervalMs: 60_000,
   retentionIntervalMs: 10_000,
   tombstonePurgeIntervalMs: 3_600_000,

@@ -11,6 +11,7 @@ type Sections =
   | 'tls'
   | 'http'
   | 'limits'
+  | 'shutdown'
   | 'merkle'
   | 'hints'
   | 'reconciliation'
@@ -51,6 +52,7 @@ const OPTIONS: OptionTable = {
     connectionsPerAddress: 'limits.connectionsPerAddress',
   },
   http: { allowedOrigins: 'http.allowedOrigins', allowedHosts: 'http.allowedHosts' },
+  shutdown: { delayMs: 'shutdown.delayMs', timeoutMs: 'shutdown.timeoutMs' },
   merkle: { depth: 'merkle.depth', segmentSize: 'merkle.segmentSize' },
   hints: {
     expiryMs: 'hints.expiryMs',

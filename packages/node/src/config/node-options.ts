@@ -2,6 +2,7 @@
 import type { ConsistencyLevel, HintPolicy, MerkleOptions, ReadRepairMode, Store } from '@mendlog/core';
 import type { AccessMode } from '../access/authentication.js';
 import type { LimitOptions } from '../access/rate-limiter.js';
+import type { ShutdownOptions } from '../api/graceful-shutdown.js';
 import type { SiteOptions } from '../api/origin-guard.js';
 import type { HttpTimeouts } from '../api/server.js';
 import type { CertificateFiles } from '../api/tls-certificates.js';
@@ -58,6 +59,7 @@ export interface NodeOptions {
   readonly httpTimeouts?: Partial<HttpTimeouts> | undefined;
   /** The browser origins and host names that this node accepts. */
   readonly http?: SiteOptions | undefined;
+  readonly shutdown?: ShutdownOptions | undefined;
   readonly log?: Log;
 }
 

@@ -1,6 +1,7 @@
 /** Converts settings to the options of createNode and createGateway. */
 import { MendlogError } from '@mendlog/core';
 import type { LimitOptions } from '../access/rate-limiter.js';
+import type { ShutdownOptions } from '../api/graceful-shutdown.js';
 import type { SiteOptions } from '../api/origin-guard.js';
 import type { CertificateFiles } from '../api/tls-certificates.js';
 import type { GatewayOptions } from '../gateway/gateway.js';
@@ -31,6 +32,7 @@ export function nodeOptionsOf(config: Config): NodeOptions {
     access: config.access,
     limits: limitsOf(config),
     tls: tlsOf(config),
+    shutdown: shutdownOf(config),
     merkle: { depth: config['merkle.depth'], segmentSize: config['merkle.segmentSize'] },
     hints: {
       expiryMs: config['hints.expiryMs'],
@@ -56,7 +58,12 @@ export function gatewayOptionsOf(config: Config): GatewayOptions {
     access: config.access,
     limits: limitsOf(config),
     tls: tlsOf(config),
+    shutdown: shutdownOf(config),
   };
+}
+
+function shutdownOf(config: Config): ShutdownOptions {
+  return { delayMs: config['shutdown.delayMs'], timeoutMs: config['shutdown.timeoutMs'] };
 }
 
 function httpOf(config: Config): SiteOptions {

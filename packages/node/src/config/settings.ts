@@ -125,6 +125,16 @@ export const Settings = z.strictObject({
       expected: 'a list of names such as logs.example.com, without a port',
       meaning: 'additional host names accepted in HTTP requests',
     }),
+  'shutdown.delayMs': integer(
+    [0, TIMER_MS_MAX],
+    0,
+    'how long to keep serving after `/readyz` fails on shutdown',
+  ),
+  'shutdown.timeoutMs': integer(
+    [1, TIMER_MS_MAX],
+    NODE_DEFAULTS.shutdownTimeoutMs,
+    'how long a shutdown waits for calls in flight',
+  ),
   'replication.factor': integer([1, 100], NODE_DEFAULTS.replicationFactor, 'replicas per partition'),
   'consistency.default': oneOf(
     CONSISTENCY_LEVELS,

@@ -25,10 +25,13 @@ export function gatewayRecords(nodes: Nodes, placement: Placement): RecordServic
     readKeys: (requests, consistency, caller = LOCAL_CALLER) =>
       readKeysByNode(requests, {
         nodeOf: coordinatorOf,
-        async ask(nodeId, groups) {
+        async ask(_nodeId, groups) {
           const input = { packed: encodePacked(groups), consistency };
-          const { get } = nodes.callTo(nodeId).batches;
-          return unpackKeyOutcomes(await get.query(input, forwardedFor(caller)));
+          // The groups share a coordinator, and any other node can take its place.
+          const outcomes = await nodes.forwardRead(groups[0]?.partition ?? '', ({ batches }) =>
+            batches.get.query(input, forwardedFor(caller)),
+          );
+          return unpackKeyOutcomes(outcomes);
         },
       }),
 
@@ -37,14 +40,17 @@ export function gatewayRecords(nodes: Nodes, placement: Placement): RecordServic
         origin === undefined ? String(counter) : formatVersion({ counter, origin }),
       );
       const input = { partition, ids: texts, consistency };
-      const { records } = await nodes.replicaOf(partition).batches.read.query(input, forwardedFor(caller));
+      const { records } = await nodes.forwardRead(partition, ({ batches }) =>
+        batches.read.query(input, forwardedFor(caller)),
+      );
       return records.map(({ frames, repaired }) => ({ frames, repaired, isKnown: true }));
     },
 
     async scan(partition, { time, ...range }, consistency, caller = LOCAL_CALLER) {
       const input = { partition, range, time, consistency };
-      const { scan } = nodes.replicaOf(partition).batches;
-      const { packed, ...page } = await scan.query(input, forwardedFor(caller));
+      const { packed, ...page } = await nodes.forwardRead(partition, ({ batches }) =>
+        batches.scan.query(input, forwardedFor(caller)),
+      );
       return { ...page, frames: decodeItems(packed) };
     },
 

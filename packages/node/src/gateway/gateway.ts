@@ -6,7 +6,9 @@ import { systemNetwork } from '@mendlog/transport/websocket';
 import { AdmissionControl } from '../access/admission-control.js';
 import { Access, type AccessMode, accessMode } from '../access/authentication.js';
 import type { LimitOptions } from '../access/rate-limiter.js';
+import { drainServer, type ShutdownOptions } from '../api/graceful-shutdown.js';
 import { OriginGuard, type SiteOptions } from '../api/origin-guard.js';
+import { readinessOf } from '../api/probes.js';
 import { createApiServer, type HttpTimeouts } from '../api/server.js';
 import type { CertificateFiles } from '../api/tls-certificates.js';
 import type { NodeCalls } from '../calls/all-calls.js';
@@ -52,6 +54,7 @@ export interface GatewayOptions {
   readonly httpTimeouts?: Partial<HttpTimeouts>;
   /** The browser origins and host names that this gateway accepts. */
   readonly http?: SiteOptions | undefined;
+  readonly shutdown?: ShutdownOptions | undefined;
   readonly log?: Log;
   /** Lets callers kill and restart nodes, to demonstrate recovery. */
   readonly supervisor?: Supervisor | undefined;
@@ -59,6 +62,7 @@ export interface GatewayOptions {
 
 export interface Gateway extends AsyncDisposable {
   readonly urls: readonly string[];
+  /** Rejects new calls, answers those in flight and releases the ports. */
   close(): Promise<void>;
 }
 
@@ -102,7 +106,9 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     tokens: tokenHandlers(runtime, tokens, nowMs),
     processes: processHandlers(options.supervisor),
   };
+  let closing: Promise<void> | undefined;
   const server = createApiServer({
+    readiness: () => (closing === undefined ? readinessOf(peers) : 'shutting down'),
     answers: handlers,
     answersFor: (identity) => authorizedHandlers(identity, { runtime, handlers, records }),
     access: new Access({ mode: access, tokens, secret, peerToken: token }),
@@ -117,10 +123,14 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     log,
     timeouts: options.httpTimeouts,
   });
-  const close = async () => {
+  const stop = async () => {
     await server.close();
     await clocks.close();
     peers.close();
+  };
+  const close = (): Promise<void> => {
+    closing ??= drainServer(runtime, server, options.shutdown).then(stop);
+    return closing;
   };
   try {
     await peers.firstContact();
@@ -131,7 +141,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
       urls.push(await server.listen({ ...address, isShared: address.port > 0 }));
     return { urls, close, [Symbol.asyncDispose]: close };
   } catch (error) {
-    await close();
+    await stop();
     throw error;
   }
 }

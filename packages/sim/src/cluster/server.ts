@@ -3,7 +3,11 @@ import { MendlogError } from '@mendlog/core';
 import type { ApiServerOptions } from '@mendlog/node';
 import { binaryEndpoint, type GuardedRequest, type NodeServer, RequestGuard } from '@mendlog/node/internal';
 import { ConnectionFaults } from '@mendlog/transport/connection-faults';
-import { ServedConnections, type ServedConnectionsOptions } from '@mendlog/transport/served-connections';
+import {
+  type ConnectionKind,
+  ServedConnections,
+  type ServedConnectionsOptions,
+} from '@mendlog/transport/served-connections';
 import type { Listener, Network } from '../world/network.js';
 import type { SimProcess } from '../world/process.js';
 
@@ -18,8 +22,10 @@ export function createServer(
 ): NodeServer {
   const { gate, log } = options;
   const faults = new ConnectionFaults({ warn: log.warn, nowMs: () => process.now() });
-  const endpoint = binaryEndpoint(new RequestGuard(options, process), { clock: process, gate, log });
+  const guard = new RequestGuard(options, process);
+  const endpoint = binaryEndpoint(guard, { clock: process, gate, log });
   const served = new ServedConnections(process, { ...endpoint, ...limits, faults });
+  const draining = new Set<ConnectionKind>();
   const listener: Listener = {
     process,
     accept(socket, token) {
@@ -28,6 +34,8 @@ export function createServer(
         socket: { remoteAddress: '127.0.0.1', bytesRead: 0, once() {} },
         once() {},
       };
+      if (draining.has(guard.isPeer(request) ? 'peers' : 'clients'))
+        return new MendlogError('UNREACHABLE', 'the server is shutting down');
       const refusal = served.refusalOf(request);
       if (refusal !== undefined)
         return new MendlogError(
@@ -45,6 +53,10 @@ export function createServer(
     async listen({ host, port }) {
       network.listeners.set(process.host, listener);
       return `http://${host}:${port}`;
+    },
+    drain(kind, timeoutMs) {
+      draining.add(kind);
+      return served.drain(kind, timeoutMs);
     },
     async close() {
       stopListening();

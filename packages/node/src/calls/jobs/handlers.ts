@@ -49,7 +49,7 @@ export function jobsOnGateway(nodes: Nodes): Handlers<typeof declared> {
 
     async trigger(input) {
       if (input.partitionId !== undefined)
-        return await nodes.replicaOf(input.partitionId).antiEntropy.trigger.mutate(input);
+        return await nodes.forward(input.partitionId, (call) => call.antiEntropy.trigger.mutate(input));
       const { responses } = await nodes.callAll((call) => call.antiEntropy.trigger.mutate(input));
       return { jobIds: responses.flatMap(({ jobIds }) => jobIds) };
     },

@@ -5,6 +5,7 @@ import type { Catalog } from '../../replication/catalog/catalog.js';
 import type { PartitionChanges } from '../../replication/catalog/partition-changes.js';
 import { partitionTotals } from '../../replication/catalog/partition-totals.js';
 import { coordinatorOf } from '../../replication/coordinator/choose-coordinator.js';
+import { rerouted } from '../../replication/coordinator/reroute.js';
 import type { Peers } from '../../replication/membership/peer-liveness.js';
 import type { Placement } from '../../replication/membership/placement.js';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
@@ -26,11 +27,12 @@ export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partiti
   const { store, peers, catalog, changes } = parts;
 
   /** Executes a change on the partition's coordinator. */
-  const change = async (input: PartitionChange): Promise<PartitionDetails> => {
-    const coordinator = coordinatorOf(parts, input.partition);
-    if (coordinator === peers.self) return await changes.execute(input);
-    return await peers.connectionTo(coordinator).call.peer.changePartition.mutate(input);
-  };
+  const change = (input: PartitionChange): Promise<PartitionDetails> =>
+    rerouted(async () => {
+      const coordinator = coordinatorOf(parts, input.partition);
+      if (coordinator === peers.self) return await changes.execute(input);
+      return await peers.connectionTo(coordinator).call.peer.changePartition.mutate(input);
+    });
 
   return {
     list({ cursor = '', limit }) {
@@ -41,11 +43,12 @@ export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partiti
       const last = page.at(-1);
       return { partitions: page, ...(left.length > limit && last ? { next: last.partitionId } : {}) };
     },
-    async get({ partitionId: partition }) {
-      const coordinator = coordinatorOf(parts, partition);
-      if (coordinator === peers.self) return await changes.details(partition);
-      return await peers.connectionTo(coordinator).call.peer.partition.query({ partition });
-    },
+    get: ({ partitionId: partition }) =>
+      rerouted(async () => {
+        const coordinator = coordinatorOf(parts, partition);
+        if (coordinator === peers.self) return await changes.details(partition);
+        return await peers.connectionTo(coordinator).call.peer.partition.query({ partition });
+      }),
     create: ({ partitionId, ...options }) => change({ change: 'create', partition: partitionId, options }),
     configure: ({ partitionId, ...options }) =>
       change({ change: 'configure', partition: partitionId, options }),
@@ -55,16 +58,15 @@ export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partiti
 }
 
 export function partitionsOnGateway(nodes: Nodes): Handlers<typeof partitions> {
-  const callsOf = (partition: string) => nodes.replicaOf(partition).partitions;
   return {
     async list(page) {
       const { responses, ...rest } = await nodes.callAll((call) => call.partitions.list.query(page));
       return { ...mergePartitions(responses, ({ partitionId }) => partitionId, page.limit), ...rest };
     },
-    get: (input) => callsOf(input.partitionId).get.query(input),
-    create: (input) => callsOf(input.partitionId).create.mutate(input),
-    configure: (input) => callsOf(input.partitionId).configure.mutate(input),
-    trim: (input) => callsOf(input.partitionId).trim.mutate(input),
-    drop: (input) => callsOf(input.partitionId).drop.mutate(input),
+    get: (input) => nodes.forwardRead(input.partitionId, (call) => call.partitions.get.query(input)),
+    create: (input) => nodes.forward(input.partitionId, (call) => call.partitions.create.mutate(input)),
+    configure: (input) => nodes.forward(input.partitionId, (call) => call.partitions.configure.mutate(input)),
+    trim: (input) => nodes.forward(input.partitionId, (call) => call.partitions.trim.mutate(input)),
+    drop: (input) => nodes.forward(input.partitionId, (call) => call.partitions.drop.mutate(input)),
   };
 }

@@ -1,10 +1,12 @@
 import {
+  isDraining,
   MendlogError,
   type PackedGroup,
   refusedWrite,
   toMendlogError,
   type WriteOutcome,
 } from '@mendlog/core';
+import { FORWARDS_MAX } from './reroute.js';
 import { splitByNode } from './split-by-node.js';
 
 export interface WriteRoutes {
@@ -14,10 +16,19 @@ export interface WriteRoutes {
   send(nodeId: string, groups: PackedGroup[]): Promise<WriteOutcome[]>;
 }
 
-export function routeWrites(groups: readonly PackedGroup[], routes: WriteRoutes): Promise<WriteOutcome[]> {
+/** Groups that a draining coordinator rejects are routed again. */
+export function routeWrites(
+  groups: readonly PackedGroup[],
+  routes: WriteRoutes,
+  forwards = 1,
+): Promise<WriteOutcome[]> {
   return splitByNode(groups, {
     nodeOf: ({ partition }) => routes.coordinatorOf(partition),
-    send: (nodeId, part) => routes.send(nodeId, part),
+    send: (nodeId, part) =>
+      routes.send(nodeId, part).catch((thrown: unknown) => {
+        if (forwards >= FORWARDS_MAX || !isDraining(thrown)) throw thrown;
+        return routeWrites(part, routes, forwards + 1);
+      }),
     unrouted: refusalOf,
     failed: failureOf,
     leftOut: NO_OUTCOME,

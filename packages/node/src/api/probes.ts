@@ -1,0 +1,44 @@
+/**
+ * /livez and /readyz, for supervisors and load balancers. They reveal nothing and cost no call, so they are
+ * served before every check of the caller.
+ */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { majorityOf } from '@mendlog/core';
+import type { Peers } from '../replication/membership/peer-liveness.js';
+
+export type Readiness = 'ready' | 'starting' | 'no majority of nodes is reachable' | 'shutting down';
+
+/** The readiness of a process that has started and is not shutting down. */
+export function readinessOf(peers: Pick<Peers, 'nodeIds' | 'isAlive'>): Readiness {
+  const { nodeIds } = peers;
+  const alive = nodeIds.filter((nodeId) => peers.isAlive(nodeId)).length;
+  return alive >= majorityOf(nodeIds.length) ? 'ready' : 'no majority of nodes is reachable';
+}
+
+const PROBE = /^\/(livez|readyz)(?:\?|$)/;
+
+/** Returns true if the request was a probe and has been served. */
+export function serveProbe(
+  { url = '', method }: IncomingMessage,
+  response: ServerResponse,
+  readiness: () => Readiness,
+): boolean {
+  const probe = PROBE.exec(url)?.[1];
+  if (probe === undefined) return false;
+  // HAProxy checks with OPTIONS by default.
+  if (method !== 'GET' && method !== 'HEAD' && method !== 'OPTIONS') {
+    response.writeHead(405, { allow: 'GET, HEAD, OPTIONS' }).end();
+    return true;
+  }
+  const state = probe === 'livez' ? 'ready' : readiness();
+  response.statusCode = state === 'ready' ? 200 : 503;
+  response.setHeader('content-type', 'text/plain; charset=utf-8');
+  response.setHeader('cache-control', 'no-store');
+  response.end(state === 'ready' ? 'ok\n' : `${state}\n`);
+  return true;
+}
+
+/** Whether a request asks for no more than the cluster's status, which needs no token and so no TLS. */
+export function isAnonymousHealthCheck({ url = '', headers }: IncomingMessage): boolean {
+  return headers.authorization === undefined && /^\/api\/health(?:\?|$)/.test(url);
+}

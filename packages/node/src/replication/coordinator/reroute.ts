@@ -1,0 +1,34 @@
+/** Forwards a call again when its node has gone, so that the restart of a node is not the caller's error. */
+import { isDraining, toMendlogError } from '@mendlog/core';
+
+/** Each node can reject a call twice: just before it closes the connection, and by closing it. */
+export const FORWARDS_MAX = 5;
+
+/** `forward` picks a live node and calls it. It is repeated only if the call was not executed. */
+export function rerouted<Result>(forward: () => Promise<Result>): Promise<Result> {
+  return repeated(forward, isDraining);
+}
+
+/** Like rerouted(), for a call without effects, which is also repeated if its node has died. */
+export function reroutedRead<Result>(
+  forward: () => Promise<Result>,
+  hasNodeDied: () => boolean,
+): Promise<Result> {
+  return repeated(
+    forward,
+    (thrown) => isDraining(thrown) || (toMendlogError(thrown).code === 'CONNECTION_LOST' && hasNodeDied()),
+  );
+}
+
+async function repeated<Result>(
+  forward: () => Promise<Result>,
+  shouldRepeat: (thrown: unknown) => boolean,
+): Promise<Result> {
+  for (let forwards = 1; ; forwards++) {
+    try {
+      return await forward();
+    } catch (thrown) {
+      if (forwards >= FORWARDS_MAX || !shouldRepeat(thrown)) throw thrown;
+    }
+  }
+}

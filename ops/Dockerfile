@@ -16,9 +16,9 @@ USER node
 WORKDIR /data
 VOLUME /data
 EXPOSE 8080
-# Any response counts as healthy: a node must not be replaced because its peers are down.
+# Liveness only: a node must not be replaced because its peers are down.
 HEALTHCHECK --interval=5s --timeout=5s --start-period=30s \
-  CMD ["node", "--eval", "fetch('http://127.0.0.1:8080/api/health').then(() => process.exit())"]
+  CMD ["node", "--eval", "fetch('http://127.0.0.1:8080/livez').then(({ ok }) => process.exit(ok ? 0 : 1))"]
 # Exec form, so that SIGTERM reaches the node directly.
 ENTRYPOINT ["mendlog"]
 CMD ["serve"]

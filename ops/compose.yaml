@@ -7,6 +7,8 @@ x-mendlog: &mendlog
   image: mendlog
   # The image is not published: the `secret` service builds it.
   pull_policy: never
+  # Above the longest drain.
+  stop_grace_period: 15s
   depends_on:
     secret: { condition: service_completed_successfully }
 
@@ -51,14 +53,14 @@ services:
     environment: { <<: *environment, MENDLOG_CLUSTER: "http://127.0.0.1:8080" }
     volumes: ["secret:/secret:ro"]
     ports: ["127.0.0.1:8080:8080"]
-    # Healthy only if the cluster can serve requests, not merely if the gateway responds.
+    # Healthy only if it reaches a majority of nodes, not merely if the gateway responds.
     healthcheck:
       test:
         [
           CMD,
           node,
           --eval,
-          "fetch('http://127.0.0.1:8080/api/health').then(({ ok }) => process.exit(ok ? 0 : 1))",
+          "fetch('http://127.0.0.1:8080/readyz').then(({ ok }) => process.exit(ok ? 0 : 1))",
         ]
 
   # Creates an admin token and a scrape token. Prometheus runs as another user, so its token has its own volume.

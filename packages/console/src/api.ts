@@ -1,13 +1,13 @@
-/** The console's tRPC client: one WebSocket, authenticated with the token entered at sign-in. */
+/** The console's tRPC client: plain HTTP, which every proxy passes, with the token entered at sign-in. */
 import type { AppRouter } from '@mendlog/node';
-import { createTRPCClient, createWSClient, TRPCClientError, wsLink } from '@trpc/client';
+import { createTRPCClient, httpBatchStreamLink, TRPCClientError } from '@trpc/client';
 import type { inferRouterOutputs } from '@trpc/server';
 
 export type Responses = inferRouterOutputs<AppRouter>;
 
 const TOKEN_KEY = 'mendlog-token';
-/** Relative to the page, so that it works under any path. */
-const SOCKET_URL = new URL('trpc', document.baseURI).href.replace(/^http/, 'ws');
+/** Keeps the URL of a batch within the 8 KB that proxies accept. */
+const BATCH_CALLS_MAX = 10;
 
 /** The token is kept until the tab is closed. */
 export const token = {
@@ -15,22 +15,20 @@ export const token = {
   set(text: string): void {
     if (text === '') sessionStorage.removeItem(TOKEN_KEY);
     else sessionStorage.setItem(TOKEN_KEY, text);
-    void socket.close();
-    ({ socket, client } = connect());
   },
 };
 
-let { socket, client } = connect();
-
-function connect() {
-  const socket = createWSClient({
-    url: SOCKET_URL,
-    // Keep the token out of the URL, which proxies log.
-    connectionParams: () => (token.get() === '' ? null : { authorization: `Bearer ${token.get()}` }),
-    retryDelayMs: (attempt) => Math.min(500 * 2 ** attempt, 5000),
-  });
-  return { socket, client: createTRPCClient<AppRouter>({ links: [wsLink({ client: socket })] }) };
-}
+// Streamed, so that a fast call does not wait for a slow one.
+const client = createTRPCClient<AppRouter>({
+  links: [
+    httpBatchStreamLink({
+      // Relative to the page, so that it works under any path.
+      url: new URL('trpc', document.baseURI).href,
+      headers: () => (token.get() === '' ? {} : { authorization: `Bearer ${token.get()}` }),
+      maxItems: BATCH_CALLS_MAX,
+    }),
+  ],
+});
 
 export const api = () => client;
 

@@ -9,6 +9,7 @@ import { drainServer } from './api/graceful-shutdown.js';
 import { OriginGuard } from './api/origin-guard.js';
 import { type Readiness, readinessOf } from './api/probes.js';
 import type { ApiServer, ApiServerOptions } from './api/server.js';
+import { TrustedProxies } from './api/trusted-proxies.js';
 import type { NodeCalls } from './calls/all-calls.js';
 import { authorizedHandlers } from './calls/authorization/authorized-handlers.js';
 import { nodeHandlers } from './calls/node-handlers.js';
@@ -112,6 +113,8 @@ export async function startNode<Server extends NodeServer>(
     psk,
     plaintext: options.plaintext,
     sites: new OriginGuard(options.http ?? {}, nodes.values()),
+    proxies: new TrustedProxies(options.http?.trustedProxies),
+    keepAliveMs: options.http?.keepAliveMs,
     log,
     timeouts: options.httpTimeouts,
   });

@@ -98,6 +98,8 @@ describe('config', () => {
         MENDLOG_LIMITS_REQUESTS_PER_SECOND: '22',
         MENDLOG_LIMITS_BYTES_PER_SECOND: '23',
         MENDLOG_LIMITS_CONNECTIONS_PER_ADDRESS: '24',
+        MENDLOG_HTTP_TRUSTED_PROXIES: '10.0.0.0/8,::1',
+        MENDLOG_HTTP_KEEP_ALIVE_MS: '3000',
         MENDLOG_SHUTDOWN_DELAY_MS: '31',
         MENDLOG_SHUTDOWN_TIMEOUT_MS: '32',
       }),
@@ -105,6 +107,8 @@ describe('config', () => {
     const http = {
       allowedOrigins: ['https://app.example.com', 'http://localhost:3000'],
       allowedHosts: ['logs.example.com'],
+      trustedProxies: ['10.0.0.0/8', '::1'],
+      keepAliveMs: 3000,
     };
     const entrance = {
       access: 'tokens',

@@ -21,6 +21,12 @@ function refusal(
   return refused === undefined ? 'answered' : refused.message;
 }
 
+const PUBLIC: SiteOptions = { allowedHosts: ['logs.example.com'] };
+
+function proxied(origin: string, site?: string): Asked {
+  return { headers: { host: '127.0.0.1:8081', origin, ...(site && { 'sec-fetch-site': site }) } };
+}
+
 describe('origin guard', () => {
   test.each<[what: string, asked: Asked, options?: SiteOptions]>([
     ['curl', { headers: { host: '127.0.0.1:8081' } }],
@@ -37,6 +43,9 @@ describe('origin guard', () => {
       { headers: { host: 'logs.example.com', origin: 'https://logs.example.com' } },
       { allowedHosts: ['logs.example.com'] },
     ],
+    ['its own page, Host replaced, HTTPS', proxied('https://logs.example.com', 'same-origin')],
+    ['its own page, Host replaced, loopback', proxied('http://localhost:8000', 'same-origin')],
+    ['its own page, Host replaced, HTTP', proxied('http://logs.example.com'), PUBLIC],
     [
       'a page of an allowed site',
       { headers: { host: 'localhost:8081', origin: 'https://app.example.com' } },
@@ -56,6 +65,26 @@ describe('origin guard', () => {
       'rebound, own origin',
       { headers: { host: 'foreign.example:8081', origin: 'http://foreign.example:8081' } },
       'http.allowedHosts',
+    ],
+    ['rebound to a proxy', proxied('http://foreign.example', 'same-origin'), 'foreign.example', PUBLIC],
+    [
+      'another site, Host replaced',
+      proxied('https://foreign.example', 'cross-site'),
+      'foreign.example',
+      PUBLIC,
+    ],
+    ['another port, Host replaced', proxied('http://logs.example.com:3000'), ':3000', PUBLIC],
+    [
+      'another scheme, Host replaced',
+      proxied('http://logs.example.com', 'cross-site'),
+      'http://logs',
+      PUBLIC,
+    ],
+    [
+      'another port, no proxy',
+      { headers: { host: 'logs.example.com:8081', origin: 'http://logs.example.com' } },
+      'http://logs',
+      PUBLIC,
     ],
     ['a name without a dot on loopback', { headers: { host: 'foreign' } }, 'http.allowedHosts'],
     [

@@ -98,3 +98,16 @@ test('tracing: a read that repairs a replica shows it, over a gateway too', asyn
     expect.arrayContaining(['records.get', 'batches.get', 'read', 'repair']),
   );
 });
+
+test('tracing: tracestate reaches every span, across a gateway and the replicas', async () => {
+  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
+  const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01';
+  const tracestate = 'congo=t61rcWkgMzE,rojo=00f067aa0ba902b7';
+  const body = '{"partitionId":"states","message":"1","consistency":"ALL"}';
+  await fetch(`${gateway.urls[0]}/api/write`, { method: 'POST', body, headers: { traceparent, tracestate } });
+  const spans = exporter.getFinishedSpans();
+  expect(spans.map(({ name }) => name)).toContain('peer.store');
+  expect(new Set(spans.map((span) => span.spanContext().traceState?.serialize()))).toEqual(
+    new Set([tracestate]),
+  );
+});

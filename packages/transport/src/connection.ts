@@ -20,7 +20,7 @@ import {
 } from './messages.js';
 import type { Outcome, OutgoingCall, SendCall, SentCall } from './outgoing-call.js';
 import { PendingCalls } from './pending-calls.js';
-import { DRAINED_CLOSE_CODE, TRACED_PROTOCOL } from './protocol.js';
+import { DRAINED_CLOSE_CODE, traceContextIn } from './protocol.js';
 import type { Timer } from './runtime.js';
 import { SilenceDetector } from './silence-detector.js';
 import type { Dial, MessageSocket, NetworkPorts } from './socket.js';
@@ -68,7 +68,7 @@ export class Connection<Calls extends object> {
   #attempt: ReturnType<Dial> | undefined;
   /** Set while the connection is open. */
   #socket: MessageSocket | undefined;
-  #isTraced = false;
+  #protocol = '';
   #closed = false;
   #failures = 0;
   #refusal: MendlogError | undefined;
@@ -161,7 +161,7 @@ export class Connection<Calls extends object> {
         onOpen: (socket, { grant, protocol }) => {
           this.#socket = socket;
           this.#pending.grant = grant;
-          this.#isTraced = protocol === TRACED_PROTOCOL;
+          this.#protocol = protocol;
           this.#failures = 0;
           this.#refusal = undefined;
           this.#unreachable = undefined;
@@ -229,7 +229,9 @@ export class Connection<Calls extends object> {
       );
     const id = this.#nextId++;
 
-    const bytes = encodeRequest({ id, ...call, ...(this.#isTraced ? {} : { traceparent: undefined }) });
+    const trace =
+      call.type === 'subscription' ? {} : { traceparent: traceContextIn(this.#protocol, call.traceparent) };
+    const bytes = encodeRequest({ id, ...call, ...trace });
     if (bytes.length > LIMITS.messageBytesMax) {
       throw new MendlogError(
         'TOO_LARGE',

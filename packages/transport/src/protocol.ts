@@ -3,12 +3,18 @@
  * the latest common one, so consecutive releases are compatible. Add new versions at the front, and remove
  * one only when no release that may still be running needs it.
  *
+ *   mendlog.7   a traceparent may be followed by a tracestate
  *   mendlog.6   calls may carry a traceparent
  */
-export const PROTOCOLS: readonly string[] = ['mendlog.6', 'mendlog.5'];
+import { withoutTracestate } from './tracing.js';
 
-/** The first version in which calls carry a traceparent. */
-export const TRACED_PROTOCOL = 'mendlog.6';
+export const PROTOCOLS: readonly string[] = ['mendlog.7', 'mendlog.6', 'mendlog.5'];
+
+/** Returns as much of a call's trace context as a protocol version can carry. */
+export function traceContextIn(protocol: string, traceparent: string | undefined): string | undefined {
+  if (traceparent === undefined || protocol === 'mendlog.5') return undefined;
+  return protocol === 'mendlog.6' ? withoutTracestate(traceparent) : traceparent;
+}
 
 /** Returns undefined if there is no common version. */
 export function latestCommon(

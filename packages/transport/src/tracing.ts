@@ -1,6 +1,7 @@
 /**
  * OpenTelemetry tracing, if the application has installed its API package. Traces cross connections as a W3C
- * Trace Context `traceparent`. Without a registered SDK, no spans are created or propagated.
+ * Trace Context `traceparent`, to which a space and the `tracestate` are appended if there is one. Without a registered SDK,
+ * no spans are created.
  */
 import { createRequire } from 'node:module';
 import type { MendlogError } from '@mendlog/core';
@@ -21,7 +22,8 @@ export interface SpanOptions {
   readonly attributes?: Readonly<Record<string, string | number>>;
 }
 
-const TRACEPARENT = /^00-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})$/;
+const TRACEPARENT = /^00-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})(?: ([ -~]{1,512}))?$/;
+const TRACESTATE_CHARS_MAX = 512;
 
 let api: Api | undefined;
 let isLoadAttempted = false;
@@ -39,9 +41,12 @@ export function startSpan(name: string, options: SpanOptions): Span | undefined 
   };
   const span = otel.trace.getTracer('mendlog').startSpan(name, { kind: kinds[kind], attributes }, within);
   if (!span.isRecording()) return undefined;
-  const { traceId, spanId, traceFlags } = span.spanContext();
+  const { traceId, spanId, traceFlags, traceState } = span.spanContext();
   return {
-    traceparent: `00-${traceId}-${spanId}-${traceFlags.toString(16).padStart(2, '0')}`,
+    traceparent: withTracestate(
+      `00-${traceId}-${spanId}-${traceFlags.toString(16).padStart(2, '0')}`,
+      traceState?.serialize(),
+    ),
     end(error) {
       if (error !== undefined) {
         span.setStatus({ code: otel.SpanStatusCode.ERROR, message: error.message });
@@ -57,11 +62,44 @@ export function isTraceparent(text: unknown): text is string {
   return typeof text === 'string' && TRACEPARENT.test(text);
 }
 
+/** Reads the trace context of an HTTP request. An invalid `tracestate` is dropped. */
+export function traceContextOf({
+  traceparent,
+  tracestate,
+}: Readonly<Record<string, unknown>>): string | undefined {
+  if (!isTraceparent(traceparent)) return undefined;
+  return withTracestate(
+    traceparent,
+    typeof tracestate === 'string' ? tracestate.replaceAll('\t', ' ') : undefined,
+  );
+}
+
+export function withoutTracestate(traceparent: string): string {
+  return traceparent.replace(/ .*/, '');
+}
+
+/** A state over the limit loses its last, oldest entries. */
+function withTracestate(traceparent: string, tracestate = ''): string {
+  const end =
+    tracestate.length > TRACESTATE_CHARS_MAX
+      ? tracestate.lastIndexOf(',', TRACESTATE_CHARS_MAX)
+      : tracestate.length;
+  const joined = `${traceparent} ${tracestate.slice(0, Math.max(0, end))}`;
+  return isTraceparent(joined) ? joined : traceparent;
+}
+
 function contextOf(otel: Api, traceparent: string): OpenTelemetry.Context {
-  const [, traceId, spanId, flags] = TRACEPARENT.exec(traceparent) ?? [];
+  const [, traceId, spanId, flags, state] = TRACEPARENT.exec(traceparent) ?? [];
   if (traceId === undefined || spanId === undefined) return otel.ROOT_CONTEXT;
   const traceFlags = Number.parseInt(flags ?? '0', 16);
-  return otel.trace.setSpanContext(otel.ROOT_CONTEXT, { traceId, spanId, traceFlags, isRemote: true });
+  const traceState = state === undefined ? {} : { traceState: otel.createTraceState(state) };
+  return otel.trace.setSpanContext(otel.ROOT_CONTEXT, {
+    traceId,
+    spanId,
+    traceFlags,
+    ...traceState,
+    isRemote: true,
+  });
 }
 
 /** Checked on every call: an SDK can be registered at any time, and until then the provider is a no-op. */

@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
 import type { RequestRouter } from './request-router.js';
+import { asksForWebSocket, replayWithoutOffer } from './upgrade-offers.js';
 
 export interface NodeHandler {
   /** Handles requests under the prefix. Others go to `next`, or get a 404 if there is no `next`. */
@@ -36,11 +37,13 @@ export function mountedHandler(
     } else if (next !== undefined) next();
     else response.writeHead(404).end();
   };
+  const replay = replayWithoutOffer(requests.answer);
   const upgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): boolean => {
     const url = relativeUrl(request);
     if (url === undefined) return false;
     request.url = url;
-    requests.upgrade(request, socket, head);
+    if (asksForWebSocket(request)) requests.upgrade(request, socket, head);
+    else replay(request, socket, head);
     return true;
   };
   return Object.assign(handler, { upgrade });

@@ -6,6 +6,9 @@
  *            read whose response the page could see. Other clients do not send it.
  *   Host     The requested name. A site that points its own name at 127.0.0.1 (DNS rebinding) shares an
  *            origin with the node, but cannot present one of the node's names or a numeric address.
+ *
+ * A proxy may replace Host with the node's address, as nginx does by default. The page's own name is then
+ * known only from Origin, and is held to the same standard.
  */
 import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
@@ -27,12 +30,14 @@ type CheckedRequest = Pick<IncomingMessage, 'headers' | 'method'> & {
 export class OriginGuard {
   readonly #origins: ReadonlySet<string>;
   readonly #hosts: ReadonlySet<string>;
+  readonly #publicNames: ReadonlySet<string>;
   /** The last Host header that is valid on any interface. Most requests repeat it. */
   #lastValidHost: string | undefined;
 
   /** `urls` are the cluster's node URLs, whose host names are always accepted. */
   constructor({ allowedOrigins = [], allowedHosts = [] }: SiteOptions, urls: Iterable<string>) {
     this.#origins = new Set(allowedOrigins.map(originOf));
+    this.#publicNames = new Set(allowedHosts.map((name) => name.toLowerCase()));
     const inUrls = [...urls].filter((url) => URL.canParse(url)).map((url) => new URL(url).hostname);
     this.#hosts = new Set([hostname(), ...allowedHosts, ...inUrls].map((name) => name.toLowerCase()));
   }
@@ -56,8 +61,7 @@ export class OriginGuard {
     // Only HTTP/1.0 may omit Host, and no browser uses it.
     if (headers.host === undefined || headers.host === this.#lastValidHost) return undefined;
     const name = nameIn(headers.host);
-    // No other site can own these names: they are numeric, local or configured.
-    if (isIP(name) !== 0 || name === 'localhost' || name.endsWith('.localhost') || this.#hosts.has(name)) {
+    if (this.#isOwnName(name)) {
       this.#lastValidHost = headers.host;
       return undefined;
     }
@@ -67,6 +71,23 @@ export class OriginGuard {
       'FORBIDDEN',
       `host ${truncated(headers.host)} is not allowed: add it to http.allowedHosts`,
     );
+  }
+
+  /** No other site can own these names: they are numeric, local or configured. */
+  #isOwnName(name: string): boolean {
+    return isIP(name) !== 0 || name === 'localhost' || name.endsWith('.localhost') || this.#hosts.has(name);
+  }
+
+  #isOwnPageBehindProxy({ headers }: CheckedRequest): boolean {
+    const { origin = '', host = '', 'sec-fetch-site': site } = headers;
+    if (!URL.canParse(origin)) return false;
+    const url = new URL(origin);
+    const name = nameIn(url.host);
+    // A site that points its name at the proxy is same-origin too, but the proxy has no certificate for it.
+    if (site !== undefined)
+      return site === 'same-origin' && (url.protocol === 'https:' || this.#isOwnName(name));
+    // Browsers omit Sec-Fetch-Site over plain HTTP. Another port of the name may be another application.
+    return this.#publicNames.has(name) && url.port === '' && nameIn(host) !== name;
   }
 
   #refusalOfOrigin(request: CheckedRequest): MendlogError | undefined {
@@ -81,6 +102,7 @@ export class OriginGuard {
       return forbidden('another site');
     }
     if (isSameOrigin(origin, host) || this.foreignOriginOf(request) !== undefined) return undefined;
+    if (this.#isOwnPageBehindProxy(request)) return undefined;
     return origin === 'null' ? forbiddenFile() : forbidden(truncated(origin));
   }
 }

@@ -14,6 +14,7 @@ import { type GatewayHandlers, handlerTableOf, type NodeHandlers } from '../call
 import type { PlaintextFrom } from '../common/cluster-secret.js';
 import { carriesToken } from '../common/cluster-secret.js';
 import { ANYONE, type Identity, NOBODY, PEER } from '../replication/protocol/identity.js';
+import type { TrustedProxies } from './trusted-proxies.js';
 
 export interface RequestGuardOptions {
   readonly answers: NodeHandlers | GatewayHandlers;
@@ -25,6 +26,7 @@ export interface RequestGuardOptions {
   /** Returns the handlers restricted to an identity's permissions. */
   readonly answersFor?: ((identity: Identity) => NodeHandlers | GatewayHandlers) | undefined;
   readonly limits?: LimitOptions | undefined;
+  readonly proxies?: TrustedProxies | undefined;
 }
 
 /** What the guard reads of an HTTP request or a WebSocket handshake. */
@@ -75,9 +77,9 @@ export class RequestGuard {
     authorization = request.headers.authorization,
     channel: 'messages' | 'request' | 'socket' = 'messages',
   ): CallerContext {
-    const address = request.socket.remoteAddress;
+    const address = this.#addressOf(request);
     try {
-      const identity = this.#identify(authorization);
+      const identity = this.#identify(withCanonicalScheme(authorization));
       if (channel !== 'request') this.#callers.set(request, identity);
       const spend = this.#spendFor(identity, request, channel);
       return { identity, address, handlers: this.#handlersFor(identity), spend };
@@ -97,14 +99,14 @@ export class RequestGuard {
   }
 
   isPeer({ headers }: GuardedRequest): boolean {
-    return carriesToken(headers.authorization, this.#options.token);
+    return carriesToken(withCanonicalScheme(headers.authorization), this.#options.token);
   }
 
   /** Returns the reason to reject a binary connection, if any. */
   refusalOfConnection(request: GuardedRequest): Refusal | undefined {
     const { socket, headers } = request;
     if (isPlain(socket) && this.#options.plaintext !== 'anywhere') return PLAINTEXT;
-    const authorization = headers.authorization;
+    const authorization = withCanonicalScheme(headers.authorization);
     if (this.isPeer(request)) return undefined;
     if (authorization !== undefined && !authorization.startsWith('Bearer mendlog_')) return WRONG_SECRET;
     const { identity, refusal } = this.callerOf(request);
@@ -123,7 +125,7 @@ export class RequestGuard {
   admitConnection(request: GuardedRequest): boolean {
     const limit = this.#options.limits?.connectionsPerAddress || Number.POSITIVE_INFINITY;
     const { socket } = request;
-    const address = countedAddress(socket.remoteAddress);
+    const address = countedAddress(this.#addressOf(request));
     const open = this.#connections.get(address) ?? 0;
     if (this.isPeer(request)) return true;
     if (open >= limit) return false;
@@ -134,6 +136,10 @@ export class RequestGuard {
       else this.#connections.set(address, left);
     });
     return true;
+  }
+
+  #addressOf({ socket: { remoteAddress }, headers }: GuardedRequest): string | undefined {
+    return this.#options.proxies?.addressOf(remoteAddress, headers['x-forwarded-for']) ?? remoteAddress;
   }
 
   #identify(authorization: string | undefined): Identity {
@@ -162,7 +168,7 @@ export class RequestGuard {
   ): CallerContext['spend'] {
     if (identity.isPeer) return () => {};
     const { socket, headers } = request;
-    const key = identity.token?.id ?? countedAddress(socket.remoteAddress);
+    const key = identity.token?.id ?? countedAddress(this.#addressOf(request));
     const isChunked = channel === 'request' && headers['transfer-encoding'] !== undefined;
     const arrived = () => {
       const bytes = socket.bytesRead - (this.#chargedBytes.get(socket) ?? 0);
@@ -180,6 +186,11 @@ export class RequestGuard {
       this.#rateLimiter.spend(key, isChunked || channel === 'socket' ? arrived() : bytes);
     };
   }
+}
+
+/** The scheme is case-insensitive, and may be followed by several spaces (RFC 9110, 11.4). */
+function withCanonicalScheme(authorization: string | undefined): string | undefined {
+  return authorization?.replace(/^bearer +/i, 'Bearer ');
 }
 
 function isPlain(socket: GuardedRequest['socket']): boolean {

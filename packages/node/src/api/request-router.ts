@@ -17,7 +17,7 @@ import { createBinaryAdapter } from '@mendlog/transport/adapter';
 import { ConnectionFaults } from '@mendlog/transport/connection-faults';
 import type { ConnectionKind } from '@mendlog/transport/served-connections';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { isTraceparent } from '@mendlog/transport/tracing';
+import { traceContextOf } from '@mendlog/transport/tracing';
 import { createHTTPHandler } from '@trpc/server/adapters/standalone';
 import type { AdmissionControl } from '../access/admission-control.js';
 import { router } from '../calls/all-calls.js';
@@ -73,7 +73,7 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
   ): CallContext =>
     callContext(server, guard.callerOf(request, authorization, channel), {
       abandonment,
-      traceparent: isTraceparent(request.headers.traceparent) ? request.headers.traceparent : undefined,
+      traceparent: traceContextOf(request.headers),
       deadlineMs: Number.POSITIVE_INFINITY,
       bytes: Number(request.headers['content-length'] ?? 0),
     });
@@ -107,7 +107,7 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
   const json: JsonSockets = new JsonSockets({
     // tRPC does not signal the cancellation of a single call here, only the loss of the connection.
     createContext: ({ req, info }) =>
-      contextOf(req, abandonmentOf(info.signal), info.connectionParams?.authorization, 'socket'),
+      contextOf(req, abandonmentOf(info.signal), authorizationIn(info.connectionParams), 'socket'),
     faults,
     otherClients: () => binary.clients,
   });
@@ -184,6 +184,13 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
       json.close();
     },
   };
+}
+
+/** Connection parameters stand in for headers, so their names are case-insensitive too. */
+function authorizationIn(
+  parameters: Readonly<Record<string, string | undefined>> | null,
+): string | undefined {
+  return Object.entries(parameters ?? {}).find(([name]) => name.toLowerCase() === 'authorization')?.[1];
 }
 
 /** Signals that the client disconnected before the response was sent. */

@@ -5,6 +5,7 @@ import { type AddressInfo, isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
 import type { ConnectionFaults, FaultReason } from '@mendlog/transport/connection-faults';
+import { NODE_DEFAULTS } from '../common/node-defaults.js';
 import { withDefaults } from '../common/with-defaults.js';
 import { WORKER_REMEDY } from '../common/worker-remedy.js';
 import type { Drainable } from './graceful-shutdown.js';
@@ -13,12 +14,14 @@ import { refuseRequest } from './malformed-request.js';
 import { addressOf, createRequestRouter, type RequestRouter, type RouterOptions } from './request-router.js';
 import type { CertificateFiles } from './tls-certificates.js';
 import { type FirstBytes, serveTlsToo } from './tls-detection.js';
+import { WebSocketOnlyMessage } from './upgrade-offers.js';
 
 export interface ApiServerOptions extends RouterOptions {
   /** The pre-shared key for TLS connections. */
   readonly psk: Uint8Array;
   /** For HTTPS. */
   readonly certificates?: CertificateFiles | undefined;
+  readonly keepAliveMs?: number | undefined;
   readonly timeouts?: Partial<HttpTimeouts> | undefined;
 }
 
@@ -56,6 +59,8 @@ export function createApiServer({ psk, certificates, ...rest }: ApiServerOptions
   const newListener = (): Server => {
     const server = createServer(
       {
+        IncomingMessage: WebSocketOnlyMessage,
+        keepAliveTimeout: rest.keepAliveMs ?? NODE_DEFAULTS.keepAliveMs,
         headersTimeout: timeouts.headersMs,
         requestTimeout: timeouts.requestMs,
         // Node.js checks the timeouts only at this interval, which defaults to 30 s.

@@ -51,7 +51,12 @@ const OPTIONS: OptionTable = {
     bytesPerSecond: 'limits.bytesPerSecond',
     connectionsPerAddress: 'limits.connectionsPerAddress',
   },
-  http: { allowedOrigins: 'http.allowedOrigins', allowedHosts: 'http.allowedHosts' },
+  http: {
+    allowedOrigins: 'http.allowedOrigins',
+    allowedHosts: 'http.allowedHosts',
+    trustedProxies: 'http.trustedProxies',
+    keepAliveMs: 'http.keepAliveMs',
+  },
   shutdown: { delayMs: 'shutdown.delayMs', timeoutMs: 'shutdown.timeoutMs' },
   merkle: { depth: 'merkle.depth', segmentSize: 'merkle.segmentSize' },
   hints: {

@@ -3,7 +3,7 @@ import type { ConsistencyLevel, HintPolicy, MerkleOptions, ReadRepairMode, Store
 import type { AccessMode } from '../access/authentication.js';
 import type { LimitOptions } from '../access/rate-limiter.js';
 import type { ShutdownOptions } from '../api/graceful-shutdown.js';
-import type { SiteOptions } from '../api/origin-guard.js';
+import type { HttpOptions } from '../api/http-options.js';
 import type { HttpTimeouts } from '../api/server.js';
 import type { CertificateFiles } from '../api/tls-certificates.js';
 import type { PlaintextFrom } from '../common/cluster-secret.js';
@@ -57,8 +57,8 @@ export interface NodeOptions {
   /** Where connections without TLS are accepted from. Defaults to `loopback`. */
   readonly plaintext?: PlaintextFrom | undefined;
   readonly httpTimeouts?: Partial<HttpTimeouts> | undefined;
-  /** The browser origins and host names that this node accepts. */
-  readonly http?: SiteOptions | undefined;
+  /** Accepted browser origins and host names, trusted proxies and keep-alive. */
+  readonly http?: HttpOptions | undefined;
   readonly shutdown?: ShutdownOptions | undefined;
   readonly log?: Log;
 }

@@ -2,7 +2,7 @@
 import { MendlogError } from '@mendlog/core';
 import type { LimitOptions } from '../access/rate-limiter.js';
 import type { ShutdownOptions } from '../api/graceful-shutdown.js';
-import type { SiteOptions } from '../api/origin-guard.js';
+import type { HttpOptions } from '../api/http-options.js';
 import type { CertificateFiles } from '../api/tls-certificates.js';
 import type { GatewayOptions } from '../gateway/gateway.js';
 import type { NodeOptions } from './node-options.js';
@@ -66,8 +66,13 @@ function shutdownOf(config: Config): ShutdownOptions {
   return { delayMs: config['shutdown.delayMs'], timeoutMs: config['shutdown.timeoutMs'] };
 }
 
-function httpOf(config: Config): SiteOptions {
-  return { allowedOrigins: config['http.allowedOrigins'], allowedHosts: config['http.allowedHosts'] };
+function httpOf(config: Config): HttpOptions {
+  return {
+    allowedOrigins: config['http.allowedOrigins'],
+    allowedHosts: config['http.allowedHosts'],
+    trustedProxies: config['http.trustedProxies'],
+    keepAliveMs: config['http.keepAliveMs'],
+  };
 }
 
 /** Throws BAD_CONFIG if only one of the certificate and the key is set. */

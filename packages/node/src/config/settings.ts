@@ -14,6 +14,7 @@ import {
 } from '@mendlog/core';
 import { z } from 'zod';
 import { originOf } from '../api/origin-guard.js';
+import { parseNetwork } from '../api/trusted-proxies.js';
 import { NODE_DEFAULTS } from '../common/node-defaults.js';
 import { parseListen } from '../common/parse-listen.js';
 
@@ -125,6 +126,20 @@ export const Settings = z.strictObject({
       expected: 'a list of names such as logs.example.com, without a port',
       meaning: 'additional host names accepted in HTTP requests',
     }),
+  'http.trustedProxies': z
+    .array(z.string().refine((text) => parseNetwork(text) !== undefined))
+    .max(1000)
+    .optional()
+    .register(facts, {
+      form: 'list',
+      expected: 'a list of addresses or networks such as 10.0.0.0/8',
+      meaning: 'proxies whose `X-Forwarded-For` header is believed',
+    }),
+  'http.keepAliveMs': integer(
+    [1000, 86_400_000],
+    NODE_DEFAULTS.keepAliveMs,
+    'how long an idle HTTP connection stays open',
+  ),
   'shutdown.delayMs': integer(
     [0, TIMER_MS_MAX],
     0,

@@ -7,10 +7,12 @@ import { AdmissionControl } from '../access/admission-control.js';
 import { Access, type AccessMode, accessMode } from '../access/authentication.js';
 import type { LimitOptions } from '../access/rate-limiter.js';
 import { drainServer, type ShutdownOptions } from '../api/graceful-shutdown.js';
-import { OriginGuard, type SiteOptions } from '../api/origin-guard.js';
+import type { HttpOptions } from '../api/http-options.js';
+import { OriginGuard } from '../api/origin-guard.js';
 import { readinessOf } from '../api/probes.js';
 import { createApiServer, type HttpTimeouts } from '../api/server.js';
 import type { CertificateFiles } from '../api/tls-certificates.js';
+import { TrustedProxies } from '../api/trusted-proxies.js';
 import type { NodeCalls } from '../calls/all-calls.js';
 import { authorizedHandlers } from '../calls/authorization/authorized-handlers.js';
 import { batchHandlers } from '../calls/batches/handlers.js';
@@ -52,8 +54,8 @@ export interface GatewayOptions {
   /** Where connections without TLS are accepted from. Defaults to `loopback`. */
   readonly plaintext?: PlaintextFrom;
   readonly httpTimeouts?: Partial<HttpTimeouts>;
-  /** The browser origins and host names that this gateway accepts. */
-  readonly http?: SiteOptions | undefined;
+  /** Accepted browser origins and host names, trusted proxies and keep-alive. */
+  readonly http?: HttpOptions | undefined;
   readonly shutdown?: ShutdownOptions | undefined;
   readonly log?: Log;
   /** Lets callers kill and restart nodes, to demonstrate recovery. */
@@ -79,6 +81,8 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   const kernel = loadKernel();
   const log = logOf(options.log);
   const nodes = new Map(Object.entries(options.nodes));
+  const sites = new OriginGuard(options.http ?? {}, nodes.values());
+  const proxies = new TrustedProxies(options.http?.trustedProxies);
   const layout = {
     nodes: [...nodes.keys()].sort(),
     replicationFactor: options.replicationFactor ?? NODE_DEFAULTS.replicationFactor,
@@ -119,7 +123,9 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     token,
     psk,
     plaintext: options.plaintext,
-    sites: new OriginGuard(options.http ?? {}, nodes.values()),
+    sites,
+    proxies,
+    keepAliveMs: options.http?.keepAliveMs,
     log,
     timeouts: options.httpTimeouts,
   });

@@ -1,0 +1,48 @@
+/**
+ * A server may ignore an offer to upgrade (RFC 9110, 7.8), and Java's HttpClient offers h2c with every request.
+ * Node.js, however, passes each offer to the `upgrade` listener and stops parsing the connection.
+ */
+import { createServer, IncomingMessage, type RequestListener } from 'node:http';
+import type { Duplex } from 'node:stream';
+
+export function asksForWebSocket({ headers }: IncomingMessage): boolean {
+  return headers.upgrade?.toLowerCase() === 'websocket';
+}
+
+const IS_OFFERED = Symbol('isOffered');
+
+/** For our own servers: only WebSockets count as upgrades. Node.js 20 lacks `shouldUpgradeCallback`. */
+export class WebSocketOnlyMessage extends IncomingMessage {
+  /** The base constructor already sets `upgrade`, before a private field would exist. */
+  declare [IS_OFFERED]: boolean;
+
+  get upgrade(): boolean {
+    return this[IS_OFFERED] && (this.method === 'CONNECT' || asksForWebSocket(this));
+  }
+
+  set upgrade(isOffered: boolean) {
+    this[IS_OFFERED] = isOffered;
+  }
+}
+
+/** How long a replayed request's connection may be silent. */
+const IDLE_MS = 30_000;
+
+/**
+ * For an application's server: returns a function that parses a request again, without its offer. The
+ * connection then closes, because its next request may be for the application.
+ */
+export function replayWithoutOffer(answer: RequestListener) {
+  const server = createServer((request, response) => {
+    response.setHeader('connection', 'close');
+    answer(request, response);
+  }).setTimeout(IDLE_MS);
+  return ({ method, url, httpVersion, rawHeaders }: IncomingMessage, socket: Duplex, head: Buffer): void => {
+    const lines = [`${method} ${url} HTTP/${httpVersion}`];
+    for (let i = 0; i < rawHeaders.length; i += 2)
+      if (rawHeaders[i]?.toLowerCase() !== 'upgrade') lines.push(`${rawHeaders[i]}: ${rawHeaders[i + 1]}`);
+    socket.unshift(Buffer.concat([Buffer.from(`${lines.join('\r\n')}\r\n\r\n`, 'latin1'), head]));
+    server.emit('connection', socket);
+    socket.resume();
+  };
+}

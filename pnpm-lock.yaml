@@ -39,7 +39,7 @@ importers:
         specifier: ^3.3.4
         version: 3.3.4
       lmdb:
-        specifier: ^3.5.9
+        specifier: 3.5.9
         version: 3.5.9
       msgpackr:
         specifier: ^2.1.3
@@ -319,7 +319,7 @@ importers:
         specifier: ^3.3.4
         version: 3.3.4
       lmdb:
-        specifier: ^3.5.9
+        specifier: 3.5.9
         version: 3.5.9
       msgpackr:
         specifier: ^2.1.3

@@ -1,5 +1,9 @@
 // Entry point of every npm script: reports an unsupported Node.js version, or else runs prepare.cjs. It uses
 // only old JavaScript syntax so that any Node.js can parse it.
+//
+// Long-running scripts in package.json begin with `set sh=; node() { exec node "$@"; } &&`. That makes sh
+// replace itself with Node.js, so that the signals which npm forwards arrive here. cmd.exe has no exec, and
+// reads the same text as the assignment of a variable.
 'use strict';
 
 var required = [20, 19];

@@ -1,5 +1,5 @@
 // Packs the built checkout. Each tarball is packed from its own directory, with a manifest for publishing.
-import { execFileSync } from 'node:child_process';
+import { execSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -27,14 +27,12 @@ export function packFiles(manifest, files, target) {
     fs.writeFileSync(path.join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
     for (const file of ['LICENSE', ...files])
       fs.cpSync(path.resolve(root, file), path.join(folder, path.basename(file)), { recursive: true });
+    // npm's output differs between its versions, so look for the file. A shell finds npm.cmd on Windows.
+    execSync('npm pack --pack-destination=.', { cwd: folder, stdio: 'pipe' });
+    const name = fs.readdirSync(folder).find((file) => file.endsWith('.tgz'));
     fs.mkdirSync(target, { recursive: true });
-    const stdout = execFileSync('npm', ['pack', '--json', '--pack-destination', target], {
-      cwd: folder,
-      encoding: 'utf8',
-      stdio: 'pipe',
-      shell: process.platform === 'win32',
-    });
-    return path.join(target, JSON.parse(stdout)[0].filename);
+    fs.copyFileSync(path.join(folder, name), path.join(target, name));
+    return path.join(target, name);
   } finally {
     fs.rmSync(folder, { recursive: true, force: true });
   }

@@ -65,6 +65,7 @@ const longTests = [
   'packages/node/test/certificates.test.ts',
   'packages/node/test/cluster-identity.test.ts',
   'packages/node/test/corruption-sweep.test.ts',
+  'packages/node/test/damaged-pages.test.ts',
   'packages/node/test/data-dir-lock.test.ts',
   'packages/node/test/divergence-detector.test.ts',
   'packages/node/test/export-import.test.ts',

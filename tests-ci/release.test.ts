@@ -39,10 +39,10 @@ test('release: the installed package loads the kernel of its platform, and works
   expect(await project.run(`rm -r '${kernel}'; ${LOADED_ADDONS}`)).not.toContain('merkle');
 });
 
-test('release: the workflow is valid, and builds a kernel for each platform', async () => {
+test('release: the workflows are valid, and one builds a kernel for each platform', async () => {
   using project = new Project();
   const workflow = `${ROOT}/.github/workflows/release.yml`;
-  await project.run(`actionlint '${workflow}'`);
+  await project.run(`actionlint '${ROOT}'/.github/workflows/*.yml`);
   const { napi } = JSON.parse(project.read(`${ROOT}/packages/merkle/package.json`));
   expect(project.read(workflow).match(/(?<=\{ target: )[\w-]+/g)).toEqual(napi.targets);
 });

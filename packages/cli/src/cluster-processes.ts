@@ -82,7 +82,9 @@ export class ClusterProcesses {
     this.#stopped = true;
     await Promise.all(
       [...this.#running.values()].map(async ({ child, exited }) => {
-        child.kill('SIGTERM');
+        // Windows has no SIGTERM: kill() would end the process at once.
+        if (process.platform === 'win32') child.stdin?.end();
+        else child.kill('SIGTERM');
         const timer = setTimeout(() => child.kill('SIGKILL'), STOP_TIMEOUT_MS);
         await exited;
         clearTimeout(timer);
@@ -123,6 +125,7 @@ export class ClusterProcesses {
       [MAIN, ...args, ...peers, ...secret, ...config, '--stop-with-stdin'],
       {
         detached: true,
+        windowsHide: true,
         env: this.#options.env ?? process.env,
         cwd: this.#options.cwd,
         stdio: ['pipe', 'pipe', 'pipe', ...(name === 'gateway' ? ['ipc' as const] : [])],

@@ -4,7 +4,7 @@
  */
 import { codeOf, MendlogError, messageOf } from '@mendlog/core';
 
-const NUMBERS = { SIGHUP: 1, SIGINT: 2, SIGPIPE: 13, SIGTERM: 15 } as const;
+const NUMBERS = { SIGHUP: 1, SIGINT: 2, SIGPIPE: 13, SIGTERM: 15, SIGBREAK: 21 } as const;
 
 export class Interrupted extends Error {
   /** The conventional exit status: 128 plus the signal number. */
@@ -22,7 +22,8 @@ export class Interrupted extends Error {
 /** Returns a signal that aborts with an Interrupted error when the process is asked to terminate. */
 export function untilSignal(): AbortSignal {
   const controller = new AbortController();
-  for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) {
+  // SIGBREAK is Ctrl-Break on Windows, which service managers also send.
+  for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM', 'SIGBREAK'] as const) {
     process.on(signal, () => controller.abort(new Interrupted(signal)));
   }
   process.stdout.on('error', (cause) => {

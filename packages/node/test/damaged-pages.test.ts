@@ -1,10 +1,12 @@
 // Corrupt pages in LMDB's own trees. LMDB would read them unchecked and crash the process.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { open as openLmdb } from 'lmdb';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { ensureMeta } from '../src/storage/data-dir/meta.js';
 import { openStore } from '../src/storage/open-store.js';
 import { counters, frame, frameOf, groupOf } from './records.js';
 import { seededNumbers } from './seeded-bytes.js';
@@ -14,12 +16,15 @@ import { kernel, secret } from './test-store.js';
 
 const SEED = Number(process.env.MENDLOG_PAGES_SEED ?? Date.now() % 2 ** 31);
 const CHANGES = Number(process.env.MENDLOG_PAGES_CHANGES ?? 6);
-const PAGE_BYTES = 4096;
+/** LMDB uses the machine's page size, which is 16 KiB on Apple silicon. */
+const PAGE_SIZES = [4096, 16_384];
 const RECORDS = 400;
 const TIMEOUT_MS = 60_000;
 const PARTITIONS = ['plain', 'keyed'];
 
-let made: TemporaryFolder;
+/** A valid data directory for each page size. */
+const originals = new Map(PAGE_SIZES.map((pageBytes) => [pageBytes, temporaryFolder()]));
+const originalOf = (pageBytes: number) => originals.get(pageBytes)?.path ?? '';
 
 const open = (dataDir: string, reports: string[] = []) =>
   openStore({ dataDir, nodeId: 'n1', kernel, secret, onDamage: (what) => reports.push(what) });
@@ -34,17 +39,17 @@ function folderOf(dataDir: string, which: 'index' | 'log'): string {
 }
 
 /** Where the pages of tables begin, in use or not. */
-function pagesIn(file: Buffer): number[] {
-  const places = Array.from({ length: file.length / PAGE_BYTES }, (_, number) => number * PAGE_BYTES);
+function pagesIn(file: Buffer, pageBytes: number): number[] {
+  const places = Array.from({ length: file.length / pageBytes }, (_, number) => number * pageBytes);
   const isOfTable = (at: number) =>
-    [1, 2].includes(file.readUInt16LE(at + 18)) && Number(file.readBigUInt64LE(at)) === at / PAGE_BYTES;
+    [1, 2].includes(file.readUInt16LE(at + 18)) && Number(file.readBigUInt64LE(at)) === at / pageBytes;
   return places.slice(2).filter(isOfTable);
 }
 
 /** A copy of the data folder whose file was changed. */
-function changed(which: 'index' | 'log', change: (file: Buffer) => void): TemporaryFolder {
+function changed(which: 'index' | 'log', pageBytes: number, change: (file: Buffer) => void): TemporaryFolder {
   const folder = temporaryFolder();
-  cpSync(made.path, folder.path, { recursive: true });
+  cpSync(originalOf(pageBytes), folder.path, { recursive: true });
   const path = join(folderOf(folder.path, which), 'data.mdb');
   const file = readFileSync(path);
   change(file);
@@ -52,29 +57,48 @@ function changed(which: 'index' | 'log', change: (file: Buffer) => void): Tempor
   return folder;
 }
 
-beforeAll(async () => {
-  made = temporaryFolder();
-  const store = open(made.path);
+/** Creates an empty environment. LMDB keeps the page size of an existing file. */
+async function createEnvironment(path: string, pageSize: number): Promise<void> {
+  rmSync(path, { recursive: true, force: true });
+  await openLmdb({ path, pageSize }).close();
+}
+
+async function fill(dataDir: string, pageBytes: number): Promise<void> {
+  ensureMeta(dataDir, 'n1');
+  await createEnvironment(folderOf(dataDir, 'log'), pageBytes);
+  await open(dataDir).close();
+  await createEnvironment(folderOf(dataDir, 'index'), pageBytes);
+  const store = open(dataDir);
   // Enough for pages above others.
   const plain = counters(1, RECORDS).map((counter) => frame(counter, `${counter} `.repeat(20)));
   const keyed = counters(1, RECORDS).map((counter) => frameOf(counter, 'v', { key: `key ${counter % 300}` }));
   await store.apply([groupOf('plain', plain), groupOf('keyed', keyed)], []);
   await store.close();
+}
+
+beforeAll(async () => {
+  for (const [pageBytes, { path }] of originals) await fill(path, pageBytes);
 });
 
-afterAll(() => made[Symbol.dispose]());
+afterAll(() => {
+  for (const folder of originals.values()) folder[Symbol.dispose]();
+});
 
-test(
-  `index: after the loss of any page it is rebuilt with all records (MENDLOG_PAGES_SEED=${SEED})`,
-  async () => {
-    const sound = open(made.path);
+test.each(PAGE_SIZES)(
+  `index: after the loss of any page it is rebuilt with all records (pageBytes=%d, MENDLOG_PAGES_SEED=${SEED})`,
+  async (pageBytes) => {
+    const sound = open(originalOf(pageBytes));
     const expected = heldIn(sound);
     await sound.close();
-    const pages = pagesIn(readFileSync(join(folderOf(made.path, 'index'), 'data.mdb')));
-    const some = pages.filter((_, i) => i % 4 === SEED % 4);
+    const pages = pagesIn(
+      readFileSync(join(folderOf(originalOf(pageBytes), 'index'), 'data.mdb')),
+      pageBytes,
+    );
+    const step = Math.min(4, Math.floor(pages.length / 4));
+    const some = pages.filter((_, i) => i % step === SEED % step);
     expect(some.length).toBeGreaterThan(3);
     for (const at of some) {
-      using folder = changed('index', (file) => file.fill(0, at, at + PAGE_BYTES));
+      using folder = changed('index', pageBytes, (file) => file.fill(0, at, at + pageBytes));
       const store = open(folder.path);
       expect({ at, held: heldIn(store) }).toEqual({ at, held: expected });
       await store.close();
@@ -83,17 +107,19 @@ test(
   TIMEOUT_MS,
 );
 
-test.each(['index', 'log'] as const)(
-  `%s: a store opens whatever changes in a page, and goes on (changes=${CHANGES}, MENDLOG_PAGES_SEED=${SEED})`,
-  async (which) => {
+test.each(
+  PAGE_SIZES.flatMap((pageBytes) => (['index', 'log'] as const).map((which) => [which, pageBytes] as const)),
+)(
+  `%s: a store opens whatever changes in a page, and goes on (pageBytes=%d, changes=${CHANGES}, MENDLOG_PAGES_SEED=${SEED})`,
+  async (which, pageBytes) => {
     const numbers = seededNumbers(SEED);
     const draw = (below: number) => Math.floor((numbers() / 2 ** 32) * below);
     for (let i = 0; i < CHANGES; i++) {
-      using folder = changed(which, (file) => {
-        const pages = pagesIn(file);
+      using folder = changed(which, pageBytes, (file) => {
+        const pages = pagesIn(file, pageBytes);
         const at = pages[draw(pages.length)] ?? 0;
         const bytes = i % 2 === 0 ? 1 : 512;
-        const from = at + bytes * draw(PAGE_BYTES / bytes);
+        const from = at + bytes * draw(pageBytes / bytes);
         for (let j = 0; j < bytes; j++) file[from + j] = draw(256);
       });
       const store = open(folder.path);
@@ -109,7 +135,7 @@ test.each(['index', 'log'] as const)(
 );
 
 test('log: what keeps LMDB from opening it, and is no damage, ends as that error, and nothing is set aside', async () => {
-  using folder = changed('log', () => {});
+  using folder = changed('log', 4096, () => {});
   const path = folderOf(folder.path, 'log');
   // Another program has the environment open, and the file that the two share says something else.
   const program = `

@@ -16,7 +16,13 @@ const ATTEMPTS_MAX = 5;
 
 const open = new Set<ClusterFolder>();
 const removeAll = () => {
-  for (const folder of open) folder.remove();
+  for (const folder of open) {
+    try {
+      folder.remove();
+    } catch {
+      // On Windows, the files of running nodes cannot be removed. A later cluster does that.
+    }
+  }
 };
 
 export class ClusterFolder {
@@ -44,8 +50,7 @@ export class ClusterFolder {
   remove(): void {
     if (!open.delete(this)) return;
     if (open.size === 0) process.off('exit', removeAll);
-    removeFolder(this.path);
-    this.#lock.release();
+    removeFolder(this.path, this.#lock);
   }
 }
 
@@ -55,9 +60,7 @@ export function removeAbandoned(): void {
   for (const name of readdirSync(parent).filter((name) => name.startsWith(PREFIX))) {
     const path = join(parent, name);
     try {
-      const lock = lockDataDir(path, { node: undefined });
-      removeFolder(path);
-      lock.release();
+      removeFolder(path, lockDataDir(path, { node: undefined }));
     } catch {
       // The directory is in use, belongs to another user, or is already being removed.
     }
@@ -65,8 +68,12 @@ export function removeAbandoned(): void {
 }
 
 /** Retries, because another process that probes the lock creates a file in the directory. */
-function removeFolder(path: string): void {
+function removeFolder(path: string, lock: DataDirLock): void {
+  // Windows cannot remove a directory that has an open file.
+  const isWindows = process.platform === 'win32';
+  if (isWindows) lock.release();
   rmSync(path, { recursive: true, force: true, maxRetries: 5, retryDelay: 10 });
+  if (!isWindows) lock.release();
 }
 
 /** Prefers tmpfs, where flushes are free: test data need not survive a reboot. */

@@ -46,6 +46,11 @@ export function pskClientOptions(psk: Uint8Array) {
   };
 }
 
+/** The name of this runtime if it has no TLS with pre-shared keys. */
+export function runtimeWithoutPsk(): string | undefined {
+  return ['Bun', 'Deno'].find((name) => name.toLowerCase() in process.versions);
+}
+
 export function isLoopback(host: string): boolean {
   const bare = host.replace(/^\[|\]$/g, '').replace(/^::ffff:/, '');
   return bare === 'localhost' || bare === '::1' || /^127\.[0-9.]+$/.test(bare);

@@ -7,18 +7,19 @@ import { WebSocket } from 'ws';
 import { CorkedWriter } from './corked-writer.js';
 import { GRANT_HEADER, parseGrant } from './grant.js';
 import { PROTOCOLS } from './protocol.js';
-import { isLoopback, pskClientOptions } from './psk.js';
+import { isLoopback, pskClientOptions, runtimeWithoutPsk } from './psk.js';
 import type { DialEvents, MessageSocket, NetworkPorts, SocketTarget } from './socket.js';
 import { systemRuntime } from './system-runtime.js';
 
 const HANDSHAKE_TIMEOUT_MS = 2000;
 const REASON_CHARS_MAX = 200;
+const CLOSED_ABNORMALLY = 1006;
 
 export const systemNetwork: NetworkPorts = { runtime: systemRuntime, dial };
 
-/** `stream` is the connection under the WebSocket. */
-export function messageSocketOf(webSocket: WebSocket, stream: Writable): MessageSocket {
-  const writer = new CorkedWriter(webSocket, stream);
+/** `stream` is the connection under the WebSocket. Bun has its own `ws`, which does not expose it. */
+export function messageSocketOf(webSocket: WebSocket, stream: Writable | null): MessageSocket {
+  const writer = stream === null ? webSocket : new CorkedWriter(webSocket, stream);
   return {
     get isOpen() {
       return webSocket.readyState === webSocket.OPEN;
@@ -33,7 +34,9 @@ export function messageSocketOf(webSocket: WebSocket, stream: Writable): Message
   };
 }
 
-function dial(target: SocketTarget, events: DialEvents): WebSocket {
+function dial(target: SocketTarget, events: DialEvents): Pick<MessageSocket, 'terminate'> {
+  const runtime = runtimeWithoutPsk();
+  if (runtime !== undefined && pskFor(target) !== undefined) return refusePsk(runtime, target, events);
   const socket = openSocket(target, events);
   socket.on('upgrade', ({ headers, socket: stream }) => {
     const grant = parseGrant(headers[GRANT_HEADER]);
@@ -53,15 +56,34 @@ function dial(target: SocketTarget, events: DialEvents): WebSocket {
   return socket;
 }
 
+/** The key of the connection, unless it is in-process, on loopback or uses HTTPS. */
+function pskFor({ url, stream, tls, psk }: SocketTarget): Uint8Array | undefined {
+  const { protocol, hostname } = new URL(url);
+  const needsKey =
+    protocol === 'http:' && stream === undefined && (tls === 'always' || !isLoopback(hostname));
+  return needsKey ? psk : undefined;
+}
+
+/** Does not connect: a runtime that ignores the key could accept any trusted certificate in its place. */
+function refusePsk(
+  runtime: string,
+  { url }: SocketTarget,
+  events: DialEvents,
+): Pick<MessageSocket, 'terminate'> {
+  const why = `${runtime} does not support TLS with a cluster secret, which ${url} needs; use an https:// URL and a token instead (docs/access.md)`;
+  systemRuntime.setImmediate(() => {
+    events.onRefused(new MendlogError('UNREACHABLE', why));
+    events.onClose(CLOSED_ABNORMALLY, '');
+  });
+  return { terminate() {} };
+}
+
 function openSocket(target: SocketTarget, { onRefused, onUnreachable }: DialEvents): WebSocket {
   const url = new URL(target.url);
   url.pathname = url.pathname.replace(/\/+$/, '') + target.path;
   const { stream } = target;
   const isPlain = url.protocol === 'http:' || stream !== undefined;
-  const psk =
-    isPlain && stream === undefined && (target.tls === 'always' || !isLoopback(url.hostname))
-      ? target.psk
-      : undefined;
+  const psk = pskFor(target);
   url.protocol = isPlain && psk === undefined ? 'ws:' : 'wss:';
   const socket = new WebSocket(url, [...(target.protocols ?? PROTOCOLS)], {
     perMessageDeflate: false,

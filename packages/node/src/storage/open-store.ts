@@ -2,9 +2,10 @@
  * Opens a node's store. If the log is so corrupt that its acknowledged writes are unknown, the store is set
  * aside for inspection and the node starts empty: its peers have the records.
  */
-import { existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
+import { renamePatiently } from './data-dir/durable-file.js';
 import { LmdbStore } from './lmdb-store.js';
 import type { LmdbStoreOptions } from './store-options.js';
 
@@ -35,7 +36,7 @@ function setAside(dataDir: string, cause: MendlogError): string {
   mkdirSync(place, { recursive: true });
   // Move the log first: without it, the directory counts as wiped even if this is interrupted.
   for (const name of ['log', 'index', 'meta.json']) {
-    if (existsSync(join(dataDir, name))) renameSync(join(dataDir, name), join(place, name));
+    if (existsSync(join(dataDir, name))) renamePatiently(join(dataDir, name), join(place, name));
   }
   return place;
 }

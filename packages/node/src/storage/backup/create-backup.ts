@@ -11,7 +11,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { type ClusterIdentity, MendlogError, type PartitionSummary, type Store } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { flushToDisk } from '../data-dir/durable-file.js';
@@ -107,7 +107,8 @@ export async function backUpStore(
 /** A backup inside the data directory would be lost together with the data. */
 function checkIsOutside(dataDir: string, folder: string): void {
   const path = relative(resolve(dataDir), resolve(folder));
-  if (path === '..' || path.startsWith(`..${sep}`)) return;
+  // The path is absolute if it is on another Windows drive.
+  if (isAbsolute(path) || path === '..' || path.startsWith(`..${sep}`)) return;
   throw new MendlogError(
     'BAD_CONFIG',
     `the directory ${folder} is inside the data directory ${dataDir}; choose one outside it`,

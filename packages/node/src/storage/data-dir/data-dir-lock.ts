@@ -16,7 +16,7 @@ import { join } from 'node:path';
 import { codeOf, MendlogError } from '@mendlog/core';
 import { z } from 'zod';
 import { WORKER_REMEDY } from '../../common/worker-remedy.js';
-import { tryFlock } from './flock.js';
+import { tryLockFile } from './file-lock.js';
 import { isRunning, startTimeOf } from './process-table.js';
 
 const LOCK_FILE = 'LOCK';
@@ -33,6 +33,8 @@ export interface FolderOwner {
   readonly address?: string | undefined;
 }
 
+type HostedOwner = FolderOwner & { readonly host: string };
+
 export interface DataDirLock {
   release(): void;
 }
@@ -40,32 +42,62 @@ export interface DataDirLock {
 /** Throws DATA_DIR_LOCKED immediately if the directory is locked, by this process or another. */
 export function lockDataDir(dataDir: string, { node, address }: FolderOwner): DataDirLock {
   const path = join(dataDir, LOCK_FILE);
+  const create = process.platform === 'win32' ? createInPlace : createAndLink;
+  for (let attempt = 1; ; attempt++) {
+    const file = create(path, { host: hostname(), node, address });
+    if (file !== undefined) return { release: () => release(file, path) };
+    if (attempt > ATTEMPTS_MAX) throw locked(dataDir, '');
+    removeAbandoned(dataDir, path);
+  }
+}
+
+function release(file: number, path: string): void {
+  // If the directory was removed and recreated, the file may belong to a new owner.
+  if (isNamed(file, path)) rmSync(path, { force: true });
+  closeSync(file);
+}
+
+/** Returns the locked file, or undefined if the path is taken. */
+function createAndLink(path: string, owner: HostedOwner): number | undefined {
   const written = `${path}-${randomUUID()}`;
-  const file = openSync(written, 'wx');
   try {
-    tryFlock(file);
-    writeOwner(file, { host: hostname(), node, address });
-    for (let attempt = 1; !hasLinked(written, path); attempt++) {
-      if (attempt > ATTEMPTS_MAX) throw locked(dataDir, '');
-      removeAbandoned(dataDir, path);
-    }
-  } catch (cause) {
-    closeSync(file);
-    throw cause;
+    return keptIf(openSync(written, 'wx'), (file) => {
+      tryLockFile(file);
+      writeOwner(file, owner);
+      return hasLinked(written, path);
+    });
   } finally {
     rmSync(written, { force: true });
   }
-  return {
-    release() {
-      // If the directory was removed and recreated, the file may belong to a new owner.
-      if (isNamed(file, path)) rmSync(path, { force: true });
-      closeSync(file);
-    },
-  };
+}
+
+/** For Windows, where the removed name of an open file lingers, and where no earlier release ran. */
+function createInPlace(path: string, owner: HostedOwner): number | undefined {
+  try {
+    return keptIf(openSync(path, 'wx'), (file) => {
+      writeOwner(file, owner);
+      // Until it is locked, another process may remove the file as abandoned.
+      return tryLockFile(file) && isNamed(file, path);
+    });
+  } catch (cause) {
+    if (codeOf(cause) === 'EEXIST') return undefined;
+    throw cause;
+  }
+}
+
+/** Closes the file unless `claim` returns true. */
+function keptIf(file: number, claim: (file: number) => boolean): number | undefined {
+  let isKept = false;
+  try {
+    isKept = claim(file);
+    return isKept ? file : undefined;
+  } finally {
+    if (!isKept) closeSync(file);
+  }
 }
 
 /** On a full disk the file stays empty, but the lock still works. */
-function writeOwner(file: number, owner: FolderOwner & { readonly host: string }): void {
+function writeOwner(file: number, owner: HostedOwner): void {
   try {
     writeSync(file, `${process.pid} ${startTimeOf(process.pid)} ${JSON.stringify(owner)}\n`);
   } catch (cause) {
@@ -90,7 +122,7 @@ function removeAbandoned(dataDir: string, path: string): void {
   if (file === undefined) return;
   try {
     const text = readFileSync(file, 'utf8');
-    if (!tryFlock(file) || isOfLivingOldRelease(text)) throw locked(dataDir, text);
+    if (!tryLockFile(file) || isOfLivingOldRelease(text)) throw locked(dataDir, text);
     // Another process may have removed this file already, and the path may be the new owner's.
     if (isNamed(file, path)) rmSync(path, { force: true });
   } finally {
@@ -112,8 +144,10 @@ function openToLock(path: string): number | undefined {
 
 /** Whether the path still refers to this open file. */
 function isNamed(file: number, path: string): boolean {
+  const { dev, ino, nlink } = fstatSync(file, { bigint: true });
+  // On Windows, stat() fails for a file that is removed but open, and may report another device than fstat().
+  if (process.platform === 'win32') return nlink > 0;
   const named = statSync(path, { bigint: true, throwIfNoEntry: false });
-  const { dev, ino } = fstatSync(file, { bigint: true });
   return named?.dev === dev && named.ino === ino;
 }
 

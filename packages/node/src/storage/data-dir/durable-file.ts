@@ -1,8 +1,27 @@
-/** Atomic file writes that survive a power cut. */
-import { accessSync, closeSync, constants, fsyncSync, openSync, renameSync, writeFileSync } from 'node:fs';
+/**
+ * Atomic file writes that survive a power cut.
+ *
+ * Windows flushes only files that are open for writing, and no directories. NTFS logs changes to directories
+ * in order, and flushing a file flushes that log.
+ */
+import {
+  accessSync,
+  closeSync,
+  constants,
+  fsyncSync,
+  openSync,
+  renameSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { codeOf } from '@mendlog/core';
+
+const RENAME_ATTEMPTS_MAX = 20;
+const RENAME_PAUSE_MS = 25;
+
+const isWindows = () => process.platform === 'win32';
 
 /** Writes a file atomically: it is renamed into place once its content is flushed. */
 export function writeDurably(path: string, text: string): void {
@@ -14,8 +33,33 @@ export function writeDurably(path: string, text: string): void {
   } finally {
     closeSync(file);
   }
-  renameSync(temporary, path);
-  flushFolder(dirname(path));
+  renamePatiently(temporary, path);
+  if (isWindows()) flushFile(path);
+  else flushFolder(dirname(path));
+}
+
+/** Windows refuses to rename a file while another program, such as a virus scanner, has it open. */
+export function renamePatiently(from: string, to: string): void {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      renameSync(from, to);
+      return;
+    } catch (cause) {
+      const isInUse = isWindows() && /^(EPERM|EACCES|EBUSY)$/.test(String(codeOf(cause)));
+      if (!isInUse || attempt >= RENAME_ATTEMPTS_MAX) throw cause;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RENAME_PAUSE_MS);
+    }
+  }
+}
+
+/** Flushes the contents of a file that this user may write. */
+export function flushFile(path: string): void {
+  const file = openSync(path, 'r+');
+  try {
+    fsyncSync(file);
+  } finally {
+    closeSync(file);
+  }
 }
 
 /**
@@ -41,6 +85,7 @@ function mayWrite(folder: string): boolean {
 
 /** Flushes the entries of a directory. */
 export function flushFolder(path: string): void {
+  if (isWindows()) return;
   const folder = openSync(path, 'r');
   try {
     fsyncSync(folder);
@@ -54,7 +99,8 @@ export function flushFolder(path: string): void {
 
 /** Flushes the contents of a file, or the entries of a directory. */
 export async function flushToDisk(path: string): Promise<void> {
-  const file = await open(path, 'r');
+  if (isWindows() && statSync(path).isDirectory()) return;
+  const file = await open(path, isWindows() ? 'r+' : 'r');
   try {
     await file.sync();
   } finally {

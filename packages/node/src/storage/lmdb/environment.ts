@@ -17,9 +17,11 @@ import { MendlogError } from '@mendlog/core';
 import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { type Key, open, type RootDatabaseOptions } from 'lmdb';
+import { flushFile } from '../data-dir/durable-file.js';
 import { DiskSpace, type Purpose } from '../disk-space.js';
 import { Attempts } from './attempts.js';
 import { DiskWatch } from './disk-watch.js';
+import { DriveFlush } from './drive-flush.js';
 import { undoTransaction } from './lmdb-file.js';
 import { CommitFailure, OpenedEnvironment } from './opened-environment.js';
 import { bytesInUse } from './pages-in-use.js';
@@ -57,6 +59,8 @@ export class Environment {
   readonly #options: EnvironmentOptions;
   readonly #room: DiskSpace;
   readonly #watch: DiskWatch;
+  /** Set if commits must be durable, and LMDB does not wait for the drive. */
+  readonly #drive: DriveFlush | undefined;
   readonly #tables: Pick<Table<unknown, string>, 'name' | 'openIn' | 'getStats'>[] = [];
   readonly #copies = new Set<Promise<void>>();
   readonly #commits = new Set<Promise<void>>();
@@ -64,6 +68,8 @@ export class Environment {
   #opened: OpenedEnvironment;
   #trouble: Trouble | undefined;
   #isClosed = false;
+  /** Whether commit() has been called. */
+  #hasCommitted = false;
   /** The size of the largest commit rejected for lack of disk space. */
   #refusedBytes = 0;
 
@@ -76,6 +82,10 @@ export class Environment {
       end: () => (this.#opened.failure === undefined ? this.#opened.end : 0),
       room: () => (this.#opened.failure === undefined ? this.#freeBytesInFile() : 0),
     });
+    if (options.afterFailure === 'undone' && process.platform !== 'linux')
+      this.#drive = new DriveFlush(join(path, 'data.mdb'), (cause) =>
+        this.#watch.refused(path, diskError(cause, path), () => this.#drive?.isFailing !== true),
+      );
     this.#opened = this.#openNow();
   }
 
@@ -94,6 +104,7 @@ export class Environment {
    * written, or with WRITE_TIMEOUT if the outcome is unknown.
    */
   async commit(write: () => void, bytes?: number): Promise<void> {
+    this.#hasCommitted = true;
     const commit = this.#commit(write, bytes);
     this.#commits.add(commit);
     await commit.finally(() => this.#commits.delete(commit));
@@ -109,14 +120,19 @@ export class Environment {
     } catch (cause) {
       if (!(cause instanceof CommitFailure)) throw cause;
       this.#trouble ??= this.#beginRecovery(cause);
-      await this.#outcome(this.#trouble);
+      const trouble = this.#trouble;
+      // Commits settle in order.
+      if (this.#drive !== undefined) await this.#drive.settled();
+      return await this.#outcome(trouble);
     }
+    if (this.#drive !== undefined) await this.#drive.flush();
   }
 
   /** A synchronous maintenance commit. Throws LMDB's errors unchanged. */
   commitSync(write: () => void): void {
     this.checkCapacity(0, 'upkeep');
     this.#opened.root.transactionSync(write);
+    if (this.#drive !== undefined) flushFile(join(this.path, 'data.mdb'));
   }
 
   /** Resolves when all commits are flushed. */
@@ -134,16 +150,25 @@ export class Environment {
     await copy.finally(() => this.#copies.delete(copy));
   }
 
+  /**
+   * An environment that has had only synchronous commits is closed on return. After a failed start its files
+   * are moved or removed at once, which Windows refuses while they are open.
+   */
   async close(): Promise<void> {
     this.#isClosed = true;
+    this.#drive?.stop();
+    if (this.#hasCommitted) await this.#drain();
+    if (this.#opened.failure === undefined) await this.#opened.root.close();
+    else this.#opened.close();
+  }
+
+  async #drain(): Promise<void> {
     this.#trouble?.attempts.stop();
     await Promise.allSettled(this.#commits);
     this.#trouble?.attempts.stop();
     await this.#trouble?.attempts.over;
     // Each transaction ends with a check for an LMDB panic, which is impossible once it is closing.
     await this.#opened.idle();
-    if (this.#opened.failure === undefined) await this.#opened.root.close();
-    else this.#opened.close();
   }
 
   /** Whether disk space is low, so that maintenance should run in small steps. */
@@ -229,6 +254,7 @@ export class Environment {
       await this.#room.tryOut();
       this.#reopen();
       await this.#opened.write(this.#options.touch);
+      if (this.#drive !== undefined) await this.#drive.flush();
       this.#trouble = undefined;
       return true;
     } catch (cause) {

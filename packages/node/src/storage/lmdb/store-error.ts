@@ -7,7 +7,13 @@ import { constants } from 'node:os';
 import { getSystemErrorName } from 'node:util';
 import { codeOf, type ErrorDetails, MendlogError, messageOf } from '@mendlog/core';
 
-const { EDQUOT, EIO, ENOSPC } = constants.errno;
+/** On Windows, LMDB reports Win32 error codes instead of an errno. */
+const WINDOWS_ERRORS: Readonly<Record<number, string>> = {
+  39: 'ENOSPC',
+  112: 'ENOSPC',
+  1117: 'EIO',
+  1295: 'EDQUOT',
+};
 const MDB_MAP_FULL = -30_792;
 const MDB_PANIC = -30_795;
 /** Smaller than any batch that is large enough to be partially written. */
@@ -33,15 +39,17 @@ function isDiskError(thrown: unknown): thrown is MendlogError {
 /** Converts a write error to DISK_FULL, DISK_FAILED, or INTERNAL if the disk is not at fault. */
 export function diskError(cause: unknown, folder: string): MendlogError {
   if (cause instanceof MendlogError) return cause;
-  const code = errnoOf(cause);
-  if (code === EDQUOT) return diskFull('the disk quota is exceeded', { cause, details: { reason: 'quota' } });
-  if (code === ENOSPC || code === MDB_MAP_FULL || (code === EIO && isNearlyFull(folder)))
+  const code = codeOf(cause);
+  const name = systemErrorName(code);
+  if (name === 'EDQUOT')
+    return diskFull('the disk quota is exceeded', { cause, details: { reason: 'quota' } });
+  if (name === 'ENOSPC' || code === MDB_MAP_FULL || (name === 'EIO' && isNearlyFull(folder)))
     return diskFull('the disk is full', { cause });
   if (code === MDB_PANIC)
     return new MendlogError('DISK_FAILED', 'the disk refuses writes: nothing was written', { cause });
-  if (code === undefined || code < 0)
+  if (name === undefined)
     return new MendlogError('INTERNAL', `${messageOf(cause)}: nothing was written`, { cause });
-  const why = `the disk refuses writes (${getSystemErrorName(-code)}): nothing was written`;
+  const why = `the disk refuses writes (${name}): nothing was written`;
   return new MendlogError('DISK_FAILED', why, { cause });
 }
 
@@ -49,11 +57,13 @@ function diskFull(what: string, why: { cause: unknown; details?: ErrorDetails })
   return new MendlogError('DISK_FULL', `${what}: nothing was written`, why);
 }
 
-/** Returns an errno, or a negative LMDB error code. */
-function errnoOf(thrown: unknown): number | undefined {
-  const code = codeOf(thrown);
-  if (typeof code === 'number') return code;
-  return Object.entries(constants.errno).find(([name]) => name === code)?.[1];
+/** Returns undefined unless the code is a system error. LMDB's own codes are negative. */
+function systemErrorName(code: string | number | undefined): string | undefined {
+  if (typeof code === 'string') return Object.hasOwn(constants.errno, code) ? code : undefined;
+  if (code === undefined || code <= 0) return undefined;
+  if (process.platform === 'win32') return WINDOWS_ERRORS[code] ?? `Windows error ${code}`;
+  // libuv has no name for EDQUOT.
+  return code === constants.errno.EDQUOT ? 'EDQUOT' : getSystemErrorName(-code);
 }
 
 function isNearlyFull(folder: string): boolean {

@@ -18,7 +18,8 @@ export * from './node/index.js';
 export { createNode } from './embedded/index.js';
 `;
 const mainTexts = {
-  js: mainCode,
+  // First, so that a bundle which contains the node fails with that file's advice.
+  js: `import './merkle/wasm-file.js';\n${mainCode}`,
   'd.ts': `${mainCode}export type { MendlogNode } from './embedded/index.js';\n`,
 };
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Tests that are too slow for every change: 200 store kills, 500 power cuts, 2,000 random store histories
 # checked against an oracle, 14,000 simulated clusters, three real nodes under five minutes of random faults,
-# the corruption and restore sweeps, and one minute of each fuzz target. Takes about an hour. Requires a
-# C compiler and the prerequisites of scripts/fuzz.sh.
+# the corruption and restore sweeps, one minute of each fuzz target, and the package under other frameworks
+# and runtimes. Takes about an hour. Requires Wine, a C compiler and the prerequisites of scripts/fuzz.sh.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -20,4 +20,5 @@ for simulation in partitions retention; do
 done
 # Uses a new seed each time, and prints it with the command to replay it.
 node scripts/bootstrap.cjs chaos --seconds "${MENDLOG_CHAOS_SECONDS:-300}"
+node node_modules/vitest/vitest.mjs run --config tests-ci/vitest.long.config.ts
 scripts/fuzz.sh 60

@@ -6,6 +6,7 @@ export default defineConfig({
   root: join(import.meta.dirname, '..'),
   test: {
     include: ['tests-ci/**/*.test.ts'],
+    exclude: ['tests-ci/long/**', '**/node_modules/**'],
     pool: 'forks',
     // They share a small machine, and each starts a cluster: one file after another.
     fileParallelism: false,

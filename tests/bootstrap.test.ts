@@ -22,7 +22,7 @@ describe('bootstrap', () => {
     (version) => {
       const { status, stdout, stderr } = runNode(`
       Object.defineProperty(process, 'versions', { value: { node: '${version}' } });
-      require('${scripts}/bootstrap.cjs');
+      require(${JSON.stringify(join(scripts, 'bootstrap.cjs'))});
     `);
       expect(status).toBe(1);
       expect(stdout).toBe('');
@@ -71,7 +71,7 @@ describe('lock', () => {
     const program = `
       const fs = require('node:fs');
       const pause = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
-      require('${scripts}/lock.cjs').withLock('${file}', () => {}, () => {
+      require(${JSON.stringify(join(scripts, 'lock.cjs'))}).withLock(${JSON.stringify(file)}, () => {}, () => {
         fs.appendFileSync('${events}', 'in ');
         pause();
         fs.appendFileSync('${events}', 'out ');

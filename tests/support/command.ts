@@ -60,7 +60,8 @@ export function startCommand(
   });
   const killGroup = (signal: NodeJS.Signals) => {
     try {
-      process.kill(-pid, signal);
+      // Windows has no process groups.
+      process.kill(process.platform === 'win32' ? pid : -pid, signal);
     } catch {
       // The whole group has ended.
     }

@@ -87,7 +87,8 @@ describe('input', () => {
     expect(() => readInputs([join(folder, 'missing.log')])).toThrow(/missing\.log/);
   });
 
-  it('refusals: a file that this user may not read is named', () => {
+  // File modes cannot deny reading on Windows.
+  it.runIf(process.platform !== 'win32')('refusals: a file that this user may not read is named', () => {
     const secret = join(folder, 'secret.log');
     writeFileSync(secret, 'x\n', { mode: 0o000 });
     // Root can read everything, so switch to another user temporarily.

@@ -8,8 +8,7 @@ import { readFileSync } from 'node:fs';
 import { type DigestKernel, MendlogError } from '@mendlog/core';
 import * as glue from '../wasm/kernel.js';
 import { kernelOf } from './kernel-module.js';
-
-const MODULE = new URL('../wasm/kernel_simd.wasm', import.meta.url);
+import { BUNDLE_REMEDY, WASM_FILE } from './wasm-file.js';
 
 let loaded: DigestKernel | undefined;
 
@@ -30,12 +29,12 @@ export function wasmMemoryBytes(): number {
 
 function instantiate(): void {
   try {
-    glue.initSync({ module: readFileSync(MODULE) });
+    glue.initSync({ module: readFileSync(WASM_FILE) });
   } catch (cause) {
     throw new MendlogError(
       'KERNEL_UNAVAILABLE',
       'the WASM digest kernel failed to load: it needs WebAssembly with SIMD and the wasm folder of ' +
-        '@mendlog/merkle beside its code (a bundler must leave the package external)',
+        `@mendlog/merkle beside its code. If you use a bundler, ${BUNDLE_REMEDY}`,
       { cause },
     );
   }

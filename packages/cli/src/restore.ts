@@ -15,7 +15,7 @@ export async function runRestore(
   signal: AbortSignal,
 ): Promise<number> {
   const narrator = new Narrator(process.stderr);
-  const { nodeId, manifest } = await restoreBackup({
+  const { nodeId, manifest, warnings } = await restoreBackup({
     from,
     to,
     nodeId: id,
@@ -25,5 +25,6 @@ export async function runRestore(
   });
   narrator.clear();
   process.stdout.write(`${to} is a data folder of ${nodeId}, from the backup of ${summaryOf(manifest)}\n`);
+  for (const warning of warnings) process.stderr.write(`warning: ${warning}\n`);
   return 0;
 }

@@ -24,7 +24,13 @@ import { ReadBatcher } from './read-batcher.js';
 import { newRetryBudget } from './retry-budget.js';
 import { SeenCounters } from './seen-counters.js';
 import { snapshot } from './snapshot.js';
-import { type CreateTokenOptions, TOKEN_OPTION_NAMES, type Token, TokenChanges } from './token-changes.js';
+import {
+  type CreateTokenOptions,
+  type RevokedToken,
+  TOKEN_OPTION_NAMES,
+  type Token,
+  TokenChanges,
+} from './token-changes.js';
 import { WriteBatcher } from './write-batcher.js';
 
 export interface ClientOptions {
@@ -71,7 +77,7 @@ export interface Client extends AsyncDisposable {
    * Revokes a token and all tokens created with it. Rejects with NOT_FOUND, or with WRITE_TIMEOUT if too few
    * nodes have stored the revocation so far.
    */
-  revokeToken(id: string, options?: ChangeOptions): Promise<Token>;
+  revokeToken(id: string, options?: ChangeOptions): Promise<RevokedToken>;
   close(): Promise<void>;
 }
 

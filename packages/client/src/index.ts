@@ -24,5 +24,5 @@ export type {
 export type { ReadRecord } from './record-reader.js';
 export type { TailOptions } from './tail.js';
 export type { TailCursor, TailPlace } from './tail-cursor.js';
-export type { CreateTokenOptions, Token } from './token-changes.js';
+export type { CreateTokenOptions, RevokedToken, Token } from './token-changes.js';
 export type { WriteResult } from './write-batcher.js';

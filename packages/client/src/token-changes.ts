@@ -16,6 +16,11 @@ export interface Token extends Omit<TokenFacts, 'createdAt' | 'expiresAt'> {
   readonly expiresAt: Date;
 }
 
+export interface RevokedToken extends Token {
+  /** The nodes that have not confirmed the revocation, and may still accept the token. Absent if all have. */
+  readonly unconfirmed?: readonly string[] | undefined;
+}
+
 export const TOKEN_OPTION_NAMES = namesOf<CreateTokenOptions>({
   read: true,
   append: true,
@@ -58,7 +63,7 @@ export class TokenChanges {
     });
   }
 
-  revoke(id: string, { signal }: ChangeOptions): Promise<Token> {
+  revoke(id: string, { signal }: ChangeOptions): Promise<RevokedToken> {
     return untilAborted(signal, async () =>
       dated(await this.#request((calls) => calls.revoke.mutate({ id }, { signal }))),
     );

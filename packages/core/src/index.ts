@@ -4,6 +4,7 @@ export {
   allowsPartition,
   CLUSTER_OPERATIONS,
   type ClusterOperation,
+  cursorAfter,
   type Grants,
   grantBeyond,
   grantsUnder,
@@ -12,7 +13,8 @@ export {
   type PartitionOperation,
   seesPartition,
 } from './access/grants.js';
-export { type TokenEntry, TokenSet, type TokenState } from './access/token-set.js';
+export { type TokenSource, tokensSyncedMs } from './access/token-quorum.js';
+export { readTokenSummary, type TokenEntry, TokenSet, type TokenState } from './access/token-set.js';
 export {
   Exchange,
   type ExchangedPartition,

@@ -60,10 +60,16 @@ export const LIMITS = {
   carriedBytesMax: 256 * MIB,
   /** Partitions with explicit options. */
   catalogEntriesMax: 65_536,
-  /** Tokens per cluster, including those that expired within the last day. */
+  /** Valid tokens per cluster. */
   tokensMax: 4096,
-  /** Tokens derived from one token, so that it cannot use up the cluster's limit. */
+  /** Valid tokens derived from one token, so that it cannot use up the cluster's limit. */
   tokensOfOneMax: 100,
+  /** Tokens per cluster, including ended ones, which are remembered until a day after their expiry. */
+  tokenEntriesMax: 16_384,
+  /** The same for the tokens derived from one token. */
+  tokenEntriesOfOneMax: 4096,
+  /** Requests that wait while a majority is asked for a token. */
+  tokenLookupsMax: 4096,
   /** Bytes of records flushed but not yet indexed. Above this, writes wait. */
   overlayBytesMax: 64 * MIB,
   /** Arrival listeners per store. Each is called on every commit. */

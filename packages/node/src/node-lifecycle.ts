@@ -85,7 +85,7 @@ export async function startNode<Server extends NodeServer>(
     throw cause;
   });
 
-  const { records, tokens } = replica;
+  const { records, tokens, tokenSync } = replica;
   const totals = (): NodeTotals => ({
     ...replica.ledger.totals(),
     withoutVote: replica.recovery.withoutVote(),
@@ -105,7 +105,14 @@ export async function startNode<Server extends NodeServer>(
     readiness: () => transition ?? readinessOf(replica.peers),
     answers: handlers,
     answersFor: (identity) => authorizedHandlers(identity, { runtime, handlers, records }),
-    access: new Access({ mode, tokens, secret, peerToken: token }),
+    access: new Access({
+      mode,
+      tokens,
+      tokenSync,
+      tokenLeaseMs: options.tokenLeaseMs,
+      secret,
+      peerToken: token,
+    }),
     limits: options.limits,
     certificates: options.tls,
     gate,

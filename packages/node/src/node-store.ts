@@ -79,13 +79,15 @@ async function storeInFolder(
     },
   });
   await store.ready();
+  const storedTokens = () => loadTokens(dataDir, onDamage);
   const notes: NodeNotes = {
     layout: () => store.layout(),
     putLayout: (layout) => store.putLayout(layout),
     sureMs: () => loadTrustedTime(dataDir, onDamage),
     putSureMs: (sureMs) => saveTrustedTime(dataDir, sureMs),
-    tokens: () => loadTokens(dataDir, onDamage),
-    putTokens: (tokens) => saveTokens(dataDir, tokens),
+    tokens: () => storedTokens().tokens,
+    areTokensPartial: () => storedTokens().isPartial,
+    putTokens: (tokens, isPartial = false) => saveTokens(dataDir, { tokens, isPartial }),
   };
   const close = async (): Promise<void> => {
     // The index keeps a record's key even if its frame is later corrupted. On failure, the next start indexes

@@ -92,6 +92,7 @@ describe('config', () => {
         MENDLOG_SCRUB_PAUSE_MS: '20',
         MENDLOG_TOMBSTONES_PURGE_INTERVAL_MS: '21',
         MENDLOG_ACCESS: 'tokens',
+        MENDLOG_TOKEN_LEASE_MS: '5000',
         MENDLOG_TLS_CERT_FILE: '/cert.pem',
         MENDLOG_TLS_KEY_FILE: '/key.pem',
         MENDLOG_TLS_CLIENT_CA_FILE: '/ca.pem',
@@ -112,6 +113,7 @@ describe('config', () => {
     };
     const entrance = {
       access: 'tokens',
+      tokenLeaseMs: 5000,
       tls: { certFile: '/cert.pem', keyFile: '/key.pem', clientCaFile: '/ca.pem' },
       limits: { requestsPerSecond: 22, bytesPerSecond: 23, connectionsPerAddress: 24 },
       shutdown: { delayMs: 31, timeoutMs: 32 },

@@ -1,21 +1,30 @@
 // What a node keeps of tokens can be read when it starts again, and is on the disk when it says so.
 
-import type { TokenEntry } from '@mendlog/core';
+import { LIMITS, type TokenEntry } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { tokenHandlers } from '../src/calls/tokens/handlers.js';
+import type { Peers } from '../src/replication/membership/peer-liveness.js';
 import { identityOf, OWNER } from '../src/replication/protocol/identity.js';
 import type { RequestCaller } from '../src/replication/protocol/request-caller.js';
 import { TokenEntryShape } from '../src/replication/protocol/token-schemas.js';
-import { TokenStore, type TokenStoreOptions } from '../src/replication/tokens/token-store.js';
+import { TokenStore } from '../src/replication/tokens/token-store.js';
 
-const nowMs = () => 1000;
+const clocks = { stampMs: () => 1000, ownTrustedMs: () => 1000 };
+const token: TokenEntry = {
+  id: '3f9a0c12de5b',
+  name: 'shop',
+  hash: '0'.repeat(64),
+  grants: { read: ['*'] },
+  prefix: '',
+  issuers: [],
+  createdMs: 0,
+  expiresMs: 2000,
+  revoked: false,
+};
 
-function tokenStoreWith(keep: (tokens: readonly TokenEntry[]) => void): TokenStore {
-  const peers = { self: 'n1', nodeIds: ['n1'], isAlive: () => true, onHeartbeat() {} };
-  const log = { debug() {}, info() {}, warn() {} };
-  const options = { peers, log, nowMs, kept: { tokens: [], keep } };
-  return new TokenStore(options as unknown as TokenStoreOptions);
+function tokenStoreWith(put: (tokens: readonly TokenEntry[]) => void): TokenStore {
+  return new TokenStore({ clocks, disk: { tokens: [], isPartial: false, put } });
 }
 
 test('tokens: prefixes that are too long together are refused, and the file stays readable', async () => {
@@ -23,13 +32,18 @@ test('tokens: prefixes that are too long together are refused, and the file stay
   const tokenStore = tokenStoreWith((tokens) => {
     kept = tokens;
   });
-  const { create } = tokenHandlers(systemRuntime, tokenStore, nowMs);
+  const { create } = tokenHandlers({
+    runtime: systemRuntime,
+    peers: { self: 'n1', nodeIds: ['n1'], isAlive: () => true } as unknown as Peers,
+    tokens: tokenStore,
+    tokenSync: { refresh: async () => true },
+  });
   let identity = OWNER;
   const made = async (length: number) => {
     const caller = { identity } as unknown as RequestCaller;
     const { id } = await create({ name: 'a tenant', prefix: 'p'.repeat(length), read: ['*'] }, caller);
-    const token = tokenStore.find(id);
-    if (token !== undefined) identity = identityOf(token);
+    const found = tokenStore.find(id);
+    if (found !== undefined) identity = identityOf(found);
   };
   await made(100);
   await expect(made(100)).rejects.toMatchObject({ code: 'BAD_REQUEST' });
@@ -45,19 +59,21 @@ test('tokens: a change that failed to persist is written when it is received aga
     if (isFull) throw new Error('the disk is full');
     kept = tokens;
   });
-  const token: TokenEntry = {
-    id: '3f9a0c12de5b',
-    name: 'shop',
-    hash: '0'.repeat(64),
-    grants: { read: ['*'] },
-    prefix: '',
-    issuers: [],
-    createdMs: 0,
-    expiresMs: 2000,
-    revoked: true,
-  };
-  expect(() => tokenStore.learn([token])).toThrow('the disk is full');
+  const revoked = { ...token, revoked: true, revokedMs: 500 };
+  expect(() => tokenStore.learn([revoked])).toThrow('the disk is full');
   isFull = false;
-  tokenStore.learn([token]);
-  expect(kept).toEqual([token]);
+  tokenStore.learn([revoked]);
+  expect(kept).toEqual([revoked]);
+});
+
+test('tokens: a page of the largest tokens fits in a message', () => {
+  const patterns = Array.from({ length: 100 }, (_, i) => `${i}`.padEnd(200, 'x'));
+  const grants = { read: patterns, append: patterns, put: patterns, delete: patterns, administer: patterns };
+  const ids = Array.from({ length: 100 }, (_, i) => `${i}`.padStart(12, '0'));
+  const tokenStore = tokenStoreWith(() => {});
+  tokenStore.learn(ids.map((id) => ({ ...token, id, grants })));
+  const { tokens, count } = tokenStore.page(ids);
+  expect(tokens.map(({ id }) => id)).toEqual(ids.slice(0, count));
+  expect(count).toBeGreaterThan(0);
+  expect(JSON.stringify(tokens).length).toBeLessThan(LIMITS.messageBytesMax / 4);
 });

@@ -73,7 +73,12 @@ export async function runRevoke(
     const ids = found.map(({ id }) => id).join(', ');
     throw new MendlogError('BAD_REQUEST', `${found.length} tokens are named ${idOrName}: give one of ${ids}`);
   }
-  printRows([await cluster.client.revokeToken(token.id, { signal })], COLUMNS, options);
+  const revoked = await cluster.client.revokeToken(token.id, { signal });
+  printRows([revoked], COLUMNS, options);
+  if (revoked.unconfirmed !== undefined)
+    process.stderr.write(
+      `warning: not confirmed by ${revoked.unconfirmed.join(', ')}. A node that is running but cut off accepts the token until it reconnects or its tokenLeaseMs has passed.\n`,
+    );
   return 0;
 }
 

@@ -43,6 +43,21 @@ export function seesPartition(grants: Grants, partition: string): boolean {
   return PARTITION_OPERATIONS.some((operation) => allowsPartition(grants, operation, partition));
 }
 
+/**
+ * A list cursor that continues after `partition` and reveals no hidden name: the name itself if it is visible,
+ * or else a position just before the next pattern. Undefined if no later name can be visible.
+ */
+export function cursorAfter(grants: Grants, partition: string): string | undefined {
+  if (seesPartition(grants, partition)) return partition;
+  const [stem] = PARTITION_OPERATIONS.flatMap((operation) => grants[operation] ?? [])
+    .map((pattern) => pattern.replace('*', ''))
+    .filter((start) => start > partition)
+    .sort();
+  if (stem === undefined) return undefined;
+  // `~` sorts after every character of a name.
+  return `${stem.slice(0, -1)}${String.fromCharCode(stem.charCodeAt(stem.length - 1) - 1)}~`;
+}
+
 /** Describes the first permission in `asked` that `given` lacks; undefined if there is none. */
 export function grantBeyond(given: Grants, requested: Grants): string | undefined {
   for (const operation of PARTITION_OPERATIONS) {

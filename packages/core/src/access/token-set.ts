@@ -2,8 +2,12 @@
  * One process's view of the cluster's tokens. A token is immutable except for revocation, which is permanent,
  * so sets can be merged in any order without losing a revocation.
  *
- * An expired token is kept for a day, so that a replica with a slow clock cannot bring it back.
+ *   valid --expires, or is revoked--> ended --a day later--> tombstone --a day after its expiry--> forgotten
+ *
+ * An ended token is still listed. A tombstone is a revoked entry without grants: it keeps a stale node or a
+ * backup from bringing the token back, and covers the token's descendants, which are forgotten instead.
  */
+import { LIMITS } from '../limits.js';
 import type { Grants } from './grants.js';
 
 export interface TokenEntry {
@@ -20,6 +24,8 @@ export interface TokenEntry {
   readonly createdMs: number;
   readonly expiresMs: number;
   readonly revoked: boolean;
+  /** When the revocation was made, or else when it was learned: earlier releases do not record it. */
+  readonly revokedMs?: number | undefined;
 }
 
 export type TokenState = 'valid' | 'expired' | 'revoked';
@@ -33,13 +39,14 @@ export class TokenSet {
     for (const token of tokens) this.#tokens.set(token.id, token);
   }
 
-  get size(): number {
-    return this.#tokens.size;
-  }
-
-  /** The oldest first. */
+  /** All entries, including tombstones. The oldest first. */
   get tokens(): TokenEntry[] {
     return [...this.#tokens.values()].sort((a, b) => a.createdMs - b.createdMs || (a.id < b.id ? -1 : 1));
+  }
+
+  /** The tokens that are valid or have ended recently. The oldest first. */
+  listed(nowMs: number): TokenEntry[] {
+    return this.tokens.filter((token) => !isTombstone(token) && nowMs - this.#endMsOf(token) <= KEPT_MS);
   }
 
   find(id: string): TokenEntry | undefined {
@@ -53,30 +60,113 @@ export class TokenSet {
     return nowMs >= token.expiresMs ? 'expired' : 'valid';
   }
 
-  /** Merges another process's tokens and drops long-expired ones. Returns whether anything changed. */
+  /**
+   * Describes the limit that leaves no slot for a token with these issuers; undefined if there is a slot.
+   * `pending` are tokens that are being created.
+   */
+  limitReached(
+    [root]: readonly string[],
+    nowMs: number,
+    pending: Iterable<TokenEntry> = [],
+  ): string | undefined {
+    const added = new Set([...pending].filter(({ id }) => !this.#tokens.has(id)));
+    const all = [...this.#tokens.values(), ...added];
+    const family = root === undefined ? [] : all.filter(({ issuers }) => issuers[0] === root);
+    const validIn = (tokens: TokenEntry[]) =>
+      tokens.filter((token) => added.has(token) || this.stateOf(token, nowMs) === 'valid').length;
+    const remedy = 'each is remembered until a day after its expiry, so give tokens shorter lifetimes';
+    if (validIn(family) >= LIMITS.tokensOfOneMax)
+      return `${LIMITS.tokensOfOneMax} valid tokens descend from the same token; revoke one`;
+    if (validIn(all) >= LIMITS.tokensMax)
+      return `the cluster has ${LIMITS.tokensMax} valid tokens; revoke one`;
+    if (family.length >= LIMITS.tokenEntriesOfOneMax)
+      return `${family.length} valid and ended tokens descend from the same token; ${remedy}`;
+    if (all.length >= LIMITS.tokenEntriesMax)
+      return `the cluster has ${all.length} valid and ended tokens; ${remedy}`;
+    return undefined;
+  }
+
+  /** Merges another process's tokens, and compacts those that have ended. Returns whether anything changed. */
   learn(tokens: Iterable<TokenEntry>, nowMs: number): boolean {
+    const added: string[] = [];
     let isChanged = false;
     for (const token of tokens) {
       const known = this.#tokens.get(token.id);
-      const isNews = known === undefined ? !isOver(token, nowMs) : token.revoked && !known.revoked;
-      if (!isNews) continue;
-      this.#tokens.set(token.id, known === undefined ? token : { ...known, revoked: true });
-      isChanged = true;
+      if (known === undefined) {
+        this.#tokens.set(token.id, token);
+        added.push(token.id);
+      } else if (token.revoked && !known.revoked) {
+        this.#tokens.set(token.id, { ...known, revoked: true, revokedMs: token.revokedMs });
+        isChanged = true;
+      }
     }
-    for (const token of this.#tokens.values()) {
-      if (!isOver(token, nowMs)) continue;
-      this.#tokens.delete(token.id);
-      isChanged = true;
+    const compacted = this.#compact(nowMs);
+    for (const id of added) {
+      // An entry that was forgotten as soon as it was learned is no change.
+      if (this.#tokens.has(id)) isChanged = true;
+      else compacted.delete(id);
     }
-    return isChanged;
+    return isChanged || compacted.size > 0;
   }
 
-  /** A string that is equal for equal sets. */
+  /** Removes the tokens that are neither revoked nor wanted. Returns whether there were any. */
+  retain(isWanted: (id: string) => boolean): boolean {
+    const { size } = this.#tokens;
+    for (const { id, revoked } of this.#tokens.values())
+      if (!revoked && !isWanted(id)) this.#tokens.delete(id);
+    return this.#tokens.size < size;
+  }
+
+  /** Each id, followed by `-` if it is revoked and `+` if not. Equal for equal sets. */
   get summary(): string {
     return this.tokens.map(({ id, revoked }) => `${id}${revoked ? '-' : '+'}`).join('');
   }
+
+  /** Returns the ids of the entries that it changed or removed. */
+  #compact(nowMs: number): Set<string> {
+    const changed = new Set<string>();
+    const replace = (token: TokenEntry): void => {
+      this.#tokens.set(token.id, token);
+      changed.add(token.id);
+    };
+    for (const token of this.#tokens.values())
+      if (token.revoked && token.revokedMs === undefined) replace({ ...token, revokedMs: nowMs });
+    for (const { id, expiresMs, issuers } of this.#tokens.values()) {
+      if (nowMs - Math.min(expiresMs, this.#firstRevocationMs(issuers)) <= KEPT_MS) continue;
+      this.#tokens.delete(id);
+      changed.add(id);
+    }
+    // Grants can be large, so no more ended tokens keep theirs than there may be valid ones.
+    const latestFirst = [...this.#tokens.values()]
+      .map((token) => ({ token, endMs: this.#endMsOf(token) }))
+      .filter(({ token, endMs }) => !isTombstone(token) && (token.revoked || endMs <= nowMs))
+      .sort((a, b) => b.endMs - a.endMs);
+    const keptByRoot = new Map<string, number>();
+    for (const [rank, { token, endMs }] of latestFirst.entries()) {
+      const [root = token.id] = token.issuers;
+      const kept = keptByRoot.get(root) ?? 0;
+      if (nowMs - endMs <= KEPT_MS && rank < LIMITS.tokensMax && kept <= LIMITS.tokensOfOneMax)
+        keptByRoot.set(root, kept + 1);
+      else replace({ ...token, grants: {}, revoked: true, revokedMs: endMs });
+    }
+    return changed;
+  }
+
+  #endMsOf({ id, issuers, expiresMs }: TokenEntry): number {
+    return Math.min(expiresMs, this.#firstRevocationMs([...issuers, id]));
+  }
+
+  /** Infinity if none of these tokens is revoked. */
+  #firstRevocationMs(ids: readonly string[]): number {
+    return Math.min(...ids.map((id) => this.#tokens.get(id)?.revokedMs ?? Number.POSITIVE_INFINITY));
+  }
 }
 
-function isOver({ expiresMs }: TokenEntry, nowMs: number): boolean {
-  return nowMs - expiresMs > KEPT_MS;
+/** Parses `TokenSet.summary`: whether each token is revoked, by id. */
+export function readTokenSummary(summary: string): Map<string, boolean> {
+  return new Map([...summary.matchAll(/(\w+)([+-])/g)].map(([, id = '', sign]) => [id, sign === '-']));
+}
+
+function isTombstone({ revoked, grants }: TokenEntry): boolean {
+  return revoked && Object.keys(grants).length === 0;
 }

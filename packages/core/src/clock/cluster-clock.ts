@@ -148,7 +148,9 @@ export class ClusterClock {
       this.#stamp = this.#undecidedStamp(reading);
       return;
     }
-    const isOfOthers = aheadMs.has(this.#self);
+    const isOfOthers = this.#isNode
+      ? aheadMs.has(this.#self)
+      : Math.max(wallMs - to, from - wallMs) > CLOCKS_APART_MS;
     const timeMs = isOfOthers ? Math.min(Math.max(wallMs, from), to) : wallMs;
     this.#stamp = { timeMs, isOfOthers };
     this.#agreed = { timeMs, isOfOthers, elapsedMs };

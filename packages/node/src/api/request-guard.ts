@@ -63,12 +63,29 @@ export class RequestGuard {
   readonly #chargedBytes = new WeakMap<GuardedRequest['socket'], number>();
   /** The identity that opened each connection. */
   readonly #callers = new WeakMap<GuardedRequest, Identity>();
+  /** Requests whose token could not be looked up. */
+  readonly #failedLookups = new WeakSet<GuardedRequest>();
   readonly #handlersByIdentity = new WeakMap<Identity, HandlerTable>();
 
   constructor(options: RequestGuardOptions, clock: Clock) {
     this.#options = options;
     this.#rateLimiter = new RateLimiter({ ...options.limits, nowMs: () => clock.now() });
     this.#handlers = handlerTableOf(options.answers);
+  }
+
+  /** Calls back when `callerOf` can judge the token: at once, unless a majority has to be asked for it. */
+  afterLookup(
+    request: GuardedRequest,
+    proceed: () => void,
+    authorization = request.headers.authorization,
+  ): void {
+    const lookup = this.#options.access?.lookUp(withCanonicalScheme(authorization));
+    if (lookup === undefined) proceed();
+    else
+      void lookup.then((isAnswered) => {
+        if (!isAnswered) this.#failedLookups.add(request);
+        proceed();
+      });
   }
 
   /** `authorization` is the Authorization header, or the connection parameter that replaces it. */
@@ -79,7 +96,7 @@ export class RequestGuard {
   ): CallerContext {
     const address = this.#addressOf(request);
     try {
-      const identity = this.#identify(withCanonicalScheme(authorization));
+      const identity = this.#identify(request, withCanonicalScheme(authorization));
       if (channel !== 'request') this.#callers.set(request, identity);
       const spend = this.#spendFor(identity, request, channel);
       return { identity, address, handlers: this.#handlersFor(identity), spend };
@@ -112,7 +129,8 @@ export class RequestGuard {
     const { identity, refusal } = this.callerOf(request);
     if (refusal === undefined && identity !== NOBODY) return undefined;
     const why = refusal?.message ?? 'this cluster needs a token';
-    return { reason: 'no-token', status: '401 Unauthorized', why };
+    const status = refusal?.code === 'UNAVAILABLE' ? '503 Service Unavailable' : '401 Unauthorized';
+    return { reason: 'no-token', status, why };
   }
 
   /** Whether the token that opened the connection has expired or been revoked. */
@@ -142,9 +160,9 @@ export class RequestGuard {
     return this.#options.proxies?.addressOf(remoteAddress, headers['x-forwarded-for']) ?? remoteAddress;
   }
 
-  #identify(authorization: string | undefined): Identity {
+  #identify(request: GuardedRequest, authorization: string | undefined): Identity {
     const { access, token } = this.#options;
-    if (access !== undefined) return access.identify(authorization);
+    if (access !== undefined) return access.identify(authorization, this.#failedLookups.has(request));
     return carriesToken(authorization, token) ? PEER : ANYONE;
   }
 

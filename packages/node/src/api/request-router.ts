@@ -106,8 +106,14 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
   });
   const json: JsonSockets = new JsonSockets({
     // tRPC does not signal the cancellation of a single call here, only the loss of the connection.
-    createContext: ({ req, info }) =>
-      contextOf(req, abandonmentOf(info.signal), authorizationIn(info.connectionParams), 'socket'),
+    async createContext({ req, info }) {
+      const authorization = authorizationIn(info.connectionParams);
+      await new Promise<void>((resolve) => guard.afterLookup(req, resolve, authorization));
+      const context = contextOf(req, abandonmentOf(info.signal), authorization, 'socket');
+      // A refusal lasts as long as the socket, so close it and let the client reconnect.
+      if (context.refusal?.code === 'UNAVAILABLE') throw context.refusal;
+      return context;
+    },
     faults,
     otherClients: () => binary.clients,
   });
@@ -140,8 +146,11 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
       }
       if (servePreflight(request, response)) return;
       if (serveConsole(request, response)) return;
-      if (request.url?.startsWith('/trpc/')) trpcHttp(request, response);
-      else void serveRest(request, response, httpContextOf(request, disconnection(response)));
+      guard.afterLookup(request, () => {
+        if (request.socket.destroyed) return;
+        if (request.url?.startsWith('/trpc/')) trpcHttp(request, response);
+        else void serveRest(request, response, httpContextOf(request, disconnection(response)));
+      });
     },
     upgrade(request, socket, head) {
       // Nothing else handles socket errors during the handshake.
@@ -169,7 +178,8 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
         endWith(socket, 429, 'too many connections from this address\n');
         return;
       }
-      if (path === '/trpc/binary') binary.handleUpgrade(request, socket, head);
+      if (path === '/trpc/binary')
+        guard.afterLookup(request, () => binary.handleUpgrade(request, socket, head));
       else if (path === '/trpc') json.handleUpgrade(request, socket, head);
       else endWith(socket, 404, 'no WebSocket endpoint at this path\n');
     },

@@ -7,6 +7,7 @@ import type { BackupManifest } from '../storage/backup/manifest.js';
 import { TargetDirectory } from '../storage/backup/target-directory.js';
 import { lockDataDir } from '../storage/data-dir/data-dir-lock.js';
 import { dataDirError } from '../storage/data-dir/make-data-dir.js';
+import { peekTokens } from '../storage/data-dir/tokens-file.js';
 import { copyBackup } from './copy-backup.js';
 
 export interface RestoreOptions extends FileWork {
@@ -23,6 +24,8 @@ export interface Restored {
   /** A new ID, so that peers do not mistake the restored store for the original. */
   readonly storeId: string;
   readonly manifest: BackupManifest;
+  /** What the operator should check after the restore. */
+  readonly warnings: readonly string[];
 }
 
 /**
@@ -40,7 +43,7 @@ export async function restoreBackup(options: RestoreOptions): Promise<Restored> 
     const { nodeId = manifest.nodeId } = options;
     const storeId = randomUUID();
     await copyBackup({ from, to, manifest, nodeId, storeId, signal });
-    return { nodeId, storeId, manifest };
+    return { nodeId, storeId, manifest, warnings: tokenWarnings(to, manifest) };
   } catch (cause) {
     target.undo();
     if (signal?.aborted === true) throw signal.reason;
@@ -48,4 +51,11 @@ export async function restoreBackup(options: RestoreOptions): Promise<Restored> 
   } finally {
     lock.release();
   }
+}
+
+function tokenWarnings(dataDir: string, { madeAt }: BackupManifest): string[] {
+  if (peekTokens(dataDir)?.tokens.some(({ revoked }) => !revoked) !== true) return [];
+  return [
+    `the backup contains access tokens. Revocations made after ${madeAt} are lost unless another node has them: check mendlog token, and revoke again`,
+  ];
 }

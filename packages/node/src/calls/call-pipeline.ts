@@ -8,6 +8,7 @@ import { z } from 'zod';
 import type { CallGate } from '../access/admission-control.js';
 import { audited, isAudited, logAudit } from '../access/audit-log.js';
 import { RejectionDelay } from '../access/rejection-delay.js';
+import { isNotSynced, needsLease } from '../access/token-lease.js';
 import type { Log } from '../common/log.js';
 import { expectAllowed, type Identity, type Needs } from '../replication/protocol/identity.js';
 import { type CallerAbandonment, RequestCaller } from '../replication/protocol/request-caller.js';
@@ -52,10 +53,11 @@ export interface Shapes {
   readonly output?: z.ZodType;
 }
 
-/** Runs before any other work, even reading the body. Throws UNAUTHORIZED, FORBIDDEN and RATE_LIMITED. */
+/** Runs before even the body is read. Throws UNAUTHORIZED, FORBIDDEN, RATE_LIMITED and UNAVAILABLE. */
 export function admit(ctx: CallContext, path: string, needs: Needs): void {
   const { identity, address, log, refusal, spend, bytes } = ctx;
-  if (refusal !== undefined) throw refusal;
+  // A token that cannot be checked yet makes its caller anonymous, which is enough for health calls.
+  if (refusal !== undefined && !(needs === 'nothing' && isNotSynced(refusal))) throw refusal;
   // A load balancer's health checks must not compete with the callers behind it.
   if (path === 'cluster.health') return;
   try {
@@ -69,6 +71,7 @@ export function admit(ctx: CallContext, path: string, needs: Needs): void {
     throw thrown;
   }
   spend(bytes);
+  if (identity.expectServed !== undefined && needsLease(path, needs)) identity.expectServed();
 }
 
 const rejectionDelay = new RejectionDelay();

@@ -27,7 +27,7 @@ export function nodeHandlers(
   replica: Replica<NodeCalls>,
   { metrics, totals, history }: NodeState,
 ): NodeHandlers {
-  const { runtime, records, antiEntropy, tokens, clocks } = replica;
+  const { runtime, records, antiEntropy } = replica;
   return {
     records: recordHandlers(runtime, records),
     batches: batchHandlers(records),
@@ -42,7 +42,7 @@ export function nodeHandlers(
     merkle: merkleOnNode(replica),
     hints: hintsOnNode(replica),
     antiEntropy: jobsOnNode(antiEntropy),
-    tokens: tokenHandlers(runtime, tokens, () => clocks.stampMs()),
+    tokens: tokenHandlers(replica),
     processes: processHandlers(),
     peer: peerHandlers({ ...replica, totals, history }),
   };

@@ -45,6 +45,7 @@ const OPTIONS: OptionTable = {
   writeTimeoutMs: 'timeouts.writeMs',
   readTimeoutMs: 'timeouts.readMs',
   access: 'access',
+  tokenLeaseMs: 'tokenLeaseMs',
   tls: { certFile: 'tls.certFile', keyFile: 'tls.keyFile', clientCaFile: 'tls.clientCaFile' },
   limits: {
     requestsPerSecond: 'limits.requestsPerSecond',

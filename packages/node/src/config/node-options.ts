@@ -50,6 +50,8 @@ export interface NodeOptions {
   readonly consistency?: ConsistencyLevel | undefined;
   /** `tokens` rejects requests without a token. `open`, the default, gives them full access. */
   readonly access?: AccessMode | undefined;
+  /** After this long without a majority, tokens' data calls get UNAVAILABLE. 0, the default, sets no limit. */
+  readonly tokenLeaseMs?: number | undefined;
   /** Certificate files for HTTPS, on the same port. */
   readonly tls?: CertificateFiles | undefined;
   /** Rate and connection limits per token, or per IP address for anonymous requests. */

@@ -13,6 +13,7 @@ import {
   MERKLE_DEPTH_MAX,
 } from '@mendlog/core';
 import { z } from 'zod';
+import { isTokenLease, TOKEN_LEASE_EXPECTED } from '../access/token-lease.js';
 import { originOf } from '../api/origin-guard.js';
 import { parseNetwork } from '../api/trusted-proxies.js';
 import { NODE_DEFAULTS } from '../common/node-defaults.js';
@@ -94,6 +95,11 @@ export const Settings = z.strictObject({
     'where connections without TLS are accepted from',
   ),
   access: oneOf(['open', 'tokens'], 'open', 'whether callers need a token'),
+  tokenLeaseMs: z.int().refine(isTokenLease).default(0).register(facts, {
+    form: 'number',
+    expected: TOKEN_LEASE_EXPECTED,
+    meaning: 'how long tokens are served without a majority; 0: no limit',
+  }),
   'tls.certFile': text('a PEM file', 'HTTPS certificate and its chain; reloaded when it changes'),
   'tls.keyFile': text('a PEM file', 'private key of the HTTPS certificate'),
   'tls.clientCaFile': text('a PEM file', 'require client certificates issued by these CAs'),

@@ -6,6 +6,7 @@ import { systemNetwork } from '@mendlog/transport/websocket';
 import { AdmissionControl } from '../access/admission-control.js';
 import { Access, type AccessMode, accessMode } from '../access/authentication.js';
 import type { LimitOptions } from '../access/rate-limiter.js';
+import { checkTokenLease } from '../access/token-lease.js';
 import { drainServer, type ShutdownOptions } from '../api/graceful-shutdown.js';
 import type { HttpOptions } from '../api/http-options.js';
 import { OriginGuard } from '../api/origin-guard.js';
@@ -34,6 +35,7 @@ import { Clocks } from '../replication/membership/clock-skew.js';
 import { Peers } from '../replication/membership/peer-liveness.js';
 import { Placement } from '../replication/membership/placement.js';
 import { TokenStore } from '../replication/tokens/token-store.js';
+import { TokenSync } from '../replication/tokens/token-sync.js';
 import { chooseGatewaySecret } from '../startup/choose-secret.js';
 import { gatewayRecords } from './gateway-records.js';
 
@@ -47,6 +49,8 @@ export interface GatewayOptions {
   readonly replicationFactor?: number;
   /** `tokens` rejects requests without a token. `open`, the default, gives them full access. */
   readonly access?: AccessMode | undefined;
+  /** After this long without a majority, tokens' data calls get UNAVAILABLE. 0, the default, sets no limit. */
+  readonly tokenLeaseMs?: number | undefined;
   /** Certificate files for HTTPS, on the same port. */
   readonly tls?: CertificateFiles | undefined;
   /** Rate and connection limits per token, or per IP address for anonymous requests. */
@@ -78,6 +82,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   const [secrets] = addresses.map(({ host }) => clusterSecrets(options.secret, host));
   if (secrets === undefined) throw new TypeError('listen is empty: give at least one host:port');
   const access = accessMode(options.access, options.secret);
+  const tokenLeaseMs = checkTokenLease(options.tokenLeaseMs);
   const kernel = loadKernel();
   const log = logOf(options.log);
   const nodes = new Map(Object.entries(options.nodes));
@@ -97,8 +102,8 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   warnOfOtherLayouts(peers, layout, log);
   const clusterNodes = new Nodes(peers, placement);
   const records = gatewayRecords(clusterNodes, placement);
-  const nowMs = () => clocks.stampMs();
-  const tokens = new TokenStore({ peers, log, nowMs });
+  const tokens = new TokenStore({ clocks });
+  const tokenSync = new TokenSync({ runtime, peers, tokens, log });
   const handlers = {
     records: recordHandlers(runtime, records),
     batches: batchHandlers(records),
@@ -107,7 +112,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     merkle: merkleOnGateway(clusterNodes),
     hints: hintsOnGateway(clusterNodes),
     antiEntropy: jobsOnGateway(clusterNodes),
-    tokens: tokenHandlers(runtime, tokens, nowMs),
+    tokens: tokenHandlers({ runtime, peers, tokens, tokenSync }),
     processes: processHandlers(options.supervisor),
   };
   let closing: Promise<void> | undefined;
@@ -115,7 +120,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     readiness: () => (closing === undefined ? readinessOf(peers) : 'shutting down'),
     answers: handlers,
     answersFor: (identity) => authorizedHandlers(identity, { runtime, handlers, records }),
-    access: new Access({ mode: access, tokens, secret, peerToken: token }),
+    access: new Access({ mode: access, tokens, tokenSync, tokenLeaseMs, secret, peerToken: token }),
     limits: options.limits,
     certificates: options.tls,
     // The nodes apply their own admission control to forwarded calls.
@@ -140,7 +145,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   };
   try {
     await peers.firstContact();
-    await tokens.settled();
+    await tokenSync.settled();
     const urls: string[] = [];
     // Gateways are interchangeable, so workers of node:cluster may share a port that they name.
     for (const address of addresses)

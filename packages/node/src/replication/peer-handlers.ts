@@ -53,7 +53,7 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
     catalog,
     changes,
   } = options;
-  const { coordinator, trees, merkle, antiEntropy, recovery, tokens, totals, history } = options;
+  const { coordinator, trees, merkle, antiEntropy, recovery, tokens, tokenSync, totals, history } = options;
   const { purges, integrity, hints, fingerprints, historyChecks } = options;
   const acknowledged = (result: ApplyResult): Acknowledgement => ({
     ...result,
@@ -75,6 +75,7 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
         catalog: catalog.digest,
         clock: clocks.note,
         tokens: tokens.digest,
+        hasAllTokens: tokenSync.isComplete,
         process,
         layout,
         exchanges: true,
@@ -190,7 +191,13 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
     }),
     ballots: ({ after, limit }) => catalog.ballots(after, limit),
     mergeCatalog: (request) => catalog.answer(request),
-    tokens: () => ({ tokens: tokens.tokens }),
+    tokenSummary: ({ unless }) => ({
+      digest: tokens.digest,
+      summary: unless === tokens.digest ? undefined : tokens.summary,
+      isComplete: tokenSync.isComplete,
+    }),
+    tokenPage: ({ ids }) => tokens.page(ids),
+    tokens: () => ({ tokens: tokens.entries }),
     learnTokens: ({ tokens: received }) => tokens.learn(received),
     partition: ({ partition }) => changes.details(partition),
     changePartition: (change) => changes.execute(change),

@@ -31,14 +31,14 @@ export async function startReplica<Calls extends PeerCalls>(
 
 /** Fetches catalog, watermarks and tokens from live peers before serving. Rejects with BAD_CONFIG. */
 export async function syncMetadata(replica: Replica): Promise<void> {
-  const { runtime, catalog, peers, catalogSync, watermarkSync, tokens, corruptRecords } = replica;
+  const { runtime, catalog, peers, catalogSync, watermarkSync, tokenSync, corruptRecords } = replica;
   await catalog.applyFloors();
   await peers.firstContact();
   await awaitAdmission(runtime, peers);
   await Promise.all([
     catalogSync.settled(),
     watermarkSync.settled(),
-    tokens.settled(),
+    tokenSync.settled(),
     corruptRecords.repair(),
   ]);
 }
@@ -63,13 +63,13 @@ export async function drainWrites({ coordinator, peers }: Replica): Promise<void
 
 /** Resolves when nothing uses the store any more. Call it after the server has closed. */
 export async function stopReplica(replica: Replica): Promise<void> {
-  const { recovery, catalogSync, tokens, watermarkSync, layoutRecorder, clocks, peers, historyChecks } =
+  const { recovery, catalogSync, tokenSync, watermarkSync, layoutRecorder, clocks, peers, historyChecks } =
     replica;
   await recovery.close();
   await Promise.all([replica.closeRepair(), replica.closeCatalogTasks()]);
   await Promise.all([
     catalogSync.settled(),
-    tokens.settled(),
+    tokenSync.settled(),
     watermarkSync.settled(),
     layoutRecorder.settled(),
     clocks.close(),

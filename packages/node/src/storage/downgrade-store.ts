@@ -30,7 +30,7 @@ export async function downgradeStore(options: LmdbStoreOptions): Promise<void> {
     rmSync(join(dataDir, 'index', log.id), { recursive: true, force: true });
     if (existsSync(join(dataDir, 'index'))) flushFolder(join(dataDir, 'index'));
     await log.downgrade();
-    saveLegacyTokens(dataDir, loadTokens(dataDir, onDamage));
+    saveLegacyTokens(dataDir, loadTokens(dataDir, onDamage).tokens);
     meta.update({ format: LEGACY_FORMAT });
   } catch (cause) {
     throw dataDirError(dataDir, cause);

@@ -35,6 +35,7 @@ export interface Metadata {
   layout?: KnownLayout;
   trustedMs?: number | undefined;
   tokens?: readonly TokenEntry[];
+  areTokensPartial?: boolean;
 }
 
 export interface StoredRecord {

@@ -13,9 +13,11 @@ export function notesOf(disk: Disk, store: SimStore): NodeNotes {
     sureMs: () => meta.trustedMs,
     putSureMs: (trustedMs) => store.writeMetadata({ trustedMs }),
     tokens: () => meta.tokens ?? [],
-    putTokens(tokens) {
+    areTokensPartial: () => meta.areTokensPartial === true,
+    putTokens(tokens, isPartial = false) {
       disk.expectSpace();
       meta.tokens = tokens;
+      meta.areTokensPartial = isPartial;
     },
   };
 }

@@ -28,22 +28,22 @@ export function createServer(
   const draining = new Set<ConnectionKind>();
   const listener: Listener = {
     process,
-    accept(socket, token) {
+    accept(socket, token, respond) {
       const request: GuardedRequest = {
         headers: token === undefined ? {} : { authorization: `Bearer ${token}` },
         socket: { remoteAddress: '127.0.0.1', bytesRead: 0, once() {} },
         once() {},
       };
       if (draining.has(guard.isPeer(request) ? 'peers' : 'clients'))
-        return new MendlogError('UNREACHABLE', 'the server is shutting down');
-      const refusal = served.refusalOf(request);
-      if (refusal !== undefined)
-        return new MendlogError(
-          refusal.status.startsWith('401') ? 'UNAUTHORIZED' : 'UNREACHABLE',
-          refusal.why,
-        );
-      socket.events = served.accept(request, socket, undefined);
-      return { grant: served.grant, protocol: '' };
+        return respond(new MendlogError('UNREACHABLE', 'the server is shutting down'));
+      guard.afterLookup(request, () => {
+        if (!socket.isOpen || network.listeners.get(process.host) !== listener) return socket.terminate();
+        const refusal = served.refusalOf(request);
+        const code = refusal?.status.startsWith('401') ? 'UNAUTHORIZED' : 'UNREACHABLE';
+        if (refusal !== undefined) return respond(new MendlogError(code, refusal.why));
+        socket.events = served.accept(request, socket, undefined);
+        respond({ grant: served.grant, protocol: '' });
+      });
     },
   };
   const stopListening = (): void => void network.listeners.delete(process.host);

@@ -56,7 +56,7 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
     loseData(context, () => {
       const { disk, takenMs } = copyOfSnapshot(context);
       disk.renew();
-      Object.assign(disk.meta, { isRenewed: false, backupMs: takenMs, tokens: [], trustedMs: undefined });
+      Object.assign(disk.meta, { isRenewed: false, backupMs: takenMs, trustedMs: undefined });
       return disk;
     }),
 
@@ -103,7 +103,7 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
       if (table === 'runs') meta.runs = [];
       if (table === 'peers') meta.seen = undefined;
       if (table === 'jobs') contents.jobs.clear();
-      if (table === 'tokens') meta.tokens = [];
+      if (table === 'tokens') Object.assign(meta, { tokens: [], areTokensPartial: true });
       if (table === 'clock') meta.trustedMs = undefined;
       if (['catalog', 'recovery marker', 'runs'].includes(table)) disk.renew();
       return disk;

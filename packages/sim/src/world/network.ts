@@ -11,7 +11,11 @@ import type { World } from './world.js';
 export interface Listener {
   readonly process: SimProcess;
   /** Takes the server's end of a connection, and returns the handshake response or the refusal. */
-  accept(socket: SimSocket, token: string | undefined): Parameters<DialEvents['onOpen']>[1] | MendlogError;
+  accept(
+    socket: SimSocket,
+    token: string | undefined,
+    respond: (handshake: Parameters<DialEvents['onOpen']>[1] | MendlogError) => void,
+  ): void;
 }
 
 export interface Latency {
@@ -98,13 +102,14 @@ export class Network {
     const timeout = process.setTimeout(() => fail('timeout'), HANDSHAKE_TIMEOUT_MS);
     near.transmit(() => {
       if (this.listeners.get(host) !== listener) return far.terminate();
-      const handshake = listener.accept(far, token);
-      far.transmit(() => {
-        process.clearTimeout(timeout);
-        if (!(handshake instanceof MendlogError)) return events.onOpen(near, handshake);
-        events.onRefused(handshake);
-        near.terminate();
-      });
+      listener.accept(far, token, (handshake) =>
+        far.transmit(() => {
+          process.clearTimeout(timeout);
+          if (!(handshake instanceof MendlogError)) return events.onOpen(near, handshake);
+          events.onRefused(handshake);
+          near.terminate();
+        }),
+      );
     });
     return near;
   }

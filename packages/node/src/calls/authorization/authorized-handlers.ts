@@ -20,7 +20,7 @@ export function authorizedHandlers<All extends GatewayHandlers>(
 ): All | GatewayHandlers {
   if (identity.grants === ALL_GRANTS) return handlers;
   const { cluster, partitions, merkle, hints, antiEntropy, tokens, processes } = handlers;
-  const allowed = authorizedRecords(identity, records);
+  const allowed = authorizedRecords(identity, records, runtime);
   return {
     merkle,
     hints,

@@ -1,11 +1,14 @@
 /** Partition handlers for a token: applies its name prefix and hides partitions that it cannot access. */
-import { seesPartition } from '@mendlog/core';
+import { cursorAfter, seesPartition } from '@mendlog/core';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import { expectPartition, forbidden, type Identity } from '../../replication/protocol/identity.js';
-import type { partitions } from '../partitions/procedures.js';
+import type { Partitions, partitions } from '../partitions/procedures.js';
 import { fullName } from './authorized-records.js';
 
 type PartitionHandlers = Handlers<typeof partitions>;
+
+/** How often one list call skips hidden names. After that, it returns a short page. */
+const SEEKS_MAX = 8;
 
 export function authorizedPartitions(identity: Identity, handlers: PartitionHandlers): PartitionHandlers {
   const { grants, prefix } = identity;
@@ -19,17 +22,26 @@ export function authorizedPartitions(identity: Identity, handlers: PartitionHand
   };
 
   return {
-    async list({ cursor = '', ...page }, caller) {
-      // Every name with the prefix sorts after the prefix itself.
-      const found = await handlers.list({ ...page, cursor: prefix + cursor }, caller);
-      const own = found.partitions
-        .filter(({ partitionId }) => partitionId.startsWith(prefix))
-        .map(withoutPrefix);
-      const { next, ...rest } = found;
+    async list({ cursor = '', limit }, caller) {
+      const visible: Partitions['partitions'] = [];
+      const unreachable = new Set<string>();
+      let next: string | undefined = cursor;
+      for (let seeks = 0; next !== undefined && visible.length < limit && seeks < SEEKS_MAX; seeks++) {
+        // Every name with the prefix sorts after the prefix itself.
+        const page = await handlers.list({ cursor: prefix + next, limit: limit - visible.length }, caller);
+        const own = page.partitions.filter(({ partitionId }) => partitionId.startsWith(prefix));
+        visible.push(
+          ...own.map(withoutPrefix).filter(({ partitionId }) => seesPartition(grants, partitionId)),
+        );
+        for (const node of page.unreachable ?? []) unreachable.add(node);
+        next = page.next?.startsWith(prefix)
+          ? cursorAfter(grants, page.next.slice(prefix.length))
+          : undefined;
+      }
       return {
-        ...rest,
-        partitions: own.filter(({ partitionId }) => seesPartition(grants, partitionId)),
-        ...(next?.startsWith(prefix) ? { next: next.slice(prefix.length) } : {}),
+        partitions: visible,
+        ...(next === undefined ? {} : { next }),
+        ...(unreachable.size > 0 ? { unreachable: [...unreachable] } : {}),
       };
     },
     async get(input, caller) {

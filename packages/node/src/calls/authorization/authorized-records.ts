@@ -9,15 +9,21 @@ import {
   type PackedGroup,
   toMendlogError,
 } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
 import { expectPartition, forbidden, type Identity } from '../../replication/protocol/identity.js';
 import type { RecordService } from '../../replication/protocol/record-service.js';
+import { whileServed } from './while-served.js';
 
 const WRITES = { append: 1, put: 2, delete: 4 } as const;
 const ALL_WRITES = 7;
 /** Maximum number of partitions with cached write permissions, per token. */
 const CACHED_PARTITIONS_MAX = 10_000;
 
-export function authorizedRecords(identity: Identity, service: RecordService): RecordService {
+export function authorizedRecords(
+  identity: Identity,
+  service: RecordService,
+  runtime: Runtime,
+): RecordService {
   const readable = (partition: string) => {
     expectPartition(identity, 'read', partition);
     return fullName(identity, partition);
@@ -46,7 +52,9 @@ export function authorizedRecords(identity: Identity, service: RecordService): R
     scan: async (partition, range, level, caller) =>
       await service.scan(readable(partition), range, level, caller),
     async *tail(query, signal) {
-      yield* service.tail({ ...query, partition: readable(query.partition) }, signal);
+      const allowed = { ...query, partition: readable(query.partition) };
+      const { expectServed = () => {} } = identity;
+      yield* whileServed({ runtime, expectServed, signal }, (ended) => service.tail(allowed, ended));
     },
     tailEnd: async (partition, after) => await service.tailEnd(readable(partition), after),
   };

@@ -1,11 +1,11 @@
 /** Handlers for token calls, on nodes and gateways. */
 
-import { type Grants, grantBeyond, grantsUnder, LIMITS, MendlogError, type TokenEntry } from '@mendlog/core';
-import type { Runtime } from '@mendlog/transport/runtime';
+import { type Grants, grantBeyond, grantsUnder, MendlogError, type TokenEntry } from '@mendlog/core';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import type { Identity } from '../../replication/protocol/identity.js';
 import { ISSUERS_MAX, PREFIX_CHARS_MAX } from '../../replication/protocol/token-schemas.js';
-import type { TokenStore } from '../../replication/tokens/token-store.js';
+import { addToken, revokeToken, type TokenChangesOptions } from '../../replication/tokens/token-changes.js';
+import type { TokenSync } from '../../replication/tokens/token-sync.js';
 import { newToken } from '../../replication/tokens/token-text.js';
 import type { TokenFacts, tokens } from './procedures.js';
 
@@ -14,10 +14,9 @@ const LIFETIME_MS = 365 * DAY_MS;
 const LIFETIME_MS_MAX = 10 * LIFETIME_MS;
 
 export function tokenHandlers(
-  runtime: Runtime,
-  store: TokenStore,
-  nowMs: () => number,
+  parts: TokenChangesOptions & { readonly tokenSync: Pick<TokenSync, 'refresh'> },
 ): Handlers<typeof tokens> {
+  const { runtime, tokens: store, tokenSync } = parts;
   /** A token sees itself and its descendants. A caller without a token sees all tokens. */
   const isOwn = (token: TokenEntry, { token: callerToken }: Identity) =>
     callerToken === undefined || token.id === callerToken.id || token.issuers.includes(callerToken.id);
@@ -38,7 +37,10 @@ export function tokenHandlers(
 
   return {
     async create({ name, prefix = '', expiresAt, ...grants }, { identity }) {
-      const createdMs = nowMs();
+      // Other processes may have taken or freed slots.
+      await tokenSync.refresh();
+      identity.expectServed?.();
+      const createdMs = store.nowMs();
       checkGrants(identity, grants, prefix);
       const lastMs = identity.token?.expiresMs ?? createdMs + LIFETIME_MS_MAX;
       const expiresMs = expiresAt ?? Math.min(lastMs, createdMs + LIFETIME_MS);
@@ -49,13 +51,6 @@ export function tokenHandlers(
           `expiresAt must not be later than ${new Date(lastMs).toISOString()}`,
         );
       const issuers = issuersOf(identity);
-      const [first] = issuers;
-      const siblings = store.tokens.filter((other) => first !== undefined && other.issuers[0] === first);
-      if (siblings.length >= LIMITS.tokensOfOneMax)
-        throw new MendlogError(
-          'OVERLOADED',
-          `token limit reached: ${siblings.length} tokens descend from the same token, and each counts until a day after it expires`,
-        );
       const { text, ...generated } = newToken(runtime);
       const token = {
         ...generated,
@@ -67,20 +62,24 @@ export function tokenHandlers(
         expiresMs,
         revoked: false,
       };
-      await store.add(token);
-      return { ...describe(token), token: text };
+      await addToken(parts, token);
+      return { ...describe(token), state: 'valid', token: text };
     },
 
-    list: (_, { identity }) => ({
-      tokens: store.tokens.filter((token) => isOwn(token, identity)).map(describe),
-    }),
+    async list(_, { identity }) {
+      await tokenSync.refresh();
+      return { tokens: store.listed.filter((token) => isOwn(token, identity)).map(describe) };
+    },
 
     async revoke({ id }, { identity }) {
-      const token = store.find(id);
+      const isCurrent = store.entryOf(id) !== undefined || (await tokenSync.refresh());
+      const token = store.entryOf(id);
+      if (token === undefined && !isCurrent)
+        throw new MendlogError('UNAVAILABLE', `too few nodes are up to look up the token ${id}`);
       if (token === undefined || !isOwn(token, identity))
         throw new MendlogError('NOT_FOUND', `unknown token ${id}`);
-      await store.revoke(token);
-      return describe(store.find(id) ?? token);
+      const unconfirmed = await revokeToken(parts, token);
+      return { ...describe(token), ...(unconfirmed.length > 0 ? { unconfirmed } : {}) };
     },
   };
 }

@@ -1,7 +1,7 @@
 /** Calls that create, list and revoke access tokens. */
 
 import { z } from 'zod';
-import { NoInput } from '../../replication/protocol/schemas.js';
+import { NodeId, NoInput } from '../../replication/protocol/schemas.js';
 import { grantShape, NamePrefix, TokenId, TokenName } from '../../replication/protocol/token-schemas.js';
 import { mutation, query } from '../json-call.js';
 import { Time } from '../time-input.js';
@@ -19,6 +19,11 @@ const TokenFacts = z.object({
   state: z.enum(['valid', 'expired', 'revoked']),
 });
 export type TokenFacts = z.infer<typeof TokenFacts>;
+
+const Revocation = TokenFacts.extend({
+  /** The nodes that have not confirmed the revocation, and may still accept the token. Absent if all have. */
+  unconfirmed: z.array(NodeId).optional(),
+});
 
 const NewToken = z.strictObject({
   name: TokenName.meta({ examples: ['orders service'] }),
@@ -54,7 +59,7 @@ export const tokens = {
     summary: 'Revoke a token and all tokens issued from it',
     needs: 'token',
     input: z.strictObject({ id: TokenId }),
-    output: TokenFacts,
+    output: Revocation,
     errors: ['NOT_FOUND', 'WRITE_TIMEOUT', 'DISK_FULL', 'DISK_FAILED'],
   }),
 };

@@ -14,7 +14,8 @@ import { type PeerCalls, Peers } from '../membership/peer-liveness.js';
 import { Placement } from '../membership/placement.js';
 import { HistoryChecks } from '../recovery/history-checks.js';
 import { ReplicaRecovery } from '../recovery/replica-recovery.js';
-import { TokenStore } from '../tokens/token-store.js';
+import { TokenStore, tokenDiskOf } from '../tokens/token-store.js';
+import { TokenSync } from '../tokens/token-sync.js';
 import type { ReplicationContext } from './config.js';
 
 export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
@@ -27,6 +28,7 @@ export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
   readonly catalogSync: CatalogSync;
   readonly clocks: Clocks;
   readonly tokens: TokenStore;
+  readonly tokenSync: TokenSync;
   readonly historyChecks: HistoryChecks | undefined;
   readonly recovery: ReplicaRecovery;
   readonly layoutRecorder: LayoutRecorder;
@@ -43,7 +45,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
   const { runtime, self, layout, store, notes, lineage } = context;
   // These reads can throw, so they come before anything is started.
   const sureMs = notes.sureMs() ?? newestRecordMs(store);
-  const storedTokens = notes.tokens?.() ?? [];
+  const tokenDisk = tokenDiskOf(notes);
 
   const incarnation = originFromBits(runtime.randomBytes(8).readBigUInt64BE());
   const load = new ForegroundLoad();
@@ -74,20 +76,28 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
       ...shared,
       lineage,
       isUnused: () => catalog.size === 0 && load.isIdle(),
-      onRenewed: () => recovery.restart(),
+      onRenewed() {
+        recovery.restart();
+        tokenSync.restart();
+      },
     });
   const admission = new Admission({ ...shared, process: incarnation });
   const clocks = new Clocks({ ...shared, sureMs, keep: (timeMs) => notes.putSureMs(timeMs) });
   const catalogSync = new CatalogSync(shared);
-  const tokens = new TokenStore({
-    ...shared,
-    nowMs: () => clocks.stampMs(),
-    kept: { tokens: storedTokens, keep: (all) => notes.putTokens?.(all) },
-  });
+  const tokens = new TokenStore({ clocks, disk: tokenDisk });
+  const tokenSync: TokenSync = new TokenSync({ ...shared, tokens });
+  if (lineage?.backupMs !== undefined && tokenDisk.tokens.some(({ revoked }) => !revoked))
+    context.log.warn(
+      'tokens were restored from a backup; later revocations are lost unless another node has them',
+      {
+        backupAt: new Date(lineage.backupMs).toISOString(),
+      },
+    );
   const recovery: ReplicaRecovery = new ReplicaRecovery({
     ...shared,
     fetchCatalog: (nodeId) => catalogSync.fetch(nodeId),
     inheritCatalog: (nodeId) => catalogSync.inherit(nodeId),
+    inheritTokens: (nodeId) => tokenSync.inherit(nodeId),
     cluster: historyChecks?.cluster,
     isPlacedHere: (partition, counted) => catalog.isPlacedHere(partition, counted),
   });
@@ -104,6 +114,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     catalogSync,
     clocks,
     tokens,
+    tokenSync,
     historyChecks,
     recovery,
     layoutRecorder,

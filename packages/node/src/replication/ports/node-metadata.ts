@@ -10,8 +10,10 @@ export interface NodeNotes {
   putSureMs(sureMs: number): Promise<void>;
   /** The cluster's access tokens. A node that does not persist them fetches them from its peers. */
   tokens?(): readonly TokenEntry[];
+  /** Whether tokens were lost, for example to corruption, and have since been put only with `isPartial`. */
+  areTokensPartial?(): boolean;
   /** Returns when the tokens are flushed. */
-  putTokens?(tokens: readonly TokenEntry[]): void;
+  putTokens?(tokens: readonly TokenEntry[], isPartial?: boolean): void;
 }
 
 /** For a node that persists no metadata. */

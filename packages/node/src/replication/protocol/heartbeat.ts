@@ -44,6 +44,8 @@ export interface Heartbeat extends HandshakeResponse, HistoryFields {
   readonly clock?: ClockReport;
   /** The digest of the responder's access tokens. */
   readonly tokens?: string;
+  /** The responder holds every token change that it has acknowledged. If present, it sends tokens in pages. */
+  readonly hasAllTokens?: boolean;
   /** As in HeartbeatRequest. */
   readonly process?: string;
   readonly layout?: ClusterLayout;

@@ -20,6 +20,8 @@ export interface Identity {
   readonly prefix: string;
   /** Absent if the caller presented no token. */
   readonly token?: TokenEntry | undefined;
+  /** Throws UNAUTHORIZED once the token has ended, and UNAVAILABLE while this process has no token lease. */
+  readonly expectServed?: (() => void) | undefined;
   /** A cache of the caller's write permissions, by partition. */
   readonly writes: Map<string, number>;
 }

@@ -43,7 +43,7 @@ import {
   ReplicationFactor,
   VersionShape,
 } from './schemas.js';
-import { TokenEntryShape } from './token-schemas.js';
+import { TokenEntryShape, TokenId } from './token-schemas.js';
 
 const PartitionOnly = z.object({ partition: PartitionId });
 const Partitions = z.object({ partitions: z.array(PartitionId).max(LIMITS.batchGroupsMax) });
@@ -280,7 +280,18 @@ export const peer = {
       seal: Counter.optional(),
     }),
   ).returns<CatalogResponse>(),
-  /** All access tokens that the node knows. An earlier release has none. */
+  /** The node's token ids and revocations (`TokenSet.summary`), omitted if its digest equals `unless`. */
+  tokenSummary: query(z.object({ unless: z.string().max(100).optional() })).returns<{
+    readonly digest: string;
+    readonly summary?: string | undefined;
+    readonly isComplete: boolean;
+  }>(),
+  /** The known tokens among the first `count` of these ids: as many as fit in a page. */
+  tokenPage: query(z.object({ ids: z.array(TokenId).max(LIMITS.tokensMax) })).returns<{
+    readonly tokens: readonly TokenEntry[];
+    readonly count: number;
+  }>(),
+  /** All access tokens in one response, for earlier releases. */
   tokens: query(NoInput).returns<{ readonly tokens: readonly TokenEntry[] }>(),
   /** Responds when the tokens are flushed. */
   learnTokens: mutation(z.object({ tokens: z.array(TokenEntryShape).max(LIMITS.tokensMax) })).returns<void>(),

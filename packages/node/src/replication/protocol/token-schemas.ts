@@ -48,4 +48,5 @@ export const TokenEntryShape: z.ZodType<TokenEntry> = z.object({
   createdMs: z.number(),
   expiresMs: z.number(),
   revoked: z.boolean(),
+  revokedMs: z.number().optional(),
 });

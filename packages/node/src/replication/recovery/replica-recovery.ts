@@ -36,6 +36,8 @@ export interface ReplicaRecoveryOptions {
   readonly fetchCatalog: (nodeId: string) => Promise<void>;
   /** Copies a peer's promises and accepted entries. */
   readonly inheritCatalog: (nodeId: string) => Promise<void>;
+  /** Stores a peer's tokens and revocations. */
+  readonly inheritTokens: (nodeId: string) => Promise<void>;
   readonly cluster: Pick<ClusterGuard, 'hasJoined' | 'inSync'> | undefined;
   /** Whether the partition is placed here, and its replica count matches the one that a caller assumes. */
   readonly isPlacedHere: (partition: string, counted?: number) => boolean;
@@ -248,10 +250,11 @@ export class ReplicaRecovery {
   }
 
   async #persistMarker(state: RecoveryState, marker: VoteNote, occasion: MarkerReason): Promise<void> {
-    const { store, peers, cluster, inheritCatalog } = this.#options;
+    const { store, peers, cluster, inheritCatalog, inheritTokens } = this.#options;
     try {
+      const others = peers.nodeIds.filter((nodeId) => nodeId !== peers.self);
       if (occasion === 'recovered')
-        await Promise.all(peers.nodeIds.filter((nodeId) => nodeId !== peers.self).map(inheritCatalog));
+        await Promise.all([...others.map(inheritCatalog), ...others.map(inheritTokens)]);
       if (marker.storeId !== store.storeId) return;
       if (occasion !== 'peer changed') cluster?.inSync(marker);
       await store.putVoteNote(marker);

@@ -1,171 +1,162 @@
-/**
- * Stores and replicates access tokens. A change is sent to all nodes at once, and is acknowledged when a
- * majority has flushed it. Heartbeats carry a digest, so a node that was down fetches what it missed.
- *
- *   create, revoke --> here --> all nodes --majority--> acknowledged
- *   heartbeat with a different digest --> fetch from that node
- */
+/** The tokens that this process knows: in memory and, on a node, on disk. */
 import { createHash } from 'node:crypto';
-import {
-  LIMITS,
-  MendlogError,
-  majorityOf,
-  type TokenEntry,
-  TokenSet,
-  type TokenState,
-  toMendlogError,
-} from '@mendlog/core';
-import type { Log } from '../../common/log.js';
-import type { Peers } from '../membership/peer-liveness.js';
+import { type TokenEntry, TokenSet, type TokenState } from '@mendlog/core';
+import type { Clocks } from '../membership/clock-skew.js';
+import type { NodeNotes } from '../ports/node-metadata.js';
 import { isSameHash, readToken } from './token-text.js';
 
 export interface TokenStoreOptions {
-  readonly peers: Peers;
-  readonly log: Log;
-  /** This process's best estimate of the cluster time. */
-  readonly nowMs: () => number;
+  readonly clocks: Pick<Clocks, 'stampMs' | 'ownTrustedMs'>;
   /** Absent on a gateway, which fetches the tokens from the nodes at each start. */
-  readonly kept?:
-    | { readonly tokens: readonly TokenEntry[]; readonly keep: (tokens: readonly TokenEntry[]) => void }
-    | undefined;
+  readonly disk?: TokenDisk | undefined;
 }
 
-const REPLICATE_TIMEOUT_MS = 2000;
+interface TokenDisk {
+  readonly tokens: readonly TokenEntry[];
+  readonly isPartial: boolean;
+  readonly put: (tokens: readonly TokenEntry[], isPartial: boolean) => void;
+}
+
+/** The size at which a page of tokens is closed, as JSON. */
+const PAGE_BYTES_TARGET = 512 * 1024;
+
+/** Reads a node's tokens. A node that cannot persist them has lost them at each start. */
+export function tokenDiskOf(notes: NodeNotes): TokenDisk {
+  const tokens = notes.tokens?.();
+  return {
+    tokens: tokens ?? [],
+    isPartial: tokens === undefined || notes.areTokensPartial?.() === true,
+    put: (all, isPartial) => notes.putTokens?.(all, isPartial),
+  };
+}
 
 export class TokenStore {
   readonly #options: TokenStoreOptions;
   readonly #tokens: TokenSet;
-  #digest = '';
+  /** Tokens whose creation is in flight. They hold a slot already. */
+  readonly #pending = new Set<TokenEntry>();
+  #digest: string | undefined;
+  #isPartial: boolean;
   /** Whether the tokens in memory are on disk: a write may have failed. */
   #isPersisted = true;
-  /** Each node's digest when its tokens were last fetched. */
-  readonly #fetched = new Map<string, string>();
-  readonly #fetching = new Map<string, Promise<void>>();
 
   constructor(options: TokenStoreOptions) {
     this.#options = options;
-    this.#tokens = new TokenSet(options.kept?.tokens);
-    this.#digest = this.#newDigest();
-    options.peers.onHeartbeat((nodeId, { tokens }) => {
-      if (tokens === undefined || tokens === this.#digest || tokens === this.#fetched.get(nodeId)) return;
-      this.#fetch(nodeId, tokens);
-    });
+    this.#tokens = new TokenSet(options.disk?.tokens);
+    this.#isPartial = options.disk?.isPartial ?? false;
   }
 
-  /** Changes whenever the tokens change. */
+  /** Changes whenever a token is added, revoked or forgotten. */
   get digest(): string {
+    this.#digest ??= createHash('sha256').update(this.summary).digest('hex').slice(0, 32);
     return this.#digest;
   }
 
-  get tokens(): TokenEntry[] {
+  get summary(): string {
+    return this.#tokens.summary;
+  }
+
+  /** The node has lost tokens, and has not fetched them again yet. */
+  get isPartial(): boolean {
+    return this.#isPartial;
+  }
+
+  /** All entries, including tombstones. */
+  get entries(): TokenEntry[] {
     return this.#tokens.tokens;
   }
 
+  get listed(): TokenEntry[] {
+    return this.#tokens.listed(this.nowMs());
+  }
+
+  /** This process's best estimate of the cluster time. */
+  nowMs(): number {
+    return this.#options.clocks.stampMs();
+  }
+
+  /** Undefined if the token, or one of its issuers, is unknown. */
   find(id: string): TokenEntry | undefined {
+    const token = this.#tokens.find(id);
+    return token?.issuers.every((issuer) => this.#tokens.find(issuer) !== undefined) ? token : undefined;
+  }
+
+  entryOf(id: string): TokenEntry | undefined {
     return this.#tokens.find(id);
   }
 
   stateOf(token: TokenEntry): TokenState {
-    return this.#tokens.stateOf(token, this.#options.nowMs());
+    return this.#tokens.stateOf(token, this.nowMs());
   }
 
   /** Finds the entry for a token string, even if it is expired or revoked. Undefined if it is unknown. */
   recognize(text: string): TokenEntry | undefined {
     const read = readToken(text);
-    const token = read && this.#tokens.find(read.id);
+    const token = read && this.find(read.id);
     return token !== undefined && isSameHash(token.hash, read?.hash ?? '') ? token : undefined;
   }
 
-  /** Rejects with UNAVAILABLE (the token was stored nowhere), OVERLOADED or WRITE_TIMEOUT. */
-  async add(token: TokenEntry): Promise<void> {
-    const { peers } = this.#options;
-    if (this.#tokens.size >= LIMITS.tokensMax)
-      throw new MendlogError(
-        'OVERLOADED',
-        `the limit of ${LIMITS.tokensMax} tokens is reached; a token is removed one day after it expires`,
-      );
-    const missing = peers.nodeIds.filter((nodeId) => !peers.isAlive(nodeId));
-    if (peers.nodeIds.length - missing.length < majorityOf(peers.nodeIds.length))
-      throw new MendlogError('UNAVAILABLE', 'too few nodes are up to store a token', {
-        details: { missing },
-      });
-    await this.#change(token);
+  limitReached(issuers: readonly string[]): string | undefined {
+    return this.#tokens.limitReached(issuers, this.nowMs(), this.#pending);
   }
 
-  /** Takes effect here at once, and elsewhere soon. Rejects with WRITE_TIMEOUT if too few nodes confirm. */
-  async revoke(token: TokenEntry): Promise<void> {
-    await this.#change({ ...token, revoked: true });
+  /** Holds a slot for a token while it is replicated. A gateway learns tokens only from the nodes. */
+  async adding(token: TokenEntry, replicate: () => Promise<unknown>): Promise<void> {
+    this.#pending.add(token);
+    await replicate().finally(() => this.#pending.delete(token));
+  }
+
+  /** The entries of as many of the ids as fit in a page, and how many ids that is: at least one. */
+  page(ids: readonly string[]): { tokens: TokenEntry[]; count: number } {
+    const tokens: TokenEntry[] = [];
+    let [count, bytes] = [0, 0];
+    for (const id of ids) {
+      if (bytes >= PAGE_BYTES_TARGET) break;
+      count++;
+      const token = this.#tokens.find(id);
+      if (token === undefined) continue;
+      tokens.push(token);
+      bytes += JSON.stringify(token).length;
+    }
+    return { tokens, count };
   }
 
   /** Merges tokens from another process, and returns when they are flushed. */
   learn(tokens: readonly TokenEntry[]): void {
-    const { kept, nowMs } = this.#options;
-    if (this.#tokens.learn(tokens, nowMs())) this.#isPersisted = false;
+    this.merge(tokens);
+    this.flush();
+  }
+
+  /** Merges tokens in memory, where they take effect at once. */
+  merge(tokens: readonly TokenEntry[]): void {
+    // Entries are removed by age, so a clock that has jumped ahead must not count.
+    const trustedMs = Math.min(this.nowMs(), this.#options.clocks.ownTrustedMs());
+    if (this.#tokens.learn(tokens, trustedMs)) this.#changed();
+  }
+
+  /** Removes the tokens that are neither revoked nor wanted. Returns whether there were any. */
+  retain(isWanted: (id: string) => boolean): boolean {
+    if (!this.#tokens.retain(isWanted)) return false;
+    this.#changed();
+    return true;
+  }
+
+  /** The tokens that were lost have been fetched again. */
+  markComplete(): void {
+    if (!this.#isPartial) return;
+    this.#isPartial = false;
+    this.#isPersisted = false;
+  }
+
+  /** Throws DISK_FULL or DISK_FAILED; the next call tries again. */
+  flush(): void {
     if (this.#isPersisted) return;
-    kept?.keep(this.#tokens.tokens);
+    this.#options.disk?.put(this.#tokens.tokens, this.#isPartial);
     this.#isPersisted = true;
-    this.#digest = this.#newDigest();
   }
 
-  /** Resolves when nothing is being fetched. */
-  async settled(): Promise<void> {
-    await Promise.all(this.#fetching.values());
+  #changed(): void {
+    this.#digest = undefined;
+    this.#isPersisted = false;
   }
-
-  async #change(token: TokenEntry): Promise<void> {
-    const { peers, kept } = this.#options;
-    this.learn([token]);
-    const others = peers.nodeIds.filter((nodeId) => nodeId !== peers.self);
-    const needed = majorityOf(peers.nodeIds.length) - (kept === undefined ? 0 : 1);
-    const writes = others.map(async (nodeId) => {
-      const { learnTokens } = peers.connectionTo(nodeId).call.peer;
-      await learnTokens.mutate({ tokens: [token] }, { timeoutMs: REPLICATE_TIMEOUT_MS });
-    });
-    if (await isReached(needed, writes)) return;
-    throw new MendlogError(
-      'WRITE_TIMEOUT',
-      `fewer than ${majorityOf(peers.nodeIds.length)} nodes have stored the token change so far; it reaches the others when they are back`,
-    );
-  }
-
-  #fetch(nodeId: string, digest: string): void {
-    if (this.#fetching.has(nodeId)) return;
-    const { peers, log } = this.#options;
-    const fetching = (async () => {
-      try {
-        const { tokens } = await peers.connectionTo(nodeId).call.peer.tokens.query(undefined);
-        this.learn(tokens);
-        this.#fetched.set(nodeId, digest);
-      } catch (thrown) {
-        log.warn('tokens could not be fetched', { peer: nodeId, error: toMendlogError(thrown).message });
-      } finally {
-        this.#fetching.delete(nodeId);
-      }
-    })();
-    this.#fetching.set(nodeId, fetching);
-  }
-
-  #newDigest(): string {
-    return createHash('sha256').update(this.#tokens.summary).digest('hex').slice(0, 32);
-  }
-}
-
-/** Resolves to true once `needed` of the promises have resolved, or to false once that is impossible. */
-async function isReached(needed: number, writes: readonly Promise<void>[]): Promise<boolean> {
-  if (needed <= 0) return true;
-  return await new Promise((resolve) => {
-    let [done, open] = [0, writes.length];
-    const ended = (succeeded: boolean) => {
-      open--;
-      if (succeeded) done++;
-      if (done >= needed) resolve(true);
-      else if (done + open < needed) resolve(false);
-    };
-    if (open < needed) resolve(false);
-    for (const one of writes)
-      one.then(
-        () => ended(true),
-        () => ended(false),
-      );
-  });
 }

@@ -24,6 +24,11 @@ export function newToken(runtime: Runtime): NewToken {
 }
 
 /** Returns undefined if the text is not a token. */
+export function tokenIdOf(text: string): string | undefined {
+  return TOKEN.exec(text)?.[1];
+}
+
+/** Like `tokenIdOf`, but also hashes the secret. */
 export function readToken(text: string): { readonly id: string; readonly hash: string } | undefined {
   const [, id, secret] = TOKEN.exec(text) ?? [];
   return id === undefined || secret === undefined ? undefined : { id, hash: hashOf(secret) };

@@ -17,6 +17,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { flushToDisk } from '../data-dir/durable-file.js';
 import { dataDirError } from '../data-dir/make-data-dir.js';
 import { STORE_FORMAT, writeMeta } from '../data-dir/meta.js';
+import { peekTokens, saveTokens } from '../data-dir/tokens-file.js';
 import { freeBytes } from '../lmdb/store-error.js';
 import { type BytesDone, describeFiles, type FileWork, pathsBelow } from './backup-files.js';
 import { type BackedUpPartition, type BackupManifest, writeManifest } from './manifest.js';
@@ -79,6 +80,7 @@ export async function backUpStore(
     refuse(
       'is a backup, which a node must not modify; restore it into another directory with mendlog restore',
     );
+    copyTokens(source.dataDir, folder);
     // Lock files hold process state, not data.
     for (const path of pathsBelow(folder)) if (path.endsWith('/lock.mdb')) rmSync(join(folder, path));
     signal?.throwIfAborted();
@@ -102,6 +104,12 @@ export async function backUpStore(
     target.undo();
     throw signal?.aborted === true ? signal.reason : failure(folder, cause);
   }
+}
+
+/** Last, so that the backup has the latest revocations. A corrupt file is left out, as a start would do. */
+function copyTokens(dataDir: string, folder: string): void {
+  const stored = peekTokens(dataDir);
+  if (stored !== undefined) saveTokens(folder, stored);
 }
 
 /** A backup inside the data directory would be lost together with the data. */

@@ -20,7 +20,7 @@ const Count = z.int().min(0);
 const Sha256 = z.string().regex(/^[0-9a-f]{64}$/);
 
 /** Allows only the paths of a backup, so that a manifest cannot point outside its directory. */
-const FilePath = z.string().regex(/^(?:meta\.json|(?:log|index\/[0-9a-f-]{36})\/data\.mdb)$/);
+const FilePath = z.string().regex(/^(?:(?:meta|tokens)\.json|(?:log|index\/[0-9a-f-]{36})\/data\.mdb)$/);
 
 const File = z.strictObject({ path: FilePath, bytes: Count, sha256: Sha256 });
 

@@ -1,0 +1,45 @@
+/** Ends a subscription when its token is revoked or expires, or the process loses its token lease. */
+import type { Runtime } from '@mendlog/transport/runtime';
+
+export interface Subscriber {
+  readonly runtime: Runtime;
+  /** Throws the error that ends the subscription. */
+  readonly expectServed: () => void;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** How often an idle subscription is checked. */
+const CHECK_MS = 100;
+
+export async function* whileServed<Item>(
+  { runtime, expectServed, signal }: Subscriber,
+  subscribe: (signal: AbortSignal) => AsyncIterable<Item>,
+): AsyncGenerator<Item, void, undefined> {
+  const ended = new AbortController();
+  let refusal: unknown;
+  const check = (): void => {
+    try {
+      expectServed();
+    } catch (thrown) {
+      refusal ??= thrown;
+      ended.abort();
+    }
+  };
+  const cancel = (): void => ended.abort(signal?.reason);
+  if (signal?.aborted === true) cancel();
+  signal?.addEventListener('abort', cancel);
+  const timer = runtime.setInterval(check, CHECK_MS).unref();
+  try {
+    for await (const item of subscribe(ended.signal)) {
+      check();
+      if (refusal !== undefined) break;
+      yield item;
+    }
+  } catch (thrown) {
+    throw refusal ?? thrown;
+  } finally {
+    runtime.clearInterval(timer);
+    signal?.removeEventListener('abort', cancel);
+  }
+  if (refusal !== undefined) throw refusal;
+}

@@ -96,6 +96,7 @@ const longTests = [
   'packages/node/test/store-shares.test.ts',
   'packages/node/test/tail.test.ts',
   'packages/node/test/tls-psk.test.ts',
+  'packages/node/test/token-sync.test.ts',
   'packages/node/test/tombstone-purger.test.ts',
   'packages/sim/test/mutations.test.ts',
   'packages/sim/test/sweeps.test.ts',

@@ -14,7 +14,7 @@ export {
   seesPartition,
 } from './access/grants.js';
 export { type TokenSource, tokensSyncedMs } from './access/token-quorum.js';
-export { readTokenSummary, type TokenEntry, TokenSet, type TokenState } from './access/token-set.js';
+export { type TokenEntry, TokenSet, type TokenState, type TokenStatus } from './access/token-set.js';
 export {
   Exchange,
   type ExchangedPartition,
@@ -364,6 +364,7 @@ export {
   frameVersion,
   type LogRecord,
   readFrame,
+  unstampDraft,
   writeDraftFloor,
   writeFrame,
 } from './record.js';

@@ -85,7 +85,7 @@ export async function startNode<Server extends NodeServer>(
     throw cause;
   });
 
-  const { records, tokens, tokenSync } = replica;
+  const { records, tokens, tokenSync, appendKeys } = replica;
   const totals = (): NodeTotals => ({
     ...replica.ledger.totals(),
     withoutVote: replica.recovery.withoutVote(),
@@ -101,18 +101,19 @@ export async function startNode<Server extends NodeServer>(
   const gate = new AdmissionControl({ isBusy: replica.load.isBusy });
   const { token, psk } = connectionKey(kernel, secret);
   let transition: Readiness | undefined = 'starting';
+  const access = new Access({
+    mode,
+    tokens,
+    tokenSync,
+    tokenLeaseMs: options.tokenLeaseMs,
+    secret,
+    peerToken: token,
+  });
   const server = ports.createServer({
-    readiness: () => transition ?? readinessOf(replica.peers),
+    readiness: () => transition ?? readinessOf(replica.peers, access),
     answers: handlers,
-    answersFor: (identity) => authorizedHandlers(identity, { runtime, handlers, records }),
-    access: new Access({
-      mode,
-      tokens,
-      tokenSync,
-      tokenLeaseMs: options.tokenLeaseMs,
-      secret,
-      peerToken: token,
-    }),
+    answersFor: (identity) => authorizedHandlers(identity, { runtime, handlers, records, appendKeys }),
+    access,
     limits: options.limits,
     certificates: options.tls,
     gate,
@@ -140,6 +141,7 @@ export async function startNode<Server extends NodeServer>(
     const url = await server.listen(listen);
     if (nodes.get(options.id) === '') nodes.set(options.id, url);
     await joinCluster(replica);
+    if (mode === 'tokens' && !tokenSync.hasSynced) await tokenSync.refresh();
     transition = undefined;
     log.info('node listens', { node: options.id, url });
     if (isOpen)

@@ -176,7 +176,9 @@ function recordsScenario(
       reconciliation: { intervalMs: isHintsAlone ? 0 : random.of([3000, 60_000]) },
       tombstones: { purgeIntervalMs },
       scrub: faultKinds.includes('corrupt records') ? { pauseMs: 3000 } : { bytesPerSecondMax: 0 },
-      access: random.chance(0.2) ? 'tokens' : 'open',
+      ...(random.chance(0.2)
+        ? { access: 'tokens', tokenLeaseMs: random.of([0, 500, 1000]) }
+        : { access: 'open' }),
     },
     limits: isTight
       ? {

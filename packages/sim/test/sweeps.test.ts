@@ -10,7 +10,7 @@ const COMMON_FAULTS = FAULT_KINDS.filter((kind) => !RARE_FAULTS.includes(kind));
 const of = (outcome: string) => ['append', 'put', 'delete', 'get'].map((op) => `${op} ${outcome}`);
 
 describe('simulator', { timeout: 1_200_000 }, () => {
-  test('simulator: records, tails and tokens under all faults (SPEC I1 I2 I3 I4 I5 I6 I8 I9 I10 I13 I14 I15 I16 I17)', async () => {
+  test('simulator: records, tails and tokens under all faults (SPEC I1 I2 I3 I4 I5 I6 I8 I9 I10 I13 I14 I15 I16 I17 I18)', async () => {
     const perRun = await runSeeds('records', 200);
     expect(perRun(...of('ok'))).toBeGreaterThan(200);
     expect(perRun(...of('ok')) / perRun(...of('ok'), ...of('fail'), ...of('unknown'))).toBeGreaterThan(0.6);

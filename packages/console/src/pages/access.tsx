@@ -12,6 +12,7 @@ const DAY_MS = 24 * 3600 * 1000;
 export function AccessPage() {
   const tokens = useLive(() => api().tokens.list.query(), 5000);
   const [isCreating, setIsCreating] = useState(false);
+  const [unconfirmed, setUnconfirmed] = useState<readonly string[]>([]);
   const all = tokens.value?.tokens ?? [];
   return (
     <Card
@@ -23,6 +24,12 @@ export function AccessPage() {
       }
     >
       <FailureNote failure={tokens.value === undefined ? tokens.failure : undefined} />
+      {unconfirmed.length > 0 && (
+        <p class="note severe" role="alert">
+          Not confirmed by {unconfirmed.join(', ')}. A node that is cut off may still accept the revoked
+          token.
+        </p>
+      )}
       {tokens.value && all.length === 0 && (
         <p>No tokens yet. Give each service its own, with only the permissions it needs.</p>
       )}
@@ -57,7 +64,8 @@ export function AccessPage() {
                         label={`Revoke ${token.name}`}
                         kind="danger"
                         run={async () => {
-                          await api().tokens.revoke.mutate({ id: token.id });
+                          const revoked = await api().tokens.revoke.mutate({ id: token.id });
+                          setUnconfirmed(revoked.unconfirmed ?? []);
                           tokens.refresh();
                         }}
                       />

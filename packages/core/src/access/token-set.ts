@@ -28,6 +28,9 @@ export interface TokenEntry {
   readonly revokedMs?: number | undefined;
 }
 
+/** A token without its large fields. */
+export type TokenStatus = Pick<TokenEntry, 'id' | 'revoked' | 'revokedMs'>;
+
 export type TokenState = 'valid' | 'expired' | 'revoked';
 
 const KEPT_MS = 24 * 3600 * 1000;
@@ -160,11 +163,6 @@ export class TokenSet {
   #firstRevocationMs(ids: readonly string[]): number {
     return Math.min(...ids.map((id) => this.#tokens.get(id)?.revokedMs ?? Number.POSITIVE_INFINITY));
   }
-}
-
-/** Parses `TokenSet.summary`: whether each token is revoked, by id. */
-export function readTokenSummary(summary: string): Map<string, boolean> {
-  return new Map([...summary.matchAll(/(\w+)([+-])/g)].map(([, id = '', sign]) => [id, sign === '-']));
 }
 
 function isTombstone({ revoked, grants }: TokenEntry): boolean {

@@ -12,6 +12,7 @@ import type { PackedGroup } from '../protocol/packed.js';
 import { draftFloor } from '../record.js';
 import type { AssignedHeads } from './assigned-heads.js';
 import { type Caller, NO_DEADLINE, requestAbandoned } from './caller.js';
+import { FloorBudget } from './floor-budget.js';
 import { type PendingWrite, refuseWrite } from './group-commit.js';
 import { refusedWrite, type WriteOptions, type WriteOutcome } from './write.js';
 import type { WritePorts } from './write-ports.js';
@@ -43,6 +44,7 @@ export class WriteQueue {
     waitMsMax: LIMITS.queueWaitMsMax,
     refusal: tooMany('writes'),
   });
+  readonly #floorBudget = new FloorBudget();
   #isClosed = false;
 
   constructor(ports: WritePorts, heads: AssignedHeads) {
@@ -151,7 +153,7 @@ export class WriteQueue {
   /** Rejects a write that cannot succeed before it is queued. */
   #admit(
     { group, view, aliveOf }: SubmittedGroup,
-    { levelOf, order = 'real-time', caller = NO_DEADLINE }: WriteRequest,
+    { levelOf, order = 'real-time', caller = NO_DEADLINE, byToken = false }: WriteRequest,
     respond: (outcome: WriteOutcome) => void,
   ): PendingWrite {
     if (this.#isClosed) throw new MendlogError('CLOSED', 'the node is closing');
@@ -161,9 +163,9 @@ export class WriteQueue {
     const needed = acknowledgementsNeeded(level, replicas.length);
     const isCarried = level === 'ANY' && !replicas.includes(this.#ports.self);
     if (aliveOf(replicas) + (isCarried ? 1 : 0) < needed) throw tooFewReplicas(this.#ports, replicas, needed);
-    this.#raiseTo(group, view);
     // Below a majority of acknowledgements there is no real-time order to keep.
     const inRealTime = order === 'real-time' && level !== 'ANY' && needed >= majorityOf(replicas.length);
+    this.#raiseTo(group, view, { byToken, inRealTime });
     const pending: PendingWrite = {
       group,
       caller,
@@ -186,15 +188,25 @@ export class WriteQueue {
   }
 
   /** Raises the head to the counter the client has seen, so that the write is ordered after it. */
-  #raiseTo({ partition, bytes }: PackedGroup, view: DataView): void {
+  #raiseTo(
+    { partition, bytes }: PackedGroup,
+    view: DataView,
+    { byToken, inRealTime }: { readonly byToken: boolean; readonly inRealTime: boolean },
+  ): void {
     const floor = draftFloor(view, bytes.byteOffset);
     if (floor === 0) return;
+    const head = this.#heads.head(partition);
+    if (floor <= head) return;
     // Any client can claim a counter, and counters never decrease, so the jump is limited.
-    if (floor > this.#heads.head(partition) + LIMITS.floorJumpMax) {
-      const why = `counter ${floor} is too far ahead of ${this.#heads.head(partition)}: nothing was written`;
-      throw new MendlogError('CLOCK_JUMP', why);
+    if (floor <= head + LIMITS.floorJumpMax) {
+      if (!byToken || this.#floorBudget.spend(partition, floor - head, this.#ports.elapsedMs())) {
+        this.#heads.raise(partition, floor);
+        return;
+      }
+      // If the claim is true, this coordinator is far behind, and learns the counter from a majority.
+      if (inRealTime) return;
     }
-    this.#heads.raise(partition, floor);
+    throw new MendlogError('CLOCK_JUMP', `counter ${floor} is too far ahead of ${head}: nothing was written`);
   }
 }
 

@@ -17,6 +17,8 @@ export interface WriteOptions {
   /** Defaults to the partition's level, or else the coordinator's. */
   readonly level?: WriteLevel | undefined;
   readonly order?: WriteOrder | undefined;
+  /** The writer has a token rather than the cluster secret, so its floors are limited (floor-budget.ts). */
+  readonly byToken?: boolean | undefined;
 }
 
 /** The outcome of one group. Its records have consecutive counters starting at `firstCounter`. */

@@ -16,7 +16,7 @@ import { JsonSocketCalls } from './json-socket-calls.js';
 import { endWith } from './malformed-request.js';
 
 export interface JsonSocketsOptions {
-  readonly createContext: (options: CreateWSSContextFnOptions) => CallContext;
+  readonly createContext: (options: CreateWSSContextFnOptions) => CallContext | Promise<CallContext>;
   readonly faults: ConnectionFaults;
   /** The number of client connections on the binary endpoint. */
   readonly otherClients: () => number;
@@ -42,8 +42,8 @@ export class JsonSockets {
     applyWSSHandler({
       wss: this.#server,
       router,
-      createContext: (given) => {
-        const context = options.createContext(given);
+      createContext: async (given) => {
+        const context = await options.createContext(given);
         return { ...context, gate: this.#callsOf(given.res).through(context.gate) };
       },
     });

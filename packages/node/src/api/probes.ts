@@ -4,15 +4,25 @@
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { majorityOf } from '@mendlog/core';
+import type { Access } from '../access/authentication.js';
 import type { Peers } from '../replication/membership/peer-liveness.js';
 
-export type Readiness = 'ready' | 'starting' | 'no majority of nodes is reachable' | 'shutting down';
+export type Readiness =
+  | 'ready'
+  | 'starting'
+  | 'no majority of nodes is reachable'
+  | 'tokens are not synced'
+  | 'shutting down';
 
 /** The readiness of a process that has started and is not shutting down. */
-export function readinessOf(peers: Pick<Peers, 'nodeIds' | 'isAlive'>): Readiness {
+export function readinessOf(
+  peers: Pick<Peers, 'nodeIds' | 'isAlive'>,
+  access: Pick<Access, 'mode' | 'servesTokens'>,
+): Readiness {
   const { nodeIds } = peers;
   const alive = nodeIds.filter((nodeId) => peers.isAlive(nodeId)).length;
-  return alive >= majorityOf(nodeIds.length) ? 'ready' : 'no majority of nodes is reachable';
+  if (alive < majorityOf(nodeIds.length)) return 'no majority of nodes is reachable';
+  return access.mode === 'open' || access.servesTokens ? 'ready' : 'tokens are not synced';
 }
 
 const PROBE = /^\/(livez|readyz)(?:\?|$)/;

@@ -16,7 +16,12 @@ export function gatewayRecords(nodes: Nodes, placement: Placement): RecordServic
       routeWrites(groups, {
         coordinatorOf,
         async send(nodeId, part) {
-          const input = { packed: encodePacked(part), consistency: options.level, order: options.order };
+          const input = {
+            packed: encodePacked(part),
+            consistency: options.level,
+            order: options.order,
+            byToken: options.byToken,
+          };
           const { write } = nodes.callTo(nodeId).batches;
           return unpackOutcomes(await write.mutate(input, forwardedFor(caller)));
         },

@@ -34,6 +34,7 @@ import { checkPeers } from '../common/peer-list.js';
 import { Clocks } from '../replication/membership/clock-skew.js';
 import { Peers } from '../replication/membership/peer-liveness.js';
 import { Placement } from '../replication/membership/placement.js';
+import { AppendKeyBinding } from '../replication/tokens/append-key-binding.js';
 import { TokenStore } from '../replication/tokens/token-store.js';
 import { TokenSync } from '../replication/tokens/token-sync.js';
 import { chooseGatewaySecret } from '../startup/choose-secret.js';
@@ -81,7 +82,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   const addresses = options.listen.map(parseListen);
   const [secrets] = addresses.map(({ host }) => clusterSecrets(options.secret, host));
   if (secrets === undefined) throw new TypeError('listen is empty: give at least one host:port');
-  const access = accessMode(options.access, options.secret);
+  const mode = accessMode(options.access, options.secret);
   const tokenLeaseMs = checkTokenLease(options.tokenLeaseMs);
   const kernel = loadKernel();
   const log = logOf(options.log);
@@ -104,6 +105,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   const records = gatewayRecords(clusterNodes, placement);
   const tokens = new TokenStore({ clocks });
   const tokenSync = new TokenSync({ runtime, peers, tokens, log });
+  const appendKeys = new AppendKeyBinding({ runtime, peers, kernel, secret });
   const handlers = {
     records: recordHandlers(runtime, records),
     batches: batchHandlers(records),
@@ -116,11 +118,12 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     processes: processHandlers(options.supervisor),
   };
   let closing: Promise<void> | undefined;
+  const access = new Access({ mode, tokens, tokenSync, tokenLeaseMs, secret, peerToken: token });
   const server = createApiServer({
-    readiness: () => (closing === undefined ? readinessOf(peers) : 'shutting down'),
+    readiness: () => (closing === undefined ? readinessOf(peers, access) : 'shutting down'),
     answers: handlers,
-    answersFor: (identity) => authorizedHandlers(identity, { runtime, handlers, records }),
-    access: new Access({ mode: access, tokens, tokenSync, tokenLeaseMs, secret, peerToken: token }),
+    answersFor: (identity) => authorizedHandlers(identity, { runtime, handlers, records, appendKeys }),
+    access,
     limits: options.limits,
     certificates: options.tls,
     // The nodes apply their own admission control to forwarded calls.

@@ -53,7 +53,18 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
     catalog,
     changes,
   } = options;
-  const { coordinator, trees, merkle, antiEntropy, recovery, tokens, tokenSync, totals, history } = options;
+  const {
+    coordinator,
+    trees,
+    merkle,
+    antiEntropy,
+    recovery,
+    tokens,
+    tokenSync,
+    appendKeys,
+    totals,
+    history,
+  } = options;
   const { purges, integrity, hints, fingerprints, historyChecks } = options;
   const acknowledged = (result: ApplyResult): Acknowledgement => ({
     ...result,
@@ -76,6 +87,7 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
         clock: clocks.note,
         tokens: tokens.digest,
         hasAllTokens: tokenSync.isComplete,
+        unboundKeysMs: appendKeys.unboundKeysMs,
         process,
         layout,
         exchanges: true,
@@ -90,8 +102,10 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
     history,
 
     heads: ({ partitions }) => ({ heads: coordinator.reportHeads(partitions) }),
-    write: async ({ packed, consistency, order }, caller) =>
-      packOutcomes(await coordinator.write(decodePacked(packed), { level: consistency, order }, caller)),
+    write: async ({ packed, consistency, order, byToken }, caller) =>
+      packOutcomes(
+        await coordinator.write(decodePacked(packed), { level: consistency, order, byToken }, caller),
+      ),
     keys({ packed, withRecords, replicas }) {
       const isInSyncOn = (partition: string, group: number) =>
         recovery.isInSyncHere(partition, replicas?.[group]);

@@ -2,6 +2,8 @@
 import type { Client, ClientOptions } from '@mendlog/client';
 import { createClientOn } from '@mendlog/client/internal';
 import { preferenceList } from '@mendlog/core';
+import type { NodeCalls } from '@mendlog/node';
+import { Connection } from '@mendlog/transport/connection';
 import type { Scenario } from '../scenario.js';
 import { Network } from '../world/network.js';
 import { SimProcess } from '../world/process.js';
@@ -60,6 +62,12 @@ export class Cluster {
 
   othersThan(machine: Machine): Machine[] {
     return this.machines.filter((other) => other !== machine);
+  }
+
+  /** A connection to one node, from a host that no fault cuts off. */
+  connectTo({ id }: Machine, token: string): Connection<NodeCalls> {
+    const ports = this.network.portsOf(new SimProcess(this.world, `probe of ${id}`));
+    return new Connection({ url: this.#urls[id] ?? '', token }, ports);
   }
 
   /** A client in a process of its own. Without a token it has the cluster secret. */

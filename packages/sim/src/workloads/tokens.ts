@@ -1,10 +1,15 @@
 /**
  * Creates and revokes tokens. I15: a change succeeds only when a majority has it on disk. After healing, all nodes have
  * it, a revoked token is refused, even on a connection that was open before, and any other token works.
+ *
+ * I18, checked by calling each node with each token during the faults: a new token is never UNAUTHORIZED. A revoked one
+ * is not served by a node that confirmed the revocation, that started after it, or whose lease has passed since.
  */
 import type { Client } from '@mendlog/client';
 import { majorityOf, toMendlogError } from '@mendlog/core';
 import type { Disk } from '../cluster/disk.js';
+import type { Machine } from '../cluster/machine.js';
+import type { SimProcess } from '../world/process.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
 interface Holder {
@@ -12,18 +17,29 @@ interface Holder {
   readonly client: Client;
   /** Undefined while a revocation has an unknown outcome. */
   isRevoked: boolean | undefined;
+  revocation?: Revocation;
+}
+
+interface Revocation {
+  readonly acknowledgedMs: number;
+  /** The processes that were running on the nodes that had not confirmed it. */
+  readonly unconfirmed: ReadonlySet<SimProcess | undefined>;
 }
 
 const HOLDERS_MAX = 2;
+const PROBE_MS_MAX = 300;
 
 export class TokensWorkload implements Workload {
   readonly #context: WorkloadContext;
   readonly #operator: Client;
   readonly #holders: Holder[] = [];
+  /** When the faults end. */
+  readonly #endMs: number;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
     this.#operator = context.cluster.connect('admin');
+    this.#endMs = context.cluster.world.scheduler.nowMs + context.cluster.scenario.durationMs;
   }
 
   async step(): Promise<void> {
@@ -33,9 +49,15 @@ export class TokensWorkload implements Workload {
     const holder = this.#holders.find(({ isRevoked }) => isRevoked !== true);
     if (holder !== undefined && random.chance(0.6)) {
       holder.isRevoked = undefined;
-      if ((await recorder.attempt('change', () => this.#operator.revokeToken(holder.id))).outcome !== 'ok')
-        return;
+      const { result } = await recorder.attempt('change', () => this.#operator.revokeToken(holder.id));
+      if (result === undefined) return;
       holder.isRevoked = true;
+      const unconfirmed = cluster.machines.filter(({ id }) => result.unconfirmed?.includes(id));
+      holder.revocation = {
+        acknowledgedMs: scheduler.nowMs,
+        unconfirmed: new Set(unconfirmed.map(({ process }) => process)),
+      };
+      if (unconfirmed.length > 0) cluster.world.count('revocation unconfirmed');
       cluster.world.count('token revoked');
       this.#expectMajority(holder);
     } else if (this.#holders.length < HOLDERS_MAX) {
@@ -50,6 +72,7 @@ export class TokensWorkload implements Workload {
       };
       this.#holders.push(created);
       this.#expectMajority(created);
+      for (const machine of cluster.machines) void this.#probe(machine, created, result.token);
     }
   }
 
@@ -73,6 +96,36 @@ export class TokensWorkload implements Workload {
     await Promise.all(
       [this.#operator, ...this.#holders.map(({ client }) => client)].map((client) => client.close()),
     );
+  }
+
+  async #probe(machine: Machine, holder: Holder, token: string): Promise<void> {
+    const { cluster } = this.#context;
+    const { world, scenario } = cluster;
+    const { scheduler, random } = world;
+    const leaseMs = scenario.node.tokenLeaseMs || Number.POSITIVE_INFINITY;
+    const connection = cluster.connectTo(machine, token);
+    const violated = (what: string) => world.violated('I18', `${machine.id} ${what}`, holder.id);
+    while (scheduler.nowMs < this.#endMs) {
+      await scheduler.sleep(random.below(PROBE_MS_MAX));
+      const { revocation } = holder;
+      const { process } = machine;
+      const sinceMs = scheduler.nowMs - (revocation?.acknowledgedMs ?? 0);
+      const code = await connection.call.partitions.list.query({}).then(
+        () => 'ok',
+        (thrown: unknown) => toMendlogError(thrown).code,
+      );
+      if (code === 'UNAVAILABLE') world.count('token lease lapsed');
+      if (code === 'UNAUTHORIZED' && holder.isRevoked === false)
+        violated(`refuses the valid token ${holder.id}`);
+      if (code !== 'ok' || revocation === undefined) continue;
+      if (!revocation.unconfirmed.has(process))
+        violated(
+          `serves the token ${holder.id}, although it has confirmed its revocation or started after it`,
+        );
+      else if (sinceMs > leaseMs)
+        violated(`serves the token ${holder.id} ${sinceMs} ms after its revocation`);
+    }
+    connection.close();
   }
 
   #expectMajority(holder: Holder): void {

@@ -1,26 +1,21 @@
 /** Restricts the handlers to a token's grants. Cluster-level permissions are checked earlier, by admit(). */
 
 import { ALL_GRANTS, allowsCluster } from '@mendlog/core';
-import type { Runtime } from '@mendlog/transport/runtime';
 import type { Identity } from '../../replication/protocol/identity.js';
-import type { RecordService } from '../../replication/protocol/record-service.js';
 import { batchHandlers } from '../batches/handlers.js';
 import type { GatewayHandlers } from '../handler-table.js';
 import { recordHandlers } from '../records/handlers.js';
 import { authorizedPartitions } from './authorized-partitions.js';
-import { authorizedRecords } from './authorized-records.js';
+import { authorizedRecords, type RecordParts } from './authorized-records.js';
 
 export function authorizedHandlers<All extends GatewayHandlers>(
   identity: Identity,
-  {
-    runtime,
-    handlers,
-    records,
-  }: { readonly runtime: Runtime; readonly handlers: All; readonly records: RecordService },
+  parts: RecordParts & { readonly handlers: All },
 ): All | GatewayHandlers {
+  const { runtime, handlers } = parts;
   if (identity.grants === ALL_GRANTS) return handlers;
   const { cluster, partitions, merkle, hints, antiEntropy, tokens, processes } = handlers;
-  const allowed = authorizedRecords(identity, records, runtime);
+  const allowed = authorizedRecords(identity, parts);
   return {
     merkle,
     hints,

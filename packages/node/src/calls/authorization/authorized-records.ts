@@ -12,6 +12,7 @@ import {
 import type { Runtime } from '@mendlog/transport/runtime';
 import { expectPartition, forbidden, type Identity } from '../../replication/protocol/identity.js';
 import type { RecordService } from '../../replication/protocol/record-service.js';
+import type { AppendKeyBinding } from '../../replication/tokens/append-key-binding.js';
 import { whileServed } from './while-served.js';
 
 const WRITES = { append: 1, put: 2, delete: 4 } as const;
@@ -19,10 +20,15 @@ const ALL_WRITES = 7;
 /** Maximum number of partitions with cached write permissions, per token. */
 const CACHED_PARTITIONS_MAX = 10_000;
 
+export interface RecordParts {
+  readonly runtime: Runtime;
+  readonly records: RecordService;
+  readonly appendKeys: AppendKeyBinding;
+}
+
 export function authorizedRecords(
   identity: Identity,
-  service: RecordService,
-  runtime: Runtime,
+  { runtime, records: service, appendKeys }: RecordParts,
 ): RecordService {
   const readable = (partition: string) => {
     expectPartition(identity, 'read', partition);
@@ -39,7 +45,10 @@ export function authorizedRecords(
             ? group
             : { ...group, partition: fullName(identity, group.partition) };
         },
-        (allowed) => service.write(allowed, options, caller),
+        (allowed) => {
+          appendKeys.bind(allowed);
+          return service.write(allowed, { ...options, byToken: true }, caller);
+        },
       ),
     readKeys: (requests, level, caller) =>
       authorizeEach(

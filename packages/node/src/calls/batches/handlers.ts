@@ -7,8 +7,10 @@ import type { batches } from './procedures.js';
 
 export function batchHandlers(service: RecordService): Handlers<typeof batches> {
   return {
-    async write({ packed, consistency, order }, caller) {
-      return packOutcomes(await service.write(decodePacked(packed), { level: consistency, order }, caller));
+    async write({ packed, consistency, order, byToken }, caller) {
+      return packOutcomes(
+        await service.write(decodePacked(packed), { level: consistency, order, byToken }, caller),
+      );
     },
 
     async get({ packed, consistency }, caller) {

@@ -14,6 +14,7 @@ import { type PeerCalls, Peers } from '../membership/peer-liveness.js';
 import { Placement } from '../membership/placement.js';
 import { HistoryChecks } from '../recovery/history-checks.js';
 import { ReplicaRecovery } from '../recovery/replica-recovery.js';
+import { AppendKeyBinding } from '../tokens/append-key-binding.js';
 import { TokenStore, tokenDiskOf } from '../tokens/token-store.js';
 import { TokenSync } from '../tokens/token-sync.js';
 import type { ReplicationContext } from './config.js';
@@ -29,6 +30,7 @@ export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
   readonly clocks: Clocks;
   readonly tokens: TokenStore;
   readonly tokenSync: TokenSync;
+  readonly appendKeys: AppendKeyBinding;
   readonly historyChecks: HistoryChecks | undefined;
   readonly recovery: ReplicaRecovery;
   readonly layoutRecorder: LayoutRecorder;
@@ -115,6 +117,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     clocks,
     tokens,
     tokenSync,
+    appendKeys: new AppendKeyBinding(shared),
     historyChecks,
     recovery,
     layoutRecorder,

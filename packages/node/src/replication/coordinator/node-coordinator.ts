@@ -111,7 +111,7 @@ export class NodeCoordinator {
   /** Writes groups of drafts. Returns one outcome per group, in order. Never rejects: errors are outcomes. */
   write(
     groups: readonly PackedGroup[],
-    { level, order }: WriteOptions,
+    { level, order, byToken }: WriteOptions,
     caller: RequestCaller = LOCAL_CALLER,
   ): Promise<WriteOutcome[]> {
     const { metrics, levelOf } = this.#options;
@@ -121,7 +121,13 @@ export class NodeCoordinator {
       caller.traceparent,
     );
     return new Promise((resolve) => {
-      const request = { groups, order, caller, levelOf: (partition: string) => levelOf(partition, level) };
+      const request = {
+        groups,
+        order,
+        byToken,
+        caller,
+        levelOf: (partition: string) => levelOf(partition, level),
+      };
       this.#core.write(request, (outcomes) => {
         metrics.wrote(
           countWrites(groups, outcomes, request.levelOf),

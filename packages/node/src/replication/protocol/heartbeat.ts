@@ -46,6 +46,8 @@ export interface Heartbeat extends HandshakeResponse, HistoryFields {
   readonly tokens?: string;
   /** The responder holds every token change that it has acknowledged. If present, it sends tokens in pages. */
   readonly hasAllTokens?: boolean;
+  /** How much longer tokens' append keys must stay unbound. Missing from releases that never bind them. */
+  readonly unboundKeysMs?: number;
   /** As in HeartbeatRequest. */
   readonly process?: string;
   readonly layout?: ClusterLayout;

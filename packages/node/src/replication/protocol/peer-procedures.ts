@@ -1,6 +1,6 @@
 /** The RPCs between nodes. They require the cluster secret, and are served by nodes, not gateways. */
 
-import type { Placeholder, TokenEntry } from '@mendlog/core';
+import type { Placeholder, TokenEntry, TokenStatus } from '@mendlog/core';
 import {
   type ApplyResult,
   allRows,
@@ -280,10 +280,10 @@ export const peer = {
       seal: Counter.optional(),
     }),
   ).returns<CatalogResponse>(),
-  /** The node's token ids and revocations (`TokenSet.summary`), omitted if its digest equals `unless`. */
+  /** The node's token ids and revocations, omitted if its digest equals `unless`. */
   tokenSummary: query(z.object({ unless: z.string().max(100).optional() })).returns<{
     readonly digest: string;
-    readonly summary?: string | undefined;
+    readonly summary?: readonly TokenStatus[] | undefined;
     readonly isComplete: boolean;
   }>(),
   /** The known tokens among the first `count` of these ids: as many as fit in a page. */

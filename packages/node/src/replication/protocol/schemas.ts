@@ -73,6 +73,8 @@ export const BatchWriteInput = z.object({
   packed: Bytes,
   consistency: AnyWriteLevel.optional(),
   order: z.enum(WRITE_ORDERS).optional(),
+  /** Set by a gateway or node that forwards a token's write. */
+  byToken: z.boolean().optional(),
 });
 
 export const RetentionShape = z

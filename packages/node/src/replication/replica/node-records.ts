@@ -50,7 +50,12 @@ export function nodeRecords(options: NodeRecordsOptions): RecordService {
             : coordinatorOf(options, partition),
         async send(nodeId, part) {
           if (nodeId === peers.self) return await coordinator.write(part, how, caller);
-          const input = { packed: encodePacked(part), consistency: how.level, order: how.order };
+          const input = {
+            packed: encodePacked(part),
+            consistency: how.level,
+            order: how.order,
+            byToken: how.byToken,
+          };
           const { write } = peers.connectionTo(nodeId).call.peer;
           return unpackOutcomes(await write.mutate(input, forwardedFor(caller)));
         },

@@ -1,6 +1,6 @@
 /** The tokens that this process knows: in memory and, on a node, on disk. */
 import { createHash } from 'node:crypto';
-import { type TokenEntry, TokenSet, type TokenState } from '@mendlog/core';
+import { type TokenEntry, TokenSet, type TokenState, type TokenStatus } from '@mendlog/core';
 import type { Clocks } from '../membership/clock-skew.js';
 import type { NodeNotes } from '../ports/node-metadata.js';
 import { isSameHash, readToken } from './token-text.js';
@@ -48,12 +48,12 @@ export class TokenStore {
 
   /** Changes whenever a token is added, revoked or forgotten. */
   get digest(): string {
-    this.#digest ??= createHash('sha256').update(this.summary).digest('hex').slice(0, 32);
+    this.#digest ??= createHash('sha256').update(this.#tokens.summary).digest('hex').slice(0, 32);
     return this.#digest;
   }
 
-  get summary(): string {
-    return this.#tokens.summary;
+  get summary(): TokenStatus[] {
+    return this.entries.map(({ id, revoked, revokedMs }) => ({ id, revoked, revokedMs }));
   }
 
   /** The node has lost tokens, and has not fetched them again yet. */

@@ -9,10 +9,9 @@
 import {
   LIMITS,
   majorityOf,
-  readTokenSummary,
   type TokenEntry,
-  TokenSet,
   type TokenSource,
+  type TokenStatus,
   tokensSyncedMs,
   toMendlogError,
 } from '@mendlog/core';
@@ -38,8 +37,8 @@ interface PeerTokens {
   heartbeat?: Heartbeat;
   /** Its digest when its tokens were last merged. */
   merged?: string | undefined;
-  /** Whether each token was revoked in its last summary, by id. Kept by gateways only. */
-  summary?: ReadonlyMap<string, boolean>;
+  /** The ids in its last summary. Kept by gateways only. */
+  ids?: ReadonlySet<string>;
   fetching?: Promise<void> | undefined;
 }
 
@@ -163,7 +162,7 @@ export class TokenSync {
     const { heartbeat } = peer;
     if (heartbeat?.hasAllTokens === undefined) {
       const all = heartbeat?.tokens === undefined ? [] : (await calls.tokens.query(undefined)).tokens;
-      this.#onSummary(nodeId, peer, new TokenSet(all).summary);
+      this.#onSummary(nodeId, peer, all);
       tokens.merge(all);
       peer.merged = heartbeat?.tokens;
       this.#confirm(peer, { asOfMs, isComplete: heartbeat?.votes === true });
@@ -183,21 +182,20 @@ export class TokenSync {
   }
 
   /** Applies a node's revocations. Returns the ids that this process does not know. */
-  #onSummary(nodeId: string, peer: PeerTokens, text: string): string[] {
+  #onSummary(nodeId: string, peer: PeerTokens, summary: readonly TokenStatus[]): string[] {
     const { tokens } = this.#options;
-    const summary = readTokenSummary(text);
     const unknown: string[] = [];
     const revokedThere: TokenEntry[] = [];
     const revokedHere: TokenEntry[] = [];
-    for (const [id, isRevoked] of summary) {
+    for (const { id, revoked: isRevoked, revokedMs } of summary) {
       const token = tokens.entryOf(id);
       if (token === undefined) unknown.push(id);
-      else if (isRevoked && !token.revoked) revokedThere.push({ ...token, revoked: true });
+      else if (isRevoked && !token.revoked) revokedThere.push({ ...token, revoked: true, revokedMs });
       else if (token.revoked && !isRevoked) revokedHere.push(token);
     }
     tokens.merge(revokedThere);
     if (this.#isGateway) {
-      peer.summary = summary;
+      peer.ids = new Set(summary.map(({ id }) => id));
       this.#sendRevocations(nodeId, revokedHere);
     }
     return unknown;
@@ -238,7 +236,7 @@ export class TokenSync {
       source.asOfMs >= this.#syncedMs || peers.isAlive(nodeId);
     const current = [...this.#peers].filter(isCurrent).map(([, peer]) => peer);
     if (current.some(({ merged }) => merged === tokens.digest)) return;
-    if (!tokens.retain((id) => current.some(({ summary }) => summary?.has(id)))) return;
+    if (!tokens.retain((id) => current.some(({ ids }) => ids?.has(id)))) return;
     for (const peer of this.#peers.values()) if (!current.includes(peer)) peer.merged = undefined;
   }
 

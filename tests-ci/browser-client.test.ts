@@ -2,9 +2,10 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { createClient as createNodeClient } from '@mendlog/client';
 import { createNode, type MendlogNode } from '@mendlog/node';
 import { type Browser, chromium } from 'playwright-core';
 import { build } from 'vite';
@@ -19,6 +20,7 @@ let server: Server;
 let url: string;
 /** Whether WebSockets get through. Some proxies block them. */
 let hasSockets = true;
+const connections = new Set<Socket>();
 
 beforeAll(async () => {
   const entry = join(import.meta.dirname, '../packages/browser/dist/index.js');
@@ -41,6 +43,7 @@ beforeAll(async () => {
         .end(readFileSync(join(folder.path, 'client.js'), 'utf8'));
     else handler(request, response);
   });
+  server.on('connection', (socket) => connections.add(socket));
   server.on('upgrade', (request, socket, head) => {
     if (hasSockets) handler.upgrade(request, socket, head);
     else socket.end('HTTP/1.1 403 Forbidden\r\n\r\n');
@@ -133,3 +136,42 @@ test('browser client: the options of the client for Node.js are refused', async 
   const options = { nodes: ['http://127.0.0.1:1'], token: 'mendlog_x' };
   expect(() => createClient(options)).toThrow(/takes url and token/);
 });
+
+test.each([true, false])(
+  'browser client: a tail reconnects and misses nothing (WebSockets=%s)',
+  async (sockets) => {
+    hasSockets = sockets;
+    const page = await browser.newPage();
+    await page.goto(url);
+    await page.waitForFunction(() => 'createClient' in window);
+    const name = `resumed-${sockets}`;
+    await using writer = createNodeClient({ nodes: [node] });
+    const count = 300;
+    // Each record is an event of its own, so the first one's slow consumer also overflows its queue.
+    const write = async () => {
+      for (let i = 0; i < count; i++) {
+        await writer.partition(name).append(i);
+        if (i % 100 === 50) for (const socket of connections) socket.destroy();
+      }
+    };
+    await page.exposeFunction('write', write);
+    const values = await page.evaluate(
+      async ([partition, last]) => {
+        const client = Reflect.get(window, 'createClient')({ url: `${location.origin}/logs` });
+        const found: unknown[] = [];
+        let written: Promise<void> | undefined;
+        const onBegin = () => {
+          written = Reflect.get(window, 'write')();
+        };
+        for await (const { value } of client.partition(partition).tail({ everyMs: 20, onBegin })) {
+          await written;
+          if (found.push(value) === last) break;
+        }
+        return found;
+      },
+      [name, count] as const,
+    );
+    expect(values).toEqual(Array.from({ length: count }, (_, i) => i));
+    await page.close();
+  },
+);

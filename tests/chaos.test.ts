@@ -13,6 +13,7 @@ const TIMEOUT_MS = 180_000;
 /** All but `disk`, which takes a C compiler. */
 const KINDS = [
   'kill',
+  'restart',
   'kill-all',
   'wipe',
   'restore',
@@ -37,6 +38,18 @@ function lastLine(stdout: string): string {
 }
 
 describe('chaos', () => {
+  test(
+    'chaos: no call fails in a rolling restart',
+    async () => {
+      using folder = temporaryFolder();
+      await using command = chaos(['--seconds', '10', '--seed', '7', '--schedule', 'rolling'], folder.path);
+      const { status, stdout, stderr } = await command.ended;
+      expect({ status, stderr }, stdout).toEqual({ status: 0, stderr: '' });
+      expect(lastLine(stdout)).toMatch(/ ok, 0 fail, 0 unknown\).* restart [1-9].*; 0 violations$/);
+    },
+    TIMEOUT_MS,
+  );
+
   test(
     'chaos: every check holds under one fault of each kind, and calls succeed meanwhile (seconds=8, clients=8)',
     async () => {
@@ -85,8 +98,8 @@ describe('chaos', () => {
   test.each([
     [['--seconds', 'long'], '--seconds is "long": expected an integer from 5 to 86400'],
     [['--seed', '-1'], /--seed/],
-    [['--schedule', 'worst'], '--schedule is "worst": expected random or one-of-each'],
-    [['--faults', 'kill,worst'], /^chaos: --faults has "worst": expected some of kill, kill-all, /],
+    [['--schedule', 'worst'], '--schedule is "worst": expected one of random, one-of-each, rolling'],
+    [['--faults', 'kill,worst'], /^chaos: --faults has "worst": expected some of kill, restart, /],
     [['--clients', '65'], '--clients is "65": expected an integer from 1 to 64'],
     [['--keepers', '17'], '--keepers is "17": expected an integer from 0 to 16'],
   ])('chaos: a wrong option is one sentence with the usage (%s)', async (args, sentence) => {

@@ -1,5 +1,6 @@
 /** A small browser client with a subset of the Node.js client's methods. Values are stored as JSON. */
-import type { AppRouter } from '@mendlog/node';
+import { MendlogError, RecentVersions } from '@mendlog/core';
+import type { AppRouter, TailEvent } from '@mendlog/node';
 import { Caller } from './socket.js';
 
 export { type ErrorCode, MendlogError } from '@mendlog/core';
@@ -39,11 +40,19 @@ export interface ScanOptions {
 export interface TailOptions {
   /** Stops the tail. */
   readonly signal?: AbortSignal | undefined;
-  /** Polling interval in milliseconds. Defaults to 1000. */
+  /** `now` (default): records written from now on. `start`: all existing records too. */
+  readonly from?: 'now' | 'start' | undefined;
+  /** Called when a trim or purge has removed records that the tail had not delivered. */
+  readonly onGap?: ((gap: TailGap) => void) | undefined;
+  /** How long to retry without a connection before throwing. Defaults to 60,000. */
+  readonly patienceMs?: number | undefined;
+  /** The pause before reconnecting, in milliseconds. Defaults to 1000. */
   readonly everyMs?: number | undefined;
   /** Called once the tail has started. Records written after that are delivered. */
   readonly onBegin?: (() => void) | undefined;
 }
+
+export type TailGap = TailEvent['gaps'][number];
 
 type Calls = AppRouter['_def']['record']['records'];
 type Output<Name extends keyof Calls> = Calls[Name]['_def']['$types']['output'];
@@ -52,6 +61,8 @@ type Entry = Output<'scan'>['records'][number];
 const TIMEOUT_MS = 10_000;
 const PAGE = 500;
 const EVERY_MS = 1000;
+const PATIENCE_MS = 60_000;
+const REMEMBERED_MAX = 20_000;
 
 export class BrowserPartition {
   readonly name: string;
@@ -100,24 +111,33 @@ export class BrowserPartition {
     }
   }
 
-  /** Yields new records in version order until the signal aborts. */
-  async *tail({
-    signal,
-    everyMs = EVERY_MS,
-    onBegin,
-  }: TailOptions = {}): AsyncGenerator<BrowserRecord, void, undefined> {
-    const newest = await this.#page({ reverse: true, limit: 1 });
-    let last = newest.records[0]?.version;
-    onBegin?.();
+  /** Yields records in arrival order until the signal aborts. It reconnects, and skips what it has yielded. */
+  async *tail(options: TailOptions = {}): AsyncGenerator<BrowserRecord, void, undefined> {
+    const { signal, from = 'now', everyMs = EVERY_MS, patienceMs = PATIENCE_MS, onBegin, onGap } = options;
+    const yielded = new RecentVersions(REMEMBERED_MAX);
     const isOver = () => signal?.aborted === true;
+    let lastEventId: string | undefined;
+    let failingSinceMs: number | undefined;
     while (!isOver()) {
-      const page = await this.#page({ from: last, limit: PAGE });
-      for (const record of page.records) {
-        if (record.version === last || isOver()) continue;
-        last = record.version;
-        if (record.deleted !== true) yield recordOf(record);
+      const events = this.#caller.subscribe(
+        'records.tail',
+        { partitionId: this.name, from, lastEventId },
+        signal,
+      );
+      try {
+        for await (const { id, data } of events) {
+          const { records, gaps } = data as TailEvent;
+          if (lastEventId === undefined) onBegin?.();
+          [lastEventId, failingSinceMs] = [id, undefined];
+          for (const gap of gaps) onGap?.(gap);
+          for (const record of records)
+            if (record.deleted !== true && !isOver() && yielded.add(record.version)) yield recordOf(record);
+        }
+      } catch (thrown) {
+        failingSinceMs ??= Date.now();
+        if (!isTransient(thrown) || Date.now() - failingSinceMs >= patienceMs) throw thrown;
+        await pause(everyMs, signal);
       }
-      if (page.next === undefined) await pause(everyMs, signal);
     }
   }
 
@@ -188,6 +208,11 @@ function recordOf({ version, id, timeMs, key, message, messageBase64 }: Entry): 
     // Not JSON: keep the text.
   }
   return { version, id, timeMs, ...(key === undefined ? {} : { key }), value };
+}
+
+function isTransient(thrown: unknown): boolean {
+  if (!(thrown instanceof MendlogError) || thrown.code === 'CLOSED') return false;
+  return thrown.retryable || thrown.code === 'CONNECTION_LOST';
 }
 
 function isNotFound(thrown: unknown): boolean {

@@ -2,7 +2,9 @@
  * Makes tRPC calls over one WebSocket, and falls back to HTTP if it cannot be opened, as behind some proxies.
  * A call that was in flight when the connection closed may have been applied.
  */
-import { type ErrorShape, isErrorCode, MendlogError } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
+import { eventsAt, SILENCE_MS_MAX, type SubscriptionEvent } from './event-stream.js';
+import { errorIn } from './server-error.js';
 
 export interface CallerOptions {
   /** URL of a node or gateway, or of a path proxied to one. */
@@ -19,6 +21,13 @@ interface Waiting {
   readonly timer: ReturnType<typeof setTimeout>;
 }
 
+interface Subscriber {
+  onEvent(event: SubscriptionEvent): void;
+  onEnd(error: MendlogError): void;
+}
+
+/** A WebSocket has no backpressure, so a subscription whose consumer is this far behind is interrupted. */
+const QUEUED_EVENTS_MAX = 64;
 /** How long the first call waits for the WebSocket before it falls back to HTTP. */
 const OPEN_MS = 3000;
 /** How long to use HTTP after a WebSocket fails to open. */
@@ -28,10 +37,12 @@ export class Caller {
   readonly #options: CallerOptions;
   readonly #base: string;
   readonly #waiting = new Map<number, Waiting>();
+  readonly #subscribers = new Map<number, Subscriber>();
+  readonly #closed = new AbortController();
+  #heardMs = 0;
   #socket: Promise<WebSocket | undefined> | undefined;
   #httpUntilMs = 0;
   #nextId = 1;
-  #isClosed = false;
 
   constructor(options: CallerOptions) {
     this.#options = options;
@@ -40,16 +51,48 @@ export class Caller {
 
   /** Rejects with a MendlogError. */
   async call(kind: Kind, path: string, input: unknown): Promise<unknown> {
-    if (this.#isClosed) throw new MendlogError('CLOSED', 'the client is closed');
+    this.#expectOpen();
     const socket = await this.#open();
     return socket === undefined
       ? await this.#callOverHttp(kind, path, input)
       : await this.#callOverSocket(socket, { kind, path, input });
   }
 
+  /** Ends when the signal aborts or the client closes. Otherwise it throws a MendlogError. */
+  async *subscribe(
+    path: string,
+    input: object,
+    signal: AbortSignal | undefined,
+  ): AsyncGenerator<SubscriptionEvent, void, undefined> {
+    this.#expectOpen();
+    const socket = await this.#open();
+    const stopped = new AbortController();
+    const stop = () => stopped.abort();
+    const sources = [signal, this.#closed.signal];
+    if (sources.some((source) => source?.aborted)) return;
+    for (const source of sources) source?.addEventListener('abort', stop);
+    try {
+      const address = `${this.#base}/trpc/${path}?input=${encodeURIComponent(JSON.stringify(input))}`;
+      yield* socket === undefined
+        ? eventsAt(address, this.#authorization(), stopped.signal)
+        : this.#subscribeOverSocket(socket, { path, input }, stopped.signal);
+    } finally {
+      for (const source of sources) source?.removeEventListener('abort', stop);
+    }
+  }
+
   close(): void {
-    this.#isClosed = true;
+    this.#closed.abort();
     void this.#socket?.then((socket) => socket?.close());
+  }
+
+  #expectOpen(): void {
+    if (this.#closed.signal.aborted) throw new MendlogError('CLOSED', 'the client is closed');
+  }
+
+  #authorization(): Record<string, string> {
+    const { token } = this.#options;
+    return token === undefined ? {} : { authorization: `Bearer ${token}` };
   }
 
   #open(): Promise<WebSocket | undefined> {
@@ -72,6 +115,8 @@ export class Caller {
       };
       socket.onmessage = ({ data }) => this.#receive(String(data));
       socket.onclose = () => {
+        socket.onclose = null;
+        socket.onmessage = null;
         clearTimeout(timer);
         this.#socket = undefined;
         // If the socket had opened, the next call simply reconnects.
@@ -98,10 +143,67 @@ export class Caller {
     });
   }
 
+  async *#subscribeOverSocket(
+    socket: WebSocket,
+    params: object,
+    signal: AbortSignal,
+  ): AsyncGenerator<SubscriptionEvent, void, undefined> {
+    const id = this.#nextId++;
+    const queue: SubscriptionEvent[] = [];
+    let failure: MendlogError | undefined;
+    let wake = () => {};
+    const onEnd = (error: MendlogError): void => {
+      failure ??= error;
+      if (this.#subscribers.delete(id) && socket.readyState === socket.OPEN)
+        socket.send(JSON.stringify({ id, method: 'subscription.stop' }));
+      wake();
+    };
+    const onEvent = (event: SubscriptionEvent): void => {
+      if (queue.push(event) >= QUEUED_EVENTS_MAX)
+        onEnd(new MendlogError('OVERLOADED', 'the consumer is behind'));
+      wake();
+    };
+    this.#subscribers.set(id, { onEvent, onEnd });
+    signal.onabort = () => wake();
+    const stopPinging = this.#keepAlive(socket);
+    try {
+      socket.send(JSON.stringify({ id, method: 'subscription', params }));
+      while (!signal.aborted) {
+        const event = queue.shift();
+        if (event !== undefined) yield event;
+        else if (failure !== undefined) throw failure;
+        else
+          await new Promise<void>((resolve) => {
+            wake = resolve;
+          });
+      }
+    } finally {
+      stopPinging();
+      onEnd(new MendlogError('CLOSED', 'the subscription has ended'));
+    }
+  }
+
+  /** Abandons a socket that does not answer pings: its close event could take minutes. Returns a stop function. */
+  #keepAlive(socket: WebSocket): () => void {
+    let pingedMs = 0;
+    const timer = setInterval(() => {
+      if (this.#heardMs < pingedMs) {
+        socket.close();
+        socket.onclose?.(undefined as never);
+      } else if (socket.readyState === socket.OPEN) socket.send('PING');
+      pingedMs = Date.now();
+    }, SILENCE_MS_MAX / 2);
+    return () => clearInterval(timer);
+  }
+
   #receive(text: string): void {
-    const message: { id?: number; result?: { data?: unknown }; error?: unknown } = text.startsWith('{')
-      ? JSON.parse(text)
-      : {};
+    this.#heardMs = Date.now();
+    const message: { id?: number; result?: { type?: string; data?: unknown }; error?: unknown } =
+      text.startsWith('{') ? JSON.parse(text) : {};
+    const subscriber = this.#subscribers.get(message.id ?? 0);
+    if (message.error !== undefined) subscriber?.onEnd(errorIn(message.error));
+    else if (message.result?.type === 'data') subscriber?.onEvent(message.result.data as SubscriptionEvent);
+    else if (message.result?.type === 'stopped') subscriber?.onEnd(this.#lost());
     const call = this.#waiting.get(message.id ?? 0);
     if (call === undefined) return;
     this.#waiting.delete(message.id ?? 0);
@@ -113,15 +215,18 @@ export class Caller {
   #rejectPending(): void {
     for (const { reject, timer } of this.#waiting.values()) {
       clearTimeout(timer);
-      reject(
-        new MendlogError('CONNECTION_LOST', `the connection to ${this.#base} closed without a response`),
-      );
+      reject(this.#lost());
     }
     this.#waiting.clear();
+    for (const { onEnd } of this.#subscribers.values()) onEnd(this.#lost());
+  }
+
+  #lost(): MendlogError {
+    return new MendlogError('CONNECTION_LOST', `the connection to ${this.#base} closed without a response`);
   }
 
   async #callOverHttp(kind: Kind, path: string, input: unknown): Promise<unknown> {
-    const { token, timeoutMs } = this.#options;
+    const { timeoutMs } = this.#options;
     const text = JSON.stringify(input);
     const isQuery = kind === 'query';
     const address = `${this.#base}/trpc/${path}${isQuery && text !== undefined ? `?input=${encodeURIComponent(text)}` : ''}`;
@@ -131,7 +236,7 @@ export class Caller {
         method: isQuery ? 'GET' : 'POST',
         headers: {
           'content-type': 'application/json',
-          ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
+          ...this.#authorization(),
         },
         signal: AbortSignal.timeout(timeoutMs),
         ...(isQuery ? {} : { body: text ?? '{}' }),
@@ -145,20 +250,4 @@ export class Caller {
     if (body.error !== undefined) throw errorIn(body.error);
     return body.result?.data;
   }
-}
-
-/** Falls back to INTERNAL for errors from other servers, or with a code from a later release. */
-function errorIn(error: unknown): MendlogError {
-  const shape = shapeIn(error);
-  return shape === undefined
-    ? new MendlogError('INTERNAL', 'the server returned an error with an unknown code')
-    : MendlogError.fromShape(shape);
-}
-
-function shapeIn(error: unknown): ErrorShape | undefined {
-  let value = error;
-  for (const name of ['data', 'mendlog'])
-    value = typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined;
-  const isShape = typeof value === 'object' && value !== null && isErrorCode(Reflect.get(value, 'code'));
-  return isShape ? (value as ErrorShape) : undefined;
 }

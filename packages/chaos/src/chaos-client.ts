@@ -50,10 +50,17 @@ export class Tally {
   readonly changes = new Map<string, number>();
   /** The first few errors that no fault explains. */
   readonly unexpected: string[] = [];
+  readonly #isRolling: boolean;
+
+  /** In a rolling restart, no read or write of records may fail. */
+  constructor(isRolling = false) {
+    this.#isRolling = isRolling;
+  }
 
   failed(kind: CalledKind, error: MendlogError): void {
     this.codes.set(error.code, (this.codes.get(error.code) ?? 0) + 1);
-    if (!isExpected(kind, error.code) && this.unexpected.length < UNEXPECTED_KEPT_MAX)
+    const isExplained = isExpected(kind, error.code) && (!this.#isRolling || kind === 'change');
+    if (!isExplained && this.unexpected.length < UNEXPECTED_KEPT_MAX)
       this.unexpected.push(`${kind}: ${error.code}: ${error.message}`);
   }
 }

@@ -66,10 +66,10 @@ export class ChaosNode {
     await this.#options.network.setPort(this.id, Number(new URL(startup.url).port));
   }
 
-  async kill(): Promise<void> {
+  async kill(signal?: 'SIGTERM'): Promise<void> {
     const running = this.#running;
     if (running === undefined) return;
-    await running.kill();
+    await running.kill(signal);
     this.#running = undefined;
     await this.#options.network.setPort(this.id, 0);
   }

@@ -54,6 +54,9 @@ export class Cluster implements AsyncDisposable {
         await Promise.all(nodes.map((node) => node.kill()));
         for (const node of nodes) node.snapshot();
         break;
+      case 'restart':
+        for (const node of nodes) await node.kill('SIGTERM');
+        break;
       case 'wipe':
       case 'restore':
       case 'rollback':
@@ -85,6 +88,7 @@ export class Cluster implements AsyncDisposable {
     const nodes = this.#nodesOf(fault);
     switch (fault.kind) {
       case 'kill':
+      case 'restart':
       case 'kill-all':
       case 'wipe':
       case 'restore':

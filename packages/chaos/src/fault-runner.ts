@@ -11,6 +11,8 @@ export interface FaultRun {
   readonly say: (line: string) => void;
 }
 
+const ROLLING_PAUSE_MS = 500;
+
 /** Resolves to the number of faults of each kind when the time is up. Rejects if the signal aborts. */
 export async function runFaults(run: FaultRun): Promise<Map<FaultKind, number>> {
   const { cluster, faults, lengthMs, signal, say } = run;
@@ -29,6 +31,24 @@ export async function runFaults(run: FaultRun): Promise<Map<FaultKind, number>> 
   }
   await until(lengthMs);
   return counts;
+}
+
+/** Restarts the nodes in turn, each once all see each other again. Resolves like runFaults(). */
+export async function runRollingRestart(run: Omit<FaultRun, 'faults'>): Promise<Map<FaultKind, number>> {
+  const { cluster, lengthMs, signal, say } = run;
+  const startedMs = performance.now();
+  let restarts = 0;
+  while (performance.now() - startedMs < lengthMs) {
+    await delay(ROLLING_PAUSE_MS, undefined, { signal });
+    const inSync = await Promise.all(cluster.nodes.map((node) => node.isInSync()));
+    const node = cluster.nodes[restarts % cluster.nodes.length];
+    if (node === undefined || inSync.includes(false)) continue;
+    say(`${((performance.now() - startedMs) / 1000).toFixed(1).padStart(6)} s  restart ${node.id}`);
+    await node.kill('SIGTERM');
+    await node.start();
+    restarts++;
+  }
+  return new Map([['restart', restarts]]);
 }
 
 function eventsOf(faults: readonly Fault[]) {

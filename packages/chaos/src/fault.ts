@@ -12,6 +12,8 @@ export type NodeId = (typeof NODE_IDS)[number];
 export const FAULT_KINDS = [
   /** SIGKILL, then a restart. */
   'kill',
+  /** SIGTERM, then a restart. */
+  'restart',
   /** SIGKILL to all three nodes at once, then a restart of all. */
   'kill-all',
   /** SIGKILL, then a restart with an empty directory, unless another node is still recovering from one. */
@@ -77,6 +79,7 @@ export function linksOf({ kind, nodes }: Fault): DirectedLink[] {
   if (first === undefined) return [];
   switch (kind) {
     case 'kill':
+    case 'restart':
     case 'kill-all':
     case 'wipe':
     case 'restore':
@@ -111,6 +114,7 @@ export function passageOf({ kind }: Fault): LinkMode {
 
 const SILENCING: ReadonlySet<FaultKind> = new Set([
   'kill',
+  'restart',
   'kill-all',
   'wipe',
   'restore',

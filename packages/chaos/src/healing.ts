@@ -82,9 +82,14 @@ class Healing {
   async onEach<Body>(path: string, init: RequestInit = {}): Promise<Body[]> {
     const bodies = await Promise.all(
       this.#nodes.map(async ({ id, url }) => {
-        const signal = AbortSignal.any([this.#signal, AbortSignal.timeout(REQUEST_TIMEOUT_MS)]);
-        const response = await fetch(`${url}${path}`, { ...init, signal });
+        const timeout = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
+        const response = await fetch(`${url}${path}`, {
+          ...init,
+          signal: AbortSignal.any([this.#signal, timeout]),
+        });
         const text = await response.text();
+        // This use also keeps Node.js 20 from collecting the signal before it fires.
+        timeout.throwIfAborted();
         if (!response.ok)
           throw new MendlogError(
             'READ_TIMEOUT',

@@ -51,10 +51,10 @@ export class NodeChild {
     return `(${how}) ${this.#errors.trim()}`.trim();
   }
 
-  /** SIGKILL: no shutdown, no flush. */
-  async kill(): Promise<void> {
+  /** By default without a shutdown or a flush. */
+  async kill(signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
     this.isKilled = true;
-    this.#child.kill('SIGKILL');
+    this.#child.kill(signal);
     await this.exited;
   }
 

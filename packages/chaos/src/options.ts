@@ -16,11 +16,11 @@ export interface ChaosOptions {
   readonly faults: readonly FaultKind[];
 }
 
-const SCHEDULES = ['random', 'one-of-each'] as const;
+const SCHEDULES = ['random', 'one-of-each', 'rolling'] as const;
 type Schedule = (typeof SCHEDULES)[number];
 
 export const USAGE =
-  'npm run chaos -- [--seconds 60] [--seed N] [--history FILE] [--clients 8] [--keepers 2] [--schedule random|one-of-each] [--faults kill,clock]';
+  'npm run chaos -- [--seconds 60] [--seed N] [--history FILE] [--clients 8] [--keepers 2] [--schedule random|one-of-each|rolling] [--faults kill,clock]';
 
 const SECONDS = { min: 5, max: 86_400 };
 const SEED = { min: 0, max: 2 ** 32 - 1 };
@@ -35,7 +35,7 @@ export function parseOptions(args: readonly string[], randomSeed: number): Chaos
   if (schedule === undefined)
     throw new MendlogError(
       'BAD_CONFIG',
-      `--schedule is "${given.schedule}": expected ${SCHEDULES.join(' or ')}`,
+      `--schedule is "${given.schedule}": expected one of ${SCHEDULES.join(', ')}`,
     );
   return {
     seconds: integer('--seconds', given.seconds, SECONDS),

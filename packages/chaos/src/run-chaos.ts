@@ -9,7 +9,7 @@ import { ChaosClient, PARTITIONS, Tally } from './chaos-client.js';
 import { Cluster, neighbourOf } from './cluster.js';
 import { buildFailingDisk } from './failing-disk.js';
 import type { FaultKind } from './fault.js';
-import { runFaults } from './fault-runner.js';
+import { runFaults, runRollingRestart } from './fault-runner.js';
 import { untilHealed } from './healing.js';
 import { readEverything } from './last-reads.js';
 import type { ChaosOptions } from './options.js';
@@ -63,7 +63,7 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
   await using cluster = await Cluster.start({ folder: join(folder, 'nodes'), failingDisk, onLost });
   await keepForDays(cluster, signal);
   const judge = new ScanJudge();
-  const tally = new Tally();
+  const tally = new Tally(options.schedule === 'rolling');
   const isOver = new AbortController();
   const broken = AbortSignal.any([signal, lost.signal]);
   const callers = options.clients + options.keepers;
@@ -88,7 +88,10 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
       options.schedule === 'random'
         ? randomSchedule(options.seed, lengthMs, kinds)
         : oneOfEach(lengthMs, kinds);
-    faults = await runFaults({ cluster, faults: schedule, lengthMs, signal: broken, say });
+    const faultRun = { cluster, lengthMs, signal: broken, say };
+    faults = await (options.schedule === 'rolling'
+      ? runRollingRestart(faultRun)
+      : runFaults({ ...faultRun, faults: schedule }));
     isOver.abort();
     await work;
     say('all faults are over: healing');

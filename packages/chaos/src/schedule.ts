@@ -17,6 +17,7 @@ const FAULTS_MAX = 100_000;
 
 const WEIGHTS: Readonly<Record<FaultKind, number>> = {
   kill: 4,
+  restart: 3,
   'kill-all': 1,
   wipe: 2,
   restore: 2,

@@ -25,13 +25,15 @@ export async function restCall<Body extends object>(
   { method = 'GET', body, signal, timeoutMs = TIMEOUT_MS }: RestCall,
 ): Promise<Body> {
   const authorization = authorizationFor(url, currentCredentials);
+  // Node.js 20 collects a timeout signal that only AbortSignal.any() refers to, and then it never fires.
+  const timeout = AbortSignal.timeout(timeoutMs);
   let response: Response;
   let text: string;
   try {
     response = await fetch(url, {
       method,
       ...(authorization === undefined ? {} : { headers: { authorization } }),
-      signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
+      signal: AbortSignal.any([signal, timeout]),
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     });
     text = await response.text();
@@ -44,7 +46,9 @@ export async function restCall<Body extends object>(
         `this machine does not trust the certificate of ${origin}: set NODE_EXTRA_CA_CERTS to the file of its issuer`,
         { cause },
       );
-    throw new MendlogError('UNREACHABLE', `cannot reach ${origin}: ${reasonOf(cause)}`, { cause });
+    throw new MendlogError('UNREACHABLE', `cannot reach ${origin}: ${reasonOf(timeout.reason ?? cause)}`, {
+      cause,
+    });
   }
   const result = parsed(text);
   if (result === undefined)

@@ -2,7 +2,7 @@
  * Wraps an async generator so that `return()` ends it immediately, even while it waits for a value. A plain
  * generator handles `return()` only after the next value arrives, which may be never.
  */
-import { checkSignal } from './until-aborted.js';
+import { checkSignal, LinkedAbort } from '@mendlog/transport/abort-signals';
 
 export function abortableIterator<Value>(
   signal: AbortSignal | undefined,
@@ -10,22 +10,28 @@ export function abortableIterator<Value>(
   begin: (signal: AbortSignal) => AsyncGenerator<Value, void, undefined>,
 ): AsyncGenerator<Value, void, undefined> {
   checkSignal(signal);
-  const stopped = new AbortController();
-  const combined = signal === undefined ? stopped.signal : AbortSignal.any([signal, stopped.signal]);
-  const values = begin(combined);
+  const linked = new LinkedAbort(signal);
+  const values = begin(linked.signal);
+  let isStopped = false;
+  const stop = (): void => {
+    isStopped = true;
+    linked.abort();
+    linked[Symbol.dispose]();
+  };
   // A `next()` that is pending when the consumer stops resolves as done, without an abort error.
   const doneIfStopped = (thrown: unknown) => {
-    if (!stopped.signal.aborted) throw thrown;
+    linked[Symbol.dispose]();
+    if (!isStopped) throw thrown;
     return { done: true, value: undefined } as const;
   };
   return {
     next: () => values.next().catch(doneIfStopped),
     return() {
-      stopped.abort();
+      stop();
       return values.return().catch(doneIfStopped);
     },
     throw(thrown) {
-      stopped.abort();
+      stop();
       return values.throw(thrown).catch(doneIfStopped);
     },
     [Symbol.asyncIterator]() {

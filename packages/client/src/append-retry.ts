@@ -15,6 +15,7 @@ import {
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { newAppendKey } from './append-keys.js';
+import type { PendingWrites } from './pending-writes.js';
 import type { WriteBatcher, WriteHow, WriteResult } from './write-batcher.js';
 
 export const SENDS_MAX = 4;
@@ -46,6 +47,7 @@ export interface RetriedAppend {
   readonly how: WriteHow;
   /** Limits retries after OVERLOADED. */
   readonly budget: RetryBudget;
+  readonly pending: Pick<PendingWrites, 'track'>;
 }
 
 /**
@@ -65,7 +67,10 @@ export function appendOnce(
       budget.earn();
       return result;
     },
-    (thrown) => retryAppend(batcher, partition, { ...append, id, refusal: toMendlogError(thrown) }),
+    (thrown) =>
+      append.pending.track(
+        retryAppend(batcher, partition, { ...append, id, refusal: toMendlogError(thrown) }),
+      ),
   );
 }
 

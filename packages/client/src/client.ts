@@ -20,6 +20,7 @@ import {
   type PartitionDetails,
   type PartitionTotals,
 } from './partition-options.js';
+import { PendingWrites } from './pending-writes.js';
 import { ReadBatcher } from './read-batcher.js';
 import { newRetryBudget } from './retry-budget.js';
 import { SeenCounters } from './seen-counters.js';
@@ -78,6 +79,9 @@ export interface Client extends AsyncDisposable {
    * nodes have stored the revocation so far.
    */
   revokeToken(id: string, options?: ChangeOptions): Promise<RevokedToken>;
+  /** Resolves once every write called so far has settled, retries included. Never rejects. */
+  flush(): Promise<void>;
+  /** Rejects new writes, waits up to `timeoutMs` for pending ones, and disconnects. */
   close(): Promise<void>;
 }
 
@@ -118,7 +122,8 @@ export function createClientOn(network: NetworkPorts, options: ClientOptions): C
   const budget = newRetryBudget();
   const ordered = new OrderedAppends(network.runtime, batcher, () => pool.ready());
   const changes = new PartitionChanges(pool);
-  const shared = { consistency, pool, batcher, ordered, gets, reads, seen, budget, changes };
+  const pending = new PendingWrites(network.runtime, batcher);
+  const shared = { consistency, pool, batcher, ordered, pending, gets, reads, seen, budget, changes };
 
   function partition(name: string): Partition<unknown>;
   function partition<T>(name: string, values: ValueOptions<T>): Partition<T>;
@@ -151,7 +156,7 @@ export function createClientOn(network: NetworkPorts, options: ClientOptions): C
 
   const tokens = (options: ChangeOptions = {}) => tokenChanges.list(options);
   const revokeToken = (id: string, options: ChangeOptions = {}) => tokenChanges.revoke(id, options);
-  const close = async () => pool.close();
+  const close = () => pending.close(timeoutMs, () => pool.close());
   return {
     partition,
     partitions,
@@ -159,6 +164,7 @@ export function createClientOn(network: NetworkPorts, options: ClientOptions): C
     createToken,
     tokens,
     revokeToken,
+    flush: () => pending.flush(),
     close,
     [Symbol.asyncDispose]: close,
   };

@@ -24,7 +24,8 @@ interface PendingGet {
   readonly partition: string;
   readonly key: RecordKey;
   readonly level: Level | undefined;
-  attempt: number;
+  /** The nodes on which it has failed. */
+  tried?: readonly NodeConnection[];
   /** Deadline of the current attempt, on the runtime's monotonic clock. */
   deadlineMs: number;
   readonly span: Span | undefined;
@@ -41,8 +42,6 @@ interface Lane {
   readonly overflow: PendingGet[];
   readonly pacer: RequestPacer;
 }
-
-const ATTEMPTS_MAX = 3;
 
 export class GetBatcher {
   readonly #pool: NodePool;
@@ -64,15 +63,18 @@ export class GetBatcher {
       partition,
       (span) =>
         new Promise((resolve, reject) => {
-          this.#enqueue({ partition, key, level, attempt: 1, deadlineMs: 0, span, resolve, reject });
+          this.#enqueue(
+            { partition, key, level, deadlineMs: 0, span, resolve, reject },
+            this.#pool.pick(partition),
+          );
         }),
     );
   }
 
-  /** Throws if the queue is full or no node is reachable. */
-  #enqueue(get: PendingGet): void {
-    const { partition, key, level } = get;
-    const lane = this.#laneOf(this.#pool.pick(partition), level);
+  /** Throws if the queue is full. */
+  #enqueue(get: PendingGet, connection: NodeConnection): void {
+    const { key, level } = get;
+    const lane = this.#laneOf(connection, level);
     const nowMs = this.#pool.runtime.now();
     if (this.#waiting >= LIMITS.readQueueMax || !lane.queue.hasCapacity(key.length))
       throw lane.queue.refusal(nowMs);
@@ -82,15 +84,12 @@ export class GetBatcher {
     this.#schedule();
   }
 
-  /** Reads are idempotent, so a get whose connection was lost is retried on the next node. */
-  #failed(get: PendingGet, error: MendlogError): void {
-    if (error.code !== 'CONNECTION_LOST' || get.attempt >= ATTEMPTS_MAX) {
-      get.reject(error);
-      return;
-    }
-    get.attempt++;
+  #failed(get: PendingGet, connection: NodeConnection, error: MendlogError): void {
+    get.tried = [...(get.tried ?? []), connection];
     try {
-      this.#enqueue(get);
+      const next = this.#pool.pickForRetry(get.partition, get.tried, error);
+      if (next === undefined) get.reject(error);
+      else this.#enqueue(get, next);
     } catch (thrown) {
       get.reject(toMendlogError(thrown));
     }
@@ -176,7 +175,7 @@ export class GetBatcher {
         const failure = failures?.get(i);
         const frame = frames[i];
         if (failure?.code === 'TOO_LARGE' && isTruncated) overflow.push(get);
-        else if (failure !== undefined) this.#failed(get, MendlogError.fromShape(failure));
+        else if (failure !== undefined) this.#failed(get, connection, MendlogError.fromShape(failure));
         else if (frame === undefined)
           reject(new MendlogError('INTERNAL', 'the response has no result for this key'));
         else resolve(frame.length === 0 ? undefined : frame);
@@ -186,7 +185,7 @@ export class GetBatcher {
     } catch (thrown) {
       const error = toMendlogError(thrown);
       this.#pool.recordOutcome({ connection, error });
-      for (const get of batch) this.#failed(get, error);
+      for (const get of batch) this.#failed(get, connection, error);
     }
   }
 }

@@ -8,6 +8,7 @@ export {
   type WriteLevel,
   type WriteOrder,
 } from '@mendlog/core';
+export type { TailCursor, TailGap, TailPlace } from '@mendlog/transport/tail';
 export type { AppendOptions, CallOptions, ScanOptions, WriteOptions } from './call-options.js';
 export type { CircuitEvent, CircuitState } from './circuit-breaker.js';
 export { type Client, type ClientOptions, createClient, type ValueOptions } from './client.js';
@@ -23,6 +24,5 @@ export type {
 } from './partition-options.js';
 export type { ReadRecord } from './record-reader.js';
 export type { TailOptions } from './tail.js';
-export type { TailCursor, TailPlace } from './tail-cursor.js';
 export type { CreateTokenOptions, RevokedToken, Token } from './token-changes.js';
 export type { WriteResult } from './write-batcher.js';

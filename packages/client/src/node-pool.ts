@@ -5,7 +5,7 @@
  */
 
 import type { Duplex } from 'node:stream';
-import { MendlogError, preferenceList, toMendlogError } from '@mendlog/core';
+import { type ErrorCode, isDraining, MendlogError, preferenceList, toMendlogError } from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
 import { isLoopback } from '@mendlog/transport/psk';
@@ -15,7 +15,7 @@ import { CircuitBreaker, type CircuitEvent } from './circuit-breaker.js';
 
 export type NodeConnection = Connection<NodeCalls>;
 
-export interface PoolNode {
+interface PoolNode {
   readonly id: string;
   readonly connection: NodeConnection;
   /** Resolves when the first connection attempt has succeeded or failed. */
@@ -56,6 +56,12 @@ function addressOf(url: string): string {
 const REPLICA_SETS_CACHED_MAX = 65_536;
 const RETRY_MS = 50;
 const READ_ATTEMPTS_MAX = 3;
+/** The node did not execute the call, for a reason that other nodes may not share, such as a restart. */
+const ELSEWHERE: ReadonlySet<ErrorCode> = new Set(['UNREACHABLE', 'UNAVAILABLE', 'NO_VOTE', 'CLOSED']);
+
+export function mayWorkElsewhere({ code }: MendlogError): boolean {
+  return ELSEWHERE.has(code);
+}
 
 export class NodePool {
   readonly runtime: Runtime;
@@ -146,35 +152,58 @@ export class NodePool {
     throw this.#noneOpen('no node can be reached');
   }
 
-  /** Sends a request to the partition's node and reports the outcome to that node's circuit breaker. */
-  async request<Result>(
-    partition: string,
-    send: (connection: NodeConnection) => Promise<Result>,
-  ): Promise<Result> {
-    await this.ready();
-    const connection = this.pick(partition);
-    try {
-      const result = await send(connection);
-      this.recordOutcome({ connection });
-      return result;
-    } catch (thrown) {
-      this.recordOutcome({ connection, error: toMendlogError(thrown) });
-      throw thrown;
-    }
+  /** A responsive node other than the last that rejected a call, preferably one that has not rejected it. */
+  pickOther(partition: string, tried: readonly NodeConnection[]): NodeConnection | undefined {
+    const others = [...this.#replicaSetOf(partition), ...this.#connections.values()].filter(
+      (connection) => connection.isResponsive && connection !== tried.at(-1),
+    );
+    return others.find((connection) => !tried.includes(connection)) ?? others[0];
   }
 
-  /** Like `request()`, but retries on the next node after a lost connection, since reads are idempotent. */
-  async read<Result>(
+  /** The node on which to repeat a failed read, if any. Reads are idempotent, so a lost one is repeated too. */
+  pickForRetry(
+    partition: string,
+    tried: readonly NodeConnection[],
+    error: MendlogError,
+  ): NodeConnection | undefined {
+    if (tried.length >= READ_ATTEMPTS_MAX) return undefined;
+    if (error.code === 'CONNECTION_LOST') return this.pickOther(partition, tried) ?? this.pick(partition);
+    return mayWorkElsewhere(error) ? this.pickOther(partition, tried) : undefined;
+  }
+
+  /** Sends a request to the partition's node, and to another if that one is shutting down. */
+  request<Result>(partition: string, send: (connection: NodeConnection) => Promise<Result>): Promise<Result> {
+    return this.#send(partition, send, isDraining);
+  }
+
+  /** Like `request()`, for a request without effects, which is repeated after other failures too. */
+  read<Result>(
     partition: string,
     send: (connection: NodeConnection) => Promise<Result>,
     signal?: AbortSignal,
   ): Promise<Result> {
-    for (let attempt = 1; ; attempt++) {
+    return this.#send(partition, send, () => signal?.aborted !== true);
+  }
+
+  async #send<Result>(
+    partition: string,
+    send: (connection: NodeConnection) => Promise<Result>,
+    mayRepeat: (error: MendlogError) => boolean,
+  ): Promise<Result> {
+    await this.ready();
+    const tried: NodeConnection[] = [];
+    for (let connection = this.pick(partition); ; ) {
       try {
-        return await this.request(partition, send);
+        const result = await send(connection);
+        this.recordOutcome({ connection });
+        return result;
       } catch (thrown) {
-        const isLastAttempt = attempt >= READ_ATTEMPTS_MAX || signal?.aborted === true;
-        if (isLastAttempt || toMendlogError(thrown).code !== 'CONNECTION_LOST') throw thrown;
+        const error = toMendlogError(thrown);
+        this.recordOutcome({ connection, error });
+        tried.push(connection);
+        const next = mayRepeat(error) ? this.pickForRetry(partition, tried, error) : undefined;
+        if (next === undefined) throw thrown;
+        connection = next;
       }
     }
   }
@@ -219,6 +248,12 @@ export class NodePool {
   close(): void {
     this.#closed = true;
     for (const connection of this.#connections.values()) connection.close();
+  }
+
+  /** The error for a call that could not be sent on this connection. */
+  whyClosed({ failure, url }: NodeConnection): MendlogError {
+    if (this.#closed) return new MendlogError('CLOSED', 'the client is closed');
+    return failure ?? new MendlogError('UNREACHABLE', `no connection to ${url}`);
   }
 
   /** The error for when no connection is open: a node's rejection if any, else each node's failure. */

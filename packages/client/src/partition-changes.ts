@@ -4,6 +4,7 @@
  */
 import { MendlogError, mergePartitions, unlessUnreachable } from '@mendlog/core';
 import type { Partitions } from '@mendlog/node';
+import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodeConnection, NodePool } from './node-pool.js';
 import type {
   ChangeOptions,
@@ -12,7 +13,6 @@ import type {
   PartitionDetails,
   PartitionTotals,
 } from './partition-options.js';
-import { untilAborted } from './until-aborted.js';
 
 const PAGE_PARTITIONS = 1000;
 

@@ -21,6 +21,8 @@ import {
   VERSION_HIGHEST,
   VERSION_LOWEST,
 } from '@mendlog/core';
+import { untilAborted } from '@mendlog/transport/abort-signals';
+import type { TailCursor, TailedFrame } from '@mendlog/transport/tail';
 import { abortableIterator } from './abortable-iterator.js';
 import { appendOnce } from './append-retry.js';
 import {
@@ -44,14 +46,13 @@ import {
   type ConfigureOptions,
   type PartitionDetails,
 } from './partition-options.js';
+import type { PendingWrites } from './pending-writes.js';
 import type { ReadBatcher } from './read-batcher.js';
 import { type ReadRecord, RecordReader } from './record-reader.js';
 import { scanPages } from './scan-pages.js';
 import type { SeenCounters } from './seen-counters.js';
 import { snapshot } from './snapshot.js';
-import { TAIL_OPTION_NAMES, Tail, type TailedFrame, type TailOptions } from './tail.js';
-import type { TailCursor } from './tail-cursor.js';
-import { untilAborted } from './until-aborted.js';
+import { TAIL_OPTION_NAMES, type TailOptions, tailPages } from './tail.js';
 import type { WriteBatcher, WriteHow, WriteResult } from './write-batcher.js';
 
 /** A record delivered by `tail()`. If `deleted` is true, it is the deletion of a key and has no value. */
@@ -78,6 +79,7 @@ export interface PartitionOptions<T> {
   readonly pool: NodePool;
   readonly batcher: WriteBatcher;
   readonly ordered: OrderedAppends;
+  readonly pending: PendingWrites;
   readonly gets: GetBatcher;
   readonly reads: ReadBatcher;
   readonly seen: SeenCounters;
@@ -112,15 +114,18 @@ export class Partition<T> {
   append(value: T, options: AppendOptions = {}): Promise<WriteResult> {
     return promised(options, () => {
       checkNames('append', options, OPTION_NAMES.append);
-      const { batcher, budget, codec, ordered, pool } = this.#options;
+      const { batcher, budget, codec, ordered, pending, pool } = this.#options;
       if (pool.isReady) batcher.checkCapacity(this.name);
       const bytes = encoded(codec, value);
       checkPipeline(options);
       const how = this.#how(options);
       if (options.idempotent === false) return this.#write(draftOf({ value: bytes }), how);
-      if (options.pipeline === 'ordered') return ordered.append(this.name, bytes, how);
+      if (options.pipeline === 'ordered') {
+        pending.expectOpen();
+        return pending.track(ordered.append(this.name, bytes, how));
+      }
       return this.#whenReady(() =>
-        appendOnce(batcher, this.name, { value: bytes, how, budget, runtime: pool.runtime }),
+        appendOnce(batcher, this.name, { value: bytes, how, budget, pending, runtime: pool.runtime }),
       );
     });
   }
@@ -253,8 +258,8 @@ export class Partition<T> {
   /**
    * Streams records as they arrive at one replica, at least once each, until you exit the loop or abort the
    * signal. Reconnects and fails over automatically. Throws UNAVAILABLE if no replica is reachable for
-   * `patienceMs`, CLOSED if the client is closed, BAD_REQUEST if the stores that a cursor refers to no longer
-   * exist, and MALFORMED if the codec cannot decode a value.
+   * `patienceMs`, CLOSED if the client is closed, UNAUTHORIZED or FORBIDDEN without access, BAD_REQUEST for another
+   * partition's cursor, and MALFORMED if the codec cannot decode a value.
    */
   tail(options: TailOptions = {}): AsyncGenerator<TailedRecord<T>, void, undefined> {
     checkNames('tail', options, TAIL_OPTION_NAMES);
@@ -263,7 +268,7 @@ export class Partition<T> {
   }
 
   async *#tailed(options: TailOptions): AsyncGenerator<Generator<TailedRecord<T>, void, undefined>> {
-    for await (const page of new Tail(this.name, this.#options.pool, options).pages())
+    for await (const page of tailPages(this.name, this.#options.pool, options))
       yield this.#tailedOf(page, options);
   }
 
@@ -309,8 +314,9 @@ export class Partition<T> {
   }
 
   #whenReady(write: () => Promise<WriteResult>): Promise<WriteResult> {
-    const { pool } = this.#options;
-    return pool.isReady ? write() : pool.ready().then(write);
+    const { pool, pending } = this.#options;
+    pending.expectOpen();
+    return pool.isReady ? write() : pending.track(pool.ready().then(write));
   }
 
   #how({ consistency, order, signal }: WriteOptions): WriteHow {

@@ -1,9 +1,9 @@
 /** Creates, lists and revokes access tokens through any node. */
 import type { NewTokenInput, TokenFacts } from '@mendlog/node';
+import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodeConnection, NodePool } from './node-pool.js';
 import { namesOf } from './option-names.js';
 import type { ChangeOptions } from './partition-options.js';
-import { untilAborted } from './until-aborted.js';
 
 /** Partition permissions list names or prefixes, such as `orders*`. Cluster permissions are booleans. */
 export interface CreateTokenOptions extends Omit<NewTokenInput, 'name' | 'expiresAt'>, ChangeOptions {

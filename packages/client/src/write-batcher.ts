@@ -7,6 +7,9 @@
  * (request-pacer.ts). Under overload, new writes are rejected rather than sent after their callers have timed
  * out. Writes are sent in call order. Each retry forms its own group, because its result may be a record
  * stored by an earlier attempt.
+ *
+ * A write that a node did not store, for a reason that others may not share, moves to another node's queue. It
+ * keeps its deadline and its place in call order.
  */
 import {
   BoundedQueue,
@@ -22,7 +25,7 @@ import {
 } from '@mendlog/core';
 import type { Span } from '@mendlog/transport/tracing';
 import { queueBounds, queueTimeout, timeLeft } from './backpressure.js';
-import type { NodeConnection, NodePool } from './node-pool.js';
+import { mayWorkElsewhere, type NodeConnection, type NodePool } from './node-pool.js';
 import { RequestPacer } from './request-pacer.js';
 import type { SeenCounters } from './seen-counters.js';
 import { traced, traceOf } from './traced.js';
@@ -37,6 +40,10 @@ export interface WriteResult {
 }
 
 interface PendingWrite {
+  /** Numbers the writes in call order. */
+  readonly sequence: number;
+  /** The nodes that have rejected it. */
+  tried: readonly NodeConnection[];
   readonly partition: string;
   readonly draft: Draft;
   readonly bytes: number;
@@ -63,11 +70,25 @@ interface Lane {
   readonly pacer: RequestPacer;
 }
 
+interface RejectedWrites {
+  readonly writes: readonly PendingWrite[];
+  readonly error: MendlogError;
+  isDue: boolean;
+}
+
+/** The pause before each further node. Later ones wait for the nodes to agree on the coordinator. */
+const REROUTE_PAUSES_MS = [0, 0, 50, 200];
+const NO_NODES: readonly NodeConnection[] = [];
+
 export class WriteBatcher {
   readonly #pool: NodePool;
   readonly #seen: SeenCounters;
   readonly #timeoutMs: number;
   readonly #lanes = new Map<NodeConnection, Lane>();
+  readonly #inFlight = new Set<readonly PendingWrite[]>();
+  readonly #rejected = new Set<RejectedWrites>();
+  #waiters: { readonly sequence: number; readonly resolve: () => void }[] = [];
+  #sequence = 0;
   #waitingBytes = 0;
   #scheduled = false;
 
@@ -91,7 +112,13 @@ export class WriteBatcher {
       if (this.#waitingBytes + bytes > LIMITS.writeQueueBytesMax || !lane.queue.hasCapacity(bytes))
         throw lane.queue.refusal(nowMs);
       const deadlineMs = nowMs + this.#timeoutMs;
-      lane.queue.add({ partition, draft, bytes, deadlineMs, how, span, resolve, reject }, bytes, nowMs);
+      const sequence = ++this.#sequence;
+      const tried = NO_NODES;
+      lane.queue.add(
+        { sequence, tried, partition, draft, bytes, deadlineMs, how, span, resolve, reject },
+        bytes,
+        nowMs,
+      );
       this.#waitingBytes += bytes;
       this.#schedule();
     });
@@ -101,6 +128,25 @@ export class WriteBatcher {
   checkCapacity(partition: string): void {
     const { queue } = this.#laneOf(this.#pool.peek(partition));
     if (!queue.hasCapacity(0)) throw queue.refusal(this.#pool.runtime.now());
+  }
+
+  get isIdle(): boolean {
+    return this.#oldestSequence() > this.#sequence;
+  }
+
+  /** Resolves in a later event-loop iteration, once the writes made so far have settled. */
+  settled(): Promise<void> {
+    this.#schedule();
+    return new Promise((resolve) => void this.#waiters.push({ sequence: this.#sequence, resolve }));
+  }
+
+  #oldestSequence(): number {
+    const firsts = [
+      ...[...this.#lanes.values()].map(({ queue }) => queue.oldest),
+      ...[...this.#inFlight].map((batch) => batch[0]),
+      ...[...this.#rejected].map(({ writes }) => writes[0]),
+    ];
+    return firsts.reduce((oldest, write) => Math.min(oldest, write?.sequence ?? oldest), this.#sequence + 1);
   }
 
   #laneOf(connection: NodeConnection): Lane {
@@ -132,8 +178,62 @@ export class WriteBatcher {
     this.#scheduled = true;
     this.#pool.runtime.setImmediate(() => {
       this.#scheduled = false;
+      this.#reroute();
       for (const [connection, lane] of this.#lanes) this.#pump(connection, lane);
+      if (this.#waiters.length === 0) return;
+      const oldest = this.#oldestSequence();
+      for (const { sequence, resolve } of this.#waiters) if (sequence < oldest) resolve();
+      this.#waiters = this.#waiters.filter(({ sequence }) => sequence >= oldest);
     });
+  }
+
+  /** The first write is the oldest, and decides how often and how soon all of them are tried again. */
+  #failed(writes: readonly PendingWrite[], connection: NodeConnection, error: MendlogError): void {
+    const pauseMs = REROUTE_PAUSES_MS[writes[0]?.tried.length ?? 0];
+    if (pauseMs === undefined || !mayWorkElsewhere(error)) {
+      for (const { reject } of writes) reject(error);
+      return;
+    }
+    for (const write of writes) write.tried = [...write.tried, connection];
+    const rejected = { writes, error, isDue: pauseMs === 0 };
+    this.#rejected.add(rejected);
+    if (rejected.isDue) return;
+    this.#pool.runtime.setTimeout(() => {
+      rejected.isDue = true;
+      this.#schedule();
+    }, pauseMs);
+  }
+
+  /** Moves rejected writes, and those queued for a closed connection, to other nodes. */
+  #reroute(): void {
+    for (const [connection, { queue }] of this.#lanes) {
+      if (queue.length === 0 || connection.isOpen) continue;
+      this.#waitingBytes -= queue.bytes;
+      const error = this.#pool.whyClosed(connection);
+      this.#rejected.add({ writes: queue.takeAll(), error, isDue: true });
+    }
+    if (this.#rejected.size === 0) return;
+    const nowMs = this.#pool.runtime.now();
+    const moved = new Map<Lane, PendingWrite[]>();
+    for (const rejected of this.#rejected) {
+      if (!rejected.isDue) continue;
+      this.#rejected.delete(rejected);
+      for (const write of rejected.writes) {
+        const other = write.deadlineMs > nowMs && this.#pool.pickOther(write.partition, write.tried);
+        if (!other) {
+          write.reject(rejected.error);
+          continue;
+        }
+        const lane = this.#laneOf(other);
+        const writes = moved.get(lane) ?? lane.queue.takeAll();
+        moved.set(lane, writes);
+        writes.push(write);
+        this.#waitingBytes += write.bytes;
+      }
+    }
+    for (const [{ queue }, writes] of moved)
+      for (const write of writes.sort((a, b) => a.sequence - b.sequence))
+        queue.add(write, write.bytes, nowMs);
   }
 
   #pump(connection: NodeConnection, { queue, pacer }: Lane): void {
@@ -141,7 +241,11 @@ export class WriteBatcher {
       const batch = this.#takeBatch(queue);
       if (batch.length === 0) continue;
       pacer.sent();
-      void this.#send(connection, batch).finally(() => pacer.ended());
+      this.#inFlight.add(batch);
+      void this.#send(connection, batch).finally(() => {
+        this.#inFlight.delete(batch);
+        pacer.ended();
+      });
     }
     queue.turned(this.#pool.runtime.now());
   }
@@ -157,7 +261,7 @@ export class WriteBatcher {
     for (let write = queue.oldest; write !== undefined; write = queue.oldest) {
       const isLate = write.deadlineMs <= nowMs || write.how.signal?.aborted === true;
       const fits = bytes + write.bytes <= bytesMax && batch.length < LIMITS.batchRecordsMax;
-      if (!isLate && batch.length > 0 && !(fits && isAlike(write.how, batch[0]?.how))) break;
+      if (!isLate && batch.length > 0 && !(fits && isAlike(write, batch[0] as PendingWrite))) break;
       queue.takeOldest();
       this.#waitingBytes -= write.bytes;
       if (isLate) write.reject(queueTimeout());
@@ -171,7 +275,6 @@ export class WriteBatcher {
 
   async #send(connection: NodeConnection, batch: readonly PendingWrite[]): Promise<void> {
     const { level, order } = (batch[0] as PendingWrite).how;
-    const wasOpen = connection.isOpen;
     try {
       const groups = grouped(batch);
       const packed = encodeDrafts(
@@ -196,7 +299,7 @@ export class WriteBatcher {
         const firstCounter = counters[i];
         if (refusal !== undefined || firstCounter === undefined) {
           const error = refusal === undefined ? missingOutcome() : MendlogError.fromShape(refusal);
-          for (const { reject } of writes) reject(error);
+          this.#failed(writes, connection, error);
           continue;
         }
         const origin = origins[originOf[i] ?? 0] ?? '';
@@ -212,10 +315,10 @@ export class WriteBatcher {
       const error = toMendlogError(thrown);
       this.#pool.recordOutcome({ connection, error });
       // The client was closed while the request was in flight.
-      const isUnknown = error.code === 'CLOSED' && wasOpen;
+      const isUnknown = error.code === 'CLOSED';
       const why = 'the client was closed before the response arrived: the outcome is unknown';
       const reported = isUnknown ? new MendlogError('CONNECTION_LOST', why, { cause: error }) : error;
-      for (const { reject } of batch) reject(reported);
+      this.#failed(batch, connection, reported);
     }
   }
 }
@@ -237,9 +340,9 @@ function grouped(batch: readonly PendingWrite[]): PendingWrite[][] {
   return [...byPartition.values()];
 }
 
-function isAlike(a: WriteHow, b: WriteHow | undefined): boolean {
+function isAlike({ how: a }: PendingWrite, { how: b }: PendingWrite): boolean {
   if (a === b) return true;
-  if (b === undefined || a.order !== b.order || a.isRetry !== b.isRetry) return false;
+  if (a.order !== b.order || a.isRetry !== b.isRetry) return false;
   if (a.level === b.level) return true;
   if (typeof a.level !== 'object' || typeof b.level !== 'object') return false;
   return a.level.r === b.level.r && a.level.w === b.level.w;

@@ -177,15 +177,36 @@ describe('partition', () => {
         expect(Buffer.compare(record?.value ?? new Uint8Array(0), filled(i))).toBe(0);
   });
 
-  test('partition: a write in flight when its client closes has an unknown outcome', async () => {
+  test.each(['flush', 'close'] as const)(
+    'partition: %s() waits for every kind of pending write',
+    async (call) => {
+      await using client = createClient({ nodes: [node.url] });
+      const lines = client.partition(`pending-${call}`, { codec: textCodec });
+      for (const state of call === 'flush' ? ['connecting', 'connected'] : ['connecting']) {
+        let stored = 0;
+        const writes = [
+          lines.append(state),
+          lines.append(state, { idempotent: false }),
+          lines.append(state, { pipeline: 'ordered' }),
+          lines.put('key', state),
+          lines.delete('key'),
+        ];
+        for (const write of writes) void write.then(() => stored++);
+        await client[call]();
+        expect(stored).toBe(writes.length);
+      }
+    },
+  );
+
+  test('partition: close() stores a write in flight, and rejects later ones', async () => {
     const leaving = createClient({ nodes: [node.url] });
     const lines = leaving.partition('left', { codec: textCodec });
     await lines.append('first');
     const last = lines.append('last', { idempotent: false });
-    // The request is sent at the end of this event-loop iteration.
-    await new Promise((resolve) => setImmediate(resolve));
-    await leaving.close();
-    await expect(last).rejects.toMatchObject({ code: 'CONNECTION_LOST' });
+    const closed = leaving.close();
+    await expect(lines.append('late')).rejects.toMatchObject({ code: 'CLOSED' });
+    await closed;
+    await expect(last).resolves.toMatchObject({ id: 2 });
     await expect(lines.append('never')).rejects.toMatchObject({ code: 'CLOSED' });
   });
 

@@ -34,7 +34,13 @@ class ScriptedBatcher implements Pick<WriteBatcher, 'write'> {
 }
 
 const append = (batcher: ScriptedBatcher, budget = newRetryBudget()) =>
-  appendOnce(batcher, 'p', { value: Buffer.from('x'), how: HOW, budget, runtime: systemRuntime });
+  appendOnce(batcher, 'p', {
+    value: Buffer.from('x'),
+    how: HOW,
+    budget,
+    pending: { track: (retry) => retry },
+    runtime: systemRuntime,
+  });
 
 describe('retried append', () => {
   test('retried append: attempts of unknown outcome are followed by others of the same key, numbered (SPEC I9)', async () => {

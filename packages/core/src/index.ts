@@ -279,6 +279,7 @@ export type {
   KeyHoldings,
   Page,
   PartitionSummary,
+  RecordArrivals,
   Store,
   StoredHintBatch,
   TailPage,
@@ -344,6 +345,7 @@ export { mergeListings, type RangeReadResponse } from './quorum/range-read.js';
 export { doubtfulKeys, withoutSuperseded } from './quorum/superseded.js';
 export { type ReplicaResponse, WriteQuorum, type WriteVerdict } from './quorum/write-quorum.js';
 export { isUtf16, textOf } from './read-text.js';
+export { RecentVersions } from './recent-versions.js';
 export {
   checkFrame,
   type Draft,
@@ -357,10 +359,12 @@ export {
   FRAME_TIME_AT,
   FRAME_VERSION_AT,
   frameAppendKeyAt,
+  frameCounter,
   frameHasKey,
   frameIsTombstone,
   frameKey,
   frameKeyAt,
+  frameTimeMs,
   frameVersion,
   type LogRecord,
   readFrame,

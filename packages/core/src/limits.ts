@@ -74,6 +74,8 @@ export const LIMITS = {
   overlayBytesMax: 64 * MIB,
   /** Arrival listeners per store. Each is called on every commit. */
   arrivalListenersMax: 1024,
+  /** tRPC subscriptions that one process serves at once. */
+  jsonSubscriptionsMax: 512,
   /** Trimmed append keys remembered per partition, to deduplicate retries. */
   trimmedAppendsMax: 65_536,
   /** Trimmed retries remembered per partition, so earlier attempts on a down replica stay superseded. */

@@ -168,6 +168,16 @@ export function frameVersion(frame: Uint8Array): Version {
   return readVersion(view, at + FRAME_VERSION_AT);
 }
 
+/** The counter of a frame that was already checked. */
+export function frameCounter(frame: Uint8Array): number {
+  return readCounter(views.of({ bytes: frame }), frame.byteOffset + FRAME_VERSION_AT);
+}
+
+/** The timestamp of a frame that was already checked. */
+export function frameTimeMs(frame: Uint8Array): number {
+  return readCounter(views.of({ bytes: frame }), frame.byteOffset + FRAME_TIME_AT);
+}
+
 /**
  * Validates the frame from `start` to `end` and returns its counter. Throws MALFORMED: a stored frame that
  * cannot be decoded would break every page that contains it.

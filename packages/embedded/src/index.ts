@@ -43,8 +43,10 @@ export async function createNode(options: NodeOptions | LoneNodeOptions): Promis
 
   return withClose({ ...node, client }, async () => {
     isClosed = true;
-    await Promise.all([...[...clients].map((created) => created.close()), node.close()]);
+    // The clients flush their writes first.
+    await Promise.all([...clients].map((created) => created.close()));
     clients.clear();
+    await node.close();
   });
 }
 

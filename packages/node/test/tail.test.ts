@@ -1,5 +1,7 @@
 // Following a partition through the client: order, resuming, ends from either side, and a slow consumer.
 import { rm } from 'node:fs/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import {
   bytesCodec,
   type Client,
@@ -7,6 +9,7 @@ import {
   type Partition,
   type TailCursor,
   type TailedRecord,
+  type TailGap,
   type TailOptions,
   textCodec,
 } from '@mendlog/client';
@@ -14,7 +17,7 @@ import { LIMITS, packItems, preferenceList } from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
 import { Connection } from '@mendlog/transport/connection';
 import { itemsOf } from '@mendlog/transport/items';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { eventually } from './eventually.js';
 import { frame } from './records.js';
 import { TestCluster } from './test-cluster.js';
@@ -61,7 +64,7 @@ async function take<T>(
 
 const valuesOf = <T>(records: readonly TailedRecord<T>[]) => records.map(({ value }) => value);
 
-/** What JSON makes of a cursor: it may be kept anywhere. */
+/** The cursor as an earlier release saved it. */
 function kept(record: TailedRecord<string> | undefined): TailCursor {
   if (record === undefined) throw new Error('no record');
   const { node, storeId, arrival, ordinal, lowWater, others } = JSON.parse(JSON.stringify(record.cursor));
@@ -187,7 +190,7 @@ describe('tail: one node', () => {
     await expect(tail.next()).rejects.toMatchObject({ code: 'UNAVAILABLE' });
   });
 
-  test('tail: the cursor of a store that was wiped is BAD_REQUEST', async () => {
+  test("tail: an earlier release's cursor of a store that was wiped is BAD_REQUEST", async () => {
     await using cluster = await TestCluster.start(1);
     let cursor: TailCursor;
     {
@@ -203,6 +206,61 @@ describe('tail: one node', () => {
     await append(lines, numbers(4, 6));
     await expect(take(lines, 1, { from: cursor })).rejects.toMatchObject({ code: 'BAD_REQUEST' });
     expect(valuesOf(await take(lines, 3, { from: 'start' }))).toEqual(numbers(4, 6));
+  });
+
+  test('tail: a cursor survives a restore that uses its counters again', async () => {
+    await using cluster = await TestCluster.start(1, { writeTimeoutMs: 300 });
+    await using client = clientOf(cluster);
+    const lines = linesOf(client);
+    await append(lines, numbers(1, 3));
+    const restoredMs = Date.now();
+    await cluster.backUp('n1', 'backup');
+    let cursor: TailCursor | undefined;
+    for await (const record of lines.tail({ from: 'start' })) {
+      cursor = JSON.parse(JSON.stringify(record.cursor));
+      if (record.cursor.lowWater > 10 && (record.cursor.lowWaterMs ?? 0) > restoredMs) break;
+      if (record.id >= 3) await append(lines, ['lost']);
+    }
+    await cluster.stop('n1');
+    await cluster.restore('backup', 'n1');
+    await cluster.start('n1');
+    await using writer = clientOf(cluster);
+    await append(linesOf(writer), numbers(4, 5));
+    expect(valuesOf(await take(lines, 2, { from: cursor }))).toEqual(numbers(4, 5));
+  });
+
+  test('tail: a trim or purge past a cursor calls onGap, or else warns', async () => {
+    await using cluster = await TestCluster.start(1, { writeTimeoutMs: 300 });
+    await using client = clientOf(cluster);
+    const lines = linesOf(client);
+    await append(lines, numbers(1, 3));
+    await lines.put('eve', 'admin');
+    const from = (await take(lines, 1, { from: 'start' }))[0]?.cursor;
+    await lines.trim(3);
+    const warnings = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+    const [put] = await take(lines, 1, { from });
+    expect(warnings.mock.calls).toEqual([[expect.stringContaining('2 to 3'), { code: 'MENDLOG_TAIL_GAP' }]]);
+    warnings.mockRestore();
+    await lines.delete('eve');
+    await cluster.purge('lines');
+    await lines.append('last');
+    const gaps: TailGap[] = [];
+    const [last] = await take(lines, 1, { from: put?.cursor, onGap: (gap) => gaps.push(gap) });
+    expect(last?.value).toBe('last');
+    expect(gaps).toEqual([{ partition: 'lines', cause: 'purge', from: 5, to: 5 }]);
+    await expect(take(client.partition('other'), 1, { from })).rejects.toThrow('belongs to lines');
+  });
+
+  test('tail: a timeout signal ends it, even after a garbage collection', async () => {
+    await using cluster = await TestCluster.start(1);
+    await using client = clientOf(cluster);
+    setFlagsFromString('--expose-gc');
+    const onBegin = () => runInNewContext('gc')();
+    const next = (() =>
+      linesOf(client)
+        .tail({ signal: AbortSignal.timeout(500), onBegin })
+        .next())();
+    await expect(next).rejects.toMatchObject({ name: 'TimeoutError' });
   });
 
   test('tail: a slow consumer pauses the node (records=400, 40000 bytes each)', async () => {
@@ -341,6 +399,21 @@ describe('tail: three nodes', () => {
     await append(linesOf(writer), ['last']);
     await consumed;
     expect(seen.map(({ version }) => version)).not.toContain(first?.version);
+  });
+
+  test('tail: the places at other nodes advance while keys are overwritten without a pause', async () => {
+    await using cluster = await TestCluster.start();
+    await using client = clientOf(cluster);
+    const lines = linesOf(client);
+    let isDone = false;
+    const writers = Array.from({ length: 8 }, async (_, i) => {
+      while (!isDone) await lines.put(`key ${i % 3}`, 'value');
+    });
+    const marks = new Set<number>();
+    await consume(lines.tail({ from: 'start' }), ({ cursor }) => marks.add(cursor.lowWater).size > 4);
+    isDone = true;
+    await Promise.all(writers);
+    expect([...marks]).toEqual([...marks].sort((a, b) => a - b));
   });
 
   test('tail: a cursor goes on at another node when its own is gone', async () => {

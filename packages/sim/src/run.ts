@@ -128,21 +128,19 @@ async function run(world: World, scenario: Scenario): Promise<void> {
     await world.eventually('I14', tailBehind);
   }
   checkHistories(context, finals);
-  if (world.violations.length > 0) return tail?.stop();
+  if (world.violations.length > 0) return;
 
   world.count(scenario.epilogue);
   if (scenario.epilogue === 'minority down') {
     const machine = random.of(cluster.machines);
     if (random.chance(0.5)) isolate(cluster, machine);
     else await machine.shutDown();
-    if ((await succeed('write', FAILOVER_MS)) && tail?.canContinueWithout(machine))
-      await world.eventually('I16', tailBehind, FAILOVER_MS);
+    if (await succeed('write', FAILOVER_MS)) await world.eventually('I16', tailBehind, FAILOVER_MS);
   } else if (scenario.epilogue !== 'no epilogue') {
     await Promise.all(workloads.map((workload) => workload.close()));
     cluster.observeWith(new Monitors(cluster));
     await (scenario.epilogue === 'second cluster' ? checkSecondCluster(cluster) : checkLostRecord(cluster));
   }
-  tail?.stop();
 }
 
 function workloadsOf(context: WorkloadContext): Workload[] {

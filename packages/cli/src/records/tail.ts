@@ -1,5 +1,6 @@
 /** `mendlog tail`: prints the last records of a partition and, with -f, follows new ones. */
 import { bytesCodec, type Partition } from '@mendlog/client';
+import { RecentVersions } from '@mendlog/core';
 import { foundPartition } from '../found-partition.js';
 import { type ClusterOptions, runningCluster } from '../running-cluster.js';
 import { type PrintedRecord, RecordLines } from './record-lines.js';
@@ -9,6 +10,9 @@ export interface TailCommandOptions extends ClusterOptions {
   readonly follow?: boolean;
   readonly raw?: boolean;
 }
+
+/** A failover repeats a second of records at most, and no terminal prints this many in a second. */
+const REMEMBERED_MAX = 500_000;
 
 export async function runTail(
   name: string,
@@ -35,11 +39,12 @@ export async function runTail(
   await Promise.race([hasBegun, next]);
   const last = await lastOf(partition, options.lines, signal);
   for (const record of last) await lines.print(record);
-  const printed = new Set(last.map(({ version }) => version));
+  const printed = new RecentVersions(Math.max(last.length, REMEMBERED_MAX));
+  for (const { version } of last) printed.add(version);
   for (; ; next = tail.next()) {
     const { value } = await next;
     if (value === undefined) return 0;
-    if (!printed.delete(value.version)) await lines.print(value);
+    if (printed.add(value.version)) await lines.print(value);
   }
 }
 

@@ -118,6 +118,8 @@ export interface TailRange {
   readonly after?: ArrivalCursor;
   /** Restricts the result to these partitions. */
   readonly partitions?: ReadonlySet<string>;
+  /** Reads only these arrivals, which ascend. Set only for engines that have `arrivalsOf`. */
+  readonly arrivals?: readonly number[];
   readonly recordsMax: number;
   /** May be exceeded by one record. */
   readonly bytesMax: number;
@@ -129,6 +131,11 @@ export interface TailRecord {
   readonly frame: Uint8Array;
   readonly arrival: number;
   readonly ordinal: number;
+}
+
+export interface RecordArrivals {
+  readonly arrivals: readonly number[];
+  readonly next: Version | undefined;
 }
 
 /** Describes one commit. */
@@ -271,6 +278,11 @@ export interface Store {
    * Throws BAD_REQUEST for another store's cursor.
    */
   tail(range: TailRange): TailPage;
+  /**
+   * The arrival numbers of the records in an ascending range, and where the rest of the range begins. Without
+   * this method, a tail reads past the records of all other partitions.
+   */
+  arrivalsOf?(partition: string, range: VersionRange): RecordArrivals;
   /** A cursor after the last flushed record. */
   arrivalEnd(): ArrivalCursor;
   /**

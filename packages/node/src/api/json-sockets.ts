@@ -28,6 +28,13 @@ const PING_MS = 10_000;
 /** Consecutive missed pings before a connection is closed. */
 const MISSED_PINGS_MAX = 2;
 
+const WRITABLE_CHECK_MS = 20;
+
+async function untilWritable(webSocket: WebSocket, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted && webSocket.bufferedAmount > LIMITS.subscriptionBytesMax)
+    await systemRuntime.pause(WRITABLE_CHECK_MS, signal);
+}
+
 export class JsonSockets {
   readonly #options: JsonSocketsOptions;
   readonly #server = new WebSocketServer({ noServer: true, maxPayload: LIMITS.jsonBodyBytesMax });
@@ -44,7 +51,11 @@ export class JsonSockets {
       router,
       createContext: async (given) => {
         const context = await options.createContext(given);
-        return { ...context, gate: this.#callsOf(given.res).through(context.gate) };
+        return {
+          ...context,
+          gate: this.#callsOf(given.res).through(context.gate),
+          untilWritable: (signal: AbortSignal) => untilWritable(given.res, signal),
+        };
       },
     });
     this.#timer = systemRuntime.setInterval(

@@ -37,6 +37,8 @@ export interface CallContext {
   readonly gate: CallGate;
   /** The caller's deadline on the `performance.now()` clock, or Infinity if there is none. */
   readonly deadlineMs: number;
+  /** Resolves when the connection can take more output. Set if the transport does not wait by itself. */
+  readonly untilWritable?: (signal: AbortSignal) => Promise<void>;
 }
 
 export interface CallRequest {
@@ -164,5 +166,7 @@ function compiled(schema: z.ZodType): z.ZodType {
 
 export const t = initTRPC.context<CallContext>().create({
   isDev: false,
+  // Keeps proxies from closing an idle subscription, and lets its client notice a dead one.
+  sse: { ping: { enabled: true, intervalMs: 5000 }, client: { reconnectAfterInactivityMs: 15_000 } },
   errorFormatter: ({ shape, error }) => ({ ...shape, data: { ...shape.data, mendlog: errorShapeOf(error) } }),
 });

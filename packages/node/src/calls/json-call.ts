@@ -35,7 +35,7 @@ export interface JsonCall<Input extends z.ZodType, Output extends z.ZodType> {
 /** Marks a response that REST sends as plain text instead of JSON. */
 export const Text = z.string();
 
-interface TrpcCall {
+export interface TrpcCall {
   readonly ctx: CallContext;
   readonly path: string;
   readonly getRawInput: () => Promise<unknown>;
@@ -45,22 +45,26 @@ interface TrpcCall {
  * Handles a tRPC call the same way as a REST call. This bypasses tRPC's middlewares, each of which copies the
  * call and its context property by property, which costs more than storing the record.
  */
-function trpcHandler(call: JsonCall<z.ZodType, z.ZodType>) {
+export function trpcHandler(call: JsonCall<z.ZodType, z.ZodType>) {
   return async ({ ctx, path, getRawInput }: TrpcCall) => {
     try {
       await admitRequest(ctx, path, call.needs);
       return await handleAdmitted(ctx, { path, input: undefined, readInput: getRawInput }, call);
     } catch (thrown) {
-      if (!(thrown instanceof MendlogError)) throw getTRPCErrorFromUnknown(thrown);
-      // Standard clients expect zod's issues as the message.
-      const { message } = thrown.cause instanceof z.ZodError ? thrown.cause : thrown;
-      throw new TRPCError({ code: trpcCodeOf(thrown), message, cause: thrown });
+      throw trpcErrorOf(thrown);
     }
   };
 }
 
+export function trpcErrorOf(thrown: unknown): TRPCError {
+  if (!(thrown instanceof MendlogError)) return getTRPCErrorFromUnknown(thrown);
+  // Standard clients expect zod's issues as the message.
+  const { message } = thrown.cause instanceof z.ZodError ? thrown.cause : thrown;
+  return new TRPCError({ code: trpcCodeOf(thrown), message, cause: thrown });
+}
+
 /** A placeholder resolver: the tRPC procedure only supplies its definition and types. */
-function neverCalled<Output>(): Output {
+export function neverCalled<Output>(): Output {
   throw new TypeError('the placeholder resolver must not be called');
 }
 

@@ -1,5 +1,6 @@
 /** A gateway's record service, which forwards each call to a replica of the partition. */
 import { decodeItems, encodePacked, formatVersion } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
 import type { Nodes } from '../calls/cluster-nodes.js';
 import { readKeysByNode } from '../replication/coordinator/route-key-reads.js';
 import { routeWrites } from '../replication/coordinator/route-writes.js';
@@ -7,9 +8,10 @@ import type { Placement } from '../replication/membership/placement.js';
 import { unpackKeyOutcomes, unpackOutcomes } from '../replication/protocol/packed-outcomes.js';
 import type { RecordService } from '../replication/protocol/record-service.js';
 import { forwardedFor, LOCAL_CALLER } from '../replication/protocol/request-caller.js';
+import { tailNodesOf } from '../replication/tails/tail-nodes.js';
 import { notReplica } from '../replication/tails/tails.js';
 
-export function gatewayRecords(nodes: Nodes, placement: Placement): RecordService {
+export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placement): RecordService {
   const coordinatorOf = (partition: string): string => nodes.coordinatorOf(partition);
   return {
     write: (groups, options, caller = LOCAL_CALLER) =>
@@ -62,7 +64,8 @@ export function gatewayRecords(nodes: Nodes, placement: Placement): RecordServic
     tail({ partition }) {
       throw notReplica('a gateway', partition, placement.replicaSet(partition));
     },
-    tailEnd: async (partition) => {
+    tailNodes: (partition) => tailNodesOf({ runtime, peers: nodes.peers, placement }, undefined, partition),
+    tailEnd: async ({ partition }) => {
       throw notReplica('a gateway', partition, placement.replicaSet(partition));
     },
   };

@@ -102,7 +102,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   const clocks = new Clocks({ runtime, peers, log });
   warnOfOtherLayouts(peers, layout, log);
   const clusterNodes = new Nodes(peers, placement);
-  const records = gatewayRecords(clusterNodes, placement);
+  const records = gatewayRecords(runtime, clusterNodes, placement);
   const tokens = new TokenStore({ clocks });
   const tokenSync = new TokenSync({ runtime, peers, tokens, log });
   const appendKeys = new AppendKeyBinding({ runtime, peers, kernel, secret });

@@ -4,7 +4,6 @@
  */
 import { type Client, type TailCursor, textCodec } from '@mendlog/client';
 import { toMendlogError } from '@mendlog/core';
-import type { Machine } from '../cluster/machine.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
 const PARTITION = 'strict-1';
@@ -13,7 +12,6 @@ export class TailWorkload implements Workload {
   readonly #context: WorkloadContext;
   readonly #client: Client;
   readonly #delivered = new Set<string>();
-  readonly #firstStoreIds: ReadonlySet<string>;
   #from: 'start' | 'now' | TailCursor;
   /** It is owed the appends that began later. */
   #beganNs = 0;
@@ -22,7 +20,6 @@ export class TailWorkload implements Workload {
   constructor(context: WorkloadContext) {
     this.#context = context;
     this.#client = context.cluster.connect('consumer');
-    this.#firstStoreIds = new Set(context.cluster.machines.map(({ disk }) => disk.meta.storeId));
     this.#from = context.cluster.world.random.of(['start', 'now'] as const);
   }
 
@@ -44,25 +41,13 @@ export class TailWorkload implements Workload {
       .flatMap(({ value }) => (value === null || this.#delivered.has(value) ? [] : value));
   }
 
-  /** A tail does not fail over to a replica whose store was replaced: it waits for one that it knows. */
-  canContinueWithout(down: Machine): boolean {
-    return this.#context.cluster
-      .currentReplicasOf(PARTITION)
-      .some((machine) => machine !== down && this.#firstStoreIds.has(machine.disk.meta.storeId));
-  }
-
-  /** Node.js keeps a combined abort signal alive while it has a listener, and with it the whole run. */
-  stop(): void {
-    this.#running?.abort();
-  }
-
   close(): Promise<void> {
-    this.stop();
+    this.#running?.abort();
     return this.#client.close();
   }
 
   #restart(): void {
-    this.stop();
+    this.#running?.abort();
     this.#running = new AbortController();
     void this.#follow(this.#running.signal);
   }
@@ -74,9 +59,15 @@ export class TailWorkload implements Workload {
     const onBegin = (): void => {
       if (!signal.aborted) this.#beganNs = recorder.instantNs();
     };
+    const onGap = (): void => world.count('tail gap');
     try {
       const partition = this.#client.partition(PARTITION, { codec: textCodec });
-      for await (const { value, version, cursor } of partition.tail({ from: this.#from, signal, onBegin })) {
+      for await (const { value, version, cursor } of partition.tail({
+        from: this.#from,
+        signal,
+        onBegin,
+        onGap,
+      })) {
         if (signal.aborted) return;
         if (value !== undefined) this.#delivered.add(value);
         this.#from = cursor;
@@ -85,11 +76,8 @@ export class TailWorkload implements Workload {
       }
     } catch (thrown) {
       if (signal.aborted) return;
-      const { code, message, details } = toMendlogError(thrown);
-      // All stores that it has read were replaced.
-      if (details.wiped !== undefined) this.#from = 'start';
-      else if (code !== 'UNREACHABLE')
-        world.violated('I14', `a tail ends with ${code}: ${message}`, PARTITION);
+      const { code, message } = toMendlogError(thrown);
+      if (code !== 'UNREACHABLE') world.violated('I14', `a tail ends with ${code}: ${message}`, PARTITION);
       this.#running = undefined;
     }
   }

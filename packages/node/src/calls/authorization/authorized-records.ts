@@ -65,7 +65,8 @@ export function authorizedRecords(
       const { expectServed = () => {} } = identity;
       yield* whileServed({ runtime, expectServed, signal }, (ended) => service.tail(allowed, ended));
     },
-    tailEnd: async (partition, after) => await service.tailEnd(readable(partition), after),
+    tailNodes: (partition) => service.tailNodes(readable(partition)),
+    tailEnd: async (query) => await service.tailEnd({ ...query, partition: readable(query.partition) }),
   };
 }
 

@@ -3,6 +3,7 @@ import { decodePacked, encodeItems, itemsOf, LIMITS, MendlogError, parseRecordId
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import { packKeyOutcomes, packOutcomes } from '../../replication/protocol/packed-outcomes.js';
 import type { RecordService } from '../../replication/protocol/record-service.js';
+import { tailItems } from '../../replication/tails/tail-nodes.js';
 import type { batches } from './procedures.js';
 
 export function batchHandlers(service: RecordService): Handlers<typeof batches> {
@@ -34,18 +35,7 @@ export function batchHandlers(service: RecordService): Handlers<typeof batches> 
       return { packed: encodeItems(partition, frames), ...page };
     },
 
-    async *tail(input, { signal }) {
-      for await (const { records, cursor } of service.tail(input, signal)) {
-        const frames = records.map(({ frame }) => frame);
-        yield {
-          packed: encodeItems(input.partition, frames),
-          arrivals: records.map(({ arrival }) => arrival),
-          ordinals: records.map(({ ordinal }) => ordinal),
-          cursor,
-        };
-      }
-    },
-
-    tailEnd: ({ partition, after }) => service.tailEnd(partition, after),
+    tail: (query, { signal }) => tailItems(service, query, signal),
+    tailEnd: (query) => service.tailEnd(query),
   };
 }

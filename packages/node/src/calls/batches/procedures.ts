@@ -1,6 +1,7 @@
 /** Packed record batches, sent by the Mendlog client and gateways over a binary connection. */
 
-import { type ArrivalCursor, LIMITS, type Version } from '@mendlog/core';
+import { LIMITS, type Version } from '@mendlog/core';
+import type { TailEnd, TailItem } from '@mendlog/transport/tail';
 import { z } from 'zod';
 import { mutation, query, subscription } from '../../replication/protocol/binary-call.js';
 import type { PackedKeyOutcomes, PackedOutcomes } from '../../replication/protocol/packed-outcomes.js';
@@ -14,7 +15,6 @@ import {
   RecordIdText,
   VersionShape,
 } from '../../replication/protocol/schemas.js';
-import type { TailEnd } from '../../replication/protocol/tail-end.js';
 
 const CursorShape = z.object({
   storeId: z.string().min(1).max(100),
@@ -23,14 +23,6 @@ const CursorShape = z.object({
 });
 /** If omitted, starts at the first arrival. */
 const after = CursorShape.optional();
-
-export interface TailItem {
-  readonly packed: Uint8Array;
-  /** One entry per record. */
-  readonly arrivals: number[];
-  readonly ordinals: number[];
-  readonly cursor: ArrivalCursor;
-}
 
 export const batches = {
   /** Permissions are checked per record, since a batch can mix operations. */
@@ -66,17 +58,25 @@ export const batches = {
     readonly repaired: boolean;
   }>(),
 
-  /** Streams pages of records as they arrive at this node. Sends nothing while there are none. */
+  /** Streams pages of records as they arrive at this node. */
   tail: subscription(
     z.object({
       partition: PartitionId,
       after,
-      /** Skips records with lower versions. */
       fromVersion: VersionShape.optional(),
+      fromTimeMs: z.int().optional(),
+      withProgress: z.boolean().optional(),
     }),
     'read',
   ).returns<TailItem>(),
 
   /** Returns the current end of this node's arrival order. */
-  tailEnd: query(z.object({ partition: PartitionId, after }), 'read').returns<TailEnd>(),
+  tailEnd: query(
+    z.object({
+      partition: PartitionId,
+      after,
+      fingerprints: z.array(z.int()).max(LIMITS.rangesMax).optional(),
+    }),
+    'read',
+  ).returns<TailEnd>(),
 };

@@ -27,6 +27,7 @@ import type { RequestCaller } from '../../replication/protocol/request-caller.js
 import { type RecordJson, recordJson, valueBytes } from './message.js';
 import type { records } from './procedures.js';
 import { type CoalescingKey, RequestCoalescer } from './request-coalescer.js';
+import { tailEvents } from './tail-events.js';
 
 export function recordHandlers(runtime: Runtime, service: RecordService): Handlers<typeof records> {
   /** Writes all drafts or none. */
@@ -127,6 +128,8 @@ export function recordHandlers(runtime: Runtime, service: RecordService): Handle
       const next = page.next === undefined ? undefined : formatVersion(page.next);
       return { partitionId, records: page.frames.map(recordJson), next };
     },
+
+    tail: (input, { signal }) => tailEvents(service.tailNodes(input.partitionId), input, signal),
   };
 }
 

@@ -1,4 +1,4 @@
-/** JSON record calls: single records and paged range scans. */
+/** JSON record calls: single records, paged range scans and tails. */
 
 import { type ErrorCode, LIMITS } from '@mendlog/core';
 import { z } from 'zod';
@@ -12,7 +12,9 @@ import {
   WriteLevel,
 } from '../../replication/protocol/schemas.js';
 import { mutation, query } from '../json-call.js';
+import { subscription } from '../json-subscription.js';
 import { Time } from '../time-input.js';
+import type { TailEvent } from './tail-events.js';
 
 const messageOfWrite = {
   /** The value as text. */
@@ -186,5 +188,16 @@ export const records = {
       next: VersionText.optional(),
     }),
     errors: ['NOT_FOUND', 'TOO_FEW_NODES', 'READ_TIMEOUT', 'TOO_LARGE'],
+  }),
+
+  tail: subscription<TailEvent>()({
+    summary: 'Follow a partition',
+    needs: 'read',
+    input: z.strictObject({
+      partitionId: PartitionId,
+      from: z.enum(['now', 'start']).default('now'),
+      /** Resumes after this event. It overrides `from`. */
+      lastEventId: z.string().max(65_536).nullish(),
+    }),
   }),
 };

@@ -10,6 +10,7 @@ import { MendlogError, toMendlogError } from '@mendlog/core';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
 import type { Timer } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
+import type { TailCalls } from '@mendlog/transport/tail';
 import type { Log } from '../../common/log.js';
 import type { CallsOf } from '../protocol/handler-types.js';
 import type { Heartbeat, HeartbeatRequest } from '../protocol/heartbeat.js';
@@ -35,7 +36,7 @@ export interface PeersOptions extends NetworkPorts {
 
 const SECRETS_DIFFER = 'a peer rejected this node: their cluster secrets differ';
 
-export type PeerCalls = CallsOf<{ peer: typeof peerProcedures }>;
+export type PeerCalls = CallsOf<{ peer: typeof peerProcedures }> & { readonly batches: TailCalls };
 export type PeerConnection = Connection<PeerCalls>;
 
 /** `sentMs` is when the request was sent, on the monotonic clock. */

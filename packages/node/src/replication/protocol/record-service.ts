@@ -1,6 +1,5 @@
 /** The record operations of a process. A node coordinates them; a gateway forwards them to nodes. */
 import type {
-  ArrivalCursor,
   KeyOutcome,
   KeyQuery,
   Level,
@@ -12,8 +11,8 @@ import type {
   WriteOptions,
   WriteOutcome,
 } from '@mendlog/core';
+import type { TailEnd, TailEndQuery, TailNodes, TailQuery } from '@mendlog/transport/tail';
 import type { RequestCaller } from './request-caller.js';
-import type { TailEnd } from './tail-end.js';
 
 /** The records of one range, in its order. */
 export interface ReadOutcome {
@@ -35,12 +34,10 @@ interface TimeRange {
 /** Defaults to the partition's level, then to that of the coordinating node. */
 export type RequestedLevel = Level | undefined;
 
-interface TailQuery {
-  readonly partition: string;
-  /** Defaults to the first arrival. */
-  readonly after?: ArrivalCursor | undefined;
-  /** Skips records with lower versions. */
-  readonly fromVersion?: Version | undefined;
+/** A page with the partition's watermarks at the time it was read. */
+export interface TailedPage extends TailPage {
+  readonly trimmedTo: number;
+  readonly purgedTo: number;
 }
 
 export interface RecordService {
@@ -74,7 +71,9 @@ export interface RecordService {
    * Yields pages of records in their order of arrival at this node, until the signal aborts. Throws
    * NOT_REPLICA, OVERLOADED, or BAD_REQUEST for a cursor from another store.
    */
-  tail(query: TailQuery, signal: AbortSignal | undefined): AsyncGenerator<TailPage, void, undefined>;
+  tail(query: TailQuery, signal: AbortSignal | undefined): AsyncGenerator<TailedPage, void, undefined>;
   /** Rejects with NOT_REPLICA. */
-  tailEnd(partition: string, after: ArrivalCursor | undefined): Promise<TailEnd>;
+  tailEnd(query: TailEndQuery): Promise<TailEnd>;
+  /** The nodes through which this process follows a partition for a subscriber. */
+  tailNodes(partition: string): TailNodes;
 }

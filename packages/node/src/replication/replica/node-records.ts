@@ -6,10 +6,8 @@ import {
   ORIGIN_HIGHEST,
   ORIGIN_LOWEST,
   type RecordId,
-  type Store,
   type VersionRange,
 } from '@mendlog/core';
-import type { Runtime } from '@mendlog/transport/runtime';
 import type { Catalog } from '../catalog/catalog.js';
 import { coordinatorOf } from '../coordinator/choose-coordinator.js';
 import type { NodeCoordinator } from '../coordinator/node-coordinator.js';
@@ -17,18 +15,12 @@ import type { PartitionSurvey } from '../coordinator/partition-survey.js';
 import type { RangeCoordinator } from '../coordinator/range-coordinator.js';
 import { routeWrites } from '../coordinator/route-writes.js';
 import { scanTime } from '../coordinator/scan-time.js';
-import type { Peers } from '../membership/peer-liveness.js';
-import type { Placement } from '../membership/placement.js';
 import { KEYS_BYTES_MAX, unpackOutcomes } from '../protocol/packed-outcomes.js';
 import type { RecordService } from '../protocol/record-service.js';
 import { forwardedFor, LOCAL_CALLER } from '../protocol/request-caller.js';
-import { createTails } from '../tails/tails.js';
+import { createTails, type TailsOptions } from '../tails/tails.js';
 
-export interface NodeRecordsOptions {
-  readonly runtime: Runtime;
-  readonly store: Store;
-  readonly peers: Peers;
-  readonly placement: Placement;
+export interface NodeRecordsOptions extends TailsOptions {
   readonly catalog: Catalog;
   readonly coordinator: NodeCoordinator;
   readonly ranges: RangeCoordinator;
@@ -39,7 +31,7 @@ export interface NodeRecordsOptions {
 const SAME_COUNTER_MAX = 64;
 
 export function nodeRecords(options: NodeRecordsOptions): RecordService {
-  const { store, peers, placement, catalog, coordinator, ranges, survey } = options;
+  const { peers, placement, catalog, coordinator, ranges, survey } = options;
   return {
     write: (groups, how, caller = LOCAL_CALLER) =>
       routeWrites(groups, {
@@ -76,7 +68,7 @@ export function nodeRecords(options: NodeRecordsOptions): RecordService {
       return { ...outcome, isKnown: outcome.isKnown || catalog.exists(partition) };
     },
 
-    ...createTails({ runtime: options.runtime, store, placement, self: peers.self }),
+    ...createTails(options),
   };
 }
 

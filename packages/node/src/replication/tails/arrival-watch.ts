@@ -1,36 +1,56 @@
 /**
  * Tracks a reader's position among a store's arrivals, for one partition, and wakes it on new records.
  *
- * A reader at the end skips commits that have no record of its partition without reading them, so a quiet
- * partition on a busy store costs one set lookup per commit.
+ * Other partitions cost it little. At the end of the log it skips their commits with one set lookup each, and
+ * further back it follows a plan from the index.
  */
-import type { ArrivalCursor, Arrived, Store, TailPage } from '@mendlog/core';
+import { type ArrivalCursor, type Arrived, checkCursor, type Store, type TailPage } from '@mendlog/core';
+import { ArrivalPlan } from './arrival-plan.js';
+
+interface PageLimits {
+  readonly recordsMax: number;
+  readonly bytesMax: number;
+}
+
+const PLANNED_ARRIVALS_MAX = 1000;
 
 export class ArrivalWatch implements Disposable {
+  /** Records with lower counters may be left out. */
+  fromCounter = 0;
+  /** Called when the watch moves past a commit of other partitions. */
+  onSkipped = () => {};
   readonly #store: Store;
+  readonly #partition: string;
   readonly #partitions: ReadonlySet<string>;
   readonly #stop: () => void;
   #after: ArrivalCursor | undefined;
+  #plan: ArrivalPlan | undefined;
   #isAtEnd = false;
   #wake = () => {};
 
   constructor(store: Store, partition: string, after: ArrivalCursor | undefined) {
     this.#store = store;
+    this.#partition = partition;
     this.#partitions = new Set([partition]);
     this.#after = after;
-    this.#stop = store.onArrival((arrived) => this.#onArrival(partition, arrived));
+    this.#stop = store.onArrival((arrived) => this.#onArrival(arrived));
   }
 
   /** The next page. It may be empty even though more records follow. */
-  next(limits: { recordsMax: number; bytesMax: number }): TailPage {
-    const from = this.#after === undefined ? {} : { after: this.#after };
-    const page = this.#store.tail({ ...limits, partitions: this.#partitions, ...from });
+  next(limits: PageLimits): TailPage {
+    const first = this.#after?.arrival ?? 0;
+    this.#plan ??= ArrivalPlan.of(this.#store, {
+      partition: this.#partition,
+      first,
+      fromCounter: this.fromCounter,
+    });
+    const page = this.#plan === undefined ? this.#read(limits) : this.#follow(this.#plan, limits);
     this.#after = page.cursor;
     this.#isAtEnd = page.atEnd;
     return page;
   }
 
-  /** Resolves when records may have arrived after the last page, or on abort. Allows one waiter at a time. */
+  /** Resolves when records may have arrived after the last page, or on `wake`. Allows one waiter at a time. */
   async arrival(signal: AbortSignal | undefined): Promise<void> {
     if (!this.#isAtEnd || signal?.aborted === true) return;
     await new Promise<void>((resolve) => {
@@ -44,18 +64,43 @@ export class ArrivalWatch implements Disposable {
     });
   }
 
+  wake(): void {
+    this.#isAtEnd = false;
+    this.#wake();
+  }
+
   [Symbol.dispose](): void {
     this.#stop();
     this.#wake();
   }
 
-  #onArrival(partition: string, { partitions, end }: Arrived): void {
+  #read(range: PageLimits & { readonly arrivals?: readonly number[] }): TailPage {
+    const from = this.#after === undefined ? {} : { after: this.#after };
+    const page = this.#store.tail({ ...range, partitions: this.#partitions, ...from });
+    // Clients compare this cursor with the end of the log.
+    return page.atEnd && range.arrivals === undefined ? { ...page, cursor: this.#store.arrivalEnd() } : page;
+  }
+
+  #follow(plan: ArrivalPlan, limits: PageLimits): TailPage {
+    const { storeId } = this.#store;
+    checkCursor(storeId, this.#after);
+    const cursor = this.#after ?? { storeId, arrival: 0, ordinal: 0 };
+    if (!plan.step()) return { records: [], cursor, atEnd: false };
+    const { arrivals, isLast } = plan.from(cursor.arrival, PLANNED_ARRIVALS_MAX);
+    const page = this.#read({ ...limits, arrivals });
+    if (!page.atEnd) return page;
+    if (isLast) this.#plan = undefined;
+    const arrival = isLast ? plan.end.arrival : (arrivals.at(-1) ?? 0);
+    return { ...page, cursor: { ...plan.end, arrival }, atEnd: false };
+  }
+
+  #onArrival({ partitions, end }: Arrived): void {
     if (!this.#isAtEnd) return;
-    if (!partitions.has(partition)) {
-      this.#after = end;
+    if (partitions.has(this.#partition)) {
+      this.wake();
       return;
     }
-    this.#isAtEnd = false;
-    this.#wake();
+    this.#after = end;
+    this.onSkipped();
   }
 }

@@ -1,76 +1,84 @@
-/**
- * Follows a partition's records as they arrive at this replica. Pages are read on demand, so a slow or
- * disconnected consumer holds only a cursor and a listener here.
- */
+/** Serves tails at a replica, and reports the state by which clients compare replicas. */
 
 import {
-  compareVersions,
-  frameVersion,
+  type ArrivalCursor,
+  type FingerprintSource,
   MendlogError,
+  majorityOf,
   ROW_BYTES,
   type Store,
-  type TailPage,
+  type StoreIntegrity,
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
+import type { Clocks } from '../membership/clock-skew.js';
+import type { Peers } from '../membership/peer-liveness.js';
 import type { Placement } from '../membership/placement.js';
 import type { RecordService } from '../protocol/record-service.js';
-import { ArrivalWatch } from './arrival-watch.js';
+import type { ReplicaRecovery } from '../recovery/replica-recovery.js';
+import { tailNodesOf } from './tail-nodes.js';
+import { tailPages } from './tail-pages.js';
 
 export interface TailsOptions {
   readonly runtime: Runtime;
   readonly store: Store;
+  readonly integrity: StoreIntegrity;
+  readonly fingerprints: FingerprintSource | undefined;
   readonly placement: Placement;
-  readonly self: string;
+  readonly peers: Peers;
+  readonly recovery: Pick<ReplicaRecovery, 'isInSyncHere'>;
+  readonly clocks: Pick<Clocks, 'stampMs'>;
+  readonly writeTimeoutMs: number;
 }
 
-/** The size of one subscription item: well below the flow-control window, so that several are in flight. */
-const PAGE_LIMITS = { recordsMax: 1000, bytesMax: 128 * 1024 };
 const NOTHING = new Uint8Array(ROW_BYTES);
 
-export function createTails({
-  runtime,
-  store,
-  placement,
-  self,
-}: TailsOptions): Pick<RecordService, 'tail' | 'tailEnd'> {
+export function createTails(options: TailsOptions): Pick<RecordService, 'tail' | 'tailEnd' | 'tailNodes'> {
+  const { runtime, store, integrity, placement, peers, recovery, clocks, writeTimeoutMs } = options;
+  const source = store.changeTracking?.fingerprints ?? options.fingerprints;
+
   const replicaSetOf = (partition: string): readonly string[] => {
     const primaries = placement.replicaSet(partition);
-    if (!primaries.includes(self)) throw notReplica(`node ${self}`, partition, primaries);
+    if (!primaries.includes(peers.self)) throw notReplica(`node ${peers.self}`, partition, primaries);
     return primaries;
   };
 
-  return {
-    async *tail({ partition, after, fromVersion }, signal): AsyncGenerator<TailPage, void, undefined> {
-      replicaSetOf(partition);
-      using watch = new ArrivalWatch(store, partition, after);
-      while (signal?.aborted !== true) {
-        const page = watch.next(PAGE_LIMITS);
-        const records =
-          fromVersion === undefined
-            ? page.records
-            : page.records.filter(({ frame }) => compareVersions(frameVersion(frame), fromVersion) >= 0);
-        if (records.length > 0) yield { ...page, records };
-        // Yield to the event loop while skipping the arrivals of other partitions.
-        else if (!page.atEnd) await runtime.nextIteration();
-        await watch.arrival(signal);
-      }
-    },
-
-    async tailEnd(partition, after) {
-      const primaries = replicaSetOf(partition);
-      const end = store.arrivalEnd();
-      const { head = 0, root = NOTHING } = store.summary(partition) ?? {};
-      return { primaries, end, head, root, isAllSeen: after !== undefined && isBehindAll(partition, after) };
-    },
-  };
-
-  function isBehindAll(
-    partition: string,
-    after: NonNullable<Parameters<RecordService['tailEnd']>[1]>,
-  ): boolean {
+  const isBehindAll = (partition: string, after: ArrivalCursor): boolean => {
     const page = store.tail({ after, partitions: new Set([partition]), recordsMax: 1, bytesMax: 1 });
     return page.atEnd && page.records.length === 0;
-  }
+  };
+
+  const local: Pick<RecordService, 'tail' | 'tailEnd'> = {
+    async *tail(query, signal) {
+      replicaSetOf(query.partition);
+      const isInSync = () => recovery.isInSyncHere(query.partition);
+      yield* tailPages({ runtime, store, isInSync }, query, signal);
+    },
+
+    async tailEnd({ partition, after, fingerprints = [] }) {
+      const primaries = replicaSetOf(partition);
+      const { head = 0, root = NOTHING } = store.summary(partition) ?? {};
+      const fingerprint = source?.current(partition);
+      const unknown = source?.unknown(fingerprints.filter((one) => one !== fingerprint));
+      const alive = primaries.filter((nodeId) => peers.isAlive(nodeId));
+      const timeMs = clocks.stampMs();
+      return {
+        primaries,
+        end: store.arrivalEnd(),
+        head,
+        root,
+        isAllSeen: after !== undefined && isBehindAll(partition, after),
+        status: {
+          fingerprint,
+          passed: fingerprints.filter((one) => unknown?.has(one) === false),
+          isCurrent: recovery.isInSyncHere(partition) && alive.length >= majorityOf(primaries.length),
+          isIntact: !integrity.damaged().some((found) => found.partition === partition),
+          timeMs,
+          settledMs: timeMs - writeTimeoutMs,
+        },
+      };
+    },
+  };
+  return { ...local, tailNodes: (partition) => tailNodesOf(options, local, partition) };
 }
 
 export function notReplica(who: string, partition: string, primaries: readonly string[]): MendlogError {

@@ -17,6 +17,7 @@ import {
   type Page,
   packIndexedRows,
   packListingEntries,
+  type RecordArrivals,
   ROW_BYTES,
   rowIndexOf,
   rowSpan,
@@ -139,6 +140,12 @@ export class RecordReader {
     if (state.overlay.range({ from, to, limit: 1 }, { after: 0, flushed: this.flushed }).length > 0)
       return undefined;
     return { from, to, descending, limit: limit + 1 };
+  }
+
+  arrivals(state: PartitionState, range: VersionRange): RecordArrivals {
+    const { records, truncated } = this.#range(state, range);
+    const last = truncated ? records.at(-1)?.version : undefined;
+    return { arrivals: records.map(({ arrival }) => arrival), next: last && versionAfter(last) };
   }
 
   tombstones(state: PartitionState, range: VersionRange): TombstoneTotals {

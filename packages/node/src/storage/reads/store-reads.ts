@@ -12,6 +12,7 @@ import {
   type Page,
   type PartitionSummary,
   packItems,
+  type RecordArrivals,
   type RecordId,
   type RecordKey,
   rowCount,
@@ -49,6 +50,7 @@ type Reads = Pick<
   | 'keyStates'
   | 'readRange'
   | 'list'
+  | 'arrivalsOf'
   | 'tombstones'
   | 'timeRanges'
   | 'rows'
@@ -127,6 +129,11 @@ export class StoreReads implements Reads {
   list(partition: string, range: VersionRange): Listing {
     const state = this.#states.getLogged(partition);
     return state === undefined ? EMPTY_LISTING : this.#reader.listing(state, range);
+  }
+
+  arrivalsOf(partition: string, range: VersionRange): RecordArrivals {
+    const state = this.#states.getLogged(partition);
+    return state === undefined ? { arrivals: [], next: undefined } : this.#reader.arrivals(state, range);
   }
 
   tombstones(partition: string, range: VersionRange): TombstoneTotals {

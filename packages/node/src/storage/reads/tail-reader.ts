@@ -51,8 +51,7 @@ export class TailReader {
   }
 
   /** Reads a page, up to arrival `flushed`. */
-  page({ after, partitions, recordsMax, bytesMax }: TailRange, flushed: number): TailPage {
-    const { log } = this.#options;
+  page({ after, partitions, arrivals, recordsMax, bytesMax }: TailRange, flushed: number): TailPage {
     const storeId = this.#options.storeId();
     checkCursor(storeId, after);
     if (after !== undefined && after.arrival > flushed)
@@ -65,7 +64,7 @@ export class TailReader {
     const found: Found[] = [];
     let bytes = 0;
     let entries = 0;
-    for (const { arrival, entry } of log.after(Math.max(start.arrival - 1, 0))) {
+    for (const { arrival, entry } of this.#entries(start.arrival, arrivals)) {
       if (arrival > flushed) break;
       if (++entries > ENTRIES_MAX) return { records: this.#intactRecords(found), cursor, atEnd: false };
       // The entry is corrupt. Its records arrive again when another replica repairs them.
@@ -76,14 +75,19 @@ export class TailReader {
       for (const { partitionId, from, to } of entry.groups()) {
         const state = this.#options.stateOf(partitionId);
         if (state === undefined) continue;
-        const isWanted = partitions === undefined || partitions.has(state.name);
+        if (partitions?.has(state.name) === false) {
+          const ordinal = to > from ? entry.ordinal(to - 1) : -1;
+          if (ordinal > (arrival === start.arrival ? start.ordinal : -1))
+            cursor = { storeId, arrival, ordinal };
+          continue;
+        }
         for (let place = from; place < to; place++) {
           const ordinal = entry.ordinal(place);
           if (arrival === start.arrival && ordinal <= start.ordinal) continue;
           if (found.length >= recordsMax || (found.length > 0 && bytes >= bytesMax))
             return { records: this.#intactRecords(found), cursor, atEnd: false };
           cursor = { storeId, arrival, ordinal };
-          if (!isWanted || entry.counter(place) <= state.trimmedTo) continue;
+          if (entry.counter(place) <= state.trimmedTo) continue;
           if (entry.counter(place) <= state.purgedTo && state.isPurged(recordAt({ arrival, entry }, place)))
             continue;
           found.push({ state, arrival, entry, place });
@@ -92,6 +96,16 @@ export class TailReader {
       }
     }
     return { records: this.#intactRecords(found), cursor, atEnd: true };
+  }
+
+  /** The entries from arrival `first` on, or the listed ones that still exist. */
+  *#entries(first: number, listed: readonly number[] | undefined): ReturnType<ArrivalLog['after']> {
+    const { log } = this.#options;
+    if (listed === undefined) yield* log.after(Math.max(first - 1, 0));
+    for (const arrival of listed ?? []) {
+      const [found] = log.after(arrival - 1);
+      if (found?.arrival === arrival) yield found;
+    }
   }
 
   /** Returns copies of the intact frames, and marks the others as corrupt. */

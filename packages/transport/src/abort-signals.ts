@@ -1,4 +1,4 @@
-/** Abort support for batched calls, which cannot be cancelled individually. */
+/** Helpers for abort signals. */
 import { setMaxListeners } from 'node:events';
 import { MendlogError } from '@mendlog/core';
 
@@ -33,4 +33,27 @@ export function untilAborted<Result>(
       },
     );
   });
+}
+
+/**
+ * An abort controller that also follows a parent signal. Unlike `AbortSignal.any`, it keeps the parent alive:
+ * Node.js 20 would collect one from `AbortSignal.timeout` before it fires.
+ */
+export class LinkedAbort extends AbortController implements Disposable {
+  readonly #parent: AbortSignal | undefined;
+  readonly #follow = (): void => this.abort(this.#parent?.reason);
+
+  constructor(parent: AbortSignal | undefined) {
+    super();
+    this.#parent = parent;
+    if (parent === undefined) return;
+    if (parent.aborted) this.#follow();
+    // Many tails can share a signal, which would trigger Node's listener leak warning.
+    setMaxListeners(0, parent);
+    parent.addEventListener('abort', this.#follow);
+  }
+
+  [Symbol.dispose](): void {
+    this.#parent?.removeEventListener('abort', this.#follow);
+  }
 }

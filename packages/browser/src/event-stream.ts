@@ -1,0 +1,54 @@
+/** Reads a tRPC subscription as server-sent events. `EventSource` cannot send a token in a header. */
+import { MendlogError } from '@mendlog/core';
+import { errorIn } from './server-error.js';
+
+export interface SubscriptionEvent {
+  readonly id: string;
+  readonly data: unknown;
+}
+
+/** The server pings an idle subscription every five seconds. */
+export const SILENCE_MS_MAX = 15_000;
+
+/** Ends when the signal aborts. Otherwise it throws a MendlogError. */
+export async function* eventsAt(
+  address: string,
+  headers: Record<string, string>,
+  signal: AbortSignal,
+): AsyncGenerator<SubscriptionEvent, void, undefined> {
+  const request = new AbortController();
+  const abort = () => request.abort();
+  const inTime = <Result>(waiting: Promise<Result>): Promise<Result> => {
+    const timer = setTimeout(abort, SILENCE_MS_MAX);
+    return waiting.finally(() => clearTimeout(timer));
+  };
+  signal.addEventListener('abort', abort);
+  try {
+    const response = await inTime(fetch(address, { headers, signal: request.signal }));
+    if (!response.ok && response.headers.get('content-type')?.includes('json'))
+      throw errorIn((await inTime(response.json())).error);
+    const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
+    for (let rest = ''; reader !== undefined; ) {
+      const { done, value } = await inTime(reader.read());
+      if (done) break;
+      const blocks = (rest + value).split('\n\n');
+      rest = blocks.pop() ?? '';
+      for (const block of blocks) {
+        const field = (name: string) =>
+          block
+            .split('\n')
+            .find((line) => line.startsWith(`${name}: `))
+            ?.slice(name.length + 2);
+        const [event, id, data = 'null'] = [field('event'), field('id'), field('data')];
+        if (event === 'serialized-error') throw errorIn(JSON.parse(data));
+        if (event === undefined && id !== undefined) yield { id, data: JSON.parse(data) };
+      }
+    }
+  } catch (thrown) {
+    if (thrown instanceof MendlogError) throw thrown;
+  } finally {
+    signal.removeEventListener('abort', abort);
+    abort();
+  }
+  if (!signal.aborted) throw new MendlogError('CONNECTION_LOST', 'the subscription was interrupted');
+}

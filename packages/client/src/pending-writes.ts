@@ -1,0 +1,54 @@
+/**
+ * Knows when the writes called so far have settled, for `flush()` and `close()`. The batcher accounts for
+ * those that it holds, so an ordinary write costs nothing here. Writes that wait elsewhere are tracked.
+ */
+import { MendlogError } from '@mendlog/core';
+import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { WriteBatcher } from './write-batcher.js';
+
+export class PendingWrites {
+  readonly #runtime: Runtime;
+  readonly #batcher: Pick<WriteBatcher, 'isIdle' | 'settled'>;
+  readonly #tracked = new Set<Promise<unknown>>();
+  #isClosed = false;
+
+  constructor(runtime: Runtime, batcher: Pick<WriteBatcher, 'isIdle' | 'settled'>) {
+    this.#runtime = runtime;
+    this.#batcher = batcher;
+  }
+
+  /** Throws CLOSED once `close()` was called. Retries of earlier writes continue. */
+  expectOpen(): void {
+    if (this.#isClosed) throw new MendlogError('CLOSED', 'the client is closed');
+  }
+
+  track<Result>(write: Promise<Result>): Promise<Result> {
+    const tracked = write.finally(() => this.#tracked.delete(write));
+    this.#tracked.add(write);
+    return tracked;
+  }
+
+  /** Never rejects: each write reports its own outcome. */
+  async flush(): Promise<void> {
+    // First, because a write that fails there may go on as a tracked retry.
+    await this.#batcher.settled();
+    if (this.#tracked.size === 0) return;
+    await Promise.allSettled(this.#tracked);
+    // The callers' own promises settle a few microtasks later.
+    await this.#runtime.nextIteration();
+  }
+
+  /** Rejects new writes, waits up to `timeoutMs` for the others, and then calls `disconnect`. */
+  async close(timeoutMs: number, disconnect: () => void): Promise<void> {
+    this.#isClosed = true;
+    if (!this.#batcher.isIdle || this.#tracked.size > 0) {
+      let timer: Timer | undefined;
+      await new Promise<void>((resolve) => {
+        timer = this.#runtime.setTimeout(resolve, timeoutMs);
+        void this.flush().then(resolve);
+      });
+      this.#runtime.clearTimeout(timer);
+    }
+    disconnect();
+  }
+}

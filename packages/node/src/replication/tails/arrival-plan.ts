@@ -1,0 +1,87 @@
+/**
+ * Finds, in a partition's index, the arrivals that hold its records. A reader that is far behind then skips
+ * the commits of other partitions without reading them.
+ */
+import {
+  type ArrivalCursor,
+  ORIGIN_LOWEST,
+  type RecordArrivals,
+  type Store,
+  VERSION_HIGHEST,
+  type Version,
+  type VersionRange,
+} from '@mendlog/core';
+
+/** So few arrivals are read faster than they are looked up. */
+const SHORT_DISTANCE = 64;
+/** Reading a log entry takes about as long as looking up this many records. */
+const RECORDS_PER_ENTRY = 16;
+const STEP_RECORDS = 4096;
+/** A longer backlog takes several plans. */
+const ARRIVALS_MAX = 131_072;
+
+interface Wanted {
+  readonly partition: string;
+  /** The arrival that the reader has reached, and may not have finished. */
+  readonly first: number;
+  readonly fromCounter: number;
+}
+
+export class ArrivalPlan {
+  readonly #lookUp: (range: VersionRange) => RecordArrivals;
+  readonly #first: number;
+  readonly #arrivalsMax: number;
+  #found = new Set<number>();
+  #next: Version | undefined;
+  /** Descending, so that the next arrivals are taken from the end. */
+  #left: number[] = [];
+  #end: ArrivalCursor;
+
+  /** Returns undefined if reading the log costs no more than reading the partition's own records. */
+  static of(store: Store, wanted: Wanted, arrivalsMax = ARRIVALS_MAX): ArrivalPlan | undefined {
+    const { partition, first, fromCounter } = wanted;
+    const end = store.arrivalEnd();
+    const distance = end.arrival - first;
+    const arrivalsOf = distance > SHORT_DISTANCE ? store.arrivalsOf?.bind(store, partition) : undefined;
+    if (arrivalsOf === undefined) return undefined;
+    const { records = 0, head = 0 } = store.summary(partition) ?? {};
+    if (Math.min(records, head - fromCounter) > distance * RECORDS_PER_ENTRY) return undefined;
+    return new ArrivalPlan(arrivalsOf, { ...wanted, end, arrivalsMax });
+  }
+
+  private constructor(
+    lookUp: (range: VersionRange) => RecordArrivals,
+    { first, fromCounter, end, arrivalsMax }: Wanted & { end: ArrivalCursor; arrivalsMax: number },
+  ) {
+    this.#lookUp = lookUp;
+    this.#first = first;
+    this.#arrivalsMax = arrivalsMax;
+    this.#next = { counter: fromCounter, origin: ORIGIN_LOWEST };
+    this.#end = end;
+  }
+
+  /** The plan covers all arrivals up to here. */
+  get end(): ArrivalCursor {
+    return this.#end;
+  }
+
+  /** Looks up some records. Returns true once the plan is complete. */
+  step(): boolean {
+    if (this.#next === undefined) return true;
+    const { arrivals, next } = this.#lookUp({ from: this.#next, to: VERSION_HIGHEST, limit: STEP_RECORDS });
+    for (const arrival of arrivals)
+      if (arrival >= this.#first && arrival <= this.#end.arrival) this.#found.add(arrival);
+    this.#next = next;
+    if (next !== undefined && this.#found.size <= 2 * this.#arrivalsMax) return false;
+    this.#left = [...this.#found].sort((a, b) => b - a).slice(-this.#arrivalsMax);
+    if (this.#left.length < this.#found.size) this.#end = { ...this.#end, arrival: this.#left[0] ?? 0 };
+    this.#found = new Set(next === undefined ? [] : this.#left);
+    return next === undefined;
+  }
+
+  /** Up to `limit` arrivals from `first` on, in ascending order, and whether they are the last. */
+  from(first: number, limit: number): { readonly arrivals: number[]; readonly isLast: boolean } {
+    while ((this.#left.at(-1) ?? first) < first) this.#left.pop();
+    return { arrivals: this.#left.slice(-limit).reverse(), isLast: this.#left.length <= limit };
+  }
+}

@@ -1,0 +1,64 @@
+/** The cluster as the nodes of a tail that runs in a node or gateway. */
+import { encodeItems } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import {
+  type TailItem,
+  type TailNode,
+  type TailNodes,
+  type TailQuery,
+  tailCallsOf,
+} from '@mendlog/transport/tail';
+import type { Peers } from '../membership/peer-liveness.js';
+import type { Placement } from '../membership/placement.js';
+import type { RecordService } from '../protocol/record-service.js';
+
+type LocalTails = Pick<RecordService, 'tail' | 'tailEnd'>;
+
+interface TailNodesOptions {
+  readonly runtime: Runtime;
+  readonly peers: Peers;
+  readonly placement: Placement;
+}
+
+/** Prefers this node, then the replicas. `local` is undefined on a gateway. */
+export function tailNodesOf(
+  { runtime, peers, placement }: TailNodesOptions,
+  local: LocalTails | undefined,
+  partition: string,
+): TailNodes {
+  const ids = new Set([...(local ? [peers.self] : []), ...placement.replicaSet(partition), ...peers.nodeIds]);
+  const all = [...ids].map((id): TailNode => {
+    const calls: Pick<TailNode, 'end' | 'pages'> =
+      local !== undefined && id === peers.self
+        ? { end: (query) => local.tailEnd(query), pages: (query, signal) => tailItems(local, query, signal) }
+        : tailCallsOf(() => peers.connectionTo(id).call.batches);
+    const isAlive = () => peers.isAlive(id);
+    // The subscriber's name for the partition may lack its token's prefix.
+    return {
+      id,
+      isOpen: isAlive,
+      isResponsive: isAlive,
+      end: (query, signal) => calls.end({ ...query, partition }, signal),
+      pages: (query, signal) => calls.pages({ ...query, partition }, signal),
+    };
+  });
+  return { runtime, all, expectAccess: () => {} };
+}
+
+export async function* tailItems(
+  service: LocalTails,
+  query: TailQuery,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<TailItem, void, undefined> {
+  for await (const { records, cursor, trimmedTo, purgedTo } of service.tail(query, signal)) {
+    const frames = records.map(({ frame }) => frame);
+    yield {
+      packed: encodeItems(query.partition, frames),
+      arrivals: records.map(({ arrival }) => arrival),
+      ordinals: records.map(({ ordinal }) => ordinal),
+      cursor,
+      trimmedTo,
+      purgedTo,
+    };
+  }
+}

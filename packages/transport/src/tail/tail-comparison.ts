@@ -1,0 +1,107 @@
+/**
+ * Compares the replica that serves a tail with the others, to advance the tail's places there and to notice
+ * that the serving one has fallen behind.
+ *
+ * Replicas pass through the same fingerprints. If the serving replica has had another's, then everything the
+ * other held is among its own arrivals so far. That is a checkpoint, and it takes effect once those arrivals
+ * have been delivered.
+ */
+import type { ArrivalCursor } from '@mendlog/core';
+import type { TailEnd } from './tail-messages.js';
+
+/** The other replicas' states, and the tail's place, when a request is sent to the serving replica. */
+export interface Question {
+  readonly others: ReadonlyMap<string, Observed>;
+  readonly place: ArrivalCursor | undefined;
+}
+
+export interface Finding {
+  /** Replicas whose records, as of these states, have all been delivered. */
+  readonly covered: ReadonlyMap<string, TailEnd>;
+  /** Replicas that would serve better. */
+  readonly ahead: readonly string[];
+}
+
+interface Observed {
+  readonly end: TailEnd;
+  readonly atMs: number;
+}
+
+interface Checkpoint {
+  readonly at: ArrivalCursor;
+  readonly ends: ReadonlyMap<string, TailEnd>;
+}
+
+/** How long the serving replica may lack a counter that another has. */
+const LAG_MS_MAX = 2000;
+/** Checkpoints queue up behind a slow consumer. Beyond this many, every second one is dropped. */
+export const CHECKPOINTS_MAX = 1024;
+
+export class ReplicaComparison {
+  readonly #serving: string;
+  readonly #others = new Map<string, Observed>();
+  /** For each replica that is ahead, the state in which it was first seen to be. */
+  readonly #leads = new Map<string, Observed>();
+  #checkpoints: Checkpoint[] = [];
+
+  constructor(serving: string) {
+    this.#serving = serving;
+  }
+
+  get checkpoints(): number {
+    return this.#checkpoints.length;
+  }
+
+  /** Takes another replica's state, or undefined if it did not respond. */
+  observe(node: string, end: TailEnd | undefined, nowMs: number): void {
+    if (end !== undefined) this.#others.set(node, { end, atMs: nowMs });
+    else for (const known of [this.#others, this.#leads]) known.delete(node);
+  }
+
+  question(place: ArrivalCursor | undefined): Question {
+    return { others: new Map(this.#others), place };
+  }
+
+  /** Takes the serving replica's response. */
+  answer({ others, place }: Question, own: TailEnd, nowMs: number): Finding {
+    const matched = new Map([[this.#serving, own]]);
+    const ahead: string[] = [];
+    for (const [node, observed] of others) {
+      const isMatch = contains(own, observed.end);
+      if (isMatch) matched.set(node, observed.end);
+      const lead = [this.#leads.get(node), observed].find((one) => one && one.end.head > own.head);
+      if (isMatch || lead === undefined) this.#leads.delete(node);
+      else this.#leads.set(node, lead);
+      const lagMs = nowMs - (this.#leads.get(node)?.atMs ?? nowMs);
+      const [isCurrent, isOwnCurrent] = [observed.end, own].map(({ status }) => status?.isCurrent ?? true);
+      if (isCurrent === isOwnCurrent ? lagMs >= LAG_MS_MAX : isCurrent) ahead.push(node);
+    }
+    // The tail passes over a corrupt record, which arrives again once it is repaired.
+    if (own.status?.isIntact === false) this.#checkpoints = [];
+    else this.#add({ at: own.end, ends: matched });
+    return { covered: this.#take(({ at }) => own.isAllSeen || hasReached(place, at)), ahead };
+  }
+
+  #add(checkpoint: Checkpoint): void {
+    if (this.#checkpoints.length >= CHECKPOINTS_MAX)
+      this.#checkpoints = this.#checkpoints.filter((_, i) => i % 2 === 1);
+    this.#checkpoints.push(checkpoint);
+  }
+
+  #take(isReached: (checkpoint: Checkpoint) => boolean): Map<string, TailEnd> {
+    const reached = this.#checkpoints.splice(0, this.#checkpoints.findLastIndex(isReached) + 1);
+    return new Map(reached.flatMap(({ ends }) => [...ends]));
+  }
+}
+
+/** Whether `own` holds, or has held, every record of `other`. */
+function contains(own: TailEnd, other: TailEnd): boolean {
+  const fingerprint = other.status?.fingerprint;
+  if (fingerprint !== undefined && own.status?.passed.includes(fingerprint)) return true;
+  return Buffer.compare(own.root, other.root) === 0;
+}
+
+function hasReached(place: ArrivalCursor | undefined, { storeId, arrival, ordinal }: ArrivalCursor): boolean {
+  if (place?.storeId !== storeId) return false;
+  return place.arrival > arrival || (place.arrival === arrival && place.ordinal >= ordinal);
+}

@@ -1,0 +1,178 @@
+/**
+ * Tracks a tail's position, so that it can resume at any replica without skipping a record.
+ *
+ * It has a place in each store that it knows: every record that the store held up to there was delivered or
+ * predates the tail. For any other store it has a low-water mark: every acknowledged record with a counter and
+ * a timestamp at or below it was delivered or predates the tail. The timestamp is needed because a restored
+ * cluster uses its counters again.
+ */
+import { type ArrivalCursor, MendlogError, majorityOf } from '@mendlog/core';
+import { TailGaps } from './tail-gaps.js';
+import type { TailEnd } from './tail-messages.js';
+
+export interface TailPlace extends ArrivalCursor {
+  readonly node: string;
+}
+
+/** A position in a tail, serializable as JSON. Store the latest one to resume, even in another process. */
+export interface TailCursor extends TailPlace {
+  /** In a store without a place, the tail resumes with the records above this counter or `lowWaterMs`. */
+  readonly lowWater: number;
+  readonly others: readonly TailPlace[];
+  /** Cursors of earlier releases lack this field and those below. */
+  readonly partition?: string | undefined;
+  readonly lowWaterMs?: number | undefined;
+  /** The highest counter delivered, and the purge watermark at that time. They reveal gaps. */
+  readonly seenTo?: number | undefined;
+  readonly purgedTo?: number | undefined;
+}
+
+interface LowWater {
+  readonly counter: number;
+  readonly timeMs: number | undefined;
+}
+
+const START: LowWater = { counter: 0, timeMs: undefined };
+
+export class TailPlaces {
+  readonly gaps: TailGaps;
+  readonly #partition: string;
+  readonly #places = new Map<string, TailPlace>();
+  /** For each replica, the latest state that was delivered completely. */
+  readonly #covered = new Map<string, TailEnd>();
+  #lowWater = START;
+  #serving: string | undefined;
+  #others: readonly TailPlace[] = [];
+
+  /** Positions the tail at the start of the partition. */
+  constructor(partition: string, gaps = new TailGaps(partition)) {
+    this.#partition = partition;
+    this.gaps = gaps;
+  }
+
+  /** Positions the tail after the given ends, for a tail from 'now'. */
+  static fromEnds(partition: string, ends: ReadonlyMap<string, TailEnd>, replicas: number): TailPlaces {
+    const all = [...ends.values()];
+    const seenTo = Math.max(...all.map(({ head }) => head));
+    const places = new TailPlaces(partition, new TailGaps(partition, { seenTo, purgedTo: 0 }));
+    for (const [node, { end }] of ends) places.reached(node, end);
+    places.serve(undefined);
+    const timeMs = earliest(all.map(({ status }) => status?.timeMs));
+    places.#lowWater = { counter: lowWaterOf(all, replicas), timeMs };
+    return places;
+  }
+
+  /** Throws like checkCursor(). */
+  static fromCursor(partition: string, cursor: TailCursor): TailPlaces {
+    checkCursor(partition, cursor);
+    const { seenTo, purgedTo = 0 } = cursor;
+    const gaps = new TailGaps(partition, seenTo === undefined ? undefined : { seenTo, purgedTo });
+    const places = new TailPlaces(partition, gaps);
+    for (const place of [cursor, ...cursor.others]) places.reached(place.node, place);
+    places.#lowWater = { counter: cursor.lowWater, timeMs: cursor.lowWaterMs };
+    places.serve(cursor.node);
+    return places;
+  }
+
+  get serving(): string | undefined {
+    return this.#serving;
+  }
+
+  get lowWater(): LowWater {
+    return this.#lowWater;
+  }
+
+  of(node: string): ArrivalCursor | undefined {
+    const place = this.#places.get(node);
+    return place && { storeId: place.storeId, arrival: place.arrival, ordinal: place.ordinal };
+  }
+
+  serve(node: string | undefined): void {
+    this.#serving = node;
+    this.#others = [...this.#places.values()].filter((place) => place.node !== node);
+  }
+
+  /** Records that everything up to this position has been delivered. */
+  reached(node: string, { storeId, arrival, ordinal }: ArrivalCursor): void {
+    this.#places.set(node, { node, storeId, arrival, ordinal });
+  }
+
+  /** The node's store was replaced or rolled back. */
+  forget(node: string): void {
+    this.#places.delete(node);
+    if (this.#lowWater.timeMs === undefined) this.#lowWater = START;
+  }
+
+  /** The cursor that resumes after everything delivered so far. Undefined before a tail has any place. */
+  get cursor(): TailCursor | undefined {
+    const place = this.#places.get(this.#serving ?? '') ?? this.#others[0];
+    return place && this.cursorAt(place);
+  }
+
+  /** The cursor that resumes after this position of the serving replica. */
+  cursorAt({ node, storeId, arrival, ordinal }: TailPlace): TailCursor {
+    const { counter: lowWater, timeMs: lowWaterMs } = this.#lowWater;
+    const { seenTo, purgedTo } = this.gaps;
+    const [partition, others] = [this.#partition, this.#others];
+    return { partition, node, storeId, arrival, ordinal, lowWater, lowWaterMs, seenTo, purgedTo, others };
+  }
+
+  /**
+   * Records that everything these replicas held has been delivered. The low-water mark moves only as far as
+   * all replicas are covered, since a write at ONE may be on any of them.
+   */
+  covered(ends: ReadonlyMap<string, TailEnd>, replicaIds: readonly string[]): void {
+    for (const [node, end] of ends) {
+      this.#covered.set(node, end);
+      if (node !== this.#serving) this.reached(node, end.end);
+    }
+    this.serve(this.#serving);
+    const all = replicaIds.map((node) => this.#covered.get(node));
+    const timeMs = earliest(all.map((end) => (end?.status?.isCurrent ? end.status.settledMs : undefined)));
+    if (timeMs === undefined) return;
+    const counter = Math.min(...all.map((end) => end?.head ?? 0));
+    // A tail from 'now' starts later than the first settled time.
+    if (counter !== this.#lowWater.counter || timeMs > (this.#lowWater.timeMs ?? 0))
+      this.#lowWater = { counter, timeMs };
+  }
+}
+
+/** Throws BAD_REQUEST if the cursor is invalid, or belongs to another partition. */
+export function checkCursor(partition: string, cursor: TailCursor): void {
+  if (!isCursor(cursor))
+    throw new MendlogError('BAD_REQUEST', "from must be 'now', 'start' or the cursor of a tailed record");
+  if ((cursor.partition ?? partition) !== partition)
+    throw new MendlogError('BAD_REQUEST', `the cursor belongs to ${cursor.partition}, not ${partition}`);
+}
+
+/**
+ * Returns a counter that every later append exceeds under real-time order: the lowest head among the majority
+ * with the highest heads, or 0 if fewer than a majority responded. A coordinator reads the heads of a
+ * majority, which overlaps with this one, and heads never decrease.
+ */
+export function lowWaterOf(ends: readonly { readonly head: number }[], replicas: number): number {
+  const heads = ends.map(({ head }) => head).sort((a, b) => b - a);
+  return heads[majorityOf(replicas) - 1] ?? 0;
+}
+
+/** Undefined if any is. */
+function earliest(timesMs: readonly (number | undefined)[]): number | undefined {
+  const timeMs = Math.min(...timesMs.map((one) => one ?? Number.NaN));
+  return Number.isFinite(timeMs) ? Math.floor(timeMs) : undefined;
+}
+
+/** A cursor may have been loaded from a file, or may still be an unparsed JSON string. */
+function isCursor(cursor: TailCursor | null): boolean {
+  const { lowWater, others, lowWaterMs = 0, seenTo = 0, purgedTo = 0 } = cursor ?? {};
+  const hasNumbers = [lowWater, lowWaterMs, seenTo, purgedTo].every(Number.isSafeInteger);
+  return hasNumbers && Array.isArray(others) && [cursor, ...others].every(isPlace);
+}
+
+function isPlace(place: Partial<TailPlace> | null): boolean {
+  return (
+    typeof place?.node === 'string' &&
+    typeof place.storeId === 'string' &&
+    Number.isSafeInteger(place.arrival) &&
+    Number.isSafeInteger(place.ordinal)
+  );
+}

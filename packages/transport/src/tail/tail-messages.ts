@@ -1,0 +1,61 @@
+/** What a tail and a replica send each other. */
+import type { ArrivalCursor, Version } from '@mendlog/core';
+
+export interface TailQuery {
+  readonly partition: string;
+  /** Defaults to the first arrival. */
+  readonly after?: ArrivalCursor | undefined;
+  /** Skips stored records with lower versions, unless they were written after `fromTimeMs`. */
+  readonly fromVersion?: Version | undefined;
+  readonly fromTimeMs?: number | undefined;
+  /** Also asks for empty pages, when the watermarks or the cursor have moved. */
+  readonly withProgress?: boolean | undefined;
+}
+
+/** One page of a replica's arrivals: frame i arrived at `arrivals[i]`, `ordinals[i]`. */
+export interface TailItem {
+  readonly packed: Uint8Array;
+  readonly arrivals: number[];
+  readonly ordinals: number[];
+  readonly cursor: ArrivalCursor;
+  /** The partition's watermarks when the page was read. Missing from earlier releases. */
+  readonly trimmedTo?: number;
+  readonly purgedTo?: number;
+}
+
+export interface TailEndQuery {
+  readonly partition: string;
+  /** Sent by earlier releases. Answered by `isAllSeen`. */
+  readonly after?: ArrivalCursor | undefined;
+  /** Of other replicas. Answered by `status.passed`. */
+  readonly fingerprints?: number[] | undefined;
+}
+
+/** A replica's contents and the end of its arrivals at one moment. */
+export interface TailEnd {
+  readonly primaries: readonly string[];
+  readonly end: ArrivalCursor;
+  /** The highest counter that the replica knows; 0 before the first record. */
+  readonly head: number;
+  /** Replicas with equal roots hold the same records. */
+  readonly root: Uint8Array;
+  /** No record of the partition has arrived after the cursor in the request. */
+  readonly isAllSeen: boolean;
+  /** Missing from earlier releases. */
+  readonly status?: ReplicaStatus | undefined;
+}
+
+interface ReplicaStatus {
+  /** Missing during a purge, and on engines without fingerprints. */
+  readonly fingerprint?: number | undefined;
+  /** The requested fingerprints that this replica has, or recently had. */
+  readonly passed: readonly number[];
+  /** It is in sync on the partition, and in contact with a majority of its replicas. */
+  readonly isCurrent: boolean;
+  /** It has found no corrupt record in the partition that awaits repair. */
+  readonly isIntact: boolean;
+  /** The timestamp that it would give a write now. */
+  readonly timeMs: number;
+  /** Every write that it gave an earlier timestamp has been acknowledged or has timed out. */
+  readonly settledMs: number;
+}

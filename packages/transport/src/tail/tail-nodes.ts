@@ -1,0 +1,37 @@
+/** The nodes that a tail reads from. A client reaches them by its pool, a node or gateway by its peers. */
+import type { Query, Subscription } from '../calls.js';
+import { itemsOf } from '../items.js';
+import type { Runtime } from '../runtime.js';
+import type { TailEnd, TailEndQuery, TailItem, TailQuery } from './tail-messages.js';
+
+export interface TailNode {
+  readonly id: string;
+  /** Resolves when the first connection attempt has succeeded or failed. */
+  readonly attempted?: Promise<void>;
+  isOpen(): boolean;
+  isResponsive(): boolean;
+  end(query: TailEndQuery, signal: AbortSignal): Promise<TailEnd>;
+  /** Ends, or throws the signal's reason, when it aborts. */
+  pages(query: TailQuery, signal: AbortSignal): AsyncIterable<TailItem>;
+}
+
+export interface TailNodes {
+  readonly runtime: Runtime;
+  /** All nodes, in order of preference. */
+  readonly all: readonly TailNode[];
+  /** Throws if no node will ever serve the tail: the client is closed, or its token is refused. */
+  expectAccess(): void;
+}
+
+export interface TailCalls {
+  readonly tail: Subscription<TailQuery, TailItem>;
+  readonly tailEnd: Query<TailEndQuery, TailEnd>;
+}
+
+/** `calls` throws if the node cannot be reached. */
+export function tailCallsOf(calls: () => TailCalls): Pick<TailNode, 'end' | 'pages'> {
+  return {
+    end: (query, signal) => calls().tailEnd.query(query, { signal }),
+    pages: (query, signal) => itemsOf<TailItem>((how) => calls().tail.subscribe(query, how), { signal }),
+  };
+}

@@ -1,0 +1,78 @@
+/** A tail's view of the replica set: its members, which are reachable, and where their arrivals end. */
+import { type MendlogError, toMendlogError } from '@mendlog/core';
+import type { TailEnd, TailEndQuery } from './tail-messages.js';
+import type { TailNode, TailNodes } from './tail-nodes.js';
+
+const SILENCE_CHECK_MS = 250;
+
+export class TailReplicas {
+  readonly #nodes: TailNodes;
+  readonly #partition: string;
+  #replicaIds: readonly string[] | undefined;
+
+  constructor(nodes: TailNodes, partition: string) {
+    this.#nodes = nodes;
+    this.#partition = partition;
+  }
+
+  /** The replicas in order of preference, or all nodes until one has reported the replica set. */
+  get known(): readonly TailNode[] {
+    return this.#nodes.all.filter(({ id }) => this.#replicaIds?.includes(id) ?? true);
+  }
+
+  /** Learns the replica set from a NOT_REPLICA error. Returns whether it was one. */
+  learnFrom({ code, details: { primaries } }: MendlogError): boolean {
+    if (code !== 'NOT_REPLICA' || !Array.isArray(primaries)) return false;
+    this.#replicaIds = primaries;
+    return true;
+  }
+
+  /** Discovers the replica set, and waits for the first connection attempt to each replica. */
+  async discover(): Promise<void> {
+    for (const node of this.#nodes.all) {
+      if (this.#replicaIds !== undefined) break;
+      await this.#endIfAny(node);
+    }
+    await Promise.all(this.known.map(({ attempted }) => attempted));
+  }
+
+  /** Queries every replica's end, omitting those that fail. Rejects if an error is permanent. */
+  async ends(): Promise<Map<string, TailEnd>> {
+    const ends = new Map<string, TailEnd>();
+    await Promise.all(
+      this.known.map(async (node) => {
+        const end = await this.#endIfAny(node);
+        if (end !== undefined) ends.set(node.id, end);
+      }),
+    );
+    return ends;
+  }
+
+  /** Gives up on a silent node, however long the client's timeout is. A slow one still answers pings. */
+  async end(node: TailNode, query: Omit<TailEndQuery, 'partition'> = {}): Promise<TailEnd> {
+    const { runtime } = this.#nodes;
+    const silent = new AbortController();
+    const check = runtime.setInterval(() => node.isResponsive() || silent.abort(), SILENCE_CHECK_MS);
+    try {
+      const end = await node.end({ partition: this.#partition, ...query }, silent.signal);
+      this.#replicaIds = end.primaries;
+      return end;
+    } finally {
+      runtime.clearInterval(check);
+    }
+  }
+
+  async #endIfAny(node: TailNode): Promise<TailEnd | undefined> {
+    try {
+      return await this.end(node);
+    } catch (thrown) {
+      const error = toMendlogError(thrown);
+      if (!this.learnFrom(error) && error.code === 'FORBIDDEN') throw error;
+      return undefined;
+    }
+  }
+}
+
+export function isTransient(error: MendlogError): boolean {
+  return error.retryable || error.code === 'CONNECTION_LOST';
+}

@@ -1,0 +1,237 @@
+/**
+ * Follows a partition at one replica. After a failure it resumes at the same replica if that returns soon,
+ * and otherwise fails over. It also leaves a replica that is silent, cut off or behind. See docs/client.md for
+ * the guarantees and tail-cursor.ts for why they hold.
+ */
+
+import {
+  type Backoff,
+  backoffMs,
+  decodePacked,
+  frameCounter,
+  itemsOf as framesOf,
+  MendlogError,
+  ORIGIN_LOWEST,
+  toMendlogError,
+} from '@mendlog/core';
+import { LinkedAbort, untilAborted } from '../abort-signals.js';
+import { type TailCursor, TailPlaces } from './tail-cursor.js';
+import type { TailGap } from './tail-gaps.js';
+import type { TailItem, TailQuery } from './tail-messages.js';
+import type { TailNode, TailNodes } from './tail-nodes.js';
+import { TailProbes } from './tail-probes.js';
+import { isTransient, TailReplicas } from './tail-replicas.js';
+
+export interface TailSettings {
+  readonly from: 'now' | 'start' | TailCursor;
+  readonly patienceMs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+  readonly onBegin?: (() => void) | undefined;
+  readonly onGap: (gap: TailGap) => void;
+}
+
+export interface TailedFrame {
+  readonly frame: Uint8Array;
+  readonly cursor: TailCursor;
+}
+
+type Pages = AsyncGenerator<Iterable<TailedFrame>, void, undefined>;
+
+const PATIENCE_MS = 60_000;
+/** How long to wait for the serving replica to return before failing over. */
+const FAILOVER_MS = 2000;
+const BACKOFF: Backoff = { firstMs: 25, maxMs: 1000 };
+
+export class Tail {
+  readonly #partition: string;
+  readonly #nodes: TailNodes;
+  readonly #options: TailSettings;
+  readonly #replicas: TailReplicas;
+  /** The replicas that have failed in this outage. */
+  readonly #tried = new Set<string>();
+  /** The nodes that have rejected the tail's place. */
+  readonly #replaced = new Set<string>();
+  #places: TailPlaces;
+  #outageSinceMs: number | undefined;
+  #failures = 0;
+
+  /** Throws BAD_REQUEST for an invalid cursor. */
+  constructor(partition: string, nodes: TailNodes, options: TailSettings) {
+    const { from } = options;
+    this.#partition = partition;
+    this.#nodes = nodes;
+    this.#options = options;
+    this.#replicas = new TailReplicas(nodes, partition);
+    this.#places =
+      from === 'now' || from === 'start' ? new TailPlaces(partition) : TailPlaces.fromCursor(partition, from);
+  }
+
+  /** Between two pages, the cursor that resumes after the first. */
+  get cursor(): TailCursor | undefined {
+    return this.#places.cursor;
+  }
+
+  /** The caller must consume each page fully before requesting the next. The first is empty. */
+  async *pages(): Pages {
+    const { from, signal } = this.#options;
+    await untilAborted(signal, () => this.#replicas.discover());
+    if (from === 'now') await this.#beginNow();
+    yield [];
+    for (;;) {
+      signal?.throwIfAborted();
+      const node = this.#choose();
+      if (node === undefined) await this.#backOff(unreachable());
+      else yield* this.#servedBy(node);
+    }
+  }
+
+  async #beginNow(): Promise<void> {
+    for (;;) {
+      const askedMs = this.#nodes.runtime.now();
+      const ends = await untilAborted(this.#options.signal, () => this.#replicas.ends());
+      if (ends.size > 0) {
+        this.#places = TailPlaces.fromEnds(this.#partition, ends, this.#replicas.known.length);
+        this.#working();
+        this.#options.onBegin?.();
+        return;
+      }
+      this.#outageSinceMs ??= askedMs;
+      await this.#backOff(unreachable());
+    }
+  }
+
+  /** Prefers the serving replica, and picks no other until it has been failing for FAILOVER_MS. */
+  #choose(): TailNode | undefined {
+    const { known } = this.#replicas;
+    const serving = known.find(({ id }) => id === this.#places.serving);
+    if (serving !== undefined && this.#outageMs() < FAILOVER_MS)
+      return serving.isOpen() ? serving : undefined;
+    const open = known.filter((node) => node.isOpen());
+    // Each gets its turn, since a replica may accept connections and still not serve.
+    if (open.every(({ id }) => this.#tried.has(id))) this.#tried.clear();
+    const untried = open.filter(({ id }) => !this.#tried.has(id));
+    const responsive = untried.filter((node) => node.isResponsive());
+    return responsive.find(({ id }) => this.#places.of(id) !== undefined) ?? responsive[0] ?? untried[0];
+  }
+
+  /** Returns when the replica stops serving. Throws if the error is permanent. */
+  async *#servedBy(node: TailNode): Pages {
+    const places = this.#places;
+    places.serve(node.id);
+    let error: MendlogError;
+    let better: TailNode | undefined;
+    try {
+      using lost = new LinkedAbort(this.#options.signal);
+      using probes = new TailProbes({
+        runtime: this.#nodes.runtime,
+        replicas: this.#replicas,
+        places,
+        serving: node,
+        onResponse: () => this.#working(),
+        onFailure: (failure) => lost.abort(failure),
+        onBehind(other) {
+          better = other;
+          lost.abort(new MendlogError('UNAVAILABLE', `${node.id} is behind ${other.id}`));
+        },
+      });
+      for await (const item of node.pages(this.#queryFor(node), lost.signal)) {
+        if (item.arrivals.length > 0) {
+          this.#working();
+          probes.active();
+        }
+        yield this.#deliver(node, item);
+      }
+      error = new MendlogError('CONNECTION_LOST', `${node.id} ended the tail`);
+    } catch (thrown) {
+      this.#options.signal?.throwIfAborted();
+      error = toMendlogError(thrown);
+    }
+    if (better === undefined) await this.#failed(node, error);
+    else places.serve(better.id);
+  }
+
+  #queryFor({ id }: TailNode): TailQuery {
+    const after = this.#places.of(id);
+    const { counter, timeMs } = this.#places.lowWater;
+    const above = { fromVersion: { counter: counter + 1, origin: ORIGIN_LOWEST }, fromTimeMs: timeMs };
+    const from = after === undefined && counter > 0 ? above : { after };
+    return { partition: this.#partition, withProgress: true, ...from };
+  }
+
+  *#deliver({ id }: TailNode, item: TailItem): Generator<TailedFrame> {
+    const { packed, arrivals, ordinals, cursor } = item;
+    const { storeId } = cursor;
+    const places = this.#places;
+    for (const gap of places.gaps.before(item)) this.#options.onGap(gap);
+    let i = 0;
+    for (const group of decodePacked(packed)) {
+      for (const frame of framesOf(group)) {
+        const [arrival, ordinal] = [arrivals[i], ordinals[i]];
+        if (arrival === undefined || ordinal === undefined)
+          throw new MendlogError('MALFORMED', 'a tail page is missing the position of a record');
+        places.gaps.delivered(frameCounter(frame));
+        yield { frame, cursor: places.cursorAt({ node: id, storeId, arrival, ordinal }) };
+        // Advance only after the yield, when the consumer has received the record.
+        places.reached(id, { storeId, arrival, ordinal });
+        i++;
+      }
+    }
+    places.reached(id, cursor);
+  }
+
+  async #failed(node: TailNode, error: MendlogError): Promise<void> {
+    const { id } = node;
+    // A store rejects a position that belongs to another store.
+    const isReplaced = error.code === 'BAD_REQUEST' && this.#places.of(id) !== undefined;
+    if (isReplaced) this.#storeReplaced(id);
+    else if (!this.#replicas.learnFrom(error) && !isTransient(error)) throw error;
+    if (isReplaced || (node.isOpen() && !node.isResponsive())) this.#places.serve(undefined);
+    this.#tried.add(id);
+    await this.#backOff(error);
+  }
+
+  /** Throws BAD_REQUEST if a cursor of an earlier release has lost all of its stores. */
+  #storeReplaced(node: string): void {
+    const { from } = this.#options;
+    this.#places.forget(node);
+    this.#replaced.add(node);
+    const isEarlier = typeof from === 'object' && from.partition === undefined;
+    if (!isEarlier || !this.#replicas.known.every(({ id }) => this.#replaced.has(id))) return;
+    throw new MendlogError(
+      'BAD_REQUEST',
+      `the stores of ${this.#partition} that this cursor refers to no longer exist: restart from 'start' or 'now'`,
+      { details: { wiped: [...this.#replaced] } },
+    );
+  }
+
+  #working(): void {
+    this.#outageSinceMs = undefined;
+    this.#failures = 0;
+    this.#tried.clear();
+    this.#replaced.clear();
+  }
+
+  /** Waits before a retry. Throws UNAVAILABLE once the outage has lasted for `patienceMs`. */
+  async #backOff(cause: MendlogError): Promise<void> {
+    const { patienceMs = PATIENCE_MS, signal } = this.#options;
+    const { runtime } = this.#nodes;
+    this.#nodes.expectAccess();
+    this.#outageSinceMs ??= runtime.now();
+    const leftMs = patienceMs - this.#outageMs();
+    if (leftMs <= 0) {
+      const why = `no replica of ${this.#partition} has served this tail for ${patienceMs} ms: resume from its last cursor`;
+      throw new MendlogError('UNAVAILABLE', why, { cause });
+    }
+    const untilFailoverMs = FAILOVER_MS - this.#outageMs();
+    const pauseMs = Math.min(backoffMs(BACKOFF, ++this.#failures, runtime.random()), leftMs);
+    await runtime.pause(untilFailoverMs > 0 ? Math.min(pauseMs, untilFailoverMs) : pauseMs, signal);
+  }
+
+  #outageMs(): number {
+    return this.#outageSinceMs === undefined ? 0 : this.#nodes.runtime.now() - this.#outageSinceMs;
+  }
+}
+
+function unreachable(): MendlogError {
+  return new MendlogError('UNREACHABLE', 'no replica can be reached');
+}

@@ -1,0 +1,148 @@
+// The positions from which a tail can resume without skipping a record.
+import { describe, expect, test } from 'vitest';
+import { CHECKPOINTS_MAX, ReplicaComparison } from '../src/tail/tail-comparison.js';
+import { lowWaterOf, TailPlaces } from '../src/tail/tail-cursor.js';
+import { TailGaps } from '../src/tail/tail-gaps.js';
+import type { TailEnd } from '../src/tail/tail-messages.js';
+
+const ALL = ['a', 'b', 'c'];
+const at = (storeId: string, arrival: number) => ({ storeId, arrival, ordinal: 0 });
+
+/** A replica whose head, root and fingerprint are all `state`. */
+const endOf = (storeId: string, state: number, status: Partial<TailEnd['status']> = {}): TailEnd => ({
+  primaries: ALL,
+  end: at(storeId, state),
+  head: state,
+  root: Uint8Array.of(state),
+  isAllSeen: false,
+  status: {
+    fingerprint: state,
+    passed: [],
+    isCurrent: true,
+    isIntact: true,
+    timeMs: 5000 + state,
+    settledMs: 3000 + state,
+    ...status,
+  },
+});
+
+/** One round: `b` is observed, and then the serving replica `a` responds. */
+function round(comparison: ReplicaComparison, b: TailEnd, a: TailEnd, { reached = 0, nowMs = 0 } = {}) {
+  comparison.observe('b', b, nowMs);
+  return comparison.answer(comparison.question(at('A', reached)), a, nowMs);
+}
+
+describe('tail positions', () => {
+  test.each([
+    { heads: [], replicas: 3, expected: 0 },
+    { heads: [9], replicas: 3, expected: 0 },
+    { heads: [9, 4], replicas: 3, expected: 4 },
+    { heads: [4, 9, 7], replicas: 3, expected: 7 },
+    { heads: [9], replicas: 1, expected: 9 },
+    { heads: [1, 2, 3, 4], replicas: 5, expected: 2 },
+    { heads: [1, 2, 3, 4, 5], replicas: 5, expected: 3 },
+  ])(
+    'the low-water mark of heads $heads is $expected (replicas=$replicas)',
+    ({ heads, replicas, expected }) => {
+      expect(
+        lowWaterOf(
+          heads.map((head) => ({ head })),
+          replicas,
+        ),
+      ).toBe(expected);
+    },
+  );
+
+  test('a replica is covered once the serving one has passed its state and that far has been delivered', () => {
+    const comparison = new ReplicaComparison('a');
+    expect(
+      round(comparison, endOf('B', 5), endOf('A', 7, { passed: [5] }), { reached: 6 }).covered.size,
+    ).toBe(0);
+    const { covered } = round(comparison, endOf('B', 8), endOf('A', 9), { reached: 7 });
+    expect(covered.get('b')?.end).toEqual(at('B', 5));
+    // The serving replica never had state 8.
+    expect(round(comparison, endOf('B', 8), endOf('A', 9), { reached: 9 }).covered.has('b')).toBe(false);
+  });
+
+  test('nothing is covered while the serving replica has a corrupt record', () => {
+    const comparison = new ReplicaComparison('a');
+    round(comparison, endOf('B', 5), endOf('A', 5));
+    const corrupt = endOf('A', 5, { isIntact: false });
+    expect(round(comparison, endOf('B', 5), corrupt, { reached: 5 }).covered.size).toBe(0);
+  });
+
+  test('checkpoints behind a stalled consumer are bounded, and the latest still takes effect', () => {
+    const comparison = new ReplicaComparison('a');
+    const last = 3 * CHECKPOINTS_MAX;
+    for (let state = 1; state <= last; state++) round(comparison, endOf('B', state), endOf('A', state));
+    expect(comparison.checkpoints).toBeLessThanOrEqual(CHECKPOINTS_MAX);
+    const { covered } = round(comparison, endOf('B', 1), endOf('A', last + 1), { reached: last });
+    expect(covered.get('b')?.head).toBe(last);
+  });
+
+  test('a replica is ahead after two seconds with a counter that the serving one lacks', () => {
+    const comparison = new ReplicaComparison('a');
+    const aheadAt = (nowMs: number, b: number, a: number) =>
+      round(comparison, endOf('B', b), endOf('A', a), { nowMs }).ahead;
+    expect([aheadAt(0, 5, 4), aheadAt(1500, 7, 6), aheadAt(3000, 9, 6), aheadAt(3500, 9, 6)]).toEqual([
+      [],
+      [],
+      [],
+      ['b'],
+    ]);
+  });
+
+  test('a replica that is cut off is left at once, and not chosen for its higher counters', () => {
+    const isCutOff = { isCurrent: false };
+    expect(round(new ReplicaComparison('a'), endOf('B', 1), endOf('A', 9, isCutOff)).ahead).toEqual(['b']);
+    const comparison = new ReplicaComparison('a');
+    round(comparison, endOf('B', 9, isCutOff), endOf('A', 1));
+    expect(round(comparison, endOf('B', 9, isCutOff), endOf('A', 1), { nowMs: 9000 }).ahead).toEqual([]);
+  });
+
+  test('the low-water mark advances only as far as all replicas are covered', () => {
+    const places = new TailPlaces('p');
+    places.serve('a');
+    places.reached('a', at('A', 9));
+    places.covered(
+      new Map([
+        ['a', endOf('A', 9)],
+        ['b', endOf('B', 8)],
+      ]),
+      ALL,
+    );
+    expect(places.cursor).toMatchObject({ lowWater: 0, others: [{ node: 'b', arrival: 8 }] });
+    places.covered(new Map([['c', endOf('C', 7)]]), ALL);
+    const cursor = JSON.parse(JSON.stringify(places.cursor));
+    expect(cursor).toMatchObject({ partition: 'p', lowWater: 7, lowWaterMs: 3007 });
+    expect(TailPlaces.fromCursor('p', cursor).cursor).toEqual(places.cursor);
+  });
+
+  test('an invalid cursor, or that of another partition, is BAD_REQUEST', () => {
+    const valid = { node: 'a', ...at('A', 1), lowWater: 0, others: [] };
+    expect(TailPlaces.fromCursor('p', valid).serving).toBe('a');
+    const changes = [
+      { lowWater: -0.5 },
+      { arrival: Number.NaN },
+      { seenTo: '1' },
+      { others: [null] },
+      { partition: 'q' },
+    ];
+    for (const wrong of [null, '{}', ...changes.map((change) => ({ ...valid, ...change }))])
+      expect(() => TailPlaces.fromCursor('p', wrong as never)).toThrow(
+        expect.objectContaining({ code: 'BAD_REQUEST' }),
+      );
+  });
+
+  test('a watermark is a gap once, and only beyond what was delivered', () => {
+    const gaps = new TailGaps('p');
+    expect(gaps.before({ trimmedTo: 3, purgedTo: 20 })).toEqual([]);
+    gaps.delivered(10);
+    expect(gaps.before({ trimmedTo: 10, purgedTo: 20 })).toEqual([]);
+    expect(gaps.before({ trimmedTo: 12, purgedTo: 25 })).toEqual([
+      { partition: 'p', cause: 'trim', from: 11, to: 12 },
+      { partition: 'p', cause: 'purge', from: 21, to: 25 },
+    ]);
+    expect(gaps.before({ trimmedTo: 12, purgedTo: 25 })).toEqual([]);
+  });
+});

@@ -72,9 +72,9 @@ describe('lock', () => {
       const fs = require('node:fs');
       const pause = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
       require(${JSON.stringify(join(scripts, 'lock.cjs'))}).withLock(${JSON.stringify(file)}, () => {}, () => {
-        fs.appendFileSync('${events}', 'in ');
+        fs.appendFileSync(${JSON.stringify(events)}, 'in ');
         pause();
-        fs.appendFileSync('${events}', 'out ');
+        fs.appendFileSync(${JSON.stringify(events)}, 'out ');
       });
     `;
     const { status } = runNode(
@@ -87,7 +87,7 @@ describe('lock', () => {
       [program],
     );
     expect(status).toBe(0);
-    const { stdout } = runNode(`process.stdout.write(fs.readFileSync('${events}'))`);
+    const { stdout } = runNode(`process.stdout.write(fs.readFileSync(${JSON.stringify(events)}))`);
     expect(stdout.trim()).toBe('in out in out in out in out');
   });
 });

@@ -39,7 +39,7 @@ test('esbuild: a node runs if it is external, and the client also if it is bundl
   expect(await bundled('client.js --format=cjs', 'out/app.cjs')).toBe('closed');
 });
 
-test('Next.js: one node survives hot reloads, and serves a production build', async () => {
+test('Next.js: one node survives hot reloads, and serves a standalone build', async () => {
   using project = await packedProject('next@16.5.3 react@19 react-dom@19');
   const port = await freeBasePort();
   const next = 'NEXT_TELEMETRY_DISABLED=1 exec node_modules/.bin/next';
@@ -48,7 +48,7 @@ test('Next.js: one node survives hot reloads, and serves a production build', as
     project.write('mendlog.js', `${sample('mendlog.js')}export const label = '${label}';`);
   };
   mkdirSync(join(project.path, 'app/visits'), { recursive: true });
-  project.write('next.config.js', "export default { serverExternalPackages: ['mendlog'] };");
+  project.write('next.config.js', sample('next.config.js'));
   project.write(
     'app/visits/route.js',
     `import { getClient, label } from '../../mendlog.js';
@@ -65,8 +65,10 @@ test('Next.js: one node survives hot reloads, and serves a production build', as
     await expect.poll(visit, PATIENTLY).toMatch(/^second \d+$/);
   }
   await project.run(`${next} build`);
-  await using _server = project.start(`${next} start --hostname 127.0.0.1 --port ${port}`);
-  await expect.poll(visit, PATIENTLY).toMatch(/^second \d+$/);
+  // The standalone build must not depend on the project's packages.
+  await project.run('rm -r node_modules');
+  await using _server = project.start(`HOSTNAME=127.0.0.1 PORT=${port} exec node .next/standalone/server.js`);
+  await expect.poll(visit, PATIENTLY).toBe('second 1');
 });
 
 test('PM2: three workers form a cluster and restart, and workers that share a node get the remedy', async () => {
@@ -89,6 +91,9 @@ test('PM2: three workers form a cluster and restart, and workers that share a no
     await expect.poll(() => settings.put('colour', 'green'), PATIENTLY).toMatchObject({ acks: 3 });
     await pm2('restart worker');
     await expect.poll(() => settings.get('colour'), PATIENTLY).toMatchObject({ value: 'green' });
+    await pm2('reload worker');
+    await expect.poll(() => project.run('cat pm2/logs/*'), PATIENTLY).toContain('DATA_DIR_LOCKED');
+    await pm2('delete worker');
 
     await pm2('start shared.js -i 2 --merge-logs --output shared.log');
     await expect.poll(() => project.read('shared.log'), PATIENTLY).toContain('PM2 cannot share a node');

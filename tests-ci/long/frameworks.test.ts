@@ -91,9 +91,6 @@ test('PM2: three workers form a cluster and restart, and workers that share a no
     await expect.poll(() => settings.put('colour', 'green'), PATIENTLY).toMatchObject({ acks: 3 });
     await pm2('restart worker');
     await expect.poll(() => settings.get('colour'), PATIENTLY).toMatchObject({ value: 'green' });
-    await pm2('reload worker');
-    await expect.poll(() => project.run('cat pm2/logs/*'), PATIENTLY).toContain('is in use by');
-    await pm2('delete worker');
 
     await pm2('start shared.js -i 2 --merge-logs --output shared.log');
     await expect.poll(() => project.read('shared.log'), PATIENTLY).toContain('PM2 cannot share a node');

@@ -14,7 +14,9 @@ import { seesItsPeers } from './cluster/gauges.js';
 const PARTITIONS = 8;
 const KEYS = 100;
 const TICK_MS = 5;
-const PAUSE_MS = 1500;
+/** A restarted node catches up and compiles its code meanwhile. */
+const PAUSE_MS = 5000;
+const WARM_UP_MS = 10_000;
 const FOLLOWED = 'p0';
 
 const [restarts = 20, rate = 5000] = process.argv.slice(2).map(Number);
@@ -38,6 +40,9 @@ try {
   const following = follow(client);
   let isRolling = true;
   const load = offer(client, () => isRolling);
+  await delay(WARM_UP_MS);
+  errors.clear();
+  latenciesMs.length = 0;
   const ids = Object.keys(nodes.urlOf);
   for (let i = 0; i < restarts; i++) {
     await delay(PAUSE_MS);
@@ -97,8 +102,9 @@ async function timed(client: Client, number: number): Promise<void> {
     } else
       await (kind < 6 ? partition.put(key, number) : kind < 9 ? partition.get(key) : partition.delete(key));
   } catch (thrown) {
-    const { code } = toMendlogError(thrown);
-    errors.set(code, (errors.get(code) ?? 0) + 1);
+    const { code, message } = toMendlogError(thrown);
+    const name = `${code} (${message.replaceAll(/\d+/g, 'N')})`;
+    errors.set(name, (errors.get(name) ?? 0) + 1);
   }
   latenciesMs.push(performance.now() - startedMs);
 }

@@ -3,8 +3,9 @@
  * A call that was in flight when the connection closed may have been applied.
  */
 import { MendlogError } from '@mendlog/core';
-import { eventsAt, SILENCE_MS_MAX, type SubscriptionEvent } from './event-stream.js';
+import { eventsAt, type SubscriptionEvent } from './event-stream.js';
 import { errorIn } from './server-error.js';
+import { type SocketMessage, SocketSubscriptions } from './socket-subscriptions.js';
 
 export interface CallerOptions {
   /** URL of a node or gateway, or of a path proxied to one. */
@@ -21,13 +22,6 @@ interface Waiting {
   readonly timer: ReturnType<typeof setTimeout>;
 }
 
-interface Subscriber {
-  onEvent(event: SubscriptionEvent): void;
-  onEnd(error: MendlogError): void;
-}
-
-/** A WebSocket has no backpressure, so a subscription whose consumer is this far behind is interrupted. */
-const QUEUED_EVENTS_MAX = 64;
 /** How long the first call waits for the WebSocket before it falls back to HTTP. */
 const OPEN_MS = 3000;
 /** How long to use HTTP after a WebSocket fails to open. */
@@ -37,9 +31,8 @@ export class Caller {
   readonly #options: CallerOptions;
   readonly #base: string;
   readonly #waiting = new Map<number, Waiting>();
-  readonly #subscribers = new Map<number, Subscriber>();
+  readonly #subscriptions = new SocketSubscriptions();
   readonly #closed = new AbortController();
-  #heardMs = 0;
   #socket: Promise<WebSocket | undefined> | undefined;
   #httpUntilMs = 0;
   #nextId = 1;
@@ -75,7 +68,7 @@ export class Caller {
       const address = `${this.#base}/trpc/${path}?input=${encodeURIComponent(JSON.stringify(input))}`;
       yield* socket === undefined
         ? eventsAt(address, this.#authorization(), stopped.signal)
-        : this.#subscribeOverSocket(socket, { path, input }, stopped.signal);
+        : this.#subscriptions.events(socket, { id: this.#nextId++, params: { path, input } }, stopped.signal);
     } finally {
       for (const source of sources) source?.removeEventListener('abort', stop);
     }
@@ -143,67 +136,9 @@ export class Caller {
     });
   }
 
-  async *#subscribeOverSocket(
-    socket: WebSocket,
-    params: object,
-    signal: AbortSignal,
-  ): AsyncGenerator<SubscriptionEvent, void, undefined> {
-    const id = this.#nextId++;
-    const queue: SubscriptionEvent[] = [];
-    let failure: MendlogError | undefined;
-    let wake = () => {};
-    const onEnd = (error: MendlogError): void => {
-      failure ??= error;
-      if (this.#subscribers.delete(id) && socket.readyState === socket.OPEN)
-        socket.send(JSON.stringify({ id, method: 'subscription.stop' }));
-      wake();
-    };
-    const onEvent = (event: SubscriptionEvent): void => {
-      if (queue.push(event) >= QUEUED_EVENTS_MAX)
-        onEnd(new MendlogError('OVERLOADED', 'the consumer is behind'));
-      wake();
-    };
-    this.#subscribers.set(id, { onEvent, onEnd });
-    signal.onabort = () => wake();
-    const stopPinging = this.#keepAlive(socket);
-    try {
-      socket.send(JSON.stringify({ id, method: 'subscription', params }));
-      while (!signal.aborted) {
-        const event = queue.shift();
-        if (event !== undefined) yield event;
-        else if (failure !== undefined) throw failure;
-        else
-          await new Promise<void>((resolve) => {
-            wake = resolve;
-          });
-      }
-    } finally {
-      stopPinging();
-      onEnd(new MendlogError('CLOSED', 'the subscription has ended'));
-    }
-  }
-
-  /** Abandons a socket that does not answer pings: its close event could take minutes. Returns a stop function. */
-  #keepAlive(socket: WebSocket): () => void {
-    let pingedMs = 0;
-    const timer = setInterval(() => {
-      if (this.#heardMs < pingedMs) {
-        socket.close();
-        socket.onclose?.(undefined as never);
-      } else if (socket.readyState === socket.OPEN) socket.send('PING');
-      pingedMs = Date.now();
-    }, SILENCE_MS_MAX / 2);
-    return () => clearInterval(timer);
-  }
-
   #receive(text: string): void {
-    this.#heardMs = Date.now();
-    const message: { id?: number; result?: { type?: string; data?: unknown }; error?: unknown } =
-      text.startsWith('{') ? JSON.parse(text) : {};
-    const subscriber = this.#subscribers.get(message.id ?? 0);
-    if (message.error !== undefined) subscriber?.onEnd(errorIn(message.error));
-    else if (message.result?.type === 'data') subscriber?.onEvent(message.result.data as SubscriptionEvent);
-    else if (message.result?.type === 'stopped') subscriber?.onEnd(this.#lost());
+    const message: SocketMessage = text.startsWith('{') ? JSON.parse(text) : {};
+    this.#subscriptions.receive(message);
     const call = this.#waiting.get(message.id ?? 0);
     if (call === undefined) return;
     this.#waiting.delete(message.id ?? 0);
@@ -218,7 +153,7 @@ export class Caller {
       reject(this.#lost());
     }
     this.#waiting.clear();
-    for (const { onEnd } of this.#subscribers.values()) onEnd(this.#lost());
+    this.#subscriptions.failAll(this.#lost());
   }
 
   #lost(): MendlogError {

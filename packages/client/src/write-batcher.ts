@@ -25,7 +25,8 @@ import {
 } from '@mendlog/core';
 import type { Span } from '@mendlog/transport/tracing';
 import { queueBounds, queueTimeout, timeLeft } from './backpressure.js';
-import { mayWorkElsewhere, type NodeConnection, type NodePool } from './node-pool.js';
+import type { NodeConnection, NodePool } from './node-pool.js';
+import { RejectedWrites, type ReroutedWrite } from './rejected-writes.js';
 import { RequestPacer } from './request-pacer.js';
 import type { SeenCounters } from './seen-counters.js';
 import { traced, traceOf } from './traced.js';
@@ -39,11 +40,9 @@ export interface WriteResult {
   readonly acks: number;
 }
 
-interface PendingWrite {
+interface PendingWrite extends ReroutedWrite {
   /** Numbers the writes in call order. */
   readonly sequence: number;
-  /** The nodes that have rejected it. */
-  tried: readonly NodeConnection[];
   readonly partition: string;
   readonly draft: Draft;
   readonly bytes: number;
@@ -70,14 +69,6 @@ interface Lane {
   readonly pacer: RequestPacer;
 }
 
-interface RejectedWrites {
-  readonly writes: readonly PendingWrite[];
-  readonly error: MendlogError;
-  isDue: boolean;
-}
-
-/** The pause before each further node. Later ones wait for the nodes to agree on the coordinator. */
-const REROUTE_PAUSES_MS = [0, 0, 50, 200];
 const NO_NODES: readonly NodeConnection[] = [];
 
 export class WriteBatcher {
@@ -86,7 +77,7 @@ export class WriteBatcher {
   readonly #timeoutMs: number;
   readonly #lanes = new Map<NodeConnection, Lane>();
   readonly #inFlight = new Set<readonly PendingWrite[]>();
-  readonly #rejected = new Set<RejectedWrites>();
+  readonly #rejected: RejectedWrites<PendingWrite>;
   #waiters: { readonly sequence: number; readonly resolve: () => void }[] = [];
   #sequence = 0;
   #waitingBytes = 0;
@@ -97,6 +88,7 @@ export class WriteBatcher {
     this.#pool = pool;
     this.#seen = seen;
     this.#timeoutMs = timeoutMs;
+    this.#rejected = new RejectedWrites(pool.runtime, () => this.#schedule());
   }
 
   /** Rejects with the node's error or, if unsent, with OVERLOADED, REQUEST_TIMEOUT, UNREACHABLE or CLOSED. */
@@ -144,7 +136,7 @@ export class WriteBatcher {
     const firsts = [
       ...[...this.#lanes.values()].map(({ queue }) => queue.oldest),
       ...[...this.#inFlight].map((batch) => batch[0]),
-      ...[...this.#rejected].map(({ writes }) => writes[0]),
+      ...this.#rejected.firsts,
     ];
     return firsts.reduce((oldest, write) => Math.min(oldest, write?.sequence ?? oldest), this.#sequence + 1);
   }
@@ -187,21 +179,8 @@ export class WriteBatcher {
     });
   }
 
-  /** The first write is the oldest, and decides how often and how soon all of them are tried again. */
   #failed(writes: readonly PendingWrite[], connection: NodeConnection, error: MendlogError): void {
-    const pauseMs = REROUTE_PAUSES_MS[writes[0]?.tried.length ?? 0];
-    if (pauseMs === undefined || !mayWorkElsewhere(error)) {
-      for (const { reject } of writes) reject(error);
-      return;
-    }
-    for (const write of writes) write.tried = [...write.tried, connection];
-    const rejected = { writes, error, isDue: pauseMs === 0 };
-    this.#rejected.add(rejected);
-    if (rejected.isDue) return;
-    this.#pool.runtime.setTimeout(() => {
-      rejected.isDue = true;
-      this.#schedule();
-    }, pauseMs);
+    if (!this.#rejected.add(writes, connection, error)) for (const { reject } of writes) reject(error);
   }
 
   /** Moves rejected writes, and those queued for a closed connection, to other nodes. */
@@ -209,15 +188,12 @@ export class WriteBatcher {
     for (const [connection, { queue }] of this.#lanes) {
       if (queue.length === 0 || connection.isOpen) continue;
       this.#waitingBytes -= queue.bytes;
-      const error = this.#pool.whyClosed(connection);
-      this.#rejected.add({ writes: queue.takeAll(), error, isDue: true });
+      this.#rejected.addUnsent(queue.takeAll(), this.#pool.whyClosed(connection));
     }
-    if (this.#rejected.size === 0) return;
+    if (this.#rejected.isEmpty) return;
     const nowMs = this.#pool.runtime.now();
     const moved = new Map<Lane, PendingWrite[]>();
-    for (const rejected of this.#rejected) {
-      if (!rejected.isDue) continue;
-      this.#rejected.delete(rejected);
+    for (const rejected of this.#rejected.takeDue()) {
       for (const write of rejected.writes) {
         const other = write.deadlineMs > nowMs && this.#pool.pickOther(write.partition, write.tried);
         if (!other) {

@@ -1,4 +1,5 @@
 // records.tail, the standard tRPC subscription, on nodes and gateways.
+import { createClient } from '@mendlog/client';
 import { LIMITS, preferenceList } from '@mendlog/core';
 import { type AppRouter, createGateway, type TailEvent } from '@mendlog/node';
 import { createTRPCClient, createWSClient, wsLink } from '@trpc/client';
@@ -91,4 +92,53 @@ test('a process serves a bounded number of subscriptions, and frees those that e
     () => errorsOf(10),
     (errors) => errors.length === 0,
   );
+});
+
+test('server-sent events use the prefix of their token, and end when it is revoked', async () => {
+  const secret = 'a secret for this test only';
+  await using cluster = await TestCluster.start(1, { access: 'tokens', secret });
+  await using owner = createClient({ nodes: [cluster.urlOf('n1')], secret });
+  const { id, token } = await owner.createToken('reader', { read: ['*'], prefix: 'shop.' });
+  const input = encodeURIComponent(JSON.stringify({ partitionId: 'lines', from: 'start' }));
+  await owner.partition('lines').append('of another tenant');
+  await owner.partition('shop.lines').append('before');
+  const { body } = await fetch(`${cluster.urlOf('n1')}/trpc/records.tail?input=${input}`, {
+    headers: { authorization: `Bearer ${token}` },
+  });
+  let text = '';
+  let revoked: Promise<unknown> | undefined;
+  for await (const chunk of body ?? []) {
+    text += Buffer.from(chunk).toString();
+    if (text.includes('before'))
+      revoked ??= owner.revokeToken(id).then(() => owner.partition('shop.lines').append('after'));
+  }
+  await revoked;
+  expect(text).toContain('UNAUTHORIZED');
+  expect(text).not.toMatch(/after|another tenant/);
+});
+
+test('a subscriber that does not read pauses its subscription', async () => {
+  await using cluster = await TestCluster.start(1);
+  await using client = createClient({ nodes: [cluster.urlOf('n1')] });
+  const lines = client.partition('lines');
+  const count = 64;
+  for (let i = 0; i < count; i++) await lines.append('x'.repeat(500_000));
+  const socket = new WebSocket(`${cluster.urlOf('n1').replace('http', 'ws')}/trpc`);
+  await new Promise((resolve) => socket.once('open', resolve));
+  socket.pause();
+  socket.send(
+    JSON.stringify({
+      id: 1,
+      method: 'subscription',
+      params: { path: 'records.tail', input: { partitionId: 'lines', from: 'start' } },
+    }),
+  );
+  // A subscription that did not wait would read the partition faster than this tail does.
+  for await (const { id } of lines.tail({ from: 'start' })) if (id === count) break;
+  await lines.trim(count - 1);
+  const gaps: unknown[] = [];
+  socket.on('message', (text) => gaps.push(...(JSON.parse(String(text)).result?.data?.data.gaps ?? [])));
+  socket.resume();
+  await eventually({ for: 'the trim to overtake the subscription' }, () => gaps.length, Boolean);
+  socket.terminate();
 });

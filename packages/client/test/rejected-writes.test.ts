@@ -1,0 +1,28 @@
+import { MendlogError } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { expect, test } from 'vitest';
+import type { NodeConnection } from '../src/node-pool.js';
+import { RejectedWrites, type ReroutedWrite } from '../src/rejected-writes.js';
+
+const NODE = {} as NodeConnection;
+
+test('a write that no node stores is sent five times at most', async () => {
+  let onDue = () => {};
+  const rejected = new RejectedWrites<ReroutedWrite>(systemRuntime, () => onDue());
+  const write = { tried: [] };
+  let sends = 1;
+  for (; rejected.add([write], NODE, new MendlogError('UNAVAILABLE', 'no quorum')); sends++)
+    while (rejected.takeDue().length === 0)
+      await new Promise<void>((resolve) => {
+        onDue = resolve;
+      });
+  expect({ sends, isEmpty: rejected.isEmpty }).toEqual({ sends: 5, isEmpty: true });
+});
+
+test.each(['CONNECTION_LOST', 'WRITE_TIMEOUT', 'INTERNAL', 'BAD_REQUEST'] as const)(
+  'a write is not sent again after %s',
+  (code) => {
+    const rejected = new RejectedWrites<ReroutedWrite>(systemRuntime, () => {});
+    expect(rejected.add([{ tried: [] }], NODE, new MendlogError(code, 'failed'))).toBe(false);
+  },
+);

@@ -85,6 +85,7 @@ const longTests = [
   'packages/node/test/rollback.test.ts',
   'packages/node/test/session-sketch.test.ts',
   'packages/node/test/shutdown.test.ts',
+  'packages/node/test/small-heap.test.ts',
   'packages/node/test/store-appends.test.ts',
   'packages/node/test/store-crash.test.ts',
   'packages/node/test/store-failed-disk.test.ts',

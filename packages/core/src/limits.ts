@@ -48,6 +48,16 @@ export const LIMITS = {
   nodeCallsMax: 16_384,
   /** Total request bytes of those calls. */
   nodeCallBytesMax: 256 * MIB,
+  /** Values in the input of a client's call. Decoded, a one-byte value can take a hundred. */
+  inputValuesMax: 16_384,
+  /** Concurrent queries per process whose response can be large. Others wait. */
+  largeQueriesMax: 16,
+  /** How long one of them waits before it is rejected. */
+  largeQueryWaitMsMax: 2000,
+  /** Bytes of unsent JSON responses per process. One connection may hold half. */
+  jsonResponseBytesMax: 64 * MIB,
+  /** Bytes of unsent responses on all binary client connections of a process. */
+  binaryResponseBytesMax: 256 * MIB,
   /** Bytes of outstanding requests per connection. */
   connectionBytesMax: 64 * MIB,
   /** Bytes sent but not yet consumed per subscription. A single large item may exceed it. */

@@ -1,6 +1,7 @@
 import { drainingError, type ErrorShape, LIMITS, MendlogError } from '@mendlog/core';
 import { Abandonment } from './abandonment.js';
 import type { FaultReason } from './connection-faults.js';
+import { hasMoreValuesThan } from './count-values.js';
 import { Credits } from './credits.js';
 import { Deadlines } from './deadlines.js';
 import type { Grant } from './grant.js';
@@ -30,6 +31,8 @@ export interface ServedConnectionOptions {
   readonly isPeer: boolean;
   /** Called at most once, when a fault ends the connection. */
   readonly onFault: (reason: FaultReason) => void;
+  /** Called after a send that leaves many bytes unsent. */
+  readonly onBacklog: () => void;
   readonly onClose: () => void;
 }
 
@@ -60,6 +63,9 @@ interface Drain {
 }
 
 const UNANSWERED_PINGS_MAX = 2;
+const BACKLOG_BYTES = 1024 * 1024;
+/** Above the limit for inputs, whose rejection leaves the connection open. */
+const MESSAGE_VALUES_MAX = 4 * LIMITS.inputValuesMax;
 /** Grace period for the closing handshake, after which the socket is terminated. */
 const CLOSE_TIMEOUT_MS = 1000;
 
@@ -87,6 +93,16 @@ export class ServedConnection implements SocketEvents {
       inFlight: () => this.#calls.values(),
       onDue: (call) => this.#abandon(call, 'the deadline of the call has passed'),
     });
+  }
+
+  get unsentBytes(): number {
+    return this.#ended ? 0 : this.#socket.bufferedBytes;
+  }
+
+  /** Ends a connection whose responses pile up. */
+  dropUnread(): void {
+    this.fail('answers-unread');
+    this.#socket.terminate();
   }
 
   onPong(): void {
@@ -160,7 +176,10 @@ export class ServedConnection implements SocketEvents {
   onMessage(bytes: Uint8Array): void {
     if (this.#ended) return;
     this.#unansweredPings = 0;
-
+    if (!this.#options.isPeer && hasMoreValuesThan(bytes, MESSAGE_VALUES_MAX)) {
+      this.refuse('garbage', 1007, 'too many values');
+      return;
+    }
     try {
       this.#take(decodeRequest(bytes), bytes.length);
     } catch {
@@ -252,14 +271,14 @@ export class ServedConnection implements SocketEvents {
   #send(message: ResponseMessage): number {
     if (this.#ended || !this.#socket.isOpen) return 0;
     if (this.#socket.bufferedBytes > LIMITS.connectionBytesMax) {
-      this.fail('answers-unread');
-      this.#socket.terminate();
+      this.dropUnread();
       return 0;
     }
     const bytes = encodeResponse(message);
     if (bytes.length > LIMITS.messageBytesMax)
       throw new MendlogError('TOO_LARGE', 'the response exceeds the message size limit');
     this.#socket.send(bytes);
+    if (this.#socket.bufferedBytes > BACKLOG_BYTES) this.#options.onBacklog();
     return bytes.length;
   }
 

@@ -26,6 +26,8 @@ export interface ServedConnectionsOptions<Request> {
   /** Client connections on other endpoints that count toward that limit. */
   readonly otherClients?: () => number;
   readonly peerConnectionsMax?: number;
+  /** The limit for the unsent responses of all clients. */
+  readonly unsentBytesMax?: number;
   /** What each connection may have in flight. */
   readonly grant?: Grant;
   /** A connection is closed after two to three of these intervals without a message. */
@@ -98,6 +100,7 @@ export class ServedConnections<Request> {
       isPeer: group === this.#peers,
       handler: handlerFor(request),
       onFault: (reason) => faults.record(reason, address),
+      onBacklog: () => this.#limitUnsent(),
       onClose: () => group.delete(connection),
     });
     group.set(connection, request);
@@ -117,6 +120,17 @@ export class ServedConnections<Request> {
 
   get #all(): ServedConnection[] {
     return [...this.#clients.keys(), ...this.#peers.keys()];
+  }
+
+  /** Drops the client that is furthest behind. */
+  #limitUnsent(): void {
+    let bytes = 0;
+    let worst: ServedConnection | undefined;
+    for (const connection of this.#clients.keys()) {
+      bytes += connection.unsentBytes;
+      if (connection.unsentBytes > (worst?.unsentBytes ?? 0)) worst = connection;
+    }
+    if (bytes > (this.#options.unsentBytesMax ?? LIMITS.binaryResponseBytesMax)) worst?.dropUnread();
   }
 
   #closeRevoked(): void {

@@ -135,7 +135,7 @@ export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
     return listings;
   }
 
-  /** Throws TOO_LARGE if the results so far exceed the message limit. Called while ranges remain open. */
+  /** Throws TOO_LARGE if the results so far exceed the message limit. A record counts once per range. */
   checkBytes(): void {
     let bytes = 0;
     for (const { frames } of this.outcomes) for (const { length } of frames) bytes += length;

@@ -215,11 +215,11 @@ export class RangeReads {
 
   /** Lists the ranges that have no outcome yet, or responds if there are none. */
   #proceed(read: RangeRead): void {
+    read.checkBytes();
     if (read.open.length === 0) {
       this.#respond(read);
       return;
     }
-    read.checkBytes();
     this.#enter(read, 'listings');
     for (const node of read.listers()) this.#query(read, node, read.listingsRequest());
   }

@@ -5,6 +5,7 @@
  * be wasted. Heartbeats are always admitted, so that a busy node is not mistaken for a dead one.
  */
 import { LIMITS, type MendlogError, tooMany } from '@mendlog/core';
+import { QuerySlots } from './query-slots.js';
 
 export interface AdmissionControlOptions {
   /** True while work arrives faster than it completes. Hint replay is rejected during that time. */
@@ -23,9 +24,10 @@ const REPLAY = 'peer.replay';
 const overloadedError = tooMany('calls');
 
 /** What a call passes before it is executed. */
-export type CallGate = Pick<AdmissionControl, 'enter' | 'leave'>;
+export type CallGate = Pick<AdmissionControl, 'enter' | 'leave' | 'queries'>;
 
 export class AdmissionControl {
+  readonly queries = new QuerySlots();
   readonly #isBusy: () => boolean;
   readonly #callsMax: number;
   readonly #bytesMax: number;

@@ -16,7 +16,6 @@ import { callContext, type ServerContext } from './call-context.js';
 import type { GuardedRequest, RequestGuard } from './request-guard.js';
 
 interface Declared extends Shapes {
-  readonly type: 'query' | 'mutation' | 'subscription';
   readonly needs: Needs;
 }
 

@@ -4,7 +4,7 @@ import type { CallContext } from '../calls/call-pipeline.js';
 import type { CallerContext } from './request-guard.js';
 
 export type ServerContext = Pick<CallContext, 'clock' | 'gate' | 'log'>;
-type RequestContext = Pick<CallContext, 'abandonment' | 'traceparent' | 'deadlineMs' | 'bytes'>;
+type RequestContext = Pick<CallContext, 'abandonment' | 'traceparent' | 'deadlineMs' | 'bytes' | 'responses'>;
 
 export function callContext(
   { clock, gate, log }: ServerContext,
@@ -22,6 +22,7 @@ export function callContext(
     traceparent: request.traceparent,
     deadlineMs: request.deadlineMs,
     bytes: request.bytes,
+    responses: request.responses,
     clock,
     log,
     gate,

@@ -1,25 +1,63 @@
-/** The calls in flight on one tRPC WebSocket, which tRPC itself does not track. */
+/** The calls in flight and the unsent responses of one tRPC WebSocket, which tRPC itself does not track. */
+import type { Duplex } from 'node:stream';
 import { drainingError } from '@mendlog/core';
 import { DRAINED_CLOSE_CODE } from '@mendlog/transport/protocol';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { WebSocket } from 'ws';
 import type { CallGate } from '../access/admission-control.js';
+import type { ResponseAccount } from '../access/response-budget.js';
+import type { CallContext } from '../calls/call-pipeline.js';
 
 /** Grace period for the closing handshake, after which the socket is terminated. */
 const CLOSE_TIMEOUT_MS = 1000;
+/** With this much unsent, no more requests are read. That also bounds the errors, which are not charged. */
+const PAUSE_BYTES = 1024 * 1024;
 
 export class JsonSocketCalls {
   readonly #socket: WebSocket;
+  readonly #stream: Duplex;
+  readonly #account: ResponseAccount;
+  /** Bytes held in this event-loop iteration. */
+  #newBytes = 0;
   #calls = 0;
   #isDraining = false;
 
-  constructor(socket: WebSocket) {
+  /** `stream` is the connection under the WebSocket. */
+  constructor(socket: WebSocket, stream: Duplex, account: ResponseAccount) {
     this.#socket = socket;
+    this.#stream = stream;
+    this.#account = account;
+    socket.on('message', () => {
+      if (stream.writableLength > PAUSE_BYTES) socket.pause();
+    });
+    stream.on('drain', () => {
+      if (socket.isPaused) socket.resume();
+    });
   }
 
-  /** Returns the gate for this connection's calls. */
-  through(gate: CallGate): CallGate {
+  /** Returns the context for this connection's calls. */
+  contextFor(context: CallContext): CallContext {
+    const responses = { expectRoom: this.#account.expectRoom, hold: (bytes: number) => this.#hold(bytes) };
+    return { ...context, responses, gate: this.#through(context.gate) };
+  }
+
+  #hold(bytes: number): void {
+    this.#account.hold(bytes);
+    if (this.#newBytes === 0) systemRuntime.setImmediate(() => this.#releaseWhenSent());
+    this.#newBytes += bytes;
+  }
+
+  #releaseWhenSent(): void {
+    const bytes = this.#newBytes;
+    this.#newBytes = 0;
+    if (this.#stream.writableLength === 0) this.#account.release(bytes);
+    // An empty write completes after all earlier ones.
+    else if (this.#stream.writable) this.#stream.write('', () => this.#account.release(bytes));
+  }
+
+  #through(gate: CallGate): CallGate {
     return {
+      queries: gate.queries,
       enter: (path, bytes) => {
         if (this.#isDraining) throw drainingError();
         gate.enter(path, bytes);

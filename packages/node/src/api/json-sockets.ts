@@ -9,15 +9,18 @@ import type { ConnectionFaults } from '@mendlog/transport/connection-faults';
 import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { applyWSSHandler, type CreateWSSContextFnOptions } from '@trpc/server/adapters/ws';
-import { type WebSocket, WebSocketServer } from 'ws';
+import { WebSocket, WebSocketServer } from 'ws';
+import type { ResponseAccount } from '../access/response-budget.js';
 import { router } from '../calls/all-calls.js';
 import type { CallContext } from '../calls/call-pipeline.js';
 import { JsonSocketCalls } from './json-socket-calls.js';
 import { endWith } from './malformed-request.js';
+import { offHeap } from './off-heap.js';
 
 export interface JsonSocketsOptions {
   readonly createContext: (options: CreateWSSContextFnOptions) => CallContext | Promise<CallContext>;
   readonly faults: ConnectionFaults;
+  readonly openAccount: (socket: Duplex) => ResponseAccount;
   /** The number of client connections on the binary endpoint. */
   readonly otherClients: () => number;
   readonly connectionsMax?: number | undefined;
@@ -35,13 +38,24 @@ async function untilWritable(webSocket: WebSocket, signal: AbortSignal): Promise
     await systemRuntime.pause(WRITABLE_CHECK_MS, signal);
 }
 
+/** tRPC sends only text, without options. */
+class TextSocket extends WebSocket {
+  override send(data: Parameters<WebSocket['send']>[0]): void {
+    super.send(typeof data === 'string' ? offHeap(data) : data, { binary: false });
+  }
+}
+
 export class JsonSockets {
   readonly #options: JsonSocketsOptions;
-  readonly #server = new WebSocketServer({ noServer: true, maxPayload: LIMITS.jsonBodyBytesMax });
+  readonly #server = new WebSocketServer({
+    noServer: true,
+    WebSocket: TextSocket,
+    maxPayload: LIMITS.jsonBodyBytesMax,
+  });
   /** Pings sent since each socket was last active. */
   readonly #missedPings = new Map<WebSocket, number>();
   readonly #requests = new WeakMap<WebSocket, IncomingMessage>();
-  readonly #calls = new WeakMap<WebSocket, JsonSocketCalls>();
+  readonly #calls = new Map<WebSocket, JsonSocketCalls>();
   readonly #timer: Timer;
 
   constructor(options: JsonSocketsOptions) {
@@ -52,8 +66,7 @@ export class JsonSockets {
       createContext: async (given) => {
         const context = await options.createContext(given);
         return {
-          ...context,
-          gate: this.#callsOf(given.res).through(context.gate),
+          ...(this.#calls.get(given.res)?.contextFor(context) ?? context),
           untilWritable: (signal: AbortSignal) => untilWritable(given.res, signal),
         };
       },
@@ -82,9 +95,13 @@ export class JsonSockets {
       const markAlive = () => this.#missedPings.set(webSocket, 0);
       markAlive();
       this.#requests.set(webSocket, request);
+      this.#calls.set(webSocket, new JsonSocketCalls(webSocket, socket, this.#options.openAccount(socket)));
       webSocket.on('pong', markAlive);
       webSocket.on('message', markAlive);
-      webSocket.on('close', () => this.#missedPings.delete(webSocket));
+      webSocket.on('close', () => {
+        this.#missedPings.delete(webSocket);
+        this.#calls.delete(webSocket);
+      });
       this.#server.emit('connection', webSocket, request);
     });
   }
@@ -102,19 +119,13 @@ export class JsonSockets {
 
   /** Resolves when every connection has answered its calls in flight and closed. */
   async drain(timeoutMs: number): Promise<void> {
-    await Promise.all([...this.#missedPings.keys()].map((socket) => this.#callsOf(socket).drain(timeoutMs)));
+    await Promise.all([...this.#calls.values()].map((calls) => calls.drain(timeoutMs)));
   }
 
   close(): void {
     systemRuntime.clearInterval(this.#timer);
     for (const webSocket of this.#missedPings.keys()) webSocket.terminate();
     this.#server.close();
-  }
-
-  #callsOf(webSocket: WebSocket): JsonSocketCalls {
-    const calls = this.#calls.get(webSocket) ?? new JsonSocketCalls(webSocket);
-    this.#calls.set(webSocket, calls);
-    return calls;
   }
 
   #ping(): void {

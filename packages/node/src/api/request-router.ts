@@ -20,6 +20,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { traceContextOf } from '@mendlog/transport/tracing';
 import { createHTTPHandler } from '@trpc/server/adapters/standalone';
 import type { AdmissionControl } from '../access/admission-control.js';
+import { type ResponseAccount, ResponseBudget, type ResponseSink } from '../access/response-budget.js';
 import { router } from '../calls/all-calls.js';
 import type { CallContext } from '../calls/call-pipeline.js';
 import { errorShapeOf } from '../calls/error-shape.js';
@@ -32,6 +33,7 @@ import { serveConsole } from './console-page.js';
 import { letRead, protectReader, servePreflight } from './cors-headers.js';
 import { retryAfterOf } from './error-responses.js';
 import type { Drainable } from './graceful-shutdown.js';
+import { HttpResponseAccounts } from './http-response-accounts.js';
 import { JsonSockets } from './json-sockets.js';
 import { endWith, refuseSocket } from './malformed-request.js';
 import { OpenResponses } from './open-responses.js';
@@ -63,24 +65,40 @@ const TOKEN_CHECK_MS = 500;
 export function createRequestRouter({ gate, sites, log, readiness, ...rest }: RouterOptions): RequestRouter {
   const guard = new RequestGuard(rest, systemRuntime);
   const server = { clock: systemRuntime, gate, log };
+  const budget = new ResponseBudget(systemRuntime);
+  const openAccount = (socket: Duplex): ResponseAccount => {
+    const account = budget.open(() => {
+      faults.record('answers-unread', addressOf(socket));
+      socket.destroy();
+    });
+    if (socket.destroyed) account.close();
+    else socket.once('close', account.close);
+    return account;
+  };
+  const accounts = new HttpResponseAccounts(openAccount);
   const responses = new OpenResponses();
   const draining = new Set<ConnectionKind>();
   const contextOf = (
     request: IncomingMessage,
-    abandonment: CallerAbandonment,
+    { abandonment, responses }: Pick<CallContext, 'abandonment' | 'responses'>,
     authorization = request.headers.authorization,
     channel: 'request' | 'socket' = 'request',
   ): CallContext =>
     callContext(server, guard.callerOf(request, authorization, channel), {
       abandonment,
+      responses,
       traceparent: traceContextOf(request.headers),
       deadlineMs: Number.POSITIVE_INFINITY,
       bytes: Number(request.headers['content-length'] ?? 0),
     });
   /** A request is in flight from its first byte, so one that began before the drain is still executed. */
   const lateRequests = new WeakSet<IncomingMessage>();
-  const httpContextOf = (request: IncomingMessage, abandonment: CallerAbandonment): CallContext => {
-    const context = contextOf(request, abandonment);
+  const httpContextOf = (
+    request: IncomingMessage,
+    abandonment: CallerAbandonment,
+    sink: ResponseSink,
+  ): CallContext => {
+    const context = contextOf(request, { abandonment, responses: sink });
     return lateRequests.has(request) ? { ...context, refusal: drainingError() } : context;
   };
   const trpcHttp = createHTTPHandler({
@@ -89,7 +107,8 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
     maxBodySize: LIMITS.jsonBodyBytesMax,
     createContext({ req, res, info }) {
       if (info.type === 'subscription') responses.markEndless(res);
-      return httpContextOf(req, abandonmentOf(info.signal));
+      // tRPC keeps the results of a batch as well as their text.
+      return httpContextOf(req, abandonmentOf(info.signal), accounts.sinkOf(res, 2));
     },
     responseMeta({ errors }) {
       const [retryAfter] = errors.flatMap((error) => retryAfterOf(errorShapeOf(error)) ?? []);
@@ -109,12 +128,13 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
     async createContext({ req, info }) {
       const authorization = authorizationIn(info.connectionParams);
       await new Promise<void>((resolve) => guard.afterLookup(req, resolve, authorization));
-      const context = contextOf(req, abandonmentOf(info.signal), authorization, 'socket');
+      const context = contextOf(req, { abandonment: abandonmentOf(info.signal) }, authorization, 'socket');
       // A refusal lasts as long as the socket, so close it and let the client reconnect.
       if (context.refusal?.code === 'UNAVAILABLE') throw context.refusal;
       return context;
     },
     faults,
+    openAccount,
     otherClients: () => binary.clients,
   });
   const isRevoked = (request: IncomingMessage) => guard.isRevoked(request);
@@ -149,17 +169,18 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
       guard.afterLookup(request, () => {
         if (request.socket.destroyed) return;
         if (request.url?.startsWith('/trpc/')) trpcHttp(request, response);
-        else void serveRest(request, response, httpContextOf(request, disconnection(response)));
+        else
+          void serveRest(
+            request,
+            response,
+            httpContextOf(request, disconnection(response), accounts.sinkOf(response, 1)),
+          );
       });
     },
     upgrade(request, socket, head) {
       // Nothing else handles socket errors during the handshake.
       socket.on('error', () => socket.destroy());
       const path = request.url?.split('?')[0];
-      if (draining.has(path === '/trpc/binary' && guard.isPeer(request) ? 'peers' : 'clients')) {
-        endWith(socket, 503, 'the server is shutting down\n');
-        return;
-      }
       const refusal = sites.refusalOfSocket(request);
       if (refusal !== undefined) {
         faults.record('other-site', addressOf(socket));
@@ -178,10 +199,15 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
         endWith(socket, 429, 'too many connections from this address\n');
         return;
       }
-      if (path === '/trpc/binary')
-        guard.afterLookup(request, () => binary.handleUpgrade(request, socket, head));
-      else if (path === '/trpc') json.handleUpgrade(request, socket, head);
-      else endWith(socket, 404, 'no WebSocket endpoint at this path\n');
+      const accept = () => {
+        if (draining.has(path === '/trpc/binary' && guard.isPeer(request) ? 'peers' : 'clients'))
+          endWith(socket, 503, 'the server is shutting down\n');
+        else if (path === '/trpc/binary') binary.handleUpgrade(request, socket, head);
+        else if (path === '/trpc') json.handleUpgrade(request, socket, head);
+        else endWith(socket, 404, 'no WebSocket endpoint at this path\n');
+      };
+      if (path === '/trpc/binary') guard.afterLookup(request, accept);
+      else accept();
     },
     async drain(kind, timeoutMs) {
       draining.add(kind);

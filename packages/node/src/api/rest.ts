@@ -8,6 +8,7 @@ import { errorShapeOf } from '../calls/error-shape.js';
 import { PROBLEM_TYPE, problemOf, retryAfterOf } from './error-responses.js';
 import { hasBody, readJsonBody } from './json-body.js';
 import { readLines } from './lines-body.js';
+import { offHeap } from './off-heap.js';
 import { openApiDocument } from './openapi.js';
 import { ROUTES, type Route } from './routes.js';
 
@@ -111,7 +112,7 @@ function sendProblem(response: ServerResponse, error: ErrorShape): void {
 }
 
 function sendJson(response: ServerResponse, status: number, body: unknown, type = 'application/json'): void {
-  const text = `${JSON.stringify(body)}\n`;
+  const text = offHeap(`${JSON.stringify(body)}\n`);
   response.writeHead(status, {
     'content-type': `${type}; charset=utf-8`,
     'content-length': Buffer.byteLength(text),
@@ -122,7 +123,7 @@ function sendJson(response: ServerResponse, status: number, body: unknown, type 
 
 function sendText(response: ServerResponse, status: number, text: string): void {
   response.writeHead(status, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' });
-  response.end(text);
+  response.end(offHeap(text));
 }
 
 /** Routes with pre-split paths, indexed by segment count. */

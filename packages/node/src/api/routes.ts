@@ -26,7 +26,7 @@ export interface Route {
   readonly statusOf?: (response: unknown) => number;
 }
 
-type Declared = JsonCall<z.ZodType, z.ZodType>;
+type Declared = JsonCall<z.ZodType, z.ZodType> & Pick<Shapes, 'type'>;
 
 export const ROUTES: readonly Route[] = Object.entries(jsonCalls).flatMap(([subject, calls]) =>
   Object.entries<{ readonly declared: Declared }>(calls).flatMap(([name, { declared }]) =>
@@ -44,7 +44,7 @@ function routeAt(place: Place, call: string, declared: Declared): Route {
     path,
     call,
     needs,
-    shapes: { input, output },
+    shapes: { type: declared.type, input, output },
     summary,
     ...(linesAs === undefined ? {} : { linesAs }),
     ...(input === NoInput ? {} : { input }),

@@ -1,24 +1,27 @@
 /** The steps that all calls share, on any transport: context, admission control and error handling. */
 
-import { MendlogError, requestAbandoned, toMendlogError } from '@mendlog/core';
-import type { Clock } from '@mendlog/transport/runtime';
+import { LIMITS, MendlogError, requestAbandoned, toMendlogError } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
 import { startSpan } from '@mendlog/transport/tracing';
 import { initTRPC, TRPCError } from '@trpc/server';
 import { z } from 'zod';
 import type { CallGate } from '../access/admission-control.js';
 import { audited, isAudited, logAudit } from '../access/audit-log.js';
+import { needsSlot } from '../access/query-slots.js';
 import { RejectionDelay } from '../access/rejection-delay.js';
+import type { ResponseSink } from '../access/response-budget.js';
 import { isNotSynced, needsLease } from '../access/token-lease.js';
 import type { Log } from '../common/log.js';
 import { expectAllowed, type Identity, type Needs } from '../replication/protocol/identity.js';
 import { type CallerAbandonment, RequestCaller } from '../replication/protocol/request-caller.js';
 import { badInput, errorShapeOf } from './error-shape.js';
+import { hasMoreValuesThan, jsonBytesOf } from './value-sizes.js';
 
 /** Handlers by procedure path, such as `hints.stats`. */
 export type HandlerTable = ReadonlyMap<string, (input: unknown, caller: RequestCaller) => unknown>;
 
 export interface CallContext {
-  readonly clock: Clock;
+  readonly clock: Pick<Runtime, 'now' | 'nextIteration'>;
   readonly handlers: HandlerTable;
   readonly log: Log;
   readonly identity: Identity;
@@ -35,6 +38,8 @@ export interface CallContext {
   /** The request size, if known. */
   readonly bytes: number;
   readonly gate: CallGate;
+  /** Absent on binary connections, whose transport bounds the responses. */
+  readonly responses?: ResponseSink | undefined;
   /** The caller's deadline on the `performance.now()` clock, or Infinity if there is none. */
   readonly deadlineMs: number;
   /** Resolves when the connection can take more output. Set if the transport does not wait by itself. */
@@ -50,6 +55,7 @@ export interface CallRequest {
 }
 
 export interface Shapes {
+  readonly type: 'query' | 'mutation' | 'subscription';
   readonly input: z.ZodType;
   /** Validates the response. Only JSON calls have one. */
   readonly output?: z.ZodType;
@@ -89,7 +95,7 @@ export async function admitRequest(ctx: CallContext, path: string, needs: Needs)
 }
 
 /**
- * Executes an authorized call. Throws OVERLOADED if admission control rejects it, REQUEST_TIMEOUT if the
+ * Executes an authorized call. Throws OVERLOADED if it or its response is over a limit, REQUEST_TIMEOUT if the
  * caller has stopped waiting, and BAD_REQUEST. A MendlogError from the handler or another node is rethrown
  * unchanged. Unexpected errors are logged, and the caller sees only a generic message.
  */
@@ -98,7 +104,7 @@ export async function handleAdmitted(
   { path, input, readInput }: CallRequest,
   shapes: Shapes,
 ): Promise<unknown> {
-  const { gate, bytes } = ctx;
+  const { gate, bytes, responses } = ctx;
   const { identity, traceparent: parent } = ctx;
   const span = parent && startSpan(path, { kind: 'server', parent });
   const traceparent = span ? span.traceparent : parent;
@@ -110,10 +116,23 @@ export async function handleAdmitted(
   if (caller.isCancelled) throw requestAbandoned();
   gate.enter(path, bytes);
   let failure: MendlogError | undefined;
+  const isQuery = shapes.type === 'query';
+  let hasSlot = false;
   try {
-    const read = compiled(shapes.input).safeParse(readInput === undefined ? input : await readInput());
-    if (!read.success) throw badInput(read.error);
-    const response = await invokeHandler(ctx, path, read.data, caller);
+    const valid = validateInput(ctx, shapes.input, readInput === undefined ? input : await readInput());
+    if (isQuery && needsSlot(path)) {
+      hasSlot = true;
+      const slot = gate.queries.acquire(identity.token?.id ?? ctx.address ?? '');
+      if (slot !== undefined) await waitFor(slot, ctx, caller);
+      responses?.expectRoom(0);
+    }
+    const response = await invokeHandler(ctx, path, valid, caller);
+    if (responses !== undefined) {
+      const responseBytes = jsonBytesOf(response);
+      // A mutation has taken effect, so its response is always sent.
+      if (isQuery) responses.expectRoom(responseBytes);
+      responses.hold(responseBytes);
+    }
     return shapes.output === undefined ? response : validateResponse(shapes.output, response);
   } catch (thrown) {
     // tRPC rejected the request.
@@ -127,9 +146,33 @@ export async function handleAdmitted(
     ctx.log.warn('a procedure failed', { path, error: thrown });
     throw thrown;
   } finally {
+    if (hasSlot) gate.queries.release();
     gate.leave(bytes);
     if (span) span.end(failure);
   }
+}
+
+/** Throws BAD_REQUEST. The values are counted first, because validation builds an issue for each bad one. */
+function validateInput({ identity }: CallContext, schema: z.ZodType, input: unknown): unknown {
+  if (!identity.isPeer && hasMoreValuesThan(input, LIMITS.inputValuesMax))
+    throw new MendlogError(
+      'BAD_REQUEST',
+      `the input has more than ${LIMITS.inputValuesMax} values; a call takes at most ${LIMITS.batchRecordsMax} records`,
+    );
+  const result = compiled(schema).safeParse(input);
+  if (result.success) return result.data;
+  throw badInput(result.error);
+}
+
+/** Throws REQUEST_TIMEOUT if the caller has left meanwhile, and OVERLOADED if the slot came too late. */
+async function waitFor(slot: Promise<void>, { clock }: CallContext, caller: RequestCaller): Promise<void> {
+  const sinceMs = clock.now();
+  await slot;
+  // Local queries may never wait for I/O, and a queue of them would hold up heartbeats and responses.
+  await clock.nextIteration();
+  if (caller.isCancelled) throw requestAbandoned();
+  if (clock.now() - sinceMs > LIMITS.largeQueryWaitMsMax)
+    throw new MendlogError('OVERLOADED', 'too many queries are waiting; retry later');
 }
 
 /** Returns the handler's result, which may be a promise. Throws NOT_FOUND if there is no handler. */

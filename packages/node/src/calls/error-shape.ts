@@ -1,7 +1,7 @@
 /** Converts a thrown value to the error that callers see: code, message and details, never a stack trace. */
 import { type ErrorCode, type ErrorShape, MendlogError } from '@mendlog/core';
 import { TRPCError } from '@trpc/server';
-import type { ZodError } from 'zod';
+import { ZodError } from 'zod';
 
 type TrpcCode = TRPCError['code'];
 
@@ -57,6 +57,6 @@ export function badInput(error: ZodError): MendlogError {
     .map((fault) => (fault.length > FAULT_CHARS_MAX ? `${fault.slice(0, FAULT_CHARS_MAX)}...` : fault));
   const more = error.issues.length - faults.length;
   return new MendlogError('BAD_REQUEST', faults.join('; ') + (more > 0 ? `; and ${more} more` : ''), {
-    cause: error,
+    cause: more > 0 ? new ZodError(error.issues.slice(0, ISSUES_NAMED_MAX)) : error,
   });
 }

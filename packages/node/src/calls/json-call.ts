@@ -6,7 +6,7 @@ import { type ErrorCode, MendlogError } from '@mendlog/core';
 import { getTRPCErrorFromUnknown, TRPCError } from '@trpc/server';
 import { z } from 'zod';
 import type { Needs } from '../replication/protocol/identity.js';
-import { admitRequest, type CallContext, handleAdmitted, t } from './call-pipeline.js';
+import { admitRequest, type CallContext, handleAdmitted, type Shapes, t } from './call-pipeline.js';
 import { trpcCodeOf } from './error-shape.js';
 
 type Method = 'GET' | 'POST' | 'PUT' | 'DELETE';
@@ -45,11 +45,12 @@ export interface TrpcCall {
  * Handles a tRPC call the same way as a REST call. This bypasses tRPC's middlewares, each of which copies the
  * call and its context property by property, which costs more than storing the record.
  */
-export function trpcHandler(call: JsonCall<z.ZodType, z.ZodType>) {
+export function trpcHandler(type: Shapes['type'], call: JsonCall<z.ZodType, z.ZodType>) {
+  const shapes: Shapes = { type, input: call.input, output: call.output };
   return async ({ ctx, path, getRawInput }: TrpcCall) => {
     try {
       await admitRequest(ctx, path, call.needs);
-      return await handleAdmitted(ctx, { path, input: undefined, readInput: getRawInput }, call);
+      return await handleAdmitted(ctx, { path, input: undefined, readInput: getRawInput }, shapes);
     } catch (thrown) {
       throw trpcErrorOf(thrown);
     }
@@ -70,12 +71,12 @@ export function neverCalled<Output>(): Output {
 
 export function query<Input extends z.ZodType, Output extends z.ZodType>(call: JsonCall<Input, Output>) {
   const built = t.procedure.input(call.input).query(neverCalled<z.output<Output>>);
-  const procedure: typeof built = Object.assign(trpcHandler(call), built);
+  const procedure: typeof built = Object.assign(trpcHandler('query', call), built);
   return Object.assign(procedure, { declared: { type: 'query', ...call } as const });
 }
 
 export function mutation<Input extends z.ZodType, Output extends z.ZodType>(call: JsonCall<Input, Output>) {
   const built = t.procedure.input(call.input).mutation(neverCalled<z.output<Output>>);
-  const procedure: typeof built = Object.assign(trpcHandler(call), built);
+  const procedure: typeof built = Object.assign(trpcHandler('mutation', call), built);
   return Object.assign(procedure, { declared: { type: 'mutation', ...call } as const });
 }

@@ -19,7 +19,7 @@ let open = 0;
 export function subscription<Data>() {
   return <Input extends z.ZodType>(declared: Pick<JsonCall<Input, never>, 'summary' | 'needs' | 'input'>) => {
     const call = { ...declared, output: z.custom<Events<Data>>() };
-    const handle = trpcHandler(call);
+    const handle = trpcHandler('subscription', call);
     const subscribe = async ({ signal, ...request }: TrpcCall & { readonly signal: AbortSignal }) => {
       const ctx = { ...request.ctx, abandonment: abandonmentOf(signal) };
       return paced((await handle({ ...request, ctx })) as Events<Data>, ctx, signal);

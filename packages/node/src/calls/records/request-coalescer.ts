@@ -95,8 +95,17 @@ export class RequestCoalescer<Level extends WriteLevel, Item, Result> {
       const error = toMendlogError(thrown);
       // Retry individually: each may fit on its own, and one unreadable record must not fail the others.
       const isShared = error.code === 'TOO_LARGE' || error.code === 'READ_TIMEOUT';
-      if (isShared && part.length > 1) for (const one of part) void this.#send(of, [one]);
-      else for (const { reject } of part) reject(error);
+      if (!isShared || part.length === 1) for (const { reject } of part) reject(error);
+      else if (error.code === 'READ_TIMEOUT') for (const one of part) void this.#send(of, [one]);
+      else await this.#sendOneByOne(of, part);
+    }
+  }
+
+  /** Sent together, all the records that did not fit would be in memory at once. */
+  async #sendOneByOne(of: CoalescingKey<Level>, part: readonly Pending<Item, Result>[]): Promise<void> {
+    for (const one of part) {
+      await this.#options.runtime.nextIteration();
+      if (isStillAwaited(one)) await this.#send(of, [one]);
     }
   }
 }

@@ -54,6 +54,8 @@ export class RequestCaller implements Caller {
 
 /** For a request that already has an abort signal. */
 export function abandonmentOf(signal: AbortSignal): CallerAbandonment {
+  // The calls of a batch or a WebSocket share the signal.
+  setMaxListeners(0, signal);
   return {
     signal,
     get isAbandoned() {

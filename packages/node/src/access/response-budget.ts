@@ -1,0 +1,85 @@
+/**
+ * Bounds the memory of JSON responses, from the end of their handler until they have left the process. Over
+ * the limit, queries are rejected. Connections that have stopped reading are closed first, so that they cannot
+ * keep the others from being served.
+ */
+import { LIMITS, MendlogError } from '@mendlog/core';
+import type { Clock } from '@mendlog/transport/runtime';
+
+/** The unsent responses of one connection. */
+export interface ResponseAccount {
+  /** Throws OVERLOADED if a response of this size must be dropped. */
+  expectRoom(bytes: number): void;
+  hold(bytes: number): void;
+  release(bytes: number): void;
+  /** The connection has ended: releases everything, now and later. */
+  close(): void;
+}
+
+/** What a call needs of an account. */
+export type ResponseSink = Pick<ResponseAccount, 'expectRoom' | 'hold'>;
+
+interface Holder {
+  bytes: number;
+  progressMs: number;
+  isClosed: boolean;
+  readonly disconnect: () => void;
+}
+
+/** Every connection may hold this much, so that small responses always pass. */
+const GUARANTEED_BYTES = 64 * 1024;
+/** A connection that has not taken a response for this long counts as not reading. */
+const STALLED_MS = 5000;
+
+export class ResponseBudget {
+  readonly #clock: Clock;
+  readonly #bytesMax: number;
+  readonly #holders = new Set<Holder>();
+  #bytes = 0;
+
+  constructor(clock: Clock, bytesMax: number = LIMITS.jsonResponseBytesMax) {
+    this.#clock = clock;
+    this.#bytesMax = bytesMax;
+  }
+
+  open(disconnect: () => void): ResponseAccount {
+    const holder: Holder = { bytes: 0, progressMs: 0, isClosed: false, disconnect };
+    return {
+      expectRoom: (bytes) => this.#expectRoom(holder, bytes),
+      hold: (bytes) => this.#change(holder, bytes),
+      release: (bytes) => this.#change(holder, -bytes),
+      close: () => this.#close(holder),
+    };
+  }
+
+  /** Compares what is held already, so that a response of any size can pass when memory is free. */
+  #expectRoom(holder: Holder, bytes: number): void {
+    if (holder.bytes + bytes <= GUARANTEED_BYTES) return;
+    if (this.#bytes >= this.#bytesMax) this.#closeStalled();
+    if (this.#bytes < this.#bytesMax && holder.bytes < this.#bytesMax / 2) return;
+    throw new MendlogError('OVERLOADED', 'too many responses are waiting to be sent; request less at once');
+  }
+
+  #change(holder: Holder, bytes: number): void {
+    if (holder.isClosed) return;
+    if (bytes < 0 || holder.bytes === 0) holder.progressMs = this.#clock.now();
+    holder.bytes += bytes;
+    this.#bytes += bytes;
+    if (holder.bytes > GUARANTEED_BYTES) this.#holders.add(holder);
+    else this.#holders.delete(holder);
+  }
+
+  #close(holder: Holder): void {
+    this.#change(holder, -holder.bytes);
+    holder.isClosed = true;
+  }
+
+  #closeStalled(): void {
+    const nowMs = this.#clock.now();
+    for (const holder of this.#holders) {
+      if (nowMs - holder.progressMs < STALLED_MS) continue;
+      this.#close(holder);
+      holder.disconnect();
+    }
+  }
+}

@@ -1,0 +1,35 @@
+/** Charges HTTP responses to their connection's account until they are sent. */
+import type { ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import type { ResponseAccount, ResponseSink } from '../access/response-budget.js';
+
+export class HttpResponseAccounts {
+  readonly #open: (socket: Socket) => ResponseAccount;
+  readonly #accounts = new WeakMap<Socket, ResponseAccount>();
+
+  /** `open` returns an account that closes with the socket. */
+  constructor(open: (socket: Socket) => ResponseAccount) {
+    this.#open = open;
+  }
+
+  /** `copies` is how many times the response is in memory while it is being sent. */
+  sinkOf(response: ServerResponse, copies: number): ResponseSink {
+    const { socket } = response.req;
+    const account = this.#accounts.get(socket) ?? this.#open(socket);
+    this.#accounts.set(socket, account);
+    let heldBytes = 0;
+    let isClosed = false;
+    response.on('close', () => {
+      isClosed = true;
+      account.release(heldBytes);
+    });
+    return {
+      expectRoom: (bytes) => account.expectRoom(bytes * copies),
+      hold(bytes) {
+        if (isClosed) return;
+        heldBytes += bytes * copies;
+        account.hold(bytes * copies);
+      },
+    };
+  }
+}

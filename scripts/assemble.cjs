@@ -27,6 +27,7 @@ const mainTexts = {
 const mention = /(\bfrom |\bimport |\bimport\(|\bnew URL\()(['"])([^'"\n]+)\2/g;
 const sourceMap = /^\/\/# sourceMappingURL=.*\n?/m;
 const docComment = /^ *\/\*\*\s[\s\S]*?\*\//gm;
+const lineComment = /^ *\/\/ .*/gm;
 /** Provides the Node.js types to an app whose tsconfig.json lists none. */
 const nodeTypes = '/// <reference types="node" />\n';
 
@@ -66,10 +67,13 @@ function checkDependency(specifier, file, dependencies) {
   throw new Error(`package.json and ${folder}/package.json must list the same version range for ${name}`);
 }
 
-/** Strips doc comments from compiled code, preserving line numbers. Editors use the declarations. */
-function withoutDocComments(file, text) {
+/** Strips comments from compiled code and indents it with tabs. Line numbers and declarations stay. */
+function compacted(file, text) {
   if (!/\/dist\/.*\.js$/.test(file)) return text;
-  return text.replace(docComment, (comment) => comment.replace(/[^\n]+/g, ''));
+  const code = text.replace(docComment, (comment) => comment.replace(/[^\n]+/g, ''));
+  // A template literal that spans lines would change.
+  if (code.split('\n').some((line) => line.split('`').length % 2 === 0)) return code;
+  return code.replace(lineComment, '').replace(/^( {4})+/gm, (indent) => '\t'.repeat(indent.length / 4));
 }
 
 /** Copies a file and everything it references. */
@@ -82,7 +86,7 @@ function copy(file, dependencies, copied) {
     write(place, content);
     return;
   }
-  const text = withoutDocComments(file, content.toString().replace(sourceMap, ''));
+  const text = compacted(file, content.toString().replace(sourceMap, ''));
   const rewritten = text.replace(mention, (whole, before, quote, specifier) => {
     if (specifier.startsWith('node:')) return whole;
     if (!/^(\.|@mendlog\/)/.test(specifier)) {

@@ -260,3 +260,13 @@ describe('cluster clock', () => {
     );
   });
 });
+
+test.each([-DAY, DAY])(
+  'cluster clock: a gateway that is off by %i ms uses the time of the nodes',
+  (aheadMs) => {
+    const reading = { wallMs: START + aheadMs, elapsedMs: 0 };
+    const clock = new ClusterClock({ self: '', nodes: ['a', 'b', 'c'] }, reading);
+    for (const node of ['a', 'b']) clock.observe(node, { timeMs: START, sureMs: START }, 0);
+    expect(clock.stampMs(reading)).toBe(START);
+  },
+);

@@ -1,14 +1,6 @@
 // A token's permissions follow the effect of a call, and reveal no forbidden name.
 import { createClient } from '@mendlog/client';
-import {
-  type DraftGroup,
-  decodeFrame,
-  draftOf,
-  encodeDraft,
-  encodeDrafts,
-  LIMITS,
-  packItems,
-} from '@mendlog/core';
+import { decodeFrame, draftOf, encodeDraft, encodeDrafts, LIMITS, packItems } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import type { NodeCalls } from '@mendlog/node';
 import { Connection } from '@mendlog/transport/connection';
@@ -41,7 +33,7 @@ describe.each(['n1', 'n2', 'gateway'])('through %s', (entry) => {
     const connection = new Connection<NodeCalls>({ url: cluster.urls[entry] ?? gateway.url, token });
     await connection.waitUntilOpen(5000);
     const { batches } = connection.call;
-    const write = (groups: DraftGroup[], consistency: 'ONE' | 'ALL' = 'ALL') =>
+    const write = (groups: Parameters<typeof encodeDrafts>[0], consistency: 'ONE' | 'ALL' = 'ALL') =>
       batches.write.mutate({ packed: encodeDrafts(groups), consistency });
     return { batches, write, [Symbol.dispose]: () => connection.close() };
   };
@@ -88,7 +80,7 @@ describe.each(['n1', 'n2', 'gateway'])('through %s', (entry) => {
     });
     expect(await token.write([claim(5000)], 'ONE')).toMatchObject({ counters: [5001] });
     await token.write(jumps);
-    expect((await owner.partition(name).details()).head).toBeLessThan(2 * LIMITS.tokenFloorJumpMax);
+    expect((await owner.partition(name).details())?.head).toBeLessThan(2 * LIMITS.tokenFloorJumpMax);
   });
 });
 

@@ -136,7 +136,9 @@ async function run(world: World, scenario: Scenario): Promise<void> {
     if (random.chance(0.5)) isolate(cluster, machine);
     else await machine.shutDown();
     if (await succeed('write', FAILOVER_MS)) await world.eventually('I16', tailBehind, FAILOVER_MS);
-  } else if (scenario.epilogue !== 'no epilogue') {
+  } else if (scenario.epilogue === 'no epilogue') {
+    for (const workload of workloads) await workload.epilogue?.();
+  } else {
     await Promise.all(workloads.map((workload) => workload.close()));
     cluster.observeWith(new Monitors(cluster));
     await (scenario.epilogue === 'second cluster' ? checkSecondCluster(cluster) : checkLostRecord(cluster));

@@ -771,8 +771,8 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'return this.#syncedMs > NEVER;',
     replace: 'return true;',
     invariants: ['I18'],
-    needs: tokens,
-    firstSeed: 1,
+    needs: all(tokens, epilogue('no epilogue')),
+    firstSeed: 122,
   },
   {
     name: 'token-lease-never-lapses',
@@ -781,8 +781,8 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'return tokenLeaseMs === 0 ||',
     replace: 'return true ||',
     invariants: ['I18'],
-    needs: all(tokens, faults('partition')),
-    firstSeed: 1,
+    needs: all(tokens, epilogue('no epilogue')),
+    firstSeed: 113,
   },
   {
     name: 'cursor-of-replaced-store',

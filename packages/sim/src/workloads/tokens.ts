@@ -2,18 +2,20 @@
  * Creates and revokes tokens. I15: a change succeeds only when a majority has it on disk. After healing, all nodes have
  * it, a revoked token is refused, even on a connection that was open before, and any other token works.
  *
- * I18, checked by calling each node with each token during the faults: a new token is never UNAUTHORIZED. A revoked one
+ * I18, checked by calling each node with each token during faults: a new token is never UNAUTHORIZED. A revoked one
  * is not served by a node that confirmed the revocation, that started after it, or whose lease has passed since.
  */
 import type { Client } from '@mendlog/client';
 import { majorityOf, toMendlogError } from '@mendlog/core';
 import type { Disk } from '../cluster/disk.js';
 import type { Machine } from '../cluster/machine.js';
+import { isolate } from '../faults/fault.js';
 import type { SimProcess } from '../world/process.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
 interface Holder {
   readonly id: string;
+  readonly token: string;
   readonly client: Client;
   /** Undefined while a revocation has an unknown outcome. */
   isRevoked: boolean | undefined;
@@ -28,6 +30,7 @@ interface Revocation {
 
 const HOLDERS_MAX = 2;
 const PROBE_MS_MAX = 300;
+const OUTAGE_MS = 5000;
 
 export class TokensWorkload implements Workload {
   readonly #context: WorkloadContext;
@@ -43,37 +46,29 @@ export class TokensWorkload implements Workload {
   }
 
   async step(): Promise<void> {
-    const { cluster, recorder } = this.#context;
-    const { random, scheduler } = cluster.world;
+    const { random, scheduler } = this.#context.cluster.world;
     await scheduler.sleep(random.below(1500));
     const holder = this.#holders.find(({ isRevoked }) => isRevoked !== true);
-    if (holder !== undefined && random.chance(0.6)) {
-      holder.isRevoked = undefined;
-      const { result } = await recorder.attempt('change', () => this.#operator.revokeToken(holder.id));
-      if (result === undefined) return;
-      holder.isRevoked = true;
-      const unconfirmed = cluster.machines.filter(({ id }) => result.unconfirmed?.includes(id));
-      holder.revocation = {
-        acknowledgedMs: scheduler.nowMs,
-        unconfirmed: new Set(unconfirmed.map(({ process }) => process)),
-      };
-      if (unconfirmed.length > 0) cluster.world.count('revocation unconfirmed');
-      cluster.world.count('token revoked');
-      this.#expectMajority(holder);
-    } else if (this.#holders.length < HOLDERS_MAX) {
-      const { result } = await recorder.attempt('change', () =>
-        this.#operator.createToken('reader', { read: ['*'] }),
-      );
-      if (result === undefined) return;
-      const created = {
-        id: result.id,
-        isRevoked: false,
-        client: cluster.connect(`holder${this.#holders.length}`, { token: result.token }),
-      };
-      this.#holders.push(created);
-      this.#expectMajority(created);
-      for (const machine of cluster.machines) void this.#probe(machine, created, result.token);
+    if (holder !== undefined && random.chance(0.6)) await this.#revoke(holder);
+    else if (this.#holders.length < HOLDERS_MAX) await this.#create(this.#endMs);
+  }
+
+  /** Random faults rarely hide a revocation from a node for long, or restart that node meanwhile. */
+  async epilogue(): Promise<void> {
+    const { cluster } = this.#context;
+    const { random, scheduler } = cluster.world;
+    const endMs = scheduler.nowMs + OUTAGE_MS;
+    const holder = await this.#create(endMs);
+    if (holder === undefined) return;
+    await scheduler.sleep(random.below(PROBE_MS_MAX));
+    const machine = random.of(cluster.machines);
+    isolate(cluster, machine);
+    await this.#revoke(holder);
+    if (random.chance(0.5)) {
+      machine.crash();
+      await machine.start();
     }
+    await scheduler.sleep(Math.max(0, endMs - scheduler.nowMs));
   }
 
   async read(): Promise<boolean> {
@@ -98,14 +93,51 @@ export class TokensWorkload implements Workload {
     );
   }
 
-  async #probe(machine: Machine, holder: Holder, token: string): Promise<void> {
+  /** Every node is probed with the new token until `endMs`. */
+  async #create(endMs: number): Promise<Holder | undefined> {
+    const { cluster, recorder } = this.#context;
+    const { result } = await recorder.attempt('change', () =>
+      this.#operator.createToken('reader', { read: ['*'] }),
+    );
+    if (result === undefined) return undefined;
+    const { id, token } = result;
+    const holder = {
+      id,
+      token,
+      isRevoked: false,
+      client: cluster.connect(`holder${this.#holders.length}`, { token }),
+    };
+    this.#holders.push(holder);
+    this.#expectMajority(holder);
+    for (const machine of cluster.machines) void this.#probe(machine, holder, endMs);
+    return holder;
+  }
+
+  async #revoke(holder: Holder): Promise<void> {
+    const { cluster, recorder } = this.#context;
+    const { world, machines } = cluster;
+    holder.isRevoked = undefined;
+    const { result } = await recorder.attempt('change', () => this.#operator.revokeToken(holder.id));
+    if (result === undefined) return;
+    holder.isRevoked = true;
+    const unconfirmed = machines.filter(({ id }) => result.unconfirmed?.includes(id));
+    holder.revocation = {
+      acknowledgedMs: world.scheduler.nowMs,
+      unconfirmed: new Set(unconfirmed.map(({ process }) => process)),
+    };
+    if (unconfirmed.length > 0) world.count('revocation unconfirmed');
+    world.count('token revoked');
+    this.#expectMajority(holder);
+  }
+
+  async #probe(machine: Machine, holder: Holder, endMs: number): Promise<void> {
     const { cluster } = this.#context;
     const { world, scenario } = cluster;
     const { scheduler, random } = world;
     const leaseMs = scenario.node.tokenLeaseMs || Number.POSITIVE_INFINITY;
-    const connection = cluster.connectTo(machine, token);
+    const connection = cluster.connectTo(machine, holder.token);
     const violated = (what: string) => world.violated('I18', `${machine.id} ${what}`, holder.id);
-    while (scheduler.nowMs < this.#endMs) {
+    while (scheduler.nowMs < endMs) {
       await scheduler.sleep(random.below(PROBE_MS_MAX));
       const { revocation } = holder;
       const { process } = machine;

@@ -13,6 +13,7 @@ import { copyAsCrashed } from '../packages/node/test/crash-image.js';
 import { eventually } from '../packages/node/test/eventually.js';
 import { temporaryFolder } from '../packages/node/test/temporary-folder.js';
 import { type Create, TestCluster } from '../packages/node/test/test-cluster.js';
+import { statusOf } from '../packages/node/test/token-requests.js';
 
 interface Release {
   readonly createClient: typeof createClient;
@@ -113,7 +114,7 @@ test('previous release: a rolling upgrade and downgrade under writes lose nothin
     release.createNode(options),
   );
   await using client = createClient({ nodes: Object.values(cluster.urls) });
-  const { id: tokenId } = await client.createToken('kept', { read: ['*'] });
+  const { id: tokenId, token } = await client.createToken('kept', { read: ['*'] });
   const metas = () => cluster.ids.map((id) => readMeta(cluster.dataDirOf(id)));
   const storeIds = metas().map(({ storeId }) => storeId);
   const acknowledged: string[] = [];
@@ -144,6 +145,7 @@ test('previous release: a rolling upgrade and downgrade under writes lose nothin
         );
         const { tokens } = await cluster.ask(id, ({ peer }) => peer.tokens.query(undefined));
         expect(tokens).toMatchObject([{ id: tokenId }]);
+        expect(await statusOf(cluster.urlOf(id), token)).toBe(200);
       }
     }
   } finally {

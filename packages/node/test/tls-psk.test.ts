@@ -226,7 +226,7 @@ describe.skipIf(outside === undefined)(`TLS-PSK: off loopback (${outside})`, () 
 
   test('TLS-PSK: where tokens are needed, none is taken in the clear, over HTTP or a WebSocket', async () => {
     await using other = await newNode('closed', { listen, access: 'tokens' });
-    expect(await fetch(`${other.url}/api/health`)).toMatchObject({ status: 403 });
+    expect(await fetch(`${other.url}/api/partitions`)).toMatchObject({ status: 403 });
     const socket = new WebSocket(`${other.url.replace('http:', 'ws:')}/trpc`);
     const [error] = await once(socket, 'error');
     expect(error.message).toContain('403');

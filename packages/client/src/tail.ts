@@ -78,7 +78,7 @@ function nodesOf(pool: NodePool, partition: string): TailNodes {
 }
 
 /** The default for `onGap`. It warns once, because a slow consumer may have a gap in every page. */
-export function gapWarning(): (gap: TailGap) => void {
+function gapWarning(): (gap: TailGap) => void {
   let hasWarned = false;
   return ({ partition, cause, from, to }) => {
     if (hasWarned) return;

@@ -14,7 +14,6 @@ import type { Clocks } from '../membership/clock-skew.js';
 import type { Peers } from '../membership/peer-liveness.js';
 import type { Placement } from '../membership/placement.js';
 import type { RecordService } from '../protocol/record-service.js';
-import type { ReplicaRecovery } from '../recovery/replica-recovery.js';
 import { tailNodesOf } from './tail-nodes.js';
 import { tailPages } from './tail-pages.js';
 
@@ -25,7 +24,7 @@ export interface TailsOptions {
   readonly fingerprints: FingerprintSource | undefined;
   readonly placement: Placement;
   readonly peers: Peers;
-  readonly recovery: Pick<ReplicaRecovery, 'isInSyncHere'>;
+  readonly recovery: { isInSyncHere(partition: string): boolean };
   readonly clocks: Pick<Clocks, 'stampMs'>;
   readonly writeTimeoutMs: number;
 }

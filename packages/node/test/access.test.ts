@@ -25,6 +25,7 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'records.get': ['read'],
   'records.read': ['read'],
   'records.scan': ['read'],
+  'records.tail': ['read'],
   'batches.write': ['append'],
   'batches.get': ['read'],
   'batches.read': ['read'],

@@ -115,6 +115,23 @@ test('permissions: a tail ends with UNAUTHORIZED when its token expires', async 
   await expect(tail()).rejects.toMatchObject({ code: 'UNAUTHORIZED' });
 });
 
+test('permissions: a tail over HTTP ends with UNAUTHORIZED when its token is revoked', async () => {
+  await owner.partition('feed').append(1);
+  const { id, token } = await owner.createToken('page', { read: ['*'] });
+  const input = encodeURIComponent(JSON.stringify({ partitionId: 'feed' }));
+  const response = await fetch(`${gateway.url}/trpc/records.tail?input=${input}`, {
+    headers: { authorization: `Bearer ${token}` },
+  });
+  let events = '';
+  let revocation: Promise<unknown> | undefined;
+  for await (const text of response.body?.pipeThrough(new TextDecoderStream()) ?? []) {
+    events += text;
+    if (/^id: /m.test(events)) revocation ??= owner.revokeToken(id);
+  }
+  expect(await revocation).toMatchObject({ state: 'revoked' });
+  expect(events).toContain('UNAUTHORIZED');
+});
+
 test('permissions: a busy subscription delivers nothing after its token has ended', async () => {
   const delivered: number[] = [];
   const expectServed = () => {

@@ -2,11 +2,13 @@
 
 import { ALL_GRANTS, allowsCluster } from '@mendlog/core';
 import type { Identity } from '../../replication/protocol/identity.js';
+import { abandonmentOf, RequestCaller } from '../../replication/protocol/request-caller.js';
 import { batchHandlers } from '../batches/handlers.js';
 import type { GatewayHandlers } from '../handler-table.js';
 import { recordHandlers } from '../records/handlers.js';
 import { authorizedPartitions } from './authorized-partitions.js';
 import { authorizedRecords, type RecordParts } from './authorized-records.js';
+import { whileServed } from './while-served.js';
 
 export function authorizedHandlers<All extends GatewayHandlers>(
   identity: Identity,
@@ -16,13 +18,25 @@ export function authorizedHandlers<All extends GatewayHandlers>(
   if (identity.grants === ALL_GRANTS) return handlers;
   const { cluster, partitions, merkle, hints, antiEntropy, tokens, processes } = handlers;
   const allowed = authorizedRecords(identity, parts);
+  const records = recordHandlers(runtime, allowed);
+  const { expectServed = () => {} } = identity;
   return {
     merkle,
     hints,
     antiEntropy,
     tokens,
     processes,
-    records: recordHandlers(runtime, allowed),
+    records: {
+      ...records,
+      // This process follows the replicas with its own credentials, so it has to watch the token itself.
+      tail: (input, { signal, clock, deadlineMs }) =>
+        whileServed({ runtime, expectServed, signal }, async function* (ended) {
+          yield* await records.tail(
+            input,
+            new RequestCaller(abandonmentOf(ended), deadlineMs, { clock, identity }),
+          );
+        }),
+    },
     batches: batchHandlers(allowed),
     partitions: authorizedPartitions(identity, partitions),
     cluster: {

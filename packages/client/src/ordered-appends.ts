@@ -71,6 +71,7 @@ export class OrderedAppends {
   /** Resolves when every append of the batch has settled. */
   async #send(partition: string, batch: PendingAppend[]): Promise<void> {
     let pending = batch;
+    let lastId = 0;
     // Attempt 1 is skipped: it would complete an existing record, whose version may be lower than those being
     // rewritten. Later attempts rewrite any record that was not trimmed.
     for (let attempt = 0; pending.length > 0; attempt = Math.max(2, attempt + 1)) {
@@ -80,13 +81,15 @@ export class OrderedAppends {
           return this.#batcher.write(partition, draftFor(append, attempt), how);
         }),
       );
-      const outcomes = rejectOutOfOrder(settled);
+      const outcomes = rejectOutOfOrder(settled, lastId);
       const retryFrom =
         attempt >= SENDS_MAX ? -1 : outcomes.findIndex((outcome, i) => needsRetry(outcome, pending[i]));
       const ended = retryFrom === -1 ? pending.length : retryFrom;
       for (let i = 0; i < ended; i++) settle(pending[i] as PendingAppend, outcomes[i] as Outcome);
       for (let i = ended; i < pending.length; i++)
         noteUnknown(pending[i] as PendingAppend, outcomes[i] as Outcome);
+      for (const outcome of outcomes.slice(0, ended))
+        if (outcome.status === 'fulfilled') lastId = outcome.value.id;
       pending = pending.slice(ended);
       if (pending.length > 0) await pauseAfter(this.#runtime, attempt + 1);
     }
@@ -108,9 +111,12 @@ function takeBatch(queue: PendingAppend[]): PendingAppend[] {
   return queue.splice(0, count);
 }
 
-/** A batch can be split between two nodes, as when a circuit breaker lets one write through, and then be reordered. */
-function rejectOutOfOrder(outcomes: readonly Outcome[]): Outcome[] {
-  let lastId = 0;
+/**
+ * A batch can be split between two nodes, as when a circuit breaker lets one write through, and then be reordered. A
+ * retry of a record that was trimmed meanwhile returns its first version, which may be below `afterId`.
+ */
+function rejectOutOfOrder(outcomes: readonly Outcome[], afterId: number): Outcome[] {
+  let lastId = afterId;
   return outcomes.map((outcome) => {
     if (outcome.status === 'rejected') return outcome;
     if (outcome.value.id <= lastId) return { status: 'rejected', reason: outOfOrder() };

@@ -11,7 +11,7 @@ import { checkHistory } from './checkers/check-history.js';
 import { describeReport } from './checkers/describe-report.js';
 import { checkUniqueVersions } from './checkers/versions.js';
 import { Cluster } from './cluster/cluster.js';
-import { isolate } from './faults/fault.js';
+import { isolate, linksBetween } from './faults/fault.js';
 import { FaultInjector } from './faults/fault-injector.js';
 import type { History } from './history/history.js';
 import type { FinalRead } from './history/history-line.js';
@@ -133,7 +133,10 @@ async function run(world: World, scenario: Scenario): Promise<void> {
   world.count(scenario.epilogue);
   if (scenario.epilogue === 'minority down') {
     const machine = random.of(cluster.machines);
-    if (random.chance(0.5)) isolate(cluster, machine);
+    const how = random.unit();
+    const peers = scenario.nodeIds.filter((id) => id !== machine.id);
+    if (how < 0.25) isolate(cluster, machine);
+    else if (how < 0.5) cluster.network.cut(linksBetween([machine.id], peers));
     else await machine.shutDown();
     if (await succeed('write', FAILOVER_MS)) await world.eventually('I16', tailBehind, FAILOVER_MS);
   } else if (scenario.epilogue === 'no epilogue') {

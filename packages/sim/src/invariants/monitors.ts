@@ -86,11 +86,11 @@ export class Monitors implements NodeObserver {
       return outcomes;
     };
     Object.assign(batches, {
-      write: this.#watched(machine, batches.write),
+      write: this.#watched(machine, batches.write, (partition) => coordinates(machine, partition)),
       scan: watchedScan,
       get: watchedGet,
     });
-    Object.assign(peer, { write: this.#watched(machine, peer.write) });
+    Object.assign(peer, { write: this.#watched(machine, peer.write, () => true) });
   }
 
   #checkReplicas(partition: string): void {
@@ -103,14 +103,24 @@ export class Monitors implements NodeObserver {
     }
   }
 
-  #watched(machine: Machine, write: WriteHandler): WriteHandler {
+  #watched(
+    machine: Machine,
+    write: WriteHandler,
+    isCoordinated: (partition: string) => boolean,
+  ): WriteHandler {
     return async (input, caller) => {
       const groups = decodePacked(input.packed);
-      const onOutcomes = groups.map((group) => this.#replicas.writing(machine, group));
+      const onOutcomes = groups.map((group) =>
+        this.#replicas.writing(machine, group, isCoordinated(group.partition)),
+      );
       const packed = await write(input, caller);
       for (const [i, outcome] of unpackOutcomes(packed).entries()) onOutcomes[i]?.(outcome);
       for (const { partition } of groups) this.#checkReplicas(partition);
       return packed;
     };
   }
+}
+
+function coordinates({ id, node }: Machine, partition: string): boolean {
+  return node?.replica.peers.firstAlive(node.replica.placement.replicaSet(partition)) === id;
 }

@@ -62,8 +62,11 @@ export class ReplicaMonitor {
       );
   }
 
-  /** A group of drafts reaches a node. The result takes its outcome. */
-  writing(machine: Machine, group: PackedGroup): (outcome: WriteOutcome) => void {
+  /**
+   * A group of drafts reaches a node. The result takes its outcome. A group that the node forwards has no place in its
+   * order of arrival, even if it comes back from a draining coordinator.
+   */
+  writing(machine: Machine, group: PackedGroup, isCoordinated: boolean): (outcome: WriteOutcome) => void {
     const { partition } = group;
     const arrival = this.#arrivals++;
     const replicasBefore = this.#fewestReplicas(partition);
@@ -88,6 +91,7 @@ export class ReplicaMonitor {
       if (isRetry || origin !== machine.node?.replica.incarnation) return;
       const first = this.#ledger.find(partition, { counter: firstCounter, origin });
       if (first !== undefined) first.writtenMs = Math.max(first.writtenMs, trueMs);
+      if (!isCoordinated) return;
       const name = `${origin} ${partition}`;
       const pipeline = this.#pipelines.get(name) ?? [];
       if (pipeline.some((other) => other.arrival < arrival !== other.counter < firstCounter))

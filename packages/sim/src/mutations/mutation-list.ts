@@ -36,7 +36,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'originFromBits(BigInt(self.charCodeAt(0)))',
     invariants: ['I6'],
     needs: all(busy, faults('power cut')),
-    firstSeed: 2078,
+    firstSeed: 4102,
   },
   {
     name: 'counters-not-kept',
@@ -73,7 +73,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'return Math.ceil(replicationFactor / 2);',
     invariants: ['I3', 'I4', 'I11', 'I13'],
     needs: all(faults('partition'), ({ node }) => node.replicationFactor === 2),
-    firstSeed: 1661,
+    firstSeed: 2848,
   },
   {
     name: 'refused-by-one',
@@ -101,7 +101,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'majorityOf(cohort.replicas.length) - own;',
     replace: 'majorityOf(cohort.replicas.length) - own - 1;',
     invariants: ['I3', 'I5'],
-    firstSeed: 12,
+    firstSeed: 31,
   },
   {
     name: 'round-joined-late',
@@ -130,7 +130,7 @@ export const MUTATIONS: readonly Mutation[] = [
         if (commit.round.isOver)`,
     invariants: ['I10'],
     needs: busy,
-    firstSeed: 29,
+    firstSeed: 36,
   },
   {
     name: 'fast-path-below-head',
@@ -140,7 +140,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'firstCounterIn(group, views.of(group)) > 0',
     invariants: ['I3', 'I5', 'I10'],
     needs: twoCoordinators,
-    firstSeed: 105,
+    firstSeed: 272,
   },
   {
     name: 'fast-path-stored-at-once',
@@ -150,7 +150,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'if (!commit.isDoneHere)',
     invariants: ['I3', 'I5', 'I9', 'I10'],
     needs: twoCoordinators,
-    firstSeed: 105,
+    firstSeed: 269,
   },
   {
     name: 'fast-path-restarted-in-doubt',
@@ -169,7 +169,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: "const repairs = round.repair === 'off' ? NO_REPAIRS : keyRepairs(round);",
     replace: 'const repairs = NO_REPAIRS;',
     invariants: ['I1', 'I3', 'I4'],
-    firstSeed: 13,
+    firstSeed: 22,
   },
   {
     name: 'read-repair-not-awaited',
@@ -178,7 +178,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: "const isAwaited = round.repair === 'blocking';",
     replace: 'const isAwaited = false;',
     invariants: ['I1', 'I3', 'I4'],
-    firstSeed: 6,
+    firstSeed: 15,
   },
   {
     name: 'read-repair-not-verified',
@@ -188,7 +188,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'if (responses === undefined)',
     invariants: ['I1', 'I3', 'I4'],
     needs: busy,
-    firstSeed: 340,
+    firstSeed: 423,
   },
   {
     name: 'refused-on-its-way',
@@ -246,7 +246,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'return { r: replicas, w: replicas };',
     replace: 'return { r: 1, w: 1 };',
     invariants: ['I1'],
-    firstSeed: 12,
+    firstSeed: 15,
   },
   {
     name: 'lower-claim-wins',
@@ -275,7 +275,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'const { pull } = step, push = [];',
     invariants: ['I2', 'I13'],
     needs: all(busy, noScans, healing('anti-entropy alone'), faults('disk full')),
-    firstSeed: 15557,
+    firstSeed: 78016,
   },
   {
     name: 'incomplete-sketch-believed',
@@ -346,7 +346,7 @@ export const MUTATIONS: readonly Mutation[] = [
         return left.length < others.length ? [] : left;`,
     invariants: ['I1', 'I3', 'I4', 'I9', 'I13'],
     needs: all(busy, faults('disk lost', 'disk full')),
-    firstSeed: 42267,
+    firstSeed: 48852,
   },
   {
     name: 'scan-page-not-compared',
@@ -365,7 +365,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'let i = 16; i < a.length',
     invariants: ['I3', 'I4'],
     needs: all(busy, scans, faults('disk full')),
-    firstSeed: 14562,
+    firstSeed: 16093,
   },
   {
     name: 'scan-corruption-overlooked',
@@ -385,7 +385,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'for (const key of [])',
     invariants: ['I3', 'I9'],
     needs: all(busy, scans, faults('disk full')),
-    firstSeed: 4497,
+    firstSeed: 4812,
   },
   {
     name: 'scan-trim-not-merged',
@@ -395,7 +395,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'if (entry.version.counter < 0)',
     invariants: ['I5'],
     needs: all(busy, scans, faults('slow disk')),
-    firstSeed: 16659,
+    firstSeed: 29594,
   },
   {
     name: 'scan-next-skips',
@@ -405,7 +405,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'const next = laterVersion({ ...after, counter: after.counter + 1 }, lowest);',
     invariants: ['I3'],
     needs: all(busy, scans),
-    firstSeed: 5,
+    firstSeed: 6,
   },
   {
     name: 'scan-next-skips-downward',
@@ -425,7 +425,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'const lacked = NOTHING;',
     invariants: ['I4'],
     needs: all(busy, scans, faults('disk full')),
-    firstSeed: 8537,
+    firstSeed: 10528,
   },
   {
     name: 'scan-repair-not-awaited',
@@ -435,7 +435,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'const isAwaited = false;',
     invariants: ['I4'],
     needs: all(busy, scans, faults('slow disk')),
-    firstSeed: 3092,
+    firstSeed: 7455,
   },
   {
     name: 'scan-ends-with-its-page',
@@ -445,7 +445,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'truncated && last === undefined ?',
     invariants: ['I3'],
     needs: all(busy, scans),
-    firstSeed: 5,
+    firstSeed: 6,
   },
   {
     name: 'carried-without-records',
@@ -468,7 +468,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'if (differing.length >= 0) {',
     invariants: ['I2', 'I3', 'I4', 'I5', 'I13'],
     needs: all(busy, purges, faults('disk full')),
-    firstSeed: 4497,
+    firstSeed: 4760,
   },
   {
     name: 'one-replica-not-asked',
@@ -488,7 +488,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'counter < 0 &&',
     invariants: ['I2', 'I3', 'I4', 'I5', 'I13'],
     needs: all(twoCoordinators, earlyFences, scans),
-    firstSeed: 6435,
+    firstSeed: 6577,
   },
   {
     name: 'fence-open',
@@ -552,7 +552,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'false',
     simulation: 'partitions',
     invariants: ['I11'],
-    firstSeed: 12,
+    firstSeed: 28,
   },
   {
     name: 'begun-entry-overwritten',
@@ -574,7 +574,7 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'partitions',
     invariants: ['I3', 'I11'],
     needs: ({ blocked }) => blocked.length > 1,
-    firstSeed: 48,
+    firstSeed: 206,
   },
   {
     name: 'read-while-undecided',
@@ -585,7 +585,7 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'partitions',
     invariants: ['I3', 'I11'],
     needs: ({ blocked }) => blocked.length > 1,
-    firstSeed: 244,
+    firstSeed: 374,
   },
   {
     name: 'read-by-former-replicas',
@@ -596,7 +596,7 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'partitions',
     invariants: ['I3', 'I11'],
     needs: ({ blocked }) => blocked.length > 1,
-    firstSeed: 48,
+    firstSeed: 206,
   },
   {
     name: 'tombstones-retained',
@@ -650,7 +650,7 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'retention',
     invariants: ['I12'],
     needs: twoCoordinators,
-    firstSeed: 211,
+    firstSeed: 300,
   },
   {
     name: 'corrupt-record-not-counted',
@@ -671,7 +671,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'if (false)',
     invariants: ['I2', 'I3', 'I5', 'I13'],
     needs: all(busy, earlyFences, manyKeys, faults('restore')),
-    firstSeed: 16854,
+    firstSeed: 60925,
   },
   {
     name: 'dropped-before-fetched',
@@ -681,7 +681,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'if (true) {',
     invariants: ['I13'],
     needs: all(busy, purges, faults('restore')),
-    firstSeed: 10140,
+    firstSeed: 11875,
   },
   {
     name: 'rollback-not-detected',
@@ -712,7 +712,7 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'partitions',
     invariants: ['I11'],
     needs: ({ faultKinds }) => faultKinds.includes('disk lost'),
-    firstSeed: 3,
+    firstSeed: 6,
   },
   {
     name: 'corrupt-record-blocks-recovery',
@@ -728,7 +728,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'divergence-ignored',
     breaks: 'the divergence detector starts no repair',
     file: 'node/replication/anti-entropy/divergence-detector',
-    find: 'repair(partition).catch(this.#failed);',
+    find: 'repair(partition, differing).catch(this.#failed);',
     replace: ';',
     invariants: ['I2'],
     needs: all(busy, noScans, faults('crash'), ({ node }) => node.reconciliation?.intervalMs === 60_000),
@@ -785,6 +785,27 @@ export const MUTATIONS: readonly Mutation[] = [
     firstSeed: 113,
   },
   {
+    name: 'hint-ahead-of-its-records',
+    breaks: 'a hint that is replayed before its records are flushed counts as delivered',
+    file: 'node/replication/hints/hint-replay',
+    find: '(groups[i]?.ends.length ?? 0)',
+    replace: 'store.readVersions(partition, held, LIMITS.messageBytesMax).length',
+    invariants: ['I2'],
+    needs: healing('hints alone'),
+    firstSeed: 9_302_983,
+  },
+  {
+    name: 'generation-forgotten',
+    breaks: 'a store whose generation was corrupt passes for older than its predecessor',
+    file: 'node/replication/recovery/rollback-detector',
+    find: 'this.#raiseGeneration(seen.generation);',
+    replace: ';',
+    invariants: ['I13'],
+    simulation: 'partitions',
+    needs: ({ faultKinds }) => faultKinds.includes('rollback'),
+    firstSeed: 9_301_822,
+  },
+  {
     name: 'cursor-of-replaced-store',
     breaks: 'a tail resumes on a replaced store with the cursor of the old one',
     file: 'core/ports/arrival-cursor',
@@ -792,7 +813,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'true',
     invariants: ['I14'],
     needs: all(busy, faults('disk lost')),
-    firstSeed: 64,
+    firstSeed: 17070,
   },
   {
     name: 'tail-stays-on-cut-off-replica',
@@ -811,7 +832,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'if (isMatch)',
     replace: 'if (true)',
     invariants: ['I14', 'I16'],
-    needs: busy,
+    needs: epilogue('minority down'),
     firstSeed: 1,
   },
   {
@@ -822,7 +843,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: ';',
     invariants: ['I14', 'I16'],
     needs: epilogue('minority down'),
-    firstSeed: 146,
+    firstSeed: 175,
   },
   {
     name: 'ordered-appends-not-verified',

@@ -132,15 +132,15 @@ export class HintReplay {
     );
   }
 
-  /** The partitions in which this node could not read some of the hint's records. */
+  /** The partitions of which some hinted records were not sent: they were corrupt, or not flushed yet. */
   #unreadOf({ hint, groups }: DueHint): string[] {
     const { store } = this.#options;
     const sent = groups.reduce((sum, { ends }) => sum + ends.length, 0);
     if (hint.payload !== undefined || sent === hintedRecords(hint)) return [];
-    const isUnread = ({ partition, versions }: HintBatch['groups'][number]) => {
+    const isUnread = ({ partition, versions }: HintBatch['groups'][number], i: number) => {
       const { trimmedTo = 0 } = store.summary(partition) ?? {};
       const held = hintedVersions(versions).filter(({ counter }) => counter > trimmedTo);
-      return store.readVersions(partition, held, LIMITS.messageBytesMax).length < held.length;
+      return (groups[i]?.ends.length ?? 0) < held.length;
     };
     return hint.groups.filter(isUnread).map(({ partition }) => partition);
   }

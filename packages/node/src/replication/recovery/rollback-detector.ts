@@ -89,13 +89,22 @@ export class RollbackDetector {
     const { lineage, log, isInSync, recover } = this.#options;
     if (seen === undefined) return;
     const isOwn = seen.storeId === lineage.storeId;
-    if (isOwn ? lineage.hasPassed(seen) : seen.generation < this.#generation) return;
+    if (isOwn && lineage.hasPassed(seen)) {
+      // A store that has lost its own record of its generation must stay above its predecessors.
+      if (seen.generation > this.#generation) this.#raiseGeneration(seen.generation);
+      return;
+    }
+    if (!isOwn && seen.generation < this.#generation) return;
     // A store passes its predecessors at first contact, so any store it has not passed since is a successor.
     if (isOwn || isInSync() || this.#establishedStore === lineage.storeId) {
       log.warn('the data directory was rolled back or copied; recovering from the other replicas', { peer });
       recover();
     }
-    this.#generation = Math.max(this.#generation, seen.generation + 1);
+    this.#raiseGeneration(seen.generation + 1);
+  }
+
+  #raiseGeneration(generation: number): void {
+    this.#generation = Math.max(this.#generation, generation);
     this.#saveNow();
   }
 

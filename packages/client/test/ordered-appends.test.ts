@@ -165,3 +165,16 @@ test('ordered appends: a batch that two nodes have reordered is sent again from 
   );
   expect(results.map(({ id }) => id)).toEqual([2, 4, 5]);
 });
+
+test('ordered appends: a retry that returns a trimmed, misplaced record is not acknowledged', async () => {
+  let writes = 0;
+  const write = async () => {
+    const id = writes++ === 0 ? 2 : 1;
+    return { version: `${id}-0000000000001`, id, acks: 2 };
+  };
+  const appends = new OrderedAppends(systemRuntime, { write }, ready);
+  const results = await Promise.allSettled(
+    ['a', 'b'].map((value) => appends.append('p', Buffer.from(value), HOW)),
+  );
+  expect(results).toMatchObject([{ value: { id: 2 } }, { reason: { code: 'WRITE_TIMEOUT' } }]);
+});

@@ -20,10 +20,8 @@ test.each(['put', 'append'] as const)(
     };
     expect(await failures()).toBe(0);
     await cluster.isolate('node1');
-    // Writes that it coordinates fail until the circuit breaker opens.
-    const counts: number[] = [];
-    while (counts.length < 50 && counts.at(-1) !== 0) counts.push(await failures());
-    expect(counts.at(-1)).toBe(0);
+    // It rejects the writes that it coordinates, which go to the others, until the circuit breaker opens.
+    for (let round = 0; round < 50 && events.length === 0; round++) expect(await failures()).toBe(0);
     expect(events[0]).toMatchObject({ url: cluster.urls[0], state: 'open', error: { code: 'UNAVAILABLE' } });
     await cluster.rejoin('node1');
     while (events.at(-1)?.state !== 'closed') await failures();

@@ -118,7 +118,7 @@ export const MUTATIONS: readonly Mutation[] = [
       while (this.#queue.length > 0 &&`,
     invariants: ['I3'],
     needs: twoCoordinators,
-    firstSeed: 445,
+    firstSeed: 2675,
   },
   {
     name: 'versions-in-order-of-rounds',
@@ -227,7 +227,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'return compareVersions(a.version, b.version);',
     invariants: ['I1', 'I5', 'I9'],
     needs: all(busy, faults('crash', 'slow network')),
-    firstSeed: 211998,
+    firstSeed: 744017,
   },
   {
     name: 'attempt-not-counted',
@@ -237,7 +237,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: ';',
     invariants: ['I9'],
     needs: all(busy, impatient, faults('slow disk')),
-    firstSeed: 31789,
+    firstSeed: 90512,
   },
   {
     name: 'attempt-not-completed',
@@ -732,7 +732,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: ';',
     invariants: ['I2'],
     needs: all(busy, noScans, faults('crash'), ({ node }) => node.reconciliation?.intervalMs === 60_000),
-    firstSeed: 26853,
+    firstSeed: 58465,
   },
   {
     name: 'corruption-not-repaired',
@@ -823,7 +823,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: ';',
     invariants: ['I14', 'I16'],
     needs: epilogue('minority down'),
-    firstSeed: 1,
+    firstSeed: 119,
   },
   {
     name: 'tail-place-without-proof',
@@ -833,7 +833,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'if (true)',
     invariants: ['I14', 'I16'],
     needs: epilogue('minority down'),
-    firstSeed: 1,
+    firstSeed: 698,
   },
   {
     name: 'tail-stays-on-silent-replica',

@@ -51,6 +51,8 @@ export async function devToken(
   const { token } = await keptToken(owner, join(dataDir, 'token'), { name: 'dev', ...EVERYTHING, signal });
   useCredentials({ token });
   for (const url of [...nodes, gatewayUrl])
-    await whileStarting('UNAUTHORIZED', signal, () => restCall(`${url}/api/tokens`, { signal }));
+    await whileStarting(['UNAUTHORIZED', 'UNAVAILABLE'], signal, () =>
+      restCall(`${url}/api/tokens`, { signal }),
+    );
   return token;
 }

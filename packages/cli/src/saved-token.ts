@@ -19,7 +19,7 @@ export async function keptToken(
   if (kept?.state === 'valid') return { ...kept, token };
   // Check that the file is writable first, to avoid creating a token that cannot be saved.
   writePrivateFile(file, token);
-  const created = await whileStarting('UNAVAILABLE', signal, () => client.createToken(name, options));
+  const created = await whileStarting(['UNAVAILABLE'], signal, () => client.createToken(name, options));
   writePrivateFile(file, created.token);
   return created;
 }

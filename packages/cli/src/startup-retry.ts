@@ -5,9 +5,9 @@ import { codeOf, type ErrorCode } from '@mendlog/core';
 const PAUSE_MS = 50;
 const WAIT_MS_MAX = 10_000;
 
-/** Retries a call for up to ten seconds while it fails with the given code. */
+/** Retries a call for up to ten seconds while it fails with one of the given codes. */
 export async function whileStarting<Result>(
-  refusal: ErrorCode,
+  refusals: readonly ErrorCode[],
   signal: AbortSignal,
   call: () => Promise<Result>,
 ): Promise<Result> {
@@ -16,7 +16,7 @@ export async function whileStarting<Result>(
     try {
       return await call();
     } catch (thrown) {
-      if (codeOf(thrown) !== refusal || performance.now() > deadlineMs) throw thrown;
+      if (!refusals.some((code) => code === codeOf(thrown)) || performance.now() > deadlineMs) throw thrown;
     }
     await delay(PAUSE_MS);
     signal.throwIfAborted();

@@ -1,6 +1,7 @@
 // More than a node takes: what clients do and see, whatever way they call. The coordinator is one that a test holds.
 import { bytesCodec, createClient, type Partition } from '@mendlog/client';
 import { LIMITS, MendlogError, refusedWrite, toMendlogError, type WriteOutcome } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { createNode, type MendlogNode } from '../src/node.js';
 import { NodeCoordinator } from '../src/replication/coordinator/node-coordinator.js';
@@ -97,9 +98,14 @@ describe('overload', () => {
     const state = held();
     await using client = createClient({ nodes: [node.url], timeoutMs: 600 });
     const partition = client.partition('p', { codec: bytesCodec });
+    await partition.details();
     // One request each, all in one event-loop iteration, so no response frees a slot in between.
     const value = new Uint8Array(LIMITS.batchBytesTarget);
+    // All get the same deadline, however long their values take to copy.
+    const now = vi.spyOn(systemRuntime, 'now').mockReturnValue(systemRuntime.now());
     const calls = Array.from({ length: 4 * IN_FLIGHT_MAX }, () => partition.append(value, ONCE));
+    expect(now).toHaveBeenCalled();
+    now.mockRestore();
     const ended = await Promise.allSettled(calls);
     const codes = ended.map((call) => (call.status === 'rejected' ? toMendlogError(call.reason).code : ''));
     const [sent, unsent] = ['CONNECTION_LOST', 'REQUEST_TIMEOUT'].map(

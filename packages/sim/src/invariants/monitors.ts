@@ -22,7 +22,7 @@ export class Monitors implements NodeObserver {
   readonly retention: RetentionMonitor;
   /** How many pages of scans did not reach the end of their range. */
   partialPages = 0;
-  readonly #peerHandlers = new Map<Machine, NodeHandlers['peer']>();
+  readonly #peerHandlers = new Map<Machine, { readonly peer: NodeHandlers['peer']; readonly disk: Disk }>();
   readonly #cluster: Cluster;
   readonly #replicas: ReplicaMonitor;
 
@@ -65,7 +65,7 @@ export class Monitors implements NodeObserver {
 
   serving(machine: Machine, { batches, peer }: NodeHandlers): void {
     const { scan, get } = batches;
-    this.#peerHandlers.set(machine, peer);
+    this.#peerHandlers.set(machine, { peer, disk: machine.disk });
     const { pageRecordsMax = Number.POSITIVE_INFINITY } = this.#cluster.scenario;
     const watchedScan: typeof scan = async (input, caller) => {
       const onPage = this.#replicas.scanning(machine, input.partition, input.consistency ?? 'QUORUM');
@@ -95,7 +95,9 @@ export class Monitors implements NodeObserver {
 
   #checkReplicas(partition: string): void {
     this.catalog.checkPlacement(partition);
-    for (const [machine, peer] of this.#peerHandlers) {
+    for (const [machine, { peer, disk }] of this.#peerHandlers) {
+      // An epilogue has other monitors, so these may be the handlers of a process that has lost its disk.
+      if (disk !== machine.disk) continue;
       if (machine.lostDisks.length === 0 || !this.#cluster.network.listeners.has(machine.id)) continue;
       if (!this.#cluster.currentReplicasOf(partition, machine).includes(machine)) continue;
       const response = peer.heads({ partitions: [partition] }, LOCAL_CALLER);

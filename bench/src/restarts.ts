@@ -9,6 +9,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, createClient } from '@mendlog/client';
 import { toMendlogError } from '@mendlog/core';
 import { ClusterNodes } from './cluster/cluster-nodes.js';
+import { atFixedRate } from './cluster/fixed-rate.js';
 import { seesItsPeers } from './cluster/gauges.js';
 
 const PARTITIONS = 8;
@@ -39,7 +40,9 @@ try {
   await using client = createClient({ nodes: nodes.urls });
   const following = follow(client);
   let isRolling = true;
-  const load = offer(client, () => isRolling);
+  const load = atFixedRate({ perSecond: rate, tickMs: TICK_MS, isOver: () => !isRolling }, (number) =>
+    timed(client, number),
+  );
   await delay(WARM_UP_MS);
   errors.clear();
   latenciesMs.length = 0;
@@ -77,19 +80,7 @@ async function follow(client: Client): Promise<void> {
   }
 }
 
-async function offer(client: Client, isRunning: () => boolean): Promise<void> {
-  const startedMs = performance.now();
-  const inFlight = new Set<Promise<unknown>>();
-  for (let issued = 0; isRunning(); await delay(TICK_MS)) {
-    for (const due = ((performance.now() - startedMs) / 1000) * rate; issued < due; issued++) {
-      const call: Promise<unknown> = timed(client, issued).then(() => inFlight.delete(call));
-      inFlight.add(call);
-    }
-  }
-  await Promise.all(inFlight);
-}
-
-/** Of ten calls, four append, two put, three get and one deletes. */
+/** The mix is 40% appends, 20% puts, 30% gets and 10% deletes. */
 async function timed(client: Client, number: number): Promise<void> {
   const partition = client.partition(`p${Math.floor(number / 10) % PARTITIONS}`);
   const key = `key-${Math.floor(Math.random() * KEYS)}`;

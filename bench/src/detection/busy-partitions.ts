@@ -1,5 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, type Client, type Partition } from '@mendlog/client';
+import { atFixedRate } from '../cluster/fixed-rate.js';
 
 /** `hints`: appends while one node is stopped. */
 export const WORKLOADS = ['appends', 'overwrites', 'retention', 'hints'] as const;
@@ -36,20 +36,9 @@ export class BusyPartitions {
   }
 
   /** Writes each partition three times a second. Returns how many writes it made. */
-  async pace(isOver: () => boolean): Promise<number> {
-    const startedMs = performance.now();
-    const inFlight = new Set<Promise<unknown>>();
-    let issued = 0;
-    while (!isOver()) {
-      const due = ((performance.now() - startedMs) / 1000) * WRITES_PER_SECOND * this.names.length;
-      for (; issued < due; issued++) {
-        const write: Promise<unknown> = this.#write().then(() => inFlight.delete(write));
-        inFlight.add(write);
-      }
-      await delay(TICK_MS);
-    }
-    await Promise.all(inFlight);
-    return issued;
+  pace(isOver: () => boolean): Promise<number> {
+    const perSecond = WRITES_PER_SECOND * this.names.length;
+    return atFixedRate({ perSecond, tickMs: TICK_MS, isOver }, () => this.#write());
   }
 
   /** Writes as fast as the cluster acknowledges. Returns how many writes succeeded. */

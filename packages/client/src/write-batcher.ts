@@ -237,7 +237,7 @@ export class WriteBatcher {
     for (let write = queue.oldest; write !== undefined; write = queue.oldest) {
       const isLate = write.deadlineMs <= nowMs || write.how.signal?.aborted === true;
       const fits = bytes + write.bytes <= bytesMax && batch.length < LIMITS.batchRecordsMax;
-      if (!isLate && batch.length > 0 && !(fits && isAlike(write, batch[0] as PendingWrite))) break;
+      if (!isLate && batch.length > 0 && !(fits && isAlike(write.how, (batch[0] as PendingWrite).how))) break;
       queue.takeOldest();
       this.#waitingBytes -= write.bytes;
       if (isLate) write.reject(queueTimeout());
@@ -316,7 +316,7 @@ function grouped(batch: readonly PendingWrite[]): PendingWrite[][] {
   return [...byPartition.values()];
 }
 
-function isAlike({ how: a }: PendingWrite, { how: b }: PendingWrite): boolean {
+function isAlike(a: WriteHow, b: WriteHow): boolean {
   if (a === b) return true;
   if (a.order !== b.order || a.isRetry !== b.isRetry) return false;
   if (a.level === b.level) return true;

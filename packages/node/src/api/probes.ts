@@ -3,8 +3,8 @@
  * served before every check of the caller.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { majorityOf } from '@mendlog/core';
 import type { Access } from '../access/authentication.js';
+import { isMajorityAlive } from '../replication/membership/live-majority.js';
 import type { Peers } from '../replication/membership/peer-liveness.js';
 
 export type Readiness =
@@ -19,9 +19,7 @@ export function readinessOf(
   peers: Pick<Peers, 'nodeIds' | 'isAlive'>,
   access: Pick<Access, 'mode' | 'servesTokens'>,
 ): Readiness {
-  const { nodeIds } = peers;
-  const alive = nodeIds.filter((nodeId) => peers.isAlive(nodeId)).length;
-  if (alive < majorityOf(nodeIds.length)) return 'no majority of nodes is reachable';
+  if (!isMajorityAlive(peers, peers.nodeIds)) return 'no majority of nodes is reachable';
   return access.mode === 'open' || access.servesTokens ? 'ready' : 'tokens are not synced';
 }
 

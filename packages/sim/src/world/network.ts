@@ -10,7 +10,7 @@ import type { World } from './world.js';
 
 export interface Listener {
   readonly process: SimProcess;
-  /** Takes the server's end of a connection, and returns the handshake response or the refusal. */
+  /** Takes the server's end of a connection, and responds with the handshake or a refusal. */
   accept(
     socket: SimSocket,
     token: string | undefined,

@@ -27,7 +27,7 @@ export interface TailEndQuery {
   readonly partition: string;
   /** Sent by earlier releases. Answered by `isAllSeen`. */
   readonly after?: ArrivalCursor | undefined;
-  /** Of other replicas. Answered by `status.passed`. */
+  /** The other replicas' fingerprints. `status.passed` lists those that this replica has had. */
   readonly fingerprints?: number[] | undefined;
 }
 

@@ -1,4 +1,5 @@
 /** Ends a subscription when its token is revoked or expires, or the process loses its token lease. */
+import { LinkedAbort } from '@mendlog/transport/abort-signals';
 import type { Runtime } from '@mendlog/transport/runtime';
 
 export interface Subscriber {
@@ -15,7 +16,7 @@ export async function* whileServed<Item>(
   { runtime, expectServed, signal }: Subscriber,
   subscribe: (signal: AbortSignal) => AsyncIterable<Item>,
 ): AsyncGenerator<Item, void, undefined> {
-  const ended = new AbortController();
+  using ended = new LinkedAbort(signal);
   let refusal: unknown;
   const check = (): void => {
     try {
@@ -25,9 +26,6 @@ export async function* whileServed<Item>(
       ended.abort();
     }
   };
-  const cancel = (): void => ended.abort(signal?.reason);
-  if (signal?.aborted === true) cancel();
-  signal?.addEventListener('abort', cancel);
   const timer = runtime.setInterval(check, CHECK_MS).unref();
   try {
     for await (const item of subscribe(ended.signal)) {
@@ -39,7 +37,6 @@ export async function* whileServed<Item>(
     throw refusal ?? thrown;
   } finally {
     runtime.clearInterval(timer);
-    signal?.removeEventListener('abort', cancel);
   }
   if (refusal !== undefined) throw refusal;
 }

@@ -4,13 +4,13 @@ import {
   type ArrivalCursor,
   type FingerprintSource,
   MendlogError,
-  majorityOf,
   ROW_BYTES,
   type Store,
   type StoreIntegrity,
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Clocks } from '../membership/clock-skew.js';
+import { isMajorityAlive } from '../membership/live-majority.js';
 import type { Peers } from '../membership/peer-liveness.js';
 import type { Placement } from '../membership/placement.js';
 import type { RecordService } from '../protocol/record-service.js';
@@ -58,7 +58,6 @@ export function createTails(options: TailsOptions): Pick<RecordService, 'tail' |
       const { head = 0, root = NOTHING } = store.summary(partition) ?? {};
       const fingerprint = source?.current(partition);
       const unknown = source?.unknown(fingerprints.filter((one) => one !== fingerprint));
-      const alive = primaries.filter((nodeId) => peers.isAlive(nodeId));
       const timeMs = clocks.stampMs();
       return {
         primaries,
@@ -69,7 +68,7 @@ export function createTails(options: TailsOptions): Pick<RecordService, 'tail' |
         status: {
           fingerprint,
           passed: fingerprints.filter((one) => unknown?.has(one) === false),
-          isCurrent: recovery.isInSyncHere(partition) && alive.length >= majorityOf(primaries.length),
+          isCurrent: recovery.isInSyncHere(partition) && isMajorityAlive(peers, primaries),
           isIntact: !integrity.damaged().some((found) => found.partition === partition),
           timeMs,
           settledMs: timeMs - writeTimeoutMs,

@@ -8,7 +8,6 @@
  */
 import {
   LIMITS,
-  majorityOf,
   type TokenEntry,
   type TokenSource,
   type TokenStatus,
@@ -17,6 +16,7 @@ import {
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
+import { isMajorityAlive } from '../membership/live-majority.js';
 import type { Peers } from '../membership/peer-liveness.js';
 import type { Heartbeat } from '../protocol/heartbeat.js';
 import type { TokenStore } from './token-store.js';
@@ -87,8 +87,7 @@ export class TokenSync {
   async refresh(): Promise<boolean> {
     const { runtime, peers } = this.#options;
     const sinceMs = runtime.now();
-    const alive = peers.nodeIds.filter((nodeId) => peers.isAlive(nodeId)).length;
-    const canWait = alive >= majorityOf(peers.nodeIds.length) && this.#waiters.size < LIMITS.tokenLookupsMax;
+    const canWait = isMajorityAlive(peers, peers.nodeIds) && this.#waiters.size < LIMITS.tokenLookupsMax;
     if (this.#syncedMs < sinceMs && canWait)
       await new Promise<void>((resolve) => {
         const end = (): void => {

@@ -92,6 +92,20 @@ describe('hinted handoff', () => {
     await Promise.all([busy.handoff.close(), full.handoff.close()]);
   });
 
+  test('hinted handoff: hints stay pending until they are counted as replayed (hints=3)', async () => {
+    const { handoff, store } = await setUp({ hints: 3 });
+    const deleteHints = store.deleteHints.bind(store);
+    const duringFlush: unknown[] = [];
+    store.deleteHints = async (hints) => {
+      await deleteHints(hints);
+      duringFlush.push(handoff.stats());
+    };
+    await vi.advanceTimersByTimeAsync(500);
+    expect(duringFlush).toMatchObject([{ pending: 3, replayed: 0 }]);
+    expect(handoff.stats()).toMatchObject({ pending: 0, replayed: 3 });
+    await handoff.close();
+  });
+
   test('hinted handoff: a permanently rejected hint is discarded, and all others arrive (hints=20)', async () => {
     const arrived = new Set<number>();
     const { handoff, lost, store } = await setUp({

@@ -86,9 +86,11 @@ export class HintedHandoff {
   }
 
   stats(): HintSummary {
-    const waiting = this.#options.store
-      .hintTargets()
-      .map((target) => [target, this.#counts.pendingFor(target)] as const);
+    // A target's last hints leave the store before their deletion is flushed and counted.
+    const inProgress = this.#counts.targets.filter((target) => this.#work.count(target) > 0);
+    const waiting = [...this.#options.store.hintTargets(), ...inProgress].map(
+      (target) => [target, this.#counts.pendingFor(target)] as const,
+    );
     const byTarget = Object.fromEntries(waiting.filter(([, count]) => count > 0));
     const agesMs = Object.values(this.agesMs());
     return {

@@ -178,6 +178,7 @@ test('tokens: a restore keeps them and every known revocation, and gateways agre
   await later.revokeToken(atGateway.id);
   const lost = await later.createToken('after the backups', READ);
   await untilStatus(200, gateway.url, lost.token);
+  await untilStatus(401, gateway.url, atGateway.token);
   await cluster.stopAll();
   for (const id of cluster.ids) {
     cluster.wipe(id);

@@ -37,6 +37,8 @@ interface PeerTokens {
   heartbeat?: Heartbeat;
   /** Its digest when its tokens were last merged. */
   merged?: string | undefined;
+  /** Its last summary lacked a revocation that this gateway knows, so its digest is not recorded. */
+  lacksRevocations?: boolean;
   /** The ids in its last summary. Kept by gateways only. */
   ids?: ReadonlySet<string>;
   fetching?: Promise<void> | undefined;
@@ -163,7 +165,7 @@ export class TokenSync {
       const all = heartbeat?.tokens === undefined ? [] : (await calls.tokens.query(undefined)).tokens;
       this.#onSummary(nodeId, peer, all);
       tokens.merge(all);
-      peer.merged = heartbeat?.tokens;
+      peer.merged = peer.lacksRevocations ? undefined : heartbeat?.tokens;
       this.#confirm(peer, { asOfMs, isComplete: heartbeat?.votes === true });
       return;
     }
@@ -176,7 +178,7 @@ export class TokenSync {
       at += Math.max(1, page.count);
     }
     if (entries.length > 0) tokens.merge(entries);
-    peer.merged = digest;
+    peer.merged = peer.lacksRevocations ? undefined : digest;
     this.#confirm(peer, { asOfMs, isComplete });
   }
 
@@ -195,12 +197,16 @@ export class TokenSync {
     tokens.merge(revokedThere);
     if (this.#isGateway) {
       peer.ids = new Set(summary.map(({ id }) => id));
+      peer.lacksRevocations = revokedHere.length > 0;
       this.#sendRevocations(nodeId, revokedHere);
     }
     return unknown;
   }
 
-  /** Nodes do not fetch from gateways, which may be the last to know of a revocation after a restore. */
+  /**
+   * Nodes do not fetch from gateways, which may be the last to know of a revocation after a restore. A request
+   * that fails is repeated at the next heartbeat.
+   */
   #sendRevocations(nodeId: string, revoked: readonly TokenEntry[]): void {
     const { peers, log } = this.#options;
     if (revoked.length === 0) return;

@@ -64,10 +64,6 @@ class AppendPage {
   }
 }
 
-function isSamePage(a: AppendPage | undefined, b: AppendPage | undefined): boolean {
-  return a === undefined || b === undefined ? a === b : a.at.equals(b.at);
-}
-
 type PagesTable = Pick<CheckedTable, 'getRange' | 'put' | 'remove'>;
 
 export class AppendPages {
@@ -149,19 +145,18 @@ export class AppendPages {
 
   /** Applies changes to arbitrary keys. Each key may occur only once. */
   change(writes: IndexWrites, partitionId: number, changes: readonly ClaimChange[]): void {
-    if (changes.length === 0) return;
-    let page: AppendPage | undefined;
-    let ofPage: ClaimChange[] = [];
-    for (const change of [...changes].sort(([a], [b]) => (a < b ? -1 : 1))) {
-      const next = this.#pageOf(partitionId, bytesOf(change[0]));
-      if (ofPage.length > 0 && !isSamePage(next, page)) {
-        this.#changePage(writes, { partitionId, page, changes: ofPage });
-        ofPage = [];
-      }
-      page = next;
-      ofPage.push(change);
+    const sorted = [...changes].sort(([a], [b]) => (a < b ? -1 : 1));
+    for (let from = 0; from < sorted.length; ) {
+      const first = bytesOf((sorted[from] as ClaimChange)[0]);
+      const next = from + 1 < sorted.length ? this.#pageStartAbove(partitionId, first) : undefined;
+      const to =
+        next === undefined
+          ? sorted.length
+          : lowerBound(sorted.length, (i) => (sorted[i] as ClaimChange)[0] < next);
+      const page = this.#pageOf(partitionId, first);
+      this.#changePage(writes, { partitionId, page, changes: sorted.slice(from, to) });
+      from = to;
     }
-    this.#changePage(writes, { partitionId, page, changes: ofPage });
   }
 
   /** If `page` is undefined, the keys are below all existing pages and get new ones. */
@@ -186,6 +181,14 @@ export class AppendPages {
       const at = from === 0 && page !== undefined ? page.at : appendLookup(partitionId, first, 0);
       writes.put(this.#table, at, writes.end());
     }
+  }
+
+  /** The lowest key covered by the page after the one that covers `key`, if there is such a page. */
+  #pageStartAbove(partitionId: number, key: Uint8Array): string | undefined {
+    const range = { start: pageKey(partitionId, key), end: partitionIdKey(partitionId + 1) };
+    for (const { key: at } of this.#table.getRange({ ...range, exclusiveStart: true, limit: 1 }))
+      return textOf(at.subarray(-APPEND_KEY_BYTES));
+    return undefined;
   }
 
   /** The page that covers a key. */

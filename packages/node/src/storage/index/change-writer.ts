@@ -3,7 +3,7 @@
  * usages. It reads the current index, and commits nothing itself.
  */
 import type { DigestKernel } from '@mendlog/core';
-import { isAppendKey } from '../bytes/key-text.js';
+import { isAboveAppends, isAppendKey } from '../bytes/key-text.js';
 import { type LocatedRecord, type Run, recordsOf } from '../log/located-record.js';
 import type { ClaimChange } from './append-pages.js';
 import { type BlockTable, changeBlocks } from './block-changes.js';
@@ -93,7 +93,8 @@ export class ChangeWriter {
         purgedTo: gone.purgedTo,
         isPurged: (record) => gone.isPurged(record),
         find: (version) => this.#index.find(partitionId, version),
-        holder: (key) => this.#index.holder(partitionId, key),
+        holder: (key) =>
+          isAboveAppends(key, before.appendHead) ? undefined : this.#index.holder(partitionId, key),
         keyOf: (record) =>
           isOfDisk || record.entry === undefined
             ? this.#recordKeys.keyOf(partitionId, record)

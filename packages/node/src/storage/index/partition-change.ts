@@ -7,7 +7,6 @@
  * otherwise is each one looked up.
  */
 import { compareAppendKeys, compareAppendKeyTo } from '../bytes/append-keys.js';
-import { isAboveAppends } from '../bytes/key-text.js';
 import { type Run, recordsOf } from '../log/located-record.js';
 import { ContestedRecords } from './contested-records.js';
 import type { PartitionChange, PartitionView } from './partition-view.js';
@@ -67,7 +66,7 @@ function* newKeys(
     for (let place = from; place < to; place++) {
       if (!entry.hasKey(place)) continue;
       const { key, attempt } = entry.key(place);
-      if (keys.has(key) || mayBeHeld(key, view)) return undefined;
+      if (keys.has(key) || view.holder(key) !== undefined) return undefined;
       keys.set(key, {
         attempt,
         version: entry.version(place),
@@ -77,11 +76,6 @@ function* newKeys(
     }
   }
   return keys;
-}
-
-/** Whether the index has a holder for the key. */
-function mayBeHeld(key: string, { appendHead, holder }: PartitionView): boolean {
-  return !isAboveAppends(key, appendHead) && holder(key) !== undefined;
 }
 
 function* oneByOne(runs: readonly Run[], view: PartitionView): Cooperative<PartitionChange> {

@@ -15,7 +15,10 @@ import type { Runtime, Timer } from '@mendlog/transport/runtime';
 const IN_FLIGHT_MAX = 16;
 /** The limit for full batches, which gain nothing by waiting. */
 const FULL_IN_FLIGHT_MAX = 4;
-/** Another request may be sent this long after the previous one, even without a response. */
+/**
+ * Another request may be sent after this pause for each one in flight, even without a response. A slow node
+ * thus gets fewer and larger batches, and a stall of two seconds does not use up all requests.
+ */
 const PAUSE_MS = 20;
 /** Fraction of the round trip. Rounded to whole milliseconds, so short round trips add no delay. */
 const GATHER_SHARE = 1 / 8;
@@ -69,9 +72,9 @@ export class RequestPacer {
 
   ended(): void {
     this.#inFlight--;
+    this.#runtime.clearTimeout(this.#timer);
+    this.#timer = undefined;
     if (this.#inFlight === 0) {
-      this.#runtime.clearTimeout(this.#timer);
-      this.#timer = undefined;
       const nowMs = this.#runtime.now();
       const gatherMs = Math.min(GATHER_MS_MAX, Math.round((nowMs - this.#lastSentMs) * GATHER_SHARE));
       this.#gatherUntilMs = nowMs + gatherMs;
@@ -80,7 +83,7 @@ export class RequestPacer {
   }
 
   #nextSendMs(): number {
-    if (this.#inFlight > 0) return this.#lastSentMs + PAUSE_MS;
+    if (this.#inFlight > 0) return this.#lastSentMs + PAUSE_MS * this.#inFlight;
     return this.#moreMayCome() ? this.#gatherUntilMs : Number.NEGATIVE_INFINITY;
   }
 }

@@ -51,6 +51,21 @@ describe('request pacer', () => {
     expect(waitOf(pacer, mayProceed)).toBe(20);
   });
 
+  test('request pacer: the pause grows with the requests in flight, and shrinks when one ends', () => {
+    const mayProceed = vi.fn();
+    const pacer = new RequestPacer(systemRuntime, mayProceed);
+    const waitsMs = Array.from({ length: 15 }, () => {
+      pacer.sent();
+      return waitOf(pacer, mayProceed);
+    });
+    expect(waitsMs).toEqual(waitsMs.map((_, i) => 20 * (i + 1)));
+    pacer.sent();
+    pacer.ended();
+    expect(pacer.canSend(false)).toBe(false);
+    for (let i = 0; i < 14; i++) pacer.ended();
+    expect(waitOf(pacer, mayProceed)).toBe(20);
+  });
+
   test.each([
     [3, 0],
     [4, 1],

@@ -1,4 +1,5 @@
 /** The state of one range read: its phase, its candidate replicas and its next request. */
+import type { Level } from '../consistency.js';
 import { type ErrorShape, MendlogError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import type { Listing, VersionRange } from '../protocol/listing.js';
@@ -23,6 +24,7 @@ export interface AdmittedRead {
   readonly partition: string;
   readonly ranges: readonly VersionRange[];
   readonly replicas: readonly string[];
+  readonly level: Level;
   readonly needed: number;
   readonly repair: ReadRepairMode;
   readonly caller: Caller;
@@ -38,6 +40,7 @@ interface RangeQuery {
 export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
   readonly id: number;
   readonly partition: string;
+  readonly level: Level;
   readonly repair: ReadRepairMode;
   readonly caller: Caller;
   readonly end: (result: RangeReadResult) => void;
@@ -51,10 +54,11 @@ export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
   #chosen: readonly string[] = [];
 
   constructor(ports: Pick<RangeReadPorts, 'self' | 'isAlive' | 'isInSyncOn'>, admitted: AdmittedRead) {
-    const { id, partition, ranges, replicas, needed, repair, caller, end } = admitted;
+    const { id, partition, ranges, replicas, level, needed, repair, caller, end } = admitted;
     super(replicas, needed);
     this.id = id;
     this.partition = partition;
+    this.level = level;
     this.repair = repair;
     this.caller = caller;
     this.end = end;

@@ -74,7 +74,7 @@ export class RangeReads {
     try {
       const replicas = this.#ports.replicaSet(partition);
       const needed = responsesNeeded(level, replicas.length);
-      this.#begin({ id, partition, ranges, replicas, needed, repair, caller, end });
+      this.#begin({ id, partition, ranges, replicas, level, needed, repair, caller, end });
     } catch (thrown) {
       respond({ ok: false, error: toMendlogError(thrown).toShape() });
     }
@@ -180,7 +180,12 @@ export class RangeReads {
     );
     const needed = live.length;
     if (needed < 2 || this.#reads.size >= LIMITS.rangeReadsMax) return;
-    const how = { repair: 'blocking', caller: NO_DEADLINE, end: () => {} } as const;
+    const how = {
+      level: { r: needed, w: 1 },
+      repair: 'blocking',
+      caller: NO_DEADLINE,
+      end: () => {},
+    } as const;
     this.#begin({ id: this.#nextRead++, partition, ranges, replicas, needed, ...how });
   }
 
@@ -265,8 +270,8 @@ export class RangeReads {
     }
     this.#enter(read, 'keys');
     const questions = keys.map((key) => ({ partition: read.partition, key }));
-    const level = { r: read.needed, w: 1 };
-    const { repair, caller } = read;
+    // The level, not the count it came to: the replication factor may have changed since the read began.
+    const { level, repair, caller } = read;
     this.#keys.submit({ questions, levelOf: () => level, repair, caller }, (outcomes) => {
       if (read.isOver || read.round !== round) return;
       this.#within(read, () => {

@@ -1,5 +1,6 @@
 // Fake range read ports over three stores. Requests are held until a test releases them.
 
+import type { Level } from '../../src/consistency.js';
 import type { KeyOutcome, KeyReadRequest } from '../../src/coordination/key-read-request.js';
 import type { RangeRequest, RangeResponse } from '../../src/coordination/range-messages.js';
 import type { RangeReadResult } from '../../src/coordination/range-read.js';
@@ -91,6 +92,7 @@ export class RangeCluster {
   /** What was asked, in order: `a pages`, `b repair`. */
   readonly log: string[] = [];
   readonly keysAsked: Uint8Array[] = [];
+  readonly keyLevels: Level[] = [];
   keyFailure: KeyOutcome | undefined;
 
   constructor() {
@@ -171,9 +173,10 @@ export class RangeCluster {
   }
 
   /** The winner of all replicas. */
-  #lookUp({ questions }: KeyReadRequest, answer: (outcomes: KeyOutcome[]) => void): void {
+  #lookUp({ questions, levelOf }: KeyReadRequest, answer: (outcomes: KeyOutcome[]) => void): void {
     const outcomes = questions.map(({ partition, key }): KeyOutcome => {
       this.keysAsked.push(key);
+      this.keyLevels.push(levelOf(partition));
       if (this.keyFailure !== undefined) return this.keyFailure;
       let best: { readonly holding: KeyHolding; readonly store: MemoryStore } | undefined;
       for (const store of this.stores.values()) {

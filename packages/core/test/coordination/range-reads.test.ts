@@ -121,6 +121,13 @@ describe('range reads: replicas that differ', () => {
     expect(shown(cluster.read({ ranges: [{ ...EVERYTHING, to: version(9) }] }))).toEqual([[2]]);
   });
 
+  test('range reads: keys are looked up at the level of the read, which suits any replication factor', () => {
+    const cluster = new RangeCluster();
+    cluster.put(['b'], put(1));
+    expect(shown(cluster.read())).toEqual([[1]]);
+    expect(cluster.keyLevels).toEqual(['QUORUM']);
+  });
+
   test('range reads: what the look-up of a key fails with, the read fails with', () => {
     const cluster = new RangeCluster();
     cluster.put(['b'], put(1));

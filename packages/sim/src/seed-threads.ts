@@ -6,6 +6,9 @@ import type { Simulation } from './scenario.js';
 /** A result without its trace. */
 export type SeedResult = Omit<RunResult, 'trace'>;
 
+/** Most of what a run allocates then dies young. */
+const resourceLimits = { maxYoungGenerationSizeMb: 192 };
+
 /** Calls back with each result, in the order in which runs end. Rejects if a thread throws. */
 export async function runOnThreads(
   seeds: Iterable<number>,
@@ -14,7 +17,10 @@ export async function runOnThreads(
 ): Promise<void> {
   const left = seeds[Symbol.iterator]();
   const runAll = async () => {
-    const worker = new Worker(new URL('./seed-thread.js', import.meta.url), { workerData: simulation });
+    const worker = new Worker(new URL('./seed-thread.js', import.meta.url), {
+      workerData: simulation,
+      resourceLimits,
+    });
     try {
       for (let next = left.next(); next.done !== true; next = left.next()) {
         each(await resultOf(worker, next.value));

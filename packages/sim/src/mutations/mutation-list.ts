@@ -650,7 +650,7 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'retention',
     invariants: ['I12'],
     needs: twoCoordinators,
-    firstSeed: 300,
+    firstSeed: 968,
   },
   {
     name: 'corrupt-record-not-counted',
@@ -772,7 +772,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'return true;',
     invariants: ['I18'],
     needs: all(tokens, epilogue('no epilogue')),
-    firstSeed: 122,
+    firstSeed: 188,
   },
   {
     name: 'token-lease-never-lapses',

@@ -33,16 +33,13 @@ export class Recorder {
   }
 
   /** Never rejects. */
-  async record({ isRetried = false, ...call }: Call, perform: () => Promise<Result>): Promise<Operation> {
-    const { op, partition, key, value } = call;
+  async record(call: Call, perform: () => Promise<Result>): Promise<Operation> {
+    const { client, op, partition, key, value, isRetried = false } = call;
     const kind = kindOfPartition(partition);
     const isJudged = op !== 'get' && kind === 'strict';
     const start = this.instantNs();
     const note = (text: string): void =>
-      this.#world.trace.note(
-        `client${call.client}`,
-        `${op} ${partition}/${key ?? ''} ${value ?? ''}: ${text}`,
-      );
+      this.#world.trace.note(`client${client}`, `${op} ${partition}/${key ?? ''} ${value ?? ''}: ${text}`);
     note('begins');
     if (isJudged) this.scans.issue(partition, { key, value, isRetried });
     const { outcome, result } = await this.attempt(op, perform);
@@ -51,7 +48,17 @@ export class Recorder {
     if (isJudged && version !== null) this.scans.acknowledge(partition, { key, value, version });
     else if (isJudged) this.scans.end(partition, { key, value }, outcome === 'fail' ? 'fail' : 'unknown');
     const found = op === 'get' ? (result?.value ?? null) : value;
-    const operation = { ...call, value: found, version, start, end: this.instantNs(), outcome };
+    const operation = {
+      client,
+      op,
+      partition,
+      key,
+      value: found,
+      version,
+      start,
+      end: this.instantNs(),
+      outcome,
+    };
     this.histories[kind].add(operation);
     return operation;
   }

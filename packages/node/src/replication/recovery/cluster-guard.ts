@@ -43,6 +43,8 @@ export class ClusterGuard {
   readonly #claims = new Map<string, PeerClaim>();
   /** See ClusterClaim. */
   #stateMs: number | undefined;
+  /** Every heartbeat needs the hash several times. */
+  #hashed: { readonly storeId: string; readonly hash: string } | undefined;
   #hasUndone = false;
 
   constructor(options: ClusterGuardOptions) {
@@ -78,9 +80,11 @@ export class ClusterGuard {
   get claim(): ClusterClaim {
     const { lineage, isInSync, isUnused } = this.#options;
     const isBlank = !lineage.hasData && isUnused() && (isInSync() || !this.hasJoined);
+    const { storeId } = lineage;
+    if (this.#hashed?.storeId !== storeId) this.#hashed = { storeId, hash: storeHash(storeId) };
     return {
       identity: lineage.cluster,
-      store: storeHash(lineage.storeId),
+      store: this.#hashed.hash,
       ...(isBlank && { isBlank }),
       ...(this.#stateMs !== undefined && { stateMs: this.#stateMs }),
     };

@@ -174,7 +174,9 @@ export function createClientOn(network: NetworkPorts, options: ClientOptions): C
  * The credentials that a connection tries, in order. Nodes may still use the secret as an earlier release
  * parsed it, and older nodes do not accept the owner proof.
  */
-function keysOf({ secret, token }: ClientOptions): ConnectionKey[] {
+function keysOf({ secret, token: given }: ClientOptions): ConnectionKey[] {
+  // A token that was read from a file ends with a newline.
+  const token = given === undefined ? undefined : String(given).trim();
   if (token !== undefined && !/^mendlog_[0-9a-z_]+$/.test(token))
     throw new MendlogError(
       'BAD_CONFIG',

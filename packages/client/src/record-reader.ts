@@ -74,7 +74,7 @@ function unreadable(partition: string, version: Version, cause: unknown): Mendlo
   const [next, previous] = [versionAfter(version), versionBefore(version)];
   return new MendlogError(
     'MALFORMED',
-    `cannot decode record ${text} of ${partition} (${why}); read it with textCodec or bytesCodec`,
+    `cannot decode record ${text} of ${partition} (${why}); read it with textCodec or bytesCodec, or let a scan or tail skip it with onUnreadable`,
     {
       details: {
         version: text,

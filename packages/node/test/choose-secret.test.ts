@@ -71,6 +71,22 @@ test('secret: a gateway that was there first finds the nodes of an earlier versi
   );
 });
 
+test('secret: a new node with the right secret causes no warning about a wrong one', async () => {
+  using folder = temporaryFolder();
+  const secret = 'a secret of the cluster\n';
+  await using node = await createNode({ id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0', secret });
+  const probe = (given: string) =>
+    chooseSecret(
+      { dataDir: join(folder.path, 'new'), peerUrls: [node.url] },
+      { kernel: loadKernel(), secrets: clusterSecrets(given, '127.0.0.1') },
+    );
+  await probe(secret);
+  await probe('another secret of a cluster\n');
+  const metrics = await (await fetch(`${node.url}/metrics`)).text();
+  // One for each interpretation of the other secret.
+  expect(metrics).toMatch(/reason="wrong-secret".* 2\n/);
+});
+
 test('secret: six bytes are no secret for a node that begins', async () => {
   using folder = temporaryFolder();
   const secret = RANDOM.subarray(0, 6);

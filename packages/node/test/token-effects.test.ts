@@ -108,7 +108,11 @@ test.each(['', 't.'])('permissions: pages of a list reveal no hidden name (prefi
 test('permissions: a tail ends with UNAUTHORIZED when its token expires', async () => {
   await owner.partition('ticker').append(1);
   const { token } = await owner.createToken('short', { read: ['*'], expiresAt: new Date(Date.now() + 500) });
-  await using client = createClient({ nodes: Object.values(cluster.urls), token, timeoutMs: 1000 });
+  await using client = createClient({
+    nodes: Object.values(cluster.urls),
+    token: `${token}\r\n`,
+    timeoutMs: 1000,
+  });
   const tail = async () => {
     for await (const record of client.partition('ticker').tail()) expect(record.value).toBe(1);
   };

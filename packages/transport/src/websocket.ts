@@ -12,6 +12,8 @@ import type { DialEvents, MessageSocket, NetworkPorts, SocketTarget } from './so
 import { systemRuntime } from './system-runtime.js';
 
 const HANDSHAKE_TIMEOUT_MS = 2000;
+/** A node responds with 404 to a handshake that has lost its Upgrade header. */
+const NO_UPGRADE = 'Not Found; check the URL, and that any proxy forwards the Upgrade and Connection headers';
 const REASON_CHARS_MAX = 200;
 const CLOSED_ABNORMALLY = 1006;
 
@@ -107,7 +109,8 @@ function openSocket(target: SocketTarget, { onRefused, onUnreachable }: DialEven
   socket.on('unexpected-response', (_request, response: IncomingMessage) => {
     const end = (why: string) => {
       const { statusCode } = response;
-      const message = `${target.url} refused the connection: ${statusCode} ${printable(why)}`.trim();
+      const reason = statusCode === 404 ? NO_UPGRADE : printable(why);
+      const message = `${target.url} refused the connection: ${statusCode} ${reason}`.trim();
       onRefused(new MendlogError(statusCode === 401 ? 'UNAUTHORIZED' : 'UNREACHABLE', message));
       socket.terminate();
     };

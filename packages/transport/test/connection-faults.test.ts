@@ -201,6 +201,16 @@ describe('faults: what ends a connection', () => {
     expect(server.faults.counts.get('wrong-secret')).toBeGreaterThan(0);
   });
 
+  test('faults: a handshake that gets 404 points to the proxy', async () => {
+    await using server = await TestServer.start({
+      admit: () => ({ reason: 'wrong-protocol', status: '404 Not Found', why: 'no such path' }),
+    });
+    const connection = server.connect();
+    await eventually('the refusal', () => connection.refusal !== undefined);
+    expect(connection.refusal?.message).toMatch(/404 Not Found; .* proxy forwards the Upgrade/);
+    connection.close();
+  });
+
   test('faults: too-many-connections, until one of them ends', async () => {
     await using server = await TestServer.start({ connectionsMax: 2 });
     const first = await server.connectOpen();

@@ -40,20 +40,25 @@ async function secretOfPeers(
   urls: readonly string[],
   { kernel, secrets: { meant, earlier } }: Readings,
 ): Promise<Uint8Array | undefined> {
-  const attempts = [meant, ...earlier].flatMap((secret) =>
-    urls.map(async (url) => {
-      if (await isAccepted(url, connectionKey(kernel, secret))) return secret;
-      throw new Error(`${url} rejected the secret`);
-    }),
-  );
+  // One interpretation at a time, because a node logs a warning for each that it rejects.
+  const attempts = urls.map(async (url) => {
+    for (const secret of [meant, ...earlier]) {
+      const outcome = await tryKey(url, connectionKey(kernel, secret));
+      if (outcome === 'accepted') return secret;
+      if (outcome === 'unreachable') break;
+    }
+    throw new Error(`${url} did not accept the secret`);
+  });
   return await Promise.any(attempts).catch(() => undefined);
 }
 
-async function isAccepted(url: string, key: ConnectionKey): Promise<boolean> {
+async function tryKey(url: string, key: ConnectionKey): Promise<'accepted' | 'rejected' | 'unreachable'> {
   let connection: Connection<NodeCalls> | undefined;
   const isOpen = await new Promise<boolean>((resolve) => {
     connection = new Connection({ url, ...key, onOpen: () => resolve(true), onClose: () => resolve(false) });
   });
+  const isRejected = connection?.failure?.code === 'UNAUTHORIZED';
   connection?.close();
-  return isOpen;
+  if (isOpen) return 'accepted';
+  return isRejected ? 'rejected' : 'unreachable';
 }

@@ -407,6 +407,11 @@ export {
   type StoreRun,
 } from './recovery/store-history.js';
 export { RetryBudget } from './retry-budget.js';
+export { highlightPattern, highlightTerms } from './search/query/highlight.js';
+export type { CompiledQuery, Matcher, Matches, MatchOptions } from './search/query/matcher.js';
+export { parseQuery } from './search/query/parse-query.js';
+export { QUERY_LIMITS, type Query, queryError, type TextTerm } from './search/query/query.js';
+export { fieldEquals } from './search/query/query-reader.js';
 export { type SecretReadings, secretReadings } from './secret-readings.js';
 export { MemoryDisk, MemoryStore, type MemoryStoreOptions } from './storage/memory-store.js';
 export { codeOf, messageOf } from './thrown.js';

@@ -1,0 +1,39 @@
+/**
+ * The port that filters stored frames by a query. @mendlog/merkle implements it in Rust.
+ */
+import type { TimeWindow } from '../../ports/store.js';
+import type { Query } from './query.js';
+
+export interface Matcher {
+  /**
+   * `fields` are the dotted paths whose values each match reports. Throws BAD_REQUEST for an invalid or
+   * oversized regular expression, or for too many fields. The result holds nothing that needs closing.
+   */
+  compile(query: Query, fields?: readonly string[]): CompiledQuery;
+}
+
+export interface CompiledQuery {
+  /**
+   * Filters a batch of valid frames synchronously. Tombstones never match. Throws BAD_REQUEST if a regular
+   * expression proves too expensive on these records.
+   */
+  match(frames: readonly Uint8Array[], options?: MatchOptions): Matches;
+}
+
+export interface MatchOptions {
+  /** Only records with an event time in this inclusive range match. Either end may be infinite. */
+  readonly window?: TimeWindow | undefined;
+  /** Requests `Matches.span`, for which the event time of every record is read. */
+  readonly wantsSpan?: boolean | undefined;
+}
+
+export interface Matches {
+  /** The indexes of the matching frames, ascending. */
+  readonly positions: Uint32Array;
+  /** The event time of each match, in whole milliseconds since 1970. */
+  readonly timesMs: Float64Array;
+  /** `values[field][match]`: the field's JSON text as stored, or undefined if the record lacks the field. */
+  readonly values: readonly (readonly (string | undefined)[])[];
+  /** If requested, the earliest and latest event time of the batch, matching or not. Ignores tombstones. */
+  readonly span: TimeWindow | undefined;
+}

@@ -1,0 +1,126 @@
+/**
+ * Parses the query syntax of Lucene and Kibana, by recursive descent.
+ *
+ *   or      = and { OR and }
+ *   and     = unary { [AND] unary }
+ *   unary   = (NOT | - | !) unary | [field:] primary
+ *   primary = ( or ) | * | word | "phrase" | /regex/ | operator value | [low TO high]
+ */
+import { type Operator, QUERY_LIMITS, type Query, queryError } from './query.js';
+import { FIELD, QueryReader } from './query-reader.js';
+
+const OR = /(?:OR(?=[\s("]|$)|\|\|)/y;
+const AND = /(?:AND(?=[\s("]|$)|&&)/y;
+const NOT = /NOT(?=[\s("]|$)|[!-](?=[^\s)>=-])/y;
+/** In `field:(-1 OR -2)`, a minus is a sign. */
+const NEGATIVE = /-\.?\d/y;
+const END = /\)|$/y;
+const OPERATOR = /[<>]=?|=/y;
+const ALL: Query = { kind: 'and', operands: [] };
+
+/** An empty query matches every record. Throws BAD_REQUEST, with the position in `details.position`. */
+export function parseQuery(text: string): Query {
+  const { lengthMax } = QUERY_LIMITS;
+  if (text.length > lengthMax) throw queryError(lengthMax, `a query is limited to ${lengthMax} characters`);
+  if (text.trim() === '') return ALL;
+  const reader = new QueryReader(text);
+  const query = new Parser(reader).or(undefined, 0);
+  if (reader.next() < text.length) throw queryError(reader.next(), 'this parenthesis was not opened');
+  return query;
+}
+
+class Parser {
+  readonly #reader: QueryReader;
+  #terms = 0;
+  #regexes = 0;
+
+  constructor(reader: QueryReader) {
+    this.#reader = reader;
+  }
+
+  or(field: string | undefined, depth: number): Query {
+    const operands = [this.#and(field, depth)];
+    while (this.#reader.take(OR)) operands.push(this.#and(field, depth));
+    return joined('or', operands);
+  }
+
+  #and(field: string | undefined, depth: number): Query {
+    const reader = this.#reader;
+    const operands = [this.#unary(field, depth)];
+    while (reader.take(AND) || !(reader.peek(END) || reader.peek(OR)))
+      operands.push(this.#unary(field, depth));
+    return joined('and', operands);
+  }
+
+  #unary(field: string | undefined, depth: number): Query {
+    const reader = this.#reader;
+    const start = reader.next();
+    const { depthMax } = QUERY_LIMITS;
+    if (depth > depthMax) throw queryError(start, `a query is limited to ${depthMax} levels of nesting`);
+    const isSign = field !== undefined && reader.peek(NEGATIVE);
+    if (!isSign && reader.take(NOT)) return { kind: 'not', operand: this.#unary(field, depth + 1) };
+    reader.take(/\+(?=[\p{L}_@"(])/uy);
+    if (field !== undefined) return this.#primary(field, depth);
+    const named = reader.field();
+    const lowercase = named === undefined ? reader.peek(/(and|or|not)\s/y)?.[1] : undefined;
+    const query = this.#primary(named, depth);
+    // "not found" is two words, but before a field or a group the word was meant as an operator.
+    if (lowercase !== undefined && (reader.peek(FIELD) || reader.peek(/\(/y)))
+      throw queryError(start, `write ${lowercase.toUpperCase()} in capitals, or quote it to find the word`);
+    return query;
+  }
+
+  #primary(field: string | undefined, depth: number): Query {
+    const reader = this.#reader;
+    const start = reader.next();
+    if (reader.take(/\(/y)) {
+      const query = this.or(field, depth + 1);
+      if (!reader.take(/\)/y)) throw queryError(start, 'this parenthesis is not closed');
+      return query;
+    }
+    if (reader.peek(END) || reader.peek(OR) || reader.peek(AND) || reader.peek(/NOT\s/y))
+      throw queryError(
+        start,
+        field === undefined ? 'expected a search term' : `expected a value for ${field}`,
+      );
+    const { termsMax, regexesMax } = QUERY_LIMITS;
+    if (++this.#terms > termsMax) throw queryError(start, `a query is limited to ${termsMax} terms`);
+    if (reader.take(/\*+(?=[\s)]|$)/y)) return field === undefined ? ALL : { kind: 'exists', field };
+    const comparison = field === undefined ? undefined : this.#comparison(field);
+    if (comparison !== undefined) return comparison;
+    const term = reader.term();
+    if (term.kind === 'regex' && ++this.#regexes > regexesMax)
+      throw queryError(start, `a query is limited to ${regexesMax} regular expressions`);
+    return field === undefined ? term : { ...term, field };
+  }
+
+  #comparison(field: string): Query | undefined {
+    const reader = this.#reader;
+    const operator = reader.take(OPERATOR)?.[0] as Operator | undefined;
+    if (operator !== undefined) {
+      if (reader.peek(OPERATOR)) throw queryError(reader.next(), 'the comparisons are <, <=, =, >= and >');
+      return { kind: 'compare', field, operator, value: reader.value() };
+    }
+    const open = reader.take(/[[{]/y);
+    if (open === null) return undefined;
+    const low = reader.value(true);
+    if (!reader.take(/TO\s/iy))
+      throw queryError(
+        reader.next(),
+        'expected TO, as in [1 TO 5]; quote a value that starts with a bracket',
+      );
+    const high = reader.value(true);
+    const close = reader.take(/[\]}]/y);
+    if (close === null) throw queryError(open.index, 'this range is not closed');
+    const bounds: Query[] = [];
+    if (low !== '*')
+      bounds.push({ kind: 'compare', field, operator: open[0] === '[' ? '>=' : '>', value: low });
+    if (high !== '*')
+      bounds.push({ kind: 'compare', field, operator: close[0] === ']' ? '<=' : '<', value: high });
+    return bounds.length === 0 ? { kind: 'exists', field } : joined('and', bounds);
+  }
+}
+
+function joined(kind: 'and' | 'or', operands: readonly Query[]): Query {
+  return operands.length === 1 ? (operands[0] as Query) : { kind, operands };
+}

@@ -1,0 +1,114 @@
+/**
+ * A cursor over the text of a query, which reads its smallest parts: field names, words, quoted text and
+ * regular expressions.
+ */
+import { queryError, type RegexTerm, type TextTerm } from './query.js';
+
+const NAME = String.raw`[\p{L}_@$](?:[\p{L}\p{N}_@$./-]|\\.)*(?<!-)|"(?:[^"\\]|\\.)+"`;
+/** A name before a colon or a comparison. The colons of `http://host` and `std::io` belong to a word. */
+export const FIELD = new RegExp(String.raw`(${NAME})(?::(?!//|:)|\s*(?=[<>]=?\s*["\d.-])|\s+:(?=\s))`, 'uy');
+const QUOTED = /"((?:[^"\\]|\\.)*)"/sy;
+const WORD = /(?:[^\s()"\\]|\\.?)+/sy;
+const BOUND = /(?:[^\s()"\\\]}]|\\.)+/sy;
+const REGEX = /\/((?:[^/\\[]|\\.|\[(?:[^\]\\]|\\.)*\])+)\/(i?)(?=[\s)]|$)/sy;
+/** A word that starts with a slash, such as /api/orders. */
+const PATH = /\/[\p{L}\p{N}_./~%@:?=&-]*\*?(?=[\s)]|$)/uy;
+const CONTROLS: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
+
+export class QueryReader {
+  readonly #text: string;
+  #at = 0;
+
+  constructor(text: string) {
+    this.#text = text;
+  }
+
+  /** Skips white space and returns the offset of what follows. */
+  next(): number {
+    while (/\s/.test(this.#text.charAt(this.#at))) this.#at++;
+    return this.#at;
+  }
+
+  /** Matches a sticky pattern after any white space, without consuming it. */
+  peek(pattern: RegExp): RegExpExecArray | null {
+    pattern.lastIndex = this.next();
+    return pattern.exec(this.#text);
+  }
+
+  take(pattern: RegExp): RegExpExecArray | null {
+    const found = this.peek(pattern);
+    this.#at += found?.[0].length ?? 0;
+    return found;
+  }
+
+  field(): string | undefined {
+    const name = this.take(FIELD)?.[1];
+    if (name === undefined) return undefined;
+    return name.startsWith('"') ? unquote(name.slice(1, -1)) : unescapeWord(name);
+  }
+
+  /** The value of a comparison or, with `isInRange`, one end of a range. */
+  value(isInRange = false): string {
+    const quoted = this.#quoted();
+    if (quoted !== undefined) return quoted;
+    const word = this.take(isInRange ? BOUND : WORD);
+    if (word === null) throw queryError(this.#at, 'expected a value to compare with');
+    return unescapeWord(word[0]);
+  }
+
+  /** A word, phrase or regular expression. */
+  term(): TextTerm | RegexTerm {
+    const start = this.next();
+    const regex = this.take(REGEX);
+    if (regex !== null)
+      return { kind: 'regex', source: regex[1] as string, ignoresCase: regex[2] === 'i', offset: start + 1 };
+    if (this.#text[start] === '/' && !this.peek(PATH))
+      throw queryError(start, 'a regular expression must end with / or /i; write a slash inside it as \\/');
+    const isOpenStart = this.take(/\*+(?=\S)/y) !== null;
+    const phrase = this.#quoted();
+    if (phrase === '') throw queryError(start, 'the phrase is empty; field:="" finds an empty value');
+    if (phrase === undefined) return { kind: 'text', isOpenStart, ...this.#word() };
+    const isOpenEnd = this.#text[this.#at] === '*';
+    if (isOpenEnd) this.#at++;
+    if (/[~^]/.test(this.#text.charAt(this.#at)))
+      throw queryError(this.#at, 'proximity and boosting are not supported');
+    return { kind: 'text', text: phrase, isOpenStart, isOpenEnd };
+  }
+
+  #word(): { text: string; isOpenEnd: boolean } {
+    const start = this.next();
+    const word = this.take(WORD)?.[0];
+    if (word === undefined) throw queryError(start, 'expected a word, a "phrase" or a /regular expression/');
+    const masked = word.replace(/\\./gs, '__');
+    const star = masked.indexOf('*');
+    if (star >= 0 && /[^*]/.test(masked.slice(star)))
+      throw queryError(start + star, '* can only start or end a word; use a /regular expression/ or quotes');
+    return { text: unescapeWord(star < 0 ? word : word.slice(0, star)), isOpenEnd: star >= 0 };
+  }
+
+  #quoted(): string | undefined {
+    if (!this.peek(/"/y)) return undefined;
+    const quoted = this.take(QUOTED);
+    if (quoted === null) throw queryError(this.#at, 'this quote is not closed');
+    return unquote(quoted[1] as string);
+  }
+}
+
+/** A backslash before a letter or digit stays, so that Windows paths can be pasted. */
+function unescapeWord(word: string): string {
+  return word.replace(/\\([^\p{L}\p{N}])/gsu, '$1');
+}
+
+function unquote(text: string): string {
+  return text.replace(/\\([nrt]|[^\p{L}\p{N}])/gsu, (_, escaped: string) => CONTROLS[escaped] ?? escaped);
+}
+
+/** The term that matches records in which `field` is exactly `value`: a string's text, or a number's digits. */
+export function fieldEquals(field: string, value: string): string {
+  const name = /^[a-z_@][\w.@]*$/i.test(field) ? field : quote(field);
+  return `${name}:=${/^[\w.-]+$/.test(value) ? value : quote(value)}`;
+}
+
+function quote(text: string): string {
+  return `"${text.replace(/["\\\n\r\t]/g, (special) => JSON.stringify(special).slice(1, -1))}"`;
+}

@@ -196,6 +196,8 @@ export const records = {
     input: z.strictObject({
       partitionId: PartitionId,
       from: z.enum(['now', 'start']).default('now'),
+      /** Delivers only the records that match this search query, each with its `eventTimeMs`. */
+      query: z.string().optional(),
       /** Resumes after this event. It overrides `from`. */
       lastEventId: z.string().max(65_536).nullish(),
     }),

@@ -88,7 +88,7 @@ describe('append', () => {
     [
       'over the limit',
       `head -c 1100000 /dev/zero | tr '\\0' x`,
-      /^mendlog: line 3: the value has [0-9]+ bytes, but the limit is 1048576; all earlier lines were written$/m,
+      /^mendlog: line 3: the value has [0-9]+ bytes, but the limit is 1048576; all earlier lines were written; use --keep-going to continue past such lines$/m,
     ],
     [
       'not UTF-8',

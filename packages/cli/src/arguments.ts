@@ -1,4 +1,5 @@
 /** Argument parsers for commander. Each reports an invalid value in one sentence. */
+import { messageOf } from '@mendlog/core';
 import { InvalidArgumentError } from 'commander';
 
 export function numberFrom(least: number, most: number): (text: string) => number {
@@ -22,6 +23,14 @@ export function integerFrom(least: number, most: number): (text: string) => numb
 /** Collects the values of a repeatable option. Each occurrence may be a comma-separated list. */
 export function listed(text: string, before: readonly string[] = []): readonly string[] {
   return [...before, ...text.split(',').map((one) => one.trim())].filter((one) => one !== '');
+}
+
+export function regularExpression(text: string): RegExp {
+  try {
+    return new RegExp(text);
+  } catch (cause) {
+    throw new InvalidArgumentError(messageOf(cause));
+  }
 }
 
 const UNITS_MS = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000, y: 365 * 86_400_000 } as const;

@@ -1,7 +1,7 @@
 /** Defines the commands that operate on a running cluster. main.ts defines the others. */
 import { CONSISTENCY_LEVELS, JOB_STATUSES, LIMITS, WRITE_LEVELS } from '@mendlog/core';
 import { type Command, Option } from 'commander';
-import { byteCount, durationMs, integerFrom, listed, pastTimeMs } from './arguments.js';
+import { byteCount, durationMs, integerFrom, listed, pastTimeMs, regularExpression } from './arguments.js';
 import { exitStatusOf } from './exit-status.js';
 import { VALUE_FORMATS } from './records/value-format.js';
 import { type CommandRun, run } from './run.js';
@@ -19,10 +19,26 @@ export function addClusterCommands(program: Command): void {
 
 function addWrites(program: Command): void {
   clusterCommand(program, 'append <partition> [value...]')
-    .description('append the given values, or one record per line of stdin')
+    .description('append the given values, or one record per line of stdin (UTF-8, UTF-16 or gzip)')
     .addOption(formatOption())
+    .option(
+      '--keep-going',
+      'store invalid lines as text or bytes, and skip overlong ones, instead of stopping',
+    )
+    .option(
+      '--multiline <pattern>',
+      'regular expression for the first line of a record; other lines are joined to it',
+      regularExpression,
+    )
     .addOption(writeLevel())
-    .addHelpText('after', examples('mendlog append logs "hello"', 'cat app.log | mendlog append logs'))
+    .addHelpText(
+      'after',
+      examples(
+        'mendlog append logs "hello"',
+        'cat app.log | mendlog append logs',
+        "gzip <app.log | mendlog append logs --keep-going --multiline '^\\S'",
+      ),
+    )
     .action((name, values, options) =>
       exec(async (signal) => (await import('./records/append.js')).runAppend(name, values, options, signal)),
     );
@@ -54,6 +70,7 @@ function addReads(program: Command): void {
   clusterCommand(program, 'get <partition> <key>')
     .description('print the current record for a key')
     .option('--raw', 'print only the value, unquoted')
+    .addOption(outputFormat())
     .addOption(readLevel())
     .addHelpText('after', examples('mendlog get settings colour --raw'))
     .action((name, key, options) =>
@@ -63,6 +80,7 @@ function addReads(program: Command): void {
   clusterCommand(program, 'read <partition> <id>')
     .description('print one record, by its id or version')
     .option('--raw', 'print only the value, unquoted')
+    .addOption(outputFormat())
     .addOption(readLevel())
     .addHelpText('after', examples('mendlog read logs 1'))
     .action((name, id, options) =>
@@ -82,6 +100,7 @@ function addReads(program: Command): void {
     .option('--limit <n>', 'maximum number of records', integerFrom(0, Number.MAX_SAFE_INTEGER))
     .option('--reverse', 'print the newest record first')
     .option('--raw', 'print only the values, unquoted')
+    .addOption(outputFormat())
     .addOption(readLevel())
     .addHelpText(
       'after',
@@ -96,6 +115,7 @@ function addReads(program: Command): void {
     .option('-n, --lines <n>', 'number of records', integerFrom(0, 1_000_000), 10)
     .option('-f, --follow', 'keep printing new records until Ctrl-C')
     .option('--raw', 'print only the values, unquoted')
+    .addOption(outputFormat())
     .addHelpText('after', examples('mendlog tail logs -n 20', 'mendlog tail -f logs'))
     .action((name, options) =>
       exec(async (signal) => (await import('./records/tail.js')).runTail(name, options, signal)),
@@ -246,6 +266,12 @@ function withSettings(command: Command): Command {
 function formatOption(): Option {
   const what = `value format: text, JSON or raw bytes (at most ${LIMITS.valueBytesMax} bytes)`;
   return new Option('--format <format>', what).choices(VALUE_FORMATS).default('text');
+}
+
+function outputFormat(): Option {
+  return new Option('--format <format>', 'print only the values, exactly as stored')
+    .choices(['bytes'])
+    .conflicts(['raw', 'json']);
 }
 
 function writeLevel(): Option {

@@ -4,6 +4,7 @@ import type { MendlogError } from '@mendlog/core';
 const FAILED = 1;
 const NOT_FOUND = 2;
 const OUTCOME_UNKNOWN = 3;
+export const PARTLY_WRITTEN = 3;
 export const TRY_AGAIN = 4;
 
 /** `details.isPartlyWritten` means that some writes may have succeeded, so a rerun could duplicate them. */
@@ -11,7 +12,7 @@ export function exitStatusOf(error: MendlogError): number {
   if (error.code === 'NOT_FOUND') return NOT_FOUND;
   if (isOutcomeUnknown(error)) return OUTCOME_UNKNOWN;
   if (!error.retryable) return FAILED;
-  return error.details.isPartlyWritten === true ? OUTCOME_UNKNOWN : TRY_AGAIN;
+  return error.details.isPartlyWritten === true ? PARTLY_WRITTEN : TRY_AGAIN;
 }
 
 /** Whether a write that failed with this error may still have been applied. */

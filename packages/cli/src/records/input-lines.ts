@@ -8,14 +8,25 @@ const LF = 10;
 const CR = 13;
 const MARK = Buffer.of(0xef, 0xbb, 0xbf);
 
-/** A line over the size limit ends the input, and is yielded as far as it was read. */
+/**
+ * A line over the size limit is yielded as far as it was read. It ends the input, unless `keepGoing` is set:
+ * then the rest of it is discarded.
+ */
 export async function* inputLines(
   input: AsyncIterable<Uint8Array>,
+  { keepGoing = false }: { readonly keepGoing?: boolean | undefined } = {},
 ): AsyncGenerator<Uint8Array[], void, undefined> {
   let rest: Uint8Array = new Uint8Array(0);
   let isBegin = true;
+  let isDiscarding = false;
   for await (const chunk of input) {
     let bytes: Uint8Array = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
+    if (isDiscarding) {
+      const end = bytes.indexOf(LF);
+      if (end === -1) continue;
+      bytes = bytes.subarray(end + 1);
+      isDiscarding = false;
+    }
     if (isBegin && bytes.length >= MARK.length) {
       isBegin = false;
       if (MARK.equals(bytes.subarray(0, MARK.length))) bytes = bytes.subarray(MARK.length);
@@ -29,7 +40,11 @@ export async function* inputLines(
     rest = bytes.subarray(start);
     if (start > 0) isBegin = false;
     yield lines;
-    if (rest.length > LIMITS.valueBytesMax + 1) break;
+    if (rest.length <= LIMITS.valueBytesMax + 1) continue;
+    if (!keepGoing) break;
+    yield [rest];
+    rest = new Uint8Array(0);
+    isDiscarding = true;
   }
   if (rest.length > 0) yield [rest];
 }

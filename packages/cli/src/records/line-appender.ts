@@ -20,6 +20,8 @@ interface Line {
 
 export interface FailedLine extends Line {
   readonly error: MendlogError;
+  /** The line itself is invalid, and was not sent. */
+  readonly isInvalid?: boolean;
 }
 
 const IN_FLIGHT_MAX = 4096;
@@ -36,6 +38,8 @@ export interface LineAppenderOptions {
   readonly consistency?: WriteLevel | undefined;
   /** Called at the first failure, or when it is stopped: no more lines are wanted. */
   readonly onEnough?: () => void;
+  /** Returns the value to store for an invalid line, or undefined to skip it. By default the line fails. */
+  readonly onInvalid?: ((line: Uint8Array, number: number) => Uint8Array | undefined) | undefined;
 }
 
 export class LineAppender {
@@ -43,6 +47,7 @@ export class LineAppender {
   readonly #format: ValueFormat;
   readonly #how: AppendOptions;
   readonly #onEnough: (() => void) | undefined;
+  readonly #onInvalid: LineAppenderOptions['onInvalid'];
   #written = 0;
   #lines = 0;
   #records = 0;
@@ -58,12 +63,18 @@ export class LineAppender {
 
   constructor(
     partition: Pick<Partition<Uint8Array>, 'append'>,
-    { format, consistency, onEnough }: LineAppenderOptions,
+    { format, consistency, onEnough, onInvalid }: LineAppenderOptions,
   ) {
     this.#partition = partition;
     this.#format = format;
     this.#how = { consistency, pipeline: 'ordered' };
     this.#onEnough = onEnough;
+    this.#onInvalid = onInvalid;
+  }
+
+  /** Lines of the input that were passed to `append()`. */
+  get lines(): number {
+    return this.#lines;
   }
 
   /** Lines that the cluster has acknowledged. */
@@ -97,17 +108,15 @@ export class LineAppender {
     if (wasRunning) this.#onEnough?.();
   }
 
-  append(line: Uint8Array): void {
-    const at = { number: ++this.#lines, recordsBefore: this.#records };
+  /** `lineCount` is the number of input lines that were joined into this one. */
+  append(line: Uint8Array, lineCount = 1): void {
+    if (!this.mayProceed) return;
+    const at = { number: this.#lines + 1, recordsBefore: this.#records };
+    this.#lines += lineCount;
     // JSON Lines input often has blank lines at the end or as separators.
     if (line.length === 0 && this.#format === 'json') return;
-    let value: Uint8Array;
-    try {
-      value = storedValue(line, this.#format);
-    } catch (thrown) {
-      this.#fail(at, thrown);
-      return;
-    }
+    const value = this.#valueOf(line, at);
+    if (value === undefined) return;
     this.#records++;
     this.#inFlight++;
     this.#inFlightBytes += value.length;
@@ -136,6 +145,15 @@ export class LineAppender {
     clearTimeout(this.#drainTimer);
   }
 
+  #valueOf(line: Uint8Array, at: Line): Uint8Array | undefined {
+    try {
+      return storedValue(line, this.#format);
+    } catch (thrown) {
+      if (this.#onInvalid === undefined) this.#fail({ ...at, isInvalid: true }, thrown);
+      return this.#onInvalid?.(line, at.number);
+    }
+  }
+
   async #retry(line: Line, value: Uint8Array, refusal: MendlogError): Promise<void> {
     const beganMs = performance.now();
     let error = refusal;
@@ -155,7 +173,7 @@ export class LineAppender {
     this.#release(value);
   }
 
-  #fail(line: Line, thrown: unknown): void {
+  #fail(line: Omit<FailedLine, 'error'>, thrown: unknown): void {
     const wasRunning = this.mayProceed;
     if (this.#failed === undefined || line.number < this.#failed.number)
       this.#failed = { ...line, error: toMendlogError(thrown) };

@@ -2,11 +2,10 @@
 import { bytesCodec, type Partition, type ReadRecord } from '@mendlog/client';
 import { type ConsistencyLevel, MendlogError } from '@mendlog/core';
 import { type ClusterOptions, runningCluster } from '../running-cluster.js';
-import { RecordLines } from './record-lines.js';
+import { type RecordFormat, RecordLines } from './record-lines.js';
 import { rawValue } from './shown-value.js';
 
-export interface ReadCommandOptions extends ClusterOptions {
-  readonly raw?: boolean;
+export interface ReadCommandOptions extends ClusterOptions, RecordFormat {
   readonly consistency?: ConsistencyLevel;
 }
 
@@ -47,7 +46,9 @@ async function print(
   const record = await read(cluster.client.partition(name, { codec: bytesCodec }));
   if (record === undefined) throw new MendlogError('NOT_FOUND', `partition ${name} has no ${what}`);
   // Omit the trailing newline, so that a stored file is returned byte for byte.
-  if (options.raw && !options.json && !process.stdout.isTTY) process.stdout.write(rawValue(record.value));
+  const isPiped = !process.stdout.isTTY;
+  if (isPiped && options.format === 'bytes') process.stdout.write(record.value);
+  else if (isPiped && options.raw && !options.json) process.stdout.write(rawValue(record.value));
   else {
     const lines = new RecordLines(options, signal);
     await lines.print(record);

@@ -4,11 +4,12 @@
  *   --json       {"version":"7-0k3v9x2m7q1ab","id":7,"time":"2026-11-24T12:00:00.000Z","value":"hello"}
  *   in a pipe    version, time, key and value as JSON, separated by tabs
  *   a terminal   id, local time, key and value, with control characters escaped
- *   --raw        the value alone
+ *   --raw        the value alone, unquoted
+ *   --format     the value alone, as stored
  */
 import { OutputLines } from '../output-lines.js';
 import { safeJson, safeText } from '../terminal-text.js';
-import { rawValue, shownValue, valueForPerson } from './shown-value.js';
+import { rawValue, shownValue, storedForPerson, valueForPerson } from './shown-value.js';
 
 export interface PrintedRecord {
   readonly version: string;
@@ -22,16 +23,19 @@ export interface PrintedRecord {
 export interface RecordFormat {
   readonly json?: boolean;
   readonly raw?: boolean;
+  readonly format?: 'bytes';
 }
 
 export class RecordLines {
   readonly #lines: OutputLines;
   readonly #lineOf: (record: PrintedRecord) => string | Uint8Array;
 
-  constructor({ json = false, raw = false }: RecordFormat, signal: AbortSignal) {
+  constructor({ json = false, raw = false, format }: RecordFormat, signal: AbortSignal) {
     this.#lines = new OutputLines(signal);
     const { isTTY } = process.stdout;
     if (json) this.#lineOf = jsonLine;
+    else if (format === 'bytes')
+      this.#lineOf = ({ value = NO_VALUE }) => (isTTY ? storedForPerson(value) : value);
     else if (raw) this.#lineOf = ({ value = NO_VALUE }) => (isTTY ? valueForPerson(value) : rawValue(value));
     else this.#lineOf = isTTY ? lineForPerson : tabbedLine;
   }

@@ -5,16 +5,15 @@ import type { ConsistencyLevel } from '@mendlog/core';
 import { foundPartition } from '../found-partition.js';
 import { Progress } from '../progress.js';
 import { type ClusterOptions, runningCluster } from '../running-cluster.js';
-import { RecordLines } from './record-lines.js';
+import { type RecordFormat, RecordLines } from './record-lines.js';
 
-export interface ScanCommandOptions extends ClusterOptions {
+export interface ScanCommandOptions extends ClusterOptions, RecordFormat {
   readonly from?: string;
   readonly to?: string;
   readonly fromTime?: number;
   readonly toTime?: number;
   readonly limit?: number;
   readonly reverse?: boolean;
-  readonly raw?: boolean;
   readonly consistency?: ConsistencyLevel;
 }
 

@@ -26,6 +26,11 @@ export function valueForPerson(bytes: Uint8Array): string {
   return shown.text === undefined ? shown.json : safeText(shown.text);
 }
 
+/** Formats a value for a terminal without interpreting it as JSON. */
+export function storedForPerson(bytes: Uint8Array): string {
+  return isUtf8(bytes) ? safeText(Buffer.from(bytes).toString()) : valueForPerson(bytes);
+}
+
 /** Formats a value for another program: text is unquoted, binary data is unchanged. */
 export function rawValue(bytes: Uint8Array): Uint8Array | string {
   const shown = shownValue(bytes);

@@ -3,12 +3,11 @@ import { bytesCodec, type Partition } from '@mendlog/client';
 import { RecentVersions } from '@mendlog/core';
 import { foundPartition } from '../found-partition.js';
 import { type ClusterOptions, runningCluster } from '../running-cluster.js';
-import { type PrintedRecord, RecordLines } from './record-lines.js';
+import { type PrintedRecord, type RecordFormat, RecordLines } from './record-lines.js';
 
-export interface TailCommandOptions extends ClusterOptions {
+export interface TailCommandOptions extends ClusterOptions, RecordFormat {
   readonly lines: number;
   readonly follow?: boolean;
-  readonly raw?: boolean;
 }
 
 /** A failover repeats a second of records at most, and no terminal prints this many in a second. */

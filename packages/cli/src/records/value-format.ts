@@ -15,9 +15,10 @@ export function storedValue(given: Uint8Array, format: ValueFormat): Uint8Array 
   const isTooLong = given.length > LIMITS.valueBytesMax;
   const value = format === 'bytes' || isTooLong ? given : Buffer.from(jsonOf(given, format));
   if (value.length <= LIMITS.valueBytesMax) return value;
+  const form = isTooLong ? '' : ' as a JSON string';
   throw new MendlogError(
     'TOO_LARGE',
-    `the value has ${value.length} bytes, but the limit is ${LIMITS.valueBytesMax}`,
+    `the value has ${value.length} bytes${form}, but the limit is ${LIMITS.valueBytesMax}`,
   );
 }
 

@@ -1,0 +1,137 @@
+/** Appends standard input: decodes it, splits it into lines, joins those of one event, and reports. */
+import { fstatSync } from 'node:fs';
+import type { Partition } from '@mendlog/client';
+import { MendlogError, messageOf, type WriteLevel } from '@mendlog/core';
+import { PARTLY_WRITTEN } from '../exit-status.js';
+import { counted } from '../format.js';
+import { Progress } from '../progress.js';
+import { BadLines } from './bad-lines.js';
+import { decodedInput } from './decoded-input.js';
+import { inputLines } from './input-lines.js';
+import { LineAppender } from './line-appender.js';
+import { LineJoiner } from './line-joiner.js';
+import type { ValueFormat } from './value-format.js';
+
+export interface InputOptions {
+  readonly format: ValueFormat;
+  readonly consistency?: WriteLevel;
+  readonly keepGoing?: boolean;
+  /** Matches the first line of each record. */
+  readonly multiline?: RegExp;
+  readonly json?: boolean;
+}
+
+export async function appendInput(
+  partition: Partition<Uint8Array>,
+  options: InputOptions,
+  signal: AbortSignal,
+): Promise<number> {
+  const { stdin } = process;
+  const { keepGoing, multiline, json = false } = options;
+  if (stdin.isTTY) warn('Each line that you type becomes a record. Press Ctrl-D to finish.');
+  const bad = keepGoing ? new BadLines(warn) : undefined;
+  const appender = new LineAppender(partition, {
+    ...options,
+    // When following a log the next line may take a long time, so stop reading immediately.
+    onEnough: () => stdin.destroy(),
+    onInvalid: bad?.salvage.bind(bad),
+  });
+  const joiner = multiline && new LineJoiner(multiline, (record, count) => appender.append(record, count));
+  const stop = () => {
+    joiner?.flush();
+    appender.stop();
+  };
+  signal.addEventListener('abort', stop);
+  const beganMs = performance.now();
+  const unreadable = await appendLines(appender, joiner, options).then(
+    () => undefined,
+    // Otherwise the error comes from our own stdin.destroy().
+    (cause) => (appender.mayProceed ? readFailure(appender, cause) : undefined),
+  );
+  await appender.allEnded();
+  signal.removeEventListener('abort', stop);
+  stdin.destroy();
+  const seconds = Math.round(performance.now() - beganMs) / 1000;
+  if (joiner?.hasMatched === false && appender.lines > 0)
+    warn(
+      'no line matched --multiline, so none were joined; the pattern must match the first line of a record',
+    );
+  // Report what was written before throwing, so that the user sees both.
+  report(partition.name, appender, { seconds, json, bad });
+  signal.throwIfAborted();
+  const error = failureOf(appender) ?? unreadable;
+  if (error !== undefined) throw error;
+  return bad !== undefined && bad.counts.skipped > 0 ? PARTLY_WRITTEN : 0;
+}
+
+async function appendLines(
+  appender: LineAppender,
+  joiner: LineJoiner | undefined,
+  { format, keepGoing }: InputOptions,
+): Promise<void> {
+  const stat = fstatSync(0);
+  const decoded = decodedInput(process.stdin, {
+    isText: format !== 'bytes',
+    onZerosSkipped: (count) => warn(`skipped ${count} zero bytes at the start of the input`),
+  });
+  const batches = inputLines(decoded, { keepGoing });
+  using progress = new Progress('records');
+  try {
+    for await (const lines of joiner && !stat.isFile() ? joiner.flushingWhenIdle(batches) : batches) {
+      for (const line of lines) {
+        if (appender.isFull) await appender.waitForCapacity();
+        if (!appender.mayProceed) return;
+        if (joiner === undefined) appender.append(line);
+        else joiner.add(line);
+      }
+      progress.show(appender.written, stat.size > 0 ? process.stdin.bytesRead / stat.size : undefined);
+    }
+  } finally {
+    joiner?.flush();
+  }
+}
+
+function warn(message: string): void {
+  process.stderr.write(`${message}\n`);
+}
+
+function readFailure({ lines }: LineAppender, cause: unknown): MendlogError {
+  const where = lines > 0 ? ` after line ${lines}` : '';
+  return new MendlogError('BAD_REQUEST', `cannot read standard input${where}: ${messageOf(cause)}`, {
+    cause,
+  });
+}
+
+interface Run {
+  readonly seconds: number;
+  readonly json: boolean;
+  readonly bad: BadLines | undefined;
+}
+
+function report(name: string, { written, failed, inDoubt }: LineAppender, { seconds, json, bad }: Run): void {
+  if (json) {
+    const failure = failed && { failedLine: failed.number, code: failed.error.code };
+    process.stdout.write(`${JSON.stringify({ written, seconds, ...bad?.counts, ...failure })}\n`);
+  }
+  const perSecond = Math.round(written / Math.max(seconds, 0.001));
+  const parts = [
+    `${counted(written, 'record')} appended to ${name} in ${seconds.toFixed(1)} s, ${perSecond}/s`,
+    ...(inDoubt > 0 ? [`${inDoubt} more with unknown outcome`] : []),
+    ...(bad?.summary() ?? []),
+  ];
+  warn(parts.join('; '));
+}
+
+function failureOf({ written, failed, inDoubt }: LineAppender): MendlogError | undefined {
+  if (failed === undefined) return undefined;
+  const { error, number, recordsBefore, isInvalid } = failed;
+  const behind = written - recordsBefore;
+  const parts = [
+    `line ${number}: ${error.message}`,
+    ...(number > 1 ? ['all earlier lines were written'] : []),
+    ...(behind > 0 ? [`later lines written: ${behind}`] : []),
+    ...(isInvalid ? ['use --keep-going to continue past such lines'] : []),
+  ];
+  const details = { isPartlyWritten: written + inDoubt > 0 };
+  return new MendlogError(error.code, parts.join('; '), { cause: error, details });
+}

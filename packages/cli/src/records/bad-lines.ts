@@ -1,0 +1,53 @@
+/** `--keep-going`: stores an invalid line in the nearest format that can hold it, and counts the rest. */
+import { isUtf8 } from 'node:buffer';
+import { LIMITS } from '@mendlog/core';
+import { counted } from '../format.js';
+
+const OUTCOMES = {
+  storedAsText: 'stored as text',
+  storedAsBytes: 'stored as bytes',
+  skipped: 'skipped',
+} as const;
+type Outcome = keyof typeof OUTCOMES;
+
+/** Lines reported individually, per outcome. After that, only the 100th, the 1000th and so on. */
+const REPORTED_MAX = 10;
+
+export class BadLines {
+  readonly counts: Record<Outcome, number> = { storedAsText: 0, storedAsBytes: 0, skipped: 0 };
+  readonly #warn: (message: string) => void;
+
+  /** Warnings are immediate, because a live pipe may never reach the summary. */
+  constructor(warn: (message: string) => void) {
+    this.#warn = warn;
+  }
+
+  /** Returns the value to store for a line that its format rejects, or undefined to skip the line. */
+  salvage(line: Uint8Array, number: number): Uint8Array | undefined {
+    if (line.length > LIMITS.valueBytesMax) {
+      this.#count('skipped', number, `is longer than ${LIMITS.valueBytesMax} bytes`);
+      return undefined;
+    }
+    const quoted = isUtf8(line) ? Buffer.from(JSON.stringify(Buffer.from(line).toString())) : undefined;
+    if (quoted !== undefined && quoted.length <= LIMITS.valueBytesMax) {
+      this.#count('storedAsText', number, 'is not JSON');
+      return quoted;
+    }
+    this.#count('storedAsBytes', number, quoted ? 'is too long for a JSON string' : 'is not UTF-8');
+    return line;
+  }
+
+  /** Phrases such as `2 lines skipped`. */
+  summary(): string[] {
+    return (Object.keys(OUTCOMES) as Outcome[])
+      .filter((outcome) => this.counts[outcome] > 0)
+      .map((outcome) => `${counted(this.counts[outcome], 'line')} ${OUTCOMES[outcome]}`);
+  }
+
+  #count(outcome: Outcome, number: number, reason: string): void {
+    const count = ++this.counts[outcome];
+    if (count > REPORTED_MAX && !Number.isInteger(Math.log10(count))) return;
+    const total = count >= REPORTED_MAX ? ` (${count} so far; not all are listed)` : '';
+    this.#warn(`line ${number} ${reason}: ${OUTCOMES[outcome]}${total}`);
+  }
+}

@@ -1,0 +1,85 @@
+/**
+ * Joins the lines of one event, such as a stack trace, into one record. A line that matches the pattern
+ * starts a record, and the others continue it. Lines before the first match are records of their own.
+ *
+ * A record also ends when it is full, or when a live input pauses. Its remaining lines then form the next.
+ */
+import { setFlagsFromString } from 'node:v8';
+import { LIMITS } from '@mendlog/core';
+
+const LINES_MAX = 10_000;
+/** How long a record waits for its next line, and for all its lines together. */
+const IDLE_MS_MAX = 1000;
+const WAIT_MS_MAX = 5000;
+const LF = Buffer.from('\n');
+
+export class LineJoiner {
+  readonly #firstLine: RegExp;
+  readonly #onRecord: (record: Uint8Array, lineCount: number) => void;
+  #lines: Uint8Array[] = [];
+  /** Size of the record as a JSON string, which is its largest stored form. */
+  #storedBytes = 0;
+  #waitedMs = 0;
+  #hasMatched = false;
+
+  constructor(firstLine: RegExp, onRecord: (record: Uint8Array, lineCount: number) => void) {
+    // A pattern that backtracks exponentially on some line then continues in linear time.
+    setFlagsFromString('--enable-experimental-regexp-engine-on-excessive-backtracks');
+    this.#firstLine = firstLine;
+    this.#onRecord = onRecord;
+  }
+
+  get hasMatched(): boolean {
+    return this.#hasMatched;
+  }
+
+  add(line: Uint8Array): void {
+    const text = Buffer.from(line.buffer, line.byteOffset, line.length).toString();
+    // The two quotes account for the escaped line break.
+    const storedBytes = Buffer.byteLength(JSON.stringify(text));
+    const isFirst = this.#firstLine.test(text);
+    this.#hasMatched ||= isFirst;
+    if (isFirst || this.#storedBytes + storedBytes > LIMITS.valueBytesMax) this.flush();
+    this.#lines.push(line);
+    this.#storedBytes += storedBytes;
+    const isFull = this.#lines.length >= LINES_MAX || this.#storedBytes >= LIMITS.valueBytesMax;
+    if (isFull || !this.#hasMatched) this.flush();
+  }
+
+  /** Ends the current record. */
+  flush(): void {
+    const lines = this.#lines;
+    this.#lines = [];
+    this.#storedBytes = 0;
+    this.#waitedMs = 0;
+    if (lines.length === 0) return;
+    this.#onRecord(Buffer.concat(lines.flatMap((line, i) => (i === 0 ? line : [LF, line]))), lines.length);
+  }
+
+  /** Passes a live input through, and ends the current record when it has waited too long for that input. */
+  async *flushingWhenIdle<Batch>(input: AsyncIterable<Batch>): AsyncIterable<Batch> {
+    let timer: NodeJS.Timeout | undefined;
+    let immediate: NodeJS.Immediate | undefined;
+    let sinceMs = 0;
+    const cancel = () => {
+      clearTimeout(timer);
+      clearImmediate(immediate);
+    };
+    // Timers run before I/O. After a stall of this process, input that has arrived is read first.
+    const expire = () => {
+      immediate = setImmediate(() => this.flush());
+    };
+    try {
+      for await (const batch of input) {
+        cancel();
+        if (this.#lines.length > 0) this.#waitedMs += performance.now() - sinceMs;
+        if (this.#waitedMs >= WAIT_MS_MAX) this.flush();
+        yield batch;
+        sinceMs = performance.now();
+        timer = setTimeout(expire, IDLE_MS_MAX);
+      }
+    } finally {
+      cancel();
+    }
+  }
+}

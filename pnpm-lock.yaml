@@ -154,6 +154,9 @@ importers:
       mendlog:
         specifier: workspace:*
         version: link:..
+      pino:
+        specifier: 10.3.1
+        version: 10.3.1
       ws:
         specifier: 8.23.0
         version: 8.23.0

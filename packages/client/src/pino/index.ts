@@ -1,0 +1,99 @@
+/**
+ * A pino transport: `pino({ transport: { target: 'mendlog/pino', options: { nodes, partition } } })`.
+ * pino runs it in a worker thread, and waits for it to close when the process exits.
+ */
+import { writeSync } from 'node:fs';
+import type { Writable } from 'node:stream';
+import { checkPartitionName, LIMITS, MendlogError } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import build from 'pino-abstract-transport';
+import { type ClientOptions, createClient } from '../client.js';
+import { bytesCodec } from '../codec.js';
+import { checkNames, namesOf } from '../option-names.js';
+import { LineShipper } from './line-shipper.js';
+
+export interface PinoTransportOptions extends Pick<ClientOptions, 'secret' | 'consistency'> {
+  /** URLs of nodes or gateways. Defaults to the comma-separated list in MENDLOG_CLUSTER. */
+  readonly nodes?: readonly string[] | undefined;
+  /** Defaults to `logs`. */
+  readonly partition?: string | undefined;
+  /** Defaults to MENDLOG_TOKEN. */
+  readonly token?: string | undefined;
+  /** Memory for lines that are not yet acknowledged. Further lines are dropped. Defaults to 64 MiB. */
+  readonly bufferBytesMax?: number | undefined;
+  /** How long `logger.flush()` and the exit wait for the cluster. Defaults to 8000, which is the maximum. */
+  readonly flushTimeoutMs?: number | undefined;
+}
+
+const OPTION_NAMES = new Set([
+  ...namesOf<PinoTransportOptions>({
+    nodes: true,
+    partition: true,
+    token: true,
+    secret: true,
+    consistency: true,
+    bufferBytesMax: true,
+    flushTimeoutMs: true,
+  }),
+  // pino adds these.
+  ...['$context', 'pinoWillSendConfig', 'levels', 'dedupe'],
+]);
+/** pino abandons a transport that takes ten seconds to close. */
+const FLUSH_TIMEOUT_MS_MAX = 8000;
+const UNPARSED = {};
+
+/** Throws BAD_CONFIG or BAD_REQUEST for invalid options. Later failures are reported on stderr. */
+export default function pinoTransport(options: PinoTransportOptions = {}): Writable {
+  checkNames('mendlog/pino', options, OPTION_NAMES);
+  const {
+    nodes = process.env.MENDLOG_CLUSTER?.match(/[^\s,]+/g) ?? undefined,
+    token = process.env.MENDLOG_TOKEN?.trim() || undefined,
+    partition = 'logs',
+    bufferBytesMax = LIMITS.writeQueueBytesMax,
+    flushTimeoutMs = FLUSH_TIMEOUT_MS_MAX,
+    secret,
+    consistency,
+  } = options;
+  if (nodes === undefined)
+    throw new MendlogError(
+      'BAD_CONFIG',
+      'mendlog/pino needs a cluster: set the option nodes or MENDLOG_CLUSTER',
+    );
+  checkPartitionName(partition);
+  checkRange('bufferBytesMax', bufferBytesMax, Number.MAX_SAFE_INTEGER);
+  checkRange('flushTimeoutMs', flushTimeoutMs, FLUSH_TIMEOUT_MS_MAX);
+  const client = createClient({ nodes, token, secret, consistency });
+  const shipper = new LineShipper(client.partition(partition, { codec: bytesCodec }), {
+    runtime: systemRuntime,
+    bufferBytesMax,
+    flushTimeoutMs,
+    warn,
+  });
+  // Backpressure would only move the lines to pino's own queue, which has no limit.
+  const stream = build((lines) => void lines.on('data', (line: string) => shipper.add(line)), {
+    // Lines are stored as pino wrote them, so numbers keep all their digits.
+    parse: 'lines',
+    parseLine: () => UNPARSED,
+    metadata: false,
+    async close() {
+      await shipper.close();
+      // It would wait for the batch that the flush has just given up on.
+      void client.close();
+    },
+  });
+  return Object.assign(stream, { flush: () => shipper.flush() });
+}
+
+function checkRange(name: keyof PinoTransportOptions, value: number, max: number): void {
+  if (!Number.isInteger(value) || value < 1 || value > max)
+    throw new MendlogError('BAD_CONFIG', `${name} is ${value}: expected a whole number from 1 to ${max}`);
+}
+
+/** A worker's `process.stderr` passes through the main thread, which is blocked during the exit. */
+function warn(message: string): void {
+  try {
+    writeSync(2, `mendlog/pino: ${message}\n`);
+  } catch {
+    // A closed or full stderr must not stop the logging.
+  }
+}

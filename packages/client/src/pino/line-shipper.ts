@@ -1,0 +1,168 @@
+/**
+ * Ships log lines in order, one batch at a time, from a bounded buffer. A rejected line stays in the buffer
+ * and is retried until the cluster accepts it. While the buffer is full, new lines are dropped and counted.
+ */
+import { type Backoff, backoffMs, LIMITS, type MendlogError } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { isUnknown } from '../append-retry.js';
+import type { Partition } from '../partition.js';
+
+export interface LineShipperOptions {
+  readonly runtime: Runtime;
+  readonly bufferBytesMax: number;
+  readonly flushTimeoutMs: number;
+  readonly warn: (message: string) => void;
+}
+
+interface Line {
+  readonly bytes: Uint8Array;
+  readonly sequence: number;
+  /** Appends of this line that ended with an unknown outcome. Each may have stored it. */
+  unknownOutcomes: number;
+}
+
+type Target = Pick<Partition<Uint8Array>, 'appendMany' | 'name'>;
+
+/** Approximate memory of a buffered line, besides its text. */
+const LINE_OVERHEAD_BYTES = 200;
+const UNKNOWN_OUTCOMES_MAX = 3;
+const BACKOFF: Backoff = { firstMs: 100, maxMs: 1000 };
+/** Minimum time between two warnings of one kind. */
+const WARNING_INTERVAL_MS = 60_000;
+
+export class LineShipper {
+  readonly #partition: Target;
+  readonly #options: LineShipperOptions;
+  /** Lines that are not yet acknowledged, oldest first, including the batch in flight. */
+  readonly #buffer: Line[] = [];
+  #bufferBytes = 0;
+  #sequence = 0;
+  #isShipping = false;
+  #isClosed = false;
+  #failure: MendlogError | undefined;
+  #dropped = 0;
+  #droppedReported = 0;
+  readonly #warnedAtMs = new Map<string, number>();
+  /** Called after each batch. */
+  readonly #flushes = new Set<() => void>();
+
+  constructor(partition: Target, options: LineShipperOptions) {
+    this.#partition = partition;
+    this.#options = options;
+  }
+
+  add(line: string): void {
+    const { bufferBytesMax, runtime } = this.#options;
+    const size = Buffer.byteLength(line);
+    if (size > LIMITS.valueBytesMax) {
+      this.#drop(`a line is longer than ${LIMITS.valueBytesMax} bytes`);
+    } else if (this.#bufferBytes + size + LINE_OVERHEAD_BYTES > bufferBytesMax) {
+      this.#drop(`the buffer of ${bufferBytesMax} bytes (bufferBytesMax) is full`);
+    } else {
+      this.#buffer.push({ bytes: Buffer.from(line), sequence: ++this.#sequence, unknownOutcomes: 0 });
+      this.#bufferBytes += size + LINE_OVERHEAD_BYTES;
+      if (!this.#isShipping) runtime.setImmediate(() => void this.#ship());
+      this.#isShipping = true;
+    }
+  }
+
+  /** Resolves once the lines added so far have left the buffer, or after `flushTimeoutMs`. */
+  async flush(): Promise<void> {
+    const { runtime, flushTimeoutMs } = this.#options;
+    const last = this.#sequence;
+    await new Promise<void>((resolve) => {
+      const end = () => {
+        runtime.clearTimeout(timer);
+        this.#flushes.delete(check);
+        resolve();
+      };
+      const check = () => {
+        if ((this.#buffer[0]?.sequence ?? last + 1) > last) end();
+      };
+      const timer = runtime.setTimeout(end, flushTimeoutMs);
+      this.#flushes.add(check);
+      check();
+    });
+  }
+
+  /** Flushes, and reports every line that was not acknowledged. */
+  async close(): Promise<void> {
+    const { warn, flushTimeoutMs } = this.#options;
+    await this.flush();
+    this.#isClosed = true;
+    this.#reportDropped();
+    if (this.#buffer.length === 0) return;
+    const why = this.#failure?.message ?? `the flush timed out after ${flushTimeoutMs} ms`;
+    warn(`lines not acknowledged at exit: ${this.#buffer.length} (${why})`);
+  }
+
+  async #ship(): Promise<void> {
+    const { runtime } = this.#options;
+    for (let failures = 0; this.#buffer.length > 0 && !this.#isClosed; ) {
+      await this.#sendBatch();
+      for (const check of this.#flushes) check();
+      failures = this.#failure === undefined ? 0 : failures + 1;
+      if (failures > 0) await runtime.pause(backoffMs(BACKOFF, failures, runtime.random()));
+      else if (this.#dropped > this.#droppedReported && this.#mayWarn('total')) this.#reportDropped();
+    }
+    this.#isShipping = false;
+  }
+
+  async #sendBatch(): Promise<void> {
+    const batch = firstBatch(this.#buffer);
+    const outcomes = await this.#partition.appendMany(
+      batch.map(({ bytes }) => bytes),
+      { pipeline: 'ordered' },
+    );
+    if (this.#isClosed) return;
+    const retried: Line[] = [];
+    this.#failure = undefined;
+    for (const [i, line] of batch.entries()) {
+      const outcome = outcomes[i];
+      if (outcome?.ok === false && this.#mayRetry(line, outcome.error)) retried.push(line);
+      else this.#bufferBytes -= line.bytes.length + LINE_OVERHEAD_BYTES;
+    }
+    this.#buffer.splice(0, batch.length, ...retried);
+  }
+
+  #mayRetry(line: Line, error: MendlogError): boolean {
+    this.#failure ??= error;
+    if (isUnknown(error) && ++line.unknownOutcomes >= UNKNOWN_OUTCOMES_MAX) {
+      this.#drop(`their outcome is still unknown after ${UNKNOWN_OUTCOMES_MAX} appends`);
+      return false;
+    }
+    if (this.#mayWarn(error.code)) {
+      const risk = isUnknown(error) ? ', which may store duplicates' : '';
+      this.#options.warn(`cannot append to ${this.#partition.name}: ${error.message}; retrying${risk}`);
+    }
+    return true;
+  }
+
+  #drop(reason: string): void {
+    this.#dropped++;
+    if (this.#mayWarn(reason)) this.#options.warn(`dropping lines: ${reason}`);
+  }
+
+  #reportDropped(): void {
+    if (this.#dropped > this.#droppedReported) this.#options.warn(`lines dropped so far: ${this.#dropped}`);
+    this.#droppedReported = this.#dropped;
+  }
+
+  #mayWarn(kind: string): boolean {
+    const nowMs = this.#options.runtime.now();
+    const lastMs = this.#warnedAtMs.get(kind);
+    if (lastMs !== undefined && nowMs - lastMs < WARNING_INTERVAL_MS) return false;
+    this.#warnedAtMs.set(kind, nowMs);
+    return true;
+  }
+}
+
+/** The longest prefix that the client sends as one request, so that a rejected request reorders nothing. */
+function firstBatch(lines: readonly Line[]): Line[] {
+  let bytes = 0;
+  const end = lines.findIndex((line, i) => {
+    bytes += line.bytes.length + LINE_OVERHEAD_BYTES;
+    return i > 0 && bytes > LIMITS.batchBytesTarget;
+  });
+  return lines.slice(0, end === -1 ? undefined : end);
+}

@@ -1,0 +1,70 @@
+// The buffer of the pino transport, against a cluster that rejects appends.
+import { type ErrorCode, LIMITS, MendlogError } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { expect, test } from 'vitest';
+import type { WriteSettled } from '../src/partition.js';
+import { LineShipper } from '../src/pino/line-shipper.js';
+
+/** `rejection` gives the error code for a line in the request with that number, from 1. */
+function shipperOf(
+  rejection: (line: string, request: number) => ErrorCode | undefined,
+  bufferBytesMax = 2 ** 26,
+) {
+  const seen = { stored: [] as string[], warnings: [] as string[], requests: 0 };
+  async function appendMany(values: Iterable<Uint8Array>): Promise<WriteSettled[]> {
+    seen.requests++;
+    return Array.from(values, (value) => {
+      const code = rejection(String(value), seen.requests);
+      if (code !== undefined) return { ok: false, error: new MendlogError(code, code) };
+      return { ok: true, version: '', id: seen.stored.push(String(value)), acks: 2 };
+    });
+  }
+  const shipper = new LineShipper(
+    { name: 'logs', appendMany },
+    {
+      runtime: { ...systemRuntime, pause: () => systemRuntime.nextIteration() },
+      bufferBytesMax,
+      flushTimeoutMs: 30_000,
+      warn: (message) => seen.warnings.push(message),
+    },
+  );
+  return { shipper, seen };
+}
+
+const numbers = (count: number) => Array.from({ length: count }, (_, i) => String(i));
+
+test('pino buffer: lines are batched, and keep their order through an outage that is reported once', async () => {
+  const { shipper, seen } = shipperOf((_, request) =>
+    request > 1 && request < 10 ? 'UNAVAILABLE' : undefined,
+  );
+  for (const line of numbers(5000)) shipper.add(line);
+  await shipper.close();
+  expect(seen.stored).toEqual(numbers(5000));
+  expect(seen.requests).toBeLessThan(20);
+  expect(seen.warnings).toEqual(['cannot append to logs: UNAVAILABLE; retrying']);
+});
+
+test('pino buffer: a full buffer drops new lines, counts them, and accepts lines again later', async () => {
+  const { shipper, seen } = shipperOf(() => undefined, 10_000);
+  for (const line of numbers(1000)) shipper.add(line);
+  await shipper.flush();
+  const kept = seen.stored.length;
+  shipper.add('later');
+  await shipper.close();
+  expect(seen.stored).toEqual([...numbers(kept), 'later']);
+  expect(seen.warnings).toEqual([
+    'dropping lines: the buffer of 10000 bytes (bufferBytesMax) is full',
+    `lines dropped so far: ${1000 - kept}`,
+  ]);
+});
+
+test('pino buffer: an overlong line, or one whose outcome stays unknown, does not block the others', async () => {
+  const { shipper, seen } = shipperOf((line) => (line === 'lost' ? 'WRITE_TIMEOUT' : undefined));
+  for (const line of ['a', 'x'.repeat(LIMITS.valueBytesMax + 1), 'lost', 'b']) shipper.add(line);
+  await shipper.close();
+  expect(seen).toMatchObject({ stored: ['a', 'b'], requests: 3 });
+  expect(seen.warnings).toContain(
+    'cannot append to logs: WRITE_TIMEOUT; retrying, which may store duplicates',
+  );
+  expect(seen.warnings.at(-1)).toBe('lines dropped so far: 2');
+});

@@ -1,0 +1,231 @@
+// Logs in and out, as a user runs them: `mendlog append`, the pino transport and `mendlog search`.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { bytesCodec, type Client, createClient } from '@mendlog/client';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { expectOneSentence } from './support/account.js';
+import { type Command, type Ending, MAIN, runMendlog, startCommand } from './support/command.js';
+import { eventually } from './support/eventually.js';
+import { NODE_IDS, Nodes } from './support/nodes.js';
+import { freeBasePort } from './support/ports.js';
+import { temporaryFolder } from './support/temporary-folder.js';
+
+const folder = temporaryFolder();
+let nodes: Nodes;
+let client: Client;
+let env: NodeJS.ProcessEnv;
+
+beforeAll(async () => {
+  nodes = new Nodes(folder.path, await freeBasePort());
+  await nodes.start();
+  client = createClient({ nodes: Object.values(nodes.urls) });
+  env = { MENDLOG_CLUSTER: Object.values(nodes.urls).join() };
+});
+
+afterAll(async () => {
+  await client.close();
+  await nodes[Symbol.asyncDispose]();
+  folder[Symbol.dispose]();
+});
+
+function startScript(script: string): Command {
+  const begin = `set -euo pipefail; mendlog() { '${process.execPath}' '${MAIN}' "$@"; }`;
+  return startCommand('bash', ['-c', `${begin}\n${script}`], { env, cwd: folder.path });
+}
+
+async function runScript(script: string): Promise<Ending> {
+  await using command = startScript(script);
+  return await command.ended;
+}
+
+function appendFile(partition: string, bytes: Uint8Array, flags = ''): Promise<Ending> {
+  writeFileSync(join(folder.path, partition), bytes);
+  return runScript(`mendlog append ${partition} ${flags} <${partition}`);
+}
+
+/** The stored bytes of each record, one character per byte. */
+async function storedIn(partition: string): Promise<string[]> {
+  const values: string[] = [];
+  for await (const { value } of client.partition(partition, { codec: bytesCodec }).scan())
+    values.push(Buffer.from(value).toString('latin1'));
+  return values;
+}
+
+function untilStored(partition: string, count: number): Promise<unknown> {
+  const details = () => client.partition(partition).details();
+  return eventually(`records in ${partition}`, details, (found) => (found?.records ?? 0) >= count);
+}
+
+/** Starts a program with a `logger`, next to the examples, where `mendlog` and pino are installed. */
+function startApp(transport: object, program: string): Command {
+  const file = join(folder.path, `app-${performance.now()}.cjs`);
+  const caller = JSON.stringify(resolve(import.meta.dirname, '../examples/app.js'));
+  const begin = `const pino = require('node:module').createRequire(${caller})('pino');
+    const transport = { ...${JSON.stringify(transport)}, caller: ${caller} };
+    const logger = pino({ base: null, timestamp: false }, pino.transport(transport));`;
+  writeFileSync(file, `${begin}\n${program}`);
+  return startCommand(process.execPath, [file], { env });
+}
+
+const toMendlog = (options: object) => ({ target: 'mendlog/pino', options });
+const pinoLines = (count: number) => Array.from({ length: count }, (_, n) => `{"level":30,"n":${n}}`);
+
+describe('append', () => {
+  test.each([
+    ['utf16-gzip', gzipSync(Buffer.from('\ufeffstarted\r\nstopped\r\n', 'utf16le'))],
+    ['copytruncate', Buffer.concat([Buffer.alloc(2_000_000), Buffer.from('started\nstopped\n')])],
+  ])('append: a log as it was saved gives the records of a clean one (%s)', async (name, bytes) => {
+    expect(await appendFile(name, bytes)).toMatchObject({ status: 0 });
+    expect(await storedIn(name)).toEqual(['"started"', '"stopped"']);
+  });
+
+  test('append: a truncated gzip file is an error that says how far it was read', async () => {
+    const { status, stderr } = await appendFile('cut', gzipSync('one\ntwo\n').subarray(0, -4));
+    expect(stderr).toMatch(/^mendlog: cannot read standard input after line 2: the gzip data is truncated/m);
+    expect({ status, stored: await storedIn('cut') }).toEqual({ status: 1, stored: ['"one"', '"two"'] });
+  });
+
+  test('append: --keep-going stores what it can, with all digits, and counts the rest', async () => {
+    const controls = '\x01'.repeat(200_000);
+    const lines = [
+      '{"id":12345678901234567890,"x":1.10}',
+      'J\xfcrgen',
+      'x'.repeat(3_000_000),
+      'plain',
+      controls,
+      '1',
+    ];
+    const ending = await appendFile(
+      'mixed',
+      Buffer.from(lines.join('\n'), 'latin1'),
+      '--keep-going --format json --json',
+    );
+    expect(await storedIn('mixed')).toEqual([lines[0], lines[1], '"plain"', controls, '1']);
+    expect(JSON.parse(ending.stdout)).toMatchObject({
+      written: 5,
+      storedAsText: 1,
+      storedAsBytes: 2,
+      skipped: 1,
+    });
+    expect(ending.stderr).toContain('line 3 is longer than 1048576 bytes: skipped\nline 4 is not JSON');
+    expect(ending.status).toBe(3);
+  });
+
+  test('append: --keep-going succeeds if every line is stored, and lists only some', async () => {
+    const { status, stderr } = await appendFile(
+      'latin',
+      Buffer.from('\xe4\n'.repeat(500), 'latin1'),
+      '--keep-going',
+    );
+    expect(stderr).toMatch(/; 500 lines stored as bytes\n$/);
+    expect({ status, lines: stderr.trimEnd().split('\n').length }).toEqual({ status: 0, lines: 12 });
+  });
+
+  test('append: --multiline stores a stack trace while the pipe stays open', async () => {
+    await using _ = startScript(
+      `{ printf '1 ok\\n2 failed\\n\\tat f\\n'; cat; } | mendlog append traces --multiline '^[0-9]'`,
+    );
+    await untilStored('traces', 2);
+    expect(await storedIn('traces')).toEqual(['"1 ok"', '"2 failed\\n\\tat f"']);
+  });
+
+  test('append: an error after joined lines names the line of the input', async () => {
+    const ending = await appendFile(
+      'numbered',
+      Buffer.from('1\n a\n b\n2 \xff\n3\n', 'latin1'),
+      "--multiline '^[0-9]'",
+    );
+    expect(ending.stderr).toMatch(/^mendlog: line 4: .* use --keep-going /m);
+    expect(await storedIn('numbered')).toEqual(['"1\\n a\\n b"']);
+  });
+
+  test('append: an invalid pattern is a usage error', async () => {
+    expectOneSentence(
+      await runMendlog(['append', 'x', '--multiline', '('], { env }),
+      /Invalid regular expression/,
+    );
+  });
+});
+
+test('--format bytes: every reading command returns exactly what is stored', async () => {
+  const lines = ['    4711', '"D:\\new\\reports"', '  {"user":\t"ann"}', 'J\xfcrgen'];
+  const partition = client.partition('exact', { codec: bytesCodec });
+  for (const [i, line] of lines.entries()) await partition.put(`k${i}`, Buffer.from(line, 'latin1'));
+  const commands = ['scan exact', 'tail exact', 'read exact 2', 'get exact k2'];
+  await runScript(
+    `{ ${commands.map((command) => `mendlog ${command} --format bytes;`).join(' ')} } >exact.out`,
+  );
+  const all = `${lines.join('\n')}\n`;
+  expect(readFileSync(join(folder.path, 'exact.out'), 'latin1')).toBe(all + all + lines[1] + lines[2]);
+});
+
+describe('pino', () => {
+  test.each([
+    ['ends', ''],
+    ['exits', 'process.exit(0);'],
+    [
+      'throws',
+      "setTimeout(() => { throw new Error('crash'); }, 300); process.on('exit', () => { process.exitCode = 0; });",
+    ],
+  ])('pino: every line is stored as written before the process is gone (it %s)', async (name, end) => {
+    const program = `for (let n = 0; n < 3000; n++) logger.info({ n }); logger.info({ id: 2n ** 64n }); ${end}`;
+    await using app = startApp(toMendlog({ partition: name }), program);
+    const { status, stderr } = await app.ended;
+    expect({ status, isQuiet: !stderr.includes('mendlog/pino') }, stderr).toEqual({
+      status: 0,
+      isQuiet: true,
+    });
+    expect(await storedIn(name)).toEqual([...pinoLines(3000), '{"level":30,"id":18446744073709551616}']);
+  });
+
+  test('pino: logger.flush() waits for the cluster', async () => {
+    const program = "logger.info({ n: 0 }); logger.flush(() => process.kill(process.pid, 'SIGKILL'));";
+    await using app = startApp(toMendlog({ partition: 'flushed' }), program);
+    expect(await app.ended).toMatchObject({ signal: 'SIGKILL' });
+    expect(await storedIn('flushed')).toEqual(pinoLines(1));
+  });
+
+  test('pino: it is flushed as one of several targets', async () => {
+    const targets = [toMendlog({ partition: 'both' }), { target: 'pino/file' }];
+    await using app = startApp({ targets }, 'logger.info({ n: 0 });');
+    expect(await app.ended).toMatchObject({ status: 0, stdout: `${pinoLines(1)}\n`, stderr: '' });
+    expect(await storedIn('both')).toEqual(pinoLines(1));
+  });
+
+  test('pino: without a cluster the app runs and exits, and every lost line is counted', async () => {
+    const options = {
+      nodes: [`http://127.0.0.1:${await freeBasePort()}`],
+      bufferBytesMax: 100_000,
+      flushTimeoutMs: 200,
+    };
+    await using app = startApp(toMendlog(options), 'for (let n = 0; n < 5000; n++) logger.info({ n });');
+    const { status, stderr } = await app.ended;
+    const [, dropped, left] = /dropped so far: (\d+)\n.*not acknowledged at exit: (\d+)/.exec(stderr) ?? [];
+    expect({ status, lost: Number(dropped) + Number(left) }, stderr).toEqual({ status: 0, lost: 5000 });
+  });
+
+  test('pino: an invalid option is an error at startup', async () => {
+    await using app = startApp(toMendlog({ flushTimeoutMs: 60_000 }), '');
+    expect(await app.ended).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining('flushTimeoutMs is 60000'),
+    });
+  });
+});
+
+test('node kill: a pino app stores each line once, in order', async () => {
+  const { primaries } = await client.createPartition('steady');
+  const coordinator = NODE_IDS.find((id) => id === primaries[0]) ?? 'node1';
+  const program = `let n = 0;
+    const log = () => { for (let i = 0; i < 20; i++) logger.info({ n: n++ }); };
+    setInterval(log, 5);
+    process.on('SIGTERM', () => { log(); require('node:fs').writeSync(1, String(n)); process.exit(0); });`;
+  await using app = startApp(toMendlog({ partition: 'steady' }), program);
+  await untilStored('steady', 1000);
+  await nodes.kill([coordinator]);
+  app.kill('SIGTERM');
+  const { status, stdout, stderr } = await app.ended;
+  expect(status, stderr).toBe(0);
+  expect(await storedIn('steady')).toEqual(pinoLines(Number(stdout)));
+});

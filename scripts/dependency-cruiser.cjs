@@ -49,6 +49,7 @@ const NODE_LAYERS = [
   'backup',
   'access',
   'metrics',
+  'ingest',
   'calls',
   'startup',
   'api',

@@ -10,11 +10,11 @@ import {
   draftOf,
   type ErrorCode,
   type MendlogError,
+  newAppendKey,
   type RetryBudget,
   toMendlogError,
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { newAppendKey } from './append-keys.js';
 import type { PendingWrites } from './pending-writes.js';
 import type { WriteBatcher, WriteHow, WriteResult } from './write-batcher.js';
 

@@ -5,9 +5,16 @@
  * higher than any that the first attempt may have stored.
  */
 
-import { type Draft, draftBytes, draftOf, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
+import {
+  type Draft,
+  draftBytes,
+  draftOf,
+  LIMITS,
+  MendlogError,
+  newAppendKey,
+  toMendlogError,
+} from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { newAppendKey } from './append-keys.js';
 import { isStaleVersion, isUnknown, pauseAfter, SENDS_MAX } from './append-retry.js';
 import type { WriteBatcher, WriteHow, WriteResult } from './write-batcher.js';
 

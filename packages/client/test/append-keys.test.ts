@@ -1,7 +1,8 @@
 // Append keys are version 7 UUIDs that ascend regardless of the clock.
+
+import { AppendKeys } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { AppendKeys } from '../src/append-keys.js';
 
 const NOW_MS = Date.UTC(2026, 10, 26);
 const hex = (key: Uint8Array) => Buffer.from(key).toString('hex');

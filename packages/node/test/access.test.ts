@@ -165,7 +165,7 @@ describe('access', () => {
       for (const who of [...OPERATIONS, 'nobody'] as const) {
         const token = who === 'nobody' ? undefined : (await makeToken(url, grantOf(who, '*'))).token;
         for (const { method, path, call } of ROUTES) {
-          const allowed = ALLOWED[call] ?? [];
+          const allowed = ALLOWED[call === 'records.ingest' ? 'records.appendMany' : call] ?? [];
           const isAllowed = allowed.includes(who) || (who !== 'nobody' && allowed.includes('any'));
           const asked = path.replace(':id', '1').replaceAll(/:[A-Za-z]+/g, 'nowhere');
           const { status, headers } = await ask(url, asked, { method, token });

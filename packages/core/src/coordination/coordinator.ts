@@ -5,7 +5,7 @@ import type { PackedGroup } from '../protocol/packed.js';
 import type { KeyReadPorts } from './key-read-ports.js';
 import type { KeyOutcome, KeyReadRequest } from './key-read-request.js';
 import { KeyReads } from './key-reads.js';
-import { EarlierAttempts, type RetriedAppend, retriedAppend } from './retried-appends.js';
+import { EarlierAttempts, type RetriedGroup, retriedGroup } from './retried-appends.js';
 import { checkDrafts, refusedWrite, type WriteOutcome } from './write.js';
 import { WriteCoordinator } from './write-coordinator.js';
 import type { WritePorts } from './write-ports.js';
@@ -31,16 +31,16 @@ export class Coordinator {
   write(request: WriteRequest, respond: (outcomes: WriteOutcome[]) => void): void {
     const { groups } = request;
     const first: number[] = [];
-    const retried: RetriedAppend[] = [];
+    const retried: RetriedGroup[] = [];
     const outcomes = new Array<WriteOutcome>(groups.length);
     const views = new BufferViews();
     for (let i = 0; i < groups.length; i++) {
       const group = groups[i] as PackedGroup;
       try {
         checkDrafts(group, views.of(group));
-        const append = retriedAppend(group, i);
-        if (append === undefined) first.push(i);
-        else retried.push(append);
+        const retry = retriedGroup(group, i);
+        if (retry === undefined) first.push(i);
+        else retried.push(retry);
       } catch (thrown) {
         outcomes[i] = refusedWrite(toMendlogError(thrown));
       }

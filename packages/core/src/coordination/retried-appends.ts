@@ -7,13 +7,15 @@
  *   - A trimmed record. It may have been consumed, so the append returns its former version.
  *   - Nothing. A new record is written.
  *
+ * A group of several appends is completed or rewritten as a unit, so that its counters stay consecutive.
+ *
  * Quorum reads return only records that a majority holds, and trimming such a record leaves a majority that
  * remembers it. So a record that only a minority can have held was never consumed, and is rewritten. If the
  * quorum is inconclusive, all replicas are queried; if they are too, the outcome is unknown.
  */
 import { acknowledgementsNeeded, majorityOf } from '../consistency.js';
-import { MendlogError } from '../errors.js';
-import type { PackedGroup } from '../protocol/packed.js';
+import { type ErrorDetails, MendlogError } from '../errors.js';
+import { itemsOf, type PackedGroup } from '../protocol/packed.js';
 import { frameHasKey, frameKey, frameKeyAt, frameVersion } from '../record.js';
 import type { Version } from '../version.js';
 import type { KeyQuery } from './key-read-ports.js';
@@ -22,21 +24,28 @@ import type { KeyReads } from './key-reads.js';
 import { refusedWrite, type WriteOutcome } from './write.js';
 import type { WriteRequest } from './write-queue.js';
 
-/** A group that consists of one retried append. */
-export interface RetriedAppend {
+/** A group that consists of retried appends. */
+export interface RetriedGroup {
   /** The group's index in the request. */
   readonly group: number;
+  readonly appends: readonly RetriedAppend[];
+}
+
+interface RetriedAppend {
   readonly question: KeyQuery;
   readonly isFirstRetry: boolean;
 }
 
 /** Returns undefined, without copying a key, in the common case that the group is not a retry. */
-export function retriedAppend(group: PackedGroup, place: number): RetriedAppend | undefined {
-  if (group.ends.length !== 1) return undefined;
-  const draft = group.bytes;
-  if (!frameHasKey(draft) || frameKeyAt(draft, 0).attempt === 0) return undefined;
-  const { key, attempt } = frameKey(draft) ?? {};
-  return key && { group: place, question: { partition: group.partition, key }, isFirstRetry: attempt === 1 };
+export function retriedGroup(group: PackedGroup, place: number): RetriedGroup | undefined {
+  if (!frameHasKey(group.bytes) || frameKeyAt(group.bytes, 0).attempt === 0) return undefined;
+  const appends: RetriedAppend[] = [];
+  for (const draft of itemsOf(group)) {
+    const { key, attempt } = frameKey(draft) ?? {};
+    if (key === undefined || attempt === 0) return undefined;
+    appends.push({ question: { partition: group.partition, key }, isFirstRetry: attempt === 1 });
+  }
+  return { group: place, appends };
 }
 
 /** The result of looking up earlier attempts: the existing version, or what to do instead. */
@@ -59,17 +68,25 @@ export class EarlierAttempts {
    */
   lookUp(
     request: WriteRequest,
-    appends: readonly RetriedAppend[],
+    groups: readonly RetriedGroup[],
     respond: (outcomes: Map<number, WriteOutcome>) => void,
   ): void {
-    const outcomes = new Map<number, WriteOutcome>();
+    const appends = groups.flatMap((group) => group.appends);
+    const results = new Map<RetriedAppend, Found>();
     const lookup: { end?: () => void } = {};
     this.#lookups.push(lookup);
-    let open = appends.length;
-    const end = ({ group, question }: RetriedAppend, found: Found) => {
-      const outcome = this.#outcomeOf(request, question, found);
-      if (outcome !== undefined) outcomes.set(group, outcome);
-      if (--open > 0) return;
+    const end = (append: RetriedAppend, found: Found) => {
+      if (results.set(append, found).size < appends.length) return;
+      const outcomes = new Map<number, WriteOutcome>();
+      for (const { group, appends: members } of groups) {
+        const { partition } = request.groups[group] as PackedGroup;
+        const outcome = this.#outcomeOf(
+          request,
+          partition,
+          foundOfGroup(members.map((one) => results.get(one) as Found)),
+        );
+        if (outcome !== undefined) outcomes.set(group, outcome);
+      }
       lookup.end = () => respond(outcomes);
       while (this.#lookups[0]?.end !== undefined) this.#lookups.shift()?.end?.();
     };
@@ -125,20 +142,37 @@ export class EarlierAttempts {
   }
 
   /** Returns undefined if the append must be written. */
-  #outcomeOf(request: WriteRequest, { partition }: KeyQuery, found: Found): WriteOutcome | undefined {
+  #outcomeOf(request: WriteRequest, partition: string, found: Found): WriteOutcome | undefined {
     if (found === 'rewrite') return undefined;
     if (found === 'unclear')
       return refusedWrite(unknownOutcome('it may have been trimmed, and too few replicas remember it'));
-    if (found instanceof MendlogError) return refusedWrite(unknownOutcome(`${found.code}: ${found.message}`));
+    if (found instanceof MendlogError)
+      return refusedWrite(unknownOutcome(`${found.code}: ${found.message}`, { lookupError: found.code }));
     const { counter, origin } = found.version;
     const [acks, level] = [this.#needed(request, partition), request.levelOf(partition)];
     return { ok: true, firstCounter: counter, origin, acks, level };
   }
 }
 
-function unknownOutcome(why: string): MendlogError {
+/** A group is complete only if all its records were found, with the consecutive versions of one attempt. */
+function foundOfGroup(all: readonly Found[]): Found {
+  const failure = all.find((found) => found === 'unclear' || found instanceof MendlogError);
+  if (failure !== undefined) return failure;
+  const versions = all.map((found) =>
+    typeof found === 'object' && 'version' in found ? found.version : undefined,
+  );
+  const [first] = versions;
+  if (first === undefined) return 'rewrite';
+  const isWhole = versions.every(
+    (one, i) => one?.counter === first.counter + i && one.origin === first.origin,
+  );
+  return isWhole ? { version: first } : 'rewrite';
+}
+
+function unknownOutcome(why: string, details: ErrorDetails = {}): MendlogError {
   return new MendlogError(
     'WRITE_TIMEOUT',
     `the outcome of an earlier attempt of this append is unknown (${why})`,
+    { details },
   );
 }

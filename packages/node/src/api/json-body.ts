@@ -9,6 +9,7 @@ import type { IncomingMessage } from 'node:http';
 import { LIMITS, MendlogError, textOf } from '@mendlog/core';
 import { duplicateKeyOf } from '../common/json-duplicate-key.js';
 import { jsonSyntaxError, TYPED_CHARACTERS_MAX } from '../common/json-syntax-error.js';
+import { mediaTypeOf, readBody } from './request-body.js';
 
 const JSON_TYPE = /^application\/(?:[\w.+-]+\+)?json$/;
 const TREATED_AS_JSON = ['', 'text/plain', 'application/x-www-form-urlencoded'];
@@ -22,7 +23,7 @@ export function hasBody({ headers }: IncomingMessage): boolean {
 export async function readJsonBody(request: IncomingMessage): Promise<Record<string, unknown> | undefined> {
   if (!hasBody(request)) return undefined;
   checkType(request);
-  const bytes = await readBody(request);
+  const bytes = await readBody(request, LIMITS.jsonBodyBytesMax);
   if (bytes.length === 0) return undefined;
   const body = parse(bytes);
   if (!isObject(body)) throw new MendlogError('BAD_REQUEST', 'the body is not a JSON object');
@@ -33,48 +34,17 @@ function isObject(json: unknown): json is Record<string, unknown> {
   return typeof json === 'object' && json !== null && !Array.isArray(json);
 }
 
-/** Throws BAD_REQUEST and TOO_LARGE. */
-export async function readBody(request: IncomingMessage): Promise<Buffer> {
-  if (Number(request.headers['content-length'] ?? 0) > LIMITS.jsonBodyBytesMax) throw tooLarge();
-  if (request.readableEnded || request.destroyed) {
-    const reason = 'the request body was already consumed; mount the node handler before any body parser';
-    throw new MendlogError('BAD_REQUEST', reason);
-  }
-  // An async iterator over the request would cost more than the rest of a small call.
-  return await new Promise((resolve, reject) => {
-    const chunks: Buffer[] = [];
-    let length = 0;
-    const onData = (chunk: Buffer) => {
-      length += chunk.length;
-      chunks.push(chunk);
-      if (length <= LIMITS.jsonBodyBytesMax) return;
-      request.off('data', onData);
-      reject(tooLarge());
-    };
-    request.on('data', onData);
-    let hasEnded = false;
-    request.on('end', () => {
-      hasEnded = true;
-      resolve(chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks));
-    });
-    request.on('error', reject);
-    request.on('close', () => {
-      if (!hasEnded) reject(new MendlogError('CONNECTION_LOST', 'the request was aborted'));
-    });
-  });
-}
-
 function checkType(request: IncomingMessage): void {
   const { headers } = request;
   if (headers['content-type'] === 'application/json' && headers['content-encoding'] === undefined) return;
-  const type = ((headers['content-type'] ?? '').toLowerCase().split(';')[0] ?? '').trim();
+  const type = mediaTypeOf(request);
   if (!JSON_TYPE.test(type) && !TREATED_AS_JSON.includes(type))
     throw unsupported(`the body must be application/json, not ${type.slice(0, 100)}`);
   checkEncoding(request);
 }
 
 /** Throws UNSUPPORTED_MEDIA_TYPE unless the headers describe uncompressed UTF-8. */
-export function checkEncoding({ headers }: IncomingMessage): void {
+function checkEncoding({ headers }: IncomingMessage): void {
   const [, ...parameters] = (headers['content-type'] ?? '').toLowerCase().split(/\s*;\s*/);
   const charset = parameters.find((parameter) => parameter.startsWith('charset='))?.slice('charset='.length);
   if (charset !== undefined && !UTF8_NAMES.includes(charset.replaceAll('"', '').trim()))
@@ -85,7 +55,7 @@ export function checkEncoding({ headers }: IncomingMessage): void {
 }
 
 /** Throws BAD_REQUEST on invalid bytes, so that they are never stored as replacement characters. */
-export function textOfBody(bytes: Buffer): string {
+function textOfBody(bytes: Buffer): string {
   const text = textOf(bytes);
   if (text !== undefined) return text;
   throw new MendlogError(
@@ -116,10 +86,6 @@ function parsed(text: string): unknown {
       },
     );
   }
-}
-
-function tooLarge(): MendlogError {
-  return new MendlogError('TOO_LARGE', `the body exceeds the limit of ${LIMITS.jsonBodyBytesMax} bytes`);
 }
 
 function unsupported(message: string): MendlogError {

@@ -1,11 +1,22 @@
-/** Reads a body of text lines, as log shippers send them. The lines are not parsed. */
-import type { IncomingMessage } from 'node:http';
-import { checkEncoding, readBody, textOfBody } from './json-body.js';
+/** Reads a body of lines, as log shippers send them. The lines are not parsed. */
+import { isUtf8 } from 'node:buffer';
+import { LIMITS } from '@mendlog/core';
+import type { BodyAccount } from '../access/body-budget.js';
+import { RECORD_OVERHEAD_BYTES } from '../ingest/limits.js';
+import { linesOf } from '../ingest/plain-events.js';
+import { asText, type Exchange, readLogBody } from './log-body.js';
 
-/** Strips line endings; the last is optional. Throws BAD_REQUEST, TOO_LARGE and UNSUPPORTED_MEDIA_TYPE. */
-export async function readLines(request: IncomingMessage): Promise<string[]> {
-  checkEncoding(request);
-  const lines = textOfBody(await readBody(request)).split(/\r?\n/);
-  if (lines.at(-1) === '') lines.pop();
+type Line = string | { readonly messageBase64: string };
+
+/** Stops one line after the limit of a write. Throws like readLogBody(). */
+export async function readLines(exchange: Exchange, account: BodyAccount): Promise<Line[]> {
+  const body = asText(await readLogBody(exchange, { bytesMax: LIMITS.jsonBodyBytesMax, account }));
+  const isText = isUtf8(body);
+  const lines: Line[] = [];
+  for (const line of linesOf(body)) {
+    lines.push(isText || isUtf8(line) ? line.toString() : { messageBase64: line.toString('base64') });
+    if (lines.length > LIMITS.batchRecordsMax) break;
+  }
+  await account.take(2 * body.length + lines.length * RECORD_OVERHEAD_BYTES);
   return lines;
 }

@@ -1,7 +1,9 @@
 /** Generates the OpenAPI 3.1 document from the route table and its schemas. */
 import { z } from 'zod';
 import { VERSION } from '../common/version.js';
+import { PartitionId } from '../replication/protocol/schemas.js';
 import { codesByStatus, PROBLEM_TYPE, ProblemOutput } from './error-responses.js';
+import { PARTITION_HEADER, PROTOBUF_CONTENT } from './ingest-protocols.js';
 import { ROUTES, type Route } from './routes.js';
 
 type JsonSchema = Record<string, unknown>;
@@ -11,6 +13,12 @@ interface ObjectSchema {
   readonly required?: readonly string[] | undefined;
   readonly oneOf?: readonly unknown[];
 }
+
+/** OTLP reports an error as a `google.rpc.Status`, in the encoding of the request. */
+const STATUS_CONTENT = {
+  'application/json': { schema: { type: 'object', properties: { message: { type: 'string' } } } },
+  ...PROTOBUF_CONTENT,
+};
 
 export function openApiDocument(): JsonSchema {
   const paths: Record<string, Record<string, JsonSchema>> = {};
@@ -29,7 +37,14 @@ export function openApiDocument(): JsonSchema {
     paths,
     components: {
       schemas: { Problem: jsonSchema(ProblemOutput, 'output') },
-      securitySchemes: { token: { type: 'http', scheme: 'bearer' } },
+      securitySchemes: {
+        token: { type: 'http', scheme: 'bearer' },
+        password: {
+          type: 'http',
+          scheme: 'basic',
+          description: 'Any user name, and a token as the password',
+        },
+      },
     },
   };
 }
@@ -39,19 +54,24 @@ function operation(route: Route): JsonSchema {
   const names = Object.keys(input.properties ?? {});
   const inPath = names.filter((name) => route.path.includes(`:${name}`));
   const hasBody = carriesBody(route);
-  const { linesAs } = route;
-  const isBodyOnly = hasBody && linesAs === undefined;
+  const { linesAs, protocol } = route;
+  const isBodyOnly = hasBody && linesAs === undefined && protocol === undefined;
   const inQuery = isBodyOnly ? [] : names.filter((name) => !inPath.includes(name) && name !== linesAs);
-  const parameters = [...inPath, ...inQuery].map((name) => ({
+  const parameters: JsonSchema[] = [...inPath, ...inQuery].map((name) => ({
     name,
     in: inPath.includes(name) ? 'path' : 'query',
     required: inPath.includes(name) || (input.required?.includes(name) ?? false),
     schema: input.properties?.[name] ?? {},
   }));
+  if (protocol !== undefined && inPath.length === 0)
+    parameters.push({ name: PARTITION_HEADER, in: 'header', schema: jsonSchema(PartitionId, 'input') });
   const content =
     route.output === undefined
       ? { 'text/plain': { schema: { type: 'string' } } }
-      : { 'application/json': { schema: jsonSchema(route.output, 'output') } };
+      : {
+          'application/json': { schema: jsonSchema(route.output, 'output') },
+          ...(protocol?.sendError && PROTOBUF_CONTENT),
+        };
   const inBody = withoutProperties(input, inPath);
   const body =
     hasBody && route.input !== undefined
@@ -60,9 +80,10 @@ function operation(route: Route): JsonSchema {
             required:
               route.method === 'PUT' || (inBody.required ?? []).length > 0 || inBody.oneOf !== undefined,
             content:
-              linesAs === undefined
+              protocol?.content ??
+              (linesAs === undefined
                 ? { 'application/json': { schema: inBody } }
-                : { 'text/plain': { schema: { type: 'string', minLength: 1 } } },
+                : { 'text/plain': { schema: { type: 'string', minLength: 1 } } }),
           },
         }
       : {};
@@ -70,11 +91,12 @@ function operation(route: Route): JsonSchema {
     operationId: `${route.method.toLowerCase()}${route.path.replace(/[^A-Za-z]+(.)?/g, (_, next) => (next ?? '').toUpperCase())}`,
     summary: route.summary,
     // The token is optional, because the process may run in open mode.
-    ...(route.needs === 'nothing' ? {} : { security: [{}, { token: [] }] }),
+    ...(route.needs === 'nothing' ? {} : { security: [{}, { token: [] }, { password: [] }] }),
     ...(parameters.length > 0 ? { parameters } : {}),
     ...body,
     responses: {
       [route.status]: { description: route.summary, content },
+      ...(protocol?.hasEmptyResponse && { 204: { description: 'All entries were stored' } }),
       ...problemResponses(route, content),
     },
   };
@@ -107,6 +129,7 @@ function problemResponses(route: Route, successContent: JsonSchema): JsonSchema 
       description: codes.join(', '),
       content: {
         ...(status === 503 && route.statusOf !== undefined ? successContent : {}),
+        ...(route.protocol?.sendError && STATUS_CONTENT),
         [PROBLEM_TYPE]: { schema },
       },
     };

@@ -106,6 +106,11 @@ export class RequestGuard {
     }
   }
 
+  /** Charges a caller for the bytes by which its request grew when it was decompressed and decoded. */
+  charge({ identity, address }: CallerContext, bytes: number): void {
+    if (bytes > 0 && !identity.isPeer) this.#rateLimiter.charge(rateLimitKey(identity, address), bytes);
+  }
+
   /** Rejects plaintext HTTP from other machines in token mode, so that tokens are not sent in the clear. */
   refusalOf({ socket }: GuardedRequest): MendlogError | undefined {
     const { access, plaintext } = this.#options;
@@ -186,7 +191,7 @@ export class RequestGuard {
   ): CallerContext['spend'] {
     if (identity.isPeer) return () => {};
     const { socket, headers } = request;
-    const key = identity.token?.id ?? countedAddress(this.#addressOf(request));
+    const key = rateLimitKey(identity, this.#addressOf(request));
     const isChunked = channel === 'request' && headers['transfer-encoding'] !== undefined;
     const arrived = () => {
       const bytes = socket.bytesRead - (this.#chargedBytes.get(socket) ?? 0);
@@ -206,9 +211,19 @@ export class RequestGuard {
   }
 }
 
-/** The scheme is case-insensitive, and may be followed by several spaces (RFC 9110, 11.4). */
+/**
+ * The scheme is case-insensitive, and may be followed by several spaces (RFC 9110, 11.4). A token that is the
+ * password of Basic authentication counts as a bearer token, whatever the user name.
+ */
 function withCanonicalScheme(authorization: string | undefined): string | undefined {
-  return authorization?.replace(/^bearer +/i, 'Bearer ');
+  const [, basic] = /^basic +(.*)$/i.exec(authorization ?? '') ?? [];
+  if (basic === undefined) return authorization?.replace(/^bearer +/i, 'Bearer ');
+  const [, token] = /^[^:]*:(mendlog_.*)$/s.exec(Buffer.from(basic, 'base64').toString()) ?? [];
+  return token === undefined ? authorization : `Bearer ${token.trimEnd()}`;
+}
+
+function rateLimitKey({ token }: Identity, address: string | undefined): string {
+  return token?.id ?? countedAddress(address);
 }
 
 function isPlain(socket: GuardedRequest['socket']): boolean {

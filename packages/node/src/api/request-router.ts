@@ -20,12 +20,14 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { traceContextOf } from '@mendlog/transport/tracing';
 import { createHTTPHandler } from '@trpc/server/adapters/standalone';
 import type { AdmissionControl } from '../access/admission-control.js';
+import { BodyBudget } from '../access/body-budget.js';
 import { type ResponseAccount, ResponseBudget, type ResponseSink } from '../access/response-budget.js';
 import { router } from '../calls/all-calls.js';
 import type { CallContext } from '../calls/call-pipeline.js';
 import { errorShapeOf } from '../calls/error-shape.js';
 import type { GatewayHandlers, NodeHandlers } from '../calls/handler-table.js';
 import type { Log } from '../common/log.js';
+import { RejectionLog } from '../ingest/rejection-log.js';
 import { abandonmentOf, type CallerAbandonment } from '../replication/protocol/request-caller.js';
 import { binaryEndpoint } from './binary-dispatch.js';
 import { callContext } from './call-context.js';
@@ -35,12 +37,14 @@ import { retryAfterOf } from './error-responses.js';
 import type { Drainable } from './graceful-shutdown.js';
 import { HttpResponseAccounts } from './http-response-accounts.js';
 import { JsonSockets } from './json-sockets.js';
+import type { Intake } from './log-body.js';
 import { endWith, refuseSocket } from './malformed-request.js';
 import { OpenResponses } from './open-responses.js';
 import type { OriginGuard } from './origin-guard.js';
 import { isAnonymousHealthCheck, type Readiness, serveProbe } from './probes.js';
 import { RequestGuard, type RequestGuardOptions } from './request-guard.js';
-import { refuse, serveRest } from './rest.js';
+import { serveRest } from './rest.js';
+import { refuse } from './rest-responses.js';
 
 export interface RouterOptions extends RequestGuardOptions {
   readonly answers: NodeHandlers | GatewayHandlers;
@@ -76,6 +80,11 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
     return account;
   };
   const accounts = new HttpResponseAccounts(openAccount);
+  const intake: Intake = {
+    budget: new BodyBudget(systemRuntime),
+    rejections: new RejectionLog(systemRuntime, log),
+    charge: (caller, bytes) => guard.charge(caller, bytes),
+  };
   const responses = new OpenResponses();
   const draining = new Set<ConnectionKind>();
   const contextOf = (
@@ -170,11 +179,12 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
         if (request.socket.destroyed) return;
         if (request.url?.startsWith('/trpc/')) trpcHttp(request, response);
         else
-          void serveRest(
+          void serveRest({
             request,
             response,
-            httpContextOf(request, disconnection(response), accounts.sinkOf(response, 1)),
-          );
+            intake,
+            context: httpContextOf(request, disconnection(response), accounts.sinkOf(response, 1)),
+          });
       });
     },
     upgrade(request, socket, head) {

@@ -1,27 +1,21 @@
-/** Serves REST from the route table. Errors are problem details (RFC 9457) plus the stable error code. */
+/** Serves REST from the route table. */
 
-import type { IncomingMessage, ServerResponse } from 'node:http';
-import { type ErrorShape, MendlogError } from '@mendlog/core';
-import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { admitRequest, type CallContext, handleAdmitted } from '../calls/call-pipeline.js';
-import { errorShapeOf } from '../calls/error-shape.js';
-import { PROBLEM_TYPE, problemOf, retryAfterOf } from './error-responses.js';
+import type { IncomingMessage } from 'node:http';
+import { MendlogError } from '@mendlog/core';
+import { admitRequest, handleAdmitted } from '../calls/call-pipeline.js';
+import { serveIngest } from './ingest-request.js';
 import { hasBody, readJsonBody } from './json-body.js';
 import { readLines } from './lines-body.js';
-import { offHeap } from './off-heap.js';
+import { type Exchange, withBodyAccount } from './log-body.js';
 import { openApiDocument } from './openapi.js';
+import { refuse, sendJson, sendText } from './rest-responses.js';
 import { ROUTES, type Route } from './routes.js';
 
-const REFUSED_BODY_MS = 1000;
-const SHORT_BODY_BYTES = 64 * 1024;
 const DOCUMENT_PATH = '/openapi.json';
 
 /** Responds to any request and never throws. */
-export async function serveRest(
-  request: IncomingMessage,
-  response: ServerResponse,
-  context: CallContext,
-): Promise<void> {
+export async function serveRest(exchange: Exchange): Promise<void> {
+  const { request, response, context } = exchange;
   try {
     const { path, query } = targetOf(request.url ?? '/');
     // Node.js omits the body of a response to HEAD.
@@ -32,30 +26,27 @@ export async function serveRest(
       return;
     }
     const { route, parameters } = findRoute(method, path);
+    const inputOf = (given: Record<string, unknown>) => {
+      checkNotContradicted(parameters, given);
+      return Object.assign(given, parameters);
+    };
+    if (route.protocol !== undefined)
+      return await serveIngest(exchange, route, { protocol: route.protocol, input: inputOf(query) });
     await admitRequest(context, route.call, route.needs);
-    const given = await readInput(request, query, route);
-    checkNotContradicted(parameters, given);
-    const input = Object.assign(given, parameters);
-    const result = await handleAdmitted(context, { path: route.call, input }, route.shapes);
+    const execute = (given: Record<string, unknown>) =>
+      handleAdmitted(context, { path: route.call, input: inputOf(given) }, route.shapes);
+    const { linesAs } = route;
+    const result = await (linesAs === undefined
+      ? execute(await readInput(request, query, route))
+      : withBodyAccount(exchange, async (account) =>
+          execute({ ...query, [linesAs]: await readLines(exchange, account) }),
+        ));
     const status = route.statusOf?.(result) ?? route.status;
     if (route.output === undefined) sendText(response, status, String(result));
     else sendJson(response, status, result);
   } catch (thrown) {
     refuse(request, response, thrown);
   }
-}
-
-/** Sends an error response, even if the request body is still arriving. */
-export function refuse(request: IncomingMessage, response: ServerResponse, thrown: unknown): void {
-  // Drain the unread body (a long one only for a limited time), so that the client sees the response.
-  if (!request.complete && Number(request.headers['content-length'] ?? Number.NaN) <= SHORT_BODY_BYTES)
-    request.resume();
-  else if (!request.complete) {
-    response.setHeader('connection', 'close');
-    request.resume();
-    systemRuntime.setTimeout(() => request.destroy(), REFUSED_BODY_MS).unref();
-  }
-  sendProblem(response, errorShapeOf(thrown));
 }
 
 /** Reads the input other than path parameters, from the query or the body. Throws BAD_REQUEST. */
@@ -68,8 +59,6 @@ async function readInput(
     if (hasBody(request)) await refuseBody(request, route);
     return query;
   }
-  if (route.linesAs !== undefined)
-    return { ...query, [route.linesAs]: hasBody(request) ? await readLines(request) : [] };
   const body = await readJsonBody(request);
   const [inQuery] = Object.keys(query);
   if (inQuery !== undefined)
@@ -99,31 +88,6 @@ function checkNotContradicted(inPath: Record<string, string>, given: Record<stri
   const name = Object.keys(inPath).find((name) => Object.hasOwn(given, name) && given[name] !== inPath[name]);
   if (name !== undefined)
     throw new MendlogError('BAD_REQUEST', `${name} in the path conflicts with ${name} in the query or body`);
-}
-
-function sendProblem(response: ServerResponse, error: ErrorShape): void {
-  const allow = error.details?.allow;
-  if (typeof allow === 'string') response.setHeader('allow', allow);
-  if (error.code === 'UNAUTHORIZED') response.setHeader('www-authenticate', 'Bearer realm="mendlog"');
-  const retryAfter = retryAfterOf(error);
-  if (retryAfter !== undefined) response.setHeader('retry-after', retryAfter);
-  const problem = problemOf(error);
-  sendJson(response, problem.status, problem, PROBLEM_TYPE);
-}
-
-function sendJson(response: ServerResponse, status: number, body: unknown, type = 'application/json'): void {
-  const text = offHeap(`${JSON.stringify(body)}\n`);
-  response.writeHead(status, {
-    'content-type': `${type}; charset=utf-8`,
-    'content-length': Buffer.byteLength(text),
-  });
-  // A string body is sent in the same write as the headers.
-  response.end(text);
-}
-
-function sendText(response: ServerResponse, status: number, text: string): void {
-  response.writeHead(status, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' });
-  response.end(offHeap(text));
 }
 
 /** Routes with pre-split paths, indexed by segment count. */

@@ -1,11 +1,13 @@
 /** The REST route table, derived from the call declarations. */
 import type { ErrorCode } from '@mendlog/core';
-import type { z } from 'zod';
+import { z } from 'zod';
 import { jsonCalls } from '../calls/all-calls.js';
 import type { Shapes } from '../calls/call-pipeline.js';
 import { type JsonCall, type Place, Text } from '../calls/json-call.js';
+import { WRITE_ERRORS } from '../calls/records/procedures.js';
 import type { Needs } from '../replication/protocol/identity.js';
 import { NoInput } from '../replication/protocol/schemas.js';
+import { INGEST_PROTOCOLS, type IngestProtocol } from './ingest-protocols.js';
 
 export interface Route {
   readonly method: string;
@@ -18,6 +20,8 @@ export interface Route {
   readonly summary: string;
   /** See JsonCall. */
   readonly linesAs?: string;
+  /** Set on the routes that take logs in a sender's own format. `input` then describes the path and query. */
+  readonly protocol?: IngestProtocol;
   readonly input?: z.ZodType;
   /** Absent if the response is plain text. */
   readonly output?: z.ZodType;
@@ -28,13 +32,30 @@ export interface Route {
 
 type Declared = JsonCall<z.ZodType, z.ZodType> & Pick<Shapes, 'type'>;
 
-export const ROUTES: readonly Route[] = Object.entries(jsonCalls).flatMap(([subject, calls]) =>
+const CALL_ROUTES = Object.entries(jsonCalls).flatMap(([subject, calls]) =>
   Object.entries<{ readonly declared: Declared }>(calls).flatMap(([name, { declared }]) =>
     [declared.at, declared.alsoAt].flatMap((place) =>
       place === undefined ? [] : routeAt(place, `${subject}.${name}`, declared),
     ),
   ),
 );
+
+export const ROUTES: readonly Route[] = [
+  ...CALL_ROUTES,
+  ...INGEST_PROTOCOLS.map((protocol) => ({
+    method: 'POST',
+    path: protocol.path,
+    call: 'records.ingest',
+    needs: 'append' as const,
+    shapes: { type: 'mutation' as const, input: z.custom() },
+    summary: protocol.summary,
+    protocol,
+    input: protocol.input,
+    output: protocol.output,
+    status: 200,
+    errors: WRITE_ERRORS,
+  })),
+];
 
 function routeAt(place: Place, call: string, declared: Declared): Route {
   const [method = '', path = ''] = place.split(' ');

@@ -14,6 +14,7 @@ import { notReplica } from '../replication/tails/tails.js';
 export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placement): RecordService {
   const coordinatorOf = (partition: string): string => nodes.coordinatorOf(partition);
   return {
+    isStandalone: false,
     write: (groups, options, caller = LOCAL_CALLER) =>
       routeWrites(groups, {
         coordinatorOf,

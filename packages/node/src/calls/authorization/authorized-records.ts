@@ -36,6 +36,7 @@ export function authorizedRecords(
   };
 
   return {
+    isStandalone: service.isStandalone,
     write: (groups, options, caller) =>
       authorizeEach(
         groups,

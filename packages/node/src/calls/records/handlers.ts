@@ -2,10 +2,8 @@
 
 import {
   type Draft,
-  decodePacked,
   draftBytes,
   draftOf,
-  encodeDrafts,
   formatVersion,
   type Level,
   levelText,
@@ -21,6 +19,8 @@ import {
   type WriteLevel,
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { type IngestInput, type IngestReport, storeEvents } from '../../ingest/store-events.js';
+import { GroupWriter, type WrittenGroup } from '../../replication/coordinator/group-writer.js';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import type { RecordService } from '../../replication/protocol/record-service.js';
 import type { RequestCaller } from '../../replication/protocol/request-caller.js';
@@ -29,44 +29,34 @@ import type { records } from './procedures.js';
 import { type CoalescingKey, RequestCoalescer } from './request-coalescer.js';
 import { tailEvents } from './tail-events.js';
 
-export function recordHandlers(runtime: Runtime, service: RecordService): Handlers<typeof records> {
-  /** Writes all drafts or none. */
-  const writeAll = async (
-    { partition, level }: CoalescingKey<WriteLevel>,
-    drafts: readonly Draft[],
-    caller: RequestCaller,
-  ) => {
-    const [outcome] = await service.write(
-      decodePacked(encodeDrafts([{ partition, drafts, floor: 0 }])),
-      { level },
-      caller,
-    );
-    if (outcome === undefined) throw new MendlogError('INTERNAL', 'a write had no outcome');
-    if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
-    const { firstCounter, origin, acks } = outcome;
-    const consistency = levelText(outcome.level);
-    const writtenAt = (id: number) => ({
-      partitionId: partition,
-      id,
-      version: formatVersion({ counter: id, origin }),
-      acks,
-      consistency,
-    });
-    return { first: writtenAt(firstCounter), writtenAt };
-  };
+/** `ingest` has no procedure: only api/ingest-request.ts calls it. */
+type RecordHandlers = Handlers<typeof records> & {
+  ingest(input: IngestInput, caller: RequestCaller): Promise<IngestReport>;
+};
+
+export function recordHandlers(runtime: Runtime, service: RecordService): RecordHandlers {
+  const writer = new GroupWriter(runtime, service);
   const writes = new RequestCoalescer({
     runtime,
-    async execute(of: CoalescingKey<WriteLevel>, drafts: Draft[], caller) {
-      const { first, writtenAt } = await writeAll(of, drafts, caller);
-      return drafts.map((_, i) => writtenAt(first.id + i));
-    },
+    // Only appends are retried, so they do not share a group with puts and deletes.
+    execute: async ({ partition, level }: CoalescingKey<WriteLevel>, drafts: Draft[], caller) =>
+      runsOfOneKind(drafts).flatMap((run) => {
+        const group = { partition, level, caller };
+        const writing = run.every(isAppend)
+          ? writer.append(
+              run.map(({ value }) => value),
+              group,
+            )
+          : writer.write(run, group);
+        return run.map(async (_, i) => writtenJson(partition, await writing, i));
+      }),
     bytesOf: draftBytes,
   });
-  const write = (
+  const write = async (
     { partitionId, consistency }: { partitionId: string; consistency?: WriteLevel | undefined },
     draft: Draft,
     caller: RequestCaller,
-  ) => writes.submit({ partition: partitionId, level: consistency }, draft, caller);
+  ) => await writes.submit({ partition: partitionId, level: consistency }, draft, caller);
 
   const gets = new RequestCoalescer({
     runtime,
@@ -91,10 +81,18 @@ export function recordHandlers(runtime: Runtime, service: RecordService): Handle
     append: (input, caller) => write(input, draftOf({ value: valueBytes(input) }), caller),
 
     async appendMany({ partitionId, messages, consistency }, caller) {
-      const drafts = messages.map((message) => draftOf({ value: valueBytes({ message }) }));
-      const { first } = await writeAll({ partition: partitionId, level: consistency }, drafts, caller);
-      return { ...first, records: drafts.length };
+      const values = messages.map((one) => valueBytes(typeof one === 'string' ? { message: one } : one));
+      const written = await writer.append(values, { partition: partitionId, level: consistency, caller });
+      return { ...writtenJson(partitionId, written, 0), records: values.length };
     },
+
+    ingest: ({ consistency: level, body }, caller) =>
+      storeEvents(body, {
+        runtime,
+        caller,
+        append: (partition, values) =>
+          writer.append(values, { partition, level, caller, waitsForCapacity: true }),
+      }),
 
     put: (input, caller) => write(input, draftOf({ key: input.key, value: valueBytes(input) }), caller),
     delete: (input, caller) =>
@@ -130,6 +128,36 @@ export function recordHandlers(runtime: Runtime, service: RecordService): Handle
     },
 
     tail: (input, { signal }) => tailEvents(service.tailNodes(input.partitionId), input, signal),
+  };
+}
+
+function isAppend({ keyPart }: Draft): boolean {
+  return keyPart.length === 0;
+}
+
+function runsOfOneKind(drafts: readonly Draft[]): Draft[][] {
+  const runs: [Draft, ...Draft[]][] = [];
+  for (const draft of drafts) {
+    const run = runs.at(-1);
+    if (run !== undefined && isAppend(run[0]) === isAppend(draft)) run.push(draft);
+    else runs.push([draft]);
+  }
+  return runs;
+}
+
+/** Describes the record at `index` of a written group. */
+function writtenJson(
+  partitionId: string,
+  { firstCounter, origin, acks, level }: WrittenGroup,
+  index: number,
+) {
+  const id = firstCounter + index;
+  return {
+    partitionId,
+    id,
+    version: formatVersion({ counter: id, origin }),
+    acks,
+    consistency: levelText(level),
   };
 }
 

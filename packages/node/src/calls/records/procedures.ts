@@ -70,7 +70,7 @@ const RecordJson = z.object({
 });
 const FoundRecord = RecordJson.extend({ partitionId: PartitionId, repaired: z.boolean() });
 
-const WRITE_ERRORS: readonly ErrorCode[] = [
+export const WRITE_ERRORS: readonly ErrorCode[] = [
   'TOO_FEW_NODES',
   'CLOCK_JUMP',
   'TRIMMED',
@@ -102,7 +102,11 @@ export const records = {
       partitionId: PartitionId,
       /** All are written, or none. */
       messages: z
-        .array(z.string())
+        .array(
+          z.union([z.string(), z.strictObject({ messageBase64: z.base64() })], {
+            error: 'expected a string or { messageBase64 }',
+          }),
+        )
         .min(1, 'at least one line is required')
         .max(LIMITS.batchRecordsMax, `at most ${LIMITS.batchRecordsMax} records can be written per request`)
         .meta({ examples: [['one', 'two']] }),

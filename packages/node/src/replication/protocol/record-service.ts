@@ -41,6 +41,8 @@ export interface TailedPage extends TailPage {
 }
 
 export interface RecordService {
+  /** True if the cluster consists of this process, so that no other node can fail during a write. */
+  readonly isStandalone: boolean;
   /** Groups of drafts; one outcome for each, in order. */
   write(
     groups: readonly PackedGroup[],

@@ -33,6 +33,7 @@ const SAME_COUNTER_MAX = 64;
 export function nodeRecords(options: NodeRecordsOptions): RecordService {
   const { peers, placement, catalog, coordinator, ranges, survey } = options;
   return {
+    isStandalone: placement.replicasWith(2) === 1,
     write: (groups, how, caller = LOCAL_CALLER) =>
       routeWrites(groups, {
         // At ANY, this node stores the write as a hint if no replica is alive.

@@ -1,4 +1,10 @@
-import type { Runtime } from '@mendlog/transport/runtime';
+/** Generates append keys: version 7 UUIDs that ascend, so that a store rarely has to look a new one up. */
+
+/** The part of a runtime that keys are made from. */
+export interface KeySource {
+  randomBytes(count: number): Uint8Array;
+  wallMs(): number;
+}
 
 const POOL_KEYS = 512;
 const RANDOM_BYTES = 10;
@@ -7,13 +13,13 @@ const COUNTER_MAX = 0xfff;
 const FIRST_MASK = 0x7ff;
 
 export class AppendKeys {
-  readonly #runtime: Runtime;
-  #pool: Buffer = Buffer.alloc(0);
+  readonly #runtime: KeySource;
+  #pool: Uint8Array = new Uint8Array(0);
   #next = POOL_KEYS;
   #lastMs = 0;
   #counter = 0;
 
-  constructor(runtime: Runtime) {
+  constructor(runtime: KeySource) {
     this.#runtime = runtime;
   }
 
@@ -42,14 +48,14 @@ export class AppendKeys {
 
   #begin(ms: number, at: number): void {
     this.#lastMs = ms;
-    this.#counter = this.#pool.readUInt16BE(at) & FIRST_MASK;
+    this.#counter = (((this.#pool[at] as number) << 8) | (this.#pool[at + 1] as number)) & FIRST_MASK;
   }
 }
 
-/** All clients of a process share one generator. */
-const generators = new WeakMap<Runtime, AppendKeys>();
+/** All writers of a process share one generator. */
+const generators = new WeakMap<KeySource, AppendKeys>();
 
-export function newAppendKey(runtime: Runtime): Uint8Array {
+export function newAppendKey(runtime: KeySource): Uint8Array {
   let keys = generators.get(runtime);
   if (keys === undefined) {
     keys = new AppendKeys(runtime);

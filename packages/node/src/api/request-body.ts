@@ -1,0 +1,67 @@
+/** Reads the bytes of a request body, up to a limit. */
+import type { IncomingMessage } from 'node:http';
+import type { Readable } from 'node:stream';
+import { MendlogError } from '@mendlog/core';
+import type { BodyAccount } from '../access/body-budget.js';
+
+/** A chunk takes far more memory than its bytes if the sender makes them tiny. */
+const CHUNKS_MERGED = 256;
+
+/** Returns the media type in lower case, without parameters. Empty if there is none. */
+export function mediaTypeOf({ headers }: IncomingMessage): string {
+  return ((headers['content-type'] ?? '').toLowerCase().split(';')[0] ?? '').trim();
+}
+
+/** Throws BAD_REQUEST, TOO_LARGE and OVERLOADED. */
+export async function readBody(
+  request: IncomingMessage,
+  bytesMax: number,
+  account?: BodyAccount,
+): Promise<Buffer> {
+  if (Number(request.headers['content-length'] ?? 0) > bytesMax) throw tooLarge(bytesMax);
+  if (request.readableEnded || request.destroyed) {
+    const reason = 'the request body was already consumed; mount the node handler before any body parser';
+    throw new MendlogError('BAD_REQUEST', reason);
+  }
+  return await collect(request, bytesMax, account);
+}
+
+/** Pauses the stream while the account waits. An async iterator would cost more than the rest of a small call. */
+export function collect(stream: Readable, bytesMax: number, account?: BodyAccount): Promise<Buffer> {
+  return new Promise((resolve, reject) => {
+    const chunks: Buffer[] = [];
+    let length = 0;
+    let count = 0;
+    let waiting: Promise<unknown> | undefined;
+    const fail = (error: unknown) => {
+      stream.off('data', onData);
+      chunks.length = 0;
+      reject(error);
+    };
+    const onData = (chunk: Buffer) => {
+      length += chunk.length;
+      if (length > bytesMax) return fail(tooLarge(bytesMax));
+      chunks.push(chunk);
+      if (++count % CHUNKS_MERGED === 0) chunks.push(Buffer.concat(chunks.splice(-CHUNKS_MERGED)));
+      waiting = account?.take(chunk.length)?.then(() => stream.resume(), fail);
+      if (waiting !== undefined) stream.pause();
+    };
+    // The listeners live as long as the stream, so they must not keep the chunks.
+    const finish = () =>
+      resolve(chunks.length === 1 ? (chunks.pop() as Buffer) : Buffer.concat(chunks.splice(0)));
+    stream.on('data', onData);
+    stream.on('end', () => (waiting === undefined ? finish() : waiting.then(finish)));
+    const abort = () => {
+      if (!stream.readableEnded) fail(new MendlogError('CONNECTION_LOST', 'the request was aborted'));
+    };
+    stream.on('error', fail);
+    stream.on('close', abort);
+  });
+}
+
+function tooLarge(bytesMax: number): MendlogError {
+  return new MendlogError(
+    'TOO_LARGE',
+    `the body exceeds the limit of ${bytesMax} bytes; send smaller batches`,
+  );
+}

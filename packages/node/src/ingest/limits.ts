@@ -1,0 +1,23 @@
+/** Limits of the routes that take logs in a sender's own format. */
+
+const MIB = 1024 * 1024;
+
+export const INGEST_LIMITS = {
+  /** Bytes of a body, before and after decompression. */
+  bodyBytesMax: 32 * MIB,
+  /** Bytes of the records of one body, each of which repeats its resource or labels. */
+  recordBytesMax: 256 * MIB,
+  /** Bytes of one event, resource or label set as sent. A larger one is rejected without being parsed. */
+  eventBytesMax: 2 * MIB,
+  /** Levels of arrays and maps in an OTLP value. */
+  depthMax: 32,
+  /** Size at which the pending records of a body are written. */
+  batchBytesTarget: MIB,
+  /** Partitions that one body writes to at a time. */
+  batchPartitionsMax: 64,
+  /** Rejected events that a response describes. All are counted. */
+  errorsMax: 10,
+} as const;
+
+/** The approximate memory of a record in flight, apart from the copies of its value. */
+export const RECORD_OVERHEAD_BYTES = 400;

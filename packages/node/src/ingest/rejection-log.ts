@@ -1,0 +1,26 @@
+/** Logs rejected events, because most senders ignore the body of a successful response. */
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../common/log.js';
+import type { IngestReport } from './store-events.js';
+
+const INTERVAL_MS = 10_000;
+
+export class RejectionLog {
+  readonly #clock: Pick<Runtime, 'now'>;
+  readonly #log: Log;
+  #total = 0;
+  #nextMs = 0;
+
+  constructor(clock: Pick<Runtime, 'now'>, log: Log) {
+    this.#clock = clock;
+    this.#log = log;
+  }
+
+  /** Writes at most one line per interval. Its `total` counts all rejected events since startup. */
+  note({ rejected, errors }: IngestReport, fields: Readonly<Record<string, unknown>>): void {
+    this.#total += rejected;
+    if (rejected === 0 || this.#clock.now() < this.#nextMs) return;
+    this.#nextMs = this.#clock.now() + INTERVAL_MS;
+    this.#log.warn('rejected log events', { ...fields, rejected, total: this.#total, reason: errors?.[0] });
+  }
+}

@@ -1,0 +1,102 @@
+/**
+ * Writes groups of records for callers that have no append keys of their own, such as HTTP senders. Appends
+ * get their keys here, and a group whose outcome is unknown is sent again under the same keys, so that one
+ * copy remains (core/src/coordination/retried-appends.ts).
+ */
+import {
+  type Backoff,
+  backoffMs,
+  type Draft,
+  decodePacked,
+  draftOf,
+  type ErrorCode,
+  encodeDrafts,
+  MendlogError,
+  newAppendKey,
+  toMendlogError,
+  type WriteLevel,
+  type WriteOutcome,
+} from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { RecordService } from '../protocol/record-service.js';
+import type { RequestCaller } from '../protocol/request-caller.js';
+
+export type WrittenGroup = Extract<WriteOutcome, { ok: true }>;
+
+export interface GroupOptions {
+  readonly partition: string;
+  readonly level: WriteLevel | undefined;
+  readonly caller: RequestCaller;
+  /** Also retries OVERLOADED. A log sender would drop its body, or repeat the part that is stored. */
+  readonly waitsForCapacity?: boolean;
+}
+
+export const SENDS_MAX = 8;
+/** No attempt starts later than this after the first. Common senders give up after 10 s. */
+const RETRY_WINDOW_MS = 6000;
+const PAUSE: Backoff = { firstMs: 50, maxMs: 1000 };
+/** The attempt may have been stored. */
+const UNKNOWN: readonly ErrorCode[] = ['WRITE_TIMEOUT', 'CONNECTION_LOST'];
+/** Nothing was stored, and the next attempt gets another coordinator or a higher version. */
+const TRANSIENT: readonly ErrorCode[] = ['UNREACHABLE', 'CLOSED', 'TRIMMED', 'FENCED'];
+
+export class GroupWriter {
+  readonly #runtime: Runtime;
+  readonly #service: Pick<RecordService, 'write' | 'isStandalone'>;
+
+  constructor(runtime: Runtime, service: Pick<RecordService, 'write' | 'isStandalone'>) {
+    this.#runtime = runtime;
+    this.#service = service;
+  }
+
+  /** Writes all drafts or none, in one attempt. */
+  async write(drafts: readonly Draft[], { partition, level, caller }: GroupOptions): Promise<WrittenGroup> {
+    const groups = decodePacked(encodeDrafts([{ partition, drafts, floor: 0 }]));
+    const [outcome] = await this.#service.write(groups, { level }, caller);
+    if (outcome === undefined) throw new MendlogError('INTERNAL', 'a write had no outcome');
+    if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
+    return outcome;
+  }
+
+  /** Appends all values or none. Rejects with WRITE_TIMEOUT or CONNECTION_LOST if it remains unknown which. */
+  async append(values: readonly Uint8Array[], options: GroupOptions): Promise<WrittenGroup> {
+    const runtime = this.#runtime;
+    // Keys cost disk space, and a lone node has no other node's failure to recover from.
+    const ids = this.#service.isStandalone ? undefined : values.map(() => newAppendKey(runtime));
+    const endMs = runtime.now() + RETRY_WINDOW_MS;
+    let unknown: MendlogError | undefined;
+    let attempts = 0;
+    let attempt = 0;
+    for (let sends = 1; ; sends++) {
+      const drafts = values.map((value, i) => {
+        const id = ids?.[i];
+        return draftOf(id === undefined ? { value } : { value, append: { id, attempt } });
+      });
+      try {
+        return await this.write(drafts, options);
+      } catch (thrown) {
+        const error = toMendlogError(thrown);
+        const { lookupError } = error.details;
+        if (UNKNOWN.includes(error.code)) {
+          unknown = error;
+          if (lookupError === undefined) attempts++;
+        }
+        // Without a majority there is no lookup, but a level below it can still be met. Attempt 0 needs no
+        // lookup, and its keys still leave one copy.
+        attempt = lookupError === 'UNAVAILABLE' ? 0 : attempts;
+        const mayRetry = unknown === undefined ? isTransient(error, options) : ids !== undefined;
+        if (!mayRetry || sends >= SENDS_MAX || runtime.now() >= endMs || options.caller.isCancelled)
+          throw unknown ?? error;
+        await new Promise<void>((resolve) =>
+          runtime.setTimeout(resolve, backoffMs(PAUSE, sends, runtime.random())),
+        );
+      }
+    }
+  }
+}
+
+function isTransient({ code, details }: MendlogError, { waitsForCapacity = false }: GroupOptions): boolean {
+  if (code === 'OVERLOADED') return waitsForCapacity;
+  // With `missing`, the live replicas cannot meet the level.
+  return code === 'UNAVAILABLE' ? details.missing === undefined : TRANSIENT.includes(code);
+}

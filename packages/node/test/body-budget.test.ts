@@ -1,0 +1,55 @@
+// The memory pool of log bodies.
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { expect, test } from 'vitest';
+import { BODY_BUDGET, BodyBudget } from '../src/access/body-budget.js';
+
+const { poolBytes, smallBytesMax } = BODY_BUDGET;
+
+/** A budget whose pool is full and overdrawn. */
+function exhausted(runtime: ConstructorParameters<typeof BodyBudget>[0] = systemRuntime) {
+  const budget = new BodyBudget(runtime);
+  const [inPool, overdrawn] = [budget.open(), budget.open()] as const;
+  expect([inPool.take(poolBytes), overdrawn.take(poolBytes), overdrawn.take(poolBytes)]).toEqual([
+    undefined,
+    undefined,
+    undefined,
+  ]);
+  return { budget, inPool, overdrawn };
+}
+
+test('body budget: large requests wait in order, and a small one passes them', async () => {
+  const { budget, inPool, overdrawn } = exhausted();
+  const admitted: string[] = [];
+  const [first, second] = ['first', 'second'].map((name) =>
+    budget
+      .open()
+      .take(2 * smallBytesMax)
+      ?.then(() => admitted.push(name)),
+  );
+  expect(budget.open().take(smallBytesMax)).toBeUndefined();
+  overdrawn.close();
+  await first;
+  expect(admitted).toEqual(['first']);
+  inPool.close();
+  await second;
+  expect(admitted).toEqual(['first', 'second']);
+});
+
+test('body budget: a request that has waited too long is refused, and takes nothing', async () => {
+  const { budget, overdrawn } = exhausted({
+    ...systemRuntime,
+    setTimeout: (run) => systemRuntime.setTimeout(run, 0),
+  });
+  await expect(budget.open().take(poolBytes)).rejects.toMatchObject({ code: 'OVERLOADED' });
+  overdrawn.close();
+  expect(budget.open().take(poolBytes)).toBeUndefined();
+});
+
+test('body budget: a request that ends while it waits takes nothing', () => {
+  const { budget, overdrawn } = exhausted();
+  const aborted = budget.open();
+  expect(aborted.take(poolBytes)).toBeDefined();
+  aborted.close();
+  overdrawn.close();
+  expect(budget.open().take(poolBytes)).toBeUndefined();
+});

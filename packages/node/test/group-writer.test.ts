@@ -1,0 +1,99 @@
+// Appends that the receiving process retries, against real replicas behind a link that loses messages.
+import { type ErrorCode, encodePacked, itemAt, MendlogError, packItems, refusedWrite } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { plainEvents } from '../src/ingest/plain-events.js';
+import { storeEvents } from '../src/ingest/store-events.js';
+import { GroupWriter, SENDS_MAX } from '../src/replication/coordinator/group-writer.js';
+import { unpackOutcomes } from '../src/replication/protocol/packed-outcomes.js';
+import { LOCAL_CALLER } from '../src/replication/protocol/request-caller.js';
+import { TestCluster } from './test-cluster.js';
+
+const VALUES = ['"a"', '"b"', '"c"'].map((text) => Buffer.from(text));
+const runtime = { ...systemRuntime, setTimeout: (run: () => void) => systemRuntime.setTimeout(run, 0) };
+let cluster: TestCluster;
+let partitions = 0;
+
+beforeAll(async () => {
+  cluster = await TestCluster.start(3);
+});
+afterAll(() => cluster[Symbol.asyncDispose]());
+
+/** What happens to a send: all or the first of its records are stored but the response is lost, or it fails unsent. */
+type Fault = 'response lost' | 'first stored' | ErrorCode;
+
+function appendThrough(faults: readonly Fault[], level: 'QUORUM' | 'ONE' = 'QUORUM') {
+  const partition = `p${++partitions}`;
+  let sends = 0;
+  const writer = new GroupWriter(runtime, {
+    isStandalone: false,
+    async write(groups) {
+      const fault = faults[sends++];
+      const refused = (code: ErrorCode) => [refusedWrite(new MendlogError(code, 'injected'))];
+      if (fault !== undefined && fault !== 'response lost' && fault !== 'first stored') return refused(fault);
+      const packed = encodePacked(
+        fault === 'first stored' ? groups.map((group) => packItems(partition, [itemAt(group, 0)])) : groups,
+      );
+      const outcomes = await cluster.ask('n1', ({ batches }) =>
+        batches.write.mutate({ packed, consistency: level }),
+      );
+      return fault === undefined ? unpackOutcomes(outcomes) : refused('CONNECTION_LOST');
+    },
+  });
+  return {
+    partition,
+    sends: () => sends,
+    written: writer.append(VALUES, { partition, level, caller: LOCAL_CALLER }),
+  };
+}
+
+test.each<[Fault[], number]>([
+  [['response lost'], 1],
+  [['CONNECTION_LOST'], 1],
+  [['UNREACHABLE', 'response lost', 'OVERLOADED'], 1],
+  [['first stored'], 2],
+  [['CONNECTION_LOST', 'response lost'], 4],
+])('group writer: one copy remains after %j, from counter %i', async (faults, firstCounter) => {
+  const { partition, written } = appendThrough(faults);
+  expect(await written).toMatchObject({ firstCounter });
+  expect(await cluster.contents(partition, 'ALL')).toEqual(['a', 'b', 'c']);
+});
+
+test('group writer: retries are bounded, and an unknown outcome stays unknown', async () => {
+  const { written, sends } = appendThrough(['WRITE_TIMEOUT', ...Array<Fault>(100).fill('UNREACHABLE')]);
+  await expect(written).rejects.toMatchObject({ code: 'WRITE_TIMEOUT' });
+  expect(sends()).toBe(SENDS_MAX);
+});
+
+test.each(['OVERLOADED', 'DISK_FULL', 'FORBIDDEN'] as const)(
+  'group writer: %s is not retried',
+  async (code) => {
+    await expect(appendThrough([code]).written).rejects.toMatchObject({ code });
+  },
+);
+
+test('group writer: a body that fails midway reports what is stored', async () => {
+  let batches = 0;
+  const source = plainEvents(Buffer.alloc(20_000, 'a\n'), 'p', '');
+  const stored = storeEvents(
+    { ...source, account: { take: () => undefined }, onDecoded() {} },
+    {
+      runtime,
+      caller: LOCAL_CALLER,
+      async append() {
+        if (++batches === 2) throw new MendlogError('DISK_FULL', 'injected');
+      },
+    },
+  );
+  await expect(stored).rejects.toMatchObject({ code: 'DISK_FULL', details: { records: 4096 } });
+  expect(batches).toBe(2);
+});
+
+test('group writer: at ONE, a retry succeeds on the last replica', async () => {
+  await cluster.stop('n2');
+  await cluster.stop('n3');
+  const { partition, written } = appendThrough(['response lost'], 'ONE');
+  await written;
+  const page = await (await fetch(`${cluster.urlOf('n1')}/api/scan/${partition}?consistency=ONE`)).json();
+  expect(page.records).toHaveLength(3);
+});

@@ -320,7 +320,12 @@ describe('ingest: Loki', () => {
   test('loki: text decoding is reversible', () => {
     const bytesOf = (character: string) =>
       character.isWellFormed() ? Buffer.from(character) : Buffer.of(character.charCodeAt(0) - 0xdc00);
-    const parts = fc.array(fc.oneof(fc.uint8Array({ maxLength: 4 }), fc.nat(0x10ffff).map((point) => String.fromCodePoint(point))));
+    const parts = fc.array(
+      fc.oneof(
+        fc.uint8Array({ maxLength: 4 }),
+        fc.nat(0x10ffff).map((point) => String.fromCodePoint(point)),
+      ),
+    );
     const property = fc.property(parts, (some) => {
       const bytes = Buffer.concat(some.map((part) => Buffer.from(part)));
       expect(Buffer.concat([...losslessText(bytes)].map(bytesOf))).toEqual(bytes);

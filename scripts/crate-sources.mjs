@@ -19,12 +19,10 @@ const rustFilesIn = (folder) =>
     .map((name) => folder + name.replaceAll('\\', '/'))
     .filter((path) => path.endsWith('.rs'));
 
+const members = ['', 'search/', ...(binding === 'wasm' ? ['wasm/', 'search-wasm/'] : ['napi/'])];
 const paths = [
   'Cargo.lock',
-  'Cargo.toml',
-  `${binding}/Cargo.toml`,
-  ...rustFilesIn('src/'),
-  ...rustFilesIn(`${binding}/src/`),
+  ...members.flatMap((member) => [`${member}Cargo.toml`, ...rustFilesIn(`${member}src/`)]),
 ].sort();
 
 for (const path of paths) {

@@ -59,7 +59,15 @@ const trees = [
   ),
 ];
 
-const targets = { decode_symbols: decodeSymbols, peel_sketch: peelSketch, rows, trees };
+const line = String.raw`{"time":"2026-01-02T03:04:05.6+07:00","a":{"b":[-1.5e3,"caf\u00e9 x\n"]},"c.d":null}`;
+const search = [
+  [0, 0, 'c', ''],
+  [1, 2, '', 'CAFÉ'],
+  [2, 1, 'a.b', String.raw`^(?:[a-f\d]{1,3}|é)+\b.*$`],
+  [3, 3, 'a.b', '-1500'],
+].map(([kind, flags, field, text]) => Buffer.from(`${String.fromCharCode(kind, flags)}${field}\n${text}\n${line}`));
+
+const targets = { decode_symbols: decodeSymbols, peel_sketch: peelSketch, rows, trees, search };
 for (const [target, inputs] of Object.entries(targets)) {
   const folder = new URL(`fuzz/corpus/${target}/`, crate);
   rmSync(folder, { recursive: true, force: true });

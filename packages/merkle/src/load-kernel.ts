@@ -4,9 +4,10 @@
  * Loading is synchronous: the module is 100 KB and compiles in milliseconds, and no caller has to await it.
  */
 
-import { type DigestKernel, MendlogError } from '@mendlog/core';
-import { loadNativeKernel } from './native-kernel.js';
-import { loadWasmKernel } from './wasm-kernel.js';
+import { type DigestKernel, type Matcher, MendlogError } from '@mendlog/core';
+import { matcherOf } from './matcher.js';
+import { loadNativeKernel, loadNativeSearch } from './native-kernel.js';
+import { loadWasmKernel, loadWasmSearch } from './wasm-kernel.js';
 
 export interface LoadKernelOptions {
   /** Forces a kernel. Defaults to the MENDLOG_KERNEL environment variable, then to the fastest available. */
@@ -28,6 +29,14 @@ export function loadKernel(options: LoadKernelOptions = {}): DigestKernel {
     default:
       throw new TypeError(`kind is ${String(options.kind)}: expected 'wasm' or 'native'`);
   }
+}
+
+/**
+ * Returns a matcher of the same kind as loadKernel() selects. Nothing is loaded before its first `compile()`,
+ * which then throws like loadKernel().
+ */
+export function loadMatcher(options: LoadKernelOptions = {}): Matcher {
+  return matcherOf(() => (loadKernel(options).kind === 'native' ? loadNativeSearch() : loadWasmSearch()));
 }
 
 function kindOfEnvironment(): 'wasm' | 'native' | undefined {

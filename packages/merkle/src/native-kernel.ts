@@ -10,6 +10,9 @@
 import { createRequire } from 'node:module';
 import { type DigestKernel, MendlogError } from '@mendlog/core';
 import { type KernelModule, kernelOf } from './kernel-module.js';
+import type { Search } from './matcher.js';
+
+type Addon = KernelModule & { readonly search: Search };
 
 const CALLS = [
   'deriveKey',
@@ -28,7 +31,8 @@ const CALLS = [
   'peelSketch',
   'encodeSymbols',
   'decodeSymbols',
-] as const satisfies readonly (keyof KernelModule)[];
+  'search',
+] as const satisfies readonly (keyof Addon)[];
 
 /** Candidate targets per platform. On Linux, the libc is determined by which addon loads. */
 const TRIPLES: Readonly<Record<string, readonly string[]>> = {
@@ -47,7 +51,12 @@ export function loadNativeKernel(): DigestKernel {
   return loaded;
 }
 
-function requireModule(): KernelModule {
+/** Throws like loadNativeKernel(). */
+export function loadNativeSearch(): Search {
+  return requireModule().search;
+}
+
+function requireModule(): Addon {
   const require = createRequire(import.meta.url);
   const platform = `${process.platform}-${process.arch}`;
   const causes: unknown[] = [];
@@ -69,7 +78,7 @@ function requireModule(): KernelModule {
 }
 
 /** An addon from an older version may lack functions. */
-function checkedModule(module: KernelModule): KernelModule {
+function checkedModule(module: Addon): Addon {
   const missing = CALLS.filter((call) => typeof module[call] !== 'function');
   if (missing.length > 0)
     throw new TypeError(`the addon lacks ${missing.join(', ')}: it was built for a different version`);

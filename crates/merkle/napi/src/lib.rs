@@ -247,3 +247,15 @@ pub fn decode_symbols(
         .map(|count| count as u32)
         .or_else(|error| refuse(env, error))
 }
+
+#[napi]
+pub fn search(
+    program: Uint8ArraySlice,
+    frames: Uint8ArraySlice,
+    bounds: Uint32ArraySlice,
+    from_ms: f64,
+    to_ms: f64,
+    wants_span: bool,
+) -> Uint8Array {
+    Uint8Array::new(mendlog_search::search(&program, &frames, &bounds, from_ms..=to_ms, wants_span))
+}

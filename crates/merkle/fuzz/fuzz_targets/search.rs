@@ -1,0 +1,40 @@
+//! Any record and any term: nothing panics, and a line matches in the same way when it is stored as a JSON string.
+//! Input: the kind of the term, its flags, then the field, the text and the record, separated by line feeds.
+#![no_main]
+
+use libfuzzer_sys::fuzz_target;
+use mendlog_search::search;
+
+fuzz_target!(|input: &[u8]| {
+    let Some((&[kind, flags], rest)) = input.split_first_chunk::<2>() else { return };
+    let [field, text, line] = rest.splitn(3, |&byte| byte == b'\n').collect::<Vec<_>>()[..] else { return };
+    let number = |value: usize| (value as u32).to_le_bytes().to_vec();
+    let string = |bytes: &[u8]| [number(bytes.len()), bytes.to_vec()].concat();
+    let kind = usize::from(kind % 4);
+    let parts = [
+        number(1),
+        string(field),
+        number(3 + kind),
+        string(field),
+        string(text),
+        number(flags.into()),
+        number(0),
+    ];
+    // An existence test, a phrase, a regular expression or a comparison.
+    let program = parts[..[4, 6, 7, 6][kind]].concat();
+    let run = |value: &[u8]| {
+        let frame = [&[0; 26], value].concat();
+        search(&program, &frame, &[0, frame.len() as u32], 0.0..=f64::INFINITY, true)
+    };
+    let mut quoted = vec![b'"'];
+    for &byte in line {
+        quoted.extend(matches!(byte, b'"' | b'\\').then_some(b'\\'));
+        quoted.push(byte);
+    }
+    quoted.push(b'"');
+    let (plain, wrapped) = (run(line), run(&quoted));
+    // Whether an expression is too expensive depends on what it has searched before.
+    if !line.trim_ascii().starts_with(b"\"") && plain[0] == 0 && wrapped[0] == 0 {
+        assert_eq!(plain, wrapped);
+    }
+});

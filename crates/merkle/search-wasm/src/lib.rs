@@ -1,0 +1,16 @@
+//! The matcher as a WebAssembly module. It is separate from the digest kernel, so that a process which never
+//! searches does not load it.
+
+use wasm_bindgen::prelude::wasm_bindgen;
+
+#[wasm_bindgen]
+pub fn search(
+    program: &[u8],
+    frames: &[u8],
+    bounds: &[u32],
+    from_ms: f64,
+    to_ms: f64,
+    wants_span: bool,
+) -> Vec<u8> {
+    mendlog_search::search(program, frames, bounds, from_ms..=to_ms, wants_span)
+}

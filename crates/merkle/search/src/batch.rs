@@ -1,0 +1,104 @@
+//! The loop over a batch of frames, and its result. Numbers are little-endian.
+//!
+//! ```text
+//! u32 0 | u32 matches | f64 earliest | f64 latest | f64 time of each match | u32 position of each match
+//!       | per match and field: u32 start, u32 end of its text, which is empty if absent | texts
+//! ```
+
+use std::ops::RangeInclusive;
+
+use crate::Error;
+use crate::json::field_text;
+use crate::program::Program;
+use crate::record::Record;
+
+/// The frame layout of packages/core/src/record.ts.
+const TIME_AT: usize = 18;
+const HEADER_BYTES: usize = 26;
+const PUT_KEY: u8 = 1;
+const TOMBSTONE: u8 = PUT_KEY | 2;
+const APPEND_KEY: u8 = 4;
+const APPEND_KEY_BYTES: usize = 17;
+
+pub fn filter(
+    program: &mut Program,
+    frames: &[u8],
+    bounds: &[u32],
+    window: RangeInclusive<f64>,
+    wants_span: bool,
+) -> Result<Vec<u8>, Error> {
+    let (mut times, mut positions, mut values) = (Vec::new(), Vec::new(), Values::new());
+    let (mut earliest, mut latest) = (f64::INFINITY, f64::NEG_INFINITY);
+    let mut record = Record::new(frames);
+    for (position, &[start, end]) in bounds.as_chunks().0.iter().enumerate() {
+        let frame = frames.get(start as usize..end as usize).ok_or(Error::Malformed)?;
+        let (arrival_ms, value) = split(frame).ok_or(Error::Malformed)?;
+        if frame[1] == TOMBSTONE {
+            continue;
+        }
+        record.reset(value);
+        let read_time = |record: &mut Record| record.time_ms().unwrap_or(arrival_ms) as f64;
+        let known_ms = wants_span.then(|| read_time(&mut record));
+        if let Some(time_ms) = known_ms {
+            earliest = if time_ms < earliest { time_ms } else { earliest };
+            latest = if time_ms > latest { time_ms } else { latest };
+        }
+        if known_ms.is_some_and(|time_ms| !window.contains(&time_ms))
+            || !program.query.matches(&mut record)?
+        {
+            continue;
+        }
+        let time_ms = known_ms.unwrap_or_else(|| read_time(&mut record));
+        if !window.contains(&time_ms) {
+            continue;
+        }
+        times.extend(time_ms.to_le_bytes());
+        positions.extend((position as u32).to_le_bytes());
+        for field in &program.fields {
+            values.push(field_text(record.line(), field).unwrap_or_default());
+        }
+    }
+    let count = (positions.len() as u32 / 4).to_le_bytes();
+    let (earliest, latest) = (earliest.to_le_bytes(), latest.to_le_bytes());
+    Ok([&[0; 4][..], &count, &earliest, &latest, &times, &positions, &values.spans, &values.texts].concat())
+}
+
+/// The arrival time and the value of a frame.
+fn split(frame: &[u8]) -> Option<(i64, &[u8])> {
+    let (header, rest) = frame.split_at_checked(HEADER_BYTES)?;
+    let key_bytes = match header[1] {
+        0 => 0,
+        APPEND_KEY => APPEND_KEY_BYTES,
+        PUT_KEY | TOMBSTONE => 2 + usize::from(u16::from_be_bytes(*rest.first_chunk()?)),
+        _ => return None,
+    };
+    Some((i64::from_be_bytes(*header[TIME_AT..].first_chunk()?), rest.get(key_bytes..)?))
+}
+
+/// The values of the requested fields. A repeated value usually shares one text, which the caller decodes once.
+struct Values {
+    spans: Vec<u8>,
+    texts: Vec<u8>,
+    /// The last span of each hash.
+    recent: [(u32, u32); 256],
+}
+
+impl Values {
+    fn new() -> Self {
+        Self { spans: Vec::new(), texts: Vec::new(), recent: [(0, 0); 256] }
+    }
+
+    fn push(&mut self, text: &[u8]) {
+        // Values such as host names differ at their end.
+        let hash =
+            text.iter().rev().take(8).fold(0u8, |hash, &byte| hash.wrapping_mul(31).wrapping_add(byte));
+        let (start, end) = &mut self.recent[usize::from(hash)];
+        if self.texts[*start as usize..*end as usize] != *text {
+            *start = self.texts.len() as u32;
+            self.texts.extend_from_slice(text);
+            *end = self.texts.len() as u32;
+        }
+        self.spans.extend(start.to_le_bytes());
+        self.spans.extend(end.to_le_bytes());
+    }
+}

@@ -1,0 +1,140 @@
+//! Decodes the escapes of JSON. An unknown escape stays as it is, and an unpaired surrogate becomes U+FFFD.
+
+use wide::bytemuck::cast;
+use wide::u8x16;
+
+use crate::needle::{LANES, load};
+
+/// A bit for each quote and backslash among the 16 bytes from `at`.
+#[inline(always)]
+pub fn specials(bytes: &[u8], at: usize) -> u32 {
+    let chunk = load(bytes, at);
+    (chunk.simd_eq(u8x16::splat(b'"')) | chunk.simd_eq(u8x16::splat(b'\\'))).to_bitmask()
+}
+
+/// A reusable buffer for decoded text.
+#[derive(Default)]
+pub struct Decoded {
+    buffer: Vec<u8>,
+    length: usize,
+}
+
+impl Decoded {
+    pub fn bytes(&self) -> &[u8] {
+        &self.buffer[..self.length]
+    }
+
+    /// Replaces the contents. Returns whether `source` has a quote that is not escaped.
+    pub fn decode(&mut self, source: &[u8]) -> bool {
+        // Decoding never lengthens the text. Copies are whole chunks, and later ones overwrite the excess.
+        if self.buffer.len() < source.len() + LANES {
+            self.buffer.resize(source.len() + LANES, 0);
+        }
+        let out = &mut self.buffer[..];
+        let (mut at, mut length, mut has_quote) = (0, 0, false);
+        while at < source.len() {
+            if let Some((read, written)) = drop_quote_escapes(&source[at..], &mut out[length..]) {
+                at += read;
+                length += written;
+                continue;
+            }
+            out[length..length + LANES].copy_from_slice(&load(source, at).to_array());
+            let plain =
+                ((specials(source, at) | 1 << LANES).trailing_zeros() as usize).min(source.len() - at);
+            at += plain;
+            length += plain;
+            let (read, written) = match source[at..] {
+                [b'\\', b'"', ..] => {
+                    out[length] = b'"';
+                    (2, 1)
+                }
+                [b'\\', ..] => decode_escape(&source[at..], &mut out[length..]),
+                [b'"', ..] => {
+                    has_quote = true;
+                    out[length] = b'"';
+                    (1, 1)
+                }
+                _ => (0, 0),
+            };
+            at += read;
+            length += written;
+        }
+        self.length = length;
+        has_quote
+    }
+}
+
+/// For each set of 8 bytes to drop, the indexes of the others.
+static KEPT: [[u8; 8]; 256] = {
+    let mut table = [[0; 8]; 256];
+    let mut entry = 0;
+    while entry < 256 * 8 {
+        let (dropped, index) = (entry / 8, entry % 8);
+        if dropped >> index & 1 == 0 {
+            table[dropped][index - (dropped % (1 << index)).count_ones() as usize] = index as u8;
+        }
+        entry += 1;
+    }
+    table
+};
+
+/// Decodes a chunk at once if its only escapes are quotes, as in a line of JSON that is stored as a string.
+/// Returns the bytes read and written.
+#[inline(always)]
+fn drop_quote_escapes(source: &[u8], out: &mut [u8]) -> Option<(usize, usize)> {
+    let (window, out) = (source.first_chunk::<{ LANES + 1 }>()?, out.first_chunk_mut::<{ 2 * LANES }>()?);
+    let (chunk, quote) = (load(window, 0), u8x16::splat(b'"'));
+    let backslashes = chunk.simd_eq(u8x16::splat(b'\\')).to_bitmask();
+    if backslashes != load(window, 1).simd_eq(quote).to_bitmask() || window[0] == b'"' {
+        return None;
+    }
+    let (low, high) = (backslashes as u8, (backslashes >> 8) as u8);
+    let indexes = [
+        u64::from_le_bytes(KEPT[usize::from(low)]),
+        u64::from_le_bytes(KEPT[usize::from(high)]) | 0x0808_0808_0808_0808,
+    ];
+    let kept: [u64; 2] = cast(chunk.shuffle(cast(indexes)));
+    let middle = low.count_zeros() as usize;
+    let end = middle + high.count_zeros() as usize;
+    out[..8].copy_from_slice(&kept[0].to_le_bytes());
+    out[middle..middle + 8].copy_from_slice(&kept[1].to_le_bytes());
+    // An escape that starts in the last byte is completed here.
+    out[end] = b'"';
+    let is_split = usize::from(high >> 7);
+    Some((LANES + is_split, end + is_split))
+}
+
+/// Returns the bytes read and written.
+fn decode_escape(source: &[u8], out: &mut [u8]) -> (usize, usize) {
+    let (character, read) = match source.get(1) {
+        Some(&byte @ (b'"' | b'\\' | b'/')) => (char::from(byte), 2),
+        Some(b'b') => ('\u{8}', 2),
+        Some(b'f') => ('\u{c}', 2),
+        Some(b'n') => ('\n', 2),
+        Some(b'r') => ('\r', 2),
+        Some(b't') => ('\t', 2),
+        _ => unicode_escape(source).unwrap_or(('\\', 1)),
+    };
+    (read, character.encode_utf8(out).len())
+}
+
+fn unicode_escape(source: &[u8]) -> Option<(char, usize)> {
+    let first = code_unit(source)?;
+    let (code, read) = match (first, code_unit(&source[6..])) {
+        (0xd800..0xdc00, Some(second @ 0xdc00..0xe000)) => {
+            (0x10000 + ((first & 0x3ff) << 10) + (second & 0x3ff), 12)
+        }
+        _ => (first, 6),
+    };
+    Some((char::from_u32(code).unwrap_or(char::REPLACEMENT_CHARACTER), read))
+}
+
+fn code_unit(source: &[u8]) -> Option<u32> {
+    let digits = source.strip_prefix(b"\\u")?.get(..4)?;
+    digits.iter().try_fold(0, |code, &digit| Some(code * 16 + char::from(digit).to_digit(16)?))
+}
+
+pub fn has_backslash(bytes: &[u8]) -> bool {
+    let last = bytes.len().saturating_sub(LANES);
+    (0..bytes.len()).step_by(LANES).any(|at| load(bytes, at.min(last)).simd_eq(u8x16::splat(b'\\')).any())
+}

@@ -1,0 +1,76 @@
+//! The matcher of Mendlog: filters a batch of record frames by a query.
+//!
+//! ```text
+//! value --unwrap a JSON string--> line --decode JSON escapes--> text: words, phrases, regular expressions
+//!                                   '---- read as JSON -------> fields and the event time
+//! ```
+//!
+//! Most records are rejected on their stored bytes, before any of these steps. The contract is the `Matcher`
+//! of `packages/core`; `packages/merkle/test` compares this crate with an oracle in TypeScript.
+
+#![forbid(unsafe_code)]
+
+mod batch;
+mod escapes;
+mod json;
+mod needle;
+mod number;
+mod pattern;
+mod phrase;
+mod program;
+mod record;
+mod term;
+mod time;
+mod unicode;
+
+use std::cell::RefCell;
+use std::ops::RangeInclusive;
+
+use program::Program;
+
+/// Compiled programs kept per thread, so that callers hold no handle that they would have to free.
+const PROGRAMS_MAX: usize = 8;
+
+thread_local! {
+    /// The most recently used is last.
+    static PROGRAMS: RefCell<Vec<(Vec<u8>, Program)>> = const { RefCell::new(Vec::new()) };
+}
+
+enum Error {
+    /// The program or the frames are not in their format: a bug of the caller.
+    Malformed,
+    /// A regular expression is refused. The offset is in the query, in UTF-16 code units.
+    Query { offset: u32, problem: &'static str },
+}
+
+/// Runs `program` (see program.rs) over the frames, whose starts and ends alternate in `bounds`. Only records with an
+/// event time in `window` match.
+///
+/// The result starts with a little-endian `u32`: 0 before the matches (see batch.rs), 1 before the `u32`
+/// offset and the text of an error in the query, or 2 for malformed input.
+pub fn search(
+    program: &[u8],
+    frames: &[u8],
+    bounds: &[u32],
+    window: RangeInclusive<f64>,
+    wants_span: bool,
+) -> Vec<u8> {
+    let result = PROGRAMS.with_borrow_mut(|programs| {
+        let mut entry = match programs.iter().position(|(bytes, _)| bytes == program) {
+            Some(index) => programs.remove(index),
+            None => (program.to_vec(), Program::decode(program)?),
+        };
+        let matches = batch::filter(&mut entry.1, frames, bounds, window, wants_span);
+        if programs.len() == PROGRAMS_MAX {
+            programs.remove(0);
+        }
+        programs.push(entry);
+        matches
+    });
+    result.unwrap_or_else(|error| match error {
+        Error::Query { offset, problem } => {
+            [&1u32.to_le_bytes(), &offset.to_le_bytes(), problem.as_bytes()].concat()
+        }
+        Error::Malformed => 2u32.to_le_bytes().to_vec(),
+    })
+}

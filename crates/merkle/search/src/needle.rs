@@ -1,0 +1,122 @@
+//! Substring search that ignores ASCII case, in linear time. It skips 32 positions at a time to a candidate,
+//! and continues from there with the algorithm of Knuth, Morris and Pratt.
+
+use wide::u8x16;
+
+pub const LANES: usize = 16;
+const STEP: usize = 2 * LANES;
+const CASE_BIT: u8 = 0x20;
+
+/// The 16 bytes from `at`, padded with zeros past the end.
+#[inline(always)]
+pub fn load(bytes: &[u8], at: usize) -> u8x16 {
+    #[cold]
+    fn padded(rest: &[u8]) -> [u8; LANES] {
+        let mut chunk = [0; LANES];
+        chunk[..rest.len()].copy_from_slice(rest);
+        chunk
+    }
+    let rest = bytes.get(at..).unwrap_or_default();
+    match rest.first_chunk() {
+        Some(chunk) => u8x16::from_array(*chunk),
+        None => u8x16::from_array(padded(rest)),
+    }
+}
+
+/// Compares one byte of the needle with the haystack, shifted by that byte's offset.
+struct Probe<'a> {
+    wanted: u8x16,
+    bytes: &'a [u8],
+}
+
+impl Probe<'_> {
+    #[inline(always)]
+    fn test(&self, at: usize) -> u8x16 {
+        let chunk = self.bytes[at..at + LANES].first_chunk().copied().unwrap_or_default();
+        (u8x16::from_array(chunk) | u8x16::splat(CASE_BIT)).simd_eq(self.wanted)
+    }
+}
+
+pub struct Needle {
+    /// In lower case, and not empty.
+    bytes: Vec<u8>,
+    /// For each length of a partial match, the longest shorter one that ends at the same place.
+    shorter: Vec<usize>,
+}
+
+impl Needle {
+    pub fn new(bytes: &[u8]) -> Self {
+        let mut needle = Self { bytes: bytes.to_ascii_lowercase(), shorter: vec![0, 0] };
+        for index in 1..bytes.len() {
+            needle.shorter.push(needle.extended(needle.shorter[index], bytes[index]));
+        }
+        needle
+    }
+
+    /// The longest part of `text` that JSON writes as it is, unless it uses a `\u00XX` escape.
+    pub fn unescaped_in(text: &[u8]) -> Option<Self> {
+        let longest = text.split(|&byte| !is_literal(byte)).max_by_key(|run| run.len())?;
+        (!longest.is_empty()).then(|| Self::new(longest))
+    }
+
+    pub fn occurs_in(&self, haystack: &[u8]) -> bool {
+        self.any(haystack, &mut |_, _| true)
+    }
+
+    /// Whether `accept` holds for the start and end of any occurrence, including overlapping ones.
+    pub fn any(&self, haystack: &[u8], accept: &mut dyn FnMut(usize, usize) -> bool) -> bool {
+        let length = self.bytes.len();
+        let Some(last_start) = haystack.len().checked_sub(length) else { return false };
+        // The first, middle and last byte of the needle select the candidates.
+        let [first, middle, last] = [0, length / 2, length - 1].map(|offset| Probe {
+            wanted: u8x16::splat(self.bytes[offset] | CASE_BIT),
+            bytes: &haystack[offset..][..last_start + 1],
+        });
+        let mut next = 0;
+        while next <= last_start {
+            if last_start >= STEP {
+                // The last step overlaps the one before it instead of reading past the end.
+                let at = next.min(last_start + 1 - STEP);
+                let half = |at: usize| (first.test(at) & middle.test(at) & last.test(at)).to_bitmask();
+                let starts = (half(at) | half(at + LANES) << LANES) >> (next - at);
+                if starts == 0 {
+                    next += STEP;
+                    continue;
+                }
+                next += starts.trailing_zeros() as usize;
+            }
+            let mut matched = 0;
+            while let Some(&byte) = haystack.get(next) {
+                next += 1;
+                matched = self.extended(matched, byte);
+                if matched == length {
+                    if accept(next - length, next) {
+                        return true;
+                    }
+                    matched = self.shorter[length];
+                }
+                if matched == 0 {
+                    break;
+                }
+            }
+        }
+        false
+    }
+
+    /// The length of a partial match after one more byte.
+    #[inline(always)]
+    fn extended(&self, mut matched: usize, byte: u8) -> usize {
+        while self.bytes[matched] != byte.to_ascii_lowercase() {
+            if matched == 0 {
+                return 0;
+            }
+            matched = self.shorter[matched];
+        }
+        matched + 1
+    }
+}
+
+/// Whether the byte is ASCII and has no short escape in JSON.
+pub fn is_literal(byte: u8) -> bool {
+    matches!(byte, b' '..=b'~') && !matches!(byte, b'"' | b'\\' | b'/')
+}

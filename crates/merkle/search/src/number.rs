@@ -1,0 +1,76 @@
+//! Decimal numbers of any length, compared exactly. Ids and nanosecond times do not fit a float.
+
+use std::cmp::Ordering;
+
+/// Longer exponents are not numbers.
+const EXPONENT_DIGITS_MAX: usize = 9;
+
+/// `sign` × 0.`digits` × 10^`magnitude`
+pub struct Number<Digits> {
+    pub sign: i8,
+    pub magnitude: i64,
+    /// From the first to the last digit that is not 0. May include the decimal point.
+    digits: Digits,
+}
+
+impl<'a> Number<&'a [u8]> {
+    /// Accepts the syntax of JSON, and leading zeros.
+    pub fn parse(text: &'a [u8]) -> Option<Self> {
+        let unsigned = text.strip_prefix(b"-").unwrap_or(text);
+        let whole = digit_count(unsigned)?;
+        let length = match &unsigned[whole..] {
+            [b'.', fraction @ ..] => whole + 1 + digit_count(fraction)?,
+            _ => whole,
+        };
+        let exponent = match &unsigned[length..] {
+            [] => 0,
+            [b'e' | b'E', b'-', digits @ ..] => -small_integer(digits)?,
+            [b'e' | b'E', b'+', digits @ ..] | [b'e' | b'E', digits @ ..] => small_integer(digits)?,
+            _ => return None,
+        };
+        let (digits, is_nonzero) = (&unsigned[..length], |digit: &u8| matches!(digit, b'1'..=b'9'));
+        let (Some(first), Some(last)) =
+            (digits.iter().position(is_nonzero), digits.iter().rposition(is_nonzero))
+        else {
+            return Some(Self { sign: 0, magnitude: 0, digits: &[] });
+        };
+        let magnitude = whole as i64 - first as i64 + i64::from(first > whole) + exponent;
+        Some(Self {
+            sign: if unsigned.len() < text.len() { -1 } else { 1 },
+            magnitude,
+            digits: &digits[first..=last],
+        })
+    }
+
+    pub fn to_owned(&self) -> Number<Vec<u8>> {
+        Number { sign: self.sign, magnitude: self.magnitude, digits: self.digits.to_vec() }
+    }
+
+    /// The integer of the first `count` significant digits, at most 18.
+    pub fn leading(&self, count: i64) -> i64 {
+        let mut digits = significant(self.digits);
+        (0..count).fold(0, |value, _| value * 10 + i64::from(digits.next().unwrap_or(0)))
+    }
+
+    pub fn compare(&self, other: &Number<Vec<u8>>) -> Ordering {
+        let absolute = self
+            .magnitude
+            .cmp(&other.magnitude)
+            .then_with(|| significant(self.digits).cmp(significant(&other.digits)));
+        self.sign.cmp(&other.sign).then(if self.sign < 0 { absolute.reverse() } else { absolute })
+    }
+}
+
+fn significant(digits: &[u8]) -> impl Iterator<Item = u8> {
+    digits.iter().filter(|&&digit| digit != b'.').map(|digit| digit - b'0')
+}
+
+/// The number of leading digits, if there are any.
+pub fn digit_count(text: &[u8]) -> Option<usize> {
+    Some(text.iter().take_while(|byte| byte.is_ascii_digit()).count()).filter(|&count| count > 0)
+}
+
+pub fn small_integer(digits: &[u8]) -> Option<i64> {
+    (digit_count(digits)? == digits.len() && digits.len() <= EXPONENT_DIGITS_MAX)
+        .then(|| digits.iter().fold(0, |value, digit| value * 10 + i64::from(digit - b'0')))
+}

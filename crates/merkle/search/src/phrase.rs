@@ -1,0 +1,49 @@
+//! Words and phrases: literal text in any case that neither starts nor ends inside a token.
+
+use crate::needle::Needle;
+use crate::number::Number;
+use crate::unicode::{ends_token, fold_into, starts_token};
+
+pub struct Phrase {
+    /// Case-folded.
+    pub text: Vec<u8>,
+    /// Set if the phrase is a number without wildcards.
+    pub number: Option<Number<Vec<u8>>>,
+    needle: Needle,
+    is_ascii: bool,
+    guards_start: bool,
+    guards_end: bool,
+    folded: Vec<u8>,
+}
+
+impl Phrase {
+    pub fn new(source: &str, is_open_start: bool, is_open_end: bool) -> Self {
+        let mut text = Vec::new();
+        fold_into(source.as_bytes(), &mut text);
+        Self {
+            number: Number::parse(&text)
+                .filter(|_| !is_open_start && !is_open_end)
+                .map(|number| number.to_owned()),
+            needle: Needle::new(&text),
+            is_ascii: text.is_ascii(),
+            guards_start: !is_open_start && starts_token(&text),
+            guards_end: !is_open_end && ends_token(&text),
+            folded: Vec::new(),
+            text,
+        }
+    }
+
+    pub fn occurs_in<'a>(&'a mut self, mut text: &'a [u8]) -> bool {
+        if !self.is_ascii {
+            if text.is_ascii() {
+                return false;
+            }
+            fold_into(text, &mut self.folded);
+            text = &self.folded;
+        }
+        self.needle.any(text, &mut |start, end| {
+            !(self.guards_start && ends_token(&text[..start])
+                || self.guards_end && starts_token(&text[end..]))
+        })
+    }
+}

@@ -1,0 +1,102 @@
+//! The forms of one record, each computed at most once and only on demand.
+
+use crate::escapes::{Decoded, has_backslash};
+use crate::json::{Cursor, is_json};
+use crate::needle::Needle;
+use crate::time::parse_time;
+
+const BOM: &[u8] = b"\xef\xbb\xbf";
+
+pub struct Record<'a> {
+    /// The stored bytes.
+    pub value: &'a [u8],
+    batch: &'a [u8],
+    batch_hides_ascii: Option<bool>,
+    hides_ascii: Option<bool>,
+    is_wrapped: Option<bool>,
+    is_escaped: Option<bool>,
+    line: Decoded,
+    text: Decoded,
+    ascii_escape: Needle,
+}
+
+impl<'a> Record<'a> {
+    pub fn new(batch: &'a [u8]) -> Self {
+        Self {
+            value: &[],
+            batch,
+            batch_hides_ascii: None,
+            hides_ascii: None,
+            is_wrapped: None,
+            is_escaped: None,
+            line: Decoded::default(),
+            text: Decoded::default(),
+            ascii_escape: Needle::new(b"\\u00"),
+        }
+    }
+
+    pub fn reset(&mut self, value: &'a [u8]) {
+        self.value = value;
+        (self.hides_ascii, self.is_wrapped, self.is_escaped) = (None, None, None);
+    }
+
+    /// Whether decoding may produce letters, digits or punctuation that the stored bytes do not show.
+    #[inline]
+    pub fn hides_ascii(&mut self) -> bool {
+        // Control characters, such as the escape of a terminal color, are never part of a needle.
+        let hides = |bytes: &[u8]| {
+            self.ascii_escape.any(bytes, &mut |_, end| matches!(bytes.get(end), Some(b'2'..=b'7' | b'\\')))
+        };
+        *self.batch_hides_ascii.get_or_insert_with(|| hides(self.batch))
+            && *self.hides_ascii.get_or_insert_with(|| hides(self.value))
+    }
+
+    /// The text of a record that is a JSON string, else the stored bytes. Without a byte order mark.
+    pub fn line(&mut self) -> &[u8] {
+        if self.is_wrapped.is_none() {
+            self.is_wrapped = Some(self.unwrap());
+        }
+        line_of(self.value, &self.line, self.is_wrapped)
+    }
+
+    fn unwrap(&mut self) -> bool {
+        let [b'"', inner @ .., b'"'] = self.value.trim_ascii() else { return false };
+        let backslashes = inner.iter().rev().take_while(|&&byte| byte == b'\\').count();
+        backslashes % 2 == 0 && !self.line.decode(inner)
+    }
+
+    /// The line, with its escapes decoded if it is JSON.
+    pub fn text(&mut self) -> &[u8] {
+        self.line();
+        let line = line_of(self.value, &self.line, self.is_wrapped);
+        let is_escaped = *self.is_escaped.get_or_insert_with(|| {
+            let is_escaped = has_backslash(line) && is_json(line);
+            if is_escaped {
+                self.text.decode(line);
+            }
+            is_escaped
+        });
+        if is_escaped { self.text.bytes() } else { line }
+    }
+
+    /// The first top-level `time`, `timestamp` or `@timestamp` that holds a time.
+    pub fn time_ms(&mut self) -> Option<i64> {
+        let mut cursor = Cursor::new(self.line());
+        let mut decoded = Decoded::default();
+        cursor.take(b'{')?;
+        loop {
+            let is_time = matches!(cursor.key()?.text(&mut decoded), b"time" | b"timestamp" | b"@timestamp");
+            if !is_time || cursor.is_at_container() {
+                cursor.skip()?;
+            } else if let Some(time_ms) = parse_time(cursor.leaf()?.text(&mut decoded)) {
+                return Some(time_ms);
+            }
+            cursor.take(b',')?;
+        }
+    }
+}
+
+fn line_of<'a>(value: &'a [u8], unwrapped: &'a Decoded, is_wrapped: Option<bool>) -> &'a [u8] {
+    let line = if is_wrapped == Some(true) { unwrapped.bytes() } else { value };
+    line.strip_prefix(BOM).unwrap_or(line)
+}

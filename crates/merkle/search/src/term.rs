@@ -1,0 +1,154 @@
+//! One term of a query: a test of the whole record's text, or of the values of a field.
+
+use std::cmp::Ordering;
+
+use crate::Error;
+use crate::escapes::Decoded;
+use crate::json::{Leaf, bare_leaf, visit_field};
+use crate::needle::{Needle, is_literal};
+use crate::number::Number;
+use crate::pattern::Pattern;
+use crate::phrase::Phrase;
+use crate::record::Record;
+use crate::time::{parse_iso, parse_time};
+
+pub enum Test {
+    Exists,
+    Phrase(Phrase),
+    Pattern(Box<Pattern>),
+    Compare(Bound),
+}
+
+pub struct Term {
+    /// Empty for the whole record.
+    field: Vec<u8>,
+    test: Test,
+    /// If there are any, the stored bytes of every match contain one, unless they hide ASCII in escapes.
+    value_needles: Vec<Needle>,
+    /// The end of the field's name, under the same condition.
+    key_needle: Option<Needle>,
+}
+
+impl Term {
+    pub fn new(field: &[u8], test: Test) -> Self {
+        let value_needles = match &test {
+            // A number has many spellings: 50 equals 5e1.
+            Test::Phrase(phrase) if field.is_empty() || phrase.number.is_none() => {
+                Vec::from_iter(Needle::unescaped_in(&phrase.text))
+            }
+            Test::Compare(Bound { value: Value::Text(text), accepts: EQUAL }) => {
+                Vec::from_iter(Needle::unescaped_in(text))
+            }
+            Test::Pattern(pattern) => pattern.literals.iter().map(|literal| Needle::new(literal)).collect(),
+            _ => Vec::new(),
+        };
+        let name = field.rsplit(|&byte| byte == b'.' || !is_literal(byte)).next().unwrap_or_default();
+        Self { field: field.to_vec(), test, value_needles, key_needle: Needle::unescaped_in(name) }
+    }
+
+    pub fn matches(&mut self, record: &mut Record) -> Result<bool, Error> {
+        if !self.may_match(record.value) && !record.hides_ascii() {
+            return Ok(false);
+        }
+        if self.field.is_empty() {
+            return self.test.holds_for_text(record.text());
+        }
+        let (mut result, mut decoded) = (Ok(false), Decoded::default());
+        visit_field(record.line(), &self.field, &mut |cursor, _| {
+            cursor.leaves(&mut |leaf| {
+                result = self.test.holds_for_leaf(leaf, &mut decoded);
+                matches!(result, Ok(false)).then_some(())
+            })
+        });
+        result
+    }
+
+    /// The prefilter, on the stored bytes.
+    fn may_match(&mut self, value: &[u8]) -> bool {
+        if !self.value_needles.is_empty() && !self.value_needles.iter().any(|needle| needle.occurs_in(value))
+        {
+            return false;
+        }
+        let Some(key) = &self.key_needle else { return true };
+        // A number right after the name is tested on the spot, wherever in the record it is.
+        key.any(value, &mut |_, end| match &value[end..] {
+            [b'"', b':', rest @ ..] | [b'\\', b'"', b':', rest @ ..] => bare_leaf(rest).is_none_or(|leaf| {
+                !matches!(self.test.holds_for_leaf(leaf, &mut Decoded::default()), Ok(false))
+            }),
+            rest => matches!(rest, [b'"' | b'\\' | b'.', ..]),
+        })
+    }
+}
+
+impl Test {
+    fn holds_for_leaf(&mut self, leaf: Leaf, decoded: &mut Decoded) -> Result<bool, Error> {
+        if !leaf.is_string {
+            match self {
+                Self::Exists => return Ok(leaf.raw != b"null"),
+                Self::Compare(Bound { accepts, .. }) if *accepts != EQUAL && leaf.raw == b"null" => {
+                    return Ok(false);
+                }
+                // As a word, 5 would also be found in -5 and 5.25.
+                Self::Phrase(Phrase { number: Some(wanted), .. }) => {
+                    if let Some(number) = Number::parse(leaf.raw) {
+                        return Ok(number.compare(wanted).is_eq());
+                    }
+                }
+                _ => {}
+            }
+        }
+        self.holds_for_text(leaf.text(decoded))
+    }
+
+    fn holds_for_text(&mut self, text: &[u8]) -> Result<bool, Error> {
+        match self {
+            Self::Exists => Ok(true),
+            Self::Phrase(phrase) => Ok(phrase.occurs_in(text)),
+            Self::Pattern(pattern) => pattern.occurs_in(text),
+            Self::Compare(bound) => Ok(bound.admits(text)),
+        }
+    }
+}
+
+const LESS: u32 = 1;
+const EQUAL: u32 = 2;
+const GREATER: u32 = 4;
+
+pub struct Bound {
+    value: Value,
+    /// The orderings that pass, as bits.
+    accepts: u32,
+}
+
+/// The form of the bound decides how values are compared with it.
+enum Value {
+    Number(Number<Vec<u8>>),
+    Time(i64),
+    Text(Vec<u8>),
+}
+
+impl Bound {
+    pub fn new(text: &[u8], accepts: u32) -> Self {
+        let value = match (Number::parse(text), parse_iso(text)) {
+            (Some(number), _) => Value::Number(number.to_owned()),
+            (_, Some(time_ms)) if accepts != EQUAL => Value::Time(time_ms),
+            _ => Value::Text(text.to_vec()),
+        };
+        Self { value, accepts }
+    }
+
+    fn admits(&self, text: &[u8]) -> bool {
+        let ordering = match &self.value {
+            Value::Number(bound) => Number::parse(text).map(|number| number.compare(bound)),
+            Value::Time(bound) => parse_time(text).map(|time_ms| time_ms.cmp(bound)),
+            Value::Text(bound) => Some(text.cmp(bound)),
+        };
+        let bit = match ordering {
+            None => 0,
+            Some(Ordering::Less) => LESS,
+            Some(Ordering::Equal) => EQUAL,
+            Some(Ordering::Greater) => GREATER,
+        };
+        self.accepts & bit != 0
+    }
+}

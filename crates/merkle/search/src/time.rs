@@ -1,0 +1,95 @@
+//! Times in records, as whole milliseconds since 1970.
+
+use crate::number::{Number, digit_count, small_integer};
+
+/// An ISO time, or a number of seconds, milliseconds, microseconds or nanoseconds. The unit is the one that puts
+/// the time between 1973 and the year 5138, so a small number, which is usually a duration, is not a time.
+pub fn parse_time(text: &[u8]) -> Option<i64> {
+    // The usual form, whole milliseconds, is read in one pass.
+    if let [b'1'..=b'9', ..] = text
+        && text.len() == 13
+        && let Some(time_ms) = text
+            .iter()
+            .try_fold(0, |ms, &digit| digit.is_ascii_digit().then(|| ms * 10 + i64::from(digit - b'0')))
+    {
+        return Some(time_ms);
+    }
+    let Some(number) = Number::parse(text) else { return parse_iso(text) };
+    (number.sign > 0 && (9..=20).contains(&number.magnitude))
+        .then(|| number.leading(12 + number.magnitude % 3))
+}
+
+/// `YYYY-MM-DD[Thh:mm[:ss[.fraction]][ ][Z|±hh[[:]mm]]]` from 1970 on. The T may be a space, and no zone is UTC.
+pub fn parse_iso(text: &[u8]) -> Option<i64> {
+    let mut rest = Parts(text);
+    let year = rest.number(b"", 4, 9999)?;
+    let (month, day) = (rest.number(b"-", 2, 12)?, rest.number(b"-", 2, 31)?);
+    let mut time_ms = days_since_1970(year, month, day)? * 86_400_000;
+    if !rest.0.is_empty() {
+        time_ms += rest.time_of_day_ms()? - rest.zone_minutes()? * 60_000;
+    }
+    (rest.0.is_empty() && year >= 1970 && time_ms >= 0).then_some(time_ms)
+}
+
+struct Parts<'a>(&'a [u8]);
+
+impl Parts<'_> {
+    /// Consumes any one of `bytes`.
+    fn take(&mut self, bytes: &[u8]) -> bool {
+        let Some((first, rest)) = self.0.split_first() else { return false };
+        let is_taken = bytes.iter().any(|byte| byte == first);
+        if is_taken {
+            self.0 = rest;
+        }
+        is_taken
+    }
+
+    /// A number of fixed width, after one of the separators if there are any.
+    fn number(&mut self, separators: &[u8], width: usize, max: i64) -> Option<i64> {
+        if !separators.is_empty() && !self.take(separators) {
+            return None;
+        }
+        let (digits, rest) = self.0.split_at_checked(width)?;
+        self.0 = rest;
+        small_integer(digits).filter(|&number| number <= max)
+    }
+
+    fn time_of_day_ms(&mut self) -> Option<i64> {
+        let mut time_ms = (self.number(b"Tt ", 2, 23)? * 60 + self.number(b":", 2, 59)?) * 60_000;
+        if self.take(b":") {
+            time_ms += self.number(b"", 2, 60)? * 1000;
+            if self.take(b".,") {
+                let (fraction, rest) = self.0.split_at(digit_count(self.0)?);
+                self.0 = rest;
+                time_ms += fraction
+                    .iter()
+                    .zip([100, 10, 1])
+                    .map(|(digit, ms)| i64::from(digit - b'0') * ms)
+                    .sum::<i64>();
+            }
+        }
+        Some(time_ms)
+    }
+
+    fn zone_minutes(&mut self) -> Option<i64> {
+        self.take(b" ");
+        if self.0.is_empty() || self.take(b"Zz") {
+            return Some(0);
+        }
+        let sign = if self.0[0] == b'-' { -1 } else { 1 };
+        let hours = self.number(b"+-", 2, 23)?;
+        let minutes = if self.take(b":") || !self.0.is_empty() { self.number(b"", 2, 59)? } else { 0 };
+        Some(sign * (hours * 60 + minutes))
+    }
+}
+
+fn days_since_1970(year: i64, month: i64, day: i64) -> Option<i64> {
+    const DAYS_BEFORE: [i64; 13] = [0, 31, 59, 90, 120, 151, 181, 212, 243, 273, 304, 334, 365];
+    let leap_years = |through: i64| through / 4 - through / 100 + through / 400;
+    let first_of = |month: i64| {
+        let leap_days = leap_years(if month > 2 { year } else { year - 1 }) - leap_years(1969);
+        Some((year - 1970) * 365 + leap_days + DAYS_BEFORE.get(usize::try_from(month - 1).ok()?)?)
+    };
+    let days = first_of(month)? + day - 1;
+    (day > 0 && days < first_of(month + 1)?).then_some(days)
+}

@@ -1,0 +1,201 @@
+import { fieldEquals, itemsOf, packItems, parseQuery, QUERY_LIMITS } from '@mendlog/core';
+import { describe, expect, test } from 'vitest';
+import { ARRIVAL_MS, frameOf, MATCHERS } from './matchers.js';
+import { OracleRecord } from './search-oracle.js';
+
+const raw = String.raw;
+const MIB = 1024 * 1024;
+
+/** A query, lines that match it, and lines that do not. */
+const CASES: readonly (readonly [string, readonly string[], readonly string[]])[] = [
+  ['error', ['ERROR: x', '[Error]', '{"error":1}'], ['errors', 'no_error', 'error2', 'éerror', '']],
+  ['err*', ['errors', 'err'], ['terror']],
+  ['*rror*', ['terrors'], ['rro']],
+  ['"a b"', ['A B c'], ['a  b', 'a bc', 'b a']],
+  ['10.0.0.1', ['from 10.0.0.1:80'], ['10.0.0.12', '110.0.0.1', '10 0 0 1']],
+  ['at', [raw`{"stack":"x\nat y"}`, raw`[1,"x\tat"]`, raw`{"cut":"x\nat`], [raw`x\nat`, raw`{"a":"\\nat"}`]],
+  ['new', [raw`C:\new`, raw`[info] C:\new`], [raw`{"a":"\new"}`]],
+  ['CAFÉ', ['café', raw`{"a":"caf\u00e9"}`, raw`{"a":"\u0063af\u00C9"}`], ['cafe', 'cafés']],
+  ['ΟΔΟΣ ошибка', ['οδος ОШИБКА'], ['οδος']],
+  ['😀', [raw`{"a":"\ud83d\ude00"}`], [raw`{"a":"\ud83d"}`]],
+  ['a:b', [raw`{"a":"\udc80b"}`, '\uFEFF{"a":"b"}', '{"x":NaN,"a":"b","cut":"'], ['{"x" 1,"a":"b"}', 'a:b']],
+  ['url:/api/x', [raw`{"url":"\/api\/x?1"}`], ['{"url":"/api/xy"}']],
+  [
+    'a.b.c:1',
+    ['{"a":{"b":{"c":1}}}', '{"a.b.c":1}', '{"a":{"b.c":1}}', '{"a":[{"b":0},{"b":{"c":[2,1]}}]}'],
+    ['{"c":1}', '{"x":{"a.b.c":1}}', '{"A.b.c":1}', raw`{"m":"\"a.b.c\":1"}`],
+  ],
+  ['err:timeout', ['{"err":{"message":"a timeout"}}'], ['{"err":{"timeout":1}}', '{"error":"timeout"}']],
+  ['n:5', ['{"n":5}', '{"n":5.0}', '{"n":"5"}', '{"n":1,"n":5}'], ['{"n":-5}', '{"n":5.25}', '{"n":50}']],
+  ['n:5*', ['{"n":502}'], ['{"n":405}']],
+  ['n:>=50', ['{"n":50}', '{"n": 1e2}', '{"n":"51"}'], ['{"n":9}', '{"n":"high"}', '{"n":null}', '{}']],
+  ['n:>9007199254740992', ['{"n":9007199254740993}'], ['{"n":9007199254740992}']],
+  ['n:{-2 TO -1]', ['{"n":-1}', '{"n":-1.5}'], ['{"n":-2}', '{"n":0}']],
+  ['t:>2023-11-14T22:13:20Z', ['{"t":1700000001}', '{"t":"2023-11-15"}'], ['{"t":"2023-11-14T23:00+02:00"}']],
+  ['a:*', ['{"a":""}', '{"a":[false]}'], ['{"a":null}', '{"a":[]}', '{"b":"a"}']],
+  ['host:=api-1', ['{"host":"api-1"}'], ['{"host":"api-1-b"}', '{"host":"API-1"}']],
+  [fieldEquals('a "b"', 'x\n\\n"*'), [JSON.stringify({ 'a "b"': 'x\n\\n"*' })], ['{"a":"x"}']],
+  [raw`/^\d+ ms\b/`, ['12 ms.'], ['x 12 ms', '12 MS', '12 msec']],
+  ['m:/^é.$/i', ['{"m":"É😀"}'], ['{"m":"éab"}']],
+  ['/^[А-Я]+ \\{"a":1\\}$/i', ['Ошибка {"A":1}'], ['error {"a":1}']],
+  ['a OR b -c', ['a c', 'b'], ['b c', 'd']],
+];
+
+const TIMES: readonly (readonly [string, number])[] = [
+  ['{"time":1600000000}', 1_600_000_000_000],
+  ['{"time":1600000000.1239}', 1_600_000_000_123],
+  ['{"a":{"time":1500000000},"timestamp":1600000000123}', 1_600_000_000_123],
+  ['{"@timestamp":1600000000123999}', 1_600_000_000_123],
+  ['{"time":"1600000000123999999"}', 1_600_000_000_123],
+  [
+    '{"time":12.5,"timestamp":"2024-02-29T01:02:03.456789+05:30"}',
+    Date.parse('2024-02-29T01:02:03.456+05:30'),
+  ],
+  ['{"time":"2100-03-01 01:02:03,4"}', Date.parse('2100-03-01T01:02:03.400Z')],
+  ['{"time":"2023-02-29T00:00:00Z"}', ARRIVAL_MS],
+  ['{"time":"0001-01-01T00:00:00Z"}', ARRIVAL_MS],
+  ['time 1600000000', ARRIVAL_MS],
+];
+
+/** A line as it is, and as a JSON string. */
+const formsOf = (line: string) => [line, JSON.stringify(line)];
+
+test.for(CASES)('oracle: %s', ([query, matching, others]) => {
+  const matches = (value: string) => new OracleRecord(Buffer.from(value)).matches(parseQuery(query));
+  expect([...matching, ...others].flatMap(formsOf).filter(matches)).toEqual(matching.flatMap(formsOf));
+});
+
+describe.for(MATCHERS)('matcher ($kind)', ({ matcher }) => {
+  const compile = (query: string, fields?: string[]) => matcher.compile(parseQuery(query), fields);
+  const matches = (query: string, value: string | Uint8Array) =>
+    compile(query).match([frameOf(value)]).positions.length === 1;
+
+  test.for(CASES)('%s', ([query, matching, others]) => {
+    const values = [...matching, ...others].flatMap(formsOf);
+    expect(values.filter((value) => matches(query, value))).toEqual(matching.flatMap(formsOf));
+  });
+
+  test.for(TIMES)('the event time of %s', ([line, timeMs]) => {
+    expect([...compile('').match(formsOf(line).map((value) => frameOf(value))).timesMs]).toEqual([
+      timeMs,
+      timeMs,
+    ]);
+  });
+
+  test('a word is found at every offset, and bytes that are not UTF-8 separate words', () => {
+    for (let offset = 0; offset < 70; offset++)
+      for (const after of [0, 1, 17]) {
+        const value = Buffer.from(`${'\xe9'.repeat(offset)}word${'\xff'.repeat(after)}`, 'latin1');
+        expect(matches('word /^.*word.*$/ NOT wor', value)).toBe(true);
+      }
+  });
+
+  test('keys are not searched, and tombstones neither match nor count in the span', () => {
+    const frames = [
+      frameOf('word', { key: 'key', timeMs: 5 }),
+      frameOf('', { key: 'key', tombstone: true, timeMs: 1 }),
+      frameOf('word', { append: { id: Buffer.from('key key key key '), attempt: 0 }, timeMs: 9 }),
+      frameOf('key', { timeMs: 7 }),
+    ];
+    const { positions, span } = compile('NOT key').match(frames, { wantsSpan: true });
+    expect([[...positions], span]).toEqual([[0, 2], { fromMs: 5, toMs: 9 }]);
+    expect(compile('').match([], { wantsSpan: true }).span).toBeUndefined();
+  });
+
+  test('field values are returned as stored, however many differ', () => {
+    const texts = [
+      '"\\u00e9"',
+      '[1, 2]',
+      'null',
+      '1.0',
+      ...Array.from({ length: 2000 }, (_, i) => `${i % 700}`),
+    ];
+    const { values } = compile('', ['a.b', 'c']).match(texts.map((text) => frameOf(`{"a":{"b": ${text}}}`)));
+    expect(values).toEqual([texts, texts.map(() => undefined)]);
+  });
+
+  test('a record of the largest size may be nested all the way, in a batch of any size', () => {
+    const depth = MIB / 2 - 20;
+    const frame = frameOf(`{"a":${'['.repeat(depth)}"x"${']'.repeat(depth)},"b":1}`);
+    expect([...compile('a:x b:1 NOT a.b:*').match([frame, frame, frame]).positions]).toEqual([0, 1, 2]);
+  });
+
+  test('a query at the limits compiles, and queries stay valid while others displace them', () => {
+    const { depthMax } = QUERY_LIMITS;
+    expect(matches(`${'x OR y ('.repeat(depthMax)}z${')'.repeat(depthMax)}`, 'y z')).toBe(true);
+    const queries = Array.from({ length: 20 }, (_, i) => compile(`/^${i}$/`));
+    const frames = queries.map((_, i) => frameOf(`${i}`));
+    expect(queries.flatMap((query) => [...query.match(frames).positions])).toEqual([...frames.keys()]);
+  });
+
+  test('a regular expression may start with (?i), and a brace that repeats nothing is literal', () => {
+    expect(matches('/(?i)^{"a":1}$/', '{"A":1}')).toBe(true);
+  });
+
+  test('frames may be views on one buffer, in any order and with gaps', () => {
+    const frames = [
+      ...itemsOf(
+        packItems(
+          'p',
+          ['a', 'b', 'a', 'c', 'a b'].map((value) => frameOf(value)),
+        ),
+      ),
+    ];
+    const positions = (indexes: number[]) => [
+      ...compile('a').match(indexes.map((index) => frames[index] as Uint8Array)).positions,
+    ];
+    expect([positions([1, 2, 3, 4]), positions([4, 3, 1, 0]), positions([4, 0])]).toEqual([
+      [1, 3],
+      [0, 3],
+      [0, 1],
+    ]);
+  });
+
+  test('a long phrase that nearly matches everywhere is found where it does', () => {
+    const phrase = `${'a '.repeat(1000)}b ${'a '.repeat(1000)}`;
+    const text = 'a '.repeat(MIB / 2 - 4000);
+    expect([text, text + phrase].map((value) => matches(`"${phrase}"`, value))).toEqual([false, true]);
+    expect(matches('"a a"', 'aa a a')).toBe(true);
+  });
+
+  test('a regular expression does not backtrack', () => {
+    expect(matches('/^(a+)+$/', `${'a'.repeat(MIB - 1)}!`)).toBe(false);
+  });
+
+  test('a regular expression that needs a new state for every byte is refused', () => {
+    const bits = Array.from({ length: 30_000 }, (_, i) => (Math.imul(i, 2654435761) >>> 0).toString(2)).join(
+      '',
+    );
+    // This one has 4,096 small states, so its automaton is discarded and rebuilt many times.
+    expect(
+      [0, 1].map((bit) => matches('/1.{11}[xy]/', `${bits.slice(0, 30_000)}${bit}00000000000x`)),
+    ).toEqual([false, true]);
+    expect(() => matches('/1.{200}[xy]/', bits)).toThrow(/position 2: .* too expensive/);
+    expect(matches('/1.{200}[xy]/', `${'1'.repeat(201)}x`)).toBe(true);
+  });
+
+  test.for([
+    [raw`é /\d😀(a/`, /position 8: .*not closed/],
+    [raw`/(a)\1/`, /position 5: .*backreferences are not supported/],
+    ['/a(?=b)/', /position 3: .*look-around/],
+    [raw`/\p{Greek}/`, /position 2: .*not supported/],
+    ['/a)/', /position 3: .*not opened/],
+    ['/a**/', /position 4: .*nothing to repeat/],
+    ['/a{2,1}/', /position 3: .*repetition/],
+    ['/[b-a]/', /position 3: .*range/],
+    ['/[[:digit:]]/', /position 3: .*POSIX/],
+    [raw`/\x1/`, /position 2: .*expected/],
+    ['/((){1000}){1000}/', /position 2: .*too large/],
+    ['/(a{1000}){1000}/', /position 2: .*too large/],
+    [`/${'('.repeat(2000)}a${')'.repeat(2000)}/`, /nested/],
+  ] as const)('an invalid regular expression is refused (%#)', ([query, message]) => {
+    expect(() => compile(query)).toThrow(
+      expect.objectContaining({ code: 'BAD_REQUEST', message: expect.stringMatching(message) }),
+    );
+  });
+
+  test('too many fields, and a frame that is cut short, are refused', () => {
+    expect(() => compile('', Array(QUERY_LIMITS.fieldsMax + 1).fill('a'))).toThrow(/at most 8 fields/);
+    expect(() => compile('').match([frameOf('', { key: 'key' }).subarray(0, -1)])).toThrow(TypeError);
+  });
+});

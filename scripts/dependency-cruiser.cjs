@@ -69,6 +69,7 @@ const REPLICATION_LAYERS = [
   'merkle',
   'coordinator',
   'catalog',
+  'search',
   'replica',
   'assembly',
 ];

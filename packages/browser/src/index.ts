@@ -1,9 +1,13 @@
 /** A small browser client with a subset of the Node.js client's methods. Values are stored as JSON. */
 import { MendlogError, RecentVersions } from '@mendlog/core';
 import type { AppRouter, TailEvent } from '@mendlog/node';
+import { type BrowserRecord, recordOf } from './record.js';
+import { type BrowserSearch, searchOver } from './search.js';
 import { Caller } from './socket.js';
 
 export { type ErrorCode, MendlogError } from '@mendlog/core';
+export type { BrowserRecord } from './record.js';
+export type { CountOptions, CountResult, SearchHit, SearchOptions } from './search.js';
 
 export interface ClientOptions {
   /** URL of a node or gateway, or of a path proxied to one. Defaults to the page's origin. */
@@ -11,15 +15,6 @@ export interface ClientOptions {
   /** Access token, if required. Anyone who loads the page can read it, so grant only what the page needs. */
   readonly token?: string | undefined;
   readonly timeoutMs?: number | undefined;
-}
-
-export interface BrowserRecord {
-  readonly version: string;
-  readonly id: number;
-  /** Milliseconds since 1970. */
-  readonly timeMs: number;
-  readonly key?: string;
-  readonly value: unknown;
 }
 
 export interface WriteResult {
@@ -56,7 +51,6 @@ export type TailGap = TailEvent['gaps'][number];
 
 type Calls = AppRouter['_def']['record']['records'];
 type Output<Name extends keyof Calls> = Calls[Name]['_def']['$types']['output'];
-type Entry = Output<'scan'>['records'][number];
 
 const TIMEOUT_MS = 10_000;
 const PAGE = 500;
@@ -176,7 +170,7 @@ export class BrowserPartition {
   }
 }
 
-export interface BrowserClient {
+export interface BrowserClient extends BrowserSearch {
   partition(name: string): BrowserPartition;
   close(): void;
 }
@@ -190,24 +184,13 @@ export function createClient(options: ClientOptions = {}): BrowserClient {
     );
   const { url, token, timeoutMs = TIMEOUT_MS } = options;
   const caller = new Caller({ url: url ?? location.origin, token, timeoutMs });
-  return { partition: (name) => new BrowserPartition(name, caller), close: () => caller.close() };
+  return { ...searchOver(caller), partition: (name) => new BrowserPartition(name, caller), close: () => caller.close() };
 }
 
 function textOf(value: unknown): string {
   const text = JSON.stringify(value);
   if (text === undefined) throw new TypeError('the value cannot be serialised as JSON');
   return text;
-}
-
-/** Values that are not JSON, which other programs may store, are returned as text. */
-function recordOf({ version, id, timeMs, key, message, messageBase64 }: Entry): BrowserRecord {
-  let value: unknown = message ?? messageBase64;
-  try {
-    if (message !== undefined) value = JSON.parse(message);
-  } catch {
-    // Not JSON: keep the text.
-  }
-  return { version, id, timeMs, ...(key === undefined ? {} : { key }), value };
 }
 
 function isTransient(thrown: unknown): boolean {

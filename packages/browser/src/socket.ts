@@ -16,6 +16,12 @@ export interface CallerOptions {
 
 type Kind = 'query' | 'mutation';
 
+interface Call {
+  readonly kind: Kind;
+  readonly path: string;
+  readonly input: unknown;
+}
+
 interface Waiting {
   readonly resolve: (data: unknown) => void;
   readonly reject: (error: MendlogError) => void;
@@ -47,8 +53,26 @@ export class Caller {
     this.#expectOpen();
     const socket = await this.#open();
     return socket === undefined
-      ? await this.#callOverHttp(kind, path, input)
+      ? await this.#callOverHttp({ kind, path, input }, AbortSignal.timeout(this.#options.timeoutMs))
       : await this.#callOverSocket(socket, { kind, path, input });
+  }
+
+  /** A query without a time limit. It uses HTTP, because the WebSocket cannot cancel a single query. */
+  async longQuery(path: string, input: unknown, signal: AbortSignal | undefined): Promise<unknown> {
+    const stopped = new AbortController();
+    const stop = () => stopped.abort();
+    const sources = [signal, this.#closed.signal];
+    for (const source of sources) source?.addEventListener('abort', stop);
+    if (sources.some((source) => source?.aborted)) stop();
+    try {
+      return await this.#callOverHttp({ kind: 'query', path, input }, stopped.signal);
+    } catch (thrown) {
+      signal?.throwIfAborted();
+      this.#expectOpen();
+      throw thrown;
+    } finally {
+      for (const source of sources) source?.removeEventListener('abort', stop);
+    }
   }
 
   /** Ends when the signal aborts or the client closes. Otherwise it throws a MendlogError. */
@@ -123,7 +147,7 @@ export class Caller {
 
   #callOverSocket(
     socket: WebSocket,
-    { kind, path, input }: { kind: Kind; path: string; input: unknown },
+    { kind, path, input }: Call,
   ): Promise<unknown> {
     const id = this.#nextId++;
     return new Promise((resolve, reject) => {
@@ -160,8 +184,7 @@ export class Caller {
     return new MendlogError('CONNECTION_LOST', `the connection to ${this.#base} closed without a response`);
   }
 
-  async #callOverHttp(kind: Kind, path: string, input: unknown): Promise<unknown> {
-    const { timeoutMs } = this.#options;
+  async #callOverHttp({ kind, path, input }: Call, signal: AbortSignal): Promise<unknown> {
     const text = JSON.stringify(input);
     const isQuery = kind === 'query';
     const address = `${this.#base}/trpc/${path}${isQuery && text !== undefined ? `?input=${encodeURIComponent(text)}` : ''}`;
@@ -173,7 +196,7 @@ export class Caller {
           'content-type': 'application/json',
           ...this.#authorization(),
         },
-        signal: AbortSignal.timeout(timeoutMs),
+        signal,
         ...(isQuery ? {} : { body: text ?? '{}' }),
       });
       body = await response.json();

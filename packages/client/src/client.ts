@@ -23,6 +23,7 @@ import {
 import { PendingWrites } from './pending-writes.js';
 import { ReadBatcher } from './read-batcher.js';
 import { newRetryBudget } from './retry-budget.js';
+import { type CountOptions, type CountResult, Searches, type SearchHit, type SearchOptions } from './search.js';
 import { SeenCounters } from './seen-counters.js';
 import { snapshot } from './snapshot.js';
 import {
@@ -62,6 +63,17 @@ export interface Client extends AsyncDisposable {
   partition<T>(name: string, options: ValueOptions<T>): Partition<T>;
   /** Lists all partitions by name. Throws UNAVAILABLE if unreachable nodes could make the list incomplete. */
   partitions(options?: ChangeOptions): AsyncGenerator<PartitionTotals, void, undefined>;
+  /**
+   * Yields the records that match a query, latest event time first. Partitions are names or `prefix*`
+   * patterns. `timeoutMs` does not apply; a signal or leaving the loop cancels the search.
+   */
+  search<T = unknown>(
+    partitions: string | readonly string[],
+    query: string,
+    options?: SearchOptions<T>,
+  ): AsyncGenerator<SearchHit<T>, void, undefined>;
+  /** Counts the records that match a query. Rejects with TOO_LARGE above 10,000 groups. */
+  count(partitions: string | readonly string[], query: string, options?: CountOptions): Promise<CountResult>;
   /**
    * Creates a partition with its own options. Without this, the first write creates it with the defaults.
    * Rejects with PARTITION_EXISTS. After WRITE_TIMEOUT or CONNECTION_LOST it may still take effect.
@@ -147,6 +159,7 @@ export function createClientOn(network: NetworkPorts, options: ClientOptions): C
     return await changes.create(name, snapshot(options));
   }
 
+  const searches = new Searches(pool, consistency);
   const tokenChanges = new TokenChanges(pool);
 
   async function createToken(name: string, options: CreateTokenOptions) {
@@ -160,6 +173,8 @@ export function createClientOn(network: NetworkPorts, options: ClientOptions): C
   return {
     partition,
     partitions,
+    search: (names, query, options) => searches.search(names, query, options),
+    count: (names, query, options) => searches.count(names, query, options),
     createPartition,
     createToken,
     tokens,

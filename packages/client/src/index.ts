@@ -1,5 +1,6 @@
 export {
   type ConsistencyLevel,
+  type CountGroup,
   type ErrorCode,
   type Level,
   MendlogError,
@@ -23,6 +24,7 @@ export type {
   PartitionTotals,
 } from './partition-options.js';
 export type { ReadRecord } from './record-reader.js';
+export type { CountOptions, CountResult, SearchHit, SearchOptions } from './search.js';
 export type { TailOptions } from './tail.js';
 export type { CreateTokenOptions, RevokedToken, Token } from './token-changes.js';
 export type { WriteResult } from './write-batcher.js';

@@ -9,6 +9,7 @@ export {
   grantBeyond,
   grantsUnder,
   isPartitionPattern,
+  patternsWithin,
   PARTITION_OPERATIONS,
   type PartitionOperation,
   seesPartition,
@@ -408,6 +409,27 @@ export {
   type StoreRun,
 } from './recovery/store-history.js';
 export { RetryBudget } from './retry-budget.js';
+export {
+  ALL_TIME,
+  type Collector,
+  type CountGroup,
+  type Extent,
+  joinTimes,
+  NO_TIME,
+} from './search/collector.js';
+export { EventTimeCache } from './search/event-time-cache.js';
+export { exactTime } from './search/exact-time.js';
+export {
+  compileSearch,
+  type FilterRequest,
+  type FilterResponse,
+  filterSegments,
+} from './search/filter-segments.js';
+export { GroupCounts } from './search/group-counts.js';
+export { compareHits, formatSearchCursor, parseSearchCursor } from './search/hit-order.js';
+export { compareOutlines, type Outline, type OutlineRequest, outlineOf } from './search/outline.js';
+export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.js';
+export { firstPositionOf, TopHits } from './search/top-hits.js';
 export { highlightPattern, highlightTerms } from './search/query/highlight.js';
 export type { CompiledQuery, Matcher, Matches, MatchOptions } from './search/query/matcher.js';
 export { parseQuery } from './search/query/parse-query.js';

@@ -96,6 +96,22 @@ export const LIMITS = {
   fillPageRecords: 512,
   /** Ranges per read. */
   rangesMax: 1024,
+  /** Partitions that one search covers. */
+  searchPartitionsMax: 1000,
+  /** Hits per page of a search. */
+  searchPageRecordsMax: 1000,
+  /** Size at which a page of hits ends. Its last record may exceed it. */
+  searchPageBytesMax: 2 * MIB,
+  /** Groups of a count, and the total length of their field values. */
+  searchGroupsMax: 10_000,
+  searchGroupCharactersMax: MIB,
+  /** Searches and counts that a node coordinates at once, and those that may wait for their turn. */
+  searchesMax: 16,
+  searchesWaitingMax: 64,
+  /** Segments that a replica filters per request. */
+  searchSegmentsMax: 64,
+  /** Ranges whose event times a node remembers, at each of two levels. */
+  searchTimesCachedMax: 65_536,
   /** Digest rows per message. */
   rowsMax: 65_536,
   /** Differing segments resolved per session round. */

@@ -9,6 +9,7 @@ export type { Partitions } from './calls/partitions/procedures.js';
 export type { Supervisor } from './calls/processes/handlers.js';
 export type { Processes } from './calls/processes/procedures.js';
 export type { TailEvent } from './calls/records/tail-events.js';
+export type { SearchCounts, SearchPage } from './calls/search/procedures.js';
 export type { NewTokenInput, TokenFacts } from './calls/tokens/procedures.js';
 export { clusterSecret, DEVELOPMENT_SECRET, peerToken } from './common/cluster-secret.js';
 export { type Log, silentLog } from './common/log.js';

@@ -1,6 +1,6 @@
 /** Starts and stops a node: storage, then replication, then the API. The simulator runs it on fake ports. */
 
-import type { DigestKernel } from '@mendlog/core';
+import type { DigestKernel, Matcher } from '@mendlog/core';
 import { isLoopback } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import { AdmissionControl } from './access/admission-control.js';
@@ -40,6 +40,7 @@ export type NodeServer = Pick<ApiServer, 'listen' | 'drain' | 'close' | 'faults'
 export interface NodePorts<Server extends NodeServer> extends NetworkPorts {
   readonly hostname: string;
   readonly kernel: DigestKernel;
+  readonly matcher: Matcher;
   readonly observer?: ReplicationObserver;
   openStorage(context: StorageContext): Promise<NodeStore>;
   createServer(options: ApiServerOptions): Server;

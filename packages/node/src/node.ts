@@ -2,7 +2,7 @@
 
 import { hostname } from 'node:os';
 import type { Duplex } from 'node:stream';
-import { loadKernel } from '@mendlog/merkle';
+import { loadKernel, loadMatcher } from '@mendlog/merkle';
 import { systemNetwork } from '@mendlog/transport/websocket';
 import { mountedHandler, type NodeHandler } from './api/mounted-handler.js';
 import { createApiServer } from './api/server.js';
@@ -47,6 +47,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     ...systemNetwork,
     hostname: hostname(),
     kernel: loadKernel(),
+    matcher: loadMatcher(),
     openStorage: (context) => openNodeStore(options, context),
     createServer: createApiServer,
   });

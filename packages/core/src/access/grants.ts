@@ -71,6 +71,12 @@ export function grantBeyond(given: Grants, requested: Grants): string | undefine
   );
 }
 
+/** Patterns for the partitions that match `pattern` and on which the operation is allowed. */
+export function patternsWithin(grants: Grants, operation: PartitionOperation, pattern: string): string[] {
+  if (allowsPartition(grants, operation, pattern)) return [pattern];
+  return grants[operation]?.filter((granted) => covers(pattern, granted)) ?? [];
+}
+
 /** Prepends `prefix` to every partition pattern. */
 export function grantsUnder(prefix: string, grants: Grants): Grants {
   if (prefix === '') return grants;

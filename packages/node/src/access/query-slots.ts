@@ -13,6 +13,9 @@ const EXEMPT: ReadonlySet<string> = new Set([
   'records.read',
   'batches.get',
   'batches.tailEnd',
+  // A search can take minutes, so searches have slots of their own.
+  'search.records',
+  'search.count',
 ]);
 
 /** Peer calls are exempt too: a query that holds a slot may be waiting for one. */

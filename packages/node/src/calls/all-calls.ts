@@ -11,11 +11,13 @@ import { merkle } from './merkle/procedures.js';
 import { partitions } from './partitions/procedures.js';
 import { processes } from './processes/procedures.js';
 import { records } from './records/procedures.js';
+import { search } from './search/procedures.js';
 import { tokens } from './tokens/procedures.js';
 
 /** JSON calls, available over HTTP and WebSocket. The REST routes are derived from them. */
 export const jsonCalls: JsonCalls = {
   records,
+  search,
   partitions,
   cluster,
   merkle,
@@ -28,6 +30,7 @@ export const jsonCalls: JsonCalls = {
 /** Named so that declaration files refer to it: inlined, the type is a third of a megabyte. */
 type JsonCalls = {
   readonly records: typeof records;
+  readonly search: typeof search;
   readonly partitions: typeof partitions;
   readonly cluster: typeof cluster;
   readonly merkle: typeof merkle;

@@ -15,6 +15,7 @@ import { merkleOnNode } from './merkle/handlers.js';
 import { partitionsOnNode } from './partitions/handlers.js';
 import { processHandlers } from './processes/handlers.js';
 import { recordHandlers } from './records/handlers.js';
+import { searchOnNode } from './search/node-handlers.js';
 import { tokenHandlers } from './tokens/handlers.js';
 
 interface NodeState {
@@ -28,10 +29,12 @@ export function nodeHandlers(
   { metrics, totals, history }: NodeState,
 ): NodeHandlers {
   const { runtime, records, antiEntropy } = replica;
+  const partitions = partitionsOnNode(replica);
   return {
     records: recordHandlers(runtime, records),
     batches: batchHandlers(records),
-    partitions: partitionsOnNode(replica),
+    search: searchOnNode({ ...replica, listHere: partitions.list }),
+    partitions,
     cluster: clusterOnNode({
       ...replica,
       metrics,

@@ -25,6 +25,7 @@ import { merkleOnGateway } from '../calls/merkle/handlers.js';
 import { partitionsOnGateway } from '../calls/partitions/handlers.js';
 import { processHandlers, type Supervisor } from '../calls/processes/handlers.js';
 import { recordHandlers } from '../calls/records/handlers.js';
+import { searchOnGateway } from '../calls/search/gateway-handlers.js';
 import { tokenHandlers } from '../calls/tokens/handlers.js';
 import { clusterSecrets, connectionKey, type PlaintextFrom } from '../common/cluster-secret.js';
 import { type Log, logOf } from '../common/log.js';
@@ -111,6 +112,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     batches: batchHandlers(records),
     partitions: partitionsOnGateway(clusterNodes),
     cluster: clusterOnGateway(clusterNodes, { runtime, placement, clocks }),
+    search: searchOnGateway(clusterNodes),
     merkle: merkleOnGateway(clusterNodes),
     hints: hintsOnGateway(clusterNodes),
     antiEntropy: jobsOnGateway(clusterNodes),

@@ -11,6 +11,7 @@ import {
   PURGE_OUTCOMES,
   READ_OUTCOMES,
   type ReplicationMetrics,
+  SEARCH_SOURCES,
   WRITE_OUTCOMES,
 } from '../replication/ports/metrics.js';
 import type { History } from '../replication/protocol/node-status.js';
@@ -98,6 +99,22 @@ export class Metrics implements ReplicationMetrics {
     ['outcome'],
   );
 
+  readonly #searches = this.#counter(
+    'mendlog_searches_total',
+    'Search pages and counts through this coordinator',
+    ['outcome'],
+  );
+  readonly #searchSeconds = this.#histogram(
+    'mendlog_search_seconds',
+    'Duration of a search page or count',
+    JOB_BUCKETS,
+  );
+  readonly #searchedBytes = this.#counter(
+    'mendlog_search_bytes_total',
+    'Bytes of records filtered on this node',
+    ['source'],
+  );
+
   readonly #recent = new RecentHistory();
 
   constructor(nodeId: string) {
@@ -109,6 +126,8 @@ export class Metrics implements ReplicationMetrics {
       for (const outcome of READ_OUTCOMES) this.#reads.inc({ outcome, consistency }, 0);
     }
     for (const outcome of PURGE_OUTCOMES) this.#purges.inc({ outcome }, 0);
+    for (const outcome of READ_OUTCOMES) this.#searches.inc({ outcome }, 0);
+    for (const source of SEARCH_SOURCES) this.#searchedBytes.inc({ source }, 0);
     for (const direction of ['sent', 'received']) this.#repairBytes.inc({ direction }, 0);
   }
 
@@ -149,6 +168,15 @@ export class Metrics implements ReplicationMetrics {
   readRepair(): void {
     this.#readRepairs.inc();
     this.#recent.readRepair();
+  }
+
+  searched(outcome: (typeof READ_OUTCOMES)[number], seconds: number): void {
+    this.#searches.inc({ outcome });
+    if (outcome === 'answered') this.#searchSeconds.observe(seconds);
+  }
+
+  filtered(source: (typeof SEARCH_SOURCES)[number], bytes: number): void {
+    this.#searchedBytes.inc({ source }, bytes);
   }
 
   compared(partitions: number): void {

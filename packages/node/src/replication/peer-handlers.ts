@@ -8,6 +8,7 @@ import {
   encodePacked,
   framesOf,
   MendlogError,
+  outlineOf,
   pagesOf,
   partitionSnapshots,
   replicaSummary,
@@ -152,6 +153,12 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
       recovery.expectInSync(partition, replicas);
       return timeRangesOf(store, partition, { time: { fromMs, toMs }, from, limit });
     },
+
+    outline({ replicas, ...request }) {
+      recovery.expectInSync(request.partition, replicas);
+      return outlineOf(store, request);
+    },
+    filter: (request, caller) => options.replicaFilter.filter(request, caller),
 
     sides: ({ partitions, from }) => ({
       sides: partitions.map((partition) => replicaSummary(store, partition)),

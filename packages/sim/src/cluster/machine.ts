@@ -1,6 +1,7 @@
 /** A machine that runs the production node on fake ports. It keeps its disk and its clock when the process ends. */
 import { inspect } from 'node:util';
 import { toMendlogError } from '@mendlog/core';
+import { loadMatcher } from '@mendlog/merkle';
 import type { Log, NodeOptions } from '@mendlog/node';
 import {
   NO_DISK,
@@ -79,6 +80,7 @@ export class Machine {
         ...network.portsOf(process),
         hostname: this.id,
         kernel,
+        matcher: loadMatcher(),
         observer: observer.decisionsOf(this),
         openStorage: async ({ secrets }) => ({ ...storage, secret: secrets.meant }),
         createServer: (options) => {

@@ -8,6 +8,7 @@ import type { GatewayHandlers } from '../handler-table.js';
 import { recordHandlers } from '../records/handlers.js';
 import { authorizedPartitions } from './authorized-partitions.js';
 import { authorizedRecords, type RecordParts } from './authorized-records.js';
+import { authorizedSearch } from './authorized-search.js';
 import { whileServed } from './while-served.js';
 
 export function authorizedHandlers<All extends GatewayHandlers>(
@@ -38,6 +39,7 @@ export function authorizedHandlers<All extends GatewayHandlers>(
         }),
     },
     batches: batchHandlers(allowed),
+    search: authorizedSearch(identity, handlers.search),
     partitions: authorizedPartitions(identity, partitions),
     cluster: {
       ...cluster,

@@ -10,6 +10,8 @@ import { NodeCoordinator } from '../coordinator/node-coordinator.js';
 import { RangeCoordinator } from '../coordinator/range-coordinator.js';
 import type { RecordService } from '../protocol/record-service.js';
 import { nodeRecords } from '../replica/node-records.js';
+import { ReplicaFilter } from '../search/replica-filter.js';
+import { SearchCoordinator } from '../search/search-coordinator.js';
 import type { ClusterParts } from './cluster-parts.js';
 import type { ReplicationContext } from './config.js';
 import type { RepairParts } from './repair-parts.js';
@@ -18,6 +20,8 @@ export interface ServingParts {
   readonly coordinator: NodeCoordinator;
   readonly changes: PartitionChanges;
   readonly records: RecordService;
+  readonly replicaFilter: ReplicaFilter;
+  readonly searches: SearchCoordinator;
   closeCatalogTasks(): Promise<unknown>;
 }
 
@@ -62,7 +66,10 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
       compare: (partition, nodeId) => antiEntropy.compareNow(partition, nodeId),
     }),
   ];
+  const replicaFilter = new ReplicaFilter(parts);
   return {
+    replicaFilter,
+    searches: new SearchCoordinator({ ...parts, ranges, replicaFilter }),
     coordinator,
     changes,
     records: nodeRecords({ ...parts, coordinator, ranges }),

@@ -6,6 +6,9 @@ import {
   LIMITS,
   type Listing,
   MendlogError,
+  type Outline,
+  type OutlineRequest,
+  outlineOf,
   requestAbandoned,
   responsesNeeded,
   type Store,
@@ -74,7 +77,25 @@ export class PartitionSurvey {
       needed: () => needed,
       caller,
     });
-    return mergeTimeRanges(responses);
+    return mergeTimeRanges([...responses.values()]);
+  }
+
+  /** The outlines of as many replicas as the level requires, by node. Rejects like timeRanges(). */
+  outlines(
+    request: OutlineRequest,
+    level: RequestedLevel,
+    caller: RequestCaller,
+  ): Promise<Map<string, Outline>> {
+    const { store, placement, levelOf } = this.#options;
+    const { partition } = request;
+    const replicas = placement.replicasCounted(partition);
+    const needed = responsesNeeded(levelOf(partition, level), placement.replicaSet(partition).length);
+    return this.#collect<Outline>(partition, {
+      here: () => outlineOf(store, request),
+      there: ({ peer }, opts) => peer.outline.query({ ...request, replicas }, opts),
+      needed: () => needed,
+      caller,
+    });
   }
 
   /** Whether any live replica has records (needs a quorum). Rejects with UNAVAILABLE or READ_TIMEOUT. */
@@ -89,15 +110,16 @@ export class PartitionSurvey {
           .listings[0],
       needed: (usable) => Math.max(quorum, usable),
     });
-    const heads = responses.map((listing) => listing?.head ?? 0);
-    return Math.max(...heads) > Math.max(...responses.map((listing) => listing?.trimmedTo ?? 0));
+    const listings = [...responses.values()];
+    const heads = listings.map((listing) => listing?.head ?? 0);
+    return Math.max(...heads) > Math.max(...listings.map((listing) => listing?.trimmedTo ?? 0));
   }
 
   /** Retries without the replicas that failed. Each round excludes at least one more, so it terminates. */
   async #collect<Result>(
     partition: string,
     { here, there, needed, caller = LOCAL_CALLER }: SurveyRequest<Result>,
-  ): Promise<Result[]> {
+  ): Promise<Map<string, Result>> {
     const { peers, placement, recovery, readTimeoutMs } = this.#options;
     const replicaSet = placement.replicaSet(partition);
     const failed = new Map<string, ErrorCode>();
@@ -122,7 +144,7 @@ export class PartitionSurvey {
         .sort((a, b) => rank(a) - rank(b))
         .slice(0, required)
         .filter((nodeId) => !responses.has(nodeId));
-      if (left.length === 0) return [...responses.values()];
+      if (left.length === 0) return responses;
       const callOrFail = (nodeId: string) =>
         callOne(nodeId).catch((thrown: unknown) => void failed.set(nodeId, toMendlogError(thrown).code));
       await Promise.all(left.map(callOrFail));

@@ -8,6 +8,9 @@ export const READ_OUTCOMES = ['answered', 'failed'] as const;
 /** `idle`: nothing was old enough. `unproven`: the replicas still differed. */
 export const PURGE_OUTCOMES = ['purged', 'idle', 'unproven', 'failed'] as const;
 
+/** `replica`: a replica filtered its own records. `merged`: they came from a range read. */
+export const SEARCH_SOURCES = ['replica', 'merged'] as const;
+
 /** Groups of one request with the same result and level. */
 export interface CountedWrites {
   readonly result: (typeof WRITE_OUTCOMES)[number];
@@ -28,6 +31,8 @@ export interface ReplicationMetrics {
   wrote(counts: readonly CountedWrites[], seconds: number): void;
   read(counts: readonly CountedReads[], seconds: number): void;
   readRepair(): void;
+  searched(outcome: (typeof READ_OUTCOMES)[number], seconds: number): void;
+  filtered(source: (typeof SEARCH_SOURCES)[number], bytes: number): void;
   compared(partitions: number): void;
   jobEnded(ended: 'completed' | 'failed', seconds: number): void;
   repaired(records: number, bytes: { sent: number; received: number }): void;

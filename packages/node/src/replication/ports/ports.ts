@@ -1,6 +1,6 @@
 /** Replication's interfaces to the outside world. `createNode` supplies real ports, the simulator fakes. */
 
-import type { DigestKernel, Store } from '@mendlog/core';
+import type { DigestKernel, Matcher, Store } from '@mendlog/core';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import type { Log } from '../../common/log.js';
 import type { Lineage } from './lineage.js';
@@ -19,6 +19,7 @@ export interface StoragePorts {
 
 export interface ReplicationPorts extends NetworkPorts, StoragePorts {
   readonly kernel: DigestKernel;
+  readonly matcher: Matcher;
   readonly log: Log;
   readonly metrics: ReplicationMetrics;
   readonly observer?: ReplicationObserver | undefined;

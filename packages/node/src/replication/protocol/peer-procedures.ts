@@ -6,7 +6,9 @@ import {
   allRows,
   type CatalogBallots,
   type CatalogEntry,
+  type FilterResponse,
   type FramesResponse,
+  type Outline,
   type ItemsResponse,
   JOB_REASONS,
   LIMITS,
@@ -43,6 +45,7 @@ import {
   ReplicationFactor,
   VersionShape,
 } from './schemas.js';
+import { FilterInput, OutlineInput } from './search-schemas.js';
 import { TokenEntryShape, TokenId } from './token-schemas.js';
 
 const PartitionOnly = z.object({ partition: PartitionId });
@@ -195,6 +198,11 @@ export const peer = {
       limit: z.int().min(1).max(LIMITS.rangesMax),
     }),
   ).returns<TimeRanges & { readonly isKnown: boolean }>(),
+
+  /** Digest rows that count towards the quorum of a search. Throws NO_VOTE. */
+  outline: query(OutlineInput).returns<Outline>(),
+  /** Searches segments. The digests prove the result, so the replica need not be in sync. */
+  filter: query(FilterInput).returns<FilterResponse>(),
 
   /** Partition summaries (`sides`), and the partitions this node will soon fetch from `from` (`brought`). */
   sides: query(Partitions.extend({ from: NodeId.optional() })).returns<{

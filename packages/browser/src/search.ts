@@ -1,0 +1,69 @@
+/** Searches and counts across partitions. */
+import { exactTime } from '@mendlog/core';
+import type { SearchCounts, SearchPage } from '@mendlog/node';
+import { type BrowserRecord, recordOf } from './record.js';
+import type { Caller } from './socket.js';
+
+interface QueryOptions {
+  /** With `toTimeMs`, filters by event time: inclusive, in ms since 1970. */
+  readonly fromTimeMs?: number | undefined;
+  readonly toTimeMs?: number | undefined;
+  /** Cancels the call, which has no time limit. It then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface SearchOptions extends QueryOptions {
+  /** Defaults to all matches. */
+  readonly limit?: number | undefined;
+}
+
+export interface CountOptions extends QueryOptions {
+  /** Groups by the value of a field, such as `req.method`. */
+  readonly by?: string | undefined;
+  /** Groups by intervals of event time. */
+  readonly everyMs?: number | undefined;
+}
+
+export interface SearchHit extends BrowserRecord {
+  readonly partition: string;
+  /** The time that the value states, or else `timeMs`. */
+  readonly eventTimeMs: number;
+  /** The value exactly as stored, unless it is not UTF-8. */
+  readonly text?: string | undefined;
+}
+
+export type CountResult = SearchCounts;
+
+export interface BrowserSearch {
+  /** Yields the matches in the partitions, given by name or as `prefix*`, latest event time first. */
+  search(
+    partitions: string | readonly string[],
+    query: string,
+    options?: SearchOptions,
+  ): AsyncGenerator<SearchHit, void, undefined>;
+  count(partitions: string | readonly string[], query: string, options?: CountOptions): Promise<CountResult>;
+}
+
+const PAGE = 500;
+
+export function searchOver(caller: Caller): BrowserSearch {
+  return {
+    async *search(partition, q, { fromTimeMs, toTimeMs, limit = Number.POSITIVE_INFINITY, signal } = {}) {
+      const input = { partition, q, fromTime: exactTime(fromTimeMs), toTime: exactTime(toTimeMs) };
+      let cursor: string | undefined;
+      for (let left = limit; left > 0; ) {
+        const request = { ...input, cursor, limit: Math.min(left, PAGE) };
+        const { records, next } = (await caller.longQuery('search.records', request, signal)) as SearchPage;
+        for (const hit of records)
+          yield { ...recordOf(hit), partition: hit.partitionId, eventTimeMs: hit.eventTimeMs, text: hit.message };
+        if (next === undefined) return;
+        left -= records.length;
+        cursor = next;
+      }
+    },
+    async count(partition, q, { fromTimeMs, toTimeMs, by, everyMs: every, signal } = {}) {
+      const input = { partition, q, fromTime: exactTime(fromTimeMs), toTime: exactTime(toTimeMs), by, every };
+      return (await caller.longQuery('search.count', input, signal)) as SearchCounts;
+    },
+  };
+}

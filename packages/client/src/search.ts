@@ -1,0 +1,176 @@
+/** Searches and counts across partitions. A node coordinates each call, and another takes over if it fails. */
+import { type CountGroup, exactTime, formatSearchCursor, LIMITS, MendlogError, messageOf, onAnyNode, parseRecordId, SEARCH_TIMEOUT_MS } from '@mendlog/core';
+import type { NodeCalls, SearchPage } from '@mendlog/node';
+import { LinkedAbort, untilAborted } from '@mendlog/transport/abort-signals';
+import type { CallOptions as RpcOptions } from '@mendlog/transport/calls';
+import { abortableIterator } from './abortable-iterator.js';
+import { type CallOptions, checkScan } from './call-options.js';
+import type { Codec } from './codec.js';
+import type { NodeConnection, NodePool } from './node-pool.js';
+import { checkNames, namesOf } from './option-names.js';
+import type { ReadRecord } from './record-reader.js';
+
+interface QueryOptions extends CallOptions {
+  /** With `toTimeMs`, filters by event time: inclusive, in ms since 1970. */
+  readonly fromTimeMs?: number | undefined;
+  readonly toTimeMs?: number | undefined;
+}
+
+export interface SearchOptions<T = unknown> extends QueryOptions {
+  /** Defaults to all matches. */
+  readonly limit?: number | undefined;
+  /** The `cursor` of a hit. The search resumes after it. */
+  readonly after?: string | undefined;
+  /** By default a value is parsed as JSON, and returned as text if it is not JSON. */
+  readonly codec?: Codec<T> | undefined;
+  /** Called once, with the partitions that match and exist. */
+  readonly onPartitions?: ((names: readonly string[]) => void) | undefined;
+}
+
+export interface SearchHit<T = unknown> extends ReadRecord<T> {
+  readonly partition: string;
+  /** The time that the value states, or else `timeMs`. */
+  readonly eventTimeMs: number;
+  readonly cursor: string;
+}
+
+export interface CountOptions extends QueryOptions {
+  /** Groups by the value of a field, such as `req.method`. */
+  readonly by?: string | undefined;
+  /** Groups by intervals of event time. */
+  readonly everyMs?: number | undefined;
+}
+
+export interface CountResult {
+  /** The partitions that match and exist. */
+  readonly partitions: readonly string[];
+  readonly total: number;
+  /** The event times of the earliest and the latest match, if there is any. */
+  readonly firstTimeMs?: number | undefined;
+  readonly lastTimeMs?: number | undefined;
+  /** By time, then by descending count. Empty without `by` and `everyMs`. */
+  readonly groups: readonly CountGroup[];
+}
+
+type Partitions = string | readonly string[];
+
+const QUERY_OPTIONS = { consistency: true, signal: true, fromTimeMs: true, toTimeMs: true } as const;
+const SEARCH_OPTION_NAMES = namesOf<SearchOptions>({
+  ...QUERY_OPTIONS,
+  limit: true,
+  after: true,
+  codec: true,
+  onPartitions: true,
+});
+const COUNT_OPTION_NAMES = namesOf<CountOptions>({ ...QUERY_OPTIONS, by: true, everyMs: true });
+/** How often a call checks that its node still responds to pings. */
+const CHECK_MS = 500;
+
+export class Searches {
+  readonly #pool: NodePool;
+  readonly #consistency: CallOptions['consistency'];
+
+  constructor(pool: NodePool, consistency: CallOptions['consistency']) {
+    this.#pool = pool;
+    this.#consistency = consistency;
+  }
+
+  search<T>(
+    partitions: Partitions,
+    query: string,
+    options: SearchOptions<T> = {},
+  ): AsyncGenerator<SearchHit<T>, void, undefined> {
+    checkNames('search', options, SEARCH_OPTION_NAMES);
+    checkScan(options);
+    const { codec, onPartitions } = options;
+    let { limit: left = Number.POSITIVE_INFINITY, after: cursor } = options;
+    const input = this.#inputOf(partitions, query, options);
+    const pageAt = (signal: AbortSignal) => {
+      const page = { ...input, cursor, limit: Math.min(left, LIMITS.searchPageRecordsMax) };
+      return this.#call(input.partition, signal, (calls, how) => calls.records.query(page, how));
+    };
+    return abortableIterator(options.signal, async function* (signal) {
+      for (let isFirst = true; left > 0; isFirst = false) {
+        const page = await pageAt(signal);
+        if (isFirst) onPartitions?.(page.partitions);
+        for (const record of page.records) {
+          signal.throwIfAborted();
+          yield hitOf(record, codec);
+        }
+        if (page.next === undefined) return;
+        left -= page.records.length;
+        cursor = page.next;
+      }
+    });
+  }
+
+  async count(partitions: Partitions, query: string, options: CountOptions = {}): Promise<CountResult> {
+    checkNames('count', options, COUNT_OPTION_NAMES);
+    checkScan(options);
+    const input = { ...this.#inputOf(partitions, query, options), by: options.by, every: options.everyMs };
+    return await this.#call(input.partition, options.signal, (calls, how) => calls.count.query(input, how));
+  }
+
+  #inputOf(partitions: Partitions, q: string, { fromTimeMs, toTimeMs, consistency }: QueryOptions) {
+    return {
+      partition: [partitions].flat().flatMap((one) => String(one).split(',')),
+      q,
+      fromTime: exactTime(fromTimeMs),
+      toTime: exactTime(toTimeMs),
+      consistency: consistency ?? this.#consistency,
+    };
+  }
+
+  #call<Result>(
+    [pattern = '']: readonly string[],
+    signal: AbortSignal | undefined,
+    send: (calls: NodeCalls['search'], options: RpcOptions) => Promise<Result>,
+  ): Promise<Result> {
+    const pool = this.#pool;
+    // The same node for every page, because it remembers what to skip.
+    const name = pattern.replace('*', '');
+    const sendTo = async (connection: NodeConnection): Promise<Result> => {
+      signal?.throwIfAborted();
+      using call = new LinkedAbort(signal);
+      const timer = pool.runtime.setInterval(() => {
+        if (!connection.isResponsive) call.abort();
+      }, CHECK_MS);
+      try {
+        return await send(connection.call.search, { signal: call.signal, timeoutMs: SEARCH_TIMEOUT_MS });
+      } finally {
+        pool.runtime.clearInterval(timer);
+      }
+    };
+    return untilAborted(signal, async () => {
+      await pool.ready();
+      return await onAnyNode(pool.peek(name), (tried) => pool.pickOther(name, tried), sendTo);
+    });
+  }
+}
+
+/** Throws MALFORMED if the codec cannot decode the value. */
+function hitOf<T>(record: SearchPage['records'][number], codec: Codec<T> | undefined): SearchHit<T> {
+  const { partitionId: partition, version, id, timeMs, eventTimeMs, key, message, messageBase64 = '' } = record;
+  const cursor = formatSearchCursor({ eventTimeMs, partition, version: { origin: '', ...parseRecordId(version) } });
+  const bytes = () => (message === undefined ? Buffer.from(messageBase64, 'base64') : Buffer.from(message));
+  let value: T;
+  try {
+    value = codec === undefined ? (jsonOrText(message ?? bytes().toString()) as T) : codec.decode(bytes());
+  } catch (cause) {
+    throw new MendlogError(
+      'MALFORMED',
+      `cannot decode record ${version} of ${partition} (${messageOf(cause)}); search with bytesCodec, or without a codec`,
+      { details: { partition, version, cursor }, cause },
+    );
+  }
+  const hit = { partition, version, id, timeMs, eventTimeMs, value, cursor };
+  return key === undefined ? hit : { ...hit, key };
+}
+
+function jsonOrText(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
+}

@@ -1,0 +1,74 @@
+/**
+ * What a search accumulates. Replicas collect the matches of the segments they filter, and the coordinator
+ * merges their results into a collector of the same kind.
+ */
+import type { IndexRange } from '../digest/layout.js';
+import type { TimeWindow } from '../ports/store.js';
+import type { HitPosition } from './hit-order.js';
+import type { Matches } from './query/matcher.js';
+
+/** Finite, so that it is valid in messages. */
+export const ALL_TIME: TimeWindow = { fromMs: Number.MIN_SAFE_INTEGER, toMs: Number.MAX_SAFE_INTEGER };
+/** The event times of no records: it overlaps no window. */
+export const NO_TIME: TimeWindow = { fromMs: Number.MAX_SAFE_INTEGER, toMs: Number.MIN_SAFE_INTEGER };
+
+export function joinTimes(a: TimeWindow, b: TimeWindow): TimeWindow {
+  return { fromMs: Math.min(a.fromMs, b.fromMs), toMs: Math.max(a.toMs, b.toMs) };
+}
+
+export function timesOverlap(a: TimeWindow, b: TimeWindow): boolean {
+  return Math.max(a.fromMs, b.fromMs) <= Math.min(a.toMs, b.toMs);
+}
+
+/** Consecutive records of a partition, and bounds on their event times. */
+export interface Extent {
+  readonly partition: string;
+  readonly counters: IndexRange;
+  readonly times: TimeWindow;
+}
+
+export interface HitsGoal {
+  readonly kind: 'hits';
+  readonly window: TimeWindow;
+  readonly limit: number;
+  /** Only hits between these two positions are wanted. */
+  readonly after?: HitPosition | undefined;
+  readonly before?: HitPosition | undefined;
+}
+
+export interface CountGoal {
+  readonly kind: 'count';
+  readonly window: TimeWindow;
+  /** The path of the field to group by. */
+  readonly by?: string | undefined;
+  readonly everyMs?: number | undefined;
+}
+
+export type SearchGoal = HitsGoal | CountGoal;
+
+export interface Hit extends HitPosition {
+  readonly frame: Uint8Array;
+}
+
+export interface CountGroup {
+  /** The start of the time bucket. */
+  readonly timeMs?: number | undefined;
+  /** The field's JSON text; absent for records without the field. */
+  readonly value?: string | undefined;
+  readonly count: number;
+}
+
+export type Collected =
+  | { readonly kind: 'hits'; readonly hits: readonly Hit[] }
+  | { readonly kind: 'count'; readonly groups: readonly CountGroup[]; readonly times: TimeWindow };
+
+export interface Collector {
+  /** What is still wanted. It narrows as a page fills. */
+  readonly goal: SearchGoal;
+  readonly collected: Collected;
+  /** False if no record of the extent can change the result. */
+  wants(extent: Extent): boolean;
+  /** `matches` must be within the window of the goal. */
+  add(partition: string, frames: readonly Uint8Array[], matches: Matches): void;
+  merge(collected: Collected): void;
+}

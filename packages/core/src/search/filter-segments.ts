@@ -1,0 +1,94 @@
+/**
+ * Filters segments on a replica. A segment counts only if the records read are exactly those of the digest
+ * that the quorum agreed on, so a replica that is behind, corrupt or changing cannot hide a match.
+ */
+import { segmentCounters } from '../digest/layout.js';
+import { rowCount } from '../digest/row-count.js';
+import type { Store, TimeWindow } from '../ports/store.js';
+import { rangeOfCounters, type VersionRange } from '../protocol/listing.js';
+import { frameVersion } from '../record.js';
+import { versionAfter } from '../version.js';
+import { type Collected, type Collector, joinTimes, NO_TIME, type SearchGoal } from './collector.js';
+import { GroupCounts } from './group-counts.js';
+import { isSameDigest, unpackRows } from './outline.js';
+import type { CompiledQuery, Matcher } from './query/matcher.js';
+import { parseQuery } from './query/parse-query.js';
+import { TopHits } from './top-hits.js';
+
+export interface FilterRequest {
+  readonly partition: string;
+  readonly query: string;
+  readonly goal: SearchGoal;
+  readonly segments: readonly {
+    readonly index: number;
+    readonly digest: Uint8Array;
+    /** Requests the event times of all its records, matching or not. */
+    readonly wantsTimes: boolean;
+  }[];
+}
+
+export interface SegmentOutcome {
+  /** If false, the segment is not part of the result. */
+  readonly isConfirmed: boolean;
+  readonly times?: TimeWindow | undefined;
+}
+
+export interface FilterResponse {
+  /** For as many of the segments as there was time for, from the first; at least one. */
+  readonly segments: readonly SegmentOutcome[];
+  readonly collected: Collected;
+}
+
+export interface FilterPorts {
+  readonly store: Pick<Store, 'readRange' | 'rows'>;
+  readonly matcher: Matcher;
+  /** Whether to respond now, and leave the remaining segments to another request. */
+  readonly isTimeUp: () => boolean;
+}
+
+/** Bytes of records filtered in one turn of the event loop. One record may exceed it. */
+const SLICE_BYTES = 128 * 1024;
+
+/** Throws BAD_REQUEST. */
+export function compileSearch(matcher: Matcher, query: string, goal: SearchGoal): CompiledQuery {
+  return matcher.compile(parseQuery(query), goal.kind === 'count' && goal.by !== undefined ? [goal.by] : []);
+}
+
+function collectorOf(goal: SearchGoal): Collector {
+  return goal.kind === 'hits' ? new TopHits(goal) : new GroupCounts(goal);
+}
+
+/** Yields after each slice of work, with the bytes that it has read. Throws BAD_REQUEST and TOO_LARGE. */
+export function* filterSegments(
+  { store, matcher, isTimeUp }: FilterPorts,
+  { partition, query, goal, segments }: FilterRequest,
+): Generator<number, FilterResponse> {
+  const compiled = compileSearch(matcher, query, goal);
+  const all = collectorOf(goal);
+  const outcomes: SegmentOutcome[] = [];
+  for (const { index, digest, wantsTimes } of segments) {
+    const part = collectorOf(all.goal);
+    let range: VersionRange | undefined = rangeOfCounters(segmentCounters(index));
+    let times = NO_TIME;
+    let records = 0;
+    let isIntact = true;
+    while (range !== undefined && isIntact) {
+      isIntact = isSameDigest(digest, unpackRows(store.rows(partition, 0, [{ from: index, to: index }])).get(index));
+      const { frames, truncated } = store.readRange(partition, range, SLICE_BYTES);
+      const matches = compiled.match(frames, { window: part.goal.window, wantsSpan: wantsTimes });
+      part.add(partition, frames, matches);
+      times = joinTimes(times, matches.span ?? NO_TIME);
+      records += frames.length;
+      const last = truncated ? frames.at(-1) : undefined;
+      const from = last && versionAfter(frameVersion(last));
+      range = from && { ...range, from };
+      yield frames.reduce((sum, { length }) => sum + length, 0);
+    }
+    // The store omits corrupt and trimmed records, which the digest still counts.
+    const isConfirmed = isIntact && records === rowCount(digest);
+    if (isConfirmed) all.merge(part.collected);
+    outcomes.push({ isConfirmed, times: isConfirmed && wantsTimes ? times : undefined });
+    if (isTimeUp()) break;
+  }
+  return { segments: outcomes, collected: all.collected };
+}

@@ -1,0 +1,31 @@
+/** The order of search results, and the cursor that names a position in it. */
+import { MendlogError } from '../errors.js';
+import { compareVersions, formatVersion, type Version } from '../version.js';
+
+export interface HitPosition {
+  readonly eventTimeMs: number;
+  readonly partition: string;
+  readonly version: Version;
+}
+
+/** Negative if `a` comes first: the later event time, then the lower partition name, then the higher version. */
+export function compareHits(a: HitPosition, b: HitPosition): number {
+  if (a.eventTimeMs !== b.eventTimeMs) return a.eventTimeMs > b.eventTimeMs ? -1 : 1;
+  if (a.partition !== b.partition) return a.partition < b.partition ? -1 : 1;
+  return compareVersions(b.version, a.version);
+}
+
+const CURSOR = /^(-?[0-9]{1,16})_([0-9]{1,16})-([0-9a-f][0-9a-hjkmnp-tv-z]{12})_([A-Za-z0-9._-]{1,200})$/;
+
+export function formatSearchCursor({ eventTimeMs, partition, version }: HitPosition): string {
+  return `${eventTimeMs}_${formatVersion(version)}_${partition}`;
+}
+
+/** Throws BAD_REQUEST. */
+export function parseSearchCursor(text: string): HitPosition {
+  const [, time, counter, origin = '', partition = ''] = CURSOR.exec(text) ?? [];
+  const position = { eventTimeMs: Number(time), partition, version: { counter: Number(counter), origin } };
+  if (Number.isSafeInteger(position.eventTimeMs) && Number.isSafeInteger(position.version.counter))
+    return position;
+  throw new MendlogError('BAD_REQUEST', 'invalid search cursor: pass the one that a search returned');
+}

@@ -1,0 +1,90 @@
+/**
+ * Expands `prefix*` patterns. A node knows only the partitions that it holds and those in the catalog, so
+ * the list is complete only if every possible replica set has a read quorum among the nodes that respond.
+ * It uses calls that earlier releases serve too.
+ */
+import {
+  allowsPartition,
+  type ConsistencyLevel,
+  cursorAfter,
+  LIMITS,
+  MendlogError,
+  responsesNeeded,
+} from '@mendlog/core';
+import type { Peers } from '../../replication/membership/peer-liveness.js';
+import type { Placement } from '../../replication/membership/placement.js';
+import type { Handlers } from '../../replication/protocol/handler-types.js';
+import type { RequestedLevel } from '../../replication/protocol/record-service.js';
+import { forwardedFor, type RequestCaller } from '../../replication/protocol/request-caller.js';
+import type { ReplicaRecovery } from '../../replication/recovery/replica-recovery.js';
+import type { NodeCalls } from '../all-calls.js';
+import type { partitions } from '../partitions/procedures.js';
+
+export interface NameSources {
+  readonly peers: Peers<NodeCalls>;
+  readonly placement: Pick<Placement, 'replicationFactor'>;
+  readonly recovery: Pick<ReplicaRecovery, 'greeting'>;
+  readonly listHere: Handlers<typeof partitions>['list'];
+  readonly consistency: ConsistencyLevel;
+  readonly readTimeoutMs: number;
+}
+
+interface NodeNames {
+  readonly names: readonly string[];
+  readonly isInSync: boolean;
+}
+
+const NO_NAMES: NodeNames = { names: [], isInSync: false };
+const PAGE_NAMES = 1000;
+
+/** Returns the names in order. Rejects with UNAVAILABLE or TOO_LARGE. */
+export async function partitionsMatching(
+  sources: NameSources,
+  patterns: readonly string[],
+  { level, caller }: { readonly level: RequestedLevel; readonly caller: RequestCaller },
+): Promise<string[]> {
+  const wildcards = patterns.filter((pattern) => pattern.endsWith('*'));
+  if (wildcards.length === 0) return patterns.toSorted();
+  const { nodeIds } = sources.peers;
+  const { replicationFactor } = sources.placement;
+  const needed = responsesNeeded(level ?? sources.consistency, replicationFactor);
+  const responses = await Promise.all(
+    nodeIds.map((node) => namesOn(sources, node, { wildcards, caller }).catch(() => NO_NAMES)),
+  );
+  const missing = nodeIds.filter((_, i) => responses[i]?.isInSync !== true);
+  if (missing.length > replicationFactor - needed)
+    throw new MendlogError(
+      'UNAVAILABLE',
+      `the partitions that match a pattern cannot be listed: ${missing.join(', ')} cannot be reached or are still recovering`,
+      { details: { needed, missing } },
+    );
+  const exact = patterns.filter((pattern) => !pattern.endsWith('*'));
+  const names = new Set([...exact, ...responses.flatMap((response) => response.names)]);
+  if (names.size <= LIMITS.searchPartitionsMax) return [...names].sort();
+  throw new MendlogError(
+    'TOO_LARGE',
+    `more than ${LIMITS.searchPartitionsMax} partitions match; use a longer prefix`,
+  );
+}
+
+async function namesOn(
+  { peers, recovery, listHere, readTimeoutMs }: NameSources,
+  node: string,
+  { wildcards, caller }: { readonly wildcards: readonly string[]; readonly caller: RequestCaller },
+): Promise<NodeNames> {
+  const options = { ...forwardedFor(caller), timeoutMs: readTimeoutMs };
+  const call = node === peers.self ? undefined : peers.connectionTo(node).call;
+  // Before the names, which are complete only if the node was in sync by then.
+  const { votes } = call === undefined ? recovery.greeting : await call.peer.heartbeat.query({}, options);
+  const wanted = { read: wildcards };
+  const names: string[] = [];
+  let cursor = cursorAfter(wanted, '');
+  while (cursor !== undefined && names.length <= LIMITS.searchPartitionsMax) {
+    const input = { cursor, limit: PAGE_NAMES };
+    const page = await (call === undefined ? listHere(input, caller) : call.partitions.list.query(input, options));
+    for (const { partitionId } of page.partitions)
+      if (allowsPartition(wanted, 'read', partitionId)) names.push(partitionId);
+    cursor = page.next === undefined ? undefined : cursorAfter(wanted, page.next);
+  }
+  return { names, isInSync: votes === true };
+}

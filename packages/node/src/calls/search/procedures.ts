@@ -1,0 +1,117 @@
+/** JSON search calls. They have no time limit: a caller cancels one by aborting it. */
+
+import { type ErrorCode, isPartitionPattern, LIMITS } from '@mendlog/core';
+import { z } from 'zod';
+import { AnyLevel, Counter, PageLimit, PartitionId, VersionText } from '../../replication/protocol/schemas.js';
+import { query } from '../json-call.js';
+import { Time } from '../time-input.js';
+
+/** The names and patterns of a `partition` input, without duplicates. */
+export function patternsIn(partition: string | readonly string[]): string[] {
+  return [...new Set(typeof partition === 'string' ? partition.split(',') : partition)];
+}
+
+const Partitions = z
+  .union([z.string(), z.array(z.string()).readonly()], { error: 'expected a partition name or pattern' })
+  .refine((given) => patternsIn(given).length <= LIMITS.searchPartitionsMax, {
+    error: `a search takes at most ${LIMITS.searchPartitionsMax} partitions`,
+  })
+  .refine((given) => patternsIn(given).every((one) => isPartitionPattern(one) && !/^\.\.?$/.test(one)), {
+    error: 'expected partition names, each of which may end in *, such as api,web-*',
+  })
+  .meta({ examples: ['partition-*'] });
+
+const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+const INTERVAL_WANTED = 'expected an interval such as 30s, 5m, 1h or 1d, or a number of milliseconds';
+
+const Interval = z.preprocess((given) => {
+  const [, number, unit = 'ms'] = /^([0-9]{1,15})(ms|s|m|h|d)?$/.exec(String(given)) ?? [];
+  return number === undefined ? given : Number(number) * (UNITS_MS[unit] ?? 1);
+}, z.int(INTERVAL_WANTED).min(1, INTERVAL_WANTED));
+
+const searched = {
+  /** Names and `prefix*` patterns. A string may list several, separated by commas. */
+  partition: Partitions,
+  /** The empty query matches every record. */
+  q: z.string().default('').meta({ examples: ['error'] }),
+  /** Event times, both included. */
+  fromTime: Time,
+  toTime: Time,
+  consistency: AnyLevel.optional(),
+};
+
+/** The partitions that were searched: those that match and exist. */
+const partitions = z.array(PartitionId);
+
+const PageOutput = z.object({
+  partitions,
+  /** Latest event time first. */
+  records: z.array(
+    z.object({
+      partitionId: PartitionId,
+      id: Counter,
+      version: VersionText,
+      key: z.string().optional(),
+      message: z.string().optional(),
+      /** Replaces `message` if the value is not UTF-8. */
+      messageBase64: z.string().optional(),
+      /** The arrival time. */
+      timeMs: z.int(),
+      /** The time that the value states, or else the arrival time. */
+      eventTimeMs: z.int(),
+    }),
+  ),
+  /** The `cursor` of the next page; absent on the last. */
+  next: z.string().optional(),
+});
+export type SearchPage = z.output<typeof PageOutput>;
+
+const CountsOutput = z.object({
+  partitions,
+  total: z.int(),
+  /** The event times of the earliest and the latest match, if there is any. */
+  firstTimeMs: z.int().optional(),
+  lastTimeMs: z.int().optional(),
+  /** By time, then by descending count. Empty without `by` and `every`. */
+  groups: z.array(
+    z.object({
+      /** The start of the interval. */
+      timeMs: z.int().optional(),
+      /** The field's JSON text, as stored. Absent for the records that lack the field. */
+      value: z.string().optional(),
+      count: z.int(),
+    }),
+  ),
+});
+export type SearchCounts = z.output<typeof CountsOutput>;
+
+const errors: readonly ErrorCode[] = ['TOO_FEW_NODES', 'READ_TIMEOUT', 'TOO_LARGE'];
+
+export const search = {
+  records: query({
+    at: 'GET /api/search',
+    summary: 'Find the records that match a query, latest first',
+    needs: 'read',
+    input: z.strictObject({
+      ...searched,
+      limit: PageLimit.default(100),
+      cursor: z.string().max(500).optional(),
+    }),
+    output: PageOutput,
+    errors,
+  }),
+
+  count: query({
+    at: 'GET /api/search/count',
+    summary: 'Count the records that match a query, by field and by time',
+    needs: 'read',
+    input: z.strictObject({
+      ...searched,
+      /** The path of a field, such as `req.method`. */
+      by: z.string().min(1).max(1000).optional(),
+      every: Interval.optional(),
+    }),
+    output: CountsOutput,
+    errors,
+  }),
+};

@@ -1,0 +1,46 @@
+/** The inputs of the search RPCs between nodes. */
+import { allRows, LIMITS, ROW_BYTES } from '@mendlog/core';
+import { z } from 'zod';
+import { Bytes, Counter, PartitionId, VersionShape } from './schemas.js';
+
+export const OutlineInput = z.object({
+  partition: PartitionId,
+  /** The replica count that the caller assumes; 0 for all nodes. */
+  replicas: z.int().min(0),
+  level: z.int().min(0).max(1),
+  range: z.object({ from: Counter, to: Counter }),
+});
+
+const window = z.object({ fromMs: z.int(), toMs: z.int() });
+const Position = z.object({ eventTimeMs: z.int(), partition: z.string(), version: VersionShape });
+
+export const FilterInput = z.object({
+  partition: PartitionId,
+  query: z.string(),
+  goal: z.discriminatedUnion('kind', [
+    z.object({
+      kind: z.literal('hits'),
+      window,
+      limit: z.int().min(1).max(LIMITS.searchPageRecordsMax),
+      after: Position.optional(),
+      before: Position.optional(),
+    }),
+    z.object({
+      kind: z.literal('count'),
+      window,
+      by: z.string().optional(),
+      everyMs: z.int().min(1).optional(),
+    }),
+  ]),
+  segments: z
+    .array(
+      z.object({
+        index: Counter.max(allRows(0).to),
+        digest: Bytes.refine(({ length }) => length === ROW_BYTES),
+        wantsTimes: z.boolean(),
+      }),
+    )
+    .min(1)
+    .max(LIMITS.searchSegmentsMax)
+    .readonly(),
+});

@@ -1,0 +1,58 @@
+/** Runs this node's share of all searches in small slices, one per iteration of the event loop. */
+import {
+  type Caller,
+  type FilterRequest,
+  type FilterResponse,
+  filterSegments,
+  type Matcher,
+  requestAbandoned,
+  type Store,
+} from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { ForegroundLoad } from '../coordinator/foreground-load.js';
+import type { ReplicationMetrics } from '../ports/metrics.js';
+
+export interface ReplicaFilterOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly matcher: Matcher;
+  readonly load: Pick<ForegroundLoad, 'isIdle'>;
+  readonly metrics: Pick<ReplicationMetrics, 'filtered'>;
+}
+
+/** A request starts no further segment after this time, so that it ends well within the read timeout. */
+const REQUEST_MS = 50;
+/** While writes are in flight, slices are this far apart, which leaves the CPU to the writes. */
+const PAUSE_MS = 1;
+
+export class ReplicaFilter {
+  readonly #options: ReplicaFilterOptions;
+  #lastTurn = Promise.resolve();
+
+  constructor(options: ReplicaFilterOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves when the caller may do one slice of work. Rejects with REQUEST_TIMEOUT if it has cancelled. */
+  async turn(caller: Caller): Promise<void> {
+    const { runtime, load } = this.#options;
+    this.#lastTurn = this.#lastTurn.then(() =>
+      load.isIdle() ? runtime.nextIteration() : runtime.pause(PAUSE_MS),
+    );
+    await this.#lastTurn;
+    if (caller.isCancelled) throw requestAbandoned();
+  }
+
+  /** Rejects with BAD_REQUEST, TOO_LARGE or REQUEST_TIMEOUT. */
+  async filter(request: FilterRequest, caller: Caller): Promise<FilterResponse> {
+    const { runtime, store, matcher, metrics } = this.#options;
+    const endMs = runtime.now() + REQUEST_MS;
+    const work = filterSegments({ store, matcher, isTimeUp: () => runtime.now() >= endMs }, request);
+    for (;;) {
+      await this.turn(caller);
+      const step = work.next();
+      if (step.done === true) return step.value;
+      metrics.filtered('replica', step.value);
+    }
+  }
+}

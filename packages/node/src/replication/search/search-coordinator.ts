@@ -1,0 +1,32 @@
+/** Coordinates searches. Between calls it keeps only the event times of ranges, by which a search skips. */
+import { EventTimeCache, LIMITS } from '@mendlog/core';
+import { type SearchParts, type SearchRequest, SearchRun } from './search-run.js';
+
+export class SearchCoordinator {
+  readonly #parts: SearchParts;
+
+  constructor(options: Omit<SearchParts, 'spanTimes' | 'segmentTimes'>) {
+    // Separate, so that one pass over many segments does not evict the spans.
+    const spanTimes = new EventTimeCache(LIMITS.searchTimesCachedMax);
+    const segmentTimes = new EventTimeCache(LIMITS.searchTimesCachedMax);
+    this.#parts = { ...options, spanTimes, segmentTimes };
+  }
+
+  /**
+   * Passes the matches in the partitions to the request's collector, and resolves to those partitions that
+   * exist. Rejects like a range read, and with BAD_REQUEST for an invalid query.
+   */
+  async search(request: SearchRequest, partitionsOf: () => Promise<readonly string[]>): Promise<string[]> {
+    const { runtime, metrics } = this.#parts;
+    const startedMs = runtime.now();
+    try {
+      const run = new SearchRun(this.#parts, request);
+      const existing = await run.search(await partitionsOf());
+      metrics.searched('answered', (runtime.now() - startedMs) / 1000);
+      return existing;
+    } catch (thrown) {
+      if (!request.caller.isCancelled) metrics.searched('failed', 0);
+      throw thrown;
+    }
+  }
+}

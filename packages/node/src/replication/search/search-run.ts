@@ -1,0 +1,257 @@
+/**
+ * One page of a search, or one count. It walks the two lowest levels of each partition's digest tree: spans
+ * of 64,000 counters, and their segments of 250.
+ *
+ *   spans of R replicas --> segments of R replicas --equal--> one replica filters --confirmed--> collector
+ *                                                  \--------> range read with repair, filtered here --/
+ *
+ * Ranges are visited latest first, and skipped if their cached event times cannot change the result.
+ * Whatever the digests do not prove goes to the range read, which is slower but also works with replicas of
+ * earlier releases, and which alone decides that the consistency level cannot be met.
+ */
+import {
+  ALL_TIME,
+  allRows,
+  type Collector,
+  type CompiledQuery,
+  childRanges,
+  compareHits,
+  compareOutlines,
+  compileSearch,
+  type DigestKernel,
+  type ErrorCode,
+  type EventTimeCache,
+  type Extent,
+  type FilterResponse,
+  firstPositionOf,
+  type IndexRange,
+  joinTimes,
+  LIMITS,
+  type Matcher,
+  NO_TIME,
+  type Outline,
+  type OutlineRequest,
+  packItems,
+  ROW_BYTES,
+  rangeOfCounters,
+  type TimeWindow,
+  toMendlogError,
+  type VersionRange,
+} from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import type { Catalog } from '../catalog/catalog.js';
+import type { PartitionSurvey } from '../coordinator/partition-survey.js';
+import type { RangeCoordinator } from '../coordinator/range-coordinator.js';
+import type { Peers } from '../membership/peer-liveness.js';
+import type { ReplicationMetrics } from '../ports/metrics.js';
+import type { ReadOutcome, RequestedLevel } from '../protocol/record-service.js';
+import { forwardedFor, type RequestCaller } from '../protocol/request-caller.js';
+import type { ReplicaFilter } from './replica-filter.js';
+
+export interface SearchParts {
+  readonly runtime: Runtime;
+  readonly kernel: DigestKernel;
+  readonly matcher: Matcher;
+  readonly peers: Pick<Peers, 'self' | 'connectionTo'>;
+  readonly catalog: Pick<Catalog, 'exists'>;
+  readonly survey: Pick<PartitionSurvey, 'outlines'>;
+  readonly ranges: Pick<RangeCoordinator, 'read'>;
+  readonly replicaFilter: ReplicaFilter;
+  readonly spanTimes: EventTimeCache;
+  readonly segmentTimes: EventTimeCache;
+  readonly metrics: Pick<ReplicationMetrics, 'searched' | 'filtered'>;
+  readonly log: Log;
+  readonly readTimeoutMs: number;
+}
+
+export interface SearchRequest {
+  readonly query: string;
+  readonly collector: Collector;
+  readonly level: RequestedLevel;
+  readonly caller: RequestCaller;
+}
+
+/** A span or a segment. */
+interface Row extends Extent {
+  readonly index: number;
+  /** Undefined unless the replicas agree. */
+  readonly digest: Uint8Array | undefined;
+  /** Its own event times, if known. `times` falls back to wider bounds. */
+  exactTimes: TimeWindow | undefined;
+}
+
+type AgreedRow = Row & { readonly digest: Uint8Array };
+
+/** Partitions whose outlines are requested at once. */
+const OUTLINES_MAX = 16;
+/** A page often needs few segments, so requests start small and double. */
+const FIRST_SEGMENTS = 2;
+const MERGED_RECORDS = 250;
+const READ_ATTEMPTS_MAX = 3;
+const ALL_COUNTERS: IndexRange = { from: 0, to: Number.MAX_SAFE_INTEGER };
+/** Another replica would fail in the same way. */
+const QUERY_ERRORS: ReadonlySet<ErrorCode> = new Set(['BAD_REQUEST', 'TOO_LARGE']);
+
+export class SearchRun {
+  readonly #parts: SearchParts;
+  readonly #request: SearchRequest;
+  readonly #compiled: CompiledQuery;
+  readonly #existing = new Set<string>();
+  #segmentsMax = FIRST_SEGMENTS;
+
+  /** Throws BAD_REQUEST. */
+  constructor(parts: SearchParts, request: SearchRequest) {
+    this.#parts = parts;
+    this.#request = request;
+    this.#compiled = compileSearch(parts.matcher, request.query, request.collector.goal);
+  }
+
+  /** Resolves to the partitions that exist. */
+  async search(partitions: readonly string[]): Promise<string[]> {
+    const spans: Row[][] = [];
+    for (let at = 0; at < partitions.length; at += OUTLINES_MAX) {
+      const some = partitions.slice(at, at + OUTLINES_MAX);
+      const outlines = await Promise.all(
+        some.map((partition) => this.#outlines({ partition, level: 1, range: allRows(1) })),
+      );
+      for (const [i, partition] of some.entries()) spans.push(await this.#spans(partition, outlines[i]));
+    }
+    for (const span of latestFirst(spans.flat()))
+      if (this.#request.collector.wants(span)) await this.#searchSpan(span);
+    return partitions.filter((name) => this.#existing.has(name) || this.#parts.catalog.exists(name));
+  }
+
+  /** Undefined if too few replicas provide one. */
+  async #outlines(request: OutlineRequest): Promise<Map<string, Outline> | undefined> {
+    const { level, caller } = this.#request;
+    await this.#parts.replicaFilter.turn(caller);
+    return await this.#parts.survey.outlines(request, level, caller).catch(() => undefined);
+  }
+
+  /** Without outlines, it searches the whole partition instead. */
+  async #spans(partition: string, byNode: Map<string, Outline> | undefined): Promise<Row[]> {
+    if (byNode === undefined) {
+      await this.#readMerged(partition, ALL_COUNTERS);
+      return [];
+    }
+    const outlines = [...byNode.values()];
+    const trimmedTo = Math.max(...outlines.map((outline) => outline.trimmedTo));
+    if (outlines.some(({ head }) => head > trimmedTo)) this.#existing.add(partition);
+    return compareOutlines(outlines, 1).map((row) => {
+      const exactTimes = row.digest && this.#parts.spanTimes.get(row.digest);
+      return { ...row, partition, exactTimes, times: exactTimes ?? ALL_TIME };
+    });
+  }
+
+  async #searchSpan({ partition, index, counters, times }: Row): Promise<void> {
+    const { collector } = this.#request;
+    const [range = ALL_COUNTERS] = childRanges([index]);
+    const byNode = await this.#outlines({ partition, level: 0, range });
+    if (byNode === undefined) return await this.#readMerged(partition, counters);
+    const segments = compareOutlines([...byNode.values()], 0).map((row): Row => {
+      const exactTimes = row.digest && this.#parts.segmentTimes.get(row.digest);
+      return { ...row, partition, exactTimes, times: exactTimes ?? times };
+    });
+    // This node comes first if it is among them.
+    const replicas = [...byNode.keys()];
+    const unproven = segments.filter((segment) => !isAgreed(segment));
+    let left = latestFirst(segments.filter(isAgreed));
+    for (;;) {
+      left = left.filter((segment) => collector.wants(segment));
+      const [replica] = replicas;
+      if (left.length === 0 || replica === undefined) break;
+      const response = await this.#filterOn(replica, partition, left.slice(0, this.#segmentsMax));
+      if (response === undefined) replicas.shift();
+      else unproven.push(...this.#take(left.splice(0, response.segments.length), response));
+    }
+    for (const segment of latestFirst([...unproven, ...left]))
+      if (collector.wants(segment)) await this.#readMerged(partition, segment.counters);
+    this.#rememberSpan(segments);
+  }
+
+  /** Undefined if the replica fails. */
+  async #filterOn(
+    node: string,
+    partition: string,
+    rows: readonly AgreedRow[],
+  ): Promise<FilterResponse | undefined> {
+    const { peers, replicaFilter, readTimeoutMs, log } = this.#parts;
+    const { query, collector, caller } = this.#request;
+    const { goal } = collector;
+    // Reading every record's time is wasted on a count that skips nothing.
+    const skips = goal.kind === 'hits' || goal.window.fromMs > ALL_TIME.fromMs || goal.window.toMs < ALL_TIME.toMs;
+    const segments = rows.map(({ index, digest, exactTimes }) => {
+      return { index, digest, wantsTimes: skips && exactTimes === undefined };
+    });
+    const request = { partition, query, goal, segments };
+    this.#segmentsMax = Math.min(2 * this.#segmentsMax, LIMITS.searchSegmentsMax);
+    try {
+      if (node === peers.self) return await replicaFilter.filter(request, caller);
+      const options = { ...forwardedFor(caller), timeoutMs: readTimeoutMs };
+      return await peers.connectionTo(node).call.peer.filter.query(request, options);
+    } catch (error) {
+      if (caller.isCancelled || QUERY_ERRORS.has(toMendlogError(error).code)) throw error;
+      log.debug('a replica failed during a search', { node, error });
+      return undefined;
+    }
+  }
+
+  /** Collects the response. Returns the segments that it does not cover. */
+  #take(segments: readonly AgreedRow[], response: FilterResponse): AgreedRow[] {
+    this.#request.collector.merge(response.collected);
+    for (const [i, segment] of segments.entries()) {
+      const times = response.segments[i]?.times;
+      if (times === undefined) continue;
+      segment.exactTimes = times;
+      this.#parts.segmentTimes.set(segment.digest, times);
+    }
+    return segments.filter((_, i) => response.segments[i]?.isConfirmed !== true);
+  }
+
+  /** The digest is summed here, because the span may have changed since its own row was read. */
+  #rememberSpan(segments: readonly Row[]): void {
+    if (!segments.every(isAgreed) || segments.some(({ exactTimes }) => exactTimes === undefined)) return;
+    const digest = new Uint8Array(ROW_BYTES);
+    const rows = packItems('', segments.map((segment) => segment.digest));
+    this.#parts.kernel.sumRows(rows.bytes, digest);
+    const times = segments.reduce((all, { exactTimes = ALL_TIME }) => joinTimes(all, exactTimes), NO_TIME);
+    this.#parts.spanTimes.set(digest, times);
+  }
+
+  async #readMerged(partition: string, counters: IndexRange): Promise<void> {
+    const { collector, caller } = this.#request;
+    const { replicaFilter, metrics } = this.#parts;
+    let range: VersionRange = { ...rangeOfCounters(counters), limit: MERGED_RECORDS, descending: true };
+    for (;;) {
+      const [outcome] = await this.#read(partition, range);
+      const { frames = [], next, isKnown = false } = outcome ?? {};
+      if (isKnown) this.#existing.add(partition);
+      await replicaFilter.turn(caller);
+      collector.add(partition, frames, this.#compiled.match(frames, { window: collector.goal.window }));
+      metrics.filtered('merged', frames.reduce((sum, { length }) => sum + length, 0));
+      if (next === undefined) return;
+      range = { ...range, to: next };
+    }
+  }
+
+  /** A long search makes many reads, and one that times out must not discard the work of the others. */
+  async #read(partition: string, range: VersionRange): Promise<ReadOutcome[]> {
+    const { level, caller } = this.#request;
+    for (let attempts = 1; ; attempts++) {
+      try {
+        return await this.#parts.ranges.read(partition, [range], level, caller);
+      } catch (thrown) {
+        if (attempts >= READ_ATTEMPTS_MAX || toMendlogError(thrown).code !== 'READ_TIMEOUT') throw thrown;
+      }
+    }
+  }
+}
+
+function isAgreed(row: Row): row is AgreedRow {
+  return row.digest !== undefined;
+}
+
+function latestFirst<Item extends Extent>(extents: Item[]): Item[] {
+  return extents.sort((a, b) => compareHits(firstPositionOf(a), firstPositionOf(b)));
+}

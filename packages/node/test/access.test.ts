@@ -26,6 +26,8 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'records.read': ['read'],
   'records.scan': ['read'],
   'records.tail': ['read'],
+  'search.records': ['read'],
+  'search.count': ['read'],
   'batches.write': ['append'],
   'batches.get': ['read'],
   'batches.read': ['read'],
@@ -80,6 +82,8 @@ const inputOf = (partitionId: string): Readonly<Record<string, object>> => ({
   'records.get': { partitionId, key: 'k' },
   'records.read': { partitionId, id: '1' },
   'records.scan': { partitionId },
+  'search.records': { partition: partitionId },
+  'search.count': { partition: partitionId },
   'batches.get': { packed: encodePacked([packItems(partitionId, [putKey('k')])]) },
   'batches.read': { partition: partitionId, ids: ['1'] },
   'batches.scan': { partition: partitionId, range },
@@ -192,7 +196,7 @@ describe('access', () => {
           for (const [call, input] of Object.entries(inputOf(partition))) {
             const [subject = '', name = ''] = call.split('.');
             const asked = Reflect.get(Reflect.get(connection.call, subject), name);
-            const isQuery = /\.(get|read|scan|tailEnd)$/.test(call);
+            const isQuery = /\.(get|read|scan|tailEnd|records|count)$/.test(call);
             const outcome = await codeOf(() => (isQuery ? asked.query(input) : asked.mutate(input)));
             const isAllowed = partition === 'mine' && ALLOWED[call]?.includes(operation);
             const got = outcome === 'FORBIDDEN' ? 'refused' : 'taken';

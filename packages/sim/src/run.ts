@@ -5,7 +5,7 @@
  *
  * I16, liveness: each phase after the faults has a deadline.
  */
-import { LIMITS } from '@mendlog/core';
+import { DIGEST_LAYOUT, LIMITS } from '@mendlog/core';
 import { checkExactlyOnce } from './checkers/appends.js';
 import { checkHistory } from './checkers/check-history.js';
 import { describeReport } from './checkers/describe-report.js';
@@ -30,6 +30,7 @@ import { PartitionsWorkload } from './workloads/partitions.js';
 import { Recorder } from './workloads/recorder.js';
 import { RecordsWorkload } from './workloads/records.js';
 import { retentionWorkload } from './workloads/retention.js';
+import { SearchWorkload } from './workloads/search.js';
 import { TailWorkload } from './workloads/tails.js';
 import { TokensWorkload } from './workloads/tokens.js';
 import type { Workload, WorkloadContext } from './workloads/workload.js';
@@ -64,8 +65,10 @@ export async function runSeed(
   const onThrown = (error: unknown): void =>
     world.violated('I8', `uncaught: ${error instanceof Error ? error.stack : error}`);
   const defaults = { ...LIMITS };
+  const layout = { ...DIGEST_LAYOUT };
   const { stackTraceLimit } = Error;
   Object.assign(LIMITS, scenario.limits);
+  Object.assign(DIGEST_LAYOUT, scenario.digestLayout);
   // Most errors are responses here, and their stacks would take a tenth of the time.
   if (!trace) Error.stackTraceLimit = 0;
   process.on('unhandledRejection', onThrown);
@@ -74,6 +77,7 @@ export async function runSeed(
   process.off('unhandledRejection', onThrown);
   Error.stackTraceLimit = stackTraceLimit;
   Object.assign(LIMITS, defaults);
+  Object.assign(DIGEST_LAYOUT, layout);
   const kinds = { [scenario.healing]: 1, [`${scenario.node.replicationFactor} replicas`]: 1 };
   const counts = { ...world.counts, ...kinds, events: world.scheduler.events };
   return { seed, counts, violations: [...world.violations], trace: world.trace };
@@ -154,6 +158,7 @@ function workloadsOf(context: WorkloadContext): Workload[] {
   return [
     ...Array.from({ length: clients }, (_, i) => new Kind(i + 1, context)),
     ...(simulation === 'retention' ? [retentionWorkload(context)] : []),
+    ...(simulation === 'search' ? [1, 2].map((i) => new SearchWorkload(clients + i, context)) : []),
     ...(node.access === 'tokens' ? [new TokensWorkload(context)] : []),
   ];
 }

@@ -1,5 +1,5 @@
 /** What a seed decides before anything runs: the cluster, its clients, and what may go wrong. */
-import { type HintPolicy, type LIMITS, preferenceList } from '@mendlog/core';
+import { type DigestLayout, type HintPolicy, type LIMITS, preferenceList } from '@mendlog/core';
 import type { NodeOptions } from '@mendlog/node';
 import {
   DATA_LOSS_FAULTS,
@@ -23,7 +23,7 @@ export type PartitionKind =
 /** How replicas get what they lack. With hints alone, no fault may lose a hint. */
 export const HEALINGS = ['hints and anti-entropy', 'hints alone', 'anti-entropy alone'] as const;
 
-export const SIMULATIONS = ['records', 'partitions', 'retention'] as const;
+export const SIMULATIONS = ['records', 'partitions', 'retention', 'search'] as const;
 export type Simulation = (typeof SIMULATIONS)[number];
 
 export interface Scenario {
@@ -32,6 +32,8 @@ export interface Scenario {
   readonly node: Partial<NodeOptions> & { readonly replicationFactor: number };
   /** Limits that are lowered, so that they are reached. */
   readonly limits: Partial<Record<keyof typeof LIMITS, number>>;
+  /** A finer digest tree, so that a few records fill many of its rows. */
+  readonly digestLayout?: Partial<DigestLayout>;
   readonly callsMax: number;
   /** Nodes cut the pages of a scan to so many records, as they do with large records. */
   readonly pageRecordsMax: number | undefined;
@@ -134,6 +136,25 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       areHintsSafe: false,
       wrongClocks: [...nodeIds, ...nodeIds].slice(first, first + random.below(Math.ceil(nodeIds.length / 2))),
       clockSkewMs: 20,
+      epilogue: 'no epilogue',
+    };
+  },
+
+  search(random) {
+    const base = recordsScenario(random, random.of([HEALINGS[0], HEALINGS[2]]));
+    return {
+      ...base,
+      simulation: 'search',
+      limits: {
+        ...base.limits,
+        searchPageRecordsMax: random.of([7, 30, 1000]),
+        searchPageBytesMax: random.of([1000, 100_000]),
+        searchSegmentsMax: random.of([2, 64]),
+        searchTimesCachedMax: random.of([4, 1000]),
+      },
+      digestLayout: { segmentSize: random.of([5, 10]), fanout: 4 },
+      clients: 3,
+      hasScans: false,
       epilogue: 'no epilogue',
     };
   },

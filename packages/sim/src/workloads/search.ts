@@ -1,0 +1,171 @@
+/**
+ * Searches and counts, and appends records with event times of their own. I19: a search returns every match
+ * that was acknowledged before it began, once and in order, and nothing that had been replaced by then.
+ */
+import { type Client, type SearchHit, textCodec } from '@mendlog/client';
+import { compareVersions, decodeFrame, formatVersion } from '@mendlog/core';
+import { compareClaims, type LedgerRecord } from '../invariants/record-ledger.js';
+import { kindOfPartition } from '../scenario.js';
+import { versionOf } from './recorder.js';
+import type { Workload, WorkloadContext } from './workload.js';
+
+/** Each query with a predicate that does not use the matcher. */
+const QUERIES: readonly (readonly [query: string, matches: (value: string) => boolean])[] = [
+  ['', () => true],
+  ['level:error', (value) => value.includes('"error"')],
+  ['NOT 2', (value) => !value.split(/\W/).includes('2')],
+];
+const BACKFILL_MS = 20_000;
+
+interface Search {
+  readonly patterns: readonly string[];
+  readonly query: string;
+  readonly window: { readonly fromTimeMs?: number; readonly toTimeMs?: number };
+  readonly startedMs: number;
+  readonly matches: (record: LedgerRecord) => boolean;
+}
+
+export class SearchWorkload implements Workload {
+  readonly #number: number;
+  readonly #context: WorkloadContext;
+  readonly #client: Client;
+  /** Those that clients write with majorities only. */
+  readonly #partitions: readonly string[];
+  #values = 0;
+
+  constructor(number: number, context: WorkloadContext) {
+    this.#number = number;
+    this.#context = context;
+    this.#client = context.cluster.connect(`client${number}`);
+    this.#partitions = context.cluster.scenario.partitions.filter((one) => kindOfPartition(one) !== 'loose');
+  }
+
+  async step(): Promise<void> {
+    const { random, scheduler } = this.#context.cluster.world;
+    await scheduler.sleep(random.below(200));
+    const operations = { append: () => this.#append(), search: () => this.#search(), count: () => this.#count() };
+    await operations[random.weighted({ append: 2, search: 2, count: 1 })]();
+  }
+
+  async read(): Promise<boolean> {
+    return (await this.#search()) && (await this.#count());
+  }
+
+  close(): Promise<void> {
+    return this.#client.close();
+  }
+
+  async #append(): Promise<void> {
+    const { cluster, recorder } = this.#context;
+    const { random } = cluster.world;
+    const partition = random.of(this.#partitions);
+    // Whole seconds, so that times are often equal.
+    const time = Math.floor((cluster.world.trueMs - random.below(BACKFILL_MS)) / 1000) * 1000;
+    const id = `${this.#number}.${++this.#values}`;
+    const value = JSON.stringify({ time, level: random.of(['error', 'info']), id });
+    await recorder.record({ client: this.#number, op: 'append', partition, key: null, value, isRetried: true }, () =>
+      this.#client.partition(partition, { codec: textCodec }).append(value),
+    );
+  }
+
+  #begin(): Search {
+    const { random, scheduler, trueMs } = this.#context.cluster.world;
+    const [query, isMatch] = random.of(QUERIES);
+    const fromTimeMs = Math.floor(trueMs) - random.below(BACKFILL_MS);
+    const window = random.chance(0.5) ? {} : { fromTimeMs, toTimeMs: fromTimeMs + random.below(BACKFILL_MS) };
+    const matches = (record: LedgerRecord): boolean => {
+      const { value, eventTimeMs } = contentOf(record);
+      const isInWindow = eventTimeMs >= (window.fromTimeMs ?? 0) && eventTimeMs <= (window.toTimeMs ?? eventTimeMs);
+      return !record.isTombstone && isInWindow && isMatch(value);
+    };
+    const patterns = random.chance(0.5) ? this.#partitions : ['strict*', 'trimmed-*'];
+    return { patterns, query, window, startedMs: scheduler.nowMs, matches };
+  }
+
+  async #search(): Promise<boolean> {
+    const { cluster, recorder, monitors } = this.#context;
+    const search = this.#begin();
+    const hits: SearchHit<string>[] = [];
+    const { outcome } = await recorder.attempt('scan', async () => {
+      const options = { ...search.window, codec: textCodec };
+      for await (const hit of this.#client.search(search.patterns, search.query, options)) hits.push(hit);
+    });
+    cluster.world.count(`search ${outcome}`);
+    const found = new Set<LedgerRecord | undefined>();
+    for (const [i, hit] of hits.entries()) {
+      const record = monitors.ledger.find(hit.partition, versionOf(hit.version));
+      const problem = problemOf(search, { hit, record, previous: hits[i - 1] });
+      if (problem !== undefined) this.#violated(search, `returns ${hit.version}, ${problem}`, hit.partition);
+      found.add(record);
+      cluster.world.count('search hit');
+    }
+    if (outcome !== 'ok') return false;
+    const missed = this.#owed(search).find((record) => !found.has(record));
+    if (missed !== undefined) this.#violated(search, `misses ${formatVersion(missed.version)}`, missed.partition);
+    return true;
+  }
+
+  async #count(): Promise<boolean> {
+    const { cluster, recorder, monitors } = this.#context;
+    const search = this.#begin();
+    const { outcome, result } = await recorder.attempt('scan', () =>
+      this.#client.count(search.patterns, search.query, { ...search.window, everyMs: 1000 }),
+    );
+    cluster.world.count(`count ${outcome}`);
+    if (result === undefined) return false;
+    const least = this.#owed(search).length;
+    const most = this.#partitions
+      .flatMap((partition) => monitors.ledger.all(partition))
+      .filter((record) => search.matches(record) && !wasReplaced(record, search)).length;
+    if (result.total < least || result.total > most)
+      this.#violated(search, `counts ${result.total} records, not ${least} to ${most}`, '');
+    return true;
+  }
+
+  /** The matches that were acknowledged before the search began, and that nothing has removed since. */
+  #owed({ startedMs, matches }: Search): LedgerRecord[] {
+    const { cluster, monitors } = this.#context;
+    const disks = cluster.machines.flatMap(({ disk, lostDisks }) => [disk, ...lostDisks]);
+    return this.#partitions
+      .flatMap((partition) =>
+        monitors.ledger.live(partition, Math.max(...disks.map(({ flushed }) => flushed.trimmedTo(partition)))),
+      )
+      .filter((record) => record.acknowledgedMs < startedMs && matches(record));
+  }
+
+  #violated({ query, window }: Search, what: string, partition: string): void {
+    const message = `a search for '${query}' in ${JSON.stringify(window)} ${what} ${partition}`;
+    this.#context.cluster.world.violated('I19', message, partition);
+  }
+}
+
+function contentOf({ frame }: LedgerRecord): { value: string; eventTimeMs: number } {
+  const { value: bytes, timeMs } = decodeFrame(frame);
+  const value = Buffer.from(bytes).toString();
+  return { value, eventTimeMs: value.startsWith('{') ? JSON.parse(value).time : timeMs };
+}
+
+function wasReplaced(record: LedgerRecord, { startedMs }: Search): boolean {
+  return record.rivals.some((rival) => rival.acknowledgedMs < startedMs && compareClaims(rival, record) > 0);
+}
+
+interface Returned {
+  readonly hit: SearchHit<string>;
+  readonly record: LedgerRecord | undefined;
+  readonly previous: SearchHit<string> | undefined;
+}
+
+function problemOf(search: Search, { hit, record, previous }: Returned): string | undefined {
+  if (record === undefined || !search.matches(record)) return 'which is no match, in';
+  const { value, eventTimeMs } = contentOf(record);
+  if (hit.value !== value || hit.eventTimeMs !== eventTimeMs) return 'with another value or time, from';
+  if (wasReplaced(record, search)) return 'which had been replaced, from';
+  return previous === undefined || isBefore(previous, hit) ? undefined : 'out of order, from';
+}
+
+/** It repeats the rule in core, so that a bug planted there shows. */
+function isBefore(a: SearchHit<string>, b: SearchHit<string>): boolean {
+  if (a.eventTimeMs !== b.eventTimeMs) return a.eventTimeMs > b.eventTimeMs;
+  if (a.partition !== b.partition) return a.partition < b.partition;
+  return compareVersions(versionOf(a.version), versionOf(b.version)) > 0;
+}

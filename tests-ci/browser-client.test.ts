@@ -131,6 +131,30 @@ test.each([true, false])(
   },
 );
 
+test('browser client: a page searches, counts and cancels', async () => {
+  await node.service.createPartition('found-none', {});
+  const lines = ['{"level":50,"time":1798000000000,"id":12345678901234567890}', '{"level":30}', 'plain 50'];
+  await fetch(`${url}/logs/api/write/found-some`, { method: 'POST', body: lines.join('\n') });
+  const page = await browser.newPage();
+  await page.goto(url);
+  await page.waitForFunction(() => 'createClient' in window);
+  const seen = await page.evaluate(async () => {
+    const createClient: typeof import('@mendlog/browser').createClient = Reflect.get(window, 'createClient');
+    const client = createClient({ url: `${location.origin}/logs` });
+    const hits: unknown[] = [];
+    for await (const hit of client.search('found-*', 'level:>=50')) hits.push(hit);
+    const counts = await client.count(['found-*'], '50', { by: 'level' });
+    const cancelled = await client.count('found-*', '', { signal: AbortSignal.abort('enough') }).catch(String);
+    return { hits, counts, cancelled };
+  });
+  expect(seen).toMatchObject({
+    hits: [{ partition: 'found-some', eventTimeMs: 1_798_000_000_000, text: lines[0], value: { level: 50 } }],
+    counts: { partitions: ['found-none', 'found-some'], groups: [{ count: 1 }, { value: '50', count: 1 }] },
+    cancelled: 'enough',
+  });
+  await page.close();
+});
+
 test('browser client: the options of the client for Node.js are refused', async () => {
   const { createClient } = await import('@mendlog/browser');
   const options = { nodes: ['http://127.0.0.1:1'], token: 'mendlog_x' };

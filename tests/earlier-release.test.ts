@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { createClient } from '@mendlog/client';
-import { createNode } from '@mendlog/node';
+import { createGateway, createNode } from '@mendlog/node';
 import { readMeta } from '@mendlog/node/storage';
 import { afterAll, expect, test } from 'vitest';
 import { copyAsCrashed } from '../packages/node/test/crash-image.js';
@@ -80,6 +80,14 @@ test.each([
     await everyCall(earlier, cluster.urlOf(id), `earlier-by-${id}`);
     await everyChange(cluster.urlOf(id), `changed-by-${id}`);
   }
+
+  // Earlier nodes can neither coordinate a search nor filter, but their records count.
+  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
+  await using searcher = createClient({ nodes: [cluster.urlOf('n1')] });
+  for (const id of cluster.ids)
+    expect(await searcher.count(`earlier-by-${id}`, 'two', { consistency: 'ALL' })).toMatchObject({ total: 1 });
+  const found = await fetch(`${gateway.urls[0]}/api/search?partition=earlier-*,of-today-*&q=appended`);
+  expect(await found.json()).toMatchObject({ records: { length: 6 } });
 
   // One node is down meanwhile, and catches up afterwards.
   const { service } = cluster.node('n1');

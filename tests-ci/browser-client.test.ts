@@ -144,7 +144,9 @@ test('browser client: a page searches, counts and cancels', async () => {
     const hits: unknown[] = [];
     for await (const hit of client.search('found-*', 'level:>=50')) hits.push(hit);
     const counts = await client.count(['found-*'], '50', { by: 'level' });
-    const cancelled = await client.count('found-*', '', { signal: AbortSignal.abort('enough') }).catch(String);
+    const cancelled = await client
+      .count('found-*', '', { signal: AbortSignal.abort('enough') })
+      .catch(String);
     return { hits, counts, cancelled };
   });
   expect(seen).toMatchObject({

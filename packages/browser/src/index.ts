@@ -184,7 +184,11 @@ export function createClient(options: ClientOptions = {}): BrowserClient {
     );
   const { url, token, timeoutMs = TIMEOUT_MS } = options;
   const caller = new Caller({ url: url ?? location.origin, token, timeoutMs });
-  return { ...searchOver(caller), partition: (name) => new BrowserPartition(name, caller), close: () => caller.close() };
+  return {
+    ...searchOver(caller),
+    partition: (name) => new BrowserPartition(name, caller),
+    close: () => caller.close(),
+  };
 }
 
 function textOf(value: unknown): string {

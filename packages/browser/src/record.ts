@@ -22,4 +22,3 @@ export function recordOf({ version, id, timeMs, key, message, messageBase64 }: E
   }
   return { version, id, timeMs, ...(key === undefined ? {} : { key }), value };
 }
-

@@ -55,7 +55,12 @@ export function searchOver(caller: Caller): BrowserSearch {
         const request = { ...input, cursor, limit: Math.min(left, PAGE) };
         const { records, next } = (await caller.longQuery('search.records', request, signal)) as SearchPage;
         for (const hit of records)
-          yield { ...recordOf(hit), partition: hit.partitionId, eventTimeMs: hit.eventTimeMs, text: hit.message };
+          yield {
+            ...recordOf(hit),
+            partition: hit.partitionId,
+            eventTimeMs: hit.eventTimeMs,
+            text: hit.message,
+          };
         if (next === undefined) return;
         left -= records.length;
         cursor = next;

@@ -145,10 +145,7 @@ export class Caller {
     return this.#socket;
   }
 
-  #callOverSocket(
-    socket: WebSocket,
-    { kind, path, input }: Call,
-  ): Promise<unknown> {
+  #callOverSocket(socket: WebSocket, { kind, path, input }: Call): Promise<unknown> {
     const id = this.#nextId++;
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {

@@ -23,7 +23,13 @@ import {
 import { PendingWrites } from './pending-writes.js';
 import { ReadBatcher } from './read-batcher.js';
 import { newRetryBudget } from './retry-budget.js';
-import { type CountOptions, type CountResult, Searches, type SearchHit, type SearchOptions } from './search.js';
+import {
+  type CountOptions,
+  type CountResult,
+  Searches,
+  type SearchHit,
+  type SearchOptions,
+} from './search.js';
 import { SeenCounters } from './seen-counters.js';
 import { snapshot } from './snapshot.js';
 import {

@@ -1,5 +1,15 @@
 /** Searches and counts across partitions. A node coordinates each call, and another takes over if it fails. */
-import { type CountGroup, exactTime, formatSearchCursor, LIMITS, MendlogError, messageOf, onAnyNode, parseRecordId, SEARCH_TIMEOUT_MS } from '@mendlog/core';
+import {
+  type CountGroup,
+  exactTime,
+  formatSearchCursor,
+  LIMITS,
+  MendlogError,
+  messageOf,
+  onAnyNode,
+  parseRecordId,
+  SEARCH_TIMEOUT_MS,
+} from '@mendlog/core';
 import type { NodeCalls, SearchPage } from '@mendlog/node';
 import { LinkedAbort, untilAborted } from '@mendlog/transport/abort-signals';
 import type { CallOptions as RpcOptions } from '@mendlog/transport/calls';
@@ -150,8 +160,21 @@ export class Searches {
 
 /** Throws MALFORMED if the codec cannot decode the value. */
 function hitOf<T>(record: SearchPage['records'][number], codec: Codec<T> | undefined): SearchHit<T> {
-  const { partitionId: partition, version, id, timeMs, eventTimeMs, key, message, messageBase64 = '' } = record;
-  const cursor = formatSearchCursor({ eventTimeMs, partition, version: { origin: '', ...parseRecordId(version) } });
+  const {
+    partitionId: partition,
+    version,
+    id,
+    timeMs,
+    eventTimeMs,
+    key,
+    message,
+    messageBase64 = '',
+  } = record;
+  const cursor = formatSearchCursor({
+    eventTimeMs,
+    partition,
+    version: { origin: '', ...parseRecordId(version) },
+  });
   const bytes = () => (message === undefined ? Buffer.from(messageBase64, 'base64') : Buffer.from(message));
   let value: T;
   try {

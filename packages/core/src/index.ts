@@ -9,9 +9,9 @@ export {
   grantBeyond,
   grantsUnder,
   isPartitionPattern,
-  patternsWithin,
   PARTITION_OPERATIONS,
   type PartitionOperation,
+  patternsWithin,
   seesPartition,
 } from './access/grants.js';
 export { type TokenSource, tokensSyncedMs } from './access/token-quorum.js';
@@ -428,13 +428,13 @@ export {
 export { GroupCounts } from './search/group-counts.js';
 export { compareHits, formatSearchCursor, parseSearchCursor } from './search/hit-order.js';
 export { compareOutlines, type Outline, type OutlineRequest, outlineOf } from './search/outline.js';
-export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.js';
-export { firstPositionOf, TopHits } from './search/top-hits.js';
 export { highlightPattern, highlightTerms } from './search/query/highlight.js';
 export type { CompiledQuery, Matcher, Matches, MatchOptions } from './search/query/matcher.js';
 export { parseQuery } from './search/query/parse-query.js';
 export { QUERY_LIMITS, type Query, queryError, type TextTerm } from './search/query/query.js';
 export { fieldEquals } from './search/query/query-reader.js';
+export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.js';
+export { firstPositionOf, TopHits } from './search/top-hits.js';
 export { type SecretReadings, secretReadings } from './secret-readings.js';
 export { MemoryDisk, MemoryStore, type MemoryStoreOptions } from './storage/memory-store.js';
 export { codeOf, messageOf } from './thrown.js';

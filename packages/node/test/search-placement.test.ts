@@ -42,7 +42,10 @@ test('count: it outlasts the timeout of the client, and the node that coordinate
   await using owner = createClient({ nodes: Object.values(cluster.urls) });
   const { replicas } = await owner.createPartition('long');
   // One record per segment, each of which takes a turn of the event loop.
-  const group = groupOf('long', Array.from({ length: 4000 }, (_, i) => frame(1 + i * 250, 'slow')));
+  const group = groupOf(
+    'long',
+    Array.from({ length: 4000 }, (_, i) => frame(1 + i * 250, 'slow')),
+  );
   await Promise.all(replicas.map((id) => cluster.storeOnlyOn(id, [group])));
   await using client = createClient({ nodes: Object.values(cluster.urls), timeoutMs: 300 });
   const counts = Promise.all(Array.from({ length: 4 }, () => client.count('long', 'slow')));

@@ -58,7 +58,9 @@ async function get(path: string, { url = gateway.urls[0], token = '' } = {}) {
 
 /** The sum over all running nodes. */
 async function metric(name: string): Promise<number> {
-  const lines = (await Promise.all(cluster.services.map((service) => service.metrics()))).join('').split('\n');
+  const lines = (await Promise.all(cluster.services.map((service) => service.metrics())))
+    .join('')
+    .split('\n');
   const samples = lines.filter((line) => line.startsWith(name));
   expect(samples).not.toEqual([]);
   return samples.reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
@@ -92,7 +94,9 @@ test('search: a time range finds a backfilled record, and skips the rest', async
 test('search: a record that arrives inside a searched range is not skipped by its cached times', async () => {
   const store = (counter: number, time: number) =>
     Promise.all(
-      cluster.ids.map((id) => cluster.storeOnlyOn(id, [groupOf('late', [frame(counter, `{"time":${time}}`)])])),
+      cluster.ids.map((id) =>
+        cluster.storeOnlyOn(id, [groupOf('late', [frame(counter, `{"time":${time}}`)])]),
+      ),
     );
   await store(2, START_MS);
   expect(await all(client.search('late', '', { toTimeMs: START_MS - 1 }))).toEqual([]);
@@ -187,7 +191,11 @@ test('search: a token finds only what it may read, by the names that it knows', 
     const counts = await get('/count?partition=*', { url, token });
     expect(counts).toMatchObject({ partitions: ['web', 'work'], total: 2 });
     expect(JSON.stringify([first, second, counts])).not.toMatch(/t1|t2|secret/);
-    expect(await get('?partition=web-*', { url, token })).toEqual({ status: 200, partitions: [], records: [] });
+    expect(await get('?partition=web-*', { url, token })).toEqual({
+      status: 200,
+      partitions: [],
+      records: [],
+    });
     expect(await get('?partition=web-secret', { url, token })).toMatchObject({ status: 403 });
   }
 });
@@ -202,7 +210,11 @@ test('search: searches beyond the limit are refused, and cancelled ones stop', a
     expect(await Promise.race(counts)).toMatchObject({ code: 'OVERLOADED' });
     stop.abort(new Error('enough'));
     expect(await counts[0]).toBe(stop.signal.reason);
-    await eventually({ for: 'the searches to end' }, () => metric('mendlog_calls{'), (calls) => calls === 0);
+    await eventually(
+      { for: 'the searches to end' },
+      () => metric('mendlog_calls{'),
+      (calls) => calls === 0,
+    );
   });
   expect(bytes).toBeLessThan(LIMITS.searchesMax * BYTES);
 });
@@ -210,7 +222,10 @@ test('search: searches beyond the limit are refused, and cancelled ones stop', a
 test('search: no match is missed when the coordinator is behind and a node is down (SPEC I19)', async () => {
   const held = [frame(1, 'old'), frame(300, 'old')];
   await Promise.all(cluster.ids.map((id) => cluster.storeOnlyOn(id, [groupOf('behind', held)])));
-  const missed = [groupOf('behind', [frame(2, 'new'), frame(70_000, 'new')]), groupOf('behind-too', [frame(1, 'new')])];
+  const missed = [
+    groupOf('behind', [frame(2, 'new'), frame(70_000, 'new')]),
+    groupOf('behind-too', [frame(1, 'new')]),
+  ];
   await Promise.all(['n2', 'n3'].map((id) => cluster.storeOnlyOn(id, missed)));
   await cluster.stop('n3');
   const url = cluster.urlOf('n1');

@@ -8,4 +8,3 @@ export function exactTime(timeMs: number | undefined): string | undefined {
   if (timeMs === undefined) return undefined;
   return new Date(Math.min(Math.max(timeMs, FIRST_DATE_MS), LAST_DATE_MS)).toISOString();
 }
-

@@ -73,7 +73,10 @@ export function* filterSegments(
     let records = 0;
     let isIntact = true;
     while (range !== undefined && isIntact) {
-      isIntact = isSameDigest(digest, unpackRows(store.rows(partition, 0, [{ from: index, to: index }])).get(index));
+      isIntact = isSameDigest(
+        digest,
+        unpackRows(store.rows(partition, 0, [{ from: index, to: index }])).get(index),
+      );
       const { frames, truncated } = store.readRange(partition, range, SLICE_BYTES);
       const matches = compiled.match(frames, { window: part.goal.window, wantsSpan: wantsTimes });
       part.add(partition, frames, matches);

@@ -4,7 +4,12 @@ import { type ErrorCode, MendlogError, toMendlogError } from '../errors.js';
 /** A search lasts as long as its data takes, but a call must state a timeout. */
 export const SEARCH_TIMEOUT_MS = 7 * 24 * 3600 * 1000;
 
-const ELSEWHERE: ReadonlySet<ErrorCode> = new Set(['UNREACHABLE', 'UNAVAILABLE', 'CONNECTION_LOST', 'CLOSED']);
+const ELSEWHERE: ReadonlySet<ErrorCode> = new Set([
+  'UNREACHABLE',
+  'UNAVAILABLE',
+  'CONNECTION_LOST',
+  'CLOSED',
+]);
 
 /** Tries each node at most once, while the failure may be that of the node. */
 export async function onAnyNode<Node, Result>(
@@ -14,7 +19,11 @@ export async function onAnyNode<Node, Result>(
 ): Promise<Result> {
   const tried: Node[] = [];
   let failure: unknown;
-  for (let node: Node | undefined = first; node !== undefined && !tried.includes(node); node = pickOther(tried)) {
+  for (
+    let node: Node | undefined = first;
+    node !== undefined && !tried.includes(node);
+    node = pickOther(tried)
+  ) {
     tried.push(node);
     try {
       return await send(node);

@@ -43,7 +43,11 @@ export class SearchWorkload implements Workload {
   async step(): Promise<void> {
     const { random, scheduler } = this.#context.cluster.world;
     await scheduler.sleep(random.below(200));
-    const operations = { append: () => this.#append(), search: () => this.#search(), count: () => this.#count() };
+    const operations = {
+      append: () => this.#append(),
+      search: () => this.#search(),
+      count: () => this.#count(),
+    };
     await operations[random.weighted({ append: 2, search: 2, count: 1 })]();
   }
 
@@ -63,8 +67,9 @@ export class SearchWorkload implements Workload {
     const time = Math.floor((cluster.world.trueMs - random.below(BACKFILL_MS)) / 1000) * 1000;
     const id = `${this.#number}.${++this.#values}`;
     const value = JSON.stringify({ time, level: random.of(['error', 'info']), id });
-    await recorder.record({ client: this.#number, op: 'append', partition, key: null, value, isRetried: true }, () =>
-      this.#client.partition(partition, { codec: textCodec }).append(value),
+    await recorder.record(
+      { client: this.#number, op: 'append', partition, key: null, value, isRetried: true },
+      () => this.#client.partition(partition, { codec: textCodec }).append(value),
     );
   }
 
@@ -75,7 +80,8 @@ export class SearchWorkload implements Workload {
     const window = random.chance(0.5) ? {} : { fromTimeMs, toTimeMs: fromTimeMs + random.below(BACKFILL_MS) };
     const matches = (record: LedgerRecord): boolean => {
       const { value, eventTimeMs } = contentOf(record);
-      const isInWindow = eventTimeMs >= (window.fromTimeMs ?? 0) && eventTimeMs <= (window.toTimeMs ?? eventTimeMs);
+      const isInWindow =
+        eventTimeMs >= (window.fromTimeMs ?? 0) && eventTimeMs <= (window.toTimeMs ?? eventTimeMs);
       return !record.isTombstone && isInWindow && isMatch(value);
     };
     const patterns = random.chance(0.5) ? this.#partitions : ['strict*', 'trimmed-*'];
@@ -101,7 +107,8 @@ export class SearchWorkload implements Workload {
     }
     if (outcome !== 'ok') return false;
     const missed = this.#owed(search).find((record) => !found.has(record));
-    if (missed !== undefined) this.#violated(search, `misses ${formatVersion(missed.version)}`, missed.partition);
+    if (missed !== undefined)
+      this.#violated(search, `misses ${formatVersion(missed.version)}`, missed.partition);
     return true;
   }
 
@@ -128,7 +135,10 @@ export class SearchWorkload implements Workload {
     const disks = cluster.machines.flatMap(({ disk, lostDisks }) => [disk, ...lostDisks]);
     return this.#partitions
       .flatMap((partition) =>
-        monitors.ledger.live(partition, Math.max(...disks.map(({ flushed }) => flushed.trimmedTo(partition)))),
+        monitors.ledger.live(
+          partition,
+          Math.max(...disks.map(({ flushed }) => flushed.trimmedTo(partition))),
+        ),
       )
       .filter((record) => record.acknowledgedMs < startedMs && matches(record));
   }

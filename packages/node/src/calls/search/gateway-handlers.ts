@@ -24,7 +24,8 @@ export function searchOnGateway(nodes: Nodes): Handlers<typeof search> {
     );
   };
   return {
-    records: (input, caller) => forward(input, caller, (calls, options) => calls.records.query(input, options)),
+    records: (input, caller) =>
+      forward(input, caller, (calls, options) => calls.records.query(input, options)),
     count: (input, caller) => forward(input, caller, (calls, options) => calls.count.query(input, options)),
   };
 }

@@ -81,7 +81,9 @@ async function namesOn(
   let cursor = cursorAfter(wanted, '');
   while (cursor !== undefined && names.length <= LIMITS.searchPartitionsMax) {
     const input = { cursor, limit: PAGE_NAMES };
-    const page = await (call === undefined ? listHere(input, caller) : call.partitions.list.query(input, options));
+    const page = await (call === undefined
+      ? listHere(input, caller)
+      : call.partitions.list.query(input, options));
     for (const { partitionId } of page.partitions)
       if (allowsPartition(wanted, 'read', partitionId)) names.push(partitionId);
     cursor = page.next === undefined ? undefined : cursorAfter(wanted, page.next);

@@ -2,7 +2,13 @@
 
 import { type ErrorCode, isPartitionPattern, LIMITS } from '@mendlog/core';
 import { z } from 'zod';
-import { AnyLevel, Counter, PageLimit, PartitionId, VersionText } from '../../replication/protocol/schemas.js';
+import {
+  AnyLevel,
+  Counter,
+  PageLimit,
+  PartitionId,
+  VersionText,
+} from '../../replication/protocol/schemas.js';
 import { query } from '../json-call.js';
 import { Time } from '../time-input.js';
 
@@ -24,16 +30,22 @@ const Partitions = z
 const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 const INTERVAL_WANTED = 'expected an interval such as 30s, 5m, 1h or 1d, or a number of milliseconds';
 
-const Interval = z.preprocess((given) => {
-  const [, number, unit = 'ms'] = /^([0-9]{1,15})(ms|s|m|h|d)?$/.exec(String(given)) ?? [];
-  return number === undefined ? given : Number(number) * (UNITS_MS[unit] ?? 1);
-}, z.int(INTERVAL_WANTED).min(1, INTERVAL_WANTED));
+const Interval = z.preprocess(
+  (given) => {
+    const [, number, unit = 'ms'] = /^([0-9]{1,15})(ms|s|m|h|d)?$/.exec(String(given)) ?? [];
+    return number === undefined ? given : Number(number) * (UNITS_MS[unit] ?? 1);
+  },
+  z.int(INTERVAL_WANTED).min(1, INTERVAL_WANTED),
+);
 
 const searched = {
   /** Names and `prefix*` patterns. A string may list several, separated by commas. */
   partition: Partitions,
   /** The empty query matches every record. */
-  q: z.string().default('').meta({ examples: ['error'] }),
+  q: z
+    .string()
+    .default('')
+    .meta({ examples: ['error'] }),
   /** Event times, both included. */
   fromTime: Time,
   toTime: Time,

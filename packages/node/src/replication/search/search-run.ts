@@ -180,7 +180,8 @@ export class SearchRun {
     const { query, collector, caller } = this.#request;
     const { goal } = collector;
     // Reading every record's time is wasted on a count that skips nothing.
-    const skips = goal.kind === 'hits' || goal.window.fromMs > ALL_TIME.fromMs || goal.window.toMs < ALL_TIME.toMs;
+    const skips =
+      goal.kind === 'hits' || goal.window.fromMs > ALL_TIME.fromMs || goal.window.toMs < ALL_TIME.toMs;
     const segments = rows.map(({ index, digest, exactTimes }) => {
       return { index, digest, wantsTimes: skips && exactTimes === undefined };
     });
@@ -213,7 +214,10 @@ export class SearchRun {
   #rememberSpan(segments: readonly Row[]): void {
     if (!segments.every(isAgreed) || segments.some(({ exactTimes }) => exactTimes === undefined)) return;
     const digest = new Uint8Array(ROW_BYTES);
-    const rows = packItems('', segments.map((segment) => segment.digest));
+    const rows = packItems(
+      '',
+      segments.map((segment) => segment.digest),
+    );
     this.#parts.kernel.sumRows(rows.bytes, digest);
     const times = segments.reduce((all, { exactTimes = ALL_TIME }) => joinTimes(all, exactTimes), NO_TIME);
     this.#parts.spanTimes.set(digest, times);
@@ -229,7 +233,10 @@ export class SearchRun {
       if (isKnown) this.#existing.add(partition);
       await replicaFilter.turn(caller);
       collector.add(partition, frames, this.#compiled.match(frames, { window: collector.goal.window }));
-      metrics.filtered('merged', frames.reduce((sum, { length }) => sum + length, 0));
+      metrics.filtered(
+        'merged',
+        frames.reduce((sum, { length }) => sum + length, 0),
+      );
       if (next === undefined) return;
       range = { ...range, to: next };
     }

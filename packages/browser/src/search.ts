@@ -1,5 +1,4 @@
 /** Searches and counts across partitions. */
-import { exactTime } from '@mendlog/core';
 import type { SearchCounts, SearchPage } from '@mendlog/node';
 import { type BrowserRecord, recordOf } from './record.js';
 import type { Caller } from './socket.js';
@@ -49,7 +48,7 @@ const PAGE = 500;
 export function searchOver(caller: Caller): BrowserSearch {
   return {
     async *search(partition, q, { fromTimeMs, toTimeMs, limit = Number.POSITIVE_INFINITY, signal } = {}) {
-      const input = { partition, q, fromTime: exactTime(fromTimeMs), toTime: exactTime(toTimeMs) };
+      const input = { partition, q, fromTime: fromTimeMs, toTime: toTimeMs };
       let cursor: string | undefined;
       for (let left = limit; left > 0; ) {
         const request = { ...input, cursor, limit: Math.min(left, PAGE) };
@@ -67,7 +66,7 @@ export function searchOver(caller: Caller): BrowserSearch {
       }
     },
     async count(partition, q, { fromTimeMs, toTimeMs, by, everyMs: every, signal } = {}) {
-      const input = { partition, q, fromTime: exactTime(fromTimeMs), toTime: exactTime(toTimeMs), by, every };
+      const input = { partition, q, fromTime: fromTimeMs, toTime: toTimeMs, by, every };
       return (await caller.longQuery('search.count', input, signal)) as SearchCounts;
     },
   };

@@ -1,7 +1,6 @@
 /** Searches and counts across partitions. A node coordinates each call, and another takes over if it fails. */
 import {
   type CountGroup,
-  exactTime,
   formatSearchCursor,
   LIMITS,
   MendlogError,
@@ -156,6 +155,15 @@ export class Searches {
       return await onAnyNode(pool.peek(name), (tried) => pool.pickOther(name, tried), sendTo);
     });
   }
+}
+
+const LAST_DATE_MS = Date.parse('9999-12-31T23:59:59.999Z');
+const FIRST_DATE_MS = Date.parse('0000-01-01T00:00:00Z');
+
+/** Returns an ISO date, because a node takes some numbers for seconds or microseconds. */
+function exactTime(timeMs: number | undefined): string | undefined {
+  if (timeMs === undefined) return undefined;
+  return new Date(Math.min(Math.max(timeMs, FIRST_DATE_MS), LAST_DATE_MS)).toISOString();
 }
 
 /** Throws MALFORMED if the codec cannot decode the value. */

@@ -418,7 +418,6 @@ export {
   NO_TIME,
 } from './search/collector.js';
 export { EventTimeCache } from './search/event-time-cache.js';
-export { exactTime } from './search/exact-time.js';
 export {
   compileSearch,
   type FilterRequest,

@@ -49,6 +49,7 @@ const NODE_LAYERS = [
   'backup',
   'access',
   'metrics',
+  'ingest',
   'calls',
   'startup',
   'api',
@@ -68,6 +69,7 @@ const REPLICATION_LAYERS = [
   'merkle',
   'coordinator',
   'catalog',
+  'search',
   'replica',
   'assembly',
 ];

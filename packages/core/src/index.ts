@@ -11,6 +11,7 @@ export {
   isPartitionPattern,
   PARTITION_OPERATIONS,
   type PartitionOperation,
+  patternsWithin,
   seesPartition,
 } from './access/grants.js';
 export { type TokenSource, tokensSyncedMs } from './access/token-quorum.js';
@@ -88,6 +89,7 @@ export {
   UnverifiedPartitions,
   VERIFIED_MAX,
 } from './anti-entropy/unverified-partitions.js';
+export { AppendKeys, newAppendKey } from './append-keys.js';
 export { type Backoff, backoffMs } from './backoff.js';
 export { BoundedQueue, type QueueBounds, tooMany } from './bounded-queue.js';
 export {
@@ -407,6 +409,31 @@ export {
   type StoreRun,
 } from './recovery/store-history.js';
 export { RetryBudget } from './retry-budget.js';
+export {
+  ALL_TIME,
+  type Collector,
+  type CountGroup,
+  type Extent,
+  joinTimes,
+  NO_TIME,
+} from './search/collector.js';
+export { EventTimeCache } from './search/event-time-cache.js';
+export {
+  compileSearch,
+  type FilterRequest,
+  type FilterResponse,
+  filterSegments,
+} from './search/filter-segments.js';
+export { GroupCounts } from './search/group-counts.js';
+export { compareHits, formatSearchCursor, parseSearchCursor } from './search/hit-order.js';
+export { compareOutlines, type Outline, type OutlineRequest, outlineOf } from './search/outline.js';
+export { highlightPattern, highlightTerms } from './search/query/highlight.js';
+export type { CompiledQuery, Matcher, Matches, MatchOptions } from './search/query/matcher.js';
+export { parseQuery } from './search/query/parse-query.js';
+export { QUERY_LIMITS, type Query, queryError, type TextTerm } from './search/query/query.js';
+export { fieldEquals } from './search/query/query-reader.js';
+export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.js';
+export { firstPositionOf, TopHits } from './search/top-hits.js';
 export { type SecretReadings, secretReadings } from './secret-readings.js';
 export { MemoryDisk, MemoryStore, type MemoryStoreOptions } from './storage/memory-store.js';
 export { codeOf, messageOf } from './thrown.js';

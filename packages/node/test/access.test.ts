@@ -26,6 +26,8 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'records.read': ['read'],
   'records.scan': ['read'],
   'records.tail': ['read'],
+  'search.records': ['read'],
+  'search.count': ['read'],
   'batches.write': ['append'],
   'batches.get': ['read'],
   'batches.read': ['read'],
@@ -80,6 +82,8 @@ const inputOf = (partitionId: string): Readonly<Record<string, object>> => ({
   'records.get': { partitionId, key: 'k' },
   'records.read': { partitionId, id: '1' },
   'records.scan': { partitionId },
+  'search.records': { partition: partitionId },
+  'search.count': { partition: partitionId },
   'batches.get': { packed: encodePacked([packItems(partitionId, [putKey('k')])]) },
   'batches.read': { partition: partitionId, ids: ['1'] },
   'batches.scan': { partition: partitionId, range },
@@ -165,7 +169,7 @@ describe('access', () => {
       for (const who of [...OPERATIONS, 'nobody'] as const) {
         const token = who === 'nobody' ? undefined : (await makeToken(url, grantOf(who, '*'))).token;
         for (const { method, path, call } of ROUTES) {
-          const allowed = ALLOWED[call] ?? [];
+          const allowed = ALLOWED[call === 'records.ingest' ? 'records.appendMany' : call] ?? [];
           const isAllowed = allowed.includes(who) || (who !== 'nobody' && allowed.includes('any'));
           const asked = path.replace(':id', '1').replaceAll(/:[A-Za-z]+/g, 'nowhere');
           const { status, headers } = await ask(url, asked, { method, token });
@@ -192,7 +196,7 @@ describe('access', () => {
           for (const [call, input] of Object.entries(inputOf(partition))) {
             const [subject = '', name = ''] = call.split('.');
             const asked = Reflect.get(Reflect.get(connection.call, subject), name);
-            const isQuery = /\.(get|read|scan|tailEnd)$/.test(call);
+            const isQuery = /\.(get|read|scan|tailEnd|records|count)$/.test(call);
             const outcome = await codeOf(() => (isQuery ? asked.query(input) : asked.mutate(input)));
             const isAllowed = partition === 'mine' && ALLOWED[call]?.includes(operation);
             const got = outcome === 'FORBIDDEN' ? 'refused' : 'taken';

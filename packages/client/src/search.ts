@@ -74,10 +74,13 @@ const SEARCH_OPTION_NAMES = namesOf<SearchOptions>({
 const COUNT_OPTION_NAMES = namesOf<CountOptions>({ ...QUERY_OPTIONS, by: true, everyMs: true });
 /** How often a call checks that its node still responds to pings. */
 const CHECK_MS = 500;
+/** How long the first call waits for the nodes that were just discovered, so that it can choose among all. */
+const CONNECT_MS = 1000;
 
 export class Searches {
   readonly #pool: NodePool;
   readonly #consistency: CallOptions['consistency'];
+  #connected: Promise<unknown> | undefined;
 
   constructor(pool: NodePool, consistency: CallOptions['consistency']) {
     this.#pool = pool;
@@ -152,6 +155,14 @@ export class Searches {
     };
     return untilAborted(signal, async () => {
       await pool.ready();
+      this.#connected ??= Promise.all(
+        pool
+          .nodesFor(name)
+          .map(({ attempted, connection }) =>
+            Promise.race([attempted, connection.waitUntilOpen(CONNECT_MS)]),
+          ),
+      );
+      await this.#connected;
       return await onAnyNode(pool.peek(name), (tried) => pool.pickOther(name, tried), sendTo);
     });
   }

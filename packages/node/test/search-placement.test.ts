@@ -1,6 +1,6 @@
 // Search where the coordinator holds no replica, and where a node stops in the middle of a call.
 import { createClient } from '@mendlog/client';
-import { LIMITS } from '@mendlog/core';
+import { LIMITS, preferenceList } from '@mendlog/core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from './eventually.js';
 import { frame, groupOf } from './records.js';
@@ -39,8 +39,7 @@ test('search: a pattern that matches too many partitions is refused', async () =
 });
 
 test('count: it outlasts the timeout of the client, and the node that coordinates it', async () => {
-  await using owner = createClient({ nodes: Object.values(cluster.urls) });
-  const { replicas } = await owner.createPartition('long');
+  const { primaries: replicas } = preferenceList('long', cluster.ids, 3);
   // One record per segment, each of which takes a turn of the event loop.
   const group = groupOf(
     'long',

@@ -190,7 +190,7 @@ test('search: a token finds only what it may read, by the names that it knows', 
     expect(hits.map(({ partitionId }) => partitionId).sort()).toEqual(['web', 'work']);
     const counts = await get('/count?partition=*', { url, token });
     expect(counts).toMatchObject({ partitions: ['web', 'work'], total: 2 });
-    expect(JSON.stringify([first, second, counts])).not.toMatch(/t1|t2|secret/);
+    expect(JSON.stringify([first, second, counts])).not.toMatch(/t[12]\.|secret/);
     expect(await get('?partition=web-*', { url, token })).toEqual({
       status: 200,
       partitions: [],

@@ -22,6 +22,8 @@ export interface FilterRequest {
   readonly segments: readonly {
     readonly index: number;
     readonly digest: Uint8Array;
+    /** Bounds on its event times, by which it may be skipped once a page is full. */
+    readonly times: TimeWindow;
     /** Requests the event times of all its records, matching or not. */
     readonly wantsTimes: boolean;
   }[];
@@ -66,9 +68,14 @@ export function* filterSegments(
   const compiled = compileSearch(matcher, query, goal);
   const all = collectorOf(goal);
   const outcomes: SegmentOutcome[] = [];
-  for (const { index, digest, wantsTimes } of segments) {
+  for (const { index, digest, times: bounds, wantsTimes } of segments) {
+    const counters = segmentCounters(index);
+    if (!all.wants({ partition, counters, times: bounds })) {
+      outcomes.push({ isConfirmed: true });
+      continue;
+    }
     const part = collectorOf(all.goal);
-    let range: VersionRange | undefined = rangeOfCounters(segmentCounters(index));
+    let range: VersionRange | undefined = rangeOfCounters(counters);
     let times = NO_TIME;
     let records = 0;
     let isIntact = true;

@@ -37,6 +37,7 @@ export const FilterInput = z.object({
       z.object({
         index: Counter.max(allRows(0).to),
         digest: Bytes.refine(({ length }) => length === ROW_BYTES),
+        times: window,
         wantsTimes: z.boolean(),
       }),
     )

@@ -85,8 +85,6 @@ type AgreedRow = Row & { readonly digest: Uint8Array };
 
 /** Partitions whose outlines are requested at once. */
 const OUTLINES_MAX = 16;
-/** A page often needs few segments, so requests start small and double. */
-const FIRST_SEGMENTS = 2;
 const MERGED_RECORDS = 250;
 const READ_ATTEMPTS_MAX = 3;
 const ALL_COUNTERS: IndexRange = { from: 0, to: Number.MAX_SAFE_INTEGER };
@@ -98,7 +96,6 @@ export class SearchRun {
   readonly #request: SearchRequest;
   readonly #compiled: CompiledQuery;
   readonly #existing = new Set<string>();
-  #segmentsMax = FIRST_SEGMENTS;
 
   /** Throws BAD_REQUEST. */
   constructor(parts: SearchParts, request: SearchRequest) {
@@ -161,7 +158,7 @@ export class SearchRun {
       left = left.filter((segment) => collector.wants(segment));
       const [replica] = replicas;
       if (left.length === 0 || replica === undefined) break;
-      const response = await this.#filterOn(replica, partition, left.slice(0, this.#segmentsMax));
+      const response = await this.#filterOn(replica, partition, left.slice(0, LIMITS.searchSegmentsMax));
       if (response === undefined) replicas.shift();
       else unproven.push(...this.#take(left.splice(0, response.segments.length), response));
     }
@@ -182,11 +179,10 @@ export class SearchRun {
     // Reading every record's time is wasted on a count that skips nothing.
     const skips =
       goal.kind === 'hits' || goal.window.fromMs > ALL_TIME.fromMs || goal.window.toMs < ALL_TIME.toMs;
-    const segments = rows.map(({ index, digest, exactTimes }) => {
-      return { index, digest, wantsTimes: skips && exactTimes === undefined };
+    const segments = rows.map(({ index, digest, times, exactTimes }) => {
+      return { index, digest, times, wantsTimes: skips && exactTimes === undefined };
     });
     const request = { partition, query, goal, segments };
-    this.#segmentsMax = Math.min(2 * this.#segmentsMax, LIMITS.searchSegmentsMax);
     try {
       if (node === peers.self) return await replicaFilter.filter(request, caller);
       const options = { ...forwardedFor(caller), timeoutMs: readTimeoutMs };

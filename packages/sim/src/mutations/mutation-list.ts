@@ -863,7 +863,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'true',
     simulation: 'search',
     invariants: ['I19'],
-    firstSeed: 1,
+    firstSeed: 6,
   },
   {
     name: 'search-skips-corrupt-records',
@@ -874,6 +874,6 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'search',
     invariants: ['I19'],
     needs: faults('corrupt records'),
-    firstSeed: 1,
+    firstSeed: 101,
   },
 ];

@@ -9,6 +9,7 @@ import { LineShipper } from '../src/pino/line-shipper.js';
 function shipperOf(
   rejection: (line: string, request: number) => ErrorCode | undefined,
   bufferBytesMax = 2 ** 26,
+  now = systemRuntime.now,
 ) {
   const seen = { stored: [] as string[], warnings: [] as string[], requests: 0 };
   async function appendMany(values: Iterable<Uint8Array>): Promise<WriteSettled[]> {
@@ -22,7 +23,7 @@ function shipperOf(
   const shipper = new LineShipper(
     { name: 'logs', appendMany },
     {
-      runtime: { ...systemRuntime, pause: () => systemRuntime.nextIteration() },
+      runtime: { ...systemRuntime, now, pause: () => systemRuntime.nextIteration() },
       bufferBytesMax,
       flushTimeoutMs: 30_000,
       warn: (message) => seen.warnings.push(message),
@@ -67,4 +68,20 @@ test('pino buffer: an overlong line, or one whose outcome stays unknown, does no
     'cannot append to logs: WRITE_TIMEOUT; retrying, which may store duplicates',
   );
   expect(seen.warnings.at(-1)).toBe('lines dropped so far: 2');
+});
+
+test('pino buffer: backpressure ends when a slow cluster has not caught up for ten seconds', async () => {
+  let nowMs = 0;
+  const slowly = () => {
+    nowMs++;
+    return undefined;
+  };
+  const { shipper, seen } = shipperOf(slowly, 1_000_000, () => nowMs);
+  for (let i = 0; i < 100_000; i++) {
+    shipper.add('line');
+    if (shipper.shouldPause) await shipper.waitForCapacity();
+  }
+  await shipper.close();
+  expect(seen.stored.length).toBeGreaterThan(10_000);
+  expect(seen.warnings.at(-1)).toBe(`lines dropped so far: ${100_000 - seen.stored.length}`);
 });

@@ -3,7 +3,7 @@
  * pino runs it in a worker thread, and waits for it to close when the process exits.
  */
 import { writeSync } from 'node:fs';
-import type { Writable } from 'node:stream';
+import type { Transform, Writable } from 'node:stream';
 import { checkPartitionName, LIMITS, MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import build from 'pino-abstract-transport';
@@ -69,8 +69,7 @@ export default function pinoTransport(options: PinoTransportOptions = {}): Writa
     flushTimeoutMs,
     warn,
   });
-  // Backpressure would only move the lines to pino's own queue, which has no limit.
-  const stream = build((lines) => void lines.on('data', (line: string) => shipper.add(line)), {
+  const stream = build((lines) => consume(lines, shipper), {
     // Lines are stored as pino wrote them, so numbers keep all their digits.
     parse: 'lines',
     parseLine: () => UNPARSED,
@@ -81,7 +80,22 @@ export default function pinoTransport(options: PinoTransportOptions = {}): Writa
       void client.close();
     },
   });
-  return Object.assign(stream, { flush: () => shipper.flush() });
+  async function flush(): Promise<void> {
+    // A paused stream holds a few more lines, which the first flush releases.
+    if (stream.isPaused()) await shipper.flush();
+    await shipper.flush();
+  }
+  return Object.assign(stream, { flush });
+}
+
+function consume(lines: Transform, shipper: LineShipper): void {
+  lines.on('data', (line: string) => {
+    shipper.add(line);
+    // Once the stream has ended, pino's time limit for the exit is running.
+    if (!shipper.shouldPause || lines.writableEnded) return;
+    lines.pause();
+    void shipper.waitForCapacity().then(() => lines.resume());
+  });
 }
 
 function checkRange(name: keyof PinoTransportOptions, value: number, max: number): void {

@@ -1,6 +1,9 @@
 /**
  * Ships log lines in order, one batch at a time, from a bounded buffer. A rejected line stays in the buffer
- * and is retried until the cluster accepts it. While the buffer is full, new lines are dropped and counted.
+ * and is retried until the cluster accepts it.
+ *
+ * Backpressure moves lines to pino's own queue, which has no limit. It is therefore applied only briefly, so
+ * that a working cluster absorbs a burst. After that, lines that do not fit are dropped and counted.
  */
 import { type Backoff, backoffMs, LIMITS, type MendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -26,6 +29,9 @@ type Target = Pick<Partition<Uint8Array>, 'appendMany' | 'name'>;
 /** Approximate memory of a buffered line, besides its text. */
 const LINE_OVERHEAD_BYTES = 200;
 const UNKNOWN_OUTCOMES_MAX = 3;
+/** Limits on backpressure: for one wait, and for all waits until the buffer is next empty. */
+const WAIT_MS_MAX = 1000;
+const BACKPRESSURE_MS_MAX = 10_000;
 const BACKOFF: Backoff = { firstMs: 100, maxMs: 1000 };
 /** Minimum time between two warnings of one kind. */
 const WARNING_INTERVAL_MS = 60_000;
@@ -40,11 +46,12 @@ export class LineShipper {
   #isShipping = false;
   #isClosed = false;
   #failure: MendlogError | undefined;
+  #backpressureMs = 0;
   #dropped = 0;
   #droppedReported = 0;
   readonly #warnedAtMs = new Map<string, number>();
   /** Called after each batch. */
-  readonly #flushes = new Set<() => void>();
+  readonly #waiters = new Set<() => void>();
 
   constructor(partition: Target, options: LineShipperOptions) {
     this.#partition = partition;
@@ -66,23 +73,22 @@ export class LineShipper {
     }
   }
 
+  /** Whether the source should pause until `waitForCapacity()` resolves. */
+  get shouldPause(): boolean {
+    return this.#isNearlyFull() && this.#backpressureMs < BACKPRESSURE_MS_MAX;
+  }
+
+  async waitForCapacity(): Promise<void> {
+    const { runtime } = this.#options;
+    const beganMs = runtime.now();
+    await this.#until(() => !this.#isNearlyFull(), WAIT_MS_MAX);
+    this.#backpressureMs += this.#isNearlyFull() ? BACKPRESSURE_MS_MAX : runtime.now() - beganMs;
+  }
+
   /** Resolves once the lines added so far have left the buffer, or after `flushTimeoutMs`. */
   async flush(): Promise<void> {
-    const { runtime, flushTimeoutMs } = this.#options;
     const last = this.#sequence;
-    await new Promise<void>((resolve) => {
-      const end = () => {
-        runtime.clearTimeout(timer);
-        this.#flushes.delete(check);
-        resolve();
-      };
-      const check = () => {
-        if ((this.#buffer[0]?.sequence ?? last + 1) > last) end();
-      };
-      const timer = runtime.setTimeout(end, flushTimeoutMs);
-      this.#flushes.add(check);
-      check();
-    });
+    await this.#until(() => (this.#buffer[0]?.sequence ?? last + 1) > last, this.#options.flushTimeoutMs);
   }
 
   /** Flushes, and reports every line that was not acknowledged. */
@@ -96,16 +102,39 @@ export class LineShipper {
     warn(`lines not acknowledged at exit: ${this.#buffer.length} (${why})`);
   }
 
+  #isNearlyFull(): boolean {
+    const { bufferBytesMax } = this.#options;
+    return this.#bufferBytes > Math.max(bufferBytesMax / 2, bufferBytesMax - 2 * LIMITS.valueBytesMax);
+  }
+
+  #until(condition: () => boolean, timeoutMs: number): Promise<void> {
+    const { runtime } = this.#options;
+    return new Promise((resolve) => {
+      const end = () => {
+        runtime.clearTimeout(timer);
+        this.#waiters.delete(check);
+        resolve();
+      };
+      const check = () => {
+        if (condition()) end();
+      };
+      const timer = runtime.setTimeout(end, timeoutMs);
+      this.#waiters.add(check);
+      check();
+    });
+  }
+
   async #ship(): Promise<void> {
     const { runtime } = this.#options;
     for (let failures = 0; this.#buffer.length > 0 && !this.#isClosed; ) {
       await this.#sendBatch();
-      for (const check of this.#flushes) check();
+      for (const check of this.#waiters) check();
       failures = this.#failure === undefined ? 0 : failures + 1;
       if (failures > 0) await runtime.pause(backoffMs(BACKOFF, failures, runtime.random()));
       else if (this.#dropped > this.#droppedReported && this.#mayWarn('total')) this.#reportDropped();
     }
     this.#isShipping = false;
+    this.#backpressureMs = 0;
   }
 
   async #sendBatch(): Promise<void> {

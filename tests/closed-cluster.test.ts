@@ -34,7 +34,10 @@ test('closed cluster: a missing or unknown token gives an error with a remedy', 
       /needs a token: set MENDLOG_TOKEN, or give its secret with --secret-file$/,
     );
   const unknown = { MENDLOG_TOKEN: `mendlog_0123456789ab_${'0'.repeat(40)}` };
-  expectOneSentence(await run(['status'], unknown), /is not known to this cluster; .* mendlog token create$/);
+  expectOneSentence(
+    await run(['status', '--secret-file', secretFile], unknown),
+    /is not known to this cluster; .* mendlog token create \(the token is from MENDLOG_TOKEN, which takes precedence/,
+  );
   expectOneSentence(
     await run(['status'], { MENDLOG_TOKEN: 'hello' }),
     /^token is not a Mendlog token: expected the form/,
@@ -64,9 +67,11 @@ test('closed cluster: an ambiguous token name is rejected with the matching ids'
   const [id = ''] = /[0-9a-f]{12}/.exec(ending.stderr) ?? [];
   expect(await run(['token', 'revoke', id, ...owner])).toMatchObject({ status: 0 });
   expect(await run(['token', 'revoke', 'shop', ...owner])).toMatchObject({ status: 0 });
-  expect(await run(['token', 'revoke', 'shop', ...owner])).toMatchObject({
+  const repeated = await run(['token', 'revoke', 'shop', ...owner]);
+  expect([repeated.status, repeated.stdout.match(/\tshop\trevoked\t/g)?.length]).toEqual([0, 2]);
+  expect(await run(['token', 'revoke', 'shops', ...owner])).toMatchObject({
     status: 2,
-    stderr: 'mendlog: no valid token is named shop\n',
+    stderr: 'mendlog: no token is named shops\n',
   });
 });
 

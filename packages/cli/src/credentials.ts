@@ -1,6 +1,7 @@
 /** Credentials for a cluster: MENDLOG_TOKEN, or else a proof of the secret (only over TLS or loopback). */
 import { MendlogError, secretReadings } from '@mendlog/core';
 import { isLoopback, ownerProof } from '@mendlog/node/config';
+import { environmentToken, TOKEN_VARIABLE } from './token-variable.js';
 
 export interface Credentials {
   readonly token?: string | undefined;
@@ -9,11 +10,9 @@ export interface Credentials {
   readonly isNamed?: boolean;
 }
 
-const VARIABLE = 'MENDLOG_TOKEN';
-
 /** A token grants less than the secret, so it takes precedence when both are set. */
 export function credentialsWith(secret: Credentials['secret']): Credentials {
-  const token = process.env[VARIABLE]?.trim();
+  const token = environmentToken();
   return token ? { token, secret } : { secret };
 }
 
@@ -30,6 +29,6 @@ export function authorizationFor(url: string, { token, secret, isNamed }: Creden
 export function needsToken(url: string): MendlogError {
   return new MendlogError(
     'UNAUTHORIZED',
-    `the cluster at ${url} needs a token: set ${VARIABLE}, or give its secret with --secret-file`,
+    `the cluster at ${url} needs a token: set ${TOKEN_VARIABLE}, or give its secret with --secret-file`,
   );
 }

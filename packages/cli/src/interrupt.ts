@@ -6,6 +6,8 @@ import { codeOf, MendlogError, messageOf } from '@mendlog/core';
 
 const NUMBERS = { SIGHUP: 1, SIGINT: 2, SIGPIPE: 13, SIGTERM: 15, SIGBREAK: 21 } as const;
 
+const PARENT_POLL_MS = 200;
+
 export class Interrupted extends Error {
   /** The conventional exit status: 128 plus the signal number. */
   readonly exitStatus: number;
@@ -26,12 +28,21 @@ export function untilSignal(): AbortSignal {
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM', 'SIGBREAK'] as const) {
     process.on(signal, () => controller.abort(new Interrupted(signal)));
   }
+  whenNpxEnds(() => controller.abort(new Interrupted('SIGTERM')));
   process.stdout.on('error', (cause) => {
     // A node keeps serving if its stdout goes to a full disk.
     const failure = outputFailure('standard output', cause);
     if (failure instanceof Interrupted) controller.abort(failure);
   });
   return controller.signal;
+}
+
+/** npx passes SIGTERM to the shell that runs the command, which exits without passing it on. */
+function whenNpxEnds(onEnd: () => void): void {
+  const { npm_command: command, npm_lifecycle_script: script = '' } = process.env;
+  if (command !== 'exec' || !/^['"]?mendlog['"]?$/.test(script)) return;
+  const parent = process.ppid;
+  setInterval(() => process.ppid !== parent && onEnd(), PARENT_POLL_MS).unref();
 }
 
 const REASONS: Readonly<Record<string, string>> = {

@@ -1,5 +1,6 @@
 /** `mendlog partitions`: lists and manages partitions. */
-import type { PartitionDetails, PartitionTotals } from '@mendlog/client';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Partition, PartitionDetails, PartitionTotals } from '@mendlog/client';
 import { type ConsistencyLevel, MendlogError } from '@mendlog/core';
 import { typedAnswer } from '../confirm-prompt.js';
 import { counted } from '../format.js';
@@ -18,6 +19,9 @@ export interface SettingsCommandOptions extends ClusterOptions {
 export interface DropCommandOptions extends ClusterOptions {
   readonly yes?: boolean;
 }
+
+const REMOVAL_POLL_MS = 100;
+const REMOVAL_POLLS_MAX = 30;
 
 export async function runList(options: ClusterOptions, signal: AbortSignal): Promise<number> {
   await using cluster = await runningCluster(options, signal);
@@ -62,8 +66,29 @@ export async function runTrim(
   signal: AbortSignal,
 ): Promise<number> {
   await using cluster = await runningCluster(options, signal);
-  printDetails(await cluster.client.partition(name).trim(to, { signal }), options);
+  const partition = cluster.client.partition(name);
+  printDetails(await afterRemoval(partition, await partition.trim(to, { signal }), signal), options);
   return 0;
+}
+
+/** Trimmed records are unreadable at once, but are counted until a node has removed them in the background. */
+async function afterRemoval(
+  partition: Partition<unknown>,
+  trimmed: PartitionDetails,
+  signal: AbortSignal,
+): Promise<PartitionDetails> {
+  let details = trimmed;
+  for (let polls = 0; polls < REMOVAL_POLLS_MAX; polls++) {
+    await delay(REMOVAL_POLL_MS, undefined, { signal });
+    const before = details;
+    // The trim has succeeded, whatever happens to this request.
+    const after = await partition.details({ signal }).catch(() => undefined);
+    if (after === undefined) break;
+    details = after;
+    if (after.records >= before.records && after.records <= after.head - after.trimmedTo) return after;
+  }
+  process.stderr.write('the counts may still include trimmed records, which are removed in the background\n');
+  return details;
 }
 
 export async function runDrop(

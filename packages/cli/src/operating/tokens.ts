@@ -1,5 +1,5 @@
 /** `mendlog token`: creates, lists and revokes access tokens. */
-import type { Token } from '@mendlog/client';
+import type { RevokedToken, Token } from '@mendlog/client';
 import { CLUSTER_OPERATIONS, MendlogError, PARTITION_OPERATIONS } from '@mendlog/core';
 import { type ClusterOptions, runningCluster } from '../running-cluster.js';
 import { keptToken } from '../saved-token.js';
@@ -64,20 +64,24 @@ export async function runRevoke(
   signal: AbortSignal,
 ): Promise<number> {
   await using cluster = await runningCluster(options, signal);
-  const found = (await cluster.client.tokens({ signal })).filter(
-    ({ id, name, state }) => id === idOrName || (name === idOrName && state === 'valid'),
+  const named = (await cluster.client.tokens({ signal })).filter(
+    ({ id, name }) => id === idOrName || name === idOrName,
   );
-  const [token, ...others] = found;
-  if (token === undefined) throw new MendlogError('NOT_FOUND', `no valid token is named ${idOrName}`);
-  if (others.length > 0) {
+  const valid = named.filter(({ state }) => state === 'valid');
+  // Repeating a revocation shows which nodes have still not confirmed it.
+  const found = valid.length > 0 ? valid : named;
+  if (found.length === 0) throw new MendlogError('NOT_FOUND', `no token is named ${idOrName}`);
+  if (valid.length > 1) {
     const ids = found.map(({ id }) => id).join(', ');
     throw new MendlogError('BAD_REQUEST', `${found.length} tokens are named ${idOrName}: give one of ${ids}`);
   }
-  const revoked = await cluster.client.revokeToken(token.id, { signal });
-  printRows([revoked], COLUMNS, options);
-  if (revoked.unconfirmed !== undefined)
+  const revoked: RevokedToken[] = [];
+  for (const { id } of found) revoked.push(await cluster.client.revokeToken(id, { signal }));
+  printRows(revoked, COLUMNS, options);
+  const unconfirmed = [...new Set(revoked.flatMap((token) => token.unconfirmed ?? []))];
+  if (unconfirmed.length > 0)
     process.stderr.write(
-      `warning: not confirmed by ${revoked.unconfirmed.join(', ')}. A node that is running but cut off accepts the token until it reconnects or its tokenLeaseMs has passed.\n`,
+      `warning: not confirmed by ${unconfirmed.join(', ')}. A node that is running but cut off accepts the token until it reconnects or its tokenLeaseMs has passed.\n`,
     );
   return 0;
 }

@@ -80,7 +80,7 @@ describe('append', () => {
   });
 
   test('append: JSON lines are stored as values, and empty ones are none', async () => {
-    await runScript(`printf '{"a": 1}\\n\\n[2]\\n' | mendlog append values --format json`);
+    await runScript(`printf '{"a": 1}\\n\\n \\t\\n[2]\\n' | mendlog append values --format json`);
     expect(await valuesOf('values')).toEqual([{ a: 1 }, [2]]);
   });
 
@@ -202,6 +202,23 @@ describe('read', () => {
   });
 });
 
+test('tail: it says that a partition does not exist yet, and ends with the shell that npx started', async () => {
+  const npx = { ...env, npm_command: 'exec', npm_lifecycle_script: "'mendlog'" };
+  await using shell = startCommand('sh', ['-c', `'${process.execPath}' '${MAIN}' tail -f typo; true`], {
+    env: npx,
+  });
+  await eventually(
+    'the notice',
+    () => shell.stderr,
+    (stderr) => stderr !== '',
+  );
+  shell.kill('SIGTERM');
+  // It resolves only when the command has closed its output too.
+  expect(await shell.ended).toMatchObject({
+    stderr: 'there is no partition typo yet; waiting for records\n',
+  });
+});
+
 async function partitionLedBy(node: string): Promise<string> {
   for (let i = 0; ; i++) {
     const { name, primaries } = await client.createPartition(`missed-${i}`);
@@ -217,6 +234,17 @@ describe('operating', () => {
       '1 record of dear will be permanently deleted from all nodes: pass --yes to confirm',
     );
     expect(await valuesOf('dear')).toEqual([1]);
+  });
+
+  test('partitions: a trim prints the number of records that remain', async () => {
+    const outcomes = await client
+      .partition('trimmed')
+      .appendMany(Array(5000).fill(0), { pipeline: 'ordered' });
+    const last = outcomes.at(-6);
+    const { stdout, stderr } = await runScript(
+      `mendlog partitions trim trimmed ${last?.ok && last.id} --json`,
+    );
+    expect({ ...JSON.parse(stdout), stderr }).toMatchObject({ records: 5, stderr: '' });
   });
 
   test('cluster: a variable that is not set names none', async () => {

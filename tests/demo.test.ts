@@ -27,6 +27,9 @@ function checkAccount({ status, signal, stdout, stderr }: Ending, lines: number)
   expect(Object.keys(account)).toEqual(FIELDS);
   expect(account).toMatchObject({ written: lines, acknowledged: lines, missingAfterHeal: 0, equal: true });
 
+  const [, query, found] = /^ +search for (\S+): ([1-9][0-9]* records?)$/m.exec(stdout) ?? [];
+  expect(stdout).toContain(`search for ${query} without node3: the same ${found}\n`);
+
   const { hintsStored, hintsDropped, hintsReplayed, missingBeforeRepair, repairedByAntiEntropy } = account;
   expect(hintsDropped).toBeGreaterThan(0);
   expect(hintsReplayed).toBeGreaterThan(0);

@@ -179,11 +179,12 @@ describe('pino', () => {
     expect(await storedIn(name)).toEqual([...pinoLines(3000), '{"level":30,"id":18446744073709551616}']);
   });
 
-  test('pino: logger.flush() waits for the cluster', async () => {
-    const program = "logger.info({ n: 0 }); logger.flush(() => process.kill(process.pid, 'SIGKILL'));";
-    await using app = startApp(toMendlog({ partition: 'flushed' }), program);
+  test('pino: a burst larger than the buffer is not dropped, and logger.flush() waits for it', async () => {
+    const program =
+      "for (let n = 0; n < 3000; n++) logger.info({ n }); logger.flush(() => process.kill(process.pid, 'SIGKILL'));";
+    await using app = startApp(toMendlog({ partition: 'flushed', bufferBytesMax: 200_000 }), program);
     expect(await app.ended).toMatchObject({ signal: 'SIGKILL' });
-    expect(await storedIn('flushed')).toEqual(pinoLines(1));
+    expect(await storedIn('flushed')).toEqual(pinoLines(3000));
   });
 
   test('pino: it is flushed as one of several targets', async () => {
@@ -214,18 +215,109 @@ describe('pino', () => {
   });
 });
 
-test('node kill: a pino app stores each line once, in order', async () => {
+describe('search', () => {
+  const BEGIN_MS = Date.parse('2020-01-01T00:00:00Z');
+  const event = (second: number, fields: string) => `{"time":${BEGIN_MS + second * 1000},${fields}}`;
+  const EVENTS = [
+    event(0, '"level":50,"user":12345678901234567890'),
+    event(10, '"level":30,"user":"ann"'),
+    event(20, '"level":50,"user":"ann"'),
+    event(70, '"level":60'),
+  ] as const;
+  const search = async (args: string) => (await runScript(`mendlog search ${args}`)).stdout;
+
+  beforeAll(async () => {
+    const append = (name: string, lines: readonly string[]) =>
+      client.partition(name, { codec: bytesCodec }).appendMany(lines.map((line) => Buffer.from(line)));
+    await append('api-1', [EVENTS[3], EVENTS[0]]);
+    await append('api-2', [EVENTS[1], EVENTS[2]]);
+  });
+
+  test('search: matches come newest first by event time, across partitions', async () => {
+    expect(await search("'api*' 'level:>=50' --raw")).toBe(`${EVENTS[3]}\n${EVENTS[2]}\n${EVENTS[0]}\n`);
+    expect(
+      await search('api-1,api-2 --from-time 2020-01-01T00:00:10Z --to-time 2020-01-01T00:01Z --format bytes'),
+    ).toBe(`${EVENTS[2]}\n${EVENTS[1]}\n`);
+  });
+
+  test('search: a hit has its partition and event time', async () => {
+    const eventTime = '2020-01-01T00:00:20.000Z';
+    expect(JSON.parse(await search("'api*' ann --limit 1 --json"))).toMatchObject({
+      partition: 'api-2',
+      eventTime,
+      value: { level: 50 },
+    });
+    expect((await search("'api*' ann --limit 1")).split('\t').slice(3)).toEqual([
+      EVENTS[2],
+      'api-2',
+      `${eventTime}\n`,
+    ]);
+  });
+
+  test('search: counts are grouped by field and interval, and values keep their digits', async () => {
+    expect(await search("'api*' 'level:>=50' --count")).toBe('3\n');
+    expect(await search("'api*' 'NOT user:1*' --count --by user --every 1m")).toBe(
+      '2020-01-01T00:00:00.000Z\t"ann"\t2\n2020-01-01T00:01:00.000Z\t\t1\n',
+    );
+    expect(await search('api-1 level:50 --by user --json')).toBe(
+      '{"value":12345678901234567890,"count":1}\n',
+    );
+  });
+
+  test('search: a mistake is not shown as an empty result', async () => {
+    expectOneSentence(
+      await runMendlog(['search', 'api-1', 'a AND (b'], { env }),
+      /^invalid query at position \d+: /,
+    );
+    expect(await runMendlog(['search', 'ap', 'a'], { env })).toMatchObject({
+      status: 2,
+      stderr: 'mendlog: there is no partition ap\n',
+    });
+    expect(await runMendlog(['search', 'ap,api-1', 'none'], { env })).toMatchObject({
+      status: 0,
+      stdout: '',
+      stderr: 'there is no partition ap\n',
+    });
+  });
+});
+
+test('node kill: a pino app stores each line once, and search -f prints each match once', async () => {
   const { primaries } = await client.createPartition('steady');
   const coordinator = NODE_IDS.find((id) => id === primaries[0]) ?? 'node1';
   const program = `let n = 0;
-    const log = () => { for (let i = 0; i < 20; i++) logger.info({ n: n++ }); };
+    const log = () => { for (let i = 0; i < 10; i++) logger.info({ n: n++ }); };
     setInterval(log, 5);
     process.on('SIGTERM', () => { log(); require('node:fs').writeSync(1, String(n)); process.exit(0); });`;
   await using app = startApp(toMendlog({ partition: 'steady' }), program);
-  await untilStored('steady', 1000);
+  await untilStored('steady', 500);
+  // The app keeps logging while the command changes from the history to the tails.
+  await using follower = startScript("mendlog search 'stead*' '/00[}]/ OR last' -f --raw");
+  const printed = (text: string) =>
+    eventually(
+      text,
+      () => follower.stdout,
+      (stdout) => stdout.includes(text),
+    );
+  await printed('"n":3000}');
   await nodes.kill([coordinator]);
+  await untilStored('steady', 3500);
   app.kill('SIGTERM');
   const { status, stdout, stderr } = await app.ended;
   expect(status, stderr).toBe(0);
-  expect(await storedIn('steady')).toEqual(pinoLines(Number(stdout)));
+  const logged = pinoLines(Number(stdout));
+  expect(await storedIn('steady')).toEqual(logged);
+
+  await client.partition('steady').append('last of steady');
+  await printed('last of steady');
+  await client.partition('steadier').append('last of a new partition');
+  await printed('last of a new partition');
+  follower.killGroup('SIGINT');
+  const ending = await follower.ended;
+  expect(ending).toMatchObject({ status: 130, stderr: '' });
+  const matches = [
+    ...logged.filter((line) => line.endsWith('00}')),
+    'last of steady',
+    'last of a new partition',
+  ];
+  expect(ending.stdout.trimEnd().split('\n').sort()).toEqual(matches.sort());
 });

@@ -5,11 +5,13 @@ import { byteCount, durationMs, integerFrom, listed, pastTimeMs, regularExpressi
 import { exitStatusOf } from './exit-status.js';
 import { VALUE_FORMATS } from './records/value-format.js';
 import { type CommandRun, run } from './run.js';
+import { namingTokenSource } from './token-variable.js';
 
 export function addClusterCommands(program: Command): void {
   program.commandsGroup('Read and write a running cluster:');
   addWrites(program);
   addReads(program);
+  addSearch(program);
   program.commandsGroup('Operate a running cluster:');
   addPartitions(program);
   addTokens(program);
@@ -119,6 +121,50 @@ function addReads(program: Command): void {
     .addHelpText('after', examples('mendlog tail logs -n 20', 'mendlog tail -f logs'))
     .action((name, options) =>
       exec(async (signal) => (await import('./records/tail.js')).runTail(name, options, signal)),
+    );
+}
+
+function addSearch(program: Command): void {
+  const counting = (flags: string, description: string) =>
+    new Option(flags, description).implies({ count: true }).conflicts(['follow', 'limit', 'format']);
+
+  clusterCommand(program, 'search')
+    .description('print the records that match a query, newest first by event time')
+    .argument('<partitions>', "comma-separated names or prefixes, such as 'api*'")
+    .argument('[query]', 'words, "phrases", prefix*, field:value, field:>=5, /regex/, AND, OR, NOT', '*')
+    .option(
+      '--from-time <time>',
+      'start time: a timestamp (2026-11-24T12:00:00Z) or an age (15m)',
+      pastTimeMs,
+    )
+    .option('--to-time <time>', 'end time: a timestamp or an age', pastTimeMs)
+    .option(
+      '--limit <n>',
+      'maximum number of records (with -f: of earlier ones)',
+      integerFrom(0, Number.MAX_SAFE_INTEGER),
+    )
+    .addOption(
+      new Option(
+        '-f, --follow',
+        'print the latest matches, oldest first, then new ones until Ctrl-C',
+      ).conflicts('toTime'),
+    )
+    .addOption(counting('--count', 'print the number of matches'))
+    .addOption(counting('--by <field>', 'count per value of this field'))
+    .addOption(counting('--every <duration>', 'count per interval, such as 1m').argParser(durationMs))
+    .option('--raw', 'print only the values, unquoted')
+    .addOption(outputFormat())
+    .addOption(readLevel())
+    .addHelpText(
+      'after',
+      examples(
+        `mendlog search 'log*' 'level:>=50 "upstream ETIMEDOUT" NOT req.method:GET' --from-time 1h`,
+        "mendlog search logs 'res.statusCode:>=500' --count --by hostname --every 1m",
+        'mendlog search -f logs error',
+      ),
+    )
+    .action((names, query, options) =>
+      exec(async (signal) => (await import('./search/search.js')).runSearch(names, query, options, signal)),
     );
 }
 
@@ -289,5 +335,8 @@ function examples(...lines: readonly string[]): string {
 
 /** Exits with status 0 if the reader closes the pipe early, as `head` does. */
 function exec(command: CommandRun): Promise<void> {
-  return run(command, { statusOf: exitStatusOf, unreadStatus: 0 });
+  return run((signal) => command(signal).catch(namingTokenSource), {
+    statusOf: exitStatusOf,
+    unreadStatus: 0,
+  });
 }

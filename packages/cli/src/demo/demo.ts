@@ -60,6 +60,7 @@ function printExamples(narrator: Narrator, cluster: ClusterProcesses, partition:
   narrator.say(`  curl -X POST ${url}/api/write -d '{"partitionId":"notes","message":"hello"}'`);
   narrator.say(`  curl ${url}/api/read/notes/1`);
   narrator.say(`  curl '${url}/api/scan/${partition}?limit=3'`);
+  narrator.say(`  curl '${url}/api/search?partition=*&q=error&limit=3'`);
   narrator.say(`  curl ${url}/api/hints/stats`);
   narrator.say(`  curl '${url}/api/coordinator/jobs?limit=3'`);
 }

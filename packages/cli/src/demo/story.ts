@@ -1,4 +1,5 @@
-/** The demo scenario: write, kill a node, keep writing, drop hints, restart, replay, repair and verify. */
+/** The demo scenario: write, search, kill a node, search again, keep writing, drop hints, restart, replay, repair and verify. */
+import { isDeepStrictEqual } from 'node:util';
 import { type Client, MendlogError } from '@mendlog/client';
 import type { ClusterProcesses } from '../cluster-processes.js';
 import { counted } from '../format.js';
@@ -6,6 +7,7 @@ import { GatewayApi } from '../gateway-api.js';
 import type { Narrator } from '../narrator.js';
 import { Written } from '../write-tracker.js';
 import type { InputFile } from './input.js';
+import { sampleQuery, searchAnswer } from './sample-search.js';
 
 export interface StoryResult {
   readonly written: number;
@@ -66,8 +68,15 @@ export async function runScenario({ cluster, client, files, narrator, signal }: 
   // Otherwise the cluster would repair itself before the demo could show what is missing.
   await api.pauseAntiEntropy();
   narrator.say(`1. ${await write(0, SHARE_BEFORE_KILL)}`);
+  const query = sampleQuery(files, SHARE_BEFORE_KILL);
+  const before = await searchAnswer(client, query, signal);
+  narrator.say(`   search for ${query}: ${counted(before.total, 'record')}`);
   await cluster.kill(VICTIM);
   narrator.say(`2. ${VICTIM} killed with SIGKILL; writes continue`);
+  const after = await searchAnswer(client, query, signal);
+  if (!isDeepStrictEqual(before, after))
+    throw new MendlogError('INTERNAL', `the search for ${query} gave a different answer without ${VICTIM}`);
+  narrator.say(`   search for ${query} without ${VICTIM}: the same ${counted(after.total, 'record')}`);
   narrator.say(`   ${await write(SHARE_BEFORE_KILL, 1)}`);
   const { unknownOutcomes } = written;
   if (unknownOutcomes > 0)

@@ -70,6 +70,7 @@ async function appendLines(
   { format, keepGoing }: InputOptions,
 ): Promise<void> {
   const stat = fstatSync(0);
+  if (stat.isDirectory()) throw new Error('it is a directory');
   const decoded = decodedInput(process.stdin, {
     isText: format !== 'bytes',
     onZerosSkipped: (count) => warn(`skipped ${count} zero bytes at the start of the input`),

@@ -114,7 +114,7 @@ export class LineAppender {
     const at = { number: this.#lines + 1, recordsBefore: this.#records };
     this.#lines += lineCount;
     // JSON Lines input often has blank lines at the end or as separators.
-    if (line.length === 0 && this.#format === 'json') return;
+    if (this.#format === 'json' && line.every(isBlank)) return;
     const value = this.#valueOf(line, at);
     if (value === undefined) return;
     this.#records++;
@@ -204,6 +204,10 @@ export class LineAppender {
       this.#waiting = { until, resolve };
     });
   }
+}
+
+function isBlank(byte: number): boolean {
+  return byte === 0x20 || byte === 0x09;
 }
 
 /** Honours the retry delay that a busy node requests, within bounds. */

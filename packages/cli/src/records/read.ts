@@ -2,7 +2,7 @@
 import { bytesCodec, type Partition, type ReadRecord } from '@mendlog/client';
 import { type ConsistencyLevel, MendlogError } from '@mendlog/core';
 import { type ClusterOptions, runningCluster } from '../running-cluster.js';
-import { type RecordFormat, RecordLines } from './record-lines.js';
+import { type RecordFormat, RecordLines } from './print-records.js';
 import { rawValue } from './shown-value.js';
 
 export interface ReadCommandOptions extends ClusterOptions, RecordFormat {

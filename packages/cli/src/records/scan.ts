@@ -5,7 +5,7 @@ import type { ConsistencyLevel } from '@mendlog/core';
 import { foundPartition } from '../found-partition.js';
 import { Progress } from '../progress.js';
 import { type ClusterOptions, runningCluster } from '../running-cluster.js';
-import { type RecordFormat, RecordLines } from './record-lines.js';
+import { type RecordFormat, RecordLines } from './print-records.js';
 
 export interface ScanCommandOptions extends ClusterOptions, RecordFormat {
   readonly from?: string;

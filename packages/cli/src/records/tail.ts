@@ -3,7 +3,7 @@ import { bytesCodec, type Partition } from '@mendlog/client';
 import { RecentVersions } from '@mendlog/core';
 import { foundPartition } from '../found-partition.js';
 import { type ClusterOptions, runningCluster } from '../running-cluster.js';
-import { type PrintedRecord, type RecordFormat, RecordLines } from './record-lines.js';
+import { type PrintedRecord, type RecordFormat, RecordLines } from './print-records.js';
 
 export interface TailCommandOptions extends ClusterOptions, RecordFormat {
   readonly lines: number;
@@ -37,6 +37,8 @@ export async function runTail(
   let next = tail.next();
   await Promise.race([hasBegun, next]);
   const last = await lastOf(partition, options.lines, signal);
+  if (last.length === 0 && (await partition.details({ signal })) === undefined)
+    process.stderr.write(`there is no partition ${name} yet; waiting for records\n`);
   for (const record of last) await lines.print(record);
   const printed = new RecentVersions(Math.max(last.length, REMEMBERED_MAX));
   for (const { version } of last) printed.add(version);

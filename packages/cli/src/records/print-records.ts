@@ -6,6 +6,8 @@
  *   a terminal   id, local time, key and value, with control characters escaped
  *   --raw        the value alone, unquoted
  *   --format     the value alone, as stored
+ *
+ * A search hit also has its partition and event time: last in a pipe, first on a terminal.
  */
 import { OutputLines } from '../output-lines.js';
 import { safeJson, safeText } from '../terminal-text.js';
@@ -18,6 +20,8 @@ export interface PrintedRecord {
   readonly key?: string;
   /** Undefined if the key was deleted. */
   readonly value?: Uint8Array;
+  readonly partition?: string;
+  readonly eventTimeMs?: number;
 }
 
 export interface RecordFormat {
@@ -51,8 +55,9 @@ export class RecordLines {
 
 const NO_VALUE = new Uint8Array(0);
 
-function jsonLine({ version, id, timeMs, key, value }: PrintedRecord): string {
-  const fields = JSON.stringify({ version, id, time: isoTime(timeMs), key });
+function jsonLine({ partition, version, id, timeMs, eventTimeMs, key, value }: PrintedRecord): string {
+  const eventTime = eventTimeMs === undefined ? undefined : isoTime(eventTimeMs);
+  const fields = JSON.stringify({ partition, version, id, time: isoTime(timeMs), eventTime, key });
   return `${safeJson(fields).slice(0, -1)},${valueMember(value)}}`;
 }
 
@@ -62,9 +67,17 @@ function valueMember(value: Uint8Array | undefined): string {
   return 'base64' in shown ? `"base64":"${shown.base64}"` : `"value":${shown.json}`;
 }
 
-function tabbedLine({ version, timeMs, key = '', value }: PrintedRecord): string {
+function tabbedLine({
+  version,
+  timeMs,
+  key = '',
+  value,
+  partition,
+  eventTimeMs = timeMs,
+}: PrintedRecord): string {
   const columns = [version, isoTime(timeMs), safeJson(JSON.stringify(key)).slice(1, -1)];
-  return [...columns, value === undefined ? '' : tabbedValue(value)].join('\t');
+  const hit = partition === undefined ? [] : [partition, isoTime(eventTimeMs)];
+  return [...columns, value === undefined ? '' : tabbedValue(value), ...hit].join('\t');
 }
 
 function tabbedValue(value: Uint8Array): string {
@@ -72,8 +85,14 @@ function tabbedValue(value: Uint8Array): string {
   return 'base64' in shown ? `base64:${shown.base64}` : shown.json;
 }
 
-function lineForPerson({ id, timeMs, key, value }: PrintedRecord): string {
-  const columns = [String(id).padStart(7), localTime(timeMs), ...(key === undefined ? [] : [safeText(key)])];
+function lineForPerson({ id, timeMs, key, value, partition, eventTimeMs = timeMs }: PrintedRecord): string {
+  const place = partition === undefined ? [] : [partition];
+  const columns = [
+    ...place,
+    String(id).padStart(7),
+    localTime(eventTimeMs),
+    ...(key === undefined ? [] : [safeText(key)]),
+  ];
   return [...columns, value === undefined ? '(deleted)' : valueForPerson(value)].join('  ');
 }
 

@@ -1,0 +1,60 @@
+/** `mendlog search`: prints the records that match a query, counts them, or follows them. */
+import { bytesCodec } from '@mendlog/client';
+import { type ConsistencyLevel, MendlogError, parseQuery } from '@mendlog/core';
+import { listed } from '../arguments.js';
+import { type RecordFormat, RecordLines } from '../records/print-records.js';
+import { type ClusterOptions, runningCluster } from '../running-cluster.js';
+import { printCounts } from './count-lines.js';
+import { followMatches } from './follow.js';
+
+export interface SearchCommandOptions extends ClusterOptions, RecordFormat {
+  readonly fromTime?: number;
+  readonly toTime?: number;
+  readonly limit?: number;
+  readonly follow?: boolean;
+  readonly count?: boolean;
+  readonly by?: string;
+  readonly every?: number;
+  readonly consistency?: ConsistencyLevel;
+}
+
+export async function runSearch(
+  names: string,
+  query: string,
+  options: SearchCommandOptions,
+  signal: AbortSignal,
+): Promise<number> {
+  const { fromTime: fromTimeMs, toTime: toTimeMs, limit, by, every: everyMs, consistency } = options;
+  // A syntax error needs no cluster.
+  parseQuery(query);
+  const patterns = listed(names);
+  await using cluster = await runningCluster(options, signal);
+  const { client } = cluster;
+  const range = { fromTimeMs, toTimeMs, consistency, signal };
+  const onPartitions = (found: readonly string[]) => expectPartitions(patterns, found);
+  if (options.count) {
+    const counts = await client.count(patterns, query, { ...range, by, everyMs });
+    onPartitions(counts.partitions);
+    printCounts(counts, options);
+    return 0;
+  }
+  const lines = new RecordLines(options, signal);
+  const hits = options.follow
+    ? followMatches(client, { patterns, query, fromTimeMs, limit, consistency, signal, warn })
+    : client.search(patterns, query, { ...range, limit, codec: bytesCodec, onPartitions });
+  for await (const hit of hits) await lines.print(hit);
+  await lines.end();
+  return 0;
+}
+
+/** A mistyped name must not look like a search without matches. */
+function expectPartitions(patterns: readonly string[], found: readonly string[]): void {
+  if (found.length === 0)
+    throw new MendlogError('NOT_FOUND', `there is no partition ${patterns.join(' or ')}`);
+  for (const name of patterns)
+    if (!name.endsWith('*') && !found.includes(name)) warn(`there is no partition ${name}`);
+}
+
+function warn(message: string): void {
+  process.stderr.write(`${message}\n`);
+}

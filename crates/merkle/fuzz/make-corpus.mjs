@@ -65,7 +65,9 @@ const search = [
   [1, 2, '', 'CAFÉ'],
   [2, 1, 'a.b', String.raw`^(?:[a-f\d]{1,3}|é)+\b.*$`],
   [3, 3, 'a.b', '-1500'],
-].map(([kind, flags, field, text]) => Buffer.from(`${String.fromCharCode(kind, flags)}${field}\n${text}\n${line}`));
+].map(([kind, flags, field, text]) =>
+  Buffer.from(`${String.fromCharCode(kind, flags)}${field}\n${text}\n${line}`),
+);
 
 const targets = { decode_symbols: decodeSymbols, peel_sketch: peelSketch, rows, trees, search };
 for (const [target, inputs] of Object.entries(targets)) {

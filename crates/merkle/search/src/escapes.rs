@@ -33,10 +33,9 @@ impl Decoded {
         let out = &mut self.buffer[..];
         let (mut at, mut length, mut has_quote) = (0, 0, false);
         while at < source.len() {
-            if let Some((read, written)) = drop_quote_escapes(&source[at..], &mut out[length..]) {
-                at += read;
-                length += written;
-                continue;
+            (at, length) = drop_quote_escapes(source, at, out, length);
+            if at == source.len() {
+                break;
             }
             out[length..length + LANES].copy_from_slice(&load(source, at).to_array());
             let plain =
@@ -78,30 +77,30 @@ static KEPT: [[u8; 8]; 256] = {
     table
 };
 
-/// Decodes a chunk at once if its only escapes are quotes, as in a line of JSON that is stored as a string.
-/// Returns the bytes read and written.
+/// Decodes whole chunks while their only escapes are quotes, as in a line of JSON that is stored as a string.
+/// Returns the new `at` and `length`.
 #[inline(always)]
-fn drop_quote_escapes(source: &[u8], out: &mut [u8]) -> Option<(usize, usize)> {
-    let (window, out) = (source.first_chunk::<{ LANES + 1 }>()?, out.first_chunk_mut::<{ 2 * LANES }>()?);
-    let (chunk, quote) = (load(window, 0), u8x16::splat(b'"'));
-    let backslashes = chunk.simd_eq(u8x16::splat(b'\\')).to_bitmask();
-    if backslashes != load(window, 1).simd_eq(quote).to_bitmask() || window[0] == b'"' {
-        return None;
+fn drop_quote_escapes(source: &[u8], mut at: usize, out: &mut [u8], mut length: usize) -> (usize, usize) {
+    // 1 if the previous chunk ended with a backslash, which was dropped.
+    let mut carry = 0;
+    while at < source.len() {
+        let chunk = load(source, at);
+        let backslashes = chunk.simd_eq(u8x16::splat(b'\\')).to_bitmask();
+        if chunk.simd_eq(u8x16::splat(b'"')).to_bitmask() != (backslashes << 1 | carry) & 0xffff {
+            break;
+        }
+        let (low, high) = (backslashes as u8, (backslashes >> 8) as u8);
+        let indexes = [low, high].map(|dropped| u64::from_le_bytes(KEPT[usize::from(dropped)]));
+        let kept: [u64; 2] = cast(chunk.shuffle(cast([indexes[0], indexes[1] | 0x0808_0808_0808_0808])));
+        let (out, middle) = (&mut out[length..length + LANES], low.count_zeros() as usize);
+        out[..8].copy_from_slice(&kept[0].to_le_bytes());
+        out[middle..middle + 8].copy_from_slice(&kept[1].to_le_bytes());
+        length += middle + high.count_zeros() as usize;
+        at += LANES;
+        carry = backslashes >> (LANES - 1);
     }
-    let (low, high) = (backslashes as u8, (backslashes >> 8) as u8);
-    let indexes = [
-        u64::from_le_bytes(KEPT[usize::from(low)]),
-        u64::from_le_bytes(KEPT[usize::from(high)]) | 0x0808_0808_0808_0808,
-    ];
-    let kept: [u64; 2] = cast(chunk.shuffle(cast(indexes)));
-    let middle = low.count_zeros() as usize;
-    let end = middle + high.count_zeros() as usize;
-    out[..8].copy_from_slice(&kept[0].to_le_bytes());
-    out[middle..middle + 8].copy_from_slice(&kept[1].to_le_bytes());
-    // An escape that starts in the last byte is completed here.
-    out[end] = b'"';
-    let is_split = usize::from(high >> 7);
-    Some((LANES + is_split, end + is_split))
+    let padding = at.saturating_sub(source.len());
+    (at - padding - carry as usize, length - padding)
 }
 
 /// Returns the bytes read and written.

@@ -10,17 +10,23 @@ const CASE_BIT: u8 = 0x20;
 /// The 16 bytes from `at`, padded with zeros past the end.
 #[inline(always)]
 pub fn load(bytes: &[u8], at: usize) -> u8x16 {
-    #[cold]
-    fn padded(rest: &[u8]) -> [u8; LANES] {
-        let mut chunk = [0; LANES];
-        chunk[..rest.len()].copy_from_slice(rest);
-        chunk
-    }
     let rest = bytes.get(at..).unwrap_or_default();
     match rest.first_chunk() {
         Some(chunk) => u8x16::from_array(*chunk),
-        None => u8x16::from_array(padded(rest)),
+        None => load_end(bytes, rest),
     }
+}
+
+/// Shifts the last 16 bytes if there are that many: in WebAssembly, a copy of unknown length is slow.
+#[inline(never)]
+fn load_end(bytes: &[u8], rest: &[u8]) -> u8x16 {
+    if let Some(last) = bytes.last_chunk() {
+        let lanes = u8x16::from_array(std::array::from_fn(|lane| lane as u8));
+        return u8x16::from_array(*last).shuffle_zeroing(lanes + u8x16::splat((LANES - rest.len()) as u8));
+    }
+    let mut chunk = [0; LANES];
+    chunk[..rest.len()].copy_from_slice(rest);
+    u8x16::from_array(chunk)
 }
 
 /// Compares one byte of the needle with the haystack, shifted by that byte's offset.
@@ -47,8 +53,8 @@ pub struct Needle {
 impl Needle {
     pub fn new(bytes: &[u8]) -> Self {
         let mut needle = Self { bytes: bytes.to_ascii_lowercase(), shorter: vec![0, 0] };
-        for index in 1..bytes.len() {
-            needle.shorter.push(needle.extended(needle.shorter[index], bytes[index]));
+        for (length, &byte) in bytes.iter().enumerate().skip(1) {
+            needle.shorter.push(needle.extended(needle.shorter[length], byte));
         }
         needle
     }

@@ -1,7 +1,8 @@
-// The memory pool of log bodies.
+// The memory and the event-loop time that log bodies share.
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { BODY_BUDGET, BodyBudget } from '../src/access/body-budget.js';
+import { decodeScheduler } from '../src/ingest/decode-scheduler.js';
 
 const { poolBytes, smallBytesMax } = BODY_BUDGET;
 
@@ -52,4 +53,15 @@ test('body budget: a request that ends while it waits takes nothing', () => {
   aborted.close();
   overdrawn.close();
   expect(budget.open().take(poolBytes)).toBeUndefined();
+});
+
+test('decode scheduler: other work runs between the slices of two bodies', async () => {
+  const nextSlice = decodeScheduler(systemRuntime);
+  const order: string[] = [];
+  const first = nextSlice().then(() => {
+    order.push('first');
+    setImmediate(() => order.push('other'));
+  });
+  await Promise.all([first, nextSlice().then(() => order.push('second'))]);
+  expect(order).toEqual(['first', 'other', 'second']);
 });

@@ -2,6 +2,7 @@
 import { type ErrorCode, encodePacked, itemAt, MendlogError, packItems, refusedWrite } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { decodeScheduler } from '../src/ingest/decode-scheduler.js';
 import { plainEvents } from '../src/ingest/plain-events.js';
 import { storeEvents } from '../src/ingest/store-events.js';
 import { GroupWriter, SENDS_MAX } from '../src/replication/coordinator/group-writer.js';
@@ -72,11 +73,30 @@ test.each(['OVERLOADED', 'DISK_FULL', 'FORBIDDEN'] as const)(
   },
 );
 
+test.each([
+  [{ missing: ['n2'], withoutVote: [] }, 2],
+  [{ missing: ['n2'], withoutVote: ['n3'] }, 1],
+  [{ missing: ['n2', 'n3'] }, 1],
+])('group writer: UNAVAILABLE is retried only if the level may still be met (%j)', async (details, sends) => {
+  const errors = [
+    new MendlogError('UNAVAILABLE', 'injected', { details }),
+    new MendlogError('DISK_FULL', 'injected'),
+  ];
+  const writer = new GroupWriter(runtime, {
+    isStandalone: false,
+    write: () => Promise.reject(errors.shift()),
+  });
+  await expect(
+    writer.append(VALUES, { partition: 'p', level: undefined, caller: LOCAL_CALLER }),
+  ).rejects.toThrow();
+  expect(2 - errors.length).toBe(sends);
+});
+
 test('group writer: a body that fails midway reports what is stored', async () => {
   let batches = 0;
   const source = plainEvents(Buffer.alloc(20_000, 'a\n'), 'p', '');
   const stored = storeEvents(
-    { ...source, account: { take: () => undefined }, onDecoded() {} },
+    { ...source, account: { take: () => undefined }, nextSlice: decodeScheduler(runtime), onDecoded() {} },
     {
       runtime,
       caller: LOCAL_CALLER,

@@ -71,25 +71,35 @@ export class EarlierAttempts {
     groups: readonly RetriedGroup[],
     respond: (outcomes: Map<number, WriteOutcome>) => void,
   ): void {
-    const appends = groups.flatMap((group) => group.appends);
-    const results = new Map<RetriedAppend, Found>();
+    const outcomes = new Map<number, WriteOutcome>();
     const lookup: { end?: () => void } = {};
     this.#lookups.push(lookup);
-    const end = (append: RetriedAppend, found: Found) => {
-      if (results.set(append, found).size < appends.length) return;
-      const outcomes = new Map<number, WriteOutcome>();
-      for (const { group, appends: members } of groups) {
-        const { partition } = request.groups[group] as PackedGroup;
-        const outcome = this.#outcomeOf(
-          request,
-          partition,
-          foundOfGroup(members.map((one) => results.get(one) as Found)),
-        );
-        if (outcome !== undefined) outcomes.set(group, outcome);
-      }
+    let open = groups.length;
+    const end = (group: number, found: Found) => {
+      const outcome = this.#outcomeOf(request, (request.groups[group] as PackedGroup).partition, found);
+      if (outcome !== undefined) outcomes.set(group, outcome);
+      if (--open > 0) return;
       lookup.end = () => respond(outcomes);
       while (this.#lookups[0]?.end !== undefined) this.#lookups.shift()?.end?.();
     };
+    const byFirst = new Map(groups.map((one) => [one.appends[0] as RetriedAppend, one]));
+    this.#find(request, [...byFirst.keys()], (first, found) => {
+      const { group, appends } = byFirst.get(first) as RetriedGroup;
+      // Without its first record a group is rewritten whatever else exists, so the rest need no lookup.
+      if (appends.length === 1 || versionOf(found) === undefined) return end(group, found);
+      const results = new Map([[first, found]]);
+      this.#find(request, appends.slice(1), (append, result) => {
+        if (results.set(append, result).size < appends.length) return;
+        end(group, foundOfGroup(appends.map((one) => results.get(one) as Found)));
+      });
+    });
+  }
+
+  #find(
+    request: WriteRequest,
+    appends: readonly RetriedAppend[],
+    end: (append: RetriedAppend, found: Found) => void,
+  ): void {
     for (const isFirstRetry of [true, false]) {
       const alike = appends.filter((append) => append.isFirstRetry === isFirstRetry);
       // A record found by the first retry is final only once enough replicas hold it.
@@ -154,13 +164,15 @@ export class EarlierAttempts {
   }
 }
 
+function versionOf(found: Found): Version | undefined {
+  return typeof found === 'object' && 'version' in found ? found.version : undefined;
+}
+
 /** A group is complete only if all its records were found, with the consecutive versions of one attempt. */
 function foundOfGroup(all: readonly Found[]): Found {
   const failure = all.find((found) => found === 'unclear' || found instanceof MendlogError);
   if (failure !== undefined) return failure;
-  const versions = all.map((found) =>
-    typeof found === 'object' && 'version' in found ? found.version : undefined,
-  );
+  const versions = all.map(versionOf);
   const [first] = versions;
   if (first === undefined) return 'rewrite';
   const isWhole = versions.every(

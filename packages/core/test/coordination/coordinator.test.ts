@@ -88,6 +88,18 @@ describe('coordinator: retried appends', () => {
     expect(outcomes).toMatchObject([{ ok: true, firstCounter: 1, acks: 2 }]);
   });
 
+  test('coordinator: a retried group without its first record is rewritten after one look-up', () => {
+    const { writes, reads, write, acknowledge } = setUp();
+    const drafts = [1, 2, 3].map((byte) =>
+      encodeDraft({ value: utf8('x'), append: { id: new Uint8Array(16).fill(byte), attempt: 1 } }),
+    );
+    const outcomes = write([packItems('p', drafts)]);
+    for (const node of ['a', 'b']) expect(reads.answer(node, 'absent').questions).toHaveLength(1);
+    writes.turn();
+    acknowledge();
+    expect(outcomes).toMatchObject([{ ok: true, firstCounter: 1 }]);
+  });
+
   test('coordinator: a look-up that fails is WRITE_TIMEOUT, since the attempt before may have been written', () => {
     const { ports, reads, write } = setUp();
     const outcomes = write([appendOf(1)]);

@@ -12,6 +12,8 @@ import { mediaTypeOf } from './request-body.js';
 import { refuse } from './rest-responses.js';
 import type { Route } from './routes.js';
 
+/** Smaller bodies start at once, so that those of one iteration share a commit. */
+const SMALL_BODY_BYTES = 16 * 1024;
 const Headers = z.object({ [PARTITION_HEADER]: PartitionId.optional() });
 
 /** `input` holds the path and query parameters. Responds to any request and never throws. */
@@ -34,9 +36,11 @@ export async function serveIngest(
           account,
           ownEncoding,
         });
+        const { nextSlice } = intake;
+        if (bytes.length > SMALL_BODY_BYTES) await nextSlice();
         const source = await protocol.decode(bytes, { type, partition, account });
         const onDecoded = (recordBytes: number) => intake.charge(context, recordBytes - bytes.length);
-        return { consistency, body: { ...source, account, onDecoded } };
+        return { consistency, body: { ...source, account, nextSlice, onDecoded } };
       };
       // The account bounds the bytes. A length that is only declared must not take capacity from other calls.
       return handleAdmitted({ ...context, bytes: 0 }, { path: call, input: undefined, readInput }, shapes);

@@ -11,6 +11,7 @@ import { collect, mediaTypeOf, readBody } from './request-body.js';
 /** What the requests of one process share. */
 export interface Intake {
   readonly budget: BodyBudget;
+  readonly nextSlice: () => Promise<void>;
   readonly rejections: RejectionLog;
   readonly charge: (caller: CallContext, bytes: number) => void;
 }

@@ -27,6 +27,7 @@ import type { CallContext } from '../calls/call-pipeline.js';
 import { errorShapeOf } from '../calls/error-shape.js';
 import type { GatewayHandlers, NodeHandlers } from '../calls/handler-table.js';
 import type { Log } from '../common/log.js';
+import { decodeScheduler } from '../ingest/decode-scheduler.js';
 import { RejectionLog } from '../ingest/rejection-log.js';
 import { abandonmentOf, type CallerAbandonment } from '../replication/protocol/request-caller.js';
 import { binaryEndpoint } from './binary-dispatch.js';
@@ -82,6 +83,7 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
   const accounts = new HttpResponseAccounts(openAccount);
   const intake: Intake = {
     budget: new BodyBudget(systemRuntime),
+    nextSlice: decodeScheduler(systemRuntime),
     rejections: new RejectionLog(systemRuntime, log),
     charge: (caller, bytes) => guard.charge(caller, bytes),
   };

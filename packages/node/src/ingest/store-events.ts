@@ -21,6 +21,8 @@ export type IngestReport = z.infer<typeof IngestReport>;
 
 interface Body extends EventSource {
   readonly account: Pick<BodyAccount, 'take'>;
+  /** Resolves when decoding may continue. */
+  readonly nextSlice: () => Promise<void>;
   /** Receives the size of an envelope's records, before any is stored. */
   readonly onDecoded: (recordBytes: number) => void;
 }
@@ -31,7 +33,7 @@ export interface IngestInput {
 }
 
 interface Ports {
-  readonly runtime: Pick<Runtime, 'now' | 'nextIteration'>;
+  readonly runtime: Pick<Runtime, 'now'>;
   readonly caller: Pick<RequestCaller, 'isCancelled'>;
   readonly append: (partition: string, values: Uint8Array[]) => Promise<unknown>;
 }
@@ -122,7 +124,8 @@ class BodyWriter {
     for (const event of events) {
       const waiting = event && visit(event);
       if (waiting === undefined && runtime.now() < sliceEndMs) continue;
-      await (waiting ?? runtime.nextIteration());
+      await waiting;
+      await this.#body.nextSlice();
       if (caller.isCancelled) throw requestAbandoned();
       sliceEndMs = runtime.now() + SLICE_MS;
     }

@@ -97,6 +97,8 @@ export class GroupWriter {
 
 function isTransient({ code, details }: MendlogError, { waitsForCapacity = false }: GroupOptions): boolean {
   if (code === 'OVERLOADED') return waitsForCapacity;
-  // With `missing`, the live replicas cannot meet the level.
-  return code === 'UNAVAILABLE' ? details.missing === undefined : TRANSIENT.includes(code);
+  if (code !== 'UNAVAILABLE') return TRANSIENT.includes(code);
+  // A counter round lists the recovering replicas. If there are none, it failed for want of a response.
+  const { withoutVote, missing } = details;
+  return Array.isArray(withoutVote) ? withoutVote.length === 0 : missing === undefined;
 }

@@ -92,6 +92,41 @@ test.each([
   expect(2 - errors.length).toBe(sends);
 });
 
+test('group writer: two large batches of a partition are in flight, and the others wait a bounded time', async () => {
+  let nowMs = 0;
+  const held: (() => void)[] = [];
+  const writer = new GroupWriter(
+    { ...runtime, now: () => nowMs },
+    {
+      isStandalone: false,
+      write: () =>
+        new Promise((resolve) =>
+          held.push(() => resolve([{ ok: true, firstCounter: 1, origin: '', acks: 1, level: 'ONE' }])),
+        ),
+    },
+  );
+  const append = () =>
+    writer.appendBatch(Array(1000).fill(VALUES[0]), {
+      partition: 'p',
+      level: undefined,
+      caller: LOCAL_CALLER,
+    });
+  const outcomes = Promise.allSettled([append(), append(), append(), append()]);
+  await runtime.nextIteration();
+  expect(held).toHaveLength(2);
+  held.shift()?.();
+  await runtime.nextIteration();
+  expect(held).toHaveLength(2);
+  nowMs = 60_000;
+  for (const release of held) release();
+  expect(await outcomes).toMatchObject([
+    { value: {} },
+    { value: {} },
+    { value: {} },
+    { reason: { code: 'OVERLOADED' } },
+  ]);
+});
+
 test('group writer: a body that fails midway reports what is stored', async () => {
   let batches = 0;
   const source = plainEvents(Buffer.alloc(20_000, 'a\n'), 'p', '');

@@ -82,7 +82,11 @@ export function recordHandlers(runtime: Runtime, service: RecordService): Record
 
     async appendMany({ partitionId, messages, consistency }, caller) {
       const values = messages.map((one) => valueBytes(typeof one === 'string' ? { message: one } : one));
-      const written = await writer.append(values, { partition: partitionId, level: consistency, caller });
+      const written = await writer.appendBatch(values, {
+        partition: partitionId,
+        level: consistency,
+        caller,
+      });
       return { ...writtenJson(partitionId, written, 0), records: values.length };
     },
 
@@ -91,7 +95,7 @@ export function recordHandlers(runtime: Runtime, service: RecordService): Record
         runtime,
         caller,
         append: (partition, values) =>
-          writer.append(values, { partition, level, caller, waitsForCapacity: true }),
+          writer.appendBatch(values, { partition, level, caller, waitsForCapacity: true }),
       }),
 
     put: (input, caller) => write(input, draftOf({ key: input.key, value: valueBytes(input) }), caller),

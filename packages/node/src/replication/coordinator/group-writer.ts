@@ -11,6 +11,7 @@ import {
   draftOf,
   type ErrorCode,
   encodeDrafts,
+  LIMITS,
   MendlogError,
   newAppendKey,
   toMendlogError,
@@ -34,6 +35,9 @@ export interface GroupOptions {
 export const SENDS_MAX = 8;
 /** No attempt starts later than this after the first. Common senders give up after 10 s. */
 const RETRY_WINDOW_MS = 6000;
+/** Batches of more records than this wait for one another. */
+const SMALL_BATCH_RECORDS = 256;
+const BATCH_WAIT_MS_MAX = 10_000;
 const PAUSE: Backoff = { firstMs: 50, maxMs: 1000 };
 /** The attempt may have been stored. */
 const UNKNOWN: readonly ErrorCode[] = ['WRITE_TIMEOUT', 'CONNECTION_LOST'];
@@ -43,6 +47,8 @@ const TRANSIENT: readonly ErrorCode[] = ['UNREACHABLE', 'CLOSED', 'TRIMMED', 'FE
 export class GroupWriter {
   readonly #runtime: Runtime;
   readonly #service: Pick<RecordService, 'write' | 'isStandalone'>;
+  /** By partition, the ends of its latest large batches. */
+  readonly #batches = new Map<string, Promise<unknown>[]>();
 
   constructor(runtime: Runtime, service: Pick<RecordService, 'write' | 'isStandalone'>) {
     this.#runtime = runtime;
@@ -56,6 +62,30 @@ export class GroupWriter {
     if (outcome === undefined) throw new MendlogError('INTERNAL', 'a write had no outcome');
     if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
     return outcome;
+  }
+
+  /**
+   * Like append(), but a partition has only as many large batches in flight as its coordinator commits at once.
+   * More would all be in doubt if it died, and a retried key that later keys have overtaken is slow to index.
+   */
+  appendBatch(values: readonly Uint8Array[], options: GroupOptions): Promise<WrittenGroup> {
+    if (values.length <= SMALL_BATCH_RECORDS || this.#service.isStandalone)
+      return this.append(values, options);
+    const { partition } = options;
+    const latest = this.#batches.get(partition) ?? [];
+    const endMs = this.#runtime.now() + BATCH_WAIT_MS_MAX;
+    const written = Promise.resolve(latest.length < LIMITS.groupCommitsMax ? undefined : latest.shift()).then(
+      () => {
+        if (this.#runtime.now() < endMs) return this.append(values, options);
+        throw new MendlogError('OVERLOADED', `too many batches are waiting for ${partition}; retry later`);
+      },
+    );
+    const ended = Promise.allSettled([written, ...latest]).then(() => {
+      if (latest.at(-1) === ended) this.#batches.delete(partition);
+    });
+    latest.push(ended);
+    this.#batches.set(partition, latest);
+    return written;
   }
 
   /** Appends all values or none. Rejects with WRITE_TIMEOUT or CONNECTION_LOST if it remains unknown which. */

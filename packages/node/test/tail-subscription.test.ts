@@ -49,6 +49,23 @@ test('a subscriber at a gateway misses nothing when the replica stops, and resum
   expect(await resumed.until('3')).toEqual(['1', '2', '3']);
 });
 
+test('a subscriber from the start of an empty partition is told of a gap when it resumes', async () => {
+  await using cluster = await TestCluster.start(1);
+  const url = cluster.urlOf('n1');
+  await using early = subscribe(url, { from: 'start' });
+  await eventually(
+    { for: 'a cursor' },
+    () => early.events.length,
+    (count) => count === 2,
+  );
+  const lastEventId = early.events[1]?.id ?? '';
+  await append(cluster, 1, 2, 3);
+  await cluster.withClient((client) => client.partition('lines').trim(2));
+  await using late = subscribe(url, { from: 'start', lastEventId });
+  await late.until('3');
+  expect(late.events.flatMap(({ data }) => data.gaps)).toMatchObject([{ from: 1, to: 2 }]);
+});
+
 test('a subscriber is told of a gap, and of an invalid event id', async () => {
   await using cluster = await TestCluster.start(1);
   const url = cluster.urlOf('n1');

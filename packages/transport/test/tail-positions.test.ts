@@ -137,12 +137,49 @@ describe('tail positions', () => {
   test('a watermark is a gap once, and only beyond what was delivered', () => {
     const gaps = new TailGaps('p');
     expect(gaps.before({ trimmedTo: 3, purgedTo: 20 })).toEqual([]);
-    gaps.delivered(10);
+    for (let counter = 4; counter <= 10; counter++) gaps.delivered(counter);
     expect(gaps.before({ trimmedTo: 10, purgedTo: 20 })).toEqual([]);
     expect(gaps.before({ trimmedTo: 12, purgedTo: 25 })).toEqual([
       { partition: 'p', cause: 'trim', from: 11, to: 12 },
       { partition: 'p', cause: 'purge', from: 21, to: 25 },
     ]);
     expect(gaps.before({ trimmedTo: 12, purgedTo: 25 })).toEqual([]);
+  });
+
+  const resumed = (seenTo: number) => new TailGaps('p', { seenTo, trimmedTo: 0, purgedTo: 0 });
+  const NONE = { trimmedTo: 0, purgedTo: 0 };
+
+  test.each([
+    ['trim', { trimmedTo: 400, purgedTo: 0 }],
+    ['purge', { trimmedTo: 0, purgedTo: 400 }],
+  ])('skipped counters are a gap, since their records may have been late (%s)', (cause, watermarks) => {
+    const gaps = resumed(10);
+    gaps.before(NONE);
+    gaps.delivered(500);
+    expect(gaps.before(watermarks)).toEqual([{ partition: 'p', cause, from: 11, to: 400 }]);
+  });
+
+  test('skipped counters are no gap while the replica holds what a majority holds', () => {
+    const gaps = resumed(10);
+    gaps.before(NONE);
+    gaps.compared(20);
+    gaps.delivered(30);
+    expect(gaps.marks?.seenTo).toBe(30);
+    gaps.compared(undefined);
+    gaps.delivered(40);
+    expect(gaps.marks?.seenTo).toBe(30);
+    gaps.compared(40);
+    gaps.restart(false);
+    gaps.delivered(50);
+    gaps.compared(50);
+    expect(gaps.marks?.seenTo).toBe(40);
+  });
+
+  test('after a restore, what was seen of the earlier counters does not hide a gap', () => {
+    const [trimmed, untouched] = [resumed(1000), resumed(1000)];
+    for (const gaps of [trimmed, untouched]) gaps.restart(true);
+    expect(trimmed.before({ trimmedTo: 400, purgedTo: 0 })).toMatchObject([{ from: 1, to: 400 }]);
+    expect(untouched.before(NONE)).toEqual([]);
+    expect(untouched.before({ trimmedTo: 400, purgedTo: 0 })).toMatchObject([{ from: 1, to: 400 }]);
   });
 });

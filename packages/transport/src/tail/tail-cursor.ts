@@ -22,8 +22,9 @@ export interface TailCursor extends TailPlace {
   /** Cursors of earlier releases lack this field and those below. */
   readonly partition?: string | undefined;
   readonly lowWaterMs?: number | undefined;
-  /** The highest counter delivered, and the purge watermark at that time. They reveal gaps. */
+  /** The counter up to which nothing is missing, and the watermarks at that time. They reveal gaps. */
   readonly seenTo?: number | undefined;
+  readonly trimmedTo?: number | undefined;
   readonly purgedTo?: number | undefined;
 }
 
@@ -54,7 +55,7 @@ export class TailPlaces {
   static fromEnds(partition: string, ends: ReadonlyMap<string, TailEnd>, replicas: number): TailPlaces {
     const all = [...ends.values()];
     const seenTo = Math.max(...all.map(({ head }) => head));
-    const places = new TailPlaces(partition, new TailGaps(partition, { seenTo, purgedTo: 0 }));
+    const places = new TailPlaces(partition, new TailGaps(partition, { seenTo, trimmedTo: 0, purgedTo: 0 }));
     for (const [node, { end }] of ends) places.reached(node, end);
     places.serve(undefined);
     const timeMs = earliest(all.map(({ status }) => status?.timeMs));
@@ -65,8 +66,8 @@ export class TailPlaces {
   /** Throws like checkCursor(). */
   static fromCursor(partition: string, cursor: TailCursor): TailPlaces {
     checkCursor(partition, cursor);
-    const { seenTo, purgedTo = 0 } = cursor;
-    const gaps = new TailGaps(partition, seenTo === undefined ? undefined : { seenTo, purgedTo });
+    const { seenTo, trimmedTo = 0, purgedTo = 0 } = cursor;
+    const gaps = new TailGaps(partition, seenTo === undefined ? undefined : { seenTo, trimmedTo, purgedTo });
     const places = new TailPlaces(partition, gaps);
     for (const place of [cursor, ...cursor.others]) places.reached(place.node, place);
     places.#lowWater = { counter: cursor.lowWater, timeMs: cursor.lowWaterMs };
@@ -112,9 +113,21 @@ export class TailPlaces {
   /** The cursor that resumes after this position of the serving replica. */
   cursorAt({ node, storeId, arrival, ordinal }: TailPlace): TailCursor {
     const { counter: lowWater, timeMs: lowWaterMs } = this.#lowWater;
-    const { seenTo, purgedTo } = this.gaps;
+    const { seenTo, trimmedTo, purgedTo } = this.gaps.marks ?? {};
     const [partition, others] = [this.#partition, this.#others];
-    return { partition, node, storeId, arrival, ordinal, lowWater, lowWaterMs, seenTo, purgedTo, others };
+    return {
+      partition,
+      node,
+      storeId,
+      arrival,
+      ordinal,
+      lowWater,
+      lowWaterMs,
+      seenTo,
+      trimmedTo,
+      purgedTo,
+      others,
+    };
   }
 
   /**
@@ -163,8 +176,8 @@ function earliest(timesMs: readonly (number | undefined)[]): number | undefined 
 
 /** A cursor may have been loaded from a file, or may still be an unparsed JSON string. */
 function isCursor(cursor: TailCursor | null): boolean {
-  const { lowWater, others, lowWaterMs = 0, seenTo = 0, purgedTo = 0 } = cursor ?? {};
-  const hasNumbers = [lowWater, lowWaterMs, seenTo, purgedTo].every(Number.isSafeInteger);
+  const { lowWater, others, lowWaterMs = 0, seenTo = 0, trimmedTo = 0, purgedTo = 0 } = cursor ?? {};
+  const hasNumbers = [lowWater, lowWaterMs, seenTo, trimmedTo, purgedTo].every(Number.isSafeInteger);
   return hasNumbers && Array.isArray(others) && [cursor, ...others].every(isPlace);
 }
 

@@ -1,4 +1,9 @@
-/** Notices when a trim or a purge has removed records that a tail had not delivered yet. */
+/**
+ * Notices when a trim or a purge may have removed records that a tail had not delivered yet.
+ *
+ * A counter that the tail has skipped may be unused, or its record may still be on its way to the serving
+ * replica. It counts as seen only once that replica is known to hold what a majority holds.
+ */
 
 /** Counters whose records a tail may have missed. */
 export interface TailGap {
@@ -15,41 +20,71 @@ interface Watermarks {
   readonly purgedTo?: number | undefined;
 }
 
+export interface GapMarks {
+  /** Every record up to this counter was delivered, is in a reported gap, or predates the tail. */
+  readonly seenTo: number;
+  /** The partition's watermarks, as last seen. */
+  readonly trimmedTo: number;
+  readonly purgedTo: number;
+}
+
 export class TailGaps {
   readonly #partition: string;
-  #known: { seenTo: number; purgedTo: number } | undefined;
-  /** A tail from 'start', or from an earlier release's cursor, has no gap before its first record. */
-  #hasBegun: boolean;
+  /** Undefined before the first page of a tail from 'start', or from an earlier release's cursor. */
+  #marks: { -readonly [Name in keyof GapMarks]: number } | undefined;
+  #hasWatermarks = false;
+  #isCaughtUp = false;
+  #mayBeRestored = false;
 
-  constructor(partition: string, known?: { seenTo: number; purgedTo: number }) {
+  constructor(partition: string, marks?: GapMarks) {
     this.#partition = partition;
-    this.#known = known;
-    this.#hasBegun = known !== undefined;
+    this.#marks = marks && { ...marks };
   }
 
-  /** The highest counter that was delivered, reported as a gap, or used before the tail began. */
-  get seenTo(): number | undefined {
-    return this.#known?.seenTo;
+  get marks(): GapMarks | undefined {
+    return this.#marks;
   }
 
-  get purgedTo(): number | undefined {
-    return this.#known?.purgedTo;
+  /** A replica starts to serve. `mayBeRestored`: the cluster may be using counters a second time. */
+  restart(mayBeRestored: boolean): void {
+    this.#hasWatermarks = false;
+    this.#isCaughtUp = false;
+    this.#mayBeRestored = mayBeRestored;
   }
 
   delivered(counter: number): void {
-    this.#hasBegun = true;
-    if (this.#known !== undefined && counter > this.#known.seenTo) this.#known.seenTo = counter;
+    const marks = this.#marks;
+    if (marks === undefined || counter <= marks.seenTo) return;
+    if (this.#isCaughtUp || counter === marks.seenTo + 1) marks.seenTo = counter;
+  }
+
+  /** Takes the head up to which a majority's records have all been delivered, if a comparison found one. */
+  compared(head: number | undefined): void {
+    const marks = this.#hasWatermarks ? this.#marks : undefined;
+    this.#isCaughtUp = marks !== undefined && head !== undefined;
+    if (marks !== undefined && head !== undefined) marks.seenTo = Math.max(marks.seenTo, head);
   }
 
   /** Takes a page's watermarks, before its records. Returns each gap once. Earlier releases send none. */
   before({ trimmedTo, purgedTo }: Watermarks): TailGap[] {
     if (trimmedTo === undefined || purgedTo === undefined) return [];
-    const known = (this.#hasBegun ? this.#known : undefined) ?? { seenTo: trimmedTo, purgedTo };
-    this.#known = { seenTo: Math.max(known.seenTo, trimmedTo), purgedTo: Math.max(known.purgedTo, purgedTo) };
+    let known: GapMarks = this.#marks ?? { seenTo: trimmedTo, trimmedTo, purgedTo };
+    if (this.#mayBeRestored) {
+      const kept = trimmedTo === known.trimmedTo ? trimmedTo : 0;
+      known = { seenTo: kept, trimmedTo: kept, purgedTo: purgedTo === known.purgedTo ? purgedTo : 0 };
+    }
+    this.#mayBeRestored = false;
+    this.#hasWatermarks = true;
+    const seenTo = Math.max(known.seenTo, trimmedTo);
+    this.#marks = {
+      seenTo,
+      trimmedTo: Math.max(known.trimmedTo, trimmedTo),
+      purgedTo: Math.max(known.purgedTo, purgedTo),
+    };
     const partition = this.#partition;
     const gaps: TailGap[] = [
       { partition, cause: 'trim', from: known.seenTo + 1, to: trimmedTo },
-      { partition, cause: 'purge', from: Math.max(this.#known.seenTo, known.purgedTo) + 1, to: purgedTo },
+      { partition, cause: 'purge', from: Math.max(seenTo, known.purgedTo) + 1, to: purgedTo },
     ];
     return gaps.filter(({ from, to }) => from <= to);
   }

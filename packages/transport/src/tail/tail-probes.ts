@@ -1,8 +1,8 @@
 /** Polls all replicas while one of them serves a tail, and acts on what their comparison finds. */
-import { type MendlogError, toMendlogError } from '@mendlog/core';
+import { type MendlogError, majorityOf, toMendlogError } from '@mendlog/core';
 import type { Runtime, Timer } from '../runtime.js';
 import { ReplicaComparison } from './tail-comparison.js';
-import type { TailPlaces } from './tail-cursor.js';
+import { lowWaterOf, type TailPlaces } from './tail-cursor.js';
 import type { TailNode } from './tail-nodes.js';
 import type { TailReplicas } from './tail-replicas.js';
 
@@ -81,6 +81,8 @@ export class TailProbes implements Disposable {
     onResponse();
     const { covered, ahead } = this.#comparison.answer(question, own, runtime.now());
     if (covered.size > 0) places.covered(covered, own.primaries);
+    const isMajority = covered.size >= majorityOf(own.primaries.length);
+    places.gaps.compared(isMajority ? lowWaterOf([...covered.values()], own.primaries.length) : undefined);
     const better = replicas.known.find((node) => ahead.includes(node.id) && node.isResponsive());
     if (better !== undefined) onBehind(better);
   }

@@ -51,6 +51,8 @@ export class Tail {
   readonly #tried = new Set<string>();
   /** The nodes that have rejected the tail's place. */
   readonly #replaced = new Set<string>();
+  /** A node has rejected the tail's place, and none has sent a page since. */
+  #hasLostPlace = false;
   #places: TailPlaces;
   #outageSinceMs: number | undefined;
   #failures = 0;
@@ -118,6 +120,7 @@ export class Tail {
   async *#servedBy(node: TailNode): Pages {
     const places = this.#places;
     places.serve(node.id);
+    places.gaps.restart(this.#hasLostPlace && places.of(node.id) === undefined);
     let error: MendlogError;
     let better: TailNode | undefined;
     try {
@@ -162,6 +165,7 @@ export class Tail {
     const { packed, arrivals, ordinals, cursor } = item;
     const { storeId } = cursor;
     const places = this.#places;
+    this.#hasLostPlace = false;
     for (const gap of places.gaps.before(item)) this.#options.onGap(gap);
     let i = 0;
     for (const group of decodePacked(packed)) {
@@ -195,6 +199,7 @@ export class Tail {
     const { from } = this.#options;
     this.#places.forget(node);
     this.#replaced.add(node);
+    this.#hasLostPlace = true;
     const isEarlier = typeof from === 'object' && from.partition === undefined;
     if (!isEarlier || !this.#replicas.known.every(({ id }) => this.#replaced.has(id))) return;
     throw new MendlogError(

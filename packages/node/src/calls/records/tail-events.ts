@@ -16,7 +16,7 @@ export interface TailRequest {
   readonly lastEventId?: string | null | undefined;
 }
 
-/** Each event's id is a cursor. A tail from the start has none until it has read something. */
+/** Each event's id is a cursor. A tail from the start has none until a replica has responded. */
 export async function* tailEvents(
   nodes: TailNodes,
   { partitionId, from, lastEventId }: TailRequest,
@@ -29,12 +29,14 @@ export async function* tailEvents(
     signal,
     onGap,
   });
-  let isFirst = true;
+  let sentId: string | undefined;
   for await (const page of tail.pages()) {
     const records = Array.from(page, ({ frame }) => recordJson(frame));
-    if (isFirst || records.length + gaps.length > 0)
-      yield { id: idOf(tail.cursor), data: { records, gaps: gaps.splice(0) } };
-    isFirst = false;
+    const needsCursor = sentId === 'start' && tail.cursor !== undefined;
+    if (sentId === undefined || needsCursor || records.length + gaps.length > 0) {
+      sentId = idOf(tail.cursor);
+      yield { id: sentId, data: { records, gaps: gaps.splice(0) } };
+    }
     // A local backlog is read without I/O.
     await nodes.runtime.nextIteration();
   }

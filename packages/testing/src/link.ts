@@ -90,13 +90,13 @@ function isRefused({ out, back }: Gates): boolean {
   return out.isRefused || back.isRefused;
 }
 
-/** Nodes send an Authorization header in their first bytes. Clients on loopback do not. */
+/** Nodes send a bearer credential in their first bytes. Those of clients start with `mendlog_`. */
 async function isNode(caller: Socket): Promise<boolean> {
   await new Promise((resolve) => caller.once('readable', resolve).once('close', resolve));
   const head: unknown = caller.read();
   if (!Buffer.isBuffer(head)) return false;
   caller.unshift(head);
-  return /\r\nauthorization:/i.test(head.toString('latin1'));
+  return /\r\nauthorization: bearer (?!mendlog_)/i.test(head.toString('latin1'));
 }
 
 /** Forwards data until the source ends. The close also passes through the gate. */

@@ -93,6 +93,8 @@ describe('cluster', () => {
     const writeTo = (id: string, message: string) =>
       post(`${urlOf(cluster, id)}/api/write`, { partitionId: 'visits', message });
     expect(await (await writeTo(coordinator, 'refused')).json()).toMatchObject({ code: 'UNAVAILABLE' });
+    const headers = { authorization: 'Bearer mendlog_of_a_client' };
+    expect((await fetch(`${urlOf(cluster, coordinator)}/livez`, { headers })).status).toBe(200);
     expect((await writeTo(other, 'meanwhile')).status).toBe(201);
     await cluster.rejoin(coordinator);
     await cluster.untilHealed();

@@ -111,7 +111,8 @@ export async function startNode<Server extends NodeServer>(
     peerToken: token,
   });
   const server = ports.createServer({
-    readiness: () => transition ?? readinessOf(replica.peers, access),
+    readiness: () =>
+      transition ?? (replica.peers.isAwaitingPeers ? 'starting' : readinessOf(replica.peers, access)),
     answers: handlers,
     answersFor: (identity) => authorizedHandlers(identity, { runtime, handlers, records, appendKeys }),
     access,

@@ -150,9 +150,28 @@ test('probes: a node without a majority is live, but not ready', async () => {
   await using cluster = await TestCluster.start(3);
   const url = cluster.urlOf('n1');
   await cluster.stop('n2');
-  expect(await statusOf(`${url}/readyz`)).toBe(200);
+  await expect.poll(() => statusOf(`${url}/readyz`), { timeout: 15_000 }).toBe(200);
   await cluster.stop('n3');
   expect(await statusOf(`${url}/livez`)).toBe(200);
   const answer = await fetch(`${url}/readyz`);
   expect([answer.status, await answer.text()]).toEqual([503, 'no majority of nodes is reachable\n']);
+});
+
+test('probes: a restart that waits for /readyz before the next one fails no append', async () => {
+  await using cluster = await TestCluster.start(3);
+  await cluster.stop('n1');
+  for (const [id, next] of [
+    ['n1', 'n2'],
+    ['n2', 'n3'],
+    ['n3', 'n1'],
+  ] as const) {
+    await cluster.start(id);
+    await expect
+      .poll(() => statusOf(`${cluster.urlOf(id)}/readyz`), { interval: 1, timeout: 15_000 })
+      .toBe(200);
+    await cluster.stop(next);
+    await cluster.withClient((client) =>
+      Promise.all(['a', 'b', 'c', 'd'].map((name) => client.partition(name).append(id))),
+    );
+  }
 });

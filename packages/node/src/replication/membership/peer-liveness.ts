@@ -51,6 +51,8 @@ interface Peer<Calls extends PeerCalls = PeerCalls> {
   /** Ticks since the peer last responded. */
   silentTicks: number;
   beating: boolean;
+  /** It has sent this node a heartbeat, and so sees it as alive. */
+  hasCalled: boolean;
   alive: boolean;
   /** The error with which the peer rejects this node. */
   refusal: MendlogError | undefined;
@@ -67,6 +69,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   readonly #aliveListeners: ((nodeId: string) => void)[] = [];
   readonly #heartbeatListeners: HeartbeatListener[] = [];
   #announced = false;
+  #ticksSinceAnnounced = 0;
   readonly #heartbeatMs: number;
   readonly #deadAfterMs: number;
 
@@ -147,7 +150,15 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
 
   /** Reconnects immediately to a peer that has announced that it is listening. */
   heardFrom(nodeId: string): void {
-    this.#peers.get(nodeId)?.connection.connectNow();
+    const peer = this.#peers.get(nodeId);
+    if (peer !== undefined) peer.hasCalled = true;
+    peer?.connection.connectNow();
+  }
+
+  /** This node has just started, and a live peer may still consider it down. */
+  get isAwaitingPeers(): boolean {
+    if (this.#ticksSinceAnnounced * this.#heartbeatMs > 2 * this.#deadAfterMs) return false;
+    return [...this.#peers.values()].some(({ alive, hasCalled }) => alive && !hasCalled);
   }
 
   /** The errors with which peers reject this node. `details.refused` gives the reason (peer-admission.ts). */
@@ -193,6 +204,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       ),
       silentTicks: 0,
       beating: false,
+      hasCalled: false,
       alive: false,
       refusal: undefined,
       lastWarning: '',
@@ -205,6 +217,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
    * the responses that arrived in the meantime are read.
    */
   #tick(): void {
+    if (this.#announced) this.#ticksSinceAnnounced++;
     for (const peer of this.#peers.values()) {
       if (!peer.connection.isOpen) continue;
       peer.silentTicks++;

@@ -72,6 +72,9 @@ importers:
       '@types/ws':
         specifier: 8.18.2
         version: 8.18.2
+      rolldown:
+        specifier: 1.2.19
+        version: 1.2.19
       typescript:
         specifier: 6.0.3
         version: 6.0.3

@@ -1,10 +1,12 @@
 // Assembles the `mendlog` package: copies the files reachable from `exports` and `bin` in the root
 // package.json into dist/, and rewrites imports between packages as relative imports.
+// compact.mjs then bundles and shortens the code.
 //
 //   packages/client/dist/client.js -> dist/client/client.js
 //   packages/merkle/wasm/kernel_simd.wasm -> dist/merkle/wasm/kernel_simd.wasm
 'use strict';
 
+const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 // Paths are relative to the repository root.
 const path = require('node:path').posix;
@@ -26,8 +28,8 @@ const mainTexts = {
 /** Matches a reference to another file: an import, an export or a relative URL. */
 const mention = /(\bfrom |\bimport |\bimport\(|\bnew URL\()(['"])([^'"\n]+)\2/g;
 const sourceMap = /^\/\/# sourceMappingURL=.*\n?/m;
-const docComment = /^ *\/\*\*\s[\s\S]*?\*\//gm;
-const lineComment = /^ *\/\/ .*/gm;
+/** Samples in comments could be mistaken for imports. */
+const comment = /^ *(\/\*\*\s[\s\S]*?\*\/|\/\/[ #].*)/gm;
 /** Provides the Node.js types to an app whose tsconfig.json lists none. */
 const nodeTypes = '/// <reference types="node" />\n';
 
@@ -67,15 +69,6 @@ function checkDependency(specifier, file, dependencies) {
   throw new Error(`package.json and ${folder}/package.json must list the same version range for ${name}`);
 }
 
-/** Strips comments from compiled code and indents it with tabs. Line numbers and declarations stay. */
-function compacted(file, text) {
-  if (!/\/dist\/.*\.js$/.test(file)) return text;
-  const code = text.replace(docComment, (comment) => comment.replace(/[^\n]+/g, ''));
-  // A template literal that spans lines would change.
-  if (code.split('\n').some((line) => line.split('`').length % 2 === 0)) return code;
-  return code.replace(lineComment, '').replace(/^( {4})+/gm, (indent) => '\t'.repeat(indent.length / 4));
-}
-
 /** Copies a file and everything it references. */
 function copy(file, dependencies, copied) {
   const place = placeOf(file);
@@ -86,7 +79,9 @@ function copy(file, dependencies, copied) {
     write(place, content);
     return;
   }
-  const text = compacted(file, content.toString().replace(sourceMap, ''));
+  const text = file.endsWith('.js')
+    ? content.toString().replace(comment, '')
+    : content.toString().replace(sourceMap, '');
   const rewritten = text.replace(mention, (whole, before, quote, specifier) => {
     if (specifier.startsWith('node:')) return whole;
     if (!/^(\.|@mendlog\/)/.test(specifier)) {
@@ -113,6 +108,7 @@ function assemble() {
   for (const [, name, file] of JSON.stringify([exports, bin]).matchAll(/dist\/([^/"]+)\/([^"]+)/g)) {
     copy(`packages/${name}/dist/${file}`, dependencies, copied);
   }
+  execFileSync(process.execPath, [`${root}/scripts/compact.mjs`], { stdio: 'inherit' });
   // npm does this on install, but some tools that link a checkout do not.
   for (const command of Object.values(bin)) fs.chmodSync(path.join(root, command), 0o755);
 }

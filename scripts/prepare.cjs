@@ -103,6 +103,7 @@ function buildDigest() {
     'tsconfig.json',
     'tsconfig.base.json',
     'scripts/assemble.cjs',
+    'scripts/compact.mjs',
     // The console is bundled by itself, and assembled with the rest.
     ...filesBelow('packages/node/page'),
   ];

@@ -8,7 +8,7 @@ import { WebSocket } from 'ws';
 import { eventually } from './eventually.js';
 import { TestCluster } from './test-cluster.js';
 
-function subscribe(url: string, input: { from?: 'start'; lastEventId?: string } = {}) {
+function subscribe(url: string, input: { from?: 'start'; query?: string; lastEventId?: string } = {}) {
   const socket = createWSClient({ url: `${url.replace('http', 'ws')}/trpc`, WebSocket: WebSocket as never });
   const events: { id: string; data: TailEvent }[] = [];
   const errors: unknown[] = [];
@@ -62,6 +62,24 @@ test('a subscriber is told of a gap, and of an invalid event id', async () => {
     { partition: 'lines', cause: 'trim', from: 1, to: 2 },
   ]);
   await using invalid = subscribe(url, { lastEventId: 'nonsense' });
+  await invalid.begun();
+  expect(invalid.errors).toEqual(['BAD_REQUEST']);
+});
+
+test('a subscriber with a query receives only the matches, with their event times', async () => {
+  await using cluster = await TestCluster.start(1);
+  const url = cluster.urlOf('n1');
+  const values = [{ level: 50, time: '2020-01-02T03:04:05Z' }, { level: 30 }, { level: 60 }];
+  await using tail = subscribe(url, { query: 'level:>=50' });
+  await tail.begun();
+  await cluster.withClient((client) => client.partition('lines').appendMany(values));
+  await tail.until('{"level":60}');
+  const records = tail.events.flatMap(({ data }) => data.records);
+  expect(records.map(({ id, eventTimeMs }) => [id, eventTimeMs])).toEqual([
+    [1, Date.UTC(2020, 0, 2, 3, 4, 5)],
+    [3, records[1]?.timeMs],
+  ]);
+  await using invalid = subscribe(url, { query: '(level' });
   await invalid.begun();
   expect(invalid.errors).toEqual(['BAD_REQUEST']);
 });

@@ -1,11 +1,17 @@
 /** The JSON tail subscription. The process follows the partition as a client would, on the subscriber's behalf. */
-import { MendlogError } from '@mendlog/core';
+import { MendlogError, parseQuery } from '@mendlog/core';
+import { loadMatcher } from '@mendlog/merkle';
 import { Tail, type TailCursor, type TailGap, type TailNodes } from '@mendlog/transport/tail';
 import { type RecordJson, recordJson } from './message.js';
 
+interface TailRecord extends RecordJson {
+  /** Present if the tail has a query: the record's own time, or else its arrival time. */
+  readonly eventTimeMs?: number;
+}
+
 export interface TailEvent {
   /** In arrival order. Empty in the first event, which says that the tail has begun. */
-  readonly records: RecordJson[];
+  readonly records: TailRecord[];
   /** Counters whose records were trimmed or purged before they were delivered. */
   readonly gaps: TailGap[];
 }
@@ -13,15 +19,17 @@ export interface TailEvent {
 export interface TailRequest {
   readonly partitionId: string;
   readonly from: 'now' | 'start';
+  readonly query?: string | undefined;
   readonly lastEventId?: string | null | undefined;
 }
 
 /** Each event's id is a cursor. A tail from the start has none until it has read something. */
 export async function* tailEvents(
   nodes: TailNodes,
-  { partitionId, from, lastEventId }: TailRequest,
+  { partitionId, from, query, lastEventId }: TailRequest,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<{ readonly id: string; readonly data: TailEvent }, void, undefined> {
+  const recordsOf = selectorOf(query);
   const gaps: TailGap[] = [];
   const onGap = (gap: TailGap): void => void gaps.push(gap);
   const tail = new Tail(partitionId, nodes, {
@@ -31,13 +39,26 @@ export async function* tailEvents(
   });
   let isFirst = true;
   for await (const page of tail.pages()) {
-    const records = Array.from(page, ({ frame }) => recordJson(frame));
+    const records = recordsOf(Array.from(page, ({ frame }) => frame));
     if (isFirst || records.length + gaps.length > 0)
       yield { id: idOf(tail.cursor), data: { records, gaps: gaps.splice(0) } };
     isFirst = false;
     // A local backlog is read without I/O.
     await nodes.runtime.nextIteration();
   }
+}
+
+/** Throws BAD_REQUEST for an invalid query. */
+function selectorOf(query: string | undefined): (frames: readonly Uint8Array[]) => TailRecord[] {
+  if (query === undefined) return (frames) => frames.map(recordJson);
+  const compiled = loadMatcher().compile(parseQuery(query));
+  return (frames) => {
+    const { positions, timesMs } = compiled.match(frames);
+    return Array.from(positions, (position, i) => ({
+      ...recordJson(frames[position] as Uint8Array),
+      eventTimeMs: timesMs[i] as number,
+    }));
+  };
 }
 
 /** Base64, because the id travels in an HTTP header and a URL. */

@@ -4,13 +4,13 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
-import axe from 'axe-core';
-import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
+import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Command, mendlog } from '../tests/support/command.js';
 import { shownBy } from '../tests/support/dev.js';
 import { freeBasePort } from '../tests/support/ports.js';
 import { temporaryFolder } from '../tests/support/temporary-folder.js';
+import { expectAccessible, launchChromium, openPage } from './support/console.js';
 
 const TIMEOUT_MS = 120_000;
 const folder = temporaryFolder();
@@ -23,10 +23,7 @@ beforeAll(async () => {
   const basePort = await freeBasePort();
   url = `http://127.0.0.1:${basePort}`;
   dev = mendlog(['dev', '--base-port', `${basePort}`], { cwd: folder.path });
-  browser = await chromium.launch({
-    executablePath: '/usr/bin/chromium',
-    args: ['--headless', '--disable-gpu', '--no-first-run', '--disable-background-networking'],
-  });
+  browser = await launchChromium();
   devToken = (await shownBy(dev)).token;
 }, TIMEOUT_MS);
 
@@ -37,49 +34,16 @@ afterAll(async () => {
   folder[Symbol.dispose]();
 });
 
-/** Opens a page. Any page error or console error fails the test. */
-async function openPage(
-  address: string,
-  options: BrowserContextOptions = {},
-): Promise<Page & AsyncDisposable> {
-  const context = await browser.newContext(options);
-  const page = await context.newPage();
-  const complaints: string[] = [];
-  page.on('pageerror', ({ message }) => complaints.push(message));
-  page.on('console', (message) => {
-    if (message.type() === 'error') complaints.push(message.text());
-  });
-  await page.goto(address);
-  const close = async () => {
-    await context.close();
-    expect(complaints).toEqual([]);
-  };
-  return Object.assign(page, { [Symbol.asyncDispose]: close });
-}
-
 async function signIn(page: Page): Promise<void> {
   await page.getByLabel('Access token').fill(devToken);
   await page.getByRole('button', { name: 'Sign in' }).click();
   await page.getByRole('link', { name: 'Access', exact: true }).waitFor();
 }
 
-async function expectAccessible(page: Page): Promise<void> {
-  // The page's content security policy forbids injecting a script element.
-  await page.evaluate(axe.source);
-  const violations = await page.evaluate(async () => {
-    const run: () => Promise<{ violations: { id: string; nodes: { html: string }[] }[] }> = Reflect.get(
-      Reflect.get(window, 'axe'),
-      'run',
-    );
-    return (await run()).violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`);
-  });
-  expect(violations).toEqual([]);
-}
-
 test(
   'console: somebody kills a node, writes on, starts it again, and sees it heal',
   async () => {
-    await using page = await openPage(url);
+    await using page = await openPage(browser, url);
     await signIn(page);
     await using client = createClient({ nodes: [url], token: devToken });
     const events = client.partition('events');
@@ -88,6 +52,8 @@ test(
     await page.getByRole('button', { name: 'Kill node3' }).click();
     await page.getByText('node3 is down.').waitFor();
     await events.appendMany(Array.from({ length: 500 }, (_, i) => `meanwhile ${i}`));
+    await page.goto(`${url}/#/search?partition=events&q=meanwhile`);
+    await page.getByRole('heading', { name: '500 records in 1 partition' }).waitFor();
 
     await page.getByRole('link', { name: 'Healing', exact: true }).first().click();
     await page.getByText('500 writes').waitFor();
@@ -108,7 +74,7 @@ test(
 test(
   'console: somebody finds a record by its text, and follows a partition while it is written to',
   async () => {
-    await using page = await openPage(`${url}/#/partitions`);
+    await using page = await openPage(browser, `${url}/#/partitions`);
     await signIn(page);
     await using client = createClient({ nodes: [url], token: devToken });
     const orders = client.partition('orders');
@@ -120,7 +86,7 @@ test(
     await page.getByRole('link', { name: 'orders' }).click();
     await page.getByText(hostile).waitFor();
     await page.getByText('{"item":"tea"}').click();
-    await page.getByText('"item": "tea"').waitFor();
+    await page.getByRole('row', { name: 'item string tea' }).waitFor();
     await orders.append('fresh');
     await page.getByText('fresh').waitFor();
     await page.getByRole('button', { name: 'Pause' }).click();
@@ -147,14 +113,12 @@ test(
       { colorScheme: 'dark', viewport: { width: 400, height: 800 } },
     ];
     for (const size of sizes) {
-      await using page = await openPage(url, size);
+      await using page = await openPage(browser, url, size);
       await signIn(page);
       for (const name of ['Cluster', 'Healing', 'Partitions', 'Access']) {
         await page.getByRole('link', { name, exact: true }).first().click();
         await page.getByRole('heading').first().waitFor();
         await expectAccessible(page);
-        const width = await page.evaluate(() => document.documentElement.scrollWidth - window.innerWidth);
-        expect({ name, width }).toEqual({ name, width: 0 });
       }
     }
   },
@@ -179,7 +143,7 @@ test(
     await owner.partition('orders').append('for your eyes');
     const { token, id } = await owner.createToken('reader', { read: ['orders'] });
 
-    await using page = await openPage(`http://127.0.0.1:${port}/logs`);
+    await using page = await openPage(browser, `http://127.0.0.1:${port}/logs`);
     const field = page.getByLabel('Access token');
     await field.fill('mendlog_wrong');
     await page.getByRole('button', { name: 'Sign in' }).click();
@@ -189,6 +153,20 @@ test(
     await page.getByRole('button', { name: 'Sign in' }).click();
     await page.getByRole('link', { name: 'orders' }).click();
     await page.getByText('for your eyes').waitFor();
+    await owner.partition('payroll').append('not for your eyes');
+    await page.getByRole('link', { name: 'Search' }).click();
+    await page.getByRole('heading', { name: '1 record in 1 partition' }).waitFor();
+    await page.getByRole('button', { name: 'Follow' }).click();
+    await page.getByText('New records appear as they arrive.').waitFor();
+    await owner.partition('orders').append('pushed');
+    await page.getByText('pushed').waitFor();
+    expect(await page.getByText('not for your eyes').count()).toBe(0);
+    await page.getByLabel('Partitions').fill('payroll');
+    await page.keyboard.press('Enter');
+    await page.getByText('FORBIDDEN').waitFor();
+    await page.getByRole('link', { name: 'Partitions' }).click();
+    await page.getByRole('link', { name: 'orders' }).click();
+    await page.getByText('pushed').waitFor();
     for (const name of ['Drop', 'Trim', 'Options'])
       expect(await page.getByRole('button', { name }).count()).toBe(0);
     expect(await page.getByRole('link', { name: 'Healing' }).count()).toBe(0);

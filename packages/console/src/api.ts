@@ -19,22 +19,29 @@ export const token = {
 };
 
 // Streamed, so that a fast call does not wait for a slow one.
-const client = createTRPCClient<AppRouter>({
-  links: [
-    httpBatchStreamLink({
-      // Relative to the page, so that it works under any path.
-      url: new URL('trpc', document.baseURI).href,
-      headers: () => (token.get() === '' ? {} : { authorization: `Bearer ${token.get()}` }),
-      maxItems: BATCH_CALLS_MAX,
-    }),
-  ],
-});
+const clientOf = (maxItems: number) =>
+  createTRPCClient<AppRouter>({
+    links: [
+      httpBatchStreamLink({
+        // Relative to the page, so that it works under any path.
+        url: new URL('trpc', document.baseURI).href,
+        headers: () => (token.get() === '' ? {} : { authorization: `Bearer ${token.get()}` }),
+        maxItems,
+      }),
+    ],
+  });
+
+const client = clientOf(BATCH_CALLS_MAX);
 
 export const api = () => client;
+/** Each search has a request of its own, because closing the request is what cancels it. */
+export const searchApi = clientOf(1).search;
 
 export interface Failure {
   readonly code: string;
   readonly message: string;
+  /** `position` is that of an error in a query, from 1. */
+  readonly details?: { readonly position?: unknown } | undefined;
 }
 
 /** Returns the error that the cluster reported, or UNREACHABLE if the connection was lost. */

@@ -10,6 +10,18 @@ export interface Live<Value> {
   readonly refresh: () => void;
 }
 
+export function useIsVisible(): boolean {
+  const [isVisible, setIsVisible] = useState(!document.hidden);
+  useEffect(() => {
+    const change = () => setIsVisible(!document.hidden);
+    document.addEventListener('visibilitychange', change);
+    return () => document.removeEventListener('visibilitychange', change);
+  }, []);
+  return isVisible;
+}
+
+export const pause = (ms: number) => new Promise((resolve) => window.setTimeout(resolve, ms));
+
 /** `key` identifies the query. When it changes, the previous value is discarded. */
 export function useLive<Value>(fetchValue: () => Promise<Value>, everyMs: number, key = ''): Live<Value> {
   const [state, setState] = useState<{ key: string; value?: Value; failure?: Failure }>({ key });

@@ -1,7 +1,6 @@
 /** The console's entry point: sign-in, navigation and routing. */
 import { render } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import 'uplot/dist/uPlot.min.css';
 import './style.css';
 import { api, token } from './api.ts';
 import { useLive } from './live.ts';
@@ -10,20 +9,22 @@ import { ClusterPage } from './pages/cluster.tsx';
 import { HealingPage } from './pages/healing.tsx';
 import { PartitionPage } from './pages/partition.tsx';
 import { PartitionsPage } from './pages/partitions.tsx';
+import { SearchPage } from './pages/search.tsx';
 import { FailureNote } from './parts/basics.tsx';
 import { fetchGrants, PermissionsProvider, permissionsOf } from './permissions.ts';
 
 const STATUS_WORDS = { UP: 'All up', DEGRADED: 'Degraded', DOWN: 'Down' } as const;
 
-function usePath(): readonly string[] {
-  const read = () => location.hash.replace(/^#\/?/, '').split('/').map(decodeURIComponent);
-  const [path, setPath] = useState(read);
+/** `#/page/name?parameters`. */
+function useRoute(): { readonly path: readonly string[]; readonly parameters: string } {
+  const [hash, setHash] = useState(location.hash);
   useEffect(() => {
-    const change = () => setPath(read());
+    const change = () => setHash(location.hash);
     window.addEventListener('hashchange', change);
     return () => window.removeEventListener('hashchange', change);
   }, []);
-  return path;
+  const [path = '', ...parameters] = hash.replace(/^#\/?/, '').split('?');
+  return { path: path.split('/').map(decodeURIComponent), parameters: parameters.join('?') };
 }
 
 function App() {
@@ -93,10 +94,11 @@ function SignIn({ why, signIn }: { why: string; signIn: (token: string) => void 
 }
 
 function Signed({ signOut, isObserver }: { signOut: (() => void) | undefined; isObserver: boolean }) {
-  const [page = '', name] = usePath();
+  const { path, parameters } = useRoute();
+  const [page = '', name] = path;
   const health = useLive(() => api().cluster.health.query(), 2000);
   const { value, failure } = health;
-  const pages = [...(isObserver ? ['cluster', 'healing'] : []), 'partitions', 'access'];
+  const pages = [...(isObserver ? ['cluster', 'healing'] : []), 'partitions', 'search', 'access'];
   const current = pages.includes(page) ? page : (pages[0] ?? '');
   const titleOf = (id: string) => id.charAt(0).toUpperCase() + id.slice(1);
   useEffect(() => {
@@ -122,13 +124,14 @@ function Signed({ signOut, isObserver }: { signOut: (() => void) | undefined; is
           </button>
         )}
       </header>
-      <main>
+      <main class={current}>
         <h1 class="unseen">{name ?? titleOf(current)}</h1>
         <FailureNote failure={failure} />
         {current === 'cluster' && value && <ClusterPage health={value} />}
         {current === 'healing' && <HealingPage />}
         {current === 'partitions' &&
           (name === undefined ? <PartitionsPage /> : <PartitionPage name={name} />)}
+        {current === 'search' && <SearchPage parameters={parameters} />}
         {current === 'access' && <AccessPage />}
       </main>
     </>

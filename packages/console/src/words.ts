@@ -8,6 +8,12 @@ export const number = (value: number) => NUMBER.format(value);
 export const short = (value: number) => SHORT.format(value);
 export const time = (at: number | string) => TIME.format(new Date(at));
 
+/** `2026-11-24 12:00:00.000` in the viewer's time zone. */
+export function instant(ms: number): string {
+  const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000);
+  return local.toISOString().replace('T', ' ').slice(0, -1);
+}
+
 export function bytes(value: number): string {
   const unit = Math.min(Math.floor(Math.log2(Math.max(value, 1)) / 10), UNITS.length - 1);
   return `${Number((value / 1024 ** unit).toPrecision(3))} ${UNITS[unit]}`;

@@ -1,12 +1,19 @@
-/** The records of a partition: followed as they come, filtered, found by key or by time. */
-import { useState } from 'preact/hooks';
+/** The records of a partition: followed as they come, searched, found by key or by time. */
+import { useEffect, useMemo, useState } from 'preact/hooks';
 import { api } from '../api.ts';
 import { useLive } from '../live.ts';
-import { Card, FailureNote, Time } from '../parts/basics.tsx';
-import { type Entry, useFeed } from '../record-feed.ts';
-import { counted } from '../words.ts';
+import { Card, FailureNote } from '../parts/basics.tsx';
+import { usePermissions } from '../permissions.ts';
+import { useFeed } from '../records/feed.ts';
+import { FeedView } from '../records/feed-view.tsx';
+import { Rows } from '../records/rows.tsx';
+import { scanSource, searchSource } from '../records/sources.ts';
+import { hashOf } from '../search/address.ts';
+import { checkQuery, withTerm } from '../search/query.ts';
+import { QueryBox, QueryFailure } from '../search/query-box.tsx';
 
-const SHORT_CHARS = 160;
+/** The pause in typing after which the query runs. */
+const TYPING_MS = 400;
 
 interface RecordsProps {
   readonly partition: string;
@@ -15,41 +22,54 @@ interface RecordsProps {
 }
 
 export function Records({ partition, shownErrorCode }: RecordsProps) {
+  const may = usePermissions();
   const [isPaused, setIsPaused] = useState(false);
-  const [wanted, setWanted] = useState('');
+  const [typed, setTyped] = useState('');
+  const [q, setQ] = useState('');
   const [until, setUntil] = useState<number>();
   const [key, setKey] = useState('');
-  const feed = useFeed(partition, { until, isPaused });
-  const found = feed.records.filter((record) => textOf(record).toLowerCase().includes(wanted.toLowerCase()));
+  const [epoch, setEpoch] = useState(0);
+  useEffect(() => {
+    const timer = window.setTimeout(() => setQ(typed.trimEnd()), TYPING_MS);
+    return () => window.clearTimeout(timer);
+  }, [typed]);
+  const { terms, failure: invalid } = useMemo(() => checkQuery(q), [q]);
+  const source = useMemo(() => {
+    if (q === '') return scanSource(partition, until);
+    return invalid ? undefined : searchSource({ partition, q, toTime: until }, may);
+  }, [partition, q, until, epoch]);
   const isFollowing = until === undefined && !isPaused;
+  const feed = useFeed(source, isFollowing);
+  const failure = invalid ?? (feed.failure?.code === shownErrorCode ? undefined : feed.failure);
   return (
     <Card
       title="Records"
       aside={
-        until === undefined && (
-          <button type="button" class="plain" aria-pressed={isPaused} onClick={() => setIsPaused(!isPaused)}>
-            {isPaused ? 'Resume' : 'Pause'}
-          </button>
-        )
+        <span class="buttons">
+          <a href={hashOf({ partition, q })}>Explore</a>
+          {until === undefined && (
+            <button type="button" class="plain" onClick={() => setIsPaused(!isPaused)}>
+              {isPaused ? 'Resume' : 'Pause'}
+            </button>
+          )}
+        </span>
       }
     >
       <div class="form">
-        <label>
-          Search
-          <input
-            type="search"
-            aria-label="Search for records with this text"
-            value={wanted}
-            onInput={({ currentTarget }) => setWanted(currentTarget.value)}
-          />
-        </label>
+        <QueryBox
+          label="Search"
+          description="Search for records with this text"
+          value={typed}
+          failure={failure}
+          onInput={setTyped}
+        />
         <label>
           Until
           <input
             type="datetime-local"
             step="1"
             onChange={({ currentTarget: { value } }) =>
-              setUntil(value === '' ? undefined : new Date(value).getTime())
+              setUntil(value === '' ? undefined : Math.max(0, new Date(value).getTime()))
             }
           />
         </label>
@@ -59,23 +79,21 @@ export function Records({ partition, shownErrorCode }: RecordsProps) {
         </label>
       </div>
       {key !== '' && <KeyLookup partition={partition} name={key} />}
-      <FailureNote failure={feed.failure?.code === shownErrorCode ? undefined : feed.failure} />
-      <p class="hint" role="status">
-        {isFollowing ? 'New records appear automatically. ' : ''}
-        {wanted === '' ? '' : `Showing ${found.length} of ${counted(feed.records.length, 'loaded record')}.`}
-      </p>
-      {!feed.isLoading && feed.failure === undefined && feed.records.length === 0 && (
-        <p>There are no records{until === undefined ? ' yet' : ' that old'}.</p>
-      )}
-      <ol class="records">
-        {found.map((record) => (
-          <Record key={record.version} record={record} />
-        ))}
-      </ol>
-      {feed.hasMore && (
-        <button type="button" class="plain" disabled={feed.isLoading} onClick={feed.more}>
-          Load older
-        </button>
+      <QueryFailure query={q} failure={failure} />
+      {source && (
+        <FeedView
+          feed={feed}
+          isFollowing={isFollowing}
+          emptyText={
+            q === ''
+              ? `There are no records ${until === undefined ? 'yet' : 'that old'}.`
+              : 'No records match.'
+          }
+          terms={terms}
+          onFilter={(term) => setTyped(withTerm(q, term))}
+          onPause={() => setIsPaused(true)}
+          onReload={() => setEpoch(epoch + 1)}
+        />
       )}
     </Card>
   );
@@ -89,59 +107,5 @@ function KeyLookup({ partition, name }: { partition: string; name: string }) {
   );
   if (found.failure?.code === 'NOT_FOUND') return <p class="note">No record has the key {name}.</p>;
   if (found.value === undefined) return <FailureNote failure={found.failure} />;
-  return (
-    <ol class="records">
-      <Record record={found.value} />
-    </ol>
-  );
-}
-
-/** Shows one record. JSON and long text can be expanded. */
-function Record({ record }: { record: Entry }) {
-  const { id, version, timeMs, key } = record;
-  const text = textOf(record);
-  const json = asJson(record.message);
-  const isLong = json !== undefined || text.length > SHORT_CHARS || text.includes('\n');
-  const short = text.length > SHORT_CHARS ? `${text.slice(0, SHORT_CHARS)}…` : text;
-  return (
-    <li>
-      <div class="about">
-        <span title={version}>{id}</span> <Time at={timeMs} />{' '}
-        {key !== undefined && <code class="key">{key}</code>}
-      </div>
-      {isLong ? (
-        <details>
-          <summary>{short}</summary>
-          <pre>{json ?? text}</pre>
-        </details>
-      ) : (
-        <span class="value">{short}</span>
-      )}
-    </li>
-  );
-}
-
-function textOf({ message, messageBase64, deleted }: Entry): string {
-  if (deleted) return 'deleted';
-  if (message === undefined) return `base64: ${messageBase64 ?? ''}`;
-  // Clients store text as JSON by default.
-  return message.startsWith('"') ? (asText(message) ?? message) : message;
-}
-
-function asText(message: string): string | undefined {
-  try {
-    return String(JSON.parse(message));
-  } catch {
-    return undefined;
-  }
-}
-
-/** Pretty-prints a JSON object or array. Returns undefined for anything else. */
-function asJson(message: string | undefined): string | undefined {
-  if (message === undefined || !/^\s*[[{]/.test(message)) return undefined;
-  try {
-    return JSON.stringify(JSON.parse(message), undefined, 2);
-  } catch {
-    return undefined;
-  }
+  return <Rows records={[found.value]} />;
 }

@@ -1,0 +1,56 @@
+/** A feed's rows, with notes on what the list leaves out. */
+import { number } from '../words.ts';
+import type { Feed } from './feed.ts';
+import { type RowOptions, Rows } from './rows.tsx';
+
+interface FeedViewProps extends RowOptions {
+  readonly feed: Feed;
+  readonly isFollowing: boolean;
+  readonly emptyText: string;
+  readonly onPause: () => void;
+  readonly onReload: () => void;
+}
+
+export function FeedView({ feed, isFollowing, emptyText, onPause, onReload, ...options }: FeedViewProps) {
+  const { list, isLoading, isLive, gap, failure } = feed;
+  const { records, hasOlder, hasNewer, hasLate } = list;
+  const loadOlder = () => {
+    if (isLoading) return;
+    onPause();
+    feed.loadOlder();
+  };
+  const status = [
+    records.length === 0
+      ? emptyText
+      : hasOlder && !hasNewer && `Showing the newest ${number(records.length)}.`,
+    isFollowing && (isLive ? 'New records appear as they arrive.' : 'Checking for new records regularly.'),
+    hasLate && 'Some records arrived late and belong after the end of this list.',
+  ];
+  return (
+    <>
+      <p class="hint" role="status">
+        {isLoading ? 'Loading…' : failure === undefined && status.filter(Boolean).join(' ')}
+      </p>
+      {gap && (
+        <p class="note" role="alert">
+          Records {gap.from} to {gap.to} of {gap.partition} were trimmed before they could be shown.
+        </p>
+      )}
+      {hasNewer && (
+        <p class="note buttons">
+          Newer records were unloaded to save memory.
+          <button type="button" class="plain" onClick={onReload}>
+            Back to the newest
+          </button>
+        </p>
+      )}
+      <Rows records={records} {...options} />
+      {hasOlder && (
+        // Not `disabled`, which would take the keyboard focus away.
+        <button type="button" class="plain older" aria-disabled={isLoading} onClick={loadOlder}>
+          Load older
+        </button>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,81 @@
+/**
+ * The records on screen, newest first. The list is always one unbroken run: no record between its first and its
+ * last is left out. When it grows too large, it is cut at one end and says so.
+ */
+import { compareHits } from '@mendlog/core';
+import type { Responses } from '../api.ts';
+
+export type Entry = Responses['records']['scan']['records'][number] & {
+  readonly partitionId: string;
+  /** Present in search results, which are ordered by it. */
+  readonly eventTimeMs?: number;
+};
+
+export interface Page {
+  readonly records: readonly Entry[];
+  /** Absent on the last page. */
+  readonly next?: string | undefined;
+}
+
+export interface RecordList extends Page {
+  /** Older records exist. Without `next`, they have to be found from the last record. */
+  readonly hasOlder: boolean;
+  /** The newest records were dropped to make space for older ones. */
+  readonly hasNewer?: boolean;
+  /** A record arrived that belongs after the end of the list. */
+  readonly hasLate?: boolean;
+}
+
+const FOLLOWED_MAX = 500;
+const LOADED_MAX = 2000;
+const CHARS_MAX = 32_000_000;
+
+export const NO_RECORDS: RecordList = { records: [], hasOlder: false };
+
+export const keyOf = ({ partitionId, version }: Entry) => `${partitionId} ${version}`;
+
+/** A scan has no event times, so its records are ordered by version. */
+export function positionOf({
+  eventTimeMs = 0,
+  partitionId,
+  id,
+  version,
+}: Entry): Parameters<typeof compareHits>[0] {
+  const origin = version.slice(version.indexOf('-') + 1);
+  return { eventTimeMs, partition: partitionId, version: { counter: id, origin } };
+}
+
+const newestFirst = (a: Entry, b: Entry) => compareHits(positionOf(a), positionOf(b));
+
+/** Adds records that arrived, in any order and possibly again. */
+export function withArrivals(list: RecordList, arrivals: readonly Entry[]): RecordList {
+  const last = list.hasOlder ? list.records.at(-1) : undefined;
+  const inside = arrivals.filter((entry) => last === undefined || newestFirst(entry, last) <= 0);
+  const all = union(list.records, inside);
+  const records = all.slice(0, fitting(all, FOLLOWED_MAX));
+  const hasLate = list.hasLate === true || inside.length < arrivals.length;
+  return records.length < all.length ? { records, hasOlder: true, hasLate } : { ...list, records, hasLate };
+}
+
+/** Adds the next page, which may overlap the list. */
+export function withOlder(list: RecordList, { records, next }: Page): RecordList {
+  const all = union(list.records, records);
+  const dropped = all.length - fitting(all.toReversed(), LOADED_MAX);
+  const hasNewer = list.hasNewer === true || dropped > 0;
+  return { records: all.slice(dropped), next, hasOlder: next !== undefined, hasNewer };
+}
+
+/** Keeps the objects of `known`, so that their rows are not rendered again. */
+function union(known: readonly Entry[], added: readonly Entry[]): Entry[] {
+  return [...new Map([...added, ...known].map((entry) => [keyOf(entry), entry])).values()].sort(newestFirst);
+}
+
+/** How many of the leading records are within the limits. */
+function fitting(records: readonly Entry[], countMax: number): number {
+  let chars = 0;
+  const over = records.findIndex(({ message, messageBase64 }, i) => {
+    chars += (message ?? messageBase64 ?? '').length;
+    return i >= countMax || chars > CHARS_MAX;
+  });
+  return over < 0 ? records.length : over;
+}

@@ -1,0 +1,74 @@
+/**
+ * Subscribes to `records.tail` for several partitions on one WebSocket. Browsers allow only six HTTP streams per
+ * server, and tRPC's own WebSocket link is large because it reconnects, which the feed does by starting over.
+ */
+import type { TailEvent } from '@mendlog/node';
+import { token } from '../api.ts';
+
+/** A server that says nothing for one to two of these periods counts as lost. */
+const PING_MS = 4000;
+/** How far the records may fall behind before it is quicker to start over from the newest. */
+const LAG_MS_MAX = 3000;
+
+export interface TailOptions {
+  readonly query: string | undefined;
+  readonly signal: AbortSignal;
+  readonly onEvent: (partitionId: string, event: TailEvent) => void;
+}
+
+/** Resolves when all tails have begun or one has failed. `isLive()` turns false once records may be missed. */
+export function openTails(
+  partitions: readonly string[],
+  { query, signal, onEvent }: TailOptions,
+): Promise<{ readonly isLive: () => boolean }> {
+  const address = new URL('trpc?connectionParams=1', document.baseURI);
+  const socket = new WebSocket(address.href.replace(/^http/, 'ws'));
+  const starting = new Set(partitions.keys());
+  let isLive = true;
+  let isHeard = false;
+  /** The least delay so far, which includes the difference between the clocks. */
+  let delayMsMin = Number.POSITIVE_INFINITY;
+  return new Promise((resolve) => {
+    const settle = () => resolve({ isLive: () => isLive });
+    const close = () => {
+      isLive = false;
+      window.clearInterval(timer);
+      socket.onmessage = null;
+      // Browsers log an error when a socket is closed while it connects.
+      socket.onopen = () => socket.close();
+      if (socket.readyState === WebSocket.OPEN) socket.close();
+      settle();
+    };
+    const timer = window.setInterval(() => {
+      if (isHeard && starting.size === 0) socket.send('PING');
+      else close();
+      isHeard = false;
+    }, PING_MS);
+    signal.addEventListener('abort', close);
+    socket.onclose = close;
+    socket.onopen = () => {
+      const data = token.get() === '' ? {} : { authorization: `Bearer ${token.get()}` };
+      socket.send(JSON.stringify({ method: 'connectionParams', data }));
+      for (const [id, partitionId] of partitions.entries()) {
+        const params = { path: 'records.tail', input: { partitionId, query } };
+        socket.send(JSON.stringify({ id, method: 'subscription', params }));
+      }
+    };
+    socket.onmessage = ({ data }) => {
+      isHeard = true;
+      if (data === 'PING') return socket.send('PONG');
+      if (data === 'PONG') return;
+      const { id, result } = JSON.parse(data);
+      if (result?.type === 'started') return;
+      if (result?.type !== 'data') return close();
+      const event: TailEvent = result.data.data;
+      onEvent(partitions[id] ?? '', event);
+      if (starting.delete(id) && starting.size === 0) settle();
+      const newest = event.records.at(-1);
+      if (newest === undefined) return;
+      const delayMs = performance.now() - newest.timeMs;
+      delayMsMin = Math.min(delayMsMin, delayMs);
+      if (delayMs - delayMsMin > LAG_MS_MAX) close();
+    };
+  });
+}

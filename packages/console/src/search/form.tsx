@@ -1,0 +1,100 @@
+/** The inputs of a search. What is typed takes effect when the form is submitted. */
+import { useLayoutEffect, useState } from 'preact/hooks';
+import { api, type Failure } from '../api.ts';
+import { useLive } from '../live.ts';
+import { usePermissions } from '../permissions.ts';
+import { instant } from '../words.ts';
+import { type Address, timeOf } from './address.ts';
+import { QueryBox } from './query-box.tsx';
+
+const RANGES: ReadonlyMap<string, string> = new Map([
+  ['', 'All time'],
+  ['5m', 'Last 5 minutes'],
+  ['15m', 'Last 15 minutes'],
+  ['1h', 'Last hour'],
+  ['24h', 'Last 24 hours'],
+  ['7d', 'Last 7 days'],
+]);
+const CUSTOM = 'custom';
+
+interface SearchFormProps {
+  readonly address: Address;
+  readonly failure: Failure | undefined;
+  readonly onSubmit: (address: Address) => void;
+}
+
+export function SearchForm({ address, failure, onSubmit }: SearchFormProps) {
+  const may = usePermissions();
+  const known = useLive(() => api().partitions.list.query({ limit: 1000 }), 30_000).value?.partitions ?? [];
+  const [draft, setDraft] = useState(address);
+  useLayoutEffect(() => setDraft(address), [address]);
+  const edit = (change: Partial<Address>) => setDraft({ ...draft, ...change });
+  const [isCustomChosen, setIsCustomChosen] = useState(false);
+  useLayoutEffect(() => setIsCustomChosen(false), [address]);
+  const isCustom = isCustomChosen || draft.to !== '' || !RANGES.has(draft.from);
+  const choose = (range: string) => {
+    setIsCustomChosen(range === CUSTOM);
+    if (range !== CUSTOM) onSubmit({ ...draft, from: range, to: '' });
+  };
+  const submit = (event: Event) => {
+    event.preventDefault();
+    onSubmit({ ...draft, partition: draft.partition.replace(/\s/g, '') });
+  };
+  const timeInput = (label: string, end: 'from' | 'to') => {
+    const ms = timeOf(address[end], Date.now()) ?? Number.NaN;
+    return (
+      <label>
+        {label}
+        <input
+          key={address[end]}
+          type="datetime-local"
+          step="1"
+          max="9999-12-31T00:00"
+          defaultValue={Number.isNaN(ms) ? '' : instant(ms)}
+          onInput={({ currentTarget: { value } }) => {
+            setIsCustomChosen(true);
+            edit({ [end]: value && new Date(value).toISOString() });
+          }}
+        />
+      </label>
+    );
+  };
+  return (
+    <form class="form" noValidate onSubmit={submit}>
+      <label>
+        Partitions
+        <input
+          list="partitions"
+          size={14}
+          value={draft.partition === '*' ? '' : draft.partition}
+          placeholder="all"
+          spellcheck={false}
+          autocapitalize="off"
+          onInput={({ currentTarget }) => edit({ partition: currentTarget.value })}
+        />
+      </label>
+      <datalist id="partitions">
+        {known.map(({ partitionId }) => may.partition('read', partitionId) && <option value={partitionId} />)}
+      </datalist>
+      <QueryBox label="Query" value={draft.q} failure={failure} onInput={(q) => edit({ q })} />
+      <label>
+        Time range
+        <select
+          value={isCustom ? CUSTOM : draft.from}
+          onChange={({ currentTarget }) => choose(currentTarget.value)}
+        >
+          {[...RANGES, [CUSTOM, 'Custom']].map(([range, text]) => (
+            <option value={range}>{text}</option>
+          ))}
+        </select>
+      </label>
+      <button type="submit">Search</button>
+      {isCustom && (
+        <div class="form range">
+          {timeInput('From', 'from')}
+          {timeInput('To', 'to')}
+        </div>
+      )}
+    </form>
+  );
+}

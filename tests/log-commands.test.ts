@@ -269,6 +269,7 @@ describe('search', () => {
       await runMendlog(['search', 'api-1', 'a AND (b'], { env }),
       /^invalid query at position \d+: /,
     );
+    expectOneSentence(await runMendlog(['search', '', 'a'], { env }), /^no partition is given/);
     expect(await runMendlog(['search', 'ap', 'a'], { env })).toMatchObject({
       status: 2,
       stderr: 'mendlog: there is no partition ap\n',

@@ -28,6 +28,8 @@ export async function runSearch(
   // A syntax error needs no cluster.
   parseQuery(query);
   const patterns = listed(names);
+  if (patterns.length === 0)
+    throw new MendlogError('BAD_REQUEST', "no partition is given: name one, or use '*' for all");
   await using cluster = await runningCluster(options, signal);
   const { client } = cluster;
   const range = { fromTimeMs, toTimeMs, consistency, signal };

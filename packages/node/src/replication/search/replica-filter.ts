@@ -24,10 +24,13 @@ export interface ReplicaFilterOptions {
 const REQUEST_MS = 50;
 /** While writes are in flight, slices are this far apart, which leaves the CPU to the writes. */
 const PAUSE_MS = 1;
+/** The pauses continue this long after a write, because its writer is likely to send the next. */
+const AFTER_WRITE_MS = 5;
 
 export class ReplicaFilter {
   readonly #options: ReplicaFilterOptions;
   #lastTurn = Promise.resolve();
+  #pausesUntilMs = 0;
 
   constructor(options: ReplicaFilterOptions) {
     this.#options = options;
@@ -36,9 +39,10 @@ export class ReplicaFilter {
   /** Resolves when the caller may do one slice of work. Rejects with REQUEST_TIMEOUT if it has cancelled. */
   async turn(caller: Caller): Promise<void> {
     const { runtime, load } = this.#options;
-    this.#lastTurn = this.#lastTurn.then(() =>
-      load.isIdle() ? runtime.nextIteration() : runtime.pause(PAUSE_MS),
-    );
+    this.#lastTurn = this.#lastTurn.then(() => {
+      if (!load.isIdle()) this.#pausesUntilMs = runtime.now() + AFTER_WRITE_MS;
+      return runtime.now() < this.#pausesUntilMs ? runtime.pause(PAUSE_MS) : runtime.nextIteration();
+    });
     await this.#lastTurn;
     if (caller.isCancelled) throw requestAbandoned();
   }

@@ -29,7 +29,7 @@ export interface FilterRequest {
   }[];
 }
 
-export interface SegmentOutcome {
+interface SegmentOutcome {
   /** If false, the segment is not part of the result. */
   readonly isConfirmed: boolean;
   readonly times?: TimeWindow | undefined;

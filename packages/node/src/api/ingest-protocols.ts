@@ -32,6 +32,7 @@ export interface IngestProtocol {
   readonly output: z.ZodType;
   /** The request body, in OpenAPI's terms. */
   readonly content: object;
+  readonly isBodyRequired?: true;
   /** The protocol reports full success with 204. */
   readonly hasEmptyResponse?: true;
   /** A content encoding that `decode` handles. */
@@ -63,6 +64,7 @@ const otlp: IngestProtocol = {
     partialSuccess: z.object({ rejectedLogRecords: z.string(), errorMessage: z.string() }).optional(),
   }),
   content: ENVELOPE_CONTENT,
+  isBodyRequired: true,
   async decode(body, { type, partition }) {
     if (type === PROTOBUF_TYPE)
       return (await import('../ingest/otlp-protobuf.js')).otlpProtobufEvents(body, partition);
@@ -93,6 +95,7 @@ const loki: IngestProtocol = {
   input: Query,
   output: IngestReport,
   content: ENVELOPE_CONTENT,
+  isBodyRequired: true,
   hasEmptyResponse: true,
   ownEncoding: 'snappy',
   async decode(body, { type, partition, account }) {

@@ -78,7 +78,10 @@ function operation(route: Route): JsonSchema {
       ? {
           requestBody: {
             required:
-              route.method === 'PUT' || (inBody.required ?? []).length > 0 || inBody.oneOf !== undefined,
+              route.method === 'PUT' ||
+              protocol?.isBodyRequired === true ||
+              (inBody.required ?? []).length > 0 ||
+              inBody.oneOf !== undefined,
             content:
               protocol?.content ??
               (linesAs === undefined

@@ -15,7 +15,7 @@ MENDLOG_SWEEP_SEED=$RANDOM MENDLOG_SWEEP_ROUNDS=${MENDLOG_DAMAGED_STARTS:-500} n
 MENDLOG_SWEEP_SEED=$RANDOM MENDLOG_SWEEP_ROUNDS=${MENDLOG_RESTORE_ROUNDS:-20} node node_modules/vitest/vitest.mjs run restore-sweep
 seeds=${MENDLOG_SIM_SEEDS:-10000}
 node packages/sim/dist/main.js --seeds "$seeds"
-for simulation in partitions retention; do
+for simulation in partitions retention search; do
   node packages/sim/dist/main.js --simulation "$simulation" --seeds $(((seeds + 4) / 5))
 done
 # Uses a new seed each time, and prints it with the command to replay it.

@@ -27,7 +27,7 @@ export const ERROR_CODES = {
   JOB_NOT_WAITING: { httpStatus: 409, retryable: false },
   /** A value, message or body is over its limit. */
   TOO_LARGE: { httpStatus: 413, retryable: false },
-  /** The body is not UTF-8 JSON, or has a content encoding. */
+  /** The route does not take the body's media type, character set or compression. */
   UNSUPPORTED_MEDIA_TYPE: { httpStatus: 415, retryable: false },
   /** The request arrived too slowly, or its caller gave up while it was queued. It had no effect. */
   REQUEST_TIMEOUT: { httpStatus: 408, retryable: true },

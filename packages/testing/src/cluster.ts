@@ -1,6 +1,6 @@
 /** An in-process cluster of real nodes for tests, with fault injection. */
 import { type Client, createClient } from '@mendlog/client';
-import { MendlogError } from '@mendlog/core';
+import { MendlogError, toMendlogError } from '@mendlog/core';
 import { ClusterFolder, removeAbandoned } from './cluster-folder.js';
 import { ClusterNode, type TestNode, type TestNodeOptions } from './cluster-node.js';
 import { differences, notNoticed, untilNothingIsMissing } from './healing.js';
@@ -76,8 +76,10 @@ export class TestCluster implements AsyncDisposable {
 
   /** Restarts a killed node with the data it had. Resolves once it is back in sync. */
   async restart(id: string): Promise<void> {
+    const wasAllDown = this.#nodes.every(({ state }) => state === 'killed');
     await this.#expect(id, ['killed']).start();
     await this.#untilNoticed();
+    if (wasAllDown) await this.#untilClientReconnects();
   }
 
   /** Simulates SIGSTOP: connections stay open but carry no data. Peers detect it in a second or two. */
@@ -140,6 +142,19 @@ export class TestCluster implements AsyncDisposable {
   async #untilNoticed(): Promise<void> {
     const what = 'the nodes still disagree about which nodes are up';
     await untilNothingIsMissing(what, NOTICE_MS, () => notNoticed(this.#nodes));
+  }
+
+  /** Without any connection the client fails calls at once, and it reconnects only after a backoff. */
+  async #untilClientReconnects(): Promise<void> {
+    await untilNothingIsMissing('the client has not reconnected', NOTICE_MS, async () => {
+      try {
+        await this.#client?.partitions().next();
+        return [];
+      } catch (thrown) {
+        const { code, message } = toMendlogError(thrown);
+        return code === 'UNREACHABLE' ? [message] : [];
+      }
+    });
   }
 
   #expect(id: string, states: readonly NodeState[]): ClusterNode {

@@ -13,7 +13,7 @@
  * it has no records. This cannot happen when all stores are new, as after a restore from backup: then it is
  * enough that one node of every old majority is still a replica.
  */
-import { majorityOf } from './consistency.js';
+import { majorityOf } from './quorum/consistency-levels.js';
 
 export interface ClusterLayout {
   /** Node IDs, in any order. */

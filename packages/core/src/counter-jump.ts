@@ -1,5 +1,5 @@
 /** Limits how far a counter may jump, so that one bad value cannot exhaust the counter space. */
-import { MendlogError } from './errors.js';
+import { MendlogError } from './error-codes.js';
 import { LIMITS } from './limits.js';
 
 /** Throws CLOCK_JUMP if the counter is implausibly far ahead of the head. */

@@ -152,17 +152,6 @@ export {
   layoutText,
 } from './cluster-layout.js';
 export { compressionOf } from './compressed-file.js';
-export {
-  acknowledgementsNeeded,
-  CONSISTENCY_LEVELS,
-  type ConsistencyLevel,
-  type Level,
-  levelText,
-  majorityOf,
-  responsesNeeded,
-  WRITE_LEVELS,
-  type WriteLevel,
-} from './consistency.js';
 export { type Caller, NO_DEADLINE, requestAbandoned } from './coordination/caller.js';
 export { Coordinator } from './coordination/coordinator.js';
 export { type HeadsRequest, NO_VOTE } from './coordination/counter-round.js';
@@ -246,7 +235,7 @@ export {
   MendlogError,
   toMendlogError,
   unlessUnreachable,
-} from './errors.js';
+} from './error-codes.js';
 export {
   decideHint,
   HINT_POLICY_DEFAULT,
@@ -343,9 +332,20 @@ export {
   packItems,
 } from './protocol/packed.js';
 export { packRecordItems, type RecordItem, unpackRecordItems } from './protocol/record-items.js';
+export {
+  acknowledgementsNeeded,
+  CONSISTENCY_LEVELS,
+  type ConsistencyLevel,
+  type Level,
+  levelText,
+  majorityOf,
+  responsesNeeded,
+  WRITE_LEVELS,
+  type WriteLevel,
+} from './quorum/consistency-levels.js';
 export { mergeListings, type RangeReadResponse } from './quorum/range-read.js';
 export { doubtfulKeys, withoutSuperseded } from './quorum/superseded.js';
-export { type ReplicaResponse, WriteQuorum, type WriteVerdict } from './quorum/write-quorum.js';
+export { type ReplicaResponse, WriteQuorum, type WriteVerdict } from './quorum/write-verdict.js';
 export { isUtf16, textOf } from './read-text.js';
 export { RecentVersions } from './recent-versions.js';
 export {

@@ -1,5 +1,5 @@
 /** Partition names appear in URLs, file names and metrics, so their alphabet is conservative. */
-import { MendlogError } from './errors.js';
+import { MendlogError } from './error-codes.js';
 
 /** Excludes `.` and `..`, which a URL cannot address. */
 export const PARTITION_NAME_PATTERN = /^(?!\.{1,2}$)[A-Za-z0-9._-]{1,200}$/;

@@ -7,7 +7,7 @@
  * The two kinds have separate namespaces, so a put never conflicts with an append. An encoded key is a
  * namespace byte followed by the key's bytes, so keys sort bytewise.
  */
-import { MendlogError } from './errors.js';
+import { MendlogError } from './error-codes.js';
 import { LIMITS } from './limits.js';
 import { compareVersions, type Version } from './version.js';
 

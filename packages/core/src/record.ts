@@ -13,7 +13,7 @@
  * Numbers are big-endian. A record has exactly one encoding: replicas hash frames, so two encodings would
  * look like a permanent divergence. Decoders reject unknown flags rather than drop their data.
  */
-import { MendlogError } from './errors.js';
+import { MendlogError } from './error-codes.js';
 import { LIMITS } from './limits.js';
 import { BufferViews } from './protocol/buffer-views.js';
 import {

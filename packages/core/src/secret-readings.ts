@@ -7,7 +7,7 @@
  * Earlier releases kept a variable's trailing newline and decoded every invalid byte as U+FFFD. Their data is
  * keyed with that, so those interpretations are also tried where a key has already been chosen.
  */
-import { MendlogError } from './errors.js';
+import { MendlogError } from './error-codes.js';
 import { textOf } from './read-text.js';
 
 declare const TextEncoder: new () => { encode(text: string): Uint8Array };

@@ -7,7 +7,7 @@
  * In memory and as text an origin is 13 digits of Crockford's base 32, whose alphabet
  * ascends in ASCII: comparing two origins as strings compares the numbers.
  */
-import { MendlogError } from './errors.js';
+import { MendlogError } from './error-codes.js';
 
 export interface Version {
   readonly counter: number;

@@ -6,8 +6,8 @@ import {
   type LayoutFacts,
   layoutChange,
 } from '../src/cluster-layout.js';
-import { majorityOf } from '../src/consistency.js';
 import { preferenceList } from '../src/placement.js';
+import { majorityOf } from '../src/quorum/consistency-levels.js';
 
 const PARTITIONS = Array.from({ length: 150 }, (_, i) => `p${i}`);
 

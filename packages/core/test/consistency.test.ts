@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
+import { checkPartitionName } from '../src/partition-name.js';
 import {
   acknowledgementsNeeded,
   CONSISTENCY_LEVELS,
   majorityOf,
   responsesNeeded,
   WRITE_LEVELS,
-} from '../src/consistency.js';
-import { checkPartitionName } from '../src/partition-name.js';
+} from '../src/quorum/consistency-levels.js';
 
 test('consistency: responses needed for each level, or BAD_REQUEST (n=1 to 5)', () => {
   const needed = (n: number) =>

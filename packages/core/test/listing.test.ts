@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { MendlogError } from '../src/errors.js';
+import { MendlogError } from '../src/error-codes.js';
 import { compareTags, listingEntries, sameTag } from '../src/protocol/listing.js';
 import { version } from './bytes.js';
 import { entry, everything, listing, tag } from './listings.js';

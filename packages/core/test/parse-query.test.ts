@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { MendlogError } from '../src/errors.js';
+import { MendlogError } from '../src/error-codes.js';
 import { highlightPattern, highlightTerms } from '../src/search/query/highlight.js';
 import { parseQuery } from '../src/search/query/parse-query.js';
 import { QUERY_LIMITS, type Query } from '../src/search/query/query.js';

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { AntiEntropySession, type SessionStep } from '../src/anti-entropy/session.js';
 import { ROW_BYTES } from '../src/digest/kernel.js';
 import { allRows, DIGEST_LAYOUT } from '../src/digest/layout.js';
-import { MendlogError } from '../src/errors.js';
+import { MendlogError } from '../src/error-codes.js';
 import { LIMITS } from '../src/limits.js';
 import { LISTING_ENTRY_BYTES, type ListingEntry, sameTag } from '../src/protocol/listing.js';
 import { formatVersion, type Version } from '../src/version.js';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { MendlogError } from '../src/errors.js';
+import { MendlogError } from '../src/error-codes.js';
 import {
   compareVersions,
   formatVersion,

@@ -5,7 +5,7 @@
  * A node that has lost its tokens may have been part of that majority, so it does not count. If too many have,
  * as after a restore of the whole cluster, the tokens of all nodes together are all that can be known.
  */
-import { majorityOf } from '../consistency.js';
+import { majorityOf } from '../quorum/consistency-levels.js';
 
 /** The process has merged all that one node knew at `asOfMs`, on the process's monotonic clock. */
 export interface TokenSource {

@@ -12,7 +12,7 @@
  * pulled whole, this node has everything the peer held at that time, regardless of concurrent writes.
  */
 import { ROW_BYTES } from '../digest/kernel.js';
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import { EMPTY_REPLICA, recordsOf } from './partition-snapshots.js';
 import { type ReplicaSummary, rememberTheSame, summariesAreEqual } from './session.js';

@@ -3,7 +3,7 @@
 import { PAGE_BYTES_MAX, type RangeStore } from '../coordination/serve-range-request.js';
 import { ROW_BYTES } from '../digest/kernel.js';
 import { rowCount } from '../digest/row-count.js';
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import type { Store } from '../ports/store.js';
 import { type PackedGroup, packItems } from '../protocol/packed.js';

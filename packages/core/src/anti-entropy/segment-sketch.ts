@@ -18,7 +18,7 @@
 import { CELL_BYTES, type DigestKernel, ROW_BYTES, TAG_BYTES } from '../digest/kernel.js';
 import { type IndexRange, joinedRanges, rowIndexOf } from '../digest/layout.js';
 import { SketchDecoder, type SketchItem } from '../digest/sketch-decoder.js';
-import { toMendlogError } from '../errors.js';
+import { toMendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import { hasPrefix, type RecordItem } from '../protocol/record-items.js';
 import { type SketchPlan, symbolsAfter } from './plan-diff.js';

@@ -4,7 +4,7 @@
  */
 import { framesOf, type RangeStore } from '../coordination/serve-range-request.js';
 import { joinedRanges } from '../digest/layout.js';
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import {
   LISTING_ENTRY_BYTES,
   type Listing,

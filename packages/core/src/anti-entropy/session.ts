@@ -21,7 +21,7 @@ import type { DigestKernel } from '../digest/kernel.js';
 import { ROW_BYTES } from '../digest/kernel.js';
 import { allRows, childRanges, DIGEST_LAYOUT, type IndexRange, segmentCounters } from '../digest/layout.js';
 import { rowCount } from '../digest/row-count.js';
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import type { Listing } from '../protocol/listing.js';
 import type { RecordItem } from '../protocol/record-items.js';

@@ -14,7 +14,7 @@
  *
  * Every replica must take part. One that has purged less than the others catches up first.
  */
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 
 /** A replica's fence and purge watermark. */
 export interface PurgeState {

@@ -10,8 +10,9 @@
  *
  * A partition's replication factor is fixed at creation, since changing it would mean moving records.
  */
-import { type ConsistencyLevel, responsesNeeded } from '../consistency.js';
-import { MendlogError } from '../errors.js';
+
+import { MendlogError } from '../error-codes.js';
+import { type ConsistencyLevel, responsesNeeded } from '../quorum/consistency-levels.js';
 import { compareVersions, formatVersion, VERSION_LOWEST, type Version } from '../version.js';
 import type { Retention } from './retention.js';
 

@@ -22,7 +22,7 @@
  * no trace. Nodes of older releases make no promises and count as having accepted. This is a pure state
  * machine: the caller performs each step and passes in the responses.
  */
-import { majorityOf } from '../consistency.js';
+import { majorityOf } from '../quorum/consistency-levels.js';
 import { compareVersions, VERSION_LOWEST, type Version } from '../version.js';
 import { type CatalogEntry, haveSameContent, type ProposedEntry } from './catalog-entry.js';
 import type { CatalogAcceptance, CatalogPromise } from './catalog-state.js';

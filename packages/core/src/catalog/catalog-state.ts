@@ -15,7 +15,7 @@
 
 import { checkCounterJump } from '../counter-jump.js';
 import { type DigestKernel, ROW_BYTES, TAG_BYTES } from '../digest/kernel.js';
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import { compareVersions, ORIGIN_HIGHEST, VERSION_LOWEST, type Version } from '../version.js';
 import {

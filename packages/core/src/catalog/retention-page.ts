@@ -1,8 +1,9 @@
 /** Applies retention to a partition page by page: which replicas to sync with first, and what to trim. */
-import { majorityOf } from '../consistency.js';
+
 import { LIMITS } from '../limits.js';
 import type { Store } from '../ports/store.js';
 import { versionsOfEntries } from '../protocol/listing.js';
+import { majorityOf } from '../quorum/consistency-levels.js';
 import { decodeFrame, frameIsTombstone } from '../record.js';
 import { compareVersions, VERSION_HIGHEST, VERSION_LOWEST } from '../version.js';
 import { type HeldTotals, type Retention, retentionCut } from './retention.js';

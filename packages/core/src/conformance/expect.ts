@@ -4,7 +4,7 @@
  * Values are compared by their text form, which failures also show: fields sorted by name, undefined fields
  * omitted, and bytes in hex regardless of array type.
  */
-import type { ErrorCode } from '../errors.js';
+import type { ErrorCode } from '../error-codes.js';
 import { codeOf, messageOf } from '../thrown.js';
 
 /** Characters shown around the first difference. */

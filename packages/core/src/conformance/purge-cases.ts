@@ -2,7 +2,7 @@
  * Fences and purges (SPEC I5). No write is accepted at or below a fence. Purged tombstones are removed, and
  * the records they deleted are not resurrected from any source.
  */
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import { frameVersion } from '../record.js';
 import { putKey } from '../record-key.js';

@@ -1,6 +1,6 @@
 /** Validates a replica's response against the request. Listings are validated when they are merged. */
 import { ROW_BYTES } from '../digest/kernel.js';
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import type { VersionRange } from '../protocol/listing.js';
 import { orderOf } from '../quorum/range-read.js';
 import { frameVersion } from '../record.js';

@@ -1,5 +1,5 @@
 /** A group commit, from its first counter round to the last replica response. */
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import type { HintBatch } from '../ports/store.js';
 import { BufferViews } from '../protocol/buffer-views.js';
 import { itemStart, type PackedGroup } from '../protocol/packed.js';

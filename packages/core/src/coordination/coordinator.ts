@@ -1,5 +1,5 @@
 /** Coordinates a node's writes and key reads, and combines them to deduplicate retried appends. */
-import { toMendlogError } from '../errors.js';
+import { toMendlogError } from '../error-codes.js';
 import { BufferViews } from '../protocol/buffer-views.js';
 import type { PackedGroup } from '../protocol/packed.js';
 import type { KeyReadPorts } from './key-read-ports.js';

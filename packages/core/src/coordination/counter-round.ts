@@ -6,7 +6,7 @@
  *
  * Only as many peers as needed are queried, until one fails or is slow.
  */
-import { majorityOf } from '../consistency.js';
+import { majorityOf } from '../quorum/consistency-levels.js';
 import { type Cohort, partitionsOf } from './group-commit.js';
 
 /** Sent instead of a counter by a replica that is still recovering the partition. */

@@ -13,7 +13,7 @@
  * The fast path saves a lone commit one round trip, but delays later commits, whose versions must wait for
  * its verdict. So the coordinator uses it only while commits arrive one at a time.
  */
-import type { MendlogError } from '../errors.js';
+import type { MendlogError } from '../error-codes.js';
 import type { Cohort } from './group-commit.js';
 
 /** Consecutive commits, including this one, that must have run alone before the fast path is used. */

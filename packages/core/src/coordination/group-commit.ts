@@ -2,10 +2,11 @@
  * Splits a group commit's writes into cohorts that share a replica set and quorum size. A replica's response
  * is counted once per cohort, regardless of the number of records.
  */
-import type { WriteLevel } from '../consistency.js';
-import type { MendlogError } from '../errors.js';
+
+import type { MendlogError } from '../error-codes.js';
 import type { PackedGroup } from '../protocol/packed.js';
-import { WriteQuorum } from '../quorum/write-quorum.js';
+import type { WriteLevel } from '../quorum/consistency-levels.js';
+import { WriteQuorum } from '../quorum/write-verdict.js';
 import type { Caller } from './caller.js';
 
 /** One group of a request, from its admission to its outcome. */

@@ -4,9 +4,9 @@
  */
 
 import { BoundedQueue, tooMany } from '../bounded-queue.js';
-import { responsesNeeded } from '../consistency.js';
-import { MendlogError, toMendlogError } from '../errors.js';
+import { MendlogError, toMendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
+import { responsesNeeded } from '../quorum/consistency-levels.js';
 import { checkRecordKey } from '../record-key.js';
 import { NO_DEADLINE, requestAbandoned } from './caller.js';
 import { replicaSetOf } from './group-commit.js';

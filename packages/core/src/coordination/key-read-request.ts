@@ -1,6 +1,7 @@
 /** The request and outcome types of key reads. */
-import type { Level } from '../consistency.js';
-import type { ErrorShape } from '../errors.js';
+
+import type { ErrorShape } from '../error-codes.js';
+import type { Level } from '../quorum/consistency-levels.js';
 import type { Caller } from './caller.js';
 import type { KeyQuery } from './key-read-ports.js';
 import type { TrimmedAppend } from './key-winner.js';

@@ -1,5 +1,5 @@
 /** A batch of key reads that query the same replicas. */
-import type { Level } from '../consistency.js';
+import type { Level } from '../quorum/consistency-levels.js';
 import { type Caller, lastDeadlineMs } from './caller.js';
 import type { KeyQuery, KeyResponses } from './key-read-ports.js';
 import type { KeyOutcome, ReadRepairMode } from './key-read-request.js';

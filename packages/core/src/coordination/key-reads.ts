@@ -12,7 +12,7 @@
  * does not know, fails or is slow is replaced while others remain. This is a synchronous state machine: its
  * methods are events and its port calls are effects.
  */
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import { compareHoldings } from '../protocol/key-claims.js';
 import { APPEND_NAMESPACE } from '../record-key.js';

@@ -1,8 +1,9 @@
 /** The state of one range read: its phase, its candidate replicas and its next request. */
-import type { Level } from '../consistency.js';
-import { type ErrorShape, MendlogError } from '../errors.js';
+
+import { type ErrorShape, MendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import type { Listing, VersionRange } from '../protocol/listing.js';
+import type { Level } from '../quorum/consistency-levels.js';
 import { laterVersion, ORIGIN_LOWEST } from '../version.js';
 import type { Caller } from './caller.js';
 import type { ReadRepairMode } from './key-read-request.js';

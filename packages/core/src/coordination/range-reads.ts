@@ -11,10 +11,11 @@
  * so its key is looked up. This is a synchronous state machine: its methods are events and its port calls are
  * effects.
  */
-import { type Level, responsesNeeded } from '../consistency.js';
-import { MendlogError, toMendlogError } from '../errors.js';
+
+import { MendlogError, toMendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import type { VersionRange } from '../protocol/listing.js';
+import { type Level, responsesNeeded } from '../quorum/consistency-levels.js';
 import { type Caller, NO_DEADLINE, requestAbandoned } from './caller.js';
 import { checkRangeResponse } from './check-range-response.js';
 import type { KeyOutcome, ReadRepairMode } from './key-read-request.js';

@@ -1,6 +1,6 @@
 /** One range of a read: the part that remains to be queried, and its outcome. */
 import { rowCount } from '../digest/row-count.js';
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import type { VersionRange } from '../protocol/listing.js';
 import { rangeBeyond } from '../quorum/range-read.js';
 import { frameVersion } from '../record.js';

@@ -3,7 +3,7 @@
  * are late or are excluded, and picks the next one.
  */
 
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 
 /** Why a replica is excluded: it failed or cannot read its records, or it is recovering. */
 export type Exclusion = 'failed' | 'no vote';

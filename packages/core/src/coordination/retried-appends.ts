@@ -13,9 +13,10 @@
  * remembers it. So a record that only a minority can have held was never consumed, and is rewritten. If the
  * quorum is inconclusive, all replicas are queried; if they are too, the outcome is unknown.
  */
-import { acknowledgementsNeeded, majorityOf } from '../consistency.js';
-import { type ErrorDetails, MendlogError } from '../errors.js';
+
+import { type ErrorDetails, MendlogError } from '../error-codes.js';
 import { itemsOf, type PackedGroup } from '../protocol/packed.js';
+import { acknowledgementsNeeded, majorityOf } from '../quorum/consistency-levels.js';
 import { frameHasKey, frameKey, frameKeyAt, frameVersion } from '../record.js';
 import type { Version } from '../version.js';
 import type { KeyQuery } from './key-read-ports.js';

@@ -1,5 +1,5 @@
 /** Writes overtaken by a trim or a fence. The replica has not stored them, and no hint may deliver them. */
-import { type ErrorCode, MendlogError } from '../errors.js';
+import { type ErrorCode, MendlogError } from '../error-codes.js';
 import type { Commit } from './commit.js';
 import { type Cohort, lastCounterOf, type PendingWrite, splitCohort } from './group-commit.js';
 import { countResponse } from './write-outcomes.js';

@@ -2,8 +2,9 @@
  * Assigns versions to commits in order, although their counter rounds overlap and finish in any order. A
  * fast-path write gets versions without a round, and later commits wait for its verdict.
  */
-import { majorityOf } from '../consistency.js';
-import { MendlogError } from '../errors.js';
+
+import { MendlogError } from '../error-codes.js';
+import { majorityOf } from '../quorum/consistency-levels.js';
 import type { AssignedHeads } from './assigned-heads.js';
 import { lastDeadlineMs } from './caller.js';
 import {

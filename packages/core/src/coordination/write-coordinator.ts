@@ -10,7 +10,7 @@
  * overlap and finish in any order, but versions are assigned in commit order, so a client's writes are
  * ordered as sent. A lone commit may skip the round: see fast-path-write.ts.
  */
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import type { ApplyResult } from '../ports/store.js';
 import { BufferViews } from '../protocol/buffer-views.js';

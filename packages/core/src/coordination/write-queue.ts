@@ -4,11 +4,11 @@
  */
 
 import { BoundedQueue, tooMany } from '../bounded-queue.js';
-import { acknowledgementsNeeded, majorityOf, type WriteLevel } from '../consistency.js';
-import { MendlogError, toMendlogError } from '../errors.js';
+import { MendlogError, toMendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import { BufferViews } from '../protocol/buffer-views.js';
 import type { PackedGroup } from '../protocol/packed.js';
+import { acknowledgementsNeeded, majorityOf, type WriteLevel } from '../quorum/consistency-levels.js';
 import { draftFloor } from '../record.js';
 import type { AssignedHeads } from './assigned-heads.js';
 import { type Caller, NO_DEADLINE, requestAbandoned } from './caller.js';

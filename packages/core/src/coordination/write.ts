@@ -3,10 +3,11 @@
  *
  * A group is written as a unit: its records get consecutive counters and share one outcome.
  */
-import type { WriteLevel } from '../consistency.js';
-import { type ErrorShape, MendlogError } from '../errors.js';
+
+import { type ErrorShape, MendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import type { PackedGroup } from '../protocol/packed.js';
+import type { WriteLevel } from '../quorum/consistency-levels.js';
 import { checkDraft } from '../record.js';
 
 /** `causal` skips the counter round: a record is ordered only after those its coordinator has seen. */

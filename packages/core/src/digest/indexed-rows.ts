@@ -1,5 +1,5 @@
 /** The wire format of digest rows. */
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import { INDEXED_ROW_BYTES, ROW_BYTES } from './kernel.js';
 

@@ -7,7 +7,7 @@
  * The kernel does the work, on buffers kept here. `symbolsMax` bounds memory and time, even against a peer
  * that never lets the decoding complete.
  */
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import { type RecordItem, TAG_PREFIX_BYTES } from '../protocol/record-items.js';
 import { messageOf, nameOf } from '../thrown.js';
 import { CELL_BYTES, type DigestKernel, PROGRESS_LENGTH } from './kernel.js';

@@ -1,5 +1,5 @@
 /** Functions on the records that a hint refers to or carries. */
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import { checkPartitionName } from '../partition-name.js';
 import type { HintBatch } from '../ports/store.js';
 import { decodePacked, encodePacked, itemsOf, packItems } from '../protocol/packed.js';

@@ -1,4 +1,4 @@
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import type { ArrivalCursor } from './store.js';
 
 /** Throws BAD_REQUEST for another store's cursor: each store numbers its own arrivals. */

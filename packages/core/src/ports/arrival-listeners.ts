@@ -1,5 +1,5 @@
 /** A bounded set of listeners, notified of each commit that adds records to a store. */
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import type { Arrived } from './store.js';
 

@@ -4,7 +4,7 @@
  *
  *   per claim 33 bytes, ascending by key, each key once: append key 16 | attempt u8 | version 16
  */
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import { APPEND_KEY_BYTES, compareClaims, type KeyClaim } from '../record-key.js';
 import { readVersion, VERSION_BYTES, writeVersion } from '../version.js';

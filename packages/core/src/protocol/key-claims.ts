@@ -7,7 +7,7 @@
  * recovering and may lack acknowledged writes) do not.
  */
 import { TAG_BYTES } from '../digest/kernel.js';
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import { compareClaims, type KeyClaim } from '../record-key.js';
 import { readVersion, VERSION_BYTES, writeVersion } from '../version.js';
 import { compareTags } from './listing.js';

@@ -6,7 +6,7 @@
  * Numbers are big-endian. A group belongs to one partition. Its items are contiguous, so decoding returns
  * views without copying. Appends, replication, fetches and pages all use this format.
  */
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import { type Draft, draftBytes, writeDraft, writeDraftFloor } from '../record.js';
 import { NameTable } from './name-table.js';

@@ -4,7 +4,7 @@
  *
  *   per item 16 bytes: counter (8, big-endian) | tag prefix (8)
  */
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import { readCounter } from '../version.js';
 

@@ -7,7 +7,7 @@
  * trim watermark are excluded, even if still stored somewhere. A truncated listing proves nothing beyond its
  * last version, so the result ends at the first such version in range order: the proven prefix.
  */
-import { MendlogError, toMendlogError } from '../errors.js';
+import { MendlogError, toMendlogError } from '../error-codes.js';
 import {
   compareTags,
   type Listing,

@@ -15,7 +15,7 @@
  *
  * A synchronous state machine. Its logical clock, the tick, counts the peers notified.
  */
-import { majorityOf } from '../consistency.js';
+import { majorityOf } from '../quorum/consistency-levels.js';
 import { CatchUp, type ComparedPage } from './catch-up.js';
 import type { HandshakeRequest, HandshakeResponse, VoteNote } from './recovery-marker.js';
 

@@ -1,5 +1,5 @@
 /** Counts matches exactly, by time bucket and field value. Too many groups are an error, never an estimate. */
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import type { TimeWindow } from '../ports/store.js';
 import {

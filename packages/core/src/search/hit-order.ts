@@ -1,5 +1,5 @@
 /** The order of search results, and the cursor that names a position in it. */
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import { compareVersions, formatVersion, type Version } from '../version.js';
 
 export interface HitPosition {

@@ -1,5 +1,5 @@
 /** How clients and gateways send a search: any node can coordinate it, and it has no effects. */
-import { type ErrorCode, MendlogError, toMendlogError } from '../errors.js';
+import { type ErrorCode, MendlogError, toMendlogError } from '../error-codes.js';
 
 /** A search lasts as long as its data takes, but a call must state a timeout. */
 export const SEARCH_TIMEOUT_MS = 7 * 24 * 3600 * 1000;

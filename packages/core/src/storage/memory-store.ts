@@ -11,7 +11,7 @@ import { checkCounterJump } from '../counter-jump.js';
 import { packIndexedRows } from '../digest/indexed-rows.js';
 import { type DigestKernel, ROW_BYTES, TAG_BYTES } from '../digest/kernel.js';
 import { type IndexRange, joinedRanges, rowIndexOf, segmentCounters } from '../digest/layout.js';
-import { MendlogError } from '../errors.js';
+import { MendlogError } from '../error-codes.js';
 import { checkCursor } from '../ports/arrival-cursor.js';
 import { ArrivalListeners } from '../ports/arrival-listeners.js';
 import type { RecordSource } from '../ports/record-source.js';

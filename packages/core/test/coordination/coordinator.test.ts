@@ -1,11 +1,11 @@
 // Retried appends, which combine writes and key reads.
 import { describe, expect, test } from 'vitest';
-import type { Level } from '../../src/consistency.js';
 import { Coordinator } from '../../src/coordination/coordinator.js';
 import type { WriteOutcome } from '../../src/coordination/write.js';
 import { TAG_BYTES } from '../../src/digest/kernel.js';
 import type { KeyState } from '../../src/protocol/key-claims.js';
 import { type PackedGroup, packItems } from '../../src/protocol/packed.js';
+import type { Level } from '../../src/quorum/consistency-levels.js';
 import { encodeDraft, encodeFrame } from '../../src/record.js';
 import { utf8, version } from '../bytes.js';
 import { HeldReadPorts, ReadEvents } from './held-read-ports.js';

@@ -1,6 +1,5 @@
 // Fake range read ports over three stores. Requests are held until a test releases them.
 
-import type { Level } from '../../src/consistency.js';
 import type { KeyOutcome, KeyReadRequest } from '../../src/coordination/key-read-request.js';
 import type { RangeRequest, RangeResponse } from '../../src/coordination/range-messages.js';
 import type { RangeReadResult } from '../../src/coordination/range-read.js';
@@ -9,6 +8,7 @@ import { type RangeReadRequest, RangeReads } from '../../src/coordination/range-
 import { type RangeStore, serveRangeRequest } from '../../src/coordination/serve-range-request.js';
 import { compareHoldings, type KeyHolding } from '../../src/protocol/key-claims.js';
 import { type PackedGroup, packItems } from '../../src/protocol/packed.js';
+import type { Level } from '../../src/quorum/consistency-levels.js';
 import { frameVersion } from '../../src/record.js';
 import { MemoryStore } from '../../src/storage/memory-store.js';
 import { formatVersion, VERSION_HIGHEST, VERSION_LOWEST } from '../../src/version.js';

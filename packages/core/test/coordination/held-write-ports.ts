@@ -2,7 +2,7 @@
 import type { HeadsRequest } from '../../src/coordination/counter-round.js';
 import type { WriteCoordinator } from '../../src/coordination/write-coordinator.js';
 import type { WritePorts } from '../../src/coordination/write-ports.js';
-import { type ErrorCode, MendlogError } from '../../src/errors.js';
+import { type ErrorCode, MendlogError } from '../../src/error-codes.js';
 import type { ApplyResult, HintBatch } from '../../src/ports/store.js';
 import { itemsOf, type PackedGroup } from '../../src/protocol/packed.js';
 import { decodeFrame } from '../../src/record.js';

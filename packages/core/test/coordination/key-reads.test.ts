@@ -1,11 +1,11 @@
 // The key read state machine. Each test drives the events by hand.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Level } from '../../src/consistency.js';
 import type { KeyOutcome, ReadRepairMode } from '../../src/coordination/key-read-request.js';
 import { KeyReads } from '../../src/coordination/key-reads.js';
 import { LIMITS } from '../../src/limits.js';
 import { itemsOf } from '../../src/protocol/packed.js';
+import type { Level } from '../../src/quorum/consistency-levels.js';
 import { putKey, type RecordKey } from '../../src/record-key.js';
 import { type Held, HeldReadPorts, putFrame, ReadEvents } from './held-read-ports.js';
 

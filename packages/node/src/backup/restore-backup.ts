@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { MendlogError } from '@mendlog/core';
 import { checkNodeId } from '../common/peer-list.js';
-import { checkFiles, type FileWork } from '../storage/backup/backup-files.js';
+import { checkFiles, type FileWork } from '../storage/backup/check-backup-files.js';
 import type { BackupManifest } from '../storage/backup/manifest.js';
 import { TargetDirectory } from '../storage/backup/target-directory.js';
 import { lockDataDir } from '../storage/data-dir/data-dir-lock.js';

@@ -10,7 +10,7 @@ import { basename, join, resolve } from 'node:path';
 import { type DigestKernel, MendlogError, packItems, ROW_BYTES, type Store, TAG_BYTES } from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { checkFiles, type FileWork } from '../storage/backup/backup-files.js';
+import { checkFiles, type FileWork } from '../storage/backup/check-backup-files.js';
 import type { BackedUpPartition, BackupManifest } from '../storage/backup/manifest.js';
 import { dataDirError } from '../storage/data-dir/make-data-dir.js';
 import { checkSecret, secretCheckOf } from '../storage/data-dir/meta.js';

@@ -1,6 +1,6 @@
 /** The handlers of all calls that a node serves. */
 
-import type { Metrics } from '../metrics/metrics.js';
+import type { Metrics } from '../metrics/counters.js';
 import { peerHandlers } from '../replication/peer-handlers.js';
 import type { NodeHistory, NodeTotals } from '../replication/protocol/node-status.js';
 import { heldChanges } from '../replication/replica/partition-updates.js';

@@ -59,7 +59,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'one-acknowledgement-too-few',
     breaks: 'a write is acknowledged with one replica fewer than its level needs',
-    file: 'core/quorum/write-quorum',
+    file: 'core/quorum/write-verdict',
     find: 'if (this.#acks >= this.needed)',
     replace: 'if (this.#acks >= this.needed - 1)',
     invariants: ['I1'],
@@ -68,7 +68,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'half-is-majority',
     breaks: 'half of an even number of replicas counts as a majority',
-    file: 'core/consistency',
+    file: 'core/quorum/consistency-levels',
     find: 'return Math.floor(replicationFactor / 2) + 1;',
     replace: 'return Math.ceil(replicationFactor / 2);',
     invariants: ['I3', 'I4', 'I11', 'I13'],
@@ -78,7 +78,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'refused-by-one',
     breaks: 'a write is reported as rejected when one replica rejects it',
-    file: 'core/quorum/write-quorum',
+    file: 'core/quorum/write-verdict',
     find: 'else if (this.#refusals > 0 && this.#refusals === this.#responses.size)',
     replace: 'else if (this.#refusals > 0)',
     invariants: ['I3', 'I9'],

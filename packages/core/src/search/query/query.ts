@@ -1,7 +1,7 @@
 /**
  * The syntax tree of a search query. parse-query.ts builds it, and a Matcher runs it.
  */
-import { MendlogError } from '../../errors.js';
+import { MendlogError } from '../../error-codes.js';
 
 export const QUERY_LIMITS = {
   /** Characters in a query. */

@@ -3,8 +3,8 @@
 import { type DigestKernel, type Store, TAG_BYTES } from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
 import type { Runtime } from '@mendlog/transport/runtime';
+import type { Metrics } from '../../metrics/counters.js';
 import { mergeMetricsTexts } from '../../metrics/merge-text.js';
-import type { Metrics } from '../../metrics/metrics.js';
 import type { Peers } from '../../replication/membership/peer-liveness.js';
 import type { Placement } from '../../replication/membership/placement.js';
 import type { Handlers } from '../../replication/protocol/handler-types.js';

@@ -19,7 +19,7 @@ import { dataDirError } from '../data-dir/make-data-dir.js';
 import { STORE_FORMAT, writeMeta } from '../data-dir/meta.js';
 import { peekTokens, saveTokens } from '../data-dir/tokens-file.js';
 import { freeBytes } from '../lmdb/store-error.js';
-import { type BytesDone, describeFiles, type FileWork, pathsBelow } from './backup-files.js';
+import { type BytesDone, describeFiles, type FileWork, pathsBelow } from './check-backup-files.js';
 import { type BackedUpPartition, type BackupManifest, writeManifest } from './manifest.js';
 import { TargetDirectory } from './target-directory.js';
 

@@ -4,7 +4,7 @@
  *
  * ANY is for writes only. It needs one replica or, if none is reachable, a hint on the coordinator.
  */
-import { MendlogError } from './errors.js';
+import { MendlogError } from '../error-codes.js';
 
 export const CONSISTENCY_LEVELS = ['ONE', 'TWO', 'THREE', 'QUORUM', 'ALL'] as const;
 export type ConsistencyLevel = (typeof CONSISTENCY_LEVELS)[number];

@@ -11,22 +11,17 @@ import {
   type Shapes,
 } from '../calls/call-pipeline.js';
 import { errorShapeOf } from '../calls/error-shape.js';
-import type { Needs } from '../replication/protocol/identity.js';
 import { callContext, type ServerContext } from './call-context.js';
 import type { GuardedRequest, RequestGuard } from './request-guard.js';
 
-interface Declared extends Shapes {
-  readonly needs: Needs;
-}
-
-const declaredCalls: ReadonlyMap<string, Declared> = new Map(
+const declaredCalls: ReadonlyMap<string, Shapes> = new Map(
   Object.entries(binaryCalls).flatMap(([subject, calls]) =>
-    Object.entries(calls).map(([name, { declared }]): [string, Declared] => [`${subject}.${name}`, declared]),
+    Object.entries(calls).map(([name, { declared }]): [string, Shapes] => [`${subject}.${name}`, declared]),
   ),
 );
 
 export interface IncomingCall extends CallRequest {
-  readonly type: Declared['type'];
+  readonly type: Shapes['type'];
 }
 
 /** How binary connections are admitted and served, on any network. */

@@ -19,13 +19,13 @@ const Headers = z.object({ [PARTITION_HEADER]: PartitionId.optional() });
 /** `input` holds the path and query parameters. Responds to any request and never throws. */
 export async function serveIngest(
   exchange: Exchange,
-  { call, needs, shapes }: Route,
+  { call, shapes }: Route,
   { protocol, input }: { readonly protocol: IngestProtocol; readonly input: unknown },
 ): Promise<void> {
   const { request, response, context, intake } = exchange;
   const type = mediaTypeOf(request);
   try {
-    await admitRequest(context, call, needs);
+    await admitRequest(context, call, shapes.needs);
     const { partitionId, consistency } = valid(protocol.input, input);
     const partition = partitionId ?? valid(Headers, request.headers)[PARTITION_HEADER];
     const result = await withBodyAccount(exchange, (account) => {

@@ -32,7 +32,7 @@ export async function serveRest(exchange: Exchange): Promise<void> {
     };
     if (route.protocol !== undefined)
       return await serveIngest(exchange, route, { protocol: route.protocol, input: inputOf(query) });
-    await admitRequest(context, route.call, route.needs);
+    await admitRequest(context, route.call, route.shapes.needs);
     const execute = (given: Record<string, unknown>) =>
       handleAdmitted(context, { path: route.call, input: inputOf(given) }, route.shapes);
     const { linesAs } = route;

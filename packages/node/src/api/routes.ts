@@ -5,7 +5,6 @@ import { jsonCalls } from '../calls/all-calls.js';
 import type { Shapes } from '../calls/call-pipeline.js';
 import { type JsonCall, type Place, Text } from '../calls/json-call.js';
 import { WRITE_ERRORS } from '../calls/records/procedures.js';
-import type { Needs } from '../replication/protocol/identity.js';
 import { NoInput } from '../replication/protocol/schemas.js';
 import { INGEST_PROTOCOLS, type IngestProtocol } from './ingest-protocols.js';
 
@@ -15,7 +14,6 @@ export interface Route {
   readonly path: string;
   /** The procedure path, such as `hints.stats`. */
   readonly call: string;
-  readonly needs: Needs;
   readonly shapes: Shapes;
   readonly summary: string;
   /** See JsonCall. */
@@ -46,8 +44,7 @@ export const ROUTES: readonly Route[] = [
     method: 'POST',
     path: protocol.path,
     call: 'records.ingest',
-    needs: 'append' as const,
-    shapes: { type: 'mutation' as const, input: z.custom() },
+    shapes: { type: 'mutation' as const, needs: 'append' as const, input: z.custom() },
     summary: protocol.summary,
     protocol,
     input: protocol.input,
@@ -64,8 +61,7 @@ function routeAt(place: Place, call: string, declared: Declared): Route {
     method,
     path,
     call,
-    needs,
-    shapes: { type: declared.type, input, output },
+    shapes: { type: declared.type, needs, input, output },
     summary,
     ...(linesAs === undefined ? {} : { linesAs }),
     ...(input === NoInput ? {} : { input }),

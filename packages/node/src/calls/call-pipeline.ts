@@ -56,6 +56,7 @@ export interface CallRequest {
 
 export interface Shapes {
   readonly type: 'query' | 'mutation' | 'subscription';
+  readonly needs: Needs;
   readonly input: z.ZodType;
   /** Validates the response. Only JSON calls have one. */
   readonly output?: z.ZodType;
@@ -82,6 +83,16 @@ export function admit(ctx: CallContext, path: string, needs: Needs): void {
   if (identity.expectServed !== undefined && needsLease(path, needs)) identity.expectServed();
 }
 
+/** A token can end, or lose its lease, while its call waits for its body or for a slot. */
+function expectStillAdmitted({ identity }: CallContext, path: string, needs: Needs): void {
+  if (identity.expectServed === undefined || path === 'cluster.health') return;
+  try {
+    identity.expectServed();
+  } catch (thrown) {
+    if (needsLease(path, needs) || !isNotSynced(toMendlogError(thrown))) throw thrown;
+  }
+}
+
 const rejectionDelay = new RejectionDelay();
 
 /** Like admit(), but delays RATE_LIMITED, because HTTP clients do not pace themselves. */
@@ -96,8 +107,8 @@ export async function admitRequest(ctx: CallContext, path: string, needs: Needs)
 
 /**
  * Executes an authorized call. Throws OVERLOADED if it or its response is over a limit, REQUEST_TIMEOUT if the
- * caller has stopped waiting, and BAD_REQUEST. A MendlogError from the handler or another node is rethrown
- * unchanged. Unexpected errors are logged, and the caller sees only a generic message.
+ * caller has stopped waiting, BAD_REQUEST, and the token errors of admit(). A MendlogError from the handler or
+ * another node is rethrown unchanged. Unexpected errors are logged, and the caller sees only a generic message.
  */
 export async function handleAdmitted(
   ctx: CallContext,
@@ -126,6 +137,7 @@ export async function handleAdmitted(
       if (slot !== undefined) await waitFor(slot, ctx, caller);
       responses?.expectRoom(0);
     }
+    expectStillAdmitted(ctx, path, shapes.needs);
     const response = await invokeHandler(ctx, path, valid, caller);
     if (responses !== undefined) {
       const responseBytes = jsonBytesOf(response);

@@ -46,7 +46,7 @@ export interface TrpcCall {
  * call and its context property by property, which costs more than storing the record.
  */
 export function trpcHandler(type: Shapes['type'], call: JsonCall<z.ZodType, z.ZodType>) {
-  const shapes: Shapes = { type, input: call.input, output: call.output };
+  const shapes: Shapes = { type, needs: call.needs, input: call.input, output: call.output };
   return async ({ ctx, path, getRawInput }: TrpcCall) => {
     try {
       await admitRequest(ctx, path, call.needs);

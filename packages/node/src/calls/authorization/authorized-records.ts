@@ -47,6 +47,8 @@ export function authorizedRecords(
             : { ...group, partition: fullName(identity, group.partition) };
         },
         (allowed) => {
+          // The later batches of a body, and retries, can begin long after their call.
+          identity.expectServed?.();
           appendKeys.bind(allowed);
           return service.write(allowed, { ...options, byToken: true }, caller);
         },

@@ -4,6 +4,7 @@
  * hint replay, which loses nothing by waiting, then client requests, and last peer requests, whose work would
  * be wasted. Heartbeats are always admitted, so that a busy node is not mistaken for a dead one.
  */
+import { getHeapStatistics } from 'node:v8';
 import { LIMITS, type MendlogError, tooMany } from '@mendlog/core';
 import { QuerySlots } from './query-slots.js';
 
@@ -12,6 +13,8 @@ export interface AdmissionControlOptions {
   readonly isBusy: () => boolean;
   readonly callsMax?: number;
   readonly bytesMax?: number;
+  /** The heap that the decoded inputs of clients may take. Defaults to a quarter of the heap limit. */
+  readonly inputBytesMax?: number;
 }
 
 /** The fraction of the limits that may be in use when a call of each kind is admitted. */
@@ -21,17 +24,22 @@ type Kind = keyof typeof SHARE_MAX;
 const HEARTBEAT = 'peer.heartbeat';
 const REPLAY = 'peer.replay';
 
+/** The limit on calls bounds such inputs, so health checks and reads pass while large writes are rejected. */
+const SMALL_INPUT_BYTES = 4096;
+
 const overloadedError = tooMany('calls');
 
 /** What a call passes before it is executed. */
-export type CallGate = Pick<AdmissionControl, 'enter' | 'leave' | 'queries'>;
+export type CallGate = Pick<AdmissionControl, 'enter' | 'holdInput' | 'leave' | 'queries'>;
 
 export class AdmissionControl {
   readonly queries = new QuerySlots();
   readonly #isBusy: () => boolean;
   readonly #callsMax: number;
   readonly #bytesMax: number;
+  readonly #inputBytesMax: number;
   #calls = 0;
+  #inputBytes = 0;
   #bytes = 0;
   #refused = 0;
   #sharedError: MendlogError | undefined;
@@ -41,6 +49,7 @@ export class AdmissionControl {
     this.#isBusy = isBusy;
     this.#callsMax = callsMax;
     this.#bytesMax = bytesMax;
+    this.#inputBytesMax = options.inputBytesMax ?? getHeapStatistics().heap_size_limit / 4;
   }
 
   get calls(): number {
@@ -55,20 +64,29 @@ export class AdmissionControl {
   /** Throws OVERLOADED. Otherwise, call `leave` with the same byte count when the call ends. */
   enter(path: string, bytes: number): void {
     const kind = kindOf(path);
-    if (kind !== undefined && !this.#hasCapacity(kind, bytes)) {
-      this.#refused++;
-      // All rejected calls share one error object: see BoundedQueue.
-      this.#sharedError ??= overloadedError(0);
-      throw this.#sharedError;
-    }
+    if (kind !== undefined && !this.#hasCapacity(kind, bytes)) this.#refuse();
     this.#calls++;
     this.#bytes += bytes;
   }
 
-  leave(bytes: number): void {
+  /** Charges the heap that an entered call's input takes. Throws OVERLOADED. Otherwise, pass it to `leave`. */
+  holdInput(inputBytes: number): void {
+    if (inputBytes > SMALL_INPUT_BYTES && this.#inputBytes >= this.#inputBytesMax) this.#refuse();
+    this.#inputBytes += inputBytes;
+  }
+
+  leave(bytes: number, inputBytes = 0): void {
+    this.#inputBytes -= inputBytes;
     this.#calls--;
     this.#bytes -= bytes;
     this.#sharedError = undefined;
+  }
+
+  #refuse(): never {
+    this.#refused++;
+    // All rejected calls share one error object: see BoundedQueue.
+    this.#sharedError ??= overloadedError(0);
+    throw this.#sharedError;
   }
 
   #hasCapacity(kind: Kind, bytes: number): boolean {

@@ -1,5 +1,5 @@
 /**
- * Bounds the memory of the log bodies that one process is reading and storing. A request that finds the pool
+ * Bounds the memory of the HTTP bodies that one process is reading and storing. A request that finds the pool
  * full waits, which slows its sender down; many senders drop what is refused. One request at a time may
  * exceed the pool, so that requests that each hold a part of it cannot block one another.
  */
@@ -58,7 +58,7 @@ export class BodyBudget {
         };
         const timer = this.#runtime.setTimeout(() => {
           stopWaiting();
-          reject(new MendlogError('OVERLOADED', 'too many log bodies are in flight; retry later'));
+          reject(new MendlogError('OVERLOADED', 'too many request bodies are in flight; retry later'));
         }, BODY_BUDGET.waitMsMax);
         stopWaiting = () => {
           this.#waiting.delete(retry);

@@ -6,10 +6,11 @@
  * as JSON. A body that is unambiguously UTF-16 is decoded as such.
  */
 import type { IncomingMessage } from 'node:http';
-import { LIMITS, MendlogError, textOf } from '@mendlog/core';
+import { MendlogError, textOf } from '@mendlog/core';
+import type { BodyBudget } from '../access/body-budget.js';
 import { duplicateKeyOf } from '../common/json-duplicate-key.js';
 import { jsonSyntaxError, TYPED_CHARACTERS_MAX } from '../common/json-syntax-error.js';
-import { mediaTypeOf, readBody } from './request-body.js';
+import { mediaTypeOf, readBody, withJsonAccount } from './request-body.js';
 
 const JSON_TYPE = /^application\/(?:[\w.+-]+\+)?json$/;
 const TREATED_AS_JSON = ['', 'text/plain', 'application/x-www-form-urlencoded'];
@@ -19,11 +20,11 @@ export function hasBody({ headers }: IncomingMessage): boolean {
   return Number(headers['content-length'] ?? 0) !== 0 || headers['transfer-encoding'] !== undefined;
 }
 
-/** Returns undefined if there is no body. Throws BAD_REQUEST, TOO_LARGE and UNSUPPORTED_MEDIA_TYPE. */
-export async function readJsonBody(request: IncomingMessage): Promise<Record<string, unknown> | undefined> {
+/** Returns undefined if there is no body. Throws BAD_REQUEST, TOO_LARGE, UNSUPPORTED_MEDIA_TYPE and OVERLOADED. */
+export async function readJsonBody(request: IncomingMessage, budget: BodyBudget): Promise<Record<string, unknown> | undefined> {
   if (!hasBody(request)) return undefined;
   checkType(request);
-  const bytes = await readBody(request, LIMITS.jsonBodyBytesMax);
+  const bytes = await withJsonAccount(budget, (bytesMax, account) => readBody(request, bytesMax, account));
   if (bytes.length === 0) return undefined;
   const body = parse(bytes);
   if (!isObject(body)) throw new MendlogError('BAD_REQUEST', 'the body is not a JSON object');

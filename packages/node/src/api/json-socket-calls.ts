@@ -63,8 +63,9 @@ export class JsonSocketCalls {
         gate.enter(path, bytes);
         this.#calls++;
       },
-      leave: (bytes) => {
-        gate.leave(bytes);
+      holdInput: (inputBytes) => gate.holdInput(inputBytes),
+      leave: (bytes, inputBytes) => {
+        gate.leave(bytes, inputBytes);
         this.#calls--;
         this.#closeIfDrained();
       },

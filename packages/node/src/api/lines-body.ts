@@ -11,12 +11,15 @@ type Line = string | { readonly messageBase64: string };
 /** Stops one line after the limit of a write. Throws like readLogBody(). */
 export async function readLines(exchange: Exchange, account: BodyAccount): Promise<Line[]> {
   const body = asText(await readLogBody(exchange, { bytesMax: LIMITS.jsonBodyBytesMax, account }));
+  // Charged before the strings exist, because a request may wait for its share.
+  let count = 0;
+  for (const _ of linesOf(body)) if (++count > LIMITS.batchRecordsMax) break;
+  await account.take(2 * body.length + count * RECORD_OVERHEAD_BYTES);
   const isText = isUtf8(body);
   const lines: Line[] = [];
   for (const line of linesOf(body)) {
     lines.push(isText || isUtf8(line) ? line.toString() : { messageBase64: line.toString('base64') });
     if (lines.length > LIMITS.batchRecordsMax) break;
   }
-  await account.take(2 * body.length + lines.length * RECORD_OVERHEAD_BYTES);
   return lines;
 }

@@ -1,11 +1,14 @@
 /** Reads the bytes of a request body, up to a limit. */
 import type { IncomingMessage } from 'node:http';
 import type { Readable } from 'node:stream';
-import { MendlogError } from '@mendlog/core';
-import type { BodyAccount } from '../access/body-budget.js';
+import { LIMITS, MendlogError } from '@mendlog/core';
+import type { BodyAccount, BodyBudget } from '../access/body-budget.js';
 
 /** A chunk takes far more memory than its bytes if the sender makes them tiny. */
 const CHUNKS_MERGED = 256;
+
+/** Administrative calls and small writes must not wait behind uploads. */
+const UNCHARGED_JSON_BYTES = 64 * 1024;
 
 /** Returns the media type in lower case, without parameters. Empty if there is none. */
 export function mediaTypeOf({ headers }: IncomingMessage): string {
@@ -16,7 +19,7 @@ export function mediaTypeOf({ headers }: IncomingMessage): string {
 export async function readBody(
   request: IncomingMessage,
   bytesMax: number,
-  account?: BodyAccount,
+  account: Pick<BodyAccount, 'take'>,
 ): Promise<Buffer> {
   if (Number(request.headers['content-length'] ?? 0) > bytesMax) throw tooLarge(bytesMax);
   if (request.readableEnded || request.destroyed) {
@@ -26,8 +29,28 @@ export async function readBody(
   return await collect(request, bytesMax, account);
 }
 
+/** Charges a JSON body until it has arrived. From then on, admission control accounts for its call. */
+export async function withJsonAccount(
+  budget: BodyBudget,
+  read: (bytesMax: number, account: Pick<BodyAccount, 'take'>) => Promise<Buffer>,
+): Promise<Buffer> {
+  let account: BodyAccount | undefined;
+  let length = 0;
+  const take = (bytes: number) => {
+    length += bytes;
+    if (length <= UNCHARGED_JSON_BYTES) return undefined;
+    account ??= budget.open();
+    return account.take(bytes);
+  };
+  try {
+    return await read(LIMITS.jsonBodyBytesMax, { take });
+  } finally {
+    account?.close();
+  }
+}
+
 /** Pauses the stream while the account waits. An async iterator would cost more than the rest of a small call. */
-export function collect(stream: Readable, bytesMax: number, account?: BodyAccount): Promise<Buffer> {
+export function collect(stream: Readable, bytesMax: number, account: Pick<BodyAccount, 'take'>): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     let length = 0;
@@ -43,7 +66,7 @@ export function collect(stream: Readable, bytesMax: number, account?: BodyAccoun
       if (length > bytesMax) return fail(tooLarge(bytesMax));
       chunks.push(chunk);
       if (++count % CHUNKS_MERGED === 0) chunks.push(Buffer.concat(chunks.splice(-CHUNKS_MERGED)));
-      waiting = account?.take(chunk.length)?.then(() => stream.resume(), fail);
+      waiting = account.take(chunk.length)?.then(() => stream.resume(), fail);
       if (waiting !== undefined) stream.pause();
     };
     // The listeners live as long as the stream, so they must not keep the chunks.

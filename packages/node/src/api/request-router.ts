@@ -26,6 +26,9 @@ import { router } from '../calls/all-calls.js';
 import type { CallContext } from '../calls/call-pipeline.js';
 import { errorShapeOf } from '../calls/error-shape.js';
 import type { GatewayHandlers, NodeHandlers } from '../calls/handler-table.js';
+import { trpcErrorOf } from '../calls/json-call.js';
+import { NOBODY } from '../replication/protocol/identity.js';
+import { collect, withJsonAccount } from './request-body.js';
 import type { Log } from '../common/log.js';
 import { decodeScheduler } from '../ingest/decode-scheduler.js';
 import { RejectionLog } from '../ingest/rejection-log.js';
@@ -116,10 +119,12 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
     router,
     basePath: '/trpc/',
     maxBodySize: LIMITS.jsonBodyBytesMax,
-    createContext({ req, res, info }) {
+    async createContext({ req, res, info }) {
       if (info.type === 'subscription') responses.markEndless(res);
       // tRPC keeps the results of a batch as well as their text.
-      return httpContextOf(req, abandonmentOf(info.signal), accounts.sinkOf(res, 2));
+      const context = httpContextOf(req, abandonmentOf(info.signal), accounts.sinkOf(res, 2));
+      await untilChunksArrived(req, context, intake.budget);
+      return context;
     },
     responseMeta({ errors }) {
       const [retryAfter] = errors.flatMap((error) => retryAfterOf(errorShapeOf(error)) ?? []);
@@ -232,6 +237,22 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
       json.close();
     },
   };
+}
+
+/** tRPC buffers a body as fast as it comes, and admission control knows only a declared length. */
+async function untilChunksArrived(
+  request: IncomingMessage,
+  { refusal, identity }: CallContext,
+  budget: BodyBudget,
+): Promise<void> {
+  const isRefused = refusal !== undefined || identity === NOBODY;
+  if (isRefused || request.complete || request.headers['transfer-encoding'] === undefined) return;
+  try {
+    await withJsonAccount(budget, (bytesMax, account) => collect(request, bytesMax, account));
+  } catch (thrown) {
+    request.resume();
+    throw trpcErrorOf(thrown);
+  }
 }
 
 /** Connection parameters stand in for headers, so their names are case-insensitive too. */

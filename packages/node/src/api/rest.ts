@@ -1,6 +1,5 @@
 /** Serves REST from the route table. */
 
-import type { IncomingMessage } from 'node:http';
 import { MendlogError } from '@mendlog/core';
 import { admitRequest, handleAdmitted } from '../calls/call-pipeline.js';
 import { serveIngest } from './ingest-request.js';
@@ -37,7 +36,7 @@ export async function serveRest(exchange: Exchange): Promise<void> {
       handleAdmitted(context, { path: route.call, input: inputOf(given) }, route.shapes);
     const { linesAs } = route;
     const result = await (linesAs === undefined
-      ? execute(await readInput(request, query, route))
+      ? execute(await readInput(exchange, query, route))
       : withBodyAccount(exchange, async (account) =>
           execute({ ...query, [linesAs]: await readLines(exchange, account) }),
         ));
@@ -51,15 +50,16 @@ export async function serveRest(exchange: Exchange): Promise<void> {
 
 /** Reads the input other than path parameters, from the query or the body. Throws BAD_REQUEST. */
 async function readInput(
-  request: IncomingMessage,
+  exchange: Exchange,
   query: Record<string, string>,
   route: Route,
 ): Promise<Record<string, unknown>> {
+  const { request, intake } = exchange;
   if (route.method !== 'POST' && route.method !== 'PUT') {
-    if (hasBody(request)) await refuseBody(request, route);
+    if (hasBody(request)) await refuseBody(exchange, route);
     return query;
   }
-  const body = await readJsonBody(request);
+  const body = await readJsonBody(request, intake.budget);
   const [inQuery] = Object.keys(query);
   if (inQuery !== undefined)
     throw new MendlogError(
@@ -73,9 +73,9 @@ async function readInput(
 }
 
 /** Allows `{}`, which many clients always send, but not options that would be ignored. Throws BAD_REQUEST. */
-async function refuseBody(request: IncomingMessage, { method, path }: Route): Promise<void> {
+async function refuseBody({ request, intake }: Exchange, { method, path }: Route): Promise<void> {
   // An unreadable body is rejected too.
-  const [name] = await readJsonBody(request).then(
+  const [name] = await readJsonBody(request, intake.budget).then(
     (body) => Object.keys(body ?? {}),
     () => ['the input'],
   );

@@ -15,7 +15,7 @@ import type { Log } from '../common/log.js';
 import { expectAllowed, type Identity, type Needs } from '../replication/protocol/identity.js';
 import { type CallerAbandonment, RequestCaller } from '../replication/protocol/request-caller.js';
 import { badInput, errorShapeOf } from './error-shape.js';
-import { hasMoreValuesThan, jsonBytesOf } from './value-sizes.js';
+import { heapBytesOf, jsonBytesOf } from './value-sizes.js';
 
 /** Handlers by procedure path, such as `hints.stats`. */
 export type HandlerTable = ReadonlyMap<string, (input: unknown, caller: RequestCaller) => unknown>;
@@ -129,8 +129,11 @@ export async function handleAdmitted(
   let failure: MendlogError | undefined;
   const isQuery = shapes.type === 'query';
   let hasSlot = false;
+  let inputBytes = 0;
   try {
-    const valid = validateInput(ctx, shapes.input, readInput === undefined ? input : await readInput());
+    const given = readInput === undefined ? input : await readInput();
+    if (!identity.isPeer) inputBytes = holdInput(gate, given);
+    const valid = validateInput(shapes.input, given);
     if (isQuery && needsSlot(path)) {
       hasSlot = true;
       const slot = gate.queries.acquire(identity.token?.id ?? ctx.address ?? '');
@@ -159,18 +162,28 @@ export async function handleAdmitted(
     throw thrown;
   } finally {
     if (hasSlot) gate.queries.release();
-    gate.leave(bytes);
+    gate.leave(bytes, inputBytes);
     if (span) span.end(failure);
   }
 }
 
-/** Throws BAD_REQUEST. The values are counted first, because validation builds an issue for each bad one. */
-function validateInput({ identity }: CallContext, schema: z.ZodType, input: unknown): unknown {
-  if (!identity.isPeer && hasMoreValuesThan(input, LIMITS.inputValuesMax))
+/**
+ * Returns the bytes charged. Throws BAD_REQUEST and OVERLOADED. It precedes validation, which builds an issue for
+ * each bad value.
+ */
+function holdInput(gate: CallGate, input: unknown): number {
+  const inputBytes = heapBytesOf(input, LIMITS.inputValuesMax);
+  if (inputBytes === undefined)
     throw new MendlogError(
       'BAD_REQUEST',
       `the input has more than ${LIMITS.inputValuesMax} values; a call takes at most ${LIMITS.batchRecordsMax} records`,
     );
+  gate.holdInput(inputBytes);
+  return inputBytes;
+}
+
+/** Throws BAD_REQUEST. */
+function validateInput(schema: z.ZodType, input: unknown): unknown {
   const result = compiled(schema).safeParse(input);
   if (result.success) return result.data;
   throw badInput(result.error);

@@ -1,4 +1,5 @@
 /** Measures inputs and responses without serializing them. */
+import { RECORD_OVERHEAD_BYTES } from '../ingest/limits.js';
 
 /** Characters for which JSON needs six. */
 const CONTROL = /[^\t\n\r -\uffff]/;
@@ -17,14 +18,19 @@ export function jsonBytesOf(value: unknown): number {
   return bytes;
 }
 
-/** Counts the values at all depths. A byte array is one value. */
-export function hasMoreValuesThan(input: unknown, valuesMax: number): boolean {
+/**
+ * The heap that an input takes while its call runs, or undefined if it has more than `valuesMax` values at all
+ * depths. Any value may become a record, and a character may take two bytes. A byte array is not on the heap.
+ */
+export function heapBytesOf(input: unknown, valuesMax: number): number | undefined {
   const values = [input];
+  let characters = 0;
   for (const value of values) {
+    if (typeof value === 'string') characters += value.length;
     if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) continue;
     const inner: unknown[] = Array.isArray(value) ? value : Object.values(value);
-    if (values.length + inner.length > valuesMax) return true;
+    if (values.length + inner.length > valuesMax) return undefined;
     for (const one of inner) values.push(one);
   }
-  return false;
+  return 2 * characters + values.length * RECORD_OVERHEAD_BYTES;
 }

@@ -14,6 +14,10 @@ const folder = temporaryFolder();
 const children: ChildProcess[] = [];
 const urls = { node: '', gateway: '' };
 
+/** One character beyond Latin-1 doubles a string in memory. */
+const WIDE = `€${'x'.repeat(1_000_000)}`;
+const times = <Item>(length: number, create: (i: number) => Item) => Array.from({ length }, (_, i) => create(i));
+
 /** Inputs with the largest responses. Any other query is called without one. */
 const INPUTS: Readonly<Record<string, readonly unknown[]>> = {
   'records.scan': [{ partitionId: 'wide' }, { partitionId: 'escaped', consistency: 'ONE' }],
@@ -45,10 +49,9 @@ beforeAll(async () => {
   urls.node = await start('createNode', { dataDir: folder.path });
   urls.gateway = await start('createGateway', { listen: ['127.0.0.1:0'], nodes: { node1: urls.node } });
   await using client = createClient({ nodes: [urls.node] });
-  // One character beyond Latin-1 doubles a string in memory, and JSON takes six characters for a control one.
-  const wide = `€${'x'.repeat(1_000_000)}`;
-  await client.partition('wide').append(wide);
-  await client.partition('wide').put('k', wide);
+  await client.partition('wide').append(WIDE);
+  await client.partition('wide').put('k', WIDE);
+  // JSON takes six characters for a control one.
   const body = JSON.stringify({
     partitionId: 'escaped',
     messageBase64: Buffer.alloc(1_000_000).toString('base64'),
@@ -108,6 +111,25 @@ describe.each(['node', 'gateway'] as const)('small heap (%s)', (kind) => {
     for (const calls of [[call(1_000_000)], Array(60).fill(call(4000))])
       expect(await overSocket(urls[kind], 'mutation', calls)).toEqual(new Set(['BAD_REQUEST']));
     await expectAlive();
+  });
+
+  test('small heap: valid writes beyond the heap are rejected', async () => {
+    const many = { path: 'records.appendMany', input: { partitionId: 'a', messages: Array(4096).fill('') } };
+    const large = { path: 'records.append', input: { partitionId: 'a', message: WIDE } };
+    const post = async (path: string, text: string) => {
+      // A stream has no declared length.
+      const body = new Blob([text]).stream();
+      const headers = { 'content-type': 'application/json' };
+      const response = await fetch(urls[kind] + path, { method: 'POST', headers, body, duplex: 'half' });
+      await response.arrayBuffer();
+      return response.status;
+    };
+    const outcomes = await Promise.all(times(3, () => overSocket(urls[kind], 'mutation', times(150, () => many))));
+    expect(new Set(outcomes.flatMap((one) => [...one]))).toEqual(new Set(['OK', 'OVERLOADED']));
+    const text = JSON.stringify(large.input);
+    const statuses = await Promise.all(times(160, () => post('/trpc/records.append', text)));
+    expect(statuses.filter((status) => status !== 200 && status !== 503)).toEqual([]);
+    expect(await overSocket(urls[kind], 'mutation', [large])).toEqual(new Set(['OK']));
   });
 
   test('small heap: clients that do not read their responses', async () => {

@@ -16,7 +16,8 @@ const urls = { node: '', gateway: '' };
 
 /** One character beyond Latin-1 doubles a string in memory. */
 const WIDE = `€${'x'.repeat(1_000_000)}`;
-const times = <Item>(length: number, create: (i: number) => Item) => Array.from({ length }, (_, i) => create(i));
+const times = <Item>(length: number, create: (i: number) => Item) =>
+  Array.from({ length }, (_, i) => create(i));
 
 /** Inputs with the largest responses. Any other query is called without one. */
 const INPUTS: Readonly<Record<string, readonly unknown[]>> = {
@@ -124,7 +125,15 @@ describe.each(['node', 'gateway'] as const)('small heap (%s)', (kind) => {
       await response.arrayBuffer();
       return response.status;
     };
-    const outcomes = await Promise.all(times(3, () => overSocket(urls[kind], 'mutation', times(150, () => many))));
+    const outcomes = await Promise.all(
+      times(3, () =>
+        overSocket(
+          urls[kind],
+          'mutation',
+          times(150, () => many),
+        ),
+      ),
+    );
     expect(new Set(outcomes.flatMap((one) => [...one]))).toEqual(new Set(['OK', 'OVERLOADED']));
     const text = JSON.stringify(large.input);
     const statuses = await Promise.all(times(160, () => post('/trpc/records.append', text)));

@@ -60,7 +60,11 @@ test('tokens: a body that arrives after revocation, expiry or the end of the lea
     await untilStatus(200, created.token);
     return { ...created, finish: await begin(urls, created.token) };
   };
-  const [revoked, leased, expired] = [await started(), await started(), await started({ expiresAt: new Date(Date.now() + 1500) })];
+  const [revoked, leased, expired] = [
+    await started(),
+    await started(),
+    await started({ expiresAt: new Date(Date.now() + 1500) }),
+  ];
 
   await owner.revokeToken(revoked.id);
   for (const { token, finish } of [revoked, expired]) {

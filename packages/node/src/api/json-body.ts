@@ -21,7 +21,10 @@ export function hasBody({ headers }: IncomingMessage): boolean {
 }
 
 /** Returns undefined if there is no body. Throws BAD_REQUEST, TOO_LARGE, UNSUPPORTED_MEDIA_TYPE and OVERLOADED. */
-export async function readJsonBody(request: IncomingMessage, budget: BodyBudget): Promise<Record<string, unknown> | undefined> {
+export async function readJsonBody(
+  request: IncomingMessage,
+  budget: BodyBudget,
+): Promise<Record<string, unknown> | undefined> {
   if (!hasBody(request)) return undefined;
   checkType(request);
   const bytes = await withJsonAccount(budget, (bytesMax, account) => readBody(request, bytesMax, account));

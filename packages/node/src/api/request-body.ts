@@ -50,7 +50,11 @@ export async function withJsonAccount(
 }
 
 /** Pauses the stream while the account waits. An async iterator would cost more than the rest of a small call. */
-export function collect(stream: Readable, bytesMax: number, account: Pick<BodyAccount, 'take'>): Promise<Buffer> {
+export function collect(
+  stream: Readable,
+  bytesMax: number,
+  account: Pick<BodyAccount, 'take'>,
+): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     let length = 0;

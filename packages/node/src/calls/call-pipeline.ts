@@ -15,7 +15,7 @@ import type { Log } from '../common/log.js';
 import { expectAllowed, type Identity, type Needs } from '../replication/protocol/identity.js';
 import { type CallerAbandonment, RequestCaller } from '../replication/protocol/request-caller.js';
 import { badInput, errorShapeOf } from './error-shape.js';
-import { hasMoreValuesThan, jsonBytesOf } from './value-sizes.js';
+import { heapBytesOf, jsonBytesOf } from './value-sizes.js';
 
 /** Handlers by procedure path, such as `hints.stats`. */
 export type HandlerTable = ReadonlyMap<string, (input: unknown, caller: RequestCaller) => unknown>;
@@ -56,6 +56,7 @@ export interface CallRequest {
 
 export interface Shapes {
   readonly type: 'query' | 'mutation' | 'subscription';
+  readonly needs: Needs;
   readonly input: z.ZodType;
   /** Validates the response. Only JSON calls have one. */
   readonly output?: z.ZodType;
@@ -82,6 +83,16 @@ export function admit(ctx: CallContext, path: string, needs: Needs): void {
   if (identity.expectServed !== undefined && needsLease(path, needs)) identity.expectServed();
 }
 
+/** A token can end, or lose its lease, while its call waits for its body or for a slot. */
+function expectStillAdmitted({ identity }: CallContext, path: string, needs: Needs): void {
+  if (identity.expectServed === undefined || path === 'cluster.health') return;
+  try {
+    identity.expectServed();
+  } catch (thrown) {
+    if (needsLease(path, needs) || !isNotSynced(toMendlogError(thrown))) throw thrown;
+  }
+}
+
 const rejectionDelay = new RejectionDelay();
 
 /** Like admit(), but delays RATE_LIMITED, because HTTP clients do not pace themselves. */
@@ -96,8 +107,8 @@ export async function admitRequest(ctx: CallContext, path: string, needs: Needs)
 
 /**
  * Executes an authorized call. Throws OVERLOADED if it or its response is over a limit, REQUEST_TIMEOUT if the
- * caller has stopped waiting, and BAD_REQUEST. A MendlogError from the handler or another node is rethrown
- * unchanged. Unexpected errors are logged, and the caller sees only a generic message.
+ * caller has stopped waiting, BAD_REQUEST, and the token errors of admit(). A MendlogError from the handler or
+ * another node is rethrown unchanged. Unexpected errors are logged, and the caller sees only a generic message.
  */
 export async function handleAdmitted(
   ctx: CallContext,
@@ -118,14 +129,18 @@ export async function handleAdmitted(
   let failure: MendlogError | undefined;
   const isQuery = shapes.type === 'query';
   let hasSlot = false;
+  let inputBytes = 0;
   try {
-    const valid = validateInput(ctx, shapes.input, readInput === undefined ? input : await readInput());
+    const given = readInput === undefined ? input : await readInput();
+    if (!identity.isPeer) inputBytes = holdInput(gate, given);
+    const valid = validateInput(shapes.input, given);
     if (isQuery && needsSlot(path)) {
       hasSlot = true;
       const slot = gate.queries.acquire(identity.token?.id ?? ctx.address ?? '');
       if (slot !== undefined) await waitFor(slot, ctx, caller);
       responses?.expectRoom(0);
     }
+    expectStillAdmitted(ctx, path, shapes.needs);
     const response = await invokeHandler(ctx, path, valid, caller);
     if (responses !== undefined) {
       const responseBytes = jsonBytesOf(response);
@@ -147,18 +162,28 @@ export async function handleAdmitted(
     throw thrown;
   } finally {
     if (hasSlot) gate.queries.release();
-    gate.leave(bytes);
+    gate.leave(bytes, inputBytes);
     if (span) span.end(failure);
   }
 }
 
-/** Throws BAD_REQUEST. The values are counted first, because validation builds an issue for each bad one. */
-function validateInput({ identity }: CallContext, schema: z.ZodType, input: unknown): unknown {
-  if (!identity.isPeer && hasMoreValuesThan(input, LIMITS.inputValuesMax))
+/**
+ * Returns the bytes charged. Throws BAD_REQUEST and OVERLOADED. It precedes validation, which builds an issue for
+ * each bad value.
+ */
+function holdInput(gate: CallGate, input: unknown): number {
+  const inputBytes = heapBytesOf(input, LIMITS.inputValuesMax);
+  if (inputBytes === undefined)
     throw new MendlogError(
       'BAD_REQUEST',
       `the input has more than ${LIMITS.inputValuesMax} values; a call takes at most ${LIMITS.batchRecordsMax} records`,
     );
+  gate.holdInput(inputBytes);
+  return inputBytes;
+}
+
+/** Throws BAD_REQUEST. */
+function validateInput(schema: z.ZodType, input: unknown): unknown {
   const result = compiled(schema).safeParse(input);
   if (result.success) return result.data;
   throw badInput(result.error);

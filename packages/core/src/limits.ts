@@ -62,6 +62,8 @@ export const LIMITS = {
   connectionBytesMax: 64 * MIB,
   /** Bytes sent but not yet consumed per subscription. A single large item may exceed it. */
   subscriptionBytesMax: MIB,
+  /** Bytes of the pages that the tails of one process keep. Beyond it, a tail keeps only its cursor. */
+  tailPageBytesMax: 128 * MIB,
   /** Concurrent group commits per coordinator. */
   groupCommitsMax: 2,
   /** Concurrent group commits, including those still waiting for a slow replica's response. */

@@ -1,10 +1,8 @@
 // The WebSocket of standard tRPC clients: bounded together with the binary one, and ended when nobody is there.
 import { createServer, type Server } from 'node:http';
 import { ConnectionFaults } from '@mendlog/transport/connection-faults';
-import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { ResponseBudget } from '../src/access/response-budget.js';
 import { JsonSockets, type JsonSocketsOptions } from '../src/api/json-sockets.js';
 import { eventually } from './eventually.js';
 
@@ -19,8 +17,13 @@ async function serve(options: Partial<JsonSocketsOptions>): Promise<Served> {
   const createContext = () => {
     throw new Error('no connection of these tests sends its parameters');
   };
-  const openAccount = () => new ResponseBudget(systemRuntime).open(() => {});
-  const sockets = new JsonSockets({ createContext, openAccount, faults, otherClients: () => 0, ...options });
+  const sockets = new JsonSockets({
+    createContext,
+    outputOf: () => ({}),
+    faults,
+    otherClients: () => 0,
+    ...options,
+  });
   const server: Server = createServer();
   server.on('upgrade', (request, socket, head) => sockets.handleUpgrade(request, socket, head));
   await new Promise<void>((resolve) => {

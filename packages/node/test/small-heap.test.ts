@@ -141,6 +141,32 @@ describe.each(['node', 'gateway'] as const)('small heap (%s)', (kind) => {
     expect(await overSocket(urls[kind], 'mutation', [large])).toEqual(new Set(['OK']));
   });
 
+  test('small heap: tails that read get every record beside tails that do not', async () => {
+    const partitionId = `tailed-${kind}`;
+    await using client = createClient({ nodes: [urls.node] });
+    const params = { path: 'records.tail', input: { partitionId, from: 'start' } };
+    const subscribe = async (count: number) => {
+      const socket = new WebSocket(`${urls[kind]}/trpc`);
+      await once(socket, 'open');
+      socket.send(JSON.stringify(times(count, (id) => ({ id, method: 'subscription', params }))));
+      return socket;
+    };
+    await client.partition(partitionId).append('first');
+    await client.partition(partitionId).append(WIDE);
+    const stalled = await subscribe(200);
+    stalled.pause();
+    const reading = await subscribe(130);
+    const received = times(130, (): number[] => []);
+    reading.on('message', (bytes: Buffer) => {
+      const { id, result } = JSON.parse(String(bytes));
+      for (const record of result.data?.data.records ?? []) received[id]?.push(record.id);
+    });
+    await client.partition(partitionId).append('last');
+    await expect.poll(() => received, { timeout: 30_000 }).toEqual(times(130, () => [1, 2, 3]));
+    for (const socket of [stalled, reading]) socket.terminate();
+    await expectAlive();
+  });
+
   test('small heap: clients that do not read their responses', async () => {
     const scan = `${urls[kind]}/api/scan/wide`;
     const request = 'GET /api/scan/wide HTTP/1.1\r\nHost: localhost\r\n\r\n';

@@ -1,7 +1,7 @@
 /**
- * Bounds the memory of JSON responses, from the end of their handler until they have left the process. Over
- * the limit, queries are rejected. Connections that have stopped reading are closed first, so that they cannot
- * keep the others from being served.
+ * Bounds the memory of JSON responses and of the pages of tails, from the end of their handler until they have
+ * left the process. Over the limit, queries are rejected and tails wait. Connections that have stopped reading
+ * are closed first, so that they cannot keep the others from being served.
  */
 import { LIMITS, MendlogError } from '@mendlog/core';
 import type { Clock } from '@mendlog/transport/runtime';
@@ -10,8 +10,13 @@ import type { Clock } from '@mendlog/transport/runtime';
 export interface ResponseAccount {
   /** Throws OVERLOADED if a response of this size must be dropped. */
   expectRoom(bytes: number): void;
+  /** Whether a tail may send a page of this size now. */
+  hasRoomForEvent(bytes: number): boolean;
   hold(bytes: number): void;
+  /** The bytes have been sent. */
   release(bytes: number): void;
+  /** Like `release`, for bytes that were not sent. */
+  cancel(bytes: number): void;
   /** The connection has ended: releases everything, now and later. */
   close(): void;
 }
@@ -28,6 +33,8 @@ interface Holder {
 
 /** Every connection may hold this much, so that small responses always pass. */
 const GUARANTEED_BYTES = 64 * 1024;
+/** With this much unsent, a connection's tails wait. */
+const EVENT_BACKLOG_BYTES = 256 * 1024;
 /** A connection that has not taken a response for this long counts as not reading. */
 const STALLED_MS = 5000;
 
@@ -42,12 +49,18 @@ export class ResponseBudget {
     this.#bytesMax = bytesMax;
   }
 
-  open(disconnect: () => void): ResponseAccount {
+  open(disconnect: () => void, onRelease = () => {}): ResponseAccount {
     const holder: Holder = { bytes: 0, progressMs: 0, isClosed: false, disconnect };
     return {
       expectRoom: (bytes) => this.#expectRoom(holder, bytes),
       hold: (bytes) => this.#change(holder, bytes),
-      release: (bytes) => this.#change(holder, -bytes),
+      hasRoomForEvent: (bytes) => this.#hasRoomForEvent(holder, bytes),
+      release: (bytes) => {
+        holder.progressMs = this.#clock.now();
+        this.#change(holder, -bytes);
+        onRelease();
+      },
+      cancel: (bytes) => this.#change(holder, -bytes),
       close: () => this.#close(holder),
     };
   }
@@ -60,9 +73,17 @@ export class ResponseBudget {
     throw new MendlogError('OVERLOADED', 'too many responses are waiting to be sent; request less at once');
   }
 
+  /** Tails leave half of the budget to queries, which cannot wait. */
+  #hasRoomForEvent(holder: Holder, bytes: number): boolean {
+    if (holder.isClosed || holder.bytes >= EVENT_BACKLOG_BYTES) return false;
+    if (holder.bytes + bytes <= GUARANTEED_BYTES) return true;
+    if (this.#bytes >= this.#bytesMax / 2) this.#closeStalled();
+    return this.#bytes < this.#bytesMax / 2;
+  }
+
   #change(holder: Holder, bytes: number): void {
     if (holder.isClosed) return;
-    if (bytes < 0 || holder.bytes === 0) holder.progressMs = this.#clock.now();
+    if (holder.bytes === 0) holder.progressMs = this.#clock.now();
     holder.bytes += bytes;
     this.#bytes += bytes;
     if (holder.bytes > GUARANTEED_BYTES) this.#holders.add(holder);

@@ -11,6 +11,7 @@ import {
   type Shapes,
 } from '../calls/call-pipeline.js';
 import { errorShapeOf } from '../calls/error-shape.js';
+import type { TailPacing } from '../replication/protocol/request-caller.js';
 import { callContext, type ServerContext } from './call-context.js';
 import type { GuardedRequest, RequestGuard } from './request-guard.js';
 
@@ -25,17 +26,23 @@ export interface IncomingCall extends CallRequest {
 }
 
 /** How binary connections are admitted and served, on any network. */
-export function binaryEndpoint(
+export function binaryEndpoint<Request extends GuardedRequest>(
   guard: RequestGuard,
   server: ServerContext,
-): Omit<ServedConnectionsOptions<GuardedRequest>, 'faults'> {
+  pacingOf?: (request: Request) => TailPacing,
+): Omit<ServedConnectionsOptions<Request>, 'faults'> {
   return {
     admit: (request) => guard.refusalOfConnection(request),
     isPeer: (request) => guard.isPeer(request),
     isRevoked: (request) => guard.isRevoked(request),
     handlerFor(request) {
       const caller = guard.callerOf(request);
-      return (call) => dispatchCall(callContext(server, caller, call), call);
+      const paced = pacingOf?.(request);
+      return (call) =>
+        dispatchCall(
+          callContext(server, caller, call.type === 'subscription' ? { ...call, paced } : call),
+          call,
+        );
     },
     toErrorShape(thrown) {
       const shape = errorShapeOf(thrown);

@@ -4,12 +4,14 @@ import type { CallContext } from '../calls/call-pipeline.js';
 import type { CallerContext } from './request-guard.js';
 
 export type ServerContext = Pick<CallContext, 'clock' | 'gate' | 'log'>;
-type RequestContext = Pick<CallContext, 'abandonment' | 'traceparent' | 'deadlineMs' | 'bytes' | 'responses'>;
+/** Where the responses and tails of a connection are charged. */
+export type CallOutput = Pick<CallContext, 'responses' | 'paced'>;
+type RequestContext = Pick<CallContext, 'abandonment' | 'traceparent' | 'deadlineMs' | 'bytes'>;
 
 export function callContext(
   { clock, gate, log }: ServerContext,
   caller: CallerContext,
-  request: RequestContext,
+  request: RequestContext & CallOutput,
 ): CallContext {
   // Field by field: in Node.js 20, an object that begins with a spread gets a new hidden class each time.
   return {
@@ -23,6 +25,7 @@ export function callContext(
     deadlineMs: request.deadlineMs,
     bytes: request.bytes,
     responses: request.responses,
+    paced: request.paced,
     clock,
     log,
     gate,

@@ -12,11 +12,15 @@ export class HttpResponseAccounts {
     this.#open = open;
   }
 
-  /** `copies` is how many times the response is in memory while it is being sent. */
-  sinkOf(response: ServerResponse, copies: number): ResponseSink {
-    const { socket } = response.req;
+  accountOf({ req: { socket } }: ServerResponse): ResponseAccount {
     const account = this.#accounts.get(socket) ?? this.#open(socket);
     this.#accounts.set(socket, account);
+    return account;
+  }
+
+  /** `copies` is how many times the response is in memory while it is being sent. */
+  sinkOf(response: ServerResponse, copies: number): ResponseSink {
+    const account = this.accountOf(response);
     let heldBytes = 0;
     let isClosed = false;
     response.on('close', () => {

@@ -5,8 +5,8 @@ import { DRAINED_CLOSE_CODE } from '@mendlog/transport/protocol';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { WebSocket } from 'ws';
 import type { CallGate } from '../access/admission-control.js';
-import type { ResponseAccount } from '../access/response-budget.js';
 import type { CallContext } from '../calls/call-pipeline.js';
+import type { CallOutput } from './call-context.js';
 
 /** Grace period for the closing handshake, after which the socket is terminated. */
 const CLOSE_TIMEOUT_MS = 1000;
@@ -15,18 +15,14 @@ const PAUSE_BYTES = 1024 * 1024;
 
 export class JsonSocketCalls {
   readonly #socket: WebSocket;
-  readonly #stream: Duplex;
-  readonly #account: ResponseAccount;
-  /** Bytes held in this event-loop iteration. */
-  #newBytes = 0;
+  readonly #output: CallOutput;
   #calls = 0;
   #isDraining = false;
 
   /** `stream` is the connection under the WebSocket. */
-  constructor(socket: WebSocket, stream: Duplex, account: ResponseAccount) {
+  constructor(socket: WebSocket, stream: Duplex, output: CallOutput) {
     this.#socket = socket;
-    this.#stream = stream;
-    this.#account = account;
+    this.#output = output;
     socket.on('message', () => {
       if (stream.writableLength > PAUSE_BYTES) socket.pause();
     });
@@ -37,22 +33,7 @@ export class JsonSocketCalls {
 
   /** Returns the context for this connection's calls. */
   contextFor(context: CallContext): CallContext {
-    const responses = { expectRoom: this.#account.expectRoom, hold: (bytes: number) => this.#hold(bytes) };
-    return { ...context, responses, gate: this.#through(context.gate) };
-  }
-
-  #hold(bytes: number): void {
-    this.#account.hold(bytes);
-    if (this.#newBytes === 0) systemRuntime.setImmediate(() => this.#releaseWhenSent());
-    this.#newBytes += bytes;
-  }
-
-  #releaseWhenSent(): void {
-    const bytes = this.#newBytes;
-    this.#newBytes = 0;
-    if (this.#stream.writableLength === 0) this.#account.release(bytes);
-    // An empty write completes after all earlier ones.
-    else if (this.#stream.writable) this.#stream.write('', () => this.#account.release(bytes));
+    return { ...context, ...this.#output, gate: this.#through(context.gate) };
   }
 
   #through(gate: CallGate): CallGate {

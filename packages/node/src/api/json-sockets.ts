@@ -10,9 +10,9 @@ import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { applyWSSHandler, type CreateWSSContextFnOptions } from '@trpc/server/adapters/ws';
 import { WebSocket, WebSocketServer } from 'ws';
-import type { ResponseAccount } from '../access/response-budget.js';
 import { router } from '../calls/all-calls.js';
 import type { CallContext } from '../calls/call-pipeline.js';
+import type { CallOutput } from './call-context.js';
 import { JsonSocketCalls } from './json-socket-calls.js';
 import { endWith } from './malformed-request.js';
 import { offHeap } from './off-heap.js';
@@ -20,7 +20,7 @@ import { offHeap } from './off-heap.js';
 export interface JsonSocketsOptions {
   readonly createContext: (options: CreateWSSContextFnOptions) => CallContext | Promise<CallContext>;
   readonly faults: ConnectionFaults;
-  readonly openAccount: (socket: Duplex) => ResponseAccount;
+  readonly outputOf: (socket: Duplex) => CallOutput;
   /** The number of client connections on the binary endpoint. */
   readonly otherClients: () => number;
   readonly connectionsMax?: number | undefined;
@@ -30,13 +30,6 @@ export interface JsonSocketsOptions {
 const PING_MS = 10_000;
 /** Consecutive missed pings before a connection is closed. */
 const MISSED_PINGS_MAX = 2;
-
-const WRITABLE_CHECK_MS = 20;
-
-async function untilWritable(webSocket: WebSocket, signal: AbortSignal): Promise<void> {
-  while (!signal.aborted && webSocket.bufferedAmount > LIMITS.subscriptionBytesMax)
-    await systemRuntime.pause(WRITABLE_CHECK_MS, signal);
-}
 
 /** tRPC sends only text, without options. */
 class TextSocket extends WebSocket {
@@ -65,10 +58,7 @@ export class JsonSockets {
       router,
       createContext: async (given) => {
         const context = await options.createContext(given);
-        return {
-          ...(this.#calls.get(given.res)?.contextFor(context) ?? context),
-          untilWritable: (signal: AbortSignal) => untilWritable(given.res, signal),
-        };
+        return this.#calls.get(given.res)?.contextFor(context) ?? context;
       },
     });
     this.#timer = systemRuntime.setInterval(
@@ -95,7 +85,7 @@ export class JsonSockets {
       const markAlive = () => this.#missedPings.set(webSocket, 0);
       markAlive();
       this.#requests.set(webSocket, request);
-      this.#calls.set(webSocket, new JsonSocketCalls(webSocket, socket, this.#options.openAccount(socket)));
+      this.#calls.set(webSocket, new JsonSocketCalls(webSocket, socket, this.#options.outputOf(socket)));
       webSocket.on('pong', markAlive);
       webSocket.on('message', markAlive);
       webSocket.on('close', () => {

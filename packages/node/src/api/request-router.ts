@@ -21,7 +21,8 @@ import { traceContextOf } from '@mendlog/transport/tracing';
 import { createHTTPHandler } from '@trpc/server/adapters/standalone';
 import type { AdmissionControl } from '../access/admission-control.js';
 import { BodyBudget } from '../access/body-budget.js';
-import { type ResponseAccount, ResponseBudget, type ResponseSink } from '../access/response-budget.js';
+import { type ResponseAccount, ResponseBudget } from '../access/response-budget.js';
+import { type Subscriber, TailPacer } from '../access/tail-pacer.js';
 import { router } from '../calls/all-calls.js';
 import type { CallContext } from '../calls/call-pipeline.js';
 import { errorShapeOf } from '../calls/error-shape.js';
@@ -33,7 +34,7 @@ import { RejectionLog } from '../ingest/rejection-log.js';
 import { NOBODY } from '../replication/protocol/identity.js';
 import { abandonmentOf, type CallerAbandonment } from '../replication/protocol/request-caller.js';
 import { binaryEndpoint } from './binary-dispatch.js';
-import { callContext } from './call-context.js';
+import { type CallOutput, callContext } from './call-context.js';
 import { serveConsole } from './console-page.js';
 import { letRead, protectReader, servePreflight } from './cors-headers.js';
 import { retryAfterOf } from './error-responses.js';
@@ -47,6 +48,7 @@ import type { OriginGuard } from './origin-guard.js';
 import { isAnonymousHealthCheck, type Readiness, serveProbe } from './probes.js';
 import { collect, withJsonAccount } from './request-body.js';
 import { RequestGuard, type RequestGuardOptions } from './request-guard.js';
+import { eventStreamSink, socketSink } from './response-sinks.js';
 import { serveRest } from './rest.js';
 import { refuse } from './rest-responses.js';
 
@@ -74,16 +76,28 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
   const guard = new RequestGuard(rest, systemRuntime);
   const server = { clock: systemRuntime, gate, log };
   const budget = new ResponseBudget(systemRuntime);
+  const tails = new TailPacer(systemRuntime);
   const openAccount = (socket: Duplex): ResponseAccount => {
-    const account = budget.open(() => {
+    const disconnect = () => {
       faults.record('answers-unread', addressOf(socket));
       socket.destroy();
-    });
+    };
+    const account = budget.open(disconnect, () => tails.wake());
     if (socket.destroyed) account.close();
     else socket.once('close', account.close);
     return account;
   };
   const accounts = new HttpResponseAccounts(openAccount);
+  const socketOutput = (socket: Duplex, format: Subscriber['format']) => {
+    const account = openAccount(socket);
+    const sink = socketSink(socket, account);
+    return { responses: sink, paced: tails.pacingOf({ account, sink, format }) };
+  };
+  const eventStreamOutput = (response: ServerResponse): CallOutput => {
+    const account = accounts.accountOf(response);
+    const sink = eventStreamSink(response, account);
+    return { responses: sink, paced: tails.pacingOf({ account, sink, format: 'json' }) };
+  };
   const intake: Intake = {
     budget: new BodyBudget(systemRuntime),
     nextSlice: decodeScheduler(systemRuntime),
@@ -94,13 +108,14 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
   const draining = new Set<ConnectionKind>();
   const contextOf = (
     request: IncomingMessage,
-    { abandonment, responses }: Pick<CallContext, 'abandonment' | 'responses'>,
+    { abandonment, responses, paced }: Pick<CallContext, 'abandonment'> & CallOutput,
     authorization = request.headers.authorization,
     channel: 'request' | 'socket' = 'request',
   ): CallContext =>
     callContext(server, guard.callerOf(request, authorization, channel), {
       abandonment,
       responses,
+      paced,
       traceparent: traceContextOf(request.headers),
       deadlineMs: Number.POSITIVE_INFINITY,
       bytes: Number(request.headers['content-length'] ?? 0),
@@ -110,9 +125,9 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
   const httpContextOf = (
     request: IncomingMessage,
     abandonment: CallerAbandonment,
-    sink: ResponseSink,
+    { responses, paced }: CallOutput,
   ): CallContext => {
-    const context = contextOf(request, { abandonment, responses: sink });
+    const context = contextOf(request, { abandonment, responses, paced });
     return lateRequests.has(request) ? { ...context, refusal: drainingError() } : context;
   };
   const trpcHttp = createHTTPHandler({
@@ -120,9 +135,12 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
     basePath: '/trpc/',
     maxBodySize: LIMITS.jsonBodyBytesMax,
     async createContext({ req, res, info }) {
+      const abandonment = abandonmentOf(info.signal);
       if (info.type === 'subscription') responses.markEndless(res);
       // tRPC keeps the results of a batch as well as their text.
-      const context = httpContextOf(req, abandonmentOf(info.signal), accounts.sinkOf(res, 2));
+      const output =
+        info.type === 'subscription' ? eventStreamOutput(res) : { responses: accounts.sinkOf(res, 2) };
+      const context = httpContextOf(req, abandonment, output);
       await untilChunksArrived(req, context, intake.budget);
       return context;
     },
@@ -135,7 +153,7 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
   });
   const faults = new ConnectionFaults({ warn: (message, fields) => log.warn(message, fields) });
   const binary = createBinaryAdapter({
-    ...binaryEndpoint(guard, server),
+    ...binaryEndpoint(guard, server, ({ socket }: IncomingMessage) => socketOutput(socket, 'binary').paced),
     faults,
     otherClients: () => json.connections,
   });
@@ -150,7 +168,7 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
       return context;
     },
     faults,
-    openAccount,
+    outputOf: (socket) => socketOutput(socket, 'json'),
     otherClients: () => binary.clients,
   });
   const isRevoked = (request: IncomingMessage) => guard.isRevoked(request);
@@ -190,7 +208,9 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
             request,
             response,
             intake,
-            context: httpContextOf(request, disconnection(response), accounts.sinkOf(response, 1)),
+            context: httpContextOf(request, disconnection(response), {
+              responses: accounts.sinkOf(response, 1),
+            }),
           });
       });
     },

@@ -13,7 +13,11 @@ import type { ResponseSink } from '../access/response-budget.js';
 import { isNotSynced, needsLease } from '../access/token-lease.js';
 import type { Log } from '../common/log.js';
 import { expectAllowed, type Identity, type Needs } from '../replication/protocol/identity.js';
-import { type CallerAbandonment, RequestCaller } from '../replication/protocol/request-caller.js';
+import {
+  type CallerAbandonment,
+  RequestCaller,
+  type TailPacing,
+} from '../replication/protocol/request-caller.js';
 import { badInput, errorShapeOf } from './error-shape.js';
 import { heapBytesOf, jsonBytesOf } from './value-sizes.js';
 
@@ -42,8 +46,8 @@ export interface CallContext {
   readonly responses?: ResponseSink | undefined;
   /** The caller's deadline on the `performance.now()` clock, or Infinity if there is none. */
   readonly deadlineMs: number;
-  /** Resolves when the connection can take more output. Set if the transport does not wait by itself. */
-  readonly untilWritable?: (signal: AbortSignal) => Promise<void>;
+  /** Set on connections that can carry tails. */
+  readonly paced?: TailPacing | undefined;
 }
 
 export interface CallRequest {
@@ -123,6 +127,7 @@ export async function handleAdmitted(
     clock: ctx.clock,
     identity,
     traceparent,
+    paced: ctx.paced,
   });
   if (caller.isCancelled) throw requestAbandoned();
   gate.enter(path, bytes);

@@ -30,11 +30,11 @@ export function authorizedHandlers<All extends GatewayHandlers>(
     records: {
       ...records,
       // This process follows the replicas with its own credentials, so it has to watch the token itself.
-      tail: (input, { signal, clock, deadlineMs }) =>
+      tail: (input, { signal, clock, deadlineMs, paced }) =>
         whileServed({ runtime, expectServed, signal }, async function* (ended) {
           yield* await records.tail(
             input,
-            new RequestCaller(abandonmentOf(ended), deadlineMs, { clock, identity }),
+            new RequestCaller(abandonmentOf(ended), deadlineMs, { clock, identity, paced }),
           );
         }),
     },

@@ -35,7 +35,8 @@ export function batchHandlers(service: RecordService): Handlers<typeof batches> 
       return { packed: encodeItems(partition, frames), ...page };
     },
 
-    tail: (query, { signal }) => tailItems(service, query, signal),
+    tail: (query, { signal, paced }) =>
+      paced((from, closed) => tailItems(service, from, closed), query, signal),
     tailEnd: (query) => service.tailEnd(query),
   };
 }

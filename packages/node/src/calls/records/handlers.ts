@@ -19,6 +19,7 @@ import {
   type WriteLevel,
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
+import type { TailNode } from '@mendlog/transport/tail';
 import { type IngestInput, type IngestReport, storeEvents } from '../../ingest/store-events.js';
 import { GroupWriter, type WrittenGroup } from '../../replication/coordinator/group-writer.js';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
@@ -131,7 +132,16 @@ export function recordHandlers(runtime: Runtime, service: RecordService): Record
       return { partitionId, records: page.frames.map(recordJson), next };
     },
 
-    tail: (input, { signal }) => tailEvents(service.tailNodes(input.partitionId), input, signal),
+    tail(input, { signal, paced }) {
+      const nodes = service.tailNodes(input.partitionId);
+      const all = nodes.all.map(
+        (node): TailNode => ({
+          ...node,
+          pages: (query, lost) => paced((from, closed = lost) => node.pages(from, closed), query, lost),
+        }),
+      );
+      return tailEvents({ ...nodes, all }, input, signal);
+    },
   };
 }
 

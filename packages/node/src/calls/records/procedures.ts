@@ -194,7 +194,10 @@ export const records = {
     errors: ['NOT_FOUND', 'TOO_FEW_NODES', 'READ_TIMEOUT', 'TOO_LARGE'],
   }),
 
-  tail: subscription<TailEvent>()({
+  tail: subscription<TailEvent>(({ records, gaps }) => ({
+    records: records.splice(0),
+    gaps: gaps.splice(0),
+  }))({
     summary: 'Follow a partition',
     needs: 'read',
     input: z.strictObject({

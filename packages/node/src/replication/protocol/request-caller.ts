@@ -3,6 +3,7 @@
 import { setMaxListeners } from 'node:events';
 import { type Caller, requestAbandoned } from '@mendlog/core';
 import type { Clock } from '@mendlog/transport/runtime';
+import type { TailItem, TailQuery } from '@mendlog/transport/tail';
 import { type Identity, OWNER } from './identity.js';
 
 /** How a transport reports that the caller has stopped waiting. */
@@ -11,6 +12,17 @@ export interface CallerAbandonment {
   /** Aborts when the caller stops waiting, if the transport can detect that. May be created lazily. */
   readonly signal: AbortSignal | undefined;
 }
+
+export type OpenPages = (query: TailQuery, signal: AbortSignal | undefined) => AsyncIterable<TailItem>;
+
+/** Reads a tail's pages as fast as the caller's connection takes them. It may open the tail repeatedly. */
+export type TailPacing = (
+  open: OpenPages,
+  query: TailQuery,
+  signal: AbortSignal | undefined,
+) => AsyncIterable<TailItem>;
+
+const UNPACED: TailPacing = (open, query, signal) => open(query, signal);
 
 export class RequestCaller implements Caller {
   /** The clock that the deadline refers to. */
@@ -21,6 +33,7 @@ export class RequestCaller implements Caller {
   readonly identity: Identity;
   /** The parent span of the request. */
   readonly traceparent: string | undefined;
+  readonly paced: TailPacing;
 
   /**
    * `abandonment` is undefined if cancellation cannot be detected. The deadline is a time on `clock`, or
@@ -33,13 +46,20 @@ export class RequestCaller implements Caller {
       clock,
       identity = OWNER,
       traceparent,
-    }: { clock: Clock; identity?: Identity; traceparent?: string | undefined },
+      paced = UNPACED,
+    }: {
+      clock: Clock;
+      identity?: Identity;
+      traceparent?: string | undefined;
+      paced?: TailPacing | undefined;
+    },
   ) {
     this.clock = clock;
     this.abandonment = abandonment;
     this.deadlineMs = deadlineMs;
     this.identity = identity;
     this.traceparent = traceparent;
+    this.paced = paced;
   }
 
   /** Aborts when the caller stops waiting, if detectable. May be created lazily: read it only if needed. */

@@ -1,0 +1,108 @@
+/** Gives tails their turns to send a page, in order of arrival among those whose connection has room. */
+import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { ResponseAccount } from './response-budget.js';
+
+/** A turn holds the bytes of its page in the account. */
+export interface SendTurn extends Disposable {
+  readonly isTaken: boolean;
+  /** Returns whether the tail has the turn, without waiting for it. */
+  tryTake(bytes: number): boolean;
+  /** Resolves with the turn taken, or without it when the signal aborts. */
+  take(bytes: number): Promise<void>;
+  expireIn(delayMs: number): void;
+  end(): void;
+}
+
+/** Encoding more in one event-loop iteration would hold up heartbeats and other calls. */
+const ITERATION_BYTES = 1024 * 1024;
+/** Pages up to this size do not queue behind the large pages of other connections. */
+const PASSING_BYTES = 16 * 1024;
+/** How often waiting tails are retried if no response is sent. That also closes stalled connections. */
+const RETRY_MS = 100;
+/** Node.js accepts one connection per iteration, so a long iteration is followed by a rest with short ones. */
+const REST_SHARE = 0.5;
+const REST_MS_MIN = 20;
+
+export class SendQueue {
+  readonly #runtime: Runtime;
+  /** Oldest first. Each takes its turn if it can. */
+  readonly #waiting = new Set<() => void>();
+  #iterationBytes = 0;
+  #isScheduled = false;
+  #retry: Timer | undefined;
+
+  constructor(runtime: Runtime) {
+    this.#runtime = runtime;
+  }
+
+  turnOf(account: ResponseAccount, signal: AbortSignal | undefined): SendTurn {
+    let heldBytes = 0;
+    let expiry: Timer | undefined;
+    const grant = (bytes: number): boolean => {
+      if (this.#isSpent(bytes) || !account.hasRoomForEvent(bytes)) return false;
+      this.#iterationBytes += bytes;
+      this.#schedule();
+      heldBytes = bytes;
+      account.hold(bytes);
+      return true;
+    };
+    const end = (): void => {
+      this.#runtime.clearTimeout(expiry);
+      account.cancel(heldBytes);
+      heldBytes = 0;
+    };
+    return {
+      get isTaken() {
+        return heldBytes > 0;
+      },
+      tryTake: (bytes) =>
+        heldBytes > 0 || ((this.#waiting.size === 0 || bytes <= PASSING_BYTES) && grant(bytes)),
+      take: (bytes) =>
+        new Promise((resolve) => {
+          const done = () => {
+            this.#waiting.delete(retry);
+            signal?.removeEventListener('abort', done);
+            resolve();
+          };
+          const retry = () => grant(bytes) && done();
+          if (signal?.aborted) return resolve();
+          signal?.addEventListener('abort', done);
+          this.#waiting.add(retry);
+          this.#schedule();
+        }),
+      expireIn: (delayMs) => {
+        expiry = this.#runtime.setTimeout(end, delayMs);
+      },
+      end,
+      [Symbol.dispose]: end,
+    };
+  }
+
+  wake(): void {
+    if (this.#waiting.size > 0) this.#schedule();
+  }
+
+  #isSpent(bytes: number): boolean {
+    return this.#iterationBytes > 0 && this.#iterationBytes + bytes > ITERATION_BYTES;
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    const sinceMs = this.#runtime.now();
+    this.#runtime.setImmediate(() => {
+      const restMs = Math.min((this.#runtime.now() - sinceMs) * REST_SHARE, RETRY_MS);
+      const isLong = restMs >= REST_MS_MIN && this.#iterationBytes >= ITERATION_BYTES / 2;
+      if (isLong) this.#runtime.setTimeout(() => this.#retryAll(), restMs);
+      else this.#retryAll();
+    });
+  }
+
+  #retryAll(): void {
+    this.#isScheduled = false;
+    this.#iterationBytes = 0;
+    for (const retry of this.#waiting) retry();
+    this.#runtime.clearTimeout(this.#retry);
+    if (this.#waiting.size > 0) this.#retry = this.#runtime.setTimeout(() => this.wake(), RETRY_MS).unref();
+  }
+}

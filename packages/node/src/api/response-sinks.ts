@@ -1,0 +1,47 @@
+/** Charges the output of long-lived connections to their account until it is sent. */
+import type { ServerResponse } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import type { ResponseAccount, ResponseSink } from '../access/response-budget.js';
+
+/** Calls back when the output written so far has left the process. A closed connection need not call back. */
+type WhenSent = (sent: () => void) => void;
+
+export function socketSink(stream: Duplex, account: ResponseAccount): ResponseSink {
+  return sinkOf(account, (sent) => {
+    if (stream.writableLength === 0) sent();
+    // An empty write completes after all earlier ones.
+    else if (stream.writable) stream.write('', sent);
+  });
+}
+
+/** For server-sent events, which tRPC queues until the response has drained. */
+export function eventStreamSink(response: ServerResponse, account: ResponseAccount): ResponseSink {
+  const waiting: (() => void)[] = [];
+  const check = () => {
+    if (!response.writableNeedDrain) for (const sent of waiting.splice(0)) sent();
+  };
+  for (const event of ['drain', 'close']) response.on(event, () => systemRuntime.setImmediate(check));
+  return sinkOf(account, (sent) => {
+    waiting.push(sent);
+    check();
+  });
+}
+
+function sinkOf(account: ResponseAccount, whenSent: WhenSent): ResponseSink {
+  /** Bytes held in this event-loop iteration. */
+  let newBytes = 0;
+  const releaseWhenSent = () => {
+    const bytes = newBytes;
+    newBytes = 0;
+    whenSent(() => account.release(bytes));
+  };
+  return {
+    expectRoom: account.expectRoom,
+    hold(bytes) {
+      account.hold(bytes);
+      if (newBytes === 0) systemRuntime.setImmediate(releaseWhenSent);
+      newBytes += bytes;
+    },
+  };
+}

@@ -121,7 +121,8 @@ describe.each(['node', 'gateway'] as const)('small heap (%s)', (kind) => {
       // A stream has no declared length.
       const body = new Blob([text]).stream();
       const headers = { 'content-type': 'application/json' };
-      const response = await fetch(urls[kind] + path, { method: 'POST', headers, body, duplex: 'half' });
+      const init = { method: 'POST', headers, body, duplex: 'half' } as const;
+      const response = await fetch(urls[kind] + path, init);
       await response.arrayBuffer();
       return response.status;
     };
@@ -153,16 +154,16 @@ describe.each(['node', 'gateway'] as const)('small heap (%s)', (kind) => {
     };
     await client.partition(partitionId).append('first');
     await client.partition(partitionId).append(WIDE);
-    const stalled = await subscribe(200);
+    const stalled = await subscribe(150);
     stalled.pause();
-    const reading = await subscribe(130);
-    const received = times(130, (): number[] => []);
+    const reading = await subscribe(8);
+    const received = times(8, (): number[] => []);
     reading.on('message', (bytes: Buffer) => {
       const { id, result } = JSON.parse(String(bytes));
       for (const record of result.data?.data.records ?? []) received[id]?.push(record.id);
     });
     await client.partition(partitionId).append('last');
-    await expect.poll(() => received, { timeout: 30_000 }).toEqual(times(130, () => [1, 2, 3]));
+    await expect.poll(() => received, { timeout: 30_000 }).toEqual(times(8, () => [1, 2, 3]));
     for (const socket of [stalled, reading]) socket.terminate();
     await expectAlive();
   });

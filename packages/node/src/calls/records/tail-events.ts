@@ -10,7 +10,7 @@ interface TailRecord extends RecordJson {
 }
 
 export interface TailEvent {
-  /** In arrival order. Empty in the first event, which says that the tail has begun. */
+  /** In arrival order. May be empty, as in the first event, which says that the tail has begun. */
   readonly records: TailRecord[];
   /** Counters whose records were trimmed or purged before they were delivered. */
   readonly gaps: TailGap[];

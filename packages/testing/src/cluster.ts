@@ -148,11 +148,11 @@ export class TestCluster implements AsyncDisposable {
   async #untilClientReconnects(): Promise<void> {
     await untilNothingIsMissing('the client has not reconnected', NOTICE_MS, async () => {
       try {
-        await this.#client?.partitions().next();
+        await this.#client?.partition('reconnect-probe').get('probe', { consistency: 'ONE' });
         return [];
       } catch (thrown) {
         const { code, message } = toMendlogError(thrown);
-        return code === 'UNREACHABLE' ? [message] : [];
+        return code === 'UNREACHABLE' || code === 'CONNECTION_LOST' ? [message] : [];
       }
     });
   }

@@ -48,7 +48,8 @@ export const Time = z
     typedTime,
     z.union(
       [
-        z.iso.datetime({ offset: true }).transform((text) => Date.parse(text)),
+        // No record is older than 1970, and a gateway forwards the result as a number.
+        z.iso.datetime({ offset: true }).transform((text) => Math.max(0, Date.parse(text))),
         z.int().min(0, TIME_WANTED),
         // Programs may pass a very large number to mean "unbounded".
         z

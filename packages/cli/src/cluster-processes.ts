@@ -4,6 +4,7 @@
  * which then shuts them down gracefully.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { statfsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -16,6 +17,7 @@ const HOST = '127.0.0.1';
 const START_TIMEOUT_MS = 20_000;
 const STOP_TIMEOUT_MS = 5000;
 const ERROR_TAIL_CHARS = 4000;
+const STORE_BYTES_MIN = 2 * 1024 * 1024;
 
 /** The gateway's main port, one port per node, and four more gateway ports. */
 const CLUSTER_PORTS = 8;
@@ -151,9 +153,11 @@ export class ClusterProcesses {
       });
       child.once('error', (error) => reject(startFailure(name, error.message)));
       // Wait for 'close', not 'exit': the error message may arrive after the process has exited.
-      child.once('close', () => {
+      child.once('close', (status, signal) => {
         clearTimeout(timer);
-        reject(startFailure(name, errorMessageIn(errors)));
+        reject(
+          startFailure(name, errorMessageIn(errors) ?? silentExit(signal ?? status, this.#options.dataDir)),
+        );
       });
     });
   }
@@ -164,9 +168,20 @@ function startFailure(name: string, why: string): MendlogError {
 }
 
 /** Extracts the error message from a process's stderr, ignoring log lines. */
-function errorMessageIn(errors: string): string {
+function errorMessageIn(errors: string): string | undefined {
   const sentence = errors.split('\n').findLast((line) => line.startsWith('mendlog: '));
-  return sentence?.slice('mendlog: '.length) ?? 'it exited without an error message';
+  return sentence?.slice('mendlog: '.length);
+}
+
+/** A node that finds space for its store can still be killed if another takes that space before it does. */
+function silentExit(ending: string | number | null, dataDir: string): string {
+  const exited = `it exited (${ending}) without an error message`;
+  try {
+    const { bavail, bsize } = statfsSync(dataDir);
+    return bavail * bsize < STORE_BYTES_MIN ? `${exited}, and the disk is full` : exited;
+  } catch {
+    return exited;
+  }
 }
 
 /** Stays below the ephemeral range, where an outgoing connection could take a port at any time. */

@@ -59,11 +59,7 @@ export class Caller {
 
   /** A query without a time limit. It uses HTTP, because the WebSocket cannot cancel a single query. */
   async longQuery(path: string, input: unknown, signal: AbortSignal | undefined): Promise<unknown> {
-    const stopped = new AbortController();
-    const stop = () => stopped.abort();
-    const sources = [signal, this.#closed.signal];
-    for (const source of sources) source?.addEventListener('abort', stop);
-    if (sources.some((source) => source?.aborted)) stop();
+    const stopped = this.#untilClosed(signal);
     try {
       return await this.#callOverHttp({ kind: 'query', path, input }, stopped.signal);
     } catch (thrown) {
@@ -71,7 +67,7 @@ export class Caller {
       this.#expectOpen();
       throw thrown;
     } finally {
-      for (const source of sources) source?.removeEventListener('abort', stop);
+      stopped.release();
     }
   }
 
@@ -83,24 +79,36 @@ export class Caller {
   ): AsyncGenerator<SubscriptionEvent, void, undefined> {
     this.#expectOpen();
     const socket = await this.#open();
-    const stopped = new AbortController();
-    const stop = () => stopped.abort();
-    const sources = [signal, this.#closed.signal];
-    if (sources.some((source) => source?.aborted)) return;
-    for (const source of sources) source?.addEventListener('abort', stop);
+    const stopped = this.#untilClosed(signal);
     try {
+      if (stopped.signal.aborted) return;
       const address = `${this.#base}/trpc/${path}?input=${encodeURIComponent(JSON.stringify(input))}`;
       yield* socket === undefined
         ? eventsAt(address, this.#authorization(), stopped.signal)
         : this.#subscriptions.events(socket, { id: this.#nextId++, params: { path, input } }, stopped.signal);
     } finally {
-      for (const source of sources) source?.removeEventListener('abort', stop);
+      stopped.release();
     }
   }
 
   close(): void {
     this.#closed.abort();
     void this.#socket?.then((socket) => socket?.close());
+  }
+
+  /** A signal that aborts with the given one, or when the client closes. Release it after use. */
+  #untilClosed(signal: AbortSignal | undefined): { readonly signal: AbortSignal; release(): void } {
+    const stopped = new AbortController();
+    const stop = () => stopped.abort();
+    const sources = [signal, this.#closed.signal];
+    for (const source of sources) source?.addEventListener('abort', stop);
+    if (sources.some((source) => source?.aborted)) stop();
+    return {
+      signal: stopped.signal,
+      release() {
+        for (const source of sources) source?.removeEventListener('abort', stop);
+      },
+    };
   }
 
   #expectOpen(): void {

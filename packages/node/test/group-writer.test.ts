@@ -11,7 +11,7 @@ import { LOCAL_CALLER } from '../src/replication/protocol/request-caller.js';
 import { TestCluster } from './test-cluster.js';
 
 const VALUES = ['"a"', '"b"', '"c"'].map((text) => Buffer.from(text));
-const runtime = { ...systemRuntime, setTimeout: (run: () => void) => systemRuntime.setTimeout(run, 0) };
+const runtime = { ...systemRuntime, pause: () => systemRuntime.pause(0) };
 let cluster: TestCluster;
 let partitions = 0;
 

@@ -1,4 +1,5 @@
 /** One range of a read: the part that remains to be queried, and its outcome. */
+import { isSameRow } from '../digest/indexed-rows.js';
 import { rowCount } from '../digest/row-count.js';
 import { MendlogError } from '../error-codes.js';
 import type { VersionRange } from '../protocol/listing.js';
@@ -73,9 +74,4 @@ export function cutPage(
     bytes += frame.length;
   }
   return { page: frames, next };
-}
-
-function isSameRow(a: Uint8Array, b: Uint8Array): boolean {
-  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
-  return a.length === b.length;
 }

@@ -17,6 +17,20 @@ export function packIndexedRows(rows: ReadonlyMap<number, Uint8Array>): Uint8Arr
   return packed;
 }
 
+/** The rows are views of `packed`. */
+export function unpackIndexedRows(packed: Uint8Array): Map<number, Uint8Array> {
+  const view = new DataView(packed.buffer, packed.byteOffset, packed.byteLength);
+  const rows = new Map<number, Uint8Array>();
+  for (let at = 0, end = INDEXED_ROW_BYTES; end <= packed.length; at = end, end += INDEXED_ROW_BYTES)
+    rows.set(Number(view.getBigUint64(at, true)), packed.subarray(end - ROW_BYTES, end));
+  return rows;
+}
+
+export function isSameRow(a: Uint8Array, b: Uint8Array): boolean {
+  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
+  return a.length === b.length;
+}
+
 export function tooManyRows(): MendlogError {
   return new MendlogError('TOO_LARGE', `more than ${LIMITS.rowsMax} digest rows; request a smaller range`);
 }

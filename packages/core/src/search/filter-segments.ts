@@ -2,6 +2,8 @@
  * Filters segments on a replica. A segment counts only if the records read are exactly those of the digest
  * that the quorum agreed on, so a replica that is behind, corrupt or changing cannot hide a match.
  */
+
+import { unpackIndexedRows } from '../digest/indexed-rows.js';
 import { segmentCounters } from '../digest/layout.js';
 import { rowCount } from '../digest/row-count.js';
 import type { Store, TimeWindow } from '../ports/store.js';
@@ -10,7 +12,7 @@ import { frameVersion } from '../record.js';
 import { versionAfter } from '../version.js';
 import { type Collected, type Collector, joinTimes, NO_TIME, type SearchGoal } from './collector.js';
 import { GroupCounts } from './group-counts.js';
-import { isSameDigest, unpackRows } from './outline.js';
+import { isSameDigest } from './outline.js';
 import type { CompiledQuery, Matcher } from './query/matcher.js';
 import { parseQuery } from './query/parse-query.js';
 import { TopHits } from './top-hits.js';
@@ -82,7 +84,7 @@ export function* filterSegments(
     while (range !== undefined && isIntact) {
       isIntact = isSameDigest(
         digest,
-        unpackRows(store.rows(partition, 0, [{ from: index, to: index }])).get(index),
+        unpackIndexedRows(store.rows(partition, 0, [{ from: index, to: index }])).get(index),
       );
       const { frames, truncated } = store.readRange(partition, range, SLICE_BYTES);
       const matches = compiled.match(frames, { window: part.goal.window, wantsSpan: wantsTimes });

@@ -2,7 +2,7 @@
  * An outline is a replica's digest rows for part of a partition. Where the outlines of a read quorum agree,
  * each of those replicas holds every acknowledged record, so any one of them can filter for all.
  */
-import { INDEXED_ROW_BYTES, ROW_BYTES } from '../digest/kernel.js';
+import { isSameRow, unpackIndexedRows } from '../digest/indexed-rows.js';
 import { type IndexRange, rowSpan } from '../digest/layout.js';
 import type { Store } from '../ports/store.js';
 
@@ -38,7 +38,7 @@ export function outlineOf(
 /** The rows of which any replica holds untrimmed records. */
 export function compareOutlines(outlines: readonly Outline[], level: number): OutlineRow[] {
   const trimmedTo = Math.max(...outlines.map((outline) => outline.trimmedTo));
-  const replicas = outlines.map(({ rows }) => unpackRows(rows));
+  const replicas = outlines.map(({ rows }) => unpackIndexedRows(rows));
   const span = rowSpan(level);
   const compared: OutlineRow[] = [];
   for (const index of new Set(replicas.flatMap((rows) => [...rows.keys()]))) {
@@ -53,14 +53,6 @@ export function compareOutlines(outlines: readonly Outline[], level: number): Ou
   return compared;
 }
 
-export function unpackRows(packed: Uint8Array): Map<number, Uint8Array> {
-  const view = new DataView(packed.buffer, packed.byteOffset, packed.byteLength);
-  const rows = new Map<number, Uint8Array>();
-  for (let at = 0, end = INDEXED_ROW_BYTES; end <= packed.length; at = end, end += INDEXED_ROW_BYTES)
-    rows.set(Number(view.getBigUint64(at, true)), packed.subarray(end - ROW_BYTES, end));
-  return rows;
-}
-
 export function isSameDigest(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
-  return a !== undefined && b !== undefined && a.every((byte, i) => byte === b[i]);
+  return a !== undefined && b !== undefined && isSameRow(a, b);
 }

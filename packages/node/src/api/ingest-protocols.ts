@@ -7,7 +7,8 @@ import { DEFAULT_PARTITION, type EventSource } from '../ingest/events.js';
 import { plainEvents } from '../ingest/plain-events.js';
 import { IngestReport } from '../ingest/store-events.js';
 import { PartitionId, WriteLevel } from '../replication/protocol/schemas.js';
-import { asText, unsupported } from './log-body.js';
+import { asText } from './log-body.js';
+import { unsupported } from './request-body.js';
 import { sendJson } from './rest-responses.js';
 
 export const PARTITION_HEADER = 'x-mendlog-partition';

@@ -10,7 +10,7 @@ import { MendlogError, textOf } from '@mendlog/core';
 import type { BodyBudget } from '../access/body-budget.js';
 import { duplicateKeyOf } from '../common/json-duplicate-key.js';
 import { jsonSyntaxError, TYPED_CHARACTERS_MAX } from '../common/json-syntax-error.js';
-import { mediaTypeOf, readBody, withJsonAccount } from './request-body.js';
+import { mediaTypeOf, readBody, unsupported, withJsonAccount } from './request-body.js';
 
 const JSON_TYPE = /^application\/(?:[\w.+-]+\+)?json$/;
 const TREATED_AS_JSON = ['', 'text/plain', 'application/x-www-form-urlencoded'];
@@ -90,8 +90,4 @@ function parsed(text: string): unknown {
       },
     );
   }
-}
-
-function unsupported(message: string): MendlogError {
-  return new MendlogError('UNSUPPORTED_MEDIA_TYPE', message);
 }

@@ -6,7 +6,7 @@ import { compressionOf, isUtf16, MendlogError, messageOf, textOf } from '@mendlo
 import type { BodyAccount, BodyBudget } from '../access/body-budget.js';
 import type { CallContext } from '../calls/call-pipeline.js';
 import type { RejectionLog } from '../ingest/rejection-log.js';
-import { collect, mediaTypeOf, readBody } from './request-body.js';
+import { collect, mediaTypeOf, readBody, unsupported } from './request-body.js';
 
 /** What the requests of one process share. */
 export interface Intake {
@@ -83,8 +83,4 @@ export function asText(body: Buffer): Buffer {
   const marked = { fffe: 'utf-16le', feff: 'utf-16be' }[body.toString('hex', 0, 2)];
   const text = marked === undefined ? textOf(body) : new TextDecoder(marked).decode(body);
   return text === undefined ? body : Buffer.from(text);
-}
-
-export function unsupported(message: string): MendlogError {
-  return new MendlogError('UNSUPPORTED_MEDIA_TYPE', message);
 }

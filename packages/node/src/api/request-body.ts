@@ -92,3 +92,7 @@ function tooLarge(bytesMax: number): MendlogError {
     `the body exceeds the limit of ${bytesMax} bytes; send smaller batches`,
   );
 }
+
+export function unsupported(message: string): MendlogError {
+  return new MendlogError('UNSUPPORTED_MEDIA_TYPE', message);
+}

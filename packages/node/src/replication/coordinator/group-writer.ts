@@ -117,9 +117,7 @@ export class GroupWriter {
         const mayRetry = unknown === undefined ? isTransient(error, options) : ids !== undefined;
         if (!mayRetry || sends >= SENDS_MAX || runtime.now() >= endMs || options.caller.isCancelled)
           throw unknown ?? error;
-        await new Promise<void>((resolve) =>
-          runtime.setTimeout(resolve, backoffMs(PAUSE, sends, runtime.random())),
-        );
+        await runtime.pause(backoffMs(PAUSE, sends, runtime.random()));
       }
     }
   }

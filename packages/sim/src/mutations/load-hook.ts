@@ -16,7 +16,7 @@ export const load: LoadHook = async (url, context, nextLoad) => {
 };
 
 /** Throws unless the text occurs exactly once. */
-function mutated(source: string, { name, find, replace }: Mutation): string {
+export function mutated(source: string, { name, find, replace }: Mutation): string {
   const [before, after, ...more] = source.split(find);
   if (before === undefined || after === undefined || more.length > 0)
     throw new Error(`mutation ${name}: its text does not occur exactly once`);

@@ -48,6 +48,7 @@ const NODE_LAYERS = [
   'storage',
   'backup',
   'access',
+  'overload',
   'metrics',
   'ingest',
   'calls',

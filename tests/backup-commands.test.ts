@@ -5,7 +5,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { readMeta, writeMeta } from '../packages/node/src/storage/data-dir/meta.js';
+import { readMeta, writeMeta } from '../packages/node/src/storage/data-dir/meta-file.js';
 import { expectOneSentence } from './support/account.js';
 import { MAIN, mendlog, runMendlog, startCommand } from './support/command.js';
 import { eventually } from './support/eventually.js';

@@ -1,7 +1,7 @@
 /** `mendlog backup`: backs up a stopped node. For a running node, use MendlogNode.backup(). */
 import type { BackupManifest } from '@mendlog/node/backup';
-import { bytesInWords, counted, percentOf } from './format.js';
-import { Narrator } from './narrator.js';
+import { bytesInWords, counted, percentOf } from './format-numbers.js';
+import { Narrator } from './message-printer.js';
 import { type FolderOptions, openStoppedNode } from './stopped-node.js';
 
 export interface BackupCommandOptions extends FolderOptions {

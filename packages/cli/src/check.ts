@@ -1,8 +1,8 @@
 /** `mendlog check`: verifies the integrity of a stopped node's data. */
 import { formatVersion } from '@mendlog/core';
 import type { IntegrityFinding } from '@mendlog/node/storage';
-import { bytesInWords, counted } from './format.js';
-import { Narrator } from './narrator.js';
+import { bytesInWords, counted } from './format-numbers.js';
+import { Narrator } from './message-printer.js';
 import { type FolderOptions, openStoppedNode } from './stopped-node.js';
 
 /** Maximum number of findings to print. */

@@ -4,7 +4,7 @@ import { type Command, Option } from 'commander';
 import { byteCount, durationMs, integerFrom, listed, pastTimeMs, regularExpression } from './arguments.js';
 import { exitStatusOf } from './exit-status.js';
 import { VALUE_FORMATS } from './records/value-format.js';
-import { type CommandRun, run } from './run.js';
+import { type CommandRun, run } from './run-command.js';
 import { namingTokenSource } from './token-variable.js';
 
 export function addClusterCommands(program: Command): void {
@@ -55,7 +55,7 @@ function addWrites(program: Command): void {
     )
     .action((name, key, value, options) =>
       exec(async (signal) =>
-        (await import('./records/write.js')).runPut([name, key, value], options, signal),
+        (await import('./records/put-delete.js')).runPut([name, key, value], options, signal),
       ),
     );
 
@@ -64,7 +64,7 @@ function addWrites(program: Command): void {
     .addOption(writeLevel())
     .addHelpText('after', examples('mendlog delete settings size'))
     .action((name, key, options) =>
-      exec(async (signal) => (await import('./records/write.js')).runDelete(name, key, options, signal)),
+      exec(async (signal) => (await import('./records/put-delete.js')).runDelete(name, key, options, signal)),
     );
 }
 
@@ -76,7 +76,7 @@ function addReads(program: Command): void {
     .addOption(readLevel())
     .addHelpText('after', examples('mendlog get settings colour --raw'))
     .action((name, key, options) =>
-      exec(async (signal) => (await import('./records/read.js')).runGet(name, key, options, signal)),
+      exec(async (signal) => (await import('./records/read-get.js')).runGet(name, key, options, signal)),
     );
 
   clusterCommand(program, 'read <partition> <id>')
@@ -86,7 +86,7 @@ function addReads(program: Command): void {
     .addOption(readLevel())
     .addHelpText('after', examples('mendlog read logs 1'))
     .action((name, id, options) =>
-      exec(async (signal) => (await import('./records/read.js')).runRead(name, id, options, signal)),
+      exec(async (signal) => (await import('./records/read-get.js')).runRead(name, id, options, signal)),
     );
 
   clusterCommand(program, 'scan <partition>')

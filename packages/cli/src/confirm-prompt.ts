@@ -1,6 +1,6 @@
 /** Reads the reply to an interactive prompt. */
 import { createInterface } from 'node:readline';
-import { Interrupted } from './interrupt.js';
+import { Interrupted } from './signals.js';
 
 export interface Dialogue {
   readonly input: NodeJS.ReadableStream;

@@ -6,10 +6,10 @@ import { makeDataDir } from '@mendlog/node/config';
 import { type ClusterProcesses, NODE_IDS } from './cluster-processes.js';
 import { runDemo } from './demo/demo.js';
 import { devSecretFile, devToken, keepOutOfGit } from './dev-access.js';
-import { unlessAborted, untilStopped } from './interrupt.js';
-import { type LocalClusterOptions, localCluster } from './local-cluster.js';
-import { Narrator } from './narrator.js';
+import { type LocalClusterOptions, localCluster } from './local-cluster-settings.js';
+import { Narrator } from './message-printer.js';
 import { readSecret } from './secret.js';
+import { unlessAborted, untilStopped } from './signals.js';
 
 export interface DevOptions extends LocalClusterOptions {
   readonly exit?: boolean;

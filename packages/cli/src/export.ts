@@ -1,7 +1,7 @@
 /** `mendlog export`: writes a partition as JSON Lines to stdout or a file. */
 import { exportPartition } from '@mendlog/node/backup';
-import { counted } from './format.js';
-import { Narrator } from './narrator.js';
+import { counted } from './format-numbers.js';
+import { Narrator } from './message-printer.js';
 import { writingTo } from './output.js';
 import { type FolderOptions, openStoppedNode } from './stopped-node.js';
 

@@ -5,8 +5,8 @@ import { addAbortSignal, type Readable } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
 import { type ImportResult, importPartition } from '@mendlog/node/backup';
 import { whyUnreadable } from './file-errors.js';
-import { counted } from './format.js';
-import { Narrator } from './narrator.js';
+import { counted } from './format-numbers.js';
+import { Narrator } from './message-printer.js';
 import { type FolderOptions, openStoppedNode } from './stopped-node.js';
 
 export interface ImportCommandOptions extends FolderOptions {

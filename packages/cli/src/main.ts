@@ -10,7 +10,7 @@ import { integerFrom, numberFrom } from './arguments.js';
 import { addClusterCommands } from './cluster-commands.js';
 import { addCompletion } from './completion.js';
 import { keptByNpm } from './npm-flags.js';
-import { run } from './run.js';
+import { run } from './run-command.js';
 
 const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
 

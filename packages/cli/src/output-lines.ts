@@ -1,6 +1,6 @@
 /** Buffers lines for stdout, with backpressure. Flushes every event-loop iteration, so none is delayed. */
 import { once } from 'node:events';
-import { outputFailure } from './interrupt.js';
+import { outputFailure } from './signals.js';
 
 const GATHERED_MAX = 64 * 1024;
 

@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { codeOf, MendlogError } from '@mendlog/core';
-import { outputFailure, unlessAborted } from './interrupt.js';
+import { outputFailure, unlessAborted } from './signals.js';
 
 type Write = (chunk: string) => Promise<void>;
 

@@ -1,5 +1,5 @@
 /** A progress bar on stderr, with count, rate and estimated time remaining. */
-import { Narrator } from './narrator.js';
+import { Narrator } from './message-printer.js';
 
 const BAR_CHARACTERS = 20;
 

@@ -1,8 +1,8 @@
 /** `mendlog restore`: restores a backup into a new data directory. */
 import { restoreBackup } from '@mendlog/node/backup';
 import { summaryOf } from './backup.js';
-import { bytesInWords, percentOf } from './format.js';
-import { Narrator } from './narrator.js';
+import { bytesInWords, percentOf } from './format-numbers.js';
+import { Narrator } from './message-printer.js';
 
 export interface RestoreCommandOptions {
   readonly to: string;

@@ -2,11 +2,11 @@
 import { createGateway } from '@mendlog/node';
 import { gatewayOptionsOf, peersFromText } from '@mendlog/node/config';
 import { readConfig } from './config.js';
-import { shownUrl } from './format.js';
-import { untilStopped } from './interrupt.js';
+import { shownUrl } from './format-numbers.js';
 import { processLog } from './log.js';
 import { parentSupervisor } from './node-control.js';
 import { readSecret } from './secret.js';
+import { untilStopped } from './signals.js';
 
 export interface GatewayCommandOptions {
   readonly listen?: readonly string[];

@@ -2,10 +2,10 @@
 import { createNode, letHeapGrow } from '@mendlog/node';
 import { nodeOptionsOf, peersFromText } from '@mendlog/node/config';
 import { readConfig } from './config.js';
-import { shownUrl } from './format.js';
-import { untilStopped } from './interrupt.js';
+import { shownUrl } from './format-numbers.js';
 import { processLog } from './log.js';
 import { readSecret } from './secret.js';
+import { untilStopped } from './signals.js';
 
 export interface ServeOptions {
   readonly id?: string;

@@ -4,8 +4,8 @@ import { type VerifyProgress, verifyBackup } from '@mendlog/node/backup';
 import { secretOfFolder } from '@mendlog/node/storage';
 import { summaryOf } from './backup.js';
 import { readConfig } from './config.js';
-import { bytesInWords, percentOf } from './format.js';
-import { Narrator } from './narrator.js';
+import { bytesInWords, percentOf } from './format-numbers.js';
+import { Narrator } from './message-printer.js';
 import { readSecrets } from './secret.js';
 
 export interface VerifyBackupOptions {

@@ -1,7 +1,7 @@
 // Waiting for repair jobs while they run, finish and are evicted from the nodes' lists.
 import { expect, test } from 'vitest';
-import { endedJobs } from '../src/operating/ended-jobs.js';
 import type { ShownJob } from '../src/operating/jobs.js';
+import { endedJobs } from '../src/operating/wait-for-jobs.js';
 
 function job(id: string, status: ShownJob['status']): ShownJob {
   const isOpen = status === 'PENDING' || status === 'RUNNING';

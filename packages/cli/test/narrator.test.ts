@@ -1,7 +1,7 @@
 // The progress line fits one terminal row and is erased afterwards.
 import { Writable } from 'node:stream';
 import { afterEach, expect, it, vi } from 'vitest';
-import { Narrator } from '../src/narrator.js';
+import { Narrator } from '../src/message-printer.js';
 
 afterEach(() => vi.unstubAllEnvs());
 

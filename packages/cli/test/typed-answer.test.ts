@@ -2,7 +2,7 @@
 import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
 import { typedAnswer } from '../src/confirm-prompt.js';
-import { Interrupted } from '../src/interrupt.js';
+import { Interrupted } from '../src/signals.js';
 
 function answerTo(keys: string, signal = new AbortController().signal): Promise<string | undefined> {
   const input = new PassThrough();

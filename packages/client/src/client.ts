@@ -7,12 +7,14 @@ import type { NetworkPorts } from '@mendlog/transport/socket';
 import { systemNetwork } from '@mendlog/transport/websocket';
 import type { CircuitEvent } from './circuit-breaker.js';
 import { type Codec, jsonCodec, type Schema } from './codec.js';
-import { GetBatcher } from './get-batcher.js';
-import { type LocalNode, NodePool } from './node-pool.js';
+import { type LocalNode, NodePool } from './connection-pool.js';
+import { snapshot } from './copy-options.js';
+import { ReadBatcher } from './id-read-batcher.js';
+import { GetBatcher } from './key-read-batcher.js';
 import { checkNames, namesOf } from './option-names.js';
 import { OrderedAppends } from './ordered-appends.js';
 import { Partition } from './partition.js';
-import { PartitionChanges } from './partition-changes.js';
+import { PartitionChanges } from './partition-admin.js';
 import {
   CHANGE_OPTION_NAMES,
   type ChangeOptions,
@@ -21,7 +23,6 @@ import {
   type PartitionTotals,
 } from './partition-options.js';
 import { PendingWrites } from './pending-writes.js';
-import { ReadBatcher } from './read-batcher.js';
 import { newRetryBudget } from './retry-budget.js';
 import {
   type CountOptions,
@@ -31,14 +32,13 @@ import {
   type SearchOptions,
 } from './search.js';
 import { SeenCounters } from './seen-counters.js';
-import { snapshot } from './snapshot.js';
 import {
   type CreateTokenOptions,
   type RevokedToken,
   TOKEN_OPTION_NAMES,
   type Token,
   TokenChanges,
-} from './token-changes.js';
+} from './token-admin.js';
 import { WriteBatcher } from './write-batcher.js';
 
 export interface ClientOptions {

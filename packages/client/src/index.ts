@@ -14,7 +14,7 @@ export type { AppendOptions, CallOptions, ScanOptions, WriteOptions } from './ca
 export type { CircuitEvent, CircuitState } from './circuit-breaker.js';
 export { type Client, type ClientOptions, createClient, type ValueOptions } from './client.js';
 export { bytesCodec, type Codec, jsonCodec, type Schema, textCodec } from './codec.js';
-export type { LocalNode } from './node-pool.js';
+export type { LocalNode } from './connection-pool.js';
 export type { Partition, TailedRecord, WriteSettled } from './partition.js';
 export type {
   ChangeOptions,
@@ -23,8 +23,8 @@ export type {
   PartitionDetails,
   PartitionTotals,
 } from './partition-options.js';
-export type { ReadRecord } from './record-reader.js';
+export type { ReadRecord } from './record-decoder.js';
 export type { CountOptions, CountResult, SearchHit, SearchOptions } from './search.js';
-export type { TailOptions } from './tail.js';
-export type { CreateTokenOptions, RevokedToken, Token } from './token-changes.js';
+export type { TailOptions } from './tail-options.js';
+export type { CreateTokenOptions, RevokedToken, Token } from './token-admin.js';
 export type { WriteResult } from './write-batcher.js';

@@ -34,12 +34,14 @@ import {
   type WriteOptions,
 } from './call-options.js';
 import { type Codec, encodePooled } from './codec.js';
-import { flattened } from './flattened.js';
-import type { GetBatcher } from './get-batcher.js';
-import type { NodeConnection, NodePool } from './node-pool.js';
+import type { NodeConnection, NodePool } from './connection-pool.js';
+import { snapshot } from './copy-options.js';
+import { flattened } from './flatten-pages.js';
+import type { ReadBatcher } from './id-read-batcher.js';
+import type { GetBatcher } from './key-read-batcher.js';
 import { checkNames } from './option-names.js';
 import type { OrderedAppends } from './ordered-appends.js';
-import type { PartitionChanges } from './partition-changes.js';
+import type { PartitionChanges } from './partition-admin.js';
 import {
   CHANGE_OPTION_NAMES,
   type ChangeOptions,
@@ -47,12 +49,10 @@ import {
   type PartitionDetails,
 } from './partition-options.js';
 import type { PendingWrites } from './pending-writes.js';
-import type { ReadBatcher } from './read-batcher.js';
-import { type ReadRecord, RecordReader } from './record-reader.js';
+import { type ReadRecord, RecordReader } from './record-decoder.js';
 import { scanPages } from './scan-pages.js';
 import type { SeenCounters } from './seen-counters.js';
-import { snapshot } from './snapshot.js';
-import { TAIL_OPTION_NAMES, type TailOptions, tailPages } from './tail.js';
+import { TAIL_OPTION_NAMES, type TailOptions, tailPages } from './tail-options.js';
 import type { WriteBatcher, WriteHow, WriteResult } from './write-batcher.js';
 
 /** A record delivered by `tail()`. If `deleted` is true, it is the deletion of a key and has no value. */

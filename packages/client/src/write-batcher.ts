@@ -25,11 +25,11 @@ import {
 } from '@mendlog/core';
 import type { Span } from '@mendlog/transport/tracing';
 import { queueBounds, queueTimeout, timeLeft } from './backpressure.js';
-import type { NodeConnection, NodePool } from './node-pool.js';
-import { RejectedWrites, type ReroutedWrite } from './rejected-writes.js';
+import type { NodeConnection, NodePool } from './connection-pool.js';
 import { RequestPacer } from './request-pacer.js';
 import type { SeenCounters } from './seen-counters.js';
-import { traced, traceOf } from './traced.js';
+import { traced, traceOf } from './tracing.js';
+import { RejectedWrites, type ReroutedWrite } from './write-failover.js';
 
 export interface WriteResult {
   /** The record's permanent, unique identifier, such as `1042-0k3v9x2m7q1ab`. */

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { flattened } from '../src/flattened.js';
+import { flattened } from '../src/flatten-pages.js';
 
 /** An error among the values is thrown. */
 function reading(...lists: (number | Error)[][]) {

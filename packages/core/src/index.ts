@@ -22,6 +22,7 @@ export {
   type ExchangeStep,
   type MovedPartition,
 } from './anti-entropy/exchange.js';
+export { JobList } from './anti-entropy/job-list.js';
 export {
   isJobDue,
   JOB_POLICY,
@@ -42,8 +43,7 @@ export {
   jobStarted,
   newJob,
   nextJobs,
-} from './anti-entropy/job.js';
-export { JobList } from './anti-entropy/job-list.js';
+} from './anti-entropy/job-states.js';
 export {
   missingRanges,
   RANGE_ROWS,
@@ -83,7 +83,7 @@ export {
   type PurgeState,
   type PurgeStep,
   TombstonePurge,
-} from './anti-entropy/tombstone-purge.js';
+} from './anti-entropy/tombstone-purge-proof.js';
 export {
   type ReplicaVerdict,
   UnverifiedPartitions,
@@ -128,13 +128,13 @@ export {
 } from './catalog/entry-content.js';
 export { mergePartitions } from './catalog/merge-partitions.js';
 export { placedGroups } from './catalog/placed-groups.js';
+export { RetentionPass, type RetentionStep } from './catalog/retention-pass.js';
 export {
   type HeldTotals,
   type RetainedRecord,
   type Retention,
   retentionCut,
-} from './catalog/retention.js';
-export { RetentionPass, type RetentionStep } from './catalog/retention-pass.js';
+} from './catalog/retention-policy.js';
 export {
   CLOCKS_APART_MS,
   type ClockReport,
@@ -142,15 +142,6 @@ export {
   ClusterClock,
 } from './clock/cluster-clock.js';
 export type { ClockReading } from './clock/trusted-time.js';
-export {
-  type ClusterLayout,
-  canForgetLayout,
-  type KnownLayout,
-  type LayoutFacts,
-  layoutAfter,
-  layoutChange,
-  layoutText,
-} from './cluster-layout.js';
 export { compressionOf } from './compressed-file.js';
 export { type Caller, NO_DEADLINE, requestAbandoned } from './coordination/caller.js';
 export { Coordinator } from './coordination/coordinator.js';
@@ -165,9 +156,9 @@ export type {
   RangeRequest,
   RangeResponse,
 } from './coordination/range-messages.js';
-export type { RangeReadResult } from './coordination/range-read.js';
+export { type RangeReadRequest, RangeReads } from './coordination/range-read-coordinator.js';
 export type { RangeQuery, RangeReadPorts } from './coordination/range-read-ports.js';
-export { type RangeReadRequest, RangeReads } from './coordination/range-reads.js';
+export type { RangeReadResult } from './coordination/range-read-state.js';
 export type { RangeOutcome } from './coordination/range-task.js';
 export {
   digestsOf,
@@ -176,15 +167,15 @@ export {
   type RangeStore,
   serveRangeRequest,
 } from './coordination/serve-range-request.js';
+export type { WritePorts } from './coordination/write-ports.js';
+export type { WriteRequest } from './coordination/write-queue.js';
 export {
   refusedWrite,
   WRITE_ORDERS,
   type WriteOptions,
   type WriteOrder,
   type WriteOutcome,
-} from './coordination/write.js';
-export type { WritePorts } from './coordination/write-ports.js';
-export type { WriteRequest } from './coordination/write-queue.js';
+} from './coordination/write-request.js';
 export { checkCounterJump } from './counter-jump.js';
 export { packIndexedRows, tooManyRows } from './digest/indexed-rows.js';
 export {
@@ -256,6 +247,15 @@ export { planReplay } from './hints/replay-plan.js';
 export { LatencyHistogram, type LatencySummary } from './latency-histogram.js';
 export { LIMITS } from './limits.js';
 export { nearestName } from './nearest-name.js';
+export {
+  type ClusterLayout,
+  canForgetLayout,
+  type KnownLayout,
+  type LayoutFacts,
+  layoutAfter,
+  layoutChange,
+  layoutText,
+} from './node-list-changes.js';
 export { checkPartitionName, PARTITION_NAME_PATTERN } from './partition-name.js';
 export { type PreferenceList, preferenceList } from './placement.js';
 export { checkCursor } from './ports/arrival-cursor.js';
@@ -343,9 +343,9 @@ export {
   WRITE_LEVELS,
   type WriteLevel,
 } from './quorum/consistency-levels.js';
-export { mergeListings, type RangeReadResponse } from './quorum/range-read.js';
+export { mergeListings, type RangeReadResponse } from './quorum/merge-listings.js';
 export { doubtfulKeys, withoutSuperseded } from './quorum/superseded.js';
-export { type ReplicaResponse, WriteQuorum, type WriteVerdict } from './quorum/write-verdict.js';
+export { type ReplicaResponse, WriteQuorum, type WriteVerdict } from './quorum/write-quorum.js';
 export { isUtf16, textOf } from './read-text.js';
 export { RecentVersions } from './recent-versions.js';
 export {
@@ -434,7 +434,7 @@ export { QUERY_LIMITS, type Query, queryError, type TextTerm } from './search/qu
 export { fieldEquals } from './search/query/query-reader.js';
 export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.js';
 export { firstPositionOf, TopHits } from './search/top-hits.js';
-export { type SecretReadings, secretReadings } from './secret-readings.js';
+export { type SecretReadings, secretReadings } from './secret-decoding.js';
 export { MemoryDisk, MemoryStore, type MemoryStoreOptions } from './storage/memory-store.js';
 export { codeOf, messageOf } from './thrown.js';
 export {

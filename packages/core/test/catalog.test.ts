@@ -8,7 +8,7 @@ import {
   mergeEntries,
   type PartitionOptions,
 } from '../src/catalog/catalog-entry.js';
-import { type RetainedRecord, retentionCut } from '../src/catalog/retention.js';
+import { type RetainedRecord, retentionCut } from '../src/catalog/retention-policy.js';
 import { version } from './bytes.js';
 
 const entryOf = (counter: number, origin: number, maxRecords?: number): CatalogEntry => ({

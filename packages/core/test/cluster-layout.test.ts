@@ -5,7 +5,7 @@ import {
   type KnownLayout,
   type LayoutFacts,
   layoutChange,
-} from '../src/cluster-layout.js';
+} from '../src/node-list-changes.js';
 import { preferenceList } from '../src/placement.js';
 import { majorityOf } from '../src/quorum/consistency-levels.js';
 

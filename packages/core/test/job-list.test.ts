@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { type Job, jobCancelled, jobStarted, newJob } from '../src/anti-entropy/job.js';
 import { JobList } from '../src/anti-entropy/job-list.js';
+import { type Job, jobCancelled, jobStarted, newJob } from '../src/anti-entropy/job-states.js';
 
 const job = (id: string, partition: string): Job =>
   newJob({ id, partition, nodes: ['n1', 'n2'], reason: 'scheduled' }, 1);

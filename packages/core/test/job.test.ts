@@ -12,7 +12,7 @@ import {
   jobStarted,
   newJob,
   nextJobs,
-} from '../src/anti-entropy/job.js';
+} from '../src/anti-entropy/job-states.js';
 
 const job = (id: string, changes: Partial<Job> = {}): Job => ({
   ...newJob({ id, partition: 'orders', nodes: ['n1', 'n2'], reason: 'scheduled' }, 100),

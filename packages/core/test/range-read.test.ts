@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { compareTags, type ListingEntry } from '../src/protocol/listing.js';
-import { mergeListings } from '../src/quorum/range-read.js';
+import { mergeListings } from '../src/quorum/merge-listings.js';
 import {
   compareVersions,
   formatVersion,

@@ -1,8 +1,8 @@
 // One retention pass over a partition: the steps before trimming, and what is trimmed.
 import { expect, test } from 'vitest';
 import { countTombstones } from '../src/catalog/count-tombstones.js';
-import type { Retention } from '../src/catalog/retention.js';
 import { RetentionPass, type RetentionStep } from '../src/catalog/retention-pass.js';
+import type { Retention } from '../src/catalog/retention-policy.js';
 import { counters, frame, groupOf, keyedFrame, version } from '../src/conformance/test-records.js';
 import { LIMITS } from '../src/limits.js';
 import { frameVersion } from '../src/record.js';

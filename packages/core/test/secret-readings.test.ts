@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { textOf } from '../src/read-text.js';
-import { secretReadings } from '../src/secret-readings.js';
+import { secretReadings } from '../src/secret-decoding.js';
 
 const SECRET = 'café, blanks and all';
 const MARK = '\ufeff';

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { cursorAfter } from '../src/access/grants.js';
 import { tokensSyncedMs } from '../src/access/token-quorum.js';
 import { type TokenEntry, TokenSet } from '../src/access/token-set.js';
-import { FloorBudget } from '../src/coordination/floor-budget.js';
+import { FloorBudget } from '../src/coordination/counter-advance-limit.js';
 import { LIMITS } from '../src/limits.js';
 
 const DAY_MS = 86_400_000;

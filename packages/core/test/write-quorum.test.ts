@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { WriteQuorum } from '../src/quorum/write-verdict.js';
+import { WriteQuorum } from '../src/quorum/write-quorum.js';
 
 describe('write quorum', () => {
   test('write quorum: acknowledged at the level, and not before (n=3, w=2)', () => {

@@ -1,4 +1,3 @@
-export type { LimitOptions } from './access/rate-limiter.js';
 export type { NodeHandler } from './api/mounted-handler.js';
 export { type ApiServer, type ApiServerOptions, createApiServer, type HttpTimeouts } from './api/server.js';
 export type { AppRouter, NodeCalls } from './calls/all-calls.js';
@@ -18,6 +17,7 @@ export type { LoneNodeOptions, NodeOptions } from './config/node-options.js';
 export { createGateway, type Gateway, type GatewayOptions } from './gateway/gateway.js';
 export { letHeapGrow } from './heap-growth.js';
 export { createNode, type MendlogNode } from './node.js';
+export type { LimitOptions } from './overload/rate-limiter.js';
 export type { NodeNotes } from './replication/ports/node-metadata.js';
 export type { ReadOutcome } from './replication/protocol/record-service.js';
 export type { PeerService, Service } from './service.js';

@@ -3,11 +3,10 @@
 import type { DigestKernel, Matcher } from '@mendlog/core';
 import { isLoopback } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
-import { AdmissionControl } from './access/admission-control.js';
 import { Access, accessMode } from './access/authentication.js';
 import { drainServer } from './api/graceful-shutdown.js';
+import { type Readiness, readinessOf } from './api/livez-readyz.js';
 import { OriginGuard } from './api/origin-guard.js';
-import { type Readiness, readinessOf } from './api/probes.js';
 import type { ApiServer, ApiServerOptions } from './api/server.js';
 import { TrustedProxies } from './api/trusted-proxies.js';
 import type { NodeCalls } from './calls/all-calls.js';
@@ -23,6 +22,7 @@ import { Metrics } from './metrics/counters.js';
 import { machineLoad } from './metrics/machine-load.js';
 import { metricSourcesOf } from './metrics/metric-sources.js';
 import type { NodeStore, StorageContext } from './node-store.js';
+import { AdmissionControl } from './overload/admission-control.js';
 import type { ReplicationObserver } from './replication/ports/observer.js';
 import type { NodeTotals } from './replication/protocol/node-status.js';
 import {

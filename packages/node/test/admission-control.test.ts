@@ -1,6 +1,6 @@
 // Admission control: limits on work in flight, and the order in which calls are shed.
 import { describe, expect, test } from 'vitest';
-import { AdmissionControl } from '../src/access/admission-control.js';
+import { AdmissionControl } from '../src/overload/admission-control.js';
 
 const OVERLOADED = expect.objectContaining({ code: 'OVERLOADED', details: { retryAfterMs: 50 } });
 

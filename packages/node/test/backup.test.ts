@@ -7,7 +7,7 @@ import { frameVersion, putKey, type Store } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { restoreBackup, verifyBackup } from '../src/backup/index.js';
 import { createNode } from '../src/node.js';
-import { readMeta, writeMeta } from '../src/storage/data-dir/meta.js';
+import { readMeta, writeMeta } from '../src/storage/data-dir/meta-file.js';
 import { BackedUp, held, keyed, summariesOf } from './backed-up.js';
 import { counters, frame, groupOf } from './records.js';
 import { expectDigestsOf, framesOf, hex, UNBOUNDED } from './store-digests.js';

@@ -1,8 +1,8 @@
 // The memory and the event-loop time that log bodies share.
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { BODY_BUDGET, BodyBudget } from '../src/access/body-budget.js';
 import { decodeScheduler } from '../src/ingest/decode-scheduler.js';
+import { BODY_BUDGET, BodyBudget } from '../src/overload/body-budget.js';
 
 const { poolBytes, smallBytesMax } = BODY_BUDGET;
 

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { exportPartition } from '../src/backup/export-partition.js';
 import { importPartition } from '../src/backup/import-partition.js';
 import { clusterSecret } from '../src/common/cluster-secret.js';
-import { readMeta } from '../src/storage/data-dir/meta.js';
+import { readMeta } from '../src/storage/data-dir/meta-file.js';
 import { LmdbStore } from '../src/storage/lmdb-store.js';
 import { copyAsCrashed } from './crash-image.js';
 import { eventually } from './eventually.js';

@@ -6,7 +6,6 @@ import { describe, expect, test } from 'vitest';
 import { duplicateKeyOf } from '../src/common/json-duplicate-key.js';
 import { jsonSyntaxError } from '../src/common/json-syntax-error.js';
 import { withDefaults } from '../src/common/with-defaults.js';
-import { gatewayOptionsOf, nodeOptionsOf } from '../src/config/options.js';
 import {
   mergeSettings,
   settingsOfEnvironment,
@@ -14,7 +13,8 @@ import {
   settingsOfOptions,
   variableOf,
 } from '../src/config/read-config.js';
-import { factsOf, SETTING_KEYS } from '../src/config/settings.js';
+import { factsOf, SETTING_KEYS } from '../src/config/settings-table.js';
+import { gatewayOptionsOf, nodeOptionsOf } from '../src/config/settings-to-options.js';
 
 const file = (content: unknown) => settingsOfFile(JSON.stringify(content), 'mendlog.json');
 const badConfig = (message: string | RegExp) =>

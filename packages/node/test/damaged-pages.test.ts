@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { open as openLmdb } from 'lmdb';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ensureMeta } from '../src/storage/data-dir/meta.js';
+import { ensureMeta } from '../src/storage/data-dir/meta-file.js';
 import { openStore } from '../src/storage/open-store.js';
 import { counters, frame, frameOf, groupOf } from './records.js';
 import { seededNumbers } from './seeded-bytes.js';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { loadKernel } from '@mendlog/merkle';
 import { expect, test } from 'vitest';
 import { checkedJson } from '../src/storage/data-dir/checked-json.js';
-import { LEGACY_FORMAT, STORE_FORMAT } from '../src/storage/data-dir/meta.js';
+import { LEGACY_FORMAT, STORE_FORMAT } from '../src/storage/data-dir/meta-file.js';
 import { LmdbStore } from '../src/storage/lmdb-store.js';
 import { filesOf } from './files-of.js';
 import { frame, groupOf } from './records.js';

@@ -10,7 +10,7 @@ const GIB = 1024 ** 3;
 const disk = vi.hoisted(() => ({ free: 0, looks: 0 }));
 /** The size of LMDB's file, which uses up free disk space as it grows. */
 const file = vi.hoisted(() => ({ end: 0, room: 0 }));
-vi.mock('../src/storage/lmdb/allocate.js', () => ({
+vi.mock('../src/storage/lmdb/preallocate.js', () => ({
   allocate: (_path: string, at: number, bytes: number) => {
     const more = at + bytes - file.end - file.room;
     disk.free -= more;

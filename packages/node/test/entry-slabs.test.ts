@@ -3,7 +3,7 @@ import { putKey } from '@mendlog/core';
 import { describe, expect, test } from 'vitest';
 import { EntrySlabs } from '../src/storage/log/entry-slabs.js';
 import { PartitionState } from '../src/storage/partition-state.js';
-import { checkGroups, sortArrivals } from '../src/storage/writes/arrivals.js';
+import { checkGroups, sortArrivals } from '../src/storage/writes/prepare-batch.js';
 import { frameOf, groupOf } from './records.js';
 import { kernel, TestStore, tagKeyOf } from './test-store.js';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Store } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { readMeta } from '../src/storage/data-dir/meta.js';
+import { readMeta } from '../src/storage/data-dir/meta-file.js';
 import { Journal, REST_MS } from '../src/storage/journal/journal.js';
 import { BATCH_BYTES_MAX, BLOCK_BYTES } from '../src/storage/journal/journal-batch.js';
 import { JournalFile, RING_BYTES } from '../src/storage/journal/journal-file.js';

@@ -7,7 +7,7 @@ import { Connection } from '@mendlog/transport/connection';
 import { pskOf } from '@mendlog/transport/psk';
 import { systemNetwork } from '@mendlog/transport/websocket';
 import { expect, test } from 'vitest';
-import { Peers } from '../src/replication/membership/peer-liveness.js';
+import { Peers } from '../src/replication/membership/failure-detector.js';
 import { eventually } from './eventually.js';
 import { TestCluster } from './test-cluster.js';
 

@@ -3,11 +3,11 @@
 import { MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { AdmissionControl } from '../src/access/admission-control.js';
 import { dispatchCall, type IncomingCall } from '../src/api/binary-dispatch.js';
 import { router } from '../src/calls/all-calls.js';
 import type { CallContext, HandlerTable } from '../src/calls/call-pipeline.js';
 import { errorShapeOf } from '../src/calls/error-shape.js';
+import { AdmissionControl } from '../src/overload/admission-control.js';
 import { ANYONE, PEER } from '../src/replication/protocol/identity.js';
 import { abandonmentOf } from '../src/replication/protocol/request-caller.js';
 

@@ -4,7 +4,7 @@ import { readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'nod
 import { dirname } from 'node:path';
 import type { Seeded } from '@mendlog/core/conformance';
 import { INDEX_SCHEMA } from '../src/storage/index/index-tables.js';
-import { makeLmdbFileSafe } from '../src/storage/lmdb/lmdb-file.js';
+import { makeLmdbFileSafe } from '../src/storage/lmdb/validate-file.js';
 import { LOG_SCHEMA } from '../src/storage/log/metadata-tables.js';
 import { filesOf } from './files-of.js';
 

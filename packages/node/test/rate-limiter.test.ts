@@ -3,7 +3,7 @@ import { MendlogError } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { RateLimiter } from '../src/access/rate-limiter.js';
+import { RateLimiter } from '../src/overload/rate-limiter.js';
 import { temporaryFolder } from './temporary-folder.js';
 
 function refusalOf(spend: () => void): MendlogError | undefined {

@@ -1,6 +1,6 @@
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test, vi } from 'vitest';
-import { RejectionDelay } from '../src/access/rejection-delay.js';
+import { RejectionDelay } from '../src/overload/rejection-delay.js';
 
 test('refusals: many at once leave one after another, within a second, and later ones do not pay for them', async () => {
   using now = vi.spyOn(systemRuntime, 'now').mockReturnValue(0);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { QuerySlots } from '../src/access/query-slots.js';
-import { ResponseBudget } from '../src/access/response-budget.js';
 import { jsonBytesOf } from '../src/calls/value-sizes.js';
+import { QuerySlots } from '../src/overload/query-slots.js';
+import { ResponseBudget } from '../src/overload/response-budget.js';
 
 const MB = 1_000_000;
 

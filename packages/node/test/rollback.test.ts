@@ -4,7 +4,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { preferenceList } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import { readMeta } from '../src/storage/data-dir/meta.js';
+import { readMeta } from '../src/storage/data-dir/meta-file.js';
 import { copyAsCrashed } from './crash-image.js';
 import { counters, draftsOf } from './records.js';
 import { TestCluster } from './test-cluster.js';

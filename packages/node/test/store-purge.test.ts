@@ -5,7 +5,7 @@ import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError, putKey } from '@mendlog/core';
 import { describe, expect, test, vi } from 'vitest';
-import { readMeta, writeMeta } from '../src/storage/data-dir/meta.js';
+import { readMeta, writeMeta } from '../src/storage/data-dir/meta-file.js';
 import { VersionIndex } from '../src/storage/index/version-index.js';
 import type { LmdbStore } from '../src/storage/lmdb-store.js';
 import { ArrivalLog } from '../src/storage/log/arrival-log.js';

@@ -2,8 +2,8 @@
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { TailItem } from '@mendlog/transport/tail';
 import { expect, test } from 'vitest';
-import { ResponseBudget } from '../src/access/response-budget.js';
-import { TailPacer } from '../src/access/tail-pacer.js';
+import { ResponseBudget } from '../src/overload/response-budget.js';
+import { TailPacer } from '../src/overload/tail-pacer.js';
 import { eventually } from './eventually.js';
 
 const MB = 1_000_000;

@@ -4,7 +4,7 @@ import { LIMITS, type TokenEntry } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { tokenHandlers } from '../src/calls/tokens/handlers.js';
-import type { Peers } from '../src/replication/membership/peer-liveness.js';
+import type { Peers } from '../src/replication/membership/failure-detector.js';
 import { identityOf, OWNER } from '../src/replication/protocol/identity.js';
 import type { RequestCaller } from '../src/replication/protocol/request-caller.js';
 import { TokenEntryShape } from '../src/replication/protocol/token-schemas.js';

@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream';
 import { LIMITS } from '@mendlog/core';
 import { WebSocketServer } from 'ws';
 import type { ConnectionFaults, Refusal } from './connection-faults.js';
-import { formatGrant, GRANT_HEADER } from './grant.js';
+import { formatGrant, GRANT_HEADER } from './connection-limits.js';
 import { latestCommon, PROTOCOLS } from './protocol.js';
 import { ServedConnections, type ServedConnectionsOptions } from './served-connections.js';
 import { systemRuntime } from './system-runtime.js';

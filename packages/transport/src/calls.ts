@@ -3,7 +3,7 @@
  * type parameter of the connection. Responses are not validated against that type.
  */
 import { toMendlogError } from '@mendlog/core';
-import { CreditWindow } from './credits.js';
+import { CreditWindow } from './flow-control.js';
 import { type SendCall, type SentCall, sendUntilAborted } from './outgoing-call.js';
 
 export interface CallOptions {

@@ -4,7 +4,7 @@
  * returns; here, when the next item is requested.
  */
 import type { SubscribeOptions } from './calls.js';
-import { CreditWindow } from './credits.js';
+import { CreditWindow } from './flow-control.js';
 
 export interface ItemsOptions {
   /** By default, and at most, LIMITS.subscriptionBytesMax. */

@@ -14,7 +14,7 @@
  *   end        [id, 3]                                a subscription has no more items
  *
  * The handshake negotiates the protocol version (protocol.ts) and carries the server's in-flight limits for
- * the connection (grant.ts).
+ * the connection (connection-limits.ts).
  */
 import { type ErrorShape, isErrorCode, MendlogError } from '@mendlog/core';
 import { Packr } from 'msgpackr';

@@ -4,8 +4,8 @@
  */
 
 import { drainingError, MendlogError } from '@mendlog/core';
+import { GRANT_DEFAULT, type Grant } from './connection-limits.js';
 import { Deadlines } from './deadlines.js';
-import { GRANT_DEFAULT, type Grant } from './grant.js';
 import type { ResponseMessage } from './messages.js';
 import type { Runtime } from './runtime.js';
 

@@ -1,10 +1,10 @@
 import { drainingError, type ErrorShape, LIMITS, MendlogError } from '@mendlog/core';
 import { Abandonment } from './abandonment.js';
 import type { FaultReason } from './connection-faults.js';
+import type { Grant } from './connection-limits.js';
 import { hasMoreValuesThan } from './count-values.js';
-import { Credits } from './credits.js';
 import { Deadlines } from './deadlines.js';
-import type { Grant } from './grant.js';
+import { Credits } from './flow-control.js';
 import {
   type CallMessage,
   decodeRequest,
@@ -15,7 +15,7 @@ import {
 } from './messages.js';
 import { DRAINED_CLOSE_CODE } from './protocol.js';
 import type { Runtime, Timer } from './runtime.js';
-import { sendItems } from './send-items.js';
+import { sendItems } from './send-subscription-items.js';
 import type { MessageSocket, SocketEvents } from './socket.js';
 
 /** Resolves to the response or, for a subscription, to an async iterable of items. */

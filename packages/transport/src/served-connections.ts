@@ -5,7 +5,7 @@
 
 import { type ErrorShape, LIMITS } from '@mendlog/core';
 import type { ConnectionFaults, Refusal } from './connection-faults.js';
-import { GRANT_DEFAULT, type Grant } from './grant.js';
+import { GRANT_DEFAULT, type Grant } from './connection-limits.js';
 import type { Runtime, Timer } from './runtime.js';
 import { type CallHandler, ServedConnection } from './served-connection.js';
 import type { MessageSocket } from './socket.js';

@@ -2,7 +2,7 @@
 
 import type { Duplex } from 'node:stream';
 import type { MendlogError } from '@mendlog/core';
-import type { Grant } from './grant.js';
+import type { Grant } from './connection-limits.js';
 import type { Runtime } from './runtime.js';
 
 export interface MessageSocket {

@@ -4,7 +4,7 @@ import { LIMITS } from '@mendlog/core';
 import { describe, expect, test } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { Connection } from '../src/connection.js';
-import { formatGrant, parseGrant } from '../src/grant.js';
+import { formatGrant, parseGrant } from '../src/connection-limits.js';
 import { decodeResponse, encodeRequest } from '../src/messages.js';
 import { PROTOCOLS } from '../src/protocol.js';
 import { eventually } from './eventually.js';

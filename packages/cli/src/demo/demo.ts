@@ -5,11 +5,11 @@ import { join, resolve } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { makeDataDir } from '@mendlog/node/config';
 import type { ClusterProcesses } from '../cluster-processes.js';
-import { unlessAborted, untilStopped } from '../interrupt.js';
-import { type LocalClusterOptions, localCluster } from '../local-cluster.js';
-import { Narrator } from '../narrator.js';
+import { type LocalClusterOptions, localCluster } from '../local-cluster-settings.js';
+import { Narrator } from '../message-printer.js';
+import { unlessAborted, untilStopped } from '../signals.js';
 import { findInputs, readInputs } from './input.js';
-import { runScenario, type StoryResult } from './story.js';
+import { runScenario, type StoryResult } from './scenario.js';
 
 export interface DemoOptions extends LocalClusterOptions {
   readonly input?: readonly string[];

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { ClusterProcesses, findFreeBasePort } from '../cluster-processes.js';
 import { GatewayApi } from '../gateway-api.js';
-import { unlessAborted } from '../interrupt.js';
-import { Narrator } from '../narrator.js';
+import { Narrator } from '../message-printer.js';
+import { unlessAborted } from '../signals.js';
 import { playScenario } from './scenario.js';
 import { StepFailed, Steps } from './steps.js';
 

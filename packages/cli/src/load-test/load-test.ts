@@ -1,8 +1,8 @@
 /** `mendlog load-test`: puts load on a running cluster and reports throughput, latency and errors. */
 import type { ConsistencyLevel, LatencyHistogram, LatencySummary } from '@mendlog/core';
 import { readConfig } from '../config.js';
-import { findCluster } from '../find-cluster.js';
-import { Narrator } from '../narrator.js';
+import { findCluster } from '../find-local-cluster.js';
+import { Narrator } from '../message-printer.js';
 import { readSecret } from '../secret.js';
 import { Load, type LoadOptions } from './load.js';
 

@@ -1,6 +1,6 @@
 /** `mendlog hints`: counts the pending hints for each target node. */
 import type { HintStats } from '@mendlog/node';
-import { type ClusterOptions, runningCluster } from '../running-cluster.js';
+import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
 import { printRows } from '../table.js';
 import { EveryNode } from './every-node.js';
 

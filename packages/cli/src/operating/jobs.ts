@@ -1,7 +1,7 @@
 /** `mendlog jobs`: lists repair jobs, newest first. */
 import type { JobStatus } from '@mendlog/core';
 import type { Jobs } from '@mendlog/node';
-import { type ClusterOptions, runningCluster } from '../running-cluster.js';
+import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
 import { printRows } from '../table.js';
 import { EveryNode } from './every-node.js';
 

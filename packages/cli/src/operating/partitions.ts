@@ -3,9 +3,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Partition, PartitionDetails, PartitionTotals } from '@mendlog/client';
 import { type ConsistencyLevel, MendlogError } from '@mendlog/core';
 import { typedAnswer } from '../confirm-prompt.js';
-import { counted } from '../format.js';
-import { foundPartition } from '../found-partition.js';
-import { type ClusterOptions, runningCluster } from '../running-cluster.js';
+import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
+import { counted } from '../format-numbers.js';
+import { foundPartition } from '../require-partition.js';
 import { printRows } from '../table.js';
 
 export interface SettingsCommandOptions extends ClusterOptions {

@@ -1,14 +1,14 @@
 /** `mendlog repair`: runs anti-entropy and waits for it, or with --preview only reports missing records. */
 import { MendlogError } from '@mendlog/core';
 import type { Jobs, Preview } from '@mendlog/node';
-import { counted } from '../format.js';
-import { foundPartition } from '../found-partition.js';
+import { type ClusterOptions, type RunningCluster, runningCluster } from '../connect-cluster.js';
+import { counted } from '../format-numbers.js';
+import { foundPartition } from '../require-partition.js';
 import { restCall } from '../rest-call.js';
-import { type ClusterOptions, type RunningCluster, runningCluster } from '../running-cluster.js';
 import { printRows } from '../table.js';
-import { endedJobs } from './ended-jobs.js';
 import { EveryNode } from './every-node.js';
 import type { ShownJob } from './jobs.js';
+import { endedJobs } from './wait-for-jobs.js';
 
 export interface RepairCommandOptions extends ClusterOptions {
   readonly preview?: boolean;

@@ -1,8 +1,8 @@
 /** `mendlog status`: shows the health of the cluster and the problems of each node. */
 import type { Health } from '@mendlog/node';
+import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
 import { TRY_AGAIN } from '../exit-status.js';
-import { counted, shownUrl } from '../format.js';
-import { type ClusterOptions, runningCluster } from '../running-cluster.js';
+import { counted, shownUrl } from '../format-numbers.js';
 import { printRows } from '../table.js';
 
 type NodeHealth = Health['nodes'][number];

@@ -1,7 +1,7 @@
 /** `mendlog token`: creates, lists and revokes access tokens. */
 import type { RevokedToken, Token } from '@mendlog/client';
 import { CLUSTER_OPERATIONS, MendlogError, PARTITION_OPERATIONS } from '@mendlog/core';
-import { type ClusterOptions, runningCluster } from '../running-cluster.js';
+import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
 import { keptToken } from '../saved-token.js';
 import { printRows } from '../table.js';
 import { safeJson } from '../terminal-text.js';

@@ -3,13 +3,13 @@ import { fstatSync } from 'node:fs';
 import type { Partition } from '@mendlog/client';
 import { MendlogError, messageOf, type WriteLevel } from '@mendlog/core';
 import { PARTLY_WRITTEN } from '../exit-status.js';
-import { counted } from '../format.js';
+import { counted } from '../format-numbers.js';
 import { Progress } from '../progress.js';
-import { BadLines } from './bad-lines.js';
 import { decodedInput } from './decoded-input.js';
 import { inputLines } from './input-lines.js';
+import { BadLines } from './keep-going.js';
 import { LineAppender } from './line-appender.js';
-import { LineJoiner } from './line-joiner.js';
+import { LineJoiner } from './multiline.js';
 import type { ValueFormat } from './value-format.js';
 
 export interface InputOptions {

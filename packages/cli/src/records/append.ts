@@ -1,11 +1,11 @@
 /** `mendlog append`: appends the values on the command line, or one record per line of stdin. */
 import { bytesCodec } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
+import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
 import { isOutcomeUnknown } from '../exit-status.js';
-import { type ClusterOptions, runningCluster } from '../running-cluster.js';
 import { appendInput, type InputOptions } from './append-input.js';
+import { printWritten } from './put-delete.js';
 import { storedValue } from './value-format.js';
-import { printWritten } from './write.js';
 
 export type AppendCommandOptions = ClusterOptions & InputOptions;
 

@@ -2,9 +2,9 @@
 import { fstatSync } from 'node:fs';
 import { bytesCodec, type Partition } from '@mendlog/client';
 import type { ConsistencyLevel } from '@mendlog/core';
-import { foundPartition } from '../found-partition.js';
+import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
 import { Progress } from '../progress.js';
-import { type ClusterOptions, runningCluster } from '../running-cluster.js';
+import { foundPartition } from '../require-partition.js';
 import { type RecordFormat, RecordLines } from './print-records.js';
 
 export interface ScanCommandOptions extends ClusterOptions, RecordFormat {

@@ -1,8 +1,8 @@
 /** `mendlog tail`: prints the last records of a partition and, with -f, follows new ones. */
 import { bytesCodec, type Partition } from '@mendlog/client';
 import { RecentVersions } from '@mendlog/core';
-import { foundPartition } from '../found-partition.js';
-import { type ClusterOptions, runningCluster } from '../running-cluster.js';
+import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
+import { foundPartition } from '../require-partition.js';
 import { type PrintedRecord, type RecordFormat, RecordLines } from './print-records.js';
 
 export interface TailCommandOptions extends ClusterOptions, RecordFormat {

@@ -2,8 +2,8 @@
 import { bytesCodec } from '@mendlog/client';
 import { type ConsistencyLevel, MendlogError, parseQuery } from '@mendlog/core';
 import { listed } from '../arguments.js';
+import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
 import { type RecordFormat, RecordLines } from '../records/print-records.js';
-import { type ClusterOptions, runningCluster } from '../running-cluster.js';
 import { printCounts } from './count-lines.js';
 import { followMatches } from './follow.js';
 

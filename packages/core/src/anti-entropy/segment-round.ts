@@ -6,7 +6,7 @@ import type { DigestKernel } from '../digest/kernel.js';
 import { segmentCounters } from '../digest/layout.js';
 import { type Listing, rangeOfCounters, type VersionRange } from '../protocol/listing.js';
 import { type RecordItem, TAG_PREFIX_BYTES } from '../protocol/record-items.js';
-import { mergeListings, type RangeReadResponse } from '../quorum/range-read.js';
+import { mergeListings, type RangeReadResponse } from '../quorum/merge-listings.js';
 import { type DifferingSegment, planDiff, type SketchPlan } from './plan-diff.js';
 import { SegmentSketch, type SketchStep } from './segment-sketch.js';
 import type { HeldRecords, SymbolsResponse } from './serve-symbols.js';

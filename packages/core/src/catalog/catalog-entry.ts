@@ -14,7 +14,7 @@
 import { MendlogError } from '../error-codes.js';
 import { type ConsistencyLevel, responsesNeeded } from '../quorum/consistency-levels.js';
 import { compareVersions, formatVersion, VERSION_LOWEST, type Version } from '../version.js';
-import type { Retention } from './retention.js';
+import type { Retention } from './retention-policy.js';
 
 export interface PartitionOptions {
   readonly replicationFactor?: number | undefined;

@@ -6,7 +6,7 @@ import { versionsOfEntries } from '../protocol/listing.js';
 import { majorityOf } from '../quorum/consistency-levels.js';
 import { decodeFrame, frameIsTombstone } from '../record.js';
 import { compareVersions, VERSION_HIGHEST, VERSION_LOWEST } from '../version.js';
-import { type HeldTotals, type Retention, retentionCut } from './retention.js';
+import { type HeldTotals, type Retention, retentionCut } from './retention-policy.js';
 
 /** Fits in the first step of a trim, so that the next page can be evaluated immediately. */
 const PAGE_RECORDS = LIMITS.trimStepRecords - 1;

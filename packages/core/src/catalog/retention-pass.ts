@@ -9,8 +9,8 @@
  */
 import type { Store } from '../ports/store.js';
 import { countTombstones } from './count-tombstones.js';
-import type { HeldTotals, Retention } from './retention.js';
 import { type RetentionPage, retentionPage, syncedWith } from './retention-page.js';
+import type { HeldTotals, Retention } from './retention-policy.js';
 
 export interface RetentionPassPorts {
   readonly self: string;

@@ -1,5 +1,5 @@
 /** A store's metadata: jobs, the catalog and the recovery marker. */
-import { type Job, jobStarted, newJob } from '../anti-entropy/job.js';
+import { type Job, jobStarted, newJob } from '../anti-entropy/job-states.js';
 import type { CatalogEntry } from '../catalog/catalog-entry.js';
 import { expectEqual } from './expect.js';
 import { storeCase } from './opened-store.js';

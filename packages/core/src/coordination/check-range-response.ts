@@ -2,7 +2,7 @@
 import { ROW_BYTES } from '../digest/kernel.js';
 import { MendlogError } from '../error-codes.js';
 import type { VersionRange } from '../protocol/listing.js';
-import { orderOf } from '../quorum/range-read.js';
+import { orderOf } from '../quorum/merge-listings.js';
 import { frameVersion } from '../record.js';
 import { compareVersions, type Version } from '../version.js';
 import type { RangeDigest, RangePage, RangeRequest, RangeResponse } from './range-messages.js';

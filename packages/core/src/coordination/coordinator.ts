@@ -2,14 +2,14 @@
 import { toMendlogError } from '../error-codes.js';
 import { BufferViews } from '../protocol/buffer-views.js';
 import type { PackedGroup } from '../protocol/packed.js';
+import { EarlierAttempts, type RetriedGroup, retriedGroup } from './append-deduplication.js';
+import { KeyReads } from './key-read-coordinator.js';
 import type { KeyReadPorts } from './key-read-ports.js';
 import type { KeyOutcome, KeyReadRequest } from './key-read-request.js';
-import { KeyReads } from './key-reads.js';
-import { EarlierAttempts, type RetriedGroup, retriedGroup } from './retried-appends.js';
-import { checkDrafts, refusedWrite, type WriteOutcome } from './write.js';
 import { WriteCoordinator } from './write-coordinator.js';
 import type { WritePorts } from './write-ports.js';
 import type { WriteRequest } from './write-queue.js';
+import { checkDrafts, refusedWrite, type WriteOutcome } from './write-request.js';
 
 export class Coordinator {
   readonly writes: WriteCoordinator;

@@ -6,7 +6,7 @@
 import type { MendlogError } from '../error-codes.js';
 import type { PackedGroup } from '../protocol/packed.js';
 import type { WriteLevel } from '../quorum/consistency-levels.js';
-import { WriteQuorum } from '../quorum/write-verdict.js';
+import { WriteQuorum } from '../quorum/write-quorum.js';
 import type { Caller } from './caller.js';
 
 /** One group of a request, from its admission to its outcome. */

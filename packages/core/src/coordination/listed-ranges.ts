@@ -9,7 +9,7 @@
  */
 
 import type { Listing, VersionRange } from '../protocol/listing.js';
-import { mergeListings, orderOf, type RangeReadResponse } from '../quorum/range-read.js';
+import { mergeListings, orderOf, type RangeReadResponse } from '../quorum/merge-listings.js';
 import { doubtfulKeys, withoutSuperseded } from '../quorum/superseded.js';
 import { frameVersion } from '../record.js';
 import type { RecordKey } from '../record-key.js';

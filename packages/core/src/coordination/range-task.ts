@@ -3,7 +3,7 @@ import { isSameRow } from '../digest/indexed-rows.js';
 import { rowCount } from '../digest/row-count.js';
 import { MendlogError } from '../error-codes.js';
 import type { VersionRange } from '../protocol/listing.js';
-import { rangeBeyond } from '../quorum/range-read.js';
+import { rangeBeyond } from '../quorum/merge-listings.js';
 import { frameVersion } from '../record.js';
 import type { Version } from '../version.js';
 import type { RangeDigest, RangePage } from './range-messages.js';

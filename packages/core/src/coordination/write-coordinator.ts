@@ -24,10 +24,10 @@ import type { FastPathWrite } from './fast-path-write.js';
 import { cohortsOf, type PendingWrite, partitionsOf, splitCohort } from './group-commit.js';
 import { countTooLate, type RefusingMark } from './stale-writes.js';
 import { VersionSequencer } from './version-sequencer.js';
-import type { WriteOutcome } from './write.js';
 import { countResponse, responseOf, settleCohort, withdrawAcknowledgement } from './write-outcomes.js';
 import type { WritePorts } from './write-ports.js';
 import { WriteQueue, type WriteRequest } from './write-queue.js';
+import type { WriteOutcome } from './write-request.js';
 
 export class WriteCoordinator {
   readonly #ports: WritePorts;

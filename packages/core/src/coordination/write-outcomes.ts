@@ -1,6 +1,6 @@
 /** Turns replica responses into write outcomes. Each cohort is settled once. */
 import { type ErrorCode, MendlogError } from '../error-codes.js';
-import type { ReplicaResponse, WriteQuorum } from '../quorum/write-verdict.js';
+import type { ReplicaResponse, WriteQuorum } from '../quorum/write-quorum.js';
 import type { Cohort } from './group-commit.js';
 
 /** Error codes that guarantee the replica stored nothing. UNREACHABLE means that nothing was sent. */

@@ -12,10 +12,10 @@ import { acknowledgementsNeeded, majorityOf, type WriteLevel } from '../quorum/c
 import { draftFloor } from '../record.js';
 import type { AssignedHeads } from './assigned-heads.js';
 import { type Caller, NO_DEADLINE, requestAbandoned } from './caller.js';
-import { FloorBudget } from './floor-budget.js';
+import { FloorBudget } from './counter-advance-limit.js';
 import { type PendingWrite, refuseWrite } from './group-commit.js';
-import { refusedWrite, type WriteOptions, type WriteOutcome } from './write.js';
 import type { WritePorts } from './write-ports.js';
+import { refusedWrite, type WriteOptions, type WriteOutcome } from './write-request.js';
 
 export interface WriteRequest extends Omit<WriteOptions, 'level'> {
   /** Validated drafts. They are stamped with versions in place, or in a copy if versions are reassigned. */

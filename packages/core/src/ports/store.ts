@@ -5,7 +5,7 @@
  * survives a power failure. Every engine must pass the suite in `@mendlog/core/conformance`.
  */
 
-import type { Job } from '../anti-entropy/job.js';
+import type { Job } from '../anti-entropy/job-states.js';
 import type { CatalogSlot } from '../catalog/catalog-entry.js';
 import type { IndexRange } from '../digest/layout.js';
 import type { HintState } from '../hints/hint-policy.js';

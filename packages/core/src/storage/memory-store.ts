@@ -5,7 +5,7 @@
  * Digests are recomputed from the records on every request. Writes and trims take effect immediately.
  */
 
-import type { Job } from '../anti-entropy/job.js';
+import type { Job } from '../anti-entropy/job-states.js';
 import type { CatalogSlot } from '../catalog/catalog-entry.js';
 import { checkCounterJump } from '../counter-jump.js';
 import { packIndexedRows } from '../digest/indexed-rows.js';

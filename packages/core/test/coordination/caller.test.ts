@@ -1,7 +1,7 @@
 // Abandoned requests are not started, but requests already sent run to completion.
 import { describe, expect, test } from 'vitest';
 import type { Caller } from '../../src/coordination/caller.js';
-import { KeyReads } from '../../src/coordination/key-reads.js';
+import { KeyReads } from '../../src/coordination/key-read-coordinator.js';
 import { WriteCoordinator } from '../../src/coordination/write-coordinator.js';
 import { LIMITS } from '../../src/limits.js';
 import { packItems } from '../../src/protocol/packed.js';

@@ -1,7 +1,7 @@
 // Retried appends, which combine writes and key reads.
 import { describe, expect, test } from 'vitest';
 import { Coordinator } from '../../src/coordination/coordinator.js';
-import type { WriteOutcome } from '../../src/coordination/write.js';
+import type { WriteOutcome } from '../../src/coordination/write-request.js';
 import { TAG_BYTES } from '../../src/digest/kernel.js';
 import type { KeyState } from '../../src/protocol/key-claims.js';
 import { type PackedGroup, packItems } from '../../src/protocol/packed.js';

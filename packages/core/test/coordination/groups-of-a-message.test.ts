@@ -1,6 +1,6 @@
 // Groups as they come: views on one message, each at its place in it.
 import { expect, test } from 'vitest';
-import { checkDrafts } from '../../src/coordination/write.js';
+import { checkDrafts } from '../../src/coordination/write-request.js';
 import { BufferViews } from '../../src/protocol/buffer-views.js';
 import { decodePacked, encodeDrafts, encodePacked } from '../../src/protocol/packed.js';
 import { draftOf } from '../../src/record.js';

@@ -2,9 +2,9 @@
 
 import type { KeyOutcome, KeyReadRequest } from '../../src/coordination/key-read-request.js';
 import type { RangeRequest, RangeResponse } from '../../src/coordination/range-messages.js';
-import type { RangeReadResult } from '../../src/coordination/range-read.js';
+import { type RangeReadRequest, RangeReads } from '../../src/coordination/range-read-coordinator.js';
 import type { RangeQuery, RangeReadPorts } from '../../src/coordination/range-read-ports.js';
-import { type RangeReadRequest, RangeReads } from '../../src/coordination/range-reads.js';
+import type { RangeReadResult } from '../../src/coordination/range-read-state.js';
 import { type RangeStore, serveRangeRequest } from '../../src/coordination/serve-range-request.js';
 import { compareHoldings, type KeyHolding } from '../../src/protocol/key-claims.js';
 import { type PackedGroup, packItems } from '../../src/protocol/packed.js';

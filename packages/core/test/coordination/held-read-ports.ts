@@ -1,11 +1,12 @@
 // Fake key read ports. Requests are held until a test responds, in any order.
+
+import type { KeyReads } from '../../src/coordination/key-read-coordinator.js';
 import type {
   KeyReadPorts,
   KeyRequest,
   KeyResponses,
   RoundTimes,
 } from '../../src/coordination/key-read-ports.js';
-import type { KeyReads } from '../../src/coordination/key-reads.js';
 import { TAG_BYTES } from '../../src/digest/kernel.js';
 import type { KeyState } from '../../src/protocol/key-claims.js';
 import type { PackedGroup } from '../../src/protocol/packed.js';

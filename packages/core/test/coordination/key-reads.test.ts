@@ -1,8 +1,8 @@
 // The key read state machine. Each test drives the events by hand.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { KeyReads } from '../../src/coordination/key-read-coordinator.js';
 import type { KeyOutcome, ReadRepairMode } from '../../src/coordination/key-read-request.js';
-import { KeyReads } from '../../src/coordination/key-reads.js';
 import { LIMITS } from '../../src/limits.js';
 import { itemsOf } from '../../src/protocol/packed.js';
 import type { Level } from '../../src/quorum/consistency-levels.js';

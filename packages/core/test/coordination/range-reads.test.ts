@@ -1,6 +1,6 @@
 // The range read state machine: replica selection, results and failures.
 import { describe, expect, test } from 'vitest';
-import type { RangeReadResult } from '../../src/coordination/range-read.js';
+import type { RangeReadResult } from '../../src/coordination/range-read-state.js';
 import { LIMITS } from '../../src/limits.js';
 import { encodeFrame, frameVersion } from '../../src/record.js';
 import { versionAfter, versionBefore } from '../../src/version.js';

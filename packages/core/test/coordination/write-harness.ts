@@ -1,7 +1,7 @@
 // A write coordinator on fake ports, with helpers to submit writes and check outcomes.
 
-import type { WriteOrder, WriteOutcome } from '../../src/coordination/write.js';
 import { WriteCoordinator } from '../../src/coordination/write-coordinator.js';
+import type { WriteOrder, WriteOutcome } from '../../src/coordination/write-request.js';
 import { type PackedGroup, packItems } from '../../src/protocol/packed.js';
 import type { WriteLevel } from '../../src/quorum/consistency-levels.js';
 import { encodeDraft } from '../../src/record.js';

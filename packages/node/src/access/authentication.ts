@@ -9,9 +9,9 @@ import { MendlogError } from '@mendlog/core';
 import { OWNER_PROOF, ownerProof } from '@mendlog/transport/psk';
 import { carriesToken } from '../common/cluster-secret.js';
 import { ANYONE, type Identity, identityOf, NOBODY, OWNER, PEER } from '../replication/protocol/identity.js';
+import { tokenIdOf } from '../replication/tokens/token-format.js';
 import type { TokenStore } from '../replication/tokens/token-store.js';
 import type { TokenSync } from '../replication/tokens/token-sync.js';
-import { tokenIdOf } from '../replication/tokens/token-text.js';
 import { notSynced } from './token-lease.js';
 
 /** `open`: requests without a token have full access. `tokens`: they are rejected. */

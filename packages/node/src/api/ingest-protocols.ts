@@ -2,10 +2,10 @@
 import type { ServerResponse } from 'node:http';
 import { ERROR_CODES, type ErrorShape, type WriteLevel as Level } from '@mendlog/core';
 import { z } from 'zod';
-import type { BodyAccount } from '../access/body-budget.js';
 import { DEFAULT_PARTITION, type EventSource } from '../ingest/events.js';
 import { plainEvents } from '../ingest/plain-events.js';
 import { IngestReport } from '../ingest/store-events.js';
+import type { BodyAccount } from '../overload/body-budget.js';
 import { PartitionId, WriteLevel } from '../replication/protocol/schemas.js';
 import { asText } from './log-body.js';
 import { unsupported } from './request-body.js';

@@ -7,9 +7,9 @@
  */
 import type { IncomingMessage } from 'node:http';
 import { MendlogError, textOf } from '@mendlog/core';
-import type { BodyBudget } from '../access/body-budget.js';
 import { duplicateKeyOf } from '../common/json-duplicate-key.js';
 import { jsonSyntaxError, TYPED_CHARACTERS_MAX } from '../common/json-syntax-error.js';
+import type { BodyBudget } from '../overload/body-budget.js';
 import { mediaTypeOf, readBody, unsupported, withJsonAccount } from './request-body.js';
 
 const JSON_TYPE = /^application\/(?:[\w.+-]+\+)?json$/;

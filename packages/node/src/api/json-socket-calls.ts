@@ -4,8 +4,8 @@ import { drainingError } from '@mendlog/core';
 import { DRAINED_CLOSE_CODE } from '@mendlog/transport/protocol';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { WebSocket } from 'ws';
-import type { CallGate } from '../access/admission-control.js';
 import type { CallContext } from '../calls/call-pipeline.js';
+import type { CallGate } from '../overload/admission-control.js';
 import type { CallOutput } from './call-context.js';
 
 /** Grace period for the closing handshake, after which the socket is terminated. */

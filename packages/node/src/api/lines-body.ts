@@ -1,9 +1,9 @@
 /** Reads a body of lines, as log shippers send them. The lines are not parsed. */
 import { isUtf8 } from 'node:buffer';
 import { LIMITS } from '@mendlog/core';
-import type { BodyAccount } from '../access/body-budget.js';
 import { RECORD_OVERHEAD_BYTES } from '../ingest/limits.js';
 import { linesOf } from '../ingest/plain-events.js';
+import type { BodyAccount } from '../overload/body-budget.js';
 import { asText, type Exchange, readLogBody } from './log-body.js';
 
 type Line = string | { readonly messageBase64: string };

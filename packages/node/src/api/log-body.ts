@@ -3,9 +3,9 @@ import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createGunzip } from 'node:zlib';
 import { compressionOf, isUtf16, MendlogError, messageOf, textOf } from '@mendlog/core';
-import type { BodyAccount, BodyBudget } from '../access/body-budget.js';
 import type { CallContext } from '../calls/call-pipeline.js';
 import type { RejectionLog } from '../ingest/rejection-log.js';
+import type { BodyAccount, BodyBudget } from '../overload/body-budget.js';
 import { collect, mediaTypeOf, readBody, unsupported } from './request-body.js';
 
 /** What the requests of one process share. */

@@ -2,7 +2,7 @@
 import type { Duplex } from 'node:stream';
 import type { ErrorShape, MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { PROBLEM_TYPE, problemOf } from './error-responses.js';
+import { PROBLEM_TYPE, problemOf } from './problem-details.js';
 
 /** How long a rejected client has to read the response and disconnect. */
 const LINGER_MS = 1000;

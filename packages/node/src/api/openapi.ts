@@ -2,8 +2,8 @@
 import { z } from 'zod';
 import { VERSION } from '../common/version.js';
 import { PartitionId } from '../replication/protocol/schemas.js';
-import { codesByStatus, PROBLEM_TYPE, ProblemOutput } from './error-responses.js';
 import { PARTITION_HEADER, PROTOBUF_CONTENT } from './ingest-protocols.js';
+import { codesByStatus, PROBLEM_TYPE, ProblemOutput } from './problem-details.js';
 import { ROUTES, type Route } from './routes.js';
 
 type JsonSchema = Record<string, unknown>;

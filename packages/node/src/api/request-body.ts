@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Readable } from 'node:stream';
 import { LIMITS, MendlogError } from '@mendlog/core';
-import type { BodyAccount, BodyBudget } from '../access/body-budget.js';
+import type { BodyAccount, BodyBudget } from '../overload/body-budget.js';
 
 /** A chunk takes far more memory than its bytes if the sender makes them tiny. */
 const CHUNKS_MERGED = 256;

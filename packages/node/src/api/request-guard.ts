@@ -7,12 +7,12 @@ import type { Refusal } from '@mendlog/transport/connection-faults';
 import { isLoopback } from '@mendlog/transport/psk';
 import type { Clock } from '@mendlog/transport/runtime';
 import type { Access } from '../access/authentication.js';
-import { countedAddress } from '../access/rate-limit-address.js';
-import { type LimitOptions, RateLimiter } from '../access/rate-limiter.js';
 import type { CallContext, HandlerTable } from '../calls/call-pipeline.js';
 import { type GatewayHandlers, handlerTableOf, type NodeHandlers } from '../calls/handler-table.js';
 import type { PlaintextFrom } from '../common/cluster-secret.js';
 import { carriesToken } from '../common/cluster-secret.js';
+import { countedAddress } from '../overload/rate-limit-address.js';
+import { type LimitOptions, RateLimiter } from '../overload/rate-limiter.js';
 import { ANYONE, type Identity, NOBODY, PEER } from '../replication/protocol/identity.js';
 import type { TrustedProxies } from './trusted-proxies.js';
 

@@ -3,8 +3,8 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ErrorShape } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { errorShapeOf } from '../calls/error-shape.js';
-import { PROBLEM_TYPE, problemOf, retryAfterOf } from './error-responses.js';
 import { offHeap } from './off-heap.js';
+import { PROBLEM_TYPE, problemOf, retryAfterOf } from './problem-details.js';
 
 const REFUSED_BODY_MS = 1000;
 const SHORT_BODY_BYTES = 64 * 1024;

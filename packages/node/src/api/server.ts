@@ -7,7 +7,7 @@ import { MendlogError } from '@mendlog/core';
 import type { ConnectionFaults, FaultReason } from '@mendlog/transport/connection-faults';
 import { NODE_DEFAULTS } from '../common/node-defaults.js';
 import { withDefaults } from '../common/with-defaults.js';
-import { WORKER_REMEDY } from '../common/worker-remedy.js';
+import { WORKER_REMEDY } from '../common/worker-conflict-advice.js';
 import type { Drainable } from './graceful-shutdown.js';
 import { LocalConnections } from './local-connections.js';
 import { refuseRequest } from './malformed-request.js';

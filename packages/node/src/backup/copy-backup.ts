@@ -5,7 +5,7 @@ import { copyFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { BackupManifest } from '../storage/backup/manifest.js';
 import { flushToDisk } from '../storage/data-dir/durable-file.js';
-import { peekMeta, type StoreMeta, writeMeta } from '../storage/data-dir/meta.js';
+import { peekMeta, type StoreMeta, writeMeta } from '../storage/data-dir/meta-file.js';
 
 export interface CopyOptions {
   readonly from: string;

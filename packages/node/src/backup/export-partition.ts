@@ -2,7 +2,7 @@
 
 import { MendlogError, type Store } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { endLine, headerLine, recordLine } from './partition-lines.js';
+import { endLine, headerLine, recordLine } from './export-format.js';
 import { recordPages } from './record-pages.js';
 
 export interface ExportOptions {
@@ -10,7 +10,7 @@ export interface ExportOptions {
 }
 
 /**
- * Yields chunks of complete lines, in the format of partition-lines.ts. The export is not a snapshot: a
+ * Yields chunks of complete lines, in the format of export-format.ts. The export is not a snapshot: a
  * partition that is being written to is read page by page.
  *
  * Throws NOT_FOUND. If records are corrupt, it yields all the others and then throws MALFORMED instead of

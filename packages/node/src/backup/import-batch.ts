@@ -1,6 +1,6 @@
 /** Collects imported records into batches, and keeps totals across all batches. */
 import { LIMITS, packItems, type Store } from '@mendlog/core';
-import type { PresentValues } from './present-values.js';
+import type { PresentValues } from './import-conflicts.js';
 
 export class ImportBatch {
   readonly #store: Store;

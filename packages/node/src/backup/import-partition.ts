@@ -1,10 +1,10 @@
 /** Imports an exported partition into a store. */
 import { checkPartitionName, type KnownLayout, MendlogError, type Store } from '@mendlog/core';
-import { type Chunks, exportedText } from './exported-text.js';
+import { type Chunks, exportedText } from './decode-export.js';
+import { readHeader, readLine } from './export-format.js';
 import { ImportBatch } from './import-batch.js';
+import { PresentValues } from './import-conflicts.js';
 import { malformed, type NumberedLine, numberedLines } from './line-splitter.js';
-import { readHeader, readLine } from './partition-lines.js';
-import { PresentValues } from './present-values.js';
 
 /** If the store has a layout, the import checks for other nodes, which may hold newer key values. */
 export interface ImportingStore extends Store {

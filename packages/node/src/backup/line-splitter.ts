@@ -1,6 +1,6 @@
 /** Splits a stream of chunks into numbered lines, in bounded memory. */
 import { LIMITS, MendlogError } from '@mendlog/core';
-import type { Chunks } from './exported-text.js';
+import type { Chunks } from './decode-export.js';
 
 /** Enough for a base64 value, a fully escaped key, and the rest of a record's line. */
 const LINE_BYTES_MAX = 2 * LIMITS.valueBytesMax;

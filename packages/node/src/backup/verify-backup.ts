@@ -13,7 +13,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { checkFiles, type FileWork } from '../storage/backup/check-backup-files.js';
 import type { BackedUpPartition, BackupManifest } from '../storage/backup/manifest.js';
 import { dataDirError } from '../storage/data-dir/make-data-dir.js';
-import { checkSecret, secretCheckOf } from '../storage/data-dir/meta.js';
+import { checkSecret, secretCheckOf } from '../storage/data-dir/meta-file.js';
 import { LmdbStore } from '../storage/lmdb-store.js';
 import { copyBackup } from './copy-backup.js';
 import { recordPages } from './record-pages.js';

@@ -5,13 +5,13 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import { startSpan } from '@mendlog/transport/tracing';
 import { initTRPC, TRPCError } from '@trpc/server';
 import { z } from 'zod';
-import type { CallGate } from '../access/admission-control.js';
 import { audited, isAudited, logAudit } from '../access/audit-log.js';
-import { needsSlot } from '../access/query-slots.js';
-import { RejectionDelay } from '../access/rejection-delay.js';
-import type { ResponseSink } from '../access/response-budget.js';
 import { isNotSynced, needsLease } from '../access/token-lease.js';
 import type { Log } from '../common/log.js';
+import type { CallGate } from '../overload/admission-control.js';
+import { needsSlot } from '../overload/query-slots.js';
+import { RejectionDelay } from '../overload/rejection-delay.js';
+import type { ResponseSink } from '../overload/response-budget.js';
 import { expectAllowed, type Identity, type Needs } from '../replication/protocol/identity.js';
 import {
   type CallerAbandonment,

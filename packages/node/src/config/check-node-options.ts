@@ -5,7 +5,7 @@
 import { MendlogError, nearestName } from '@mendlog/core';
 import { checkNodeId, checkPeers } from '../common/peer-list.js';
 import type { LoneNodeOptions, NodeOptions } from './node-options.js';
-import { factsOf, type SettingKey, Settings } from './settings.js';
+import { factsOf, type SettingKey, Settings } from './settings-table.js';
 
 type Sections =
   | 'tls'

@@ -5,7 +5,6 @@ export { nearestName } from '@mendlog/core';
 export { clusterSecret, clusterSecrets } from '../common/cluster-secret.js';
 export { peersFromText } from '../common/peer-list.js';
 export { makeDataDir } from '../storage/data-dir/make-data-dir.js';
-export { dataDirOf, gatewayOptionsOf, nodeOptionsOf } from './options.js';
 export {
   mergeSettings,
   PATH_KEYS,
@@ -15,4 +14,5 @@ export {
   settingsOfOptions,
   withoutWrapping,
 } from './read-config.js';
-export type { Config, SettingKey } from './settings.js';
+export type { Config, SettingKey } from './settings-table.js';
+export { dataDirOf, gatewayOptionsOf, nodeOptionsOf } from './settings-to-options.js';

@@ -1,13 +1,13 @@
 /** Options for `createNode`, validated by check-node-options.ts. */
 import type { ConsistencyLevel, HintPolicy, MerkleOptions, ReadRepairMode, Store } from '@mendlog/core';
 import type { AccessMode } from '../access/authentication.js';
-import type { LimitOptions } from '../access/rate-limiter.js';
 import type { ShutdownOptions } from '../api/graceful-shutdown.js';
 import type { HttpOptions } from '../api/http-options.js';
 import type { HttpTimeouts } from '../api/server.js';
 import type { CertificateFiles } from '../api/tls-certificates.js';
 import type { PlaintextFrom } from '../common/cluster-secret.js';
 import type { Log } from '../common/log.js';
+import type { LimitOptions } from '../overload/rate-limiter.js';
 import type { NodeNotes } from '../replication/ports/node-metadata.js';
 import type { ScrubOptions } from '../replication/scrub/scrubber.js';
 

@@ -10,7 +10,14 @@ import { duplicateKeyOf } from '../common/json-duplicate-key.js';
 import { BACKSLASH, jsonSyntaxError } from '../common/json-syntax-error.js';
 import { checkPeers, peersFromText } from '../common/peer-list.js';
 import { isPlatformVariable } from './platform-variables.js';
-import { type Config, factsOf, isSettingKey, SETTING_KEYS, type SettingKey, Settings } from './settings.js';
+import {
+  type Config,
+  factsOf,
+  isSettingKey,
+  SETTING_KEYS,
+  type SettingKey,
+  Settings,
+} from './settings-table.js';
 
 /** Validated values by key. */
 export type Source = ReadonlyMap<SettingKey, unknown>;

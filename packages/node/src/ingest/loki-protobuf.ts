@@ -2,7 +2,7 @@
 import { MendlogError, messageOf } from '@mendlog/core';
 import { snappyUncompress, snappyUncompressor } from 'hysnappy';
 import protobuf from 'protobufjs';
-import type { BodyAccount } from '../access/body-budget.js';
+import type { BodyAccount } from '../overload/body-budget.js';
 import { decodeOne, type EventSource, type Events, type LogEvent, malformedBody } from './events.js';
 import { fieldOf, losslessText, stringOf } from './json-text.js';
 import { INGEST_LIMITS } from './limits.js';

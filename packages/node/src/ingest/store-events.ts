@@ -5,7 +5,7 @@
 import { LIMITS, MendlogError, requestAbandoned, toMendlogError, type WriteLevel } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { z } from 'zod';
-import type { BodyAccount } from '../access/body-budget.js';
+import type { BodyAccount } from '../overload/body-budget.js';
 import type { RequestCaller } from '../replication/protocol/request-caller.js';
 import { type EventSource, type Events, type LogEvent, TOO_LONG } from './events.js';
 import { INGEST_LIMITS, RECORD_OVERHEAD_BYTES } from './limits.js';

@@ -1,8 +1,8 @@
 /** Connects the gauges to the parts of a node. */
 
 import type { ConnectionFaults } from '@mendlog/transport/connection-faults';
-import type { AdmissionControl } from '../access/admission-control.js';
 import type { DiskTrouble } from '../common/disk-trouble.js';
+import type { AdmissionControl } from '../overload/admission-control.js';
 import type { NodeTotals } from '../replication/protocol/node-status.js';
 import type { Replica } from '../replication/replica-lifecycle.js';
 import type { MetricSources } from './state-gauges.js';

@@ -6,8 +6,8 @@ import type { ReplicationContext } from './assembly/config.js';
 import { type RepairParts, startRepairParts } from './assembly/repair-parts.js';
 import { type ServingParts, startServingParts } from './assembly/serving-parts.js';
 import { awaitAdmission } from './membership/await-admission.js';
-import { checkLayout } from './membership/layout-changes.js';
-import type { PeerCalls } from './membership/peer-liveness.js';
+import type { PeerCalls } from './membership/failure-detector.js';
+import { checkLayout } from './membership/stored-node-list.js';
 
 export type Replica<Calls extends PeerCalls = PeerCalls> = ReplicationContext &
   ClusterParts<Calls> &

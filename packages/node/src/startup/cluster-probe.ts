@@ -5,7 +5,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { NodeCalls } from '../calls/all-calls.js';
 import type { Heartbeat } from '../replication/protocol/heartbeat.js';
 import { clusterMismatch, storeHash } from '../replication/recovery/cluster-guard.js';
-import { readMeta, type StoreMeta } from '../storage/data-dir/meta.js';
+import { readMeta, type StoreMeta } from '../storage/data-dir/meta-file.js';
 
 /** A slower peer is checked later, on its first heartbeat. */
 const PROBE_MS = 500;

@@ -15,7 +15,7 @@ import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { allocate } from './lmdb/allocate.js';
+import { allocate } from './lmdb/preallocate.js';
 import { freeBytes } from './lmdb/store-error.js';
 
 /** Headroom for a commit's branch pages and free list, on top of its payload. */

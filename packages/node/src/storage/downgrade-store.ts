@@ -6,7 +6,7 @@ import { MendlogError } from '@mendlog/core';
 import { lockDataDir } from './data-dir/data-dir-lock.js';
 import { flushFolder } from './data-dir/durable-file.js';
 import { dataDirError } from './data-dir/make-data-dir.js';
-import { LEGACY_FORMAT } from './data-dir/meta.js';
+import { LEGACY_FORMAT } from './data-dir/meta-file.js';
 import { loadTokens, saveLegacyTokens } from './data-dir/tokens-file.js';
 import type { ArrivalLog } from './log/arrival-log.js';
 import { openLog } from './open-log.js';

@@ -27,7 +27,7 @@ import {
 import type { PartitionState } from './partition-state.js';
 import type { Partitions } from './partitions.js';
 import type { RecordReader } from './reads/record-reader.js';
-import type { ArrivedRun } from './writes/arrivals.js';
+import type { ArrivedRun } from './writes/prepare-batch.js';
 
 export class Fingerprints {
   readonly #partitions: Partitions;

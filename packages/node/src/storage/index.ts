@@ -1,6 +1,6 @@
 export type { IntegrityFinding } from '@mendlog/core';
 export { type DataDirLock, lockDataDir } from './data-dir/data-dir-lock.js';
-export { readMeta, type StoreMeta } from './data-dir/meta.js';
+export { readMeta, type StoreMeta } from './data-dir/meta-file.js';
 export { secretOfFolder } from './data-dir/stored-secret.js';
 export { downgradeStore } from './downgrade-store.js';
 export type { IntegrityReport } from './integrity/integrity-report.js';

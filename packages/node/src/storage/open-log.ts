@@ -11,7 +11,7 @@ import {
   ensureMeta,
   rewriteLostMeta,
   upgradeMeta,
-} from './data-dir/meta.js';
+} from './data-dir/meta-file.js';
 import { OpenMeta } from './data-dir/open-meta.js';
 import { legacyApplied } from './index/index-tables.js';
 import { markForRebuild } from './index/open-index.js';

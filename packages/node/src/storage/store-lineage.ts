@@ -10,7 +10,7 @@ import {
   type StoreRun,
 } from '@mendlog/core';
 import type { Lineage } from '../replication/ports/lineage.js';
-import type { StoreMeta } from './data-dir/meta.js';
+import type { StoreMeta } from './data-dir/meta-file.js';
 import type { OpenMeta } from './data-dir/open-meta.js';
 import { isCorruptionError } from './lmdb/store-error.js';
 import type { ArrivalLog } from './log/arrival-log.js';

@@ -59,7 +59,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'one-acknowledgement-too-few',
     breaks: 'a write is acknowledged with one replica fewer than its level needs',
-    file: 'core/quorum/write-verdict',
+    file: 'core/quorum/write-quorum',
     find: 'if (this.#acks >= this.needed)',
     replace: 'if (this.#acks >= this.needed - 1)',
     invariants: ['I1'],
@@ -78,7 +78,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'refused-by-one',
     breaks: 'a write is reported as rejected when one replica rejects it',
-    file: 'core/quorum/write-verdict',
+    file: 'core/quorum/write-quorum',
     find: 'else if (this.#refusals > 0 && this.#refusals === this.#responses.size)',
     replace: 'else if (this.#refusals > 0)',
     invariants: ['I3', 'I9'],
@@ -165,7 +165,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'read-repair-skipped',
     breaks: 'a read does not repair the replicas that lack its result',
-    file: 'core/coordination/key-reads',
+    file: 'core/coordination/key-read-coordinator',
     find: "const repairs = round.repair === 'off' ? NO_REPAIRS : keyRepairs(round);",
     replace: 'const repairs = NO_REPAIRS;',
     invariants: ['I1', 'I3', 'I4'],
@@ -174,7 +174,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'read-repair-not-awaited',
     breaks: 'a read responds before its repair is stored',
-    file: 'core/coordination/key-reads',
+    file: 'core/coordination/key-read-coordinator',
     find: "const isAwaited = round.repair === 'blocking';",
     replace: 'const isAwaited = false;',
     invariants: ['I1', 'I3', 'I4'],
@@ -183,7 +183,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'read-repair-not-verified',
     breaks: 'a read counts a replica that does not hold its result',
-    file: 'core/coordination/key-reads',
+    file: 'core/coordination/key-read-coordinator',
     find: 'if (!isHeldBy(responses, i, winner.holding))',
     replace: 'if (responses === undefined)',
     invariants: ['I1', 'I3', 'I4'],
@@ -203,7 +203,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'one-response-too-few',
     breaks: 'a read responds with one replica fewer than its level needs',
-    file: 'core/coordination/key-reads',
+    file: 'core/coordination/key-read-coordinator',
     find: 'if (round.responses.size >= round.needed)',
     replace: 'if (round.responses.size >= round.needed - 1)',
     invariants: ['I1', 'I3', 'I4'],
@@ -212,7 +212,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'unknown-counted',
     breaks: 'a replica whose record of a key is corrupt counts toward the level',
-    file: 'core/coordination/key-reads',
+    file: 'core/coordination/key-read-coordinator',
     find: "const unknown = reads.filter((_, i) => states[i] === 'unknown');",
     replace: 'const unknown = [];',
     invariants: ['I3', 'I4'],
@@ -242,7 +242,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'attempt-not-completed',
     breaks: 'a retry acknowledges what it finds on one replica',
-    file: 'core/coordination/retried-appends',
+    file: 'core/coordination/append-deduplication',
     find: 'return { r: replicas, w: replicas };',
     replace: 'return { r: 1, w: 1 };',
     invariants: ['I1'],
@@ -351,7 +351,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'scan-page-not-compared',
     breaks: 'a scan takes the page of one replica for that of two',
-    file: 'core/coordination/range-reads',
+    file: 'core/coordination/range-read-coordinator',
     find: 'if (read.needed === 1)',
     replace: 'if (read.needed <= 2)',
     invariants: ['I3', 'I4', 'I5'],
@@ -390,7 +390,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'scan-trim-not-merged',
     breaks: 'a scan returns what one of its replicas has trimmed',
-    file: 'core/quorum/range-read',
+    file: 'core/quorum/merge-listings',
     find: 'if (entry.version.counter <= trimmedTo)',
     replace: 'if (entry.version.counter < 0)',
     invariants: ['I5'],
@@ -400,7 +400,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'scan-next-skips',
     breaks: 'the next page of a scan skips a record',
-    file: 'core/quorum/range-read',
+    file: 'core/quorum/merge-listings',
     find: 'const next = laterVersion(after, lowest);',
     replace: 'const next = laterVersion({ ...after, counter: after.counter + 1 }, lowest);',
     invariants: ['I3'],
@@ -410,7 +410,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'scan-next-skips-downward',
     breaks: 'the next page of a reverse scan skips a record',
-    file: 'core/quorum/range-read',
+    file: 'core/quorum/merge-listings',
     find: 'const before = versionBefore(coveredTo);',
     replace: 'const before = versionBefore({ ...coveredTo, counter: coveredTo.counter - 1 });',
     invariants: ['I3'],
@@ -420,7 +420,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'scan-repair-skipped',
     breaks: 'a scan does not repair the replicas that lack its records',
-    file: 'core/coordination/range-reads',
+    file: 'core/coordination/range-read-coordinator',
     find: "const lacked = read.repair === 'off' ? NOTHING : round.lacked();",
     replace: 'const lacked = NOTHING;',
     invariants: ['I4'],
@@ -430,7 +430,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'scan-repair-not-awaited',
     breaks: 'a scan responds before its repair is stored',
-    file: 'core/coordination/range-reads',
+    file: 'core/coordination/range-read-coordinator',
     find: "const isAwaited = read.repair === 'blocking';",
     replace: 'const isAwaited = false;',
     invariants: ['I4'],
@@ -463,7 +463,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'purged-without-proof',
     breaks: 'tombstones are purged although the replicas differ',
-    file: 'core/anti-entropy/tombstone-purge',
+    file: 'core/anti-entropy/tombstone-purge-proof',
     find: 'if (differing.length === 0) {',
     replace: 'if (differing.length >= 0) {',
     invariants: ['I2', 'I3', 'I4', 'I5', 'I13'],
@@ -473,7 +473,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'one-replica-not-asked',
     breaks: 'tombstones are purged although one replica may hold what they deleted',
-    file: 'core/anti-entropy/tombstone-purge',
+    file: 'core/anti-entropy/tombstone-purge-proof',
     find: 'const differing = this.#replicas.filter(',
     replace: 'const differing = this.#replicas.slice(0, -1).filter(',
     invariants: ['I2', 'I3', 'I4', 'I5', 'I13'],
@@ -601,7 +601,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'tombstones-retained',
     breaks: 'retention counts tombstones as live records',
-    file: 'core/catalog/retention',
+    file: 'core/catalog/retention-policy',
     find: 'const counted = record.isTombstone === true ? all : live;',
     replace: 'const counted = all;',
     simulation: 'retention',
@@ -757,7 +757,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'token-change-not-replicated',
     breaks: 'a token change succeeds when one node has it',
-    file: 'node/replication/tokens/token-changes',
+    file: 'node/replication/tokens/create-revoke',
     find: 'const needed = majorityOf(nodeIds.length);',
     replace: 'const needed = 1;',
     invariants: ['I15'],

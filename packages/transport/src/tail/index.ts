@@ -1,6 +1,7 @@
 /** Follows a partition across its replicas. The client and the tRPC subscription share it. */
-export { Tail, type TailedFrame, type TailSettings } from './tail.js';
+
 export { checkCursor, type TailCursor, type TailPlace } from './tail-cursor.js';
+export { Tail, type TailedFrame, type TailSettings } from './tail-failover.js';
 export type { TailGap } from './tail-gaps.js';
 export type { TailEnd, TailEndQuery, TailItem, TailQuery } from './tail-messages.js';
 export { type TailCalls, type TailNode, type TailNodes, tailCallsOf } from './tail-nodes.js';

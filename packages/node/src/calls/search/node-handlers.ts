@@ -12,7 +12,7 @@ import {
   type TimeWindow,
   TopHits,
 } from '@mendlog/core';
-import { QuerySlots } from '../../access/query-slots.js';
+import { QuerySlots } from '../../overload/query-slots.js';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import type { RequestedLevel } from '../../replication/protocol/record-service.js';
 import type { RequestCaller } from '../../replication/protocol/request-caller.js';

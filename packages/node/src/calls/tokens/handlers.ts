@@ -4,9 +4,9 @@ import { type Grants, grantBeyond, grantsUnder, MendlogError, type TokenEntry } 
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import type { Identity } from '../../replication/protocol/identity.js';
 import { ISSUERS_MAX, PREFIX_CHARS_MAX } from '../../replication/protocol/token-schemas.js';
-import { addToken, revokeToken, type TokenChangesOptions } from '../../replication/tokens/token-changes.js';
+import { addToken, revokeToken, type TokenChangesOptions } from '../../replication/tokens/create-revoke.js';
+import { newToken } from '../../replication/tokens/token-format.js';
 import type { TokenSync } from '../../replication/tokens/token-sync.js';
-import { newToken } from '../../replication/tokens/token-text.js';
 import type { TokenFacts, tokens } from './procedures.js';
 
 const DAY_MS = 24 * 3600 * 1000;

@@ -19,8 +19,8 @@ import {
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
-import type { Peers } from '../membership/peer-liveness.js';
-import type { Placement } from '../membership/placement.js';
+import type { Peers } from '../membership/failure-detector.js';
+import type { Placement } from '../membership/placement-cache.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
 import type { CorruptRecords } from './corruption-repair.js';
 import { copyByListing } from './listing-copy.js';

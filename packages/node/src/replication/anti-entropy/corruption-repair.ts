@@ -13,8 +13,8 @@ import {
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import { PeriodicTask } from '../../common/periodic-task.js';
-import type { PeerConnection, Peers } from '../membership/peer-liveness.js';
-import type { Placement } from '../membership/placement.js';
+import type { PeerConnection, Peers } from '../membership/failure-detector.js';
+import type { Placement } from '../membership/placement-cache.js';
 import type { LostRecords } from '../protocol/node-status.js';
 import { framePages } from './frame-pages.js';
 

@@ -16,7 +16,7 @@ import {
   type VersionRange,
   versionAfter,
 } from '@mendlog/core';
-import type { PeerConnection } from '../membership/peer-liveness.js';
+import type { PeerConnection } from '../membership/failure-detector.js';
 import { adoptTrim } from './adopt-trim.js';
 import type { CorruptRecords } from './corruption-repair.js';
 import { framePages } from './frame-pages.js';

@@ -8,8 +8,8 @@
  */
 
 import { APPEND_NAMESPACE, frameKey, MendlogError, type Store, type Version } from '@mendlog/core';
-import type { Peers } from '../membership/peer-liveness.js';
-import type { Placement } from '../membership/placement.js';
+import type { Peers } from '../membership/failure-detector.js';
+import type { Placement } from '../membership/placement-cache.js';
 import type { CorruptRecords } from './corruption-repair.js';
 import { type CopySource, copyByListing } from './listing-copy.js';
 

@@ -7,7 +7,7 @@ import { DivergenceDetector } from '../anti-entropy/divergence-detector.js';
 import { AntiEntropy } from '../anti-entropy/job-coordinator.js';
 import { PurgeAdoption } from '../anti-entropy/purge-adoption.js';
 import { SummaryFingerprints } from '../anti-entropy/summary-fingerprints.js';
-import { TombstonePurger } from '../anti-entropy/tombstone-purger.js';
+import { TombstonePurger } from '../anti-entropy/tombstone-purge-schedule.js';
 import { WatermarkSync } from '../anti-entropy/watermark-sync.js';
 import { HintedHandoff } from '../hints/hinted-handoff.js';
 import { createMerkleService, type MerkleService } from '../merkle/merkle-service.js';

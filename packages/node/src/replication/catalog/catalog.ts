@@ -23,7 +23,7 @@ import {
 } from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
 import { adoptTrim } from '../anti-entropy/adopt-trim.js';
-import type { Placement } from '../membership/placement.js';
+import type { Placement } from '../membership/placement-cache.js';
 import type { CatalogRequest, CatalogResponse } from '../protocol/catalog-messages.js';
 import { PlacedWrites } from './placed-writes.js';
 

@@ -22,8 +22,8 @@ import {
 } from '@mendlog/core';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
 import type { PartitionSurvey } from '../coordinator/partition-survey.js';
-import type { Peers } from '../membership/peer-liveness.js';
-import type { Placement } from '../membership/placement.js';
+import type { Peers } from '../membership/failure-detector.js';
+import type { Placement } from '../membership/placement-cache.js';
 import type { PartitionChange, PartitionDetails } from '../protocol/partition-details.js';
 import type { Catalog } from './catalog.js';
 import type { CatalogProposer } from './catalog-proposer.js';

@@ -19,8 +19,8 @@ import {
   type VersionRange,
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { PeerConnection, Peers } from '../membership/peer-liveness.js';
-import type { Placement } from '../membership/placement.js';
+import type { PeerConnection, Peers } from '../membership/failure-detector.js';
+import type { Placement } from '../membership/placement-cache.js';
 import type { RequestedLevel } from '../protocol/record-service.js';
 import { LOCAL_CALLER, type RequestCaller, timeLeftMs } from '../protocol/request-caller.js';
 import type { ReplicaRecovery } from '../recovery/replica-recovery.js';

@@ -12,7 +12,7 @@ import {
 } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
-import type { Peers } from './peer-liveness.js';
+import type { Peers } from './failure-detector.js';
 
 export interface ClocksOptions {
   readonly runtime: Runtime;

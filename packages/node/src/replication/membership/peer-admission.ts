@@ -9,7 +9,7 @@
 import { type ClusterLayout, layoutChange, layoutText, MendlogError } from '@mendlog/core';
 import type { Log } from '../../common/log.js';
 import type { HeartbeatRequest } from '../protocol/heartbeat.js';
-import type { Peers } from './peer-liveness.js';
+import type { Peers } from './failure-detector.js';
 
 export interface AdmissionOptions {
   readonly peers: Peers;

@@ -43,7 +43,7 @@ import type { Log } from '../../common/log.js';
 import type { Catalog } from '../catalog/catalog.js';
 import type { PartitionSurvey } from '../coordinator/partition-survey.js';
 import type { RangeCoordinator } from '../coordinator/range-coordinator.js';
-import type { Peers } from '../membership/peer-liveness.js';
+import type { Peers } from '../membership/failure-detector.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
 import type { ReadOutcome, RequestedLevel } from '../protocol/record-service.js';
 import { forwardedFor, type RequestCaller } from '../protocol/request-caller.js';

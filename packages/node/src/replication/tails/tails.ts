@@ -10,9 +10,9 @@ import {
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Clocks } from '../membership/clock-skew.js';
+import type { Peers } from '../membership/failure-detector.js';
 import { isMajorityAlive } from '../membership/live-majority.js';
-import type { Peers } from '../membership/peer-liveness.js';
-import type { Placement } from '../membership/placement.js';
+import type { Placement } from '../membership/placement-cache.js';
 import type { RecordService } from '../protocol/record-service.js';
 import { tailNodesOf } from './tail-nodes.js';
 import { tailPages } from './tail-pages.js';

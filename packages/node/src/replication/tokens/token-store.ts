@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { type TokenEntry, TokenSet, type TokenState, type TokenStatus } from '@mendlog/core';
 import type { Clocks } from '../membership/clock-skew.js';
 import type { NodeNotes } from '../ports/node-metadata.js';
-import { isSameHash, readToken } from './token-text.js';
+import { isSameHash, readToken } from './token-format.js';
 
 export interface TokenStoreOptions {
   readonly clocks: Pick<Clocks, 'stampMs' | 'ownTrustedMs'>;

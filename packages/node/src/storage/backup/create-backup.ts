@@ -16,7 +16,7 @@ import { type ClusterIdentity, MendlogError, type PartitionSummary, type Store }
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { flushToDisk } from '../data-dir/durable-file.js';
 import { dataDirError } from '../data-dir/make-data-dir.js';
-import { STORE_FORMAT, writeMeta } from '../data-dir/meta.js';
+import { STORE_FORMAT, writeMeta } from '../data-dir/meta-file.js';
 import { peekTokens, saveTokens } from '../data-dir/tokens-file.js';
 import { freeBytes } from '../lmdb/store-error.js';
 import { type BytesDone, describeFiles, type FileWork, pathsBelow } from './check-backup-files.js';

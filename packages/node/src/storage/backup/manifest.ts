@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import { z } from 'zod';
 import { writeDurably } from '../data-dir/durable-file.js';
-import { LEGACY_FORMAT, STORE_FORMAT } from '../data-dir/meta.js';
+import { LEGACY_FORMAT, STORE_FORMAT } from '../data-dir/meta-file.js';
 
 export const MANIFEST_FILE = 'manifest.json';
 const FORMAT = 1;

@@ -15,7 +15,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { codeOf, MendlogError } from '@mendlog/core';
 import { z } from 'zod';
-import { WORKER_REMEDY } from '../../common/worker-remedy.js';
+import { WORKER_REMEDY } from '../../common/worker-conflict-advice.js';
 import { tryLockFile } from './file-lock.js';
 import { isRunning, startTimeOf } from './process-table.js';
 

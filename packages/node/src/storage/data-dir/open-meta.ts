@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { chownToDirOwner } from './dir-owner.js';
-import { type StoreMeta, writeMeta } from './meta.js';
+import { type StoreMeta, writeMeta } from './meta-file.js';
 
 export class OpenMeta {
   readonly #dataDir: string;

@@ -1,6 +1,6 @@
 /** Finds out which interpretation of the cluster secret a directory's data is keyed with. */
 import type { DigestKernel, SecretReadings } from '@mendlog/core';
-import { secretCheckOf, secretCheckText } from './meta.js';
+import { secretCheckOf, secretCheckText } from './meta-file.js';
 
 /** Returns undefined if the directory has no data yet. Rejecting a wrong secret is left to the store. */
 export function secretOfFolder(

@@ -14,7 +14,7 @@ import type { ArrivalLog } from '../log/arrival-log.js';
 import { ascendingRuns, type Run } from '../log/located-record.js';
 import type { PartitionState } from '../partition-state.js';
 import { Compaction } from '../removal/compaction.js';
-import type { ArrivedRun } from '../writes/arrivals.js';
+import type { ArrivedRun } from '../writes/prepare-batch.js';
 import type { ClaimChange } from './append-pages.js';
 import type { ArrivedEntry } from './entry-usages.js';
 import { StepPace } from './step-pace.js';

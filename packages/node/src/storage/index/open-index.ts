@@ -6,8 +6,8 @@
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { toMendlogError } from '@mendlog/core';
-import { makeLmdbFileSafe } from '../lmdb/lmdb-file.js';
 import { isCorruptionError, isDirectoryError } from '../lmdb/store-error.js';
+import { makeLmdbFileSafe } from '../lmdb/validate-file.js';
 import type { IndexFollower } from './index-follower.js';
 import { INDEX_SCHEMA } from './index-tables.js';
 import { VersionIndex, type VersionIndexOptions } from './version-index.js';

@@ -19,14 +19,14 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { type Key, open, type RootDatabaseOptions } from 'lmdb';
 import { flushFile } from '../data-dir/durable-file.js';
 import { DiskSpace, type Purpose } from '../disk-space.js';
-import { Attempts } from './attempts.js';
 import { DiskWatch } from './disk-watch.js';
 import { DriveFlush } from './drive-flush.js';
-import { undoTransaction } from './lmdb-file.js';
 import { CommitFailure, OpenedEnvironment } from './opened-environment.js';
 import { bytesInUse } from './pages-in-use.js';
+import { Attempts } from './retry-loop.js';
 import { diskError, unknownOutcome } from './store-error.js';
 import { Table, type TableOptions } from './table.js';
+import { undoTransaction } from './validate-file.js';
 
 interface EnvironmentOptions {
   readonly lmdb: RootDatabaseOptions;

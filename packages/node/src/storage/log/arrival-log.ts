@@ -18,7 +18,7 @@ import { join } from 'node:path';
 import { codeOf, type DigestKernel, MendlogError } from '@mendlog/core';
 import { z } from 'zod';
 import { lowerBound } from '../bytes/lower-bound.js';
-import type { StoreMeta } from '../data-dir/meta.js';
+import type { StoreMeta } from '../data-dir/meta-file.js';
 import { arrivalKey, arrivalLookup, arrivalOfKey } from '../index/table-keys.js';
 import { CommitQueue, type CommittedRecords } from '../journal/commit-queue.js';
 import { Journal, type Recovery } from '../journal/journal.js';
@@ -26,8 +26,8 @@ import { BLOCK_BYTES } from '../journal/journal-batch.js';
 import { JournalFile, type NoteJournal } from '../journal/journal-file.js';
 import { DiskWatch } from '../lmdb/disk-watch.js';
 import { Environment } from '../lmdb/environment.js';
-import { makeLmdbFileSafe } from '../lmdb/lmdb-file.js';
 import type { Table } from '../lmdb/table.js';
+import { makeLmdbFileSafe } from '../lmdb/validate-file.js';
 import type { LocatedRecord } from './located-record.js';
 import { EntryWriter, LogEntry } from './log-entry.js';
 import {

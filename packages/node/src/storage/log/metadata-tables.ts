@@ -10,7 +10,7 @@ import type {
   VoteNote,
 } from '@mendlog/core';
 import type { Environment } from '../lmdb/environment.js';
-import type { LmdbSchema, TableChecks } from '../lmdb/lmdb-pages.js';
+import type { LmdbSchema, TableChecks } from '../lmdb/validate-pages.js';
 import { MirroredTable, mirrorOf } from './mirrored-table.js';
 
 export interface LoggedPartition {

@@ -34,7 +34,7 @@ export class SideTables {
     this.#retried = tables.retried;
   }
 
-  /** A partition's retried appends, encoded by packAppendClaims(): see retried-appends.ts. */
+  /** A partition's retried appends, encoded by packAppendClaims(): see trimmed-retries.ts. */
   retried(partition: string): Uint8Array | undefined {
     return this.#retried.get(partition);
   }

@@ -38,7 +38,7 @@ import type { ArrivalLog } from '../log/arrival-log.js';
 import type { LocatedRecord } from '../log/located-record.js';
 import type { Arrivals } from '../overlay/overlay.js';
 import type { PartitionState } from '../partition-state.js';
-import type { FoundHolder } from '../writes/arrivals.js';
+import type { FoundHolder } from '../writes/prepare-batch.js';
 import { PointReads, trimmedHolder } from './point-reads.js';
 
 interface ReaderOptions {

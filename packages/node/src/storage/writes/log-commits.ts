@@ -18,7 +18,7 @@ import type { ArrivalLog } from '../log/arrival-log.js';
 import type { LocatedRecord } from '../log/located-record.js';
 import type { PartitionState } from '../partition-state.js';
 import type { RecordReader } from '../reads/record-reader.js';
-import { type ArrivedRun, entriesOf, type Sorted } from './arrivals.js';
+import { type ArrivedRun, entriesOf, type Sorted } from './prepare-batch.js';
 
 /** The contents of one commit, with entries numbered from `first`. */
 interface LogBatch {

@@ -16,8 +16,8 @@ import type { IndexFollower } from '../index/index-follower.js';
 import type { VersionIndex } from '../index/version-index.js';
 import type { Partitions } from '../partitions.js';
 import type { RecordReader } from '../reads/record-reader.js';
-import { applyResult, type CheckedGroup, checkGroups, type Known, sortArrivals } from './arrivals.js';
 import type { LogCommits } from './log-commits.js';
+import { applyResult, type CheckedGroup, checkGroups, type Known, sortArrivals } from './prepare-batch.js';
 
 interface RecordWritesOptions {
   readonly partitions: Partitions;

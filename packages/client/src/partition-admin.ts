@@ -5,7 +5,7 @@
 import { MendlogError, mergePartitions, unlessUnreachable } from '@mendlog/core';
 import type { Partitions } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodeConnection, NodePool } from './node-pool.js';
+import type { NodeConnection, NodePool } from './connection-pool.js';
 import type {
   ChangeOptions,
   ConfigureOptions,

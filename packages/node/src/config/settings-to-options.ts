@@ -1,13 +1,13 @@
 /** Converts settings to the options of createNode and createGateway. */
 import { MendlogError } from '@mendlog/core';
-import type { LimitOptions } from '../access/rate-limiter.js';
 import type { ShutdownOptions } from '../api/graceful-shutdown.js';
 import type { HttpOptions } from '../api/http-options.js';
 import type { CertificateFiles } from '../api/tls-certificates.js';
 import type { GatewayOptions } from '../gateway/gateway.js';
+import type { LimitOptions } from '../overload/rate-limiter.js';
 import type { NodeOptions } from './node-options.js';
 import { optionOf, variableOf } from './read-config.js';
-import type { Config, SettingKey } from './settings.js';
+import type { Config, SettingKey } from './settings-table.js';
 
 /** Omits the secret and the logger. Throws BAD_CONFIG if a required setting is missing. */
 export function nodeOptionsOf(config: Config): NodeOptions {

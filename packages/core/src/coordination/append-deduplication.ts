@@ -19,11 +19,11 @@ import { itemsOf, type PackedGroup } from '../protocol/packed.js';
 import { acknowledgementsNeeded, majorityOf } from '../quorum/consistency-levels.js';
 import { frameHasKey, frameKey, frameKeyAt, frameVersion } from '../record.js';
 import type { Version } from '../version.js';
+import type { KeyReads } from './key-read-coordinator.js';
 import type { KeyQuery } from './key-read-ports.js';
 import type { KeyOutcome, ReadRepairMode } from './key-read-request.js';
-import type { KeyReads } from './key-reads.js';
-import { refusedWrite, type WriteOutcome } from './write.js';
 import type { WriteRequest } from './write-queue.js';
+import { refusedWrite, type WriteOutcome } from './write-request.js';
 
 /** A group that consists of retried appends. */
 export interface RetriedGroup {

@@ -18,13 +18,13 @@ import type { VersionRange } from '../protocol/listing.js';
 import { type Level, responsesNeeded } from '../quorum/consistency-levels.js';
 import { type Caller, NO_DEADLINE, requestAbandoned } from './caller.js';
 import { checkRangeResponse } from './check-range-response.js';
+import type { KeyReads } from './key-read-coordinator.js';
 import type { KeyOutcome, ReadRepairMode } from './key-read-request.js';
-import type { KeyReads } from './key-reads.js';
 import { type Lacking, ListedRanges } from './listed-ranges.js';
 import type { RangePage, RangeRequest, RangeResponse } from './range-messages.js';
-import { type AdmittedRead, type Phase, RangeRead, type RangeReadResult } from './range-read.js';
 import type { RangeReadPorts } from './range-read-ports.js';
-import { recordRepairs } from './record-repairs.js';
+import { recordRepairs } from './range-read-repair.js';
+import { type AdmittedRead, type Phase, RangeRead, type RangeReadResult } from './range-read-state.js';
 import type { Exclusion } from './replica-selection.js';
 
 export interface RangeReadRequest {

@@ -2,7 +2,7 @@
 import { addAbortSignal } from 'node:stream';
 import { bytesCodec, type WriteResult } from '@mendlog/client';
 import { LIMITS, type WriteLevel } from '@mendlog/core';
-import { type ClusterOptions, runningCluster } from '../running-cluster.js';
+import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
 import { storedValue, type ValueFormat } from './value-format.js';
 
 export interface WriteCommandOptions extends ClusterOptions {

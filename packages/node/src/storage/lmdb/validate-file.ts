@@ -1,7 +1,7 @@
 /**
  * Validates a file before LMDB opens it, because LMDB crashes with a segmentation fault on invalid data.
  * Checks the meta pages, as liblmdb 0.9.9x writes them (mdb.c, MDB_meta), and then the pages of the snapshot
- * that LMDB will open (lmdb-pages.ts):
+ * that LMDB will open (validate-pages.ts):
  *
  *   page header 24 | magic u32 0xBEEFC0DE | data version u32 | ... | table of free pages at 48, which begins with the bytes of
  *   a page u32 and flags u16 | table of tables at 96 | last page u64 at 144 | transaction u64 at 152 | boot u64 at 160
@@ -19,7 +19,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { codeOf, MendlogError } from '@mendlog/core';
-import { checkPages, type LmdbSchema, u64 } from './lmdb-pages.js';
+import { checkPages, type LmdbSchema, u64 } from './validate-pages.js';
 
 const MAGIC = 0xbeefc0de;
 const DATA_VERSION = 2;

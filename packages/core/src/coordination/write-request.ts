@@ -18,7 +18,7 @@ export interface WriteOptions {
   /** Defaults to the partition's level, or else the coordinator's. */
   readonly level?: WriteLevel | undefined;
   readonly order?: WriteOrder | undefined;
-  /** The writer has a token rather than the cluster secret, so its floors are limited (floor-budget.ts). */
+  /** The writer has a token, not the cluster secret, so its floors are limited (counter-advance-limit.ts). */
   readonly byToken?: boolean | undefined;
 }
 

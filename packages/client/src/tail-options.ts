@@ -12,7 +12,7 @@ import {
   type TailNodes,
   tailCallsOf,
 } from '@mendlog/transport/tail';
-import type { NodePool } from './node-pool.js';
+import type { NodePool } from './connection-pool.js';
 import { namesOf } from './option-names.js';
 
 export interface TailOptions {

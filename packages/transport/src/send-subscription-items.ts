@@ -3,7 +3,7 @@
  * cancellation it calls the generator's `return()`, so that its `finally` blocks release their resources.
  */
 import { MendlogError } from '@mendlog/core';
-import type { Credits } from './credits.js';
+import type { Credits } from './flow-control.js';
 import { ITEM_OVERHEAD_BYTES } from './messages.js';
 
 export interface Sending {

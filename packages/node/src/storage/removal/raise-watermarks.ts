@@ -6,7 +6,7 @@ import type { PartitionState } from '../partition-state.js';
 import type { Partitions } from '../partitions.js';
 import type { LogCommits } from '../writes/log-commits.js';
 import type { Purges } from './purges.js';
-import type { RetriedAppends } from './retried-appends.js';
+import type { RetriedAppends } from './trimmed-retries.js';
 import type { Watermark } from './watermark.js';
 
 interface WatermarksOptions {

@@ -4,7 +4,7 @@
  */
 import { MendlogError, majorityOf, type TokenEntry } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
-import type { Peers } from '../membership/peer-liveness.js';
+import type { Peers } from '../membership/failure-detector.js';
 import type { TokenStore } from './token-store.js';
 
 export interface TokenChangesOptions {

@@ -16,9 +16,9 @@ import {
 } from '@mendlog/core';
 import type { Span } from '@mendlog/transport/tracing';
 import { queueBounds, queueTimeout, timeLeft } from './backpressure.js';
-import type { NodeConnection, NodePool } from './node-pool.js';
+import type { NodeConnection, NodePool } from './connection-pool.js';
 import { RequestPacer } from './request-pacer.js';
-import { traced, traceOf } from './traced.js';
+import { traced, traceOf } from './tracing.js';
 
 interface PendingGet {
   readonly partition: string;

@@ -2,9 +2,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Client, MendlogError } from '@mendlog/client';
 import type { ClusterProcesses } from '../cluster-processes.js';
-import { counted } from '../format.js';
+import { counted } from '../format-numbers.js';
 import { GatewayApi } from '../gateway-api.js';
-import type { Narrator } from '../narrator.js';
+import type { Narrator } from '../message-printer.js';
 import { Written } from '../write-tracker.js';
 import type { InputFile } from './input.js';
 import { sampleQuery, searchAnswer } from './sample-search.js';

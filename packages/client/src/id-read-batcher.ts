@@ -1,8 +1,8 @@
 /** Batches reads by ID: those for one partition and level in one event-loop iteration share a request. */
 import { type Level, LIMITS, type MendlogError, toMendlogError } from '@mendlog/core';
 import type { Span } from '@mendlog/transport/tracing';
-import type { NodePool } from './node-pool.js';
-import { traced, traceOf } from './traced.js';
+import type { NodePool } from './connection-pool.js';
+import { traced, traceOf } from './tracing.js';
 
 interface PendingRead {
   readonly id: string;

@@ -1,6 +1,6 @@
 /** Runs a command, handles signals, prints any error as one line, and sets the exit status. */
 import { type MendlogError, toMendlogError } from '@mendlog/core';
-import { Interrupted, outputFailure, untilSignal } from './interrupt.js';
+import { Interrupted, outputFailure, untilSignal } from './signals.js';
 import { safeText } from './terminal-text.js';
 
 export type CommandRun = (signal: AbortSignal) => Promise<number>;

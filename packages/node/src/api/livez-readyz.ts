@@ -4,8 +4,8 @@
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Access } from '../access/authentication.js';
+import type { Peers } from '../replication/membership/failure-detector.js';
 import { isMajorityAlive } from '../replication/membership/live-majority.js';
-import type { Peers } from '../replication/membership/peer-liveness.js';
 
 export type Readiness =
   | 'ready'

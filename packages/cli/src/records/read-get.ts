@@ -1,7 +1,7 @@
 /** `mendlog read` and `mendlog get`: one record, by its id or its key. */
 import { bytesCodec, type Partition, type ReadRecord } from '@mendlog/client';
 import { type ConsistencyLevel, MendlogError } from '@mendlog/core';
-import { type ClusterOptions, runningCluster } from '../running-cluster.js';
+import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
 import { type RecordFormat, RecordLines } from './print-records.js';
 import { rawValue } from './shown-value.js';
 

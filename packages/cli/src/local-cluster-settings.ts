@@ -2,8 +2,8 @@
 import type { Config } from '@mendlog/node/config';
 import { type ClusterOptions, ClusterProcesses, checkPortsAreFree } from './cluster-processes.js';
 import { readConfig } from './config.js';
-import { unlessAborted } from './interrupt.js';
 import { readSecrets } from './secret.js';
+import { unlessAborted } from './signals.js';
 
 export interface LocalClusterOptions {
   readonly data?: string;

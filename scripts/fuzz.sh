@@ -16,8 +16,11 @@ seconds=${1:-20}
 fuzz=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)/crates/merkle/fuzz
 export PATH="$PATH:${CARGO_HOME:-$HOME/.cargo}/bin" RUSTC_BOOTSTRAP=1
 
-[[ $(cargo fuzz --version 2>/dev/null || true) == "cargo-fuzz $CARGO_FUZZ_VERSION" ]] ||
-  cargo install cargo-fuzz --version "$CARGO_FUZZ_VERSION" --force
+if [[ $(cargo fuzz --version 2>/dev/null || true) != "cargo-fuzz $CARGO_FUZZ_VERSION" ]]; then
+  # As in wasm-toolchain.sh.
+  install=(env CARGO_PROFILE_DEV_DEBUG=false cargo install cargo-fuzz --version "$CARGO_FUZZ_VERSION" --force --debug)
+  "${install[@]}" --locked || "${install[@]}"
+fi
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

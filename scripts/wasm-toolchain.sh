@@ -7,7 +7,7 @@
 #   1. a Rust with the wasm32 standard library: the one on the PATH, else
 #      `rustup target add`, else Debian's packages with the library built from
 #      the source that Debian ships (as root, about a minute);
-#   2. wasm-pack and wasm-bindgen, by `cargo install` (a few minutes each).
+#   2. wasm-pack and wasm-bindgen, by `cargo install` (a minute or two each).
 set -euo pipefail
 
 source "$(dirname "${BASH_SOURCE[0]}")/wasm-env.sh"
@@ -76,8 +76,10 @@ cargo_install() {
     return
   fi
   say "installing $2 $3"
-  # Not --locked: the lock files of these crates name yanked versions.
-  cargo install "$2" --version "$3" --force
+  # Unoptimized, the tools compile several times faster, and are fast enough.
+  local install=(env CARGO_PROFILE_DEV_DEBUG=false cargo install "$2" --version "$3" --force --debug)
+  # The latest dependencies may need a newer Rust, and a lock file may name a version that is gone.
+  "${install[@]}" --locked || "${install[@]}"
 }
 
 export PATH="$PATH:${CARGO_HOME:-$HOME/.cargo}/bin"

@@ -5,7 +5,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { encodeFrame, itemsOf, type MatchOptions, packItems, parseQuery } from '@mendlog/core';
+import { encodeFrame, type MatchOptions, type PackedGroup, packItems, parseQuery } from '@mendlog/core';
 import { loadKernel, loadMatcher } from '@mendlog/merkle';
 
 interface Search {
@@ -77,16 +77,15 @@ function fastest(measure: () => number): number {
   return Math.min(...Array.from({ length: RUNS }, measure));
 }
 
-/** As in a page from the store, the frames of a batch are views on one buffer. */
-function batchesOf(store: (line: string) => string): { batches: Uint8Array[][]; valueBytes: number } {
+function batchesOf(store: (line: string) => string): { batches: PackedGroup[]; valueBytes: number } {
   const version = { counter: 1, origin: '0123456789abc' };
-  const batches: Uint8Array[][] = [];
+  const batches: PackedGroup[] = [];
   let valueBytes = 0;
   for (let first = 0; first < lines.length; first += BATCH_FRAMES) {
     const values = lines.slice(first, first + BATCH_FRAMES).map((line) => Buffer.from(store(line)));
     for (const { length } of values) valueBytes += length;
     const frames = values.map((value) => encodeFrame({ version, timeMs: Date.now(), value }));
-    batches.push([...itemsOf(packItems('bench', frames))]);
+    batches.push(packItems('bench', frames));
   }
   return { batches, valueBytes };
 }

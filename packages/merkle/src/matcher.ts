@@ -1,8 +1,8 @@
 /**
- * Wraps the `search` function of a compiled module, WASM or native, as a matcher. It packs the frames into one
- * buffer and unpacks the result, whose format crates/merkle/search/src/batch.rs describes.
+ * Wraps the `search` function of a compiled module, WASM or native, as a matcher. It unpacks the result,
+ * whose format crates/merkle/search/src/batch.rs describes.
  */
-import { type Matcher, type Matches, type MatchOptions, queryError } from '@mendlog/core';
+import { type CompiledQuery, type Matcher, type Matches, packItems, queryError } from '@mendlog/core';
 import type { search } from '../wasm/search.js';
 import { encodeProgram } from './query-program.js';
 
@@ -18,49 +18,15 @@ export function matcherOf(load: () => Search): Matcher {
       const program = encodeProgram(query, fields);
       loaded ??= load();
       const run = loaded;
-      const match = (frames: readonly Uint8Array[], { window, wantsSpan = false }: MatchOptions = {}) => {
-        const { bytes, bounds } = pack(frames);
+      const match: CompiledQuery['match'] = ({ bytes, ends }, { window, wantsSpan = false } = {}) => {
         const { fromMs = -Infinity, toMs = Infinity } = window ?? {};
-        return unpack(run(program, bytes, bounds, fromMs, toMs, wantsSpan), fields.length);
+        return unpack(run(program, bytes, ends, fromMs, toMs, wantsSpan), fields.length);
       };
       // Compiles the regular expressions, which may fail.
-      match([]);
+      match(packItems('', []));
       return { match };
     },
   };
-}
-
-/** The start and end of each frame in `bytes`. Frames that lie close together in one buffer are not copied. */
-function pack(frames: readonly Uint8Array[]): { bytes: Uint8Array; bounds: Uint32Array } {
-  const bounds = new Uint32Array(2 * frames.length);
-  let buffer = frames[0]?.buffer;
-  let size = 0;
-  let first = Infinity;
-  let last = 0;
-  for (let i = 0; i < frames.length; i++) {
-    const frame = frames[i] as Uint8Array;
-    const start = frame.byteOffset;
-    const end = start + frame.length;
-    if (buffer !== undefined && frame.buffer !== buffer) buffer = undefined;
-    if (start < first) first = start;
-    if (end > last) last = end;
-    size += frame.length;
-    bounds[2 * i] = start;
-    bounds[2 * i + 1] = end;
-  }
-  if (buffer !== undefined && last - first <= 2 * size) {
-    for (let i = 0; i < bounds.length; i++) bounds[i] = (bounds[i] as number) - first;
-    return { bytes: new Uint8Array(buffer, first, last - first), bounds };
-  }
-  const bytes = Buffer.allocUnsafe(size);
-  for (let i = 0, end = 0; i < frames.length; i++) {
-    const frame = frames[i] as Uint8Array;
-    bytes.set(frame, end);
-    bounds[2 * i] = end;
-    end += frame.length;
-    bounds[2 * i + 1] = end;
-  }
-  return { bytes, bounds };
 }
 
 function unpack({ buffer, byteOffset, length }: Uint8Array, fieldCount: number): Matches {

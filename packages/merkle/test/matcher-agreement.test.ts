@@ -1,6 +1,6 @@
 // On random records and queries, the compiled matchers agree with the oracle. Both are drawn from one small
 // vocabulary, so that matches and near misses are common. SEARCH_SEED and SEARCH_RUNS explore further.
-import type { Query } from '@mendlog/core';
+import { packItems, type Query } from '@mendlog/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ARRIVAL_MS, frameOf, MATCHERS } from './matchers.js';
@@ -190,7 +190,7 @@ test.for(MATCHERS)('matcher: agrees with the oracle ($kind, random records and q
               ({ timeMs }) => window === undefined || (timeMs >= window.fromMs && timeMs <= window.toMs),
             )
             .filter(({ record }) => record.matches(query));
-          const found = matcher.compile(query, fields).match(frames, { window, wantsSpan });
+          const found = matcher.compile(query, fields).match(packItems('p', frames), { window, wantsSpan });
           expect({ ...found, positions: [...found.positions], timesMs: [...found.timesMs] }).toEqual({
             positions: expected.map(({ position }) => position),
             timesMs: expected.map(({ timeMs }) => timeMs),
@@ -244,7 +244,9 @@ test.for(MATCHERS)('matcher: regular expressions agree with those of JavaScript 
   const frames = lines.map((line) => frameOf(line));
   fc.assert(
     fc.property(expression, fc.boolean(), (source, ignoresCase) => {
-      const { positions } = matcher.compile({ kind: 'regex', source, ignoresCase, offset: 0 }).match(frames);
+      const { positions } = matcher
+        .compile({ kind: 'regex', source, ignoresCase, offset: 0 })
+        .match(packItems('p', frames));
       const regex = new RegExp(source, ignoresCase ? 'iu' : 'u');
       expect([...positions].map((position) => lines[position])).toEqual(
         lines.filter((line) => regex.test(line)),

@@ -1,4 +1,4 @@
-import { fieldEquals, itemsOf, packItems, parseQuery, QUERY_LIMITS } from '@mendlog/core';
+import { fieldEquals, type MatchOptions, packItems, parseQuery, QUERY_LIMITS } from '@mendlog/core';
 import { describe, expect, test } from 'vitest';
 import { ARRIVAL_MS, frameOf, MATCHERS } from './matchers.js';
 import { OracleRecord } from './search-oracle.js';
@@ -66,7 +66,13 @@ test.for(CASES)('oracle: %s', ([query, matching, others]) => {
 });
 
 describe.for(MATCHERS)('matcher ($kind)', ({ matcher }) => {
-  const compile = (query: string, fields?: string[]) => matcher.compile(parseQuery(query), fields);
+  const compile = (query: string, fields?: string[]) => {
+    const compiled = matcher.compile(parseQuery(query), fields);
+    return {
+      match: (frames: Uint8Array[], options?: MatchOptions) =>
+        compiled.match(packItems('p', frames), options),
+    };
+  };
   const matches = (query: string, value: string | Uint8Array) =>
     compile(query).match([frameOf(value)]).positions.length === 1;
 
@@ -132,23 +138,19 @@ describe.for(MATCHERS)('matcher ($kind)', ({ matcher }) => {
     expect(matches('/(?i)^{"a":1}$/', '{"A":1}')).toBe(true);
   });
 
-  test('frames may be views on one buffer, in any order and with gaps', () => {
+  test('text in a key, or across the end of a record, neither matches nor hides a match', () => {
     const frames = [
-      ...itemsOf(
-        packItems(
-          'p',
-          ['a', 'b', 'a', 'c', 'a b'].map((value) => frameOf(value)),
-        ),
-      ),
+      frameOf('wo'),
+      frameOf('rd', { key: 'word' }),
+      frameOf('word', { key: 'word' }),
+      frameOf('none'),
+      frameOf('"\\u0077ord"'),
+      frameOf('x word'),
     ];
-    const positions = (indexes: number[]) => [
-      ...compile('a').match(indexes.map((index) => frames[index] as Uint8Array)).positions,
-    ];
-    expect([positions([1, 2, 3, 4]), positions([4, 3, 1, 0]), positions([4, 0])]).toEqual([
-      [1, 3],
-      [0, 3],
-      [0, 1],
-    ]);
+    const query = compile('word');
+    expect([...query.match(frames).positions]).toEqual([2, 4, 5]);
+    // Nothing is carried over from the batch before.
+    expect([...query.match(frames.toReversed()).positions]).toEqual([0, 1, 3]);
   });
 
   test('a long phrase that nearly matches everywhere is found where it does', () => {

@@ -1,7 +1,7 @@
 /* tslint:disable */
 /* eslint-disable */
 
-export function search(program: Uint8Array | number[], frames: Uint8Array | number[], bounds: Uint32Array | number[], from_ms: number, to_ms: number, wants_span: boolean): Uint8Array;
+export function search(program: Uint8Array | number[], frames: Uint8Array | number[], ends: Uint32Array | number[], from_ms: number, to_ms: number, wants_span: boolean): Uint8Array;
 
 export type InitInput = RequestInfo | URL | Response | BufferSource | WebAssembly.Module;
 

@@ -3,13 +3,13 @@
 /**
  * @param {Uint8Array | number[]} program
  * @param {Uint8Array | number[]} frames
- * @param {Uint32Array | number[]} bounds
+ * @param {Uint32Array | number[]} ends
  * @param {number} from_ms
  * @param {number} to_ms
  * @param {boolean} wants_span
  * @returns {Uint8Array}
  */
-export function search(program, frames, bounds, from_ms, to_ms, wants_span) {
+export function search(program, frames, ends, from_ms, to_ms, wants_span) {
     const val4 = +from_ms;
     const val5 = +to_ms;
     const val6 = +wants_span;
@@ -19,7 +19,7 @@ export function search(program, frames, bounds, from_ms, to_ms, wants_span) {
         len0 = WASM_VECTOR_LEN;
         ptr1 = passArray8ToWasm0(frames, wasm.__wbindgen_malloc);
         len1 = WASM_VECTOR_LEN;
-        ptr2 = passArray32ToWasm0(bounds, wasm.__wbindgen_malloc);
+        ptr2 = passArray32ToWasm0(ends, wasm.__wbindgen_malloc);
         len2 = WASM_VECTOR_LEN;
     } catch (e) {
         if (ptr2) { wasm.__wbindgen_free(ptr2, len2 * 4, 4); }

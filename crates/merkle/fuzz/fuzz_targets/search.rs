@@ -24,7 +24,7 @@ fuzz_target!(|input: &[u8]| {
     let program = parts[..[4, 6, 7, 6][kind]].concat();
     let run = |value: &[u8]| {
         let frame = [&[0; 26], value].concat();
-        search(&program, &frame, &[0, frame.len() as u32], 0.0..=f64::INFINITY, true)
+        search(&program, &frame, &[frame.len() as u32], 0.0..=f64::INFINITY, true)
     };
     let mut quoted = vec![b'"'];
     for &byte in line {

@@ -252,10 +252,10 @@ pub fn decode_symbols(
 pub fn search(
     program: Uint8ArraySlice,
     frames: Uint8ArraySlice,
-    bounds: Uint32ArraySlice,
+    ends: Uint32ArraySlice,
     from_ms: f64,
     to_ms: f64,
     wants_span: bool,
 ) -> Uint8Array {
-    Uint8Array::new(mendlog_search::search(&program, &frames, &bounds, from_ms..=to_ms, wants_span))
+    Uint8Array::new(mendlog_search::search(&program, &frames, &ends, from_ms..=to_ms, wants_span))
 }

@@ -7,10 +7,10 @@ use wasm_bindgen::prelude::wasm_bindgen;
 pub fn search(
     program: &[u8],
     frames: &[u8],
-    bounds: &[u32],
+    ends: &[u32],
     from_ms: f64,
     to_ms: f64,
     wants_span: bool,
 ) -> Vec<u8> {
-    mendlog_search::search(program, frames, bounds, from_ms..=to_ms, wants_span)
+    mendlog_search::search(program, frames, ends, from_ms..=to_ms, wants_span)
 }

@@ -23,20 +23,24 @@ const APPEND_KEY_BYTES: usize = 17;
 pub fn filter(
     program: &mut Program,
     frames: &[u8],
-    bounds: &[u32],
+    ends: &[u32],
     window: RangeInclusive<f64>,
     wants_span: bool,
 ) -> Result<Vec<u8>, Error> {
     let (mut times, mut positions, mut values) = (Vec::new(), Vec::new(), Values::new());
     let (mut earliest, mut latest) = (f64::INFINITY, f64::NEG_INFINITY);
     let mut record = Record::new(frames);
-    for (position, &[start, end]) in bounds.as_chunks().0.iter().enumerate() {
-        let frame = frames.get(start as usize..end as usize).ok_or(Error::Malformed)?;
+    program.query.start_batch();
+    let mut start = 0;
+    for (position, &end) in ends.iter().enumerate() {
+        let end = end as usize;
+        let frame = frames.get(start..end).ok_or(Error::Malformed)?;
+        start = end;
         let (arrival_ms, value) = split(frame).ok_or(Error::Malformed)?;
         if frame[1] == TOMBSTONE {
             continue;
         }
-        record.reset(value);
+        record.reset(end - value.len()..end);
         let read_time = |record: &mut Record| record.time_ms().unwrap_or(arrival_ms) as f64;
         let known_ms = wants_span.then(|| read_time(&mut record));
         if let Some(time_ms) = known_ms {

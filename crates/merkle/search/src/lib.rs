@@ -15,6 +15,7 @@ mod escapes;
 mod json;
 mod needle;
 mod number;
+mod occurrences;
 mod pattern;
 mod phrase;
 mod program;
@@ -43,15 +44,15 @@ enum Error {
     Query { offset: u32, problem: &'static str },
 }
 
-/// Runs `program` (see program.rs) over the frames, whose starts and ends alternate in `bounds`. Only records with an
-/// event time in `window` match.
+/// Runs `program` (see program.rs) over consecutive frames, which end at the offsets in `ends`. Only records with
+/// an event time in `window` match.
 ///
 /// The result starts with a little-endian `u32`: 0 before the matches (see batch.rs), 1 before the `u32`
 /// offset and the text of an error in the query, or 2 for malformed input.
 pub fn search(
     program: &[u8],
     frames: &[u8],
-    bounds: &[u32],
+    ends: &[u32],
     window: RangeInclusive<f64>,
     wants_span: bool,
 ) -> Vec<u8> {
@@ -60,7 +61,7 @@ pub fn search(
             Some(index) => programs.remove(index),
             None => (program.to_vec(), Program::decode(program)?),
         };
-        let matches = batch::filter(&mut entry.1, frames, bounds, window, wants_span);
+        let matches = batch::filter(&mut entry.1, frames, ends, window, wants_span);
         if programs.len() == PROGRAMS_MAX {
             programs.remove(0);
         }

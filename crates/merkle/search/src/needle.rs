@@ -65,10 +65,6 @@ impl Needle {
         (!longest.is_empty()).then(|| Self::new(longest))
     }
 
-    pub fn occurs_in(&self, haystack: &[u8]) -> bool {
-        self.any(haystack, &mut |_, _| true)
-    }
-
     /// Whether `accept` holds for the start and end of any occurrence, including overlapping ones.
     pub fn any(&self, haystack: &[u8], accept: &mut dyn FnMut(usize, usize) -> bool) -> bool {
         let length = self.bytes.len();

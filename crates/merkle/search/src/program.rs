@@ -34,6 +34,14 @@ pub enum Query {
 }
 
 impl Query {
+    pub fn start_batch(&mut self) {
+        match self {
+            Self::Term(term) => term.start_batch(),
+            Self::Not(operand) => operand.start_batch(),
+            Self::And(operands) | Self::Or(operands) => operands.iter_mut().for_each(Self::start_batch),
+        }
+    }
+
     pub fn matches(&mut self, record: &mut Record) -> Result<bool, Error> {
         let (operands, decisive) = match self {
             Self::Term(term) => return term.matches(record),

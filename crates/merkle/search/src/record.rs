@@ -1,8 +1,11 @@
 //! The forms of one record, each computed at most once and only on demand.
 
+use std::ops::Range;
+
 use crate::escapes::{Decoded, has_backslash};
 use crate::json::{Cursor, is_json};
 use crate::needle::Needle;
+use crate::occurrences::Occurrences;
 use crate::time::parse_time;
 
 const BOM: &[u8] = b"\xef\xbb\xbf";
@@ -11,13 +14,14 @@ pub struct Record<'a> {
     /// The stored bytes.
     pub value: &'a [u8],
     batch: &'a [u8],
-    batch_hides_ascii: Option<bool>,
+    /// Where the value is in the batch.
+    range: Range<usize>,
     hides_ascii: Option<bool>,
     is_wrapped: Option<bool>,
     is_escaped: Option<bool>,
     line: Decoded,
     text: Decoded,
-    ascii_escape: Needle,
+    ascii_escapes: Occurrences,
 }
 
 impl<'a> Record<'a> {
@@ -25,30 +29,35 @@ impl<'a> Record<'a> {
         Self {
             value: &[],
             batch,
-            batch_hides_ascii: None,
+            range: 0..0,
             hides_ascii: None,
             is_wrapped: None,
             is_escaped: None,
             line: Decoded::default(),
             text: Decoded::default(),
-            ascii_escape: Needle::new(b"\\u00"),
+            ascii_escapes: Occurrences::new(Needle::new(b"\\u00")),
         }
     }
 
-    pub fn reset(&mut self, value: &'a [u8]) {
-        self.value = value;
+    /// Moves on to a later value of the batch.
+    pub fn reset(&mut self, range: Range<usize>) {
+        self.value = &self.batch[range.clone()];
+        self.range = range;
         (self.hides_ascii, self.is_wrapped, self.is_escaped) = (None, None, None);
+    }
+
+    #[inline(always)]
+    pub fn contains(&self, occurrences: &mut Occurrences) -> bool {
+        occurrences.any_within(self.batch, &self.range)
     }
 
     /// Whether decoding may produce letters, digits or punctuation that the stored bytes do not show.
     #[inline]
     pub fn hides_ascii(&mut self) -> bool {
         // Control characters, such as the escape of a terminal color, are never part of a needle.
-        let hides = |bytes: &[u8]| {
-            self.ascii_escape.any(bytes, &mut |_, end| matches!(bytes.get(end), Some(b'2'..=b'7' | b'\\')))
-        };
-        *self.batch_hides_ascii.get_or_insert_with(|| hides(self.batch))
-            && *self.hides_ascii.get_or_insert_with(|| hides(self.value))
+        let mut hides = |_, end: usize| matches!(self.value.get(end), Some(b'2'..=b'7' | b'\\'));
+        self.ascii_escapes.any_within(self.batch, &self.range)
+            && *self.hides_ascii.get_or_insert_with(|| self.ascii_escapes.needle.any(self.value, &mut hides))
     }
 
     /// The text of a record that is a JSON string, else the stored bytes. Without a byte order mark.

@@ -7,6 +7,7 @@ use crate::escapes::Decoded;
 use crate::json::{Leaf, bare_leaf, visit_field};
 use crate::needle::{Needle, is_literal};
 use crate::number::Number;
+use crate::occurrences::Occurrences;
 use crate::pattern::Pattern;
 use crate::phrase::Phrase;
 use crate::record::Record;
@@ -24,14 +25,14 @@ pub struct Term {
     field: Vec<u8>,
     test: Test,
     /// If there are any, the stored bytes of every match contain one, unless they hide ASCII in escapes.
-    value_needles: Vec<Needle>,
+    value_needles: Vec<Occurrences>,
     /// The end of the field's name, under the same condition.
-    key_needle: Option<Needle>,
+    key_needle: Option<Occurrences>,
 }
 
 impl Term {
     pub fn new(field: &[u8], test: Test) -> Self {
-        let value_needles = match &test {
+        let value_needles: Vec<_> = match &test {
             // A number has many spellings: 50 equals 5e1.
             Test::Phrase(phrase) if field.is_empty() || phrase.number.is_none() => {
                 Vec::from_iter(Needle::unescaped_in(&phrase.text))
@@ -43,11 +44,17 @@ impl Term {
             _ => Vec::new(),
         };
         let name = field.rsplit(|&byte| byte == b'.' || !is_literal(byte)).next().unwrap_or_default();
-        Self { field: field.to_vec(), test, value_needles, key_needle: Needle::unescaped_in(name) }
+        let value_needles = value_needles.into_iter().map(Occurrences::new).collect();
+        let key_needle = Needle::unescaped_in(name).map(Occurrences::new);
+        Self { field: field.to_vec(), test, value_needles, key_needle }
+    }
+
+    pub fn start_batch(&mut self) {
+        self.value_needles.iter_mut().chain(&mut self.key_needle).for_each(Occurrences::start_batch);
     }
 
     pub fn matches(&mut self, record: &mut Record) -> Result<bool, Error> {
-        if !self.may_match(record.value) && !record.hides_ascii() {
+        if !self.may_match(record) && !record.hides_ascii() {
             return Ok(false);
         }
         if self.field.is_empty() {
@@ -64,14 +71,18 @@ impl Term {
     }
 
     /// The prefilter, on the stored bytes.
-    fn may_match(&mut self, value: &[u8]) -> bool {
-        if !self.value_needles.is_empty() && !self.value_needles.iter().any(|needle| needle.occurs_in(value))
-        {
+    fn may_match(&mut self, record: &Record) -> bool {
+        let needles = &mut self.value_needles;
+        if !needles.is_empty() && !needles.iter_mut().any(|needle| record.contains(needle)) {
             return false;
         }
-        let Some(key) = &self.key_needle else { return true };
+        let Some(key) = &mut self.key_needle else { return true };
+        if !record.contains(key) {
+            return false;
+        }
+        let value = record.value;
         // A number right after the name is tested on the spot, wherever in the record it is.
-        key.any(value, &mut |_, end| match &value[end..] {
+        key.needle.any(value, &mut |_, end| match &value[end..] {
             [b'"', b':', rest @ ..] | [b'\\', b'"', b':', rest @ ..] => bare_leaf(rest).is_none_or(|leaf| {
                 !matches!(self.test.holds_for_leaf(leaf, &mut Decoded::default()), Ok(false))
             }),

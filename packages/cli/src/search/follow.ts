@@ -6,6 +6,7 @@ import { bytesCodec, type Client, type SearchHit } from '@mendlog/client';
 import {
   type ConsistencyLevel,
   encodeFrame,
+  packItems,
   parseQuery,
   RecentVersions,
   VERSION_LOWEST,
@@ -47,7 +48,7 @@ export async function* followMatches(client: Client, options: FollowOptions): As
     const { value, timeMs, version } = record;
     if (value === undefined) continue;
     const frame = encodeFrame({ version: VERSION_LOWEST, timeMs, value });
-    const [eventTimeMs] = compiled.match([frame], { window }).timesMs;
+    const [eventTimeMs] = compiled.match(packItems(partition, [frame]), { window }).timesMs;
     if (eventTimeMs === undefined) continue;
     const id = `${partition} ${version}`;
     if (!inHistory.has(id) && printed.add(id)) yield { ...record, value, partition, eventTimeMs };

@@ -6,6 +6,7 @@
 import { DIGEST_LAYOUT } from '../digest/layout.js';
 import type { RecordSource } from '../ports/record-source.js';
 import { packListingEntries } from '../protocol/listing.js';
+import { itemsOf } from '../protocol/packed.js';
 import { appendKey, putKey } from '../record-key.js';
 import { messageOf } from '../thrown.js';
 import { VERSION_HIGHEST, VERSION_LOWEST } from '../version.js';
@@ -238,6 +239,11 @@ function expectModel(opened: OpenedStore, partition: string, model: PartitionMod
         { frames: page, truncated: page.length < inside.length },
         `page ${what}`,
       );
+      const scan = range.descending ? undefined : store.scanRange?.(partition, { ...range, limit }, bytesMax);
+      if (scan !== undefined) {
+        const rest = scan.next === undefined ? [] : model.within({ ...range, from: scan.next });
+        expectEqual([[...itemsOf(scan.frames)], rest], [page, inside.slice(page.length)], `scan ${what}`);
+      }
       const entries = packListingEntries(atMost.map((frame) => entryOf(engine, partition, frame)));
       const listing = { entries, truncated: atMost.length < inside.length, trimmedTo, head };
       expectEqual(store.list(partition, { ...range, limit }), listing, `listing ${what}`);

@@ -80,6 +80,13 @@ export interface ApplyResult {
   readonly purged: readonly { readonly partition: string; readonly purgedTo: number }[];
 }
 
+export interface RangeScan {
+  /** The next scan may overwrite them. */
+  readonly frames: PackedGroup;
+  /** Where the rest of the range begins. */
+  readonly next: Version | undefined;
+}
+
 export interface Page {
   readonly frames: readonly Uint8Array[];
   readonly truncated: boolean;
@@ -264,6 +271,11 @@ export interface Store {
   keyStates(partition: string, keys: readonly RecordKey[]): KeyState[];
   /** The frames of a range, in its order, until `bytesMax` is exceeded. At least one, if any exists. */
   readRange(partition: string, range: VersionRange, bytesMax: number): Page;
+  /**
+   * The records of readRange() for an ascending range, in the form that a search reads fastest. Without this
+   * method, or if it returns undefined, a search uses readRange().
+   */
+  scanRange?(partition: string, range: VersionRange, bytesMax: number): RangeScan | undefined;
   list(partition: string, range: VersionRange): Listing;
   /** Counts the tombstones in an ascending range, examining at most `range.limit` records. */
   tombstones(partition: string, range: VersionRange): TombstoneTotals;

@@ -4,6 +4,7 @@
  */
 import type { IndexRange } from '../digest/layout.js';
 import type { TimeWindow } from '../ports/store.js';
+import type { PackedGroup } from '../protocol/packed.js';
 import type { HitPosition } from './hit-order.js';
 import type { Matches } from './query/matcher.js';
 
@@ -69,6 +70,6 @@ export interface Collector {
   /** False if no record of the extent can change the result. */
   wants(extent: Extent): boolean;
   /** `matches` must be within the window of the goal. */
-  add(partition: string, frames: readonly Uint8Array[], matches: Matches): void;
+  add(frames: PackedGroup, matches: Matches): void;
   merge(collected: Collected): void;
 }

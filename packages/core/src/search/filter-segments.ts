@@ -6,8 +6,9 @@
 import { unpackIndexedRows } from '../digest/indexed-rows.js';
 import { segmentCounters } from '../digest/layout.js';
 import { rowCount } from '../digest/row-count.js';
-import type { Store, TimeWindow } from '../ports/store.js';
+import type { RangeScan, Store, TimeWindow } from '../ports/store.js';
 import { rangeOfCounters, type VersionRange } from '../protocol/listing.js';
+import { packItems } from '../protocol/packed.js';
 import { frameVersion } from '../record.js';
 import { versionAfter } from '../version.js';
 import { type Collected, type Collector, joinTimes, NO_TIME, type SearchGoal } from './collector.js';
@@ -44,7 +45,7 @@ export interface FilterResponse {
 }
 
 export interface FilterPorts {
-  readonly store: Pick<Store, 'readRange' | 'rows'>;
+  readonly store: Pick<Store, 'readRange' | 'scanRange' | 'rows'>;
   readonly matcher: Matcher;
   /** Whether to respond now, and leave the remaining segments to another request. */
   readonly isTimeUp: () => boolean;
@@ -86,15 +87,13 @@ export function* filterSegments(
         digest,
         unpackIndexedRows(store.rows(partition, 0, [{ from: index, to: index }])).get(index),
       );
-      const { frames, truncated } = store.readRange(partition, range, SLICE_BYTES);
+      const { frames, next } = readSlice(store, partition, range);
       const matches = compiled.match(frames, { window: part.goal.window, wantsSpan: wantsTimes });
-      part.add(partition, frames, matches);
+      part.add(frames, matches);
       times = joinTimes(times, matches.span ?? NO_TIME);
-      records += frames.length;
-      const last = truncated ? frames.at(-1) : undefined;
-      const from = last && versionAfter(frameVersion(last));
-      range = from && { ...range, from };
-      yield frames.reduce((sum, { length }) => sum + length, 0);
+      records += frames.ends.length;
+      range = next && { ...range, from: next };
+      yield frames.bytes.length;
     }
     // The store omits corrupt and trimmed records, which the digest still counts.
     const isConfirmed = isIntact && records === rowCount(digest);
@@ -103,4 +102,12 @@ export function* filterSegments(
     if (isTimeUp()) break;
   }
   return { segments: outcomes, collected: all.collected };
+}
+
+function readSlice(store: FilterPorts['store'], partition: string, range: VersionRange): RangeScan {
+  const scanned = store.scanRange?.(partition, range, SLICE_BYTES);
+  if (scanned !== undefined) return scanned;
+  const { frames, truncated } = store.readRange(partition, range, SLICE_BYTES);
+  const last = truncated ? frames.at(-1) : undefined;
+  return { frames: packItems(partition, frames), next: last && versionAfter(frameVersion(last)) };
 }

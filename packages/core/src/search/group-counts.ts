@@ -2,6 +2,7 @@
 import { MendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import type { TimeWindow } from '../ports/store.js';
+import type { PackedGroup } from '../protocol/packed.js';
 import {
   type Collected,
   type Collector,
@@ -52,7 +53,7 @@ export class GroupCounts implements Collector {
   }
 
   /** Throws TOO_LARGE, as does `merge`. */
-  add(_partition: string, _frames: readonly Uint8Array[], { timesMs, values: [values] }: Matches): void {
+  add(_frames: PackedGroup, { timesMs, values: [values] }: Matches): void {
     const { everyMs } = this.goal;
     let { fromMs, toMs } = this.#times;
     for (let i = 0; i < timesMs.length; i++) {

@@ -1,5 +1,6 @@
 /** Keeps the first page of hits, in bounded memory, whatever order they are found in. */
 import { LIMITS } from '../limits.js';
+import { itemAt, type PackedGroup } from '../protocol/packed.js';
 import { frameVersion } from '../record.js';
 import { ORIGIN_HIGHEST, ORIGIN_LOWEST } from '../version.js';
 import {
@@ -60,9 +61,10 @@ export class TopHits implements Collector {
     );
   }
 
-  add(partition: string, frames: readonly Uint8Array[], { positions, timesMs }: Matches): void {
+  add(frames: PackedGroup, { positions, timesMs }: Matches): void {
+    const { partition } = frames;
     const hits = Array.from(positions, (position, i): Hit => {
-      const frame = frames[position] as Uint8Array;
+      const frame = itemAt(frames, position);
       return { eventTimeMs: timesMs[i] as number, partition, version: frameVersion(frame), frame };
     });
     this.merge({ kind: 'hits', hits });

@@ -2,6 +2,7 @@
  * The port that filters stored frames by a query. @mendlog/merkle implements it in Rust.
  */
 import type { TimeWindow } from '../../ports/store.js';
+import type { PackedGroup } from '../../protocol/packed.js';
 import type { Query } from './query.js';
 
 export interface Matcher {
@@ -17,7 +18,7 @@ export interface CompiledQuery {
    * Filters a batch of valid frames synchronously. Tombstones never match. Throws BAD_REQUEST if a regular
    * expression proves too expensive on these records.
    */
-  match(frames: readonly Uint8Array[], options?: MatchOptions): Matches;
+  match(frames: PackedGroup, options?: MatchOptions): Matches;
 }
 
 export interface MatchOptions {

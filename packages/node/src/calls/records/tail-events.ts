@@ -1,5 +1,5 @@
 /** The JSON tail subscription. The process follows the partition as a client would, on the subscriber's behalf. */
-import { MendlogError, parseQuery } from '@mendlog/core';
+import { MendlogError, packItems, parseQuery } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
 import { Tail, type TailCursor, type TailGap, type TailNodes } from '@mendlog/transport/tail';
 import { type RecordJson, recordJson } from './message.js';
@@ -55,7 +55,7 @@ function selectorOf(query: string | undefined): (frames: readonly Uint8Array[]) 
   if (query === undefined) return (frames) => frames.map(recordJson);
   const compiled = loadMatcher().compile(parseQuery(query));
   return (frames) => {
-    const { positions, timesMs } = compiled.match(frames);
+    const { positions, timesMs } = compiled.match(packItems('', frames));
     return Array.from(positions, (position, i) => ({
       ...recordJson(frames[position] as Uint8Array),
       eventTimeMs: timesMs[i] as number,

@@ -176,9 +176,8 @@ export class SearchRun {
     const { peers, replicaFilter, readTimeoutMs, log } = this.#parts;
     const { query, collector, caller } = this.#request;
     const { goal } = collector;
-    // Reading every record's time is wasted on a count that skips nothing.
-    const skips =
-      goal.kind === 'hits' || goal.window.fromMs > ALL_TIME.fromMs || goal.window.toMs < ALL_TIME.toMs;
+    // Reading every record's time is wasted on a search that skips nothing. A page narrows once it is full.
+    const skips = goal.window.fromMs > ALL_TIME.fromMs || goal.window.toMs < ALL_TIME.toMs;
     const segments = rows.map(({ index, digest, times, exactTimes }) => {
       return { index, digest, times, wantsTimes: skips && exactTimes === undefined };
     });
@@ -228,11 +227,9 @@ export class SearchRun {
       const { frames = [], next, isKnown = false } = outcome ?? {};
       if (isKnown) this.#existing.add(partition);
       await replicaFilter.turn(caller);
-      collector.add(partition, frames, this.#compiled.match(frames, { window: collector.goal.window }));
-      metrics.filtered(
-        'merged',
-        frames.reduce((sum, { length }) => sum + length, 0),
-      );
+      const packed = packItems(partition, frames);
+      collector.add(packed, this.#compiled.match(packed, { window: collector.goal.window }));
+      metrics.filtered('merged', packed.bytes.length);
       if (next === undefined) return;
       range = { ...range, to: next };
     }

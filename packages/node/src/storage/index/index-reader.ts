@@ -39,12 +39,15 @@ import {
   partitionLookup,
   rowIndexOfKey,
   rowKey,
+  rowLookup,
   segmentTimes,
   textOfKeyKey,
 } from './table-keys.js';
 
 /** A page, plus one record to detect whether more follow. */
 export const LISTED_MAX = LIMITS.batchRecordsMax + 1;
+/** Up to this many blocks, a segment's worth, are looked up. A cursor costs more, since it copies each value. */
+const LOOKUPS_MAX = 10;
 const listedBytes = new Uint8Array(LISTED_MAX * LISTING_ENTRY_BYTES);
 const listedView = new DataView(listedBytes.buffer);
 
@@ -186,7 +189,7 @@ export class IndexReader {
   #visit(partitionId: number, range: VersionRange, visit: (block: IndexBlock, place: number) => void): void {
     const { from, to, descending = false } = range;
     let left = range.limit;
-    for (const { value } of this.#blocks(partitionId, range)) {
+    for (const value of this.#blocks(partitionId, range)) {
       const block = new IndexBlock(value);
       const start = block.compareVersion(0, from) < 0 ? block.placeOf(from) : 0;
       const end = block.compareVersion(block.records - 1, to) > 0 ? block.after(to) : block.records;
@@ -197,33 +200,41 @@ export class IndexReader {
     }
   }
 
-  #blocks(partitionId: number, { from, to, descending }: VersionRange): Iterable<{ value: Buffer }> {
+  /** Each block is valid until the next is taken. */
+  *#blocks(partitionId: number, { from, to, descending }: VersionRange): Generator<Buffer> {
     const { blocks } = this.tables;
     const [first, last] = [blockOf(from.counter), blockOf(to.counter)];
-    // A cursor costs as much as several lookups.
-    if (first === last) {
-      const value = blocks.getBinaryFast(blockLookup(partitionId, first));
-      return value === undefined ? [] : [{ value }];
+    if (last - first < LOOKUPS_MAX) {
+      for (let i = 0; i <= last - first; i++) {
+        const value = blocks.getBinaryFast(blockLookup(partitionId, descending ? last - i : first + i));
+        if (value !== undefined) yield value;
+      }
+      return;
     }
-    return blocks.getRange(
-      descending === true
-        ? {
-            start: blockKey(partitionId, last),
-            end: blockKey(partitionId, first),
-            reverse: true,
-            inclusiveEnd: true,
-          }
-        : { start: blockKey(partitionId, first), end: blockKey(partitionId, last + 1) },
-    );
+    const range = descending
+      ? {
+          start: blockKey(partitionId, last),
+          end: blockKey(partitionId, first),
+          reverse: true,
+          inclusiveEnd: true,
+        }
+      : { start: blockKey(partitionId, first), end: blockKey(partitionId, last + 1) };
+    for (const { value } of blocks.getRange(range)) yield value;
   }
 
   /** Returns the rows in the ranges, keyed by row index. Throws TOO_LARGE above LIMITS.rowsMax. */
   rows(partitionId: number, level: number, ranges: readonly IndexRange[]): Map<number, Uint8Array> {
     const found = new Map<number, Uint8Array>();
-    const partition = this.partition(partitionId);
+    const partition = level === 0 ? EMPTY_PARTITION : this.partition(partitionId);
     if (isRootRow(level, partition)) {
       const isWanted = ranges.some(({ from }) => from === 0);
       if (isWanted && Buffer.compare(partition.root, EMPTY_ROW) !== 0) found.set(0, partition.root);
+      return found;
+    }
+    const [only, second] = ranges;
+    if (only !== undefined && second === undefined && only.from === only.to) {
+      const value = this.tables.rows.getBinaryFast(rowLookup(partitionId, level, only.from));
+      if (value !== undefined) found.set(only.from, new Uint8Array(value.subarray(0, ROW_BYTES)));
       return found;
     }
     for (const range of ranges) {

@@ -390,7 +390,12 @@ export class LogEntry {
   }
 
   frame(place: number): Uint8Array {
-    return this.bytes.subarray(this.#framesAt + this.#start(place), this.#framesAt + this.#end(place));
+    return this.frames(place, place + 1);
+  }
+
+  /** The frames at the positions from `from` up to `to`. */
+  frames(from: number, to: number): Uint8Array {
+    return this.bytes.subarray(this.#framesAt + this.#start(from), this.#framesAt + this.#start(to));
   }
 
   hasKey(place: number): boolean {

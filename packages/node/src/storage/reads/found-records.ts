@@ -65,6 +65,16 @@ export class FoundRecords {
     return this.isHeld(i) && this.arrivals[i] === arrival && this.ordinals[i] === ordinal;
   }
 
+  /** Whether the record is at this position of the entry that has this arrival number, with its length. */
+  isIn(i: number, arrival: number, entry: LogEntry, place: number): boolean {
+    return (
+      this.arrivals[i] === arrival &&
+      place < entry.records &&
+      this.ordinals[i] === entry.ordinal(place) &&
+      this.lengths[i] === entry.length(place)
+    );
+  }
+
   counter(i: number): number {
     return readCounter(this.claimView, versionAt(i));
   }

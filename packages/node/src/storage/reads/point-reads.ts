@@ -19,6 +19,7 @@ import {
   LIMITS,
   type PackedGroup,
   type Page,
+  type RangeScan,
   TAG_BYTES,
   type Version,
   type VersionRange,
@@ -53,10 +54,13 @@ export interface RequestedKeys {
 
 /** Columns up to this capacity are reused: enough for a page and one more record. */
 const KEPT_MAX = 2 * LIMITS.batchRecordsMax;
+/** Scans of up to this many bytes share one buffer. */
+const SCAN_BYTES = 256 * 1024;
 
 export class PointReads {
   readonly #options: PointReadsOptions;
   #kept = new FoundRecords(64);
+  #scanned: Uint8Array | undefined;
 
   constructor(options: PointReadsOptions) {
     this.#options = options;
@@ -153,6 +157,20 @@ export class PointReads {
       : undefined;
   }
 
+  /** Like page(), without an object per record or a new buffer. */
+  scan(state: PartitionState, range: VersionRange, bytesMax: number): RangeScan | undefined {
+    const found = this.#columns(range.limit);
+    const count = this.#options.index.locateRange(state.id, range, found);
+    const listed = heldOf(found, Math.min(count, range.limit - 1), Math.max(1, bytesMax));
+    const { bytes, ends, tags } = this.#packed(found, [{ state, to: count }], listed, (size) => {
+      this.#scanned ??= new Uint8Array(SCAN_BYTES);
+      return size <= SCAN_BYTES ? this.#scanned.subarray(0, size) : Buffer.allocUnsafe(size);
+    });
+    for (let i = 0; i < listed.length; i++) if (!found.hasTag(i, tags, i * TAG_BYTES)) return undefined;
+    const next = listed.length < count ? found.version(listed.length) : undefined;
+    return { frames: { partition: state.name, bytes, ends }, next };
+  }
+
   #columns(count: number): FoundRecords {
     // In case an earlier read failed halfway.
     this.#kept.release();
@@ -226,54 +244,69 @@ export class PointReads {
   /** Copies the frames of the listed records, with undefined for each corrupt one. */
   #frames(found: FoundRecords, groups: readonly Group[], listed: Uint32Array): (Uint8Array | undefined)[] {
     if (listed.length === 0) return [];
-    const ends = new Uint32Array(listed.length);
-    let end = 0;
-    for (let j = 0; j < listed.length; j++) {
-      end += found.lengths[listed[j] as number] as number;
-      ends[j] = end;
-    }
-    // Every byte is overwritten.
-    const bytes = Buffer.allocUnsafe(end);
-    this.#copy(found, listed, { bytes, ends });
-    const tags = new Uint8Array(listed.length * TAG_BYTES);
-    this.#tags(groups, listed, { bytes, ends, tags });
-    const tagView = new DataView(tags.buffer);
+    const { bytes, ends, tags } = this.#packed(found, groups, listed, Buffer.allocUnsafe);
     const { buffer, byteOffset } = bytes;
     const frames: (Uint8Array | undefined)[] = [];
     for (let j = 0; j < listed.length; j++) {
       const start = itemStart({ ends }, j);
-      const isIntact = found.hasTag(listed[j] as number, tagView, j * TAG_BYTES);
+      const isIntact = found.hasTag(listed[j] as number, tags, j * TAG_BYTES);
       const length = (ends[j] as number) - start;
       frames.push(isIntact ? new Uint8Array(buffer, byteOffset + start, length) : undefined);
     }
     return frames;
   }
 
-  /** Packs the frames together. An unreadable frame is zeroed, so that its hash will not match. */
+  /** Packs the listed frames together, and hashes them. Every allocated byte is overwritten. */
+  #packed(
+    found: FoundRecords,
+    groups: readonly Group[],
+    listed: Uint32Array,
+    allocate: (size: number) => Uint8Array,
+  ): { bytes: Uint8Array; ends: Uint32Array; tags: DataView } {
+    const ends = new Uint32Array(listed.length);
+    let end = 0;
+    for (let j = 0; j < listed.length; j++) {
+      end += found.lengths[listed[j] as number] as number;
+      ends[j] = end;
+    }
+    const bytes = allocate(end);
+    this.#copy(found, listed, { bytes, ends });
+    const tags = new Uint8Array(listed.length * TAG_BYTES);
+    this.#tags(groups, listed, { bytes, ends, tags });
+    return { bytes, ends, tags: new DataView(tags.buffer) };
+  }
+
+  /** Adjacent frames are copied together. An unreadable frame is zeroed, so that its hash will not match. */
   #copy(
     found: FoundRecords,
     listed: Uint32Array,
     { bytes, ends }: { bytes: Uint8Array; ends: Uint32Array },
   ): void {
+    const order = found.byArrival(listed);
     let peekedAt = -1;
     let peeked: LogEntry | undefined;
-    for (const j of found.byArrival(listed)) {
+    for (let at = 0; at < order.length; ) {
+      const j = order[at] as number;
       const i = listed[j] as number;
+      const arrival = found.arrivals[i] as number;
       const inMemory = found.entries[i];
-      let frame: Uint8Array | undefined;
-      if (inMemory !== undefined) frame = inMemory.frame(found.places[i] as number);
-      else {
-        const arrival = found.arrivals[i] as number;
-        if (arrival !== peekedAt) {
-          peeked = this.#options.log.peek(arrival);
-          peekedAt = arrival;
-        }
-        frame = peeked?.frameOf(found.ordinals[i] as number);
+      if (inMemory === undefined && arrival !== peekedAt) {
+        peeked = this.#options.log.peek(arrival);
+        peekedAt = arrival;
       }
-      const end = ends[j] as number;
-      const start = end - (found.lengths[i] as number);
-      if (frame?.length === end - start) bytes.set(frame, start);
+      const entry = inMemory ?? peeked;
+      const place = inMemory ? found.places[i] : entry?.placeOf(found.ordinals[i] as number);
+      let count = 0;
+      while (entry !== undefined && place !== undefined && order[at + count] === j + count) {
+        if (!found.isIn(listed[j + count] as number, arrival, entry, place + count)) break;
+        count++;
+      }
+      const start = itemStart({ ends }, j);
+      const end = ends[j + Math.max(count, 1) - 1] as number;
+      const frames = place === undefined ? undefined : entry?.frames(place, place + count);
+      if (frames?.length === end - start) bytes.set(frames, start);
       else bytes.fill(0, start, end);
+      at += Math.max(count, 1);
     }
   }
 

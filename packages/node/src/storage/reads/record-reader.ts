@@ -17,6 +17,7 @@ import {
   type Page,
   packIndexedRows,
   packListingEntries,
+  type RangeScan,
   type RecordArrivals,
   ROW_BYTES,
   rowIndexOf,
@@ -103,6 +104,11 @@ export class RecordReader {
     return { frames: [], truncated: false };
   }
 
+  scan(state: PartitionState, range: VersionRange, bytesMax: number): RangeScan | undefined {
+    const indexed = this.#indexed(state, range);
+    return indexed && this.points.scan(state, indexed, bytesMax);
+  }
+
   /** Returns the records in a range, in its order, until `bytesMax` is reached. */
   #filled(
     state: PartitionState,
@@ -164,8 +170,8 @@ export class RecordReader {
 
   rows(state: PartitionState, level: number, ranges: readonly IndexRange[]): Uint8Array {
     const rows = this.#index.rows(state.id, level, ranges);
-    const changes = this.#notIndexed(state, level, ranges);
-    if (!changes.isEmpty) {
+    const changes = state.overlay.isEmpty ? undefined : this.#notIndexed(state, level, ranges);
+    if (changes?.isEmpty === false) {
       const changed = changes.level(this.#kernel, level, (_, index, out) =>
         out.set(rows.get(index) ?? EMPTY_ROW),
       );
@@ -231,7 +237,6 @@ export class RecordReader {
   /** Returns the flushed changes to these rows that the index does not show yet. */
   #notIndexed(state: PartitionState, level: number, ranges: readonly IndexRange[]): RowChanges {
     const changes = new RowChanges();
-    if (state.overlay.isEmpty) return changes;
     const arrivals: Arrivals = {
       after: this.#index.partition(state.id).applied,
       flushed: this.flushed,

@@ -12,6 +12,7 @@ import {
   type Page,
   type PartitionSummary,
   packItems,
+  type RangeScan,
   type RecordArrivals,
   type RecordId,
   type RecordKey,
@@ -49,6 +50,7 @@ type Reads = Pick<
   | 'keyHoldings'
   | 'keyStates'
   | 'readRange'
+  | 'scanRange'
   | 'list'
   | 'arrivalsOf'
   | 'tombstones'
@@ -124,6 +126,11 @@ export class StoreReads implements Reads {
   readRange(partition: string, range: VersionRange, bytesMax: number): Page {
     const state = this.#states.getLogged(partition);
     return state === undefined ? EMPTY_PAGE : this.#reader.page(state, range, bytesMax);
+  }
+
+  scanRange(partition: string, range: VersionRange, bytesMax: number): RangeScan | undefined {
+    const state = this.#states.getLogged(partition);
+    return state && this.#reader.scan(state, range, bytesMax);
   }
 
   list(partition: string, range: VersionRange): Listing {

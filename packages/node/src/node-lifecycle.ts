@@ -5,7 +5,7 @@ import { isLoopback } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import { Access, accessMode } from './access/authentication.js';
 import { drainServer } from './api/graceful-shutdown.js';
-import { type Readiness, readinessOf } from './api/livez-readyz.js';
+import { type ProcessPhase, readinessOf } from './api/livez-readyz.js';
 import { OriginGuard } from './api/origin-guard.js';
 import type { ApiServer, ApiServerOptions } from './api/server.js';
 import { TrustedProxies } from './api/trusted-proxies.js';
@@ -101,7 +101,7 @@ export async function startNode<Server extends NodeServer>(
   const handlers = nodeHandlers(replica, { metrics, totals, history });
   const gate = new AdmissionControl({ isBusy: replica.load.isBusy });
   const { token, psk } = connectionKey(kernel, secret);
-  let transition: Readiness | undefined = 'starting';
+  let phase: ProcessPhase = 'starting';
   const access = new Access({
     mode,
     tokens,
@@ -112,7 +112,7 @@ export async function startNode<Server extends NodeServer>(
   });
   const server = ports.createServer({
     readiness: () =>
-      transition ?? (replica.peers.isAwaitingPeers ? 'starting' : readinessOf(replica.peers, access)),
+      readinessOf({ phase, isAwaitingPeers: replica.peers.isAwaitingPeers }, replica.peers, access),
     answers: handlers,
     answersFor: (identity) => authorizedHandlers(identity, { runtime, handlers, records, appendKeys }),
     access,
@@ -133,8 +133,8 @@ export async function startNode<Server extends NodeServer>(
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => {
     // No load balancer sends calls to a node that failed to start.
-    const shutdown = transition === 'starting' ? {} : options.shutdown;
-    transition = 'shutting down';
+    const shutdown = phase === 'starting' ? {} : options.shutdown;
+    phase = 'shutting down';
     closing ??= drainServer(runtime, server, shutdown).then(() => shutDown({ replica, server, storage }));
     return closing;
   };
@@ -144,7 +144,7 @@ export async function startNode<Server extends NodeServer>(
     if (nodes.get(options.id) === '') nodes.set(options.id, url);
     await joinCluster(replica);
     if (mode === 'tokens' && !tokenSync.hasSynced) await tokenSync.refresh();
-    transition = undefined;
+    phase = 'running';
     log.info('node listens', { node: options.id, url });
     if (isOpen)
       log.warn(

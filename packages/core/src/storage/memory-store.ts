@@ -105,6 +105,8 @@ export class MemoryStore implements Store {
   readonly #listeners = new ArrivalListeners();
   /** Purge watermarks that are being adopted, by partition. */
   readonly #adopting = new Map<string, number>();
+  /** The last root of each partition, and the records that it was summed from. */
+  readonly #roots = new Map<string, { records: readonly MemoryRecord[]; root: Uint8Array }>();
   #closed = false;
 
   constructor(options: MemoryStoreOptions, disk = new MemoryDisk()) {
@@ -276,7 +278,7 @@ export class MemoryStore implements Store {
     const { head, trimmedTo, fencedTo, purgedTo } = known;
     const records = [...known.records.values()];
     const bytes = records.reduce((sum, { frame }) => sum + frame.length, 0);
-    const root = this.#sumOf(records);
+    const root = this.#rootOf(partition, records);
     const retried = this.#tagOf(partition, known.trimmedAppends.retried);
     const cleanedTo = trimmedTo;
     return {
@@ -540,6 +542,15 @@ export class MemoryStore implements Store {
       ({ version }) => compareVersions(version, from) >= 0 && compareVersions(version, to) <= 0,
     );
     return descending === true ? within.reverse() : within;
+  }
+
+  #rootOf(partition: string, records: readonly MemoryRecord[]): Uint8Array {
+    let last = this.#roots.get(partition);
+    if (last?.records.length !== records.length || last.records.some((record, i) => record !== records[i])) {
+      last = { records, root: this.#sumOf(records) };
+      this.#roots.set(partition, last);
+    }
+    return last.root.slice();
   }
 
   #sumOf(records: readonly MemoryRecord[]): Uint8Array {

@@ -14,11 +14,16 @@ export type Readiness =
   | 'tokens are not synced'
   | 'shutting down';
 
-/** The readiness of a process that has started and is not shutting down. */
+export type ProcessPhase = 'starting' | 'running' | 'shutting down';
+
+/** A node is still starting while `isAwaitingPeers`: until then, its peers would route nothing to it. */
 export function readinessOf(
+  { phase, isAwaitingPeers = false }: { phase: ProcessPhase; isAwaitingPeers?: boolean },
   peers: Pick<Peers, 'nodeIds' | 'isAlive'>,
   access: Pick<Access, 'mode' | 'servesTokens'>,
 ): Readiness {
+  if (phase !== 'running') return phase;
+  if (isAwaitingPeers) return 'starting';
   if (!isMajorityAlive(peers, peers.nodeIds)) return 'no majority of nodes is reachable';
   return access.mode === 'open' || access.servesTokens ? 'ready' : 'tokens are not synced';
 }

@@ -122,7 +122,8 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   let closing: Promise<void> | undefined;
   const access = new Access({ mode, tokens, tokenSync, tokenLeaseMs, secret, peerToken: token });
   const server = createApiServer({
-    readiness: () => (closing === undefined ? readinessOf(peers, access) : 'shutting down'),
+    readiness: () =>
+      readinessOf({ phase: closing === undefined ? 'running' : 'shutting down' }, peers, access),
     answers: handlers,
     answersFor: (identity) => authorizedHandlers(identity, { runtime, handlers, records, appendKeys }),
     access,

@@ -46,7 +46,7 @@ export class RollbackDetector {
   fieldsFor(nodeId: string): HistoryFields {
     const { position, storeId } = this.#options.lineage;
     return {
-      position: position && { ...position, storeId, generation: this.#generation },
+      position: position && { storeId, generation: this.#generation, ...position },
       seen: this.#seen.get(nodeId),
     };
   }

@@ -59,7 +59,7 @@ test.each([
   for (const first of [301, 4301, 8301]) await write(partition, entries(first, first + 3999));
   await texts(page, '.records li:first-child .value').toEqual(['entry 12300']);
   const shown = await page.locator('.records li').count();
-  await button(page, 'Load older').click();
+  await button(page, 'Load older ones').click();
   await expect.poll(() => page.locator('.records li').count(), { timeout: 20_000 }).toBeGreaterThan(shown);
   await expectIds(page, range(12_300, 12_301 - (await page.locator('.records li').count())));
   expect(await page.getByText(LIVE).count()).toBe(0);
@@ -108,7 +108,7 @@ test('console: the filter of a partition searches all of its records', async () 
   await page.getByLabel('Search').fill('R7');
   await expectIds(page, [7]);
   await page.getByRole('link', { name: 'Explore' }).click();
-  await heading(page, '1 record in 1 partition');
+  await heading(page, '1 record, 1 partition searched');
 });
 
 test('console: values are shown as stored, with their type and as text, and every field is a filter', async () => {
@@ -192,7 +192,7 @@ test('search: following a pattern shows only matches, in the order of their own 
   await texts(page, 'summary .value').toEqual([30, 20, 10].map(request));
   await write('web-2', [request(40)]);
   await texts(page, '.about b').toEqual(['web-2', 'web-1', 'web-1', 'web-1']);
-  await heading(page, '4 records in 2 partitions');
+  await heading(page, '4 records, 2 partitions searched');
 });
 
 test('search: a download has the stored bytes of all matches, not only those on screen', async () => {

@@ -53,7 +53,7 @@ test(
     await page.getByText('node3 is down.').waitFor();
     await events.appendMany(Array.from({ length: 500 }, (_, i) => `meanwhile ${i}`));
     await page.goto(`${url}/#/search?partition=events&q=meanwhile`);
-    await page.getByRole('heading', { name: '500 records in 1 partition' }).waitFor();
+    await page.getByRole('heading', { name: '500 records, 1 partition searched' }).waitFor();
 
     await page.getByRole('link', { name: 'Healing', exact: true }).first().click();
     await page.getByText('500 writes').waitFor();
@@ -155,7 +155,7 @@ test(
     await page.getByText('for your eyes').waitFor();
     await owner.partition('payroll').append('not for your eyes');
     await page.getByRole('link', { name: 'Search' }).click();
-    await page.getByRole('heading', { name: '1 record in 1 partition' }).waitFor();
+    await page.getByRole('heading', { name: '1 record, 1 partition searched' }).waitFor();
     await page.getByRole('button', { name: 'Follow' }).click();
     await page.getByText('New records appear as they arrive.').waitFor();
     await owner.partition('orders').append('pushed');

@@ -80,6 +80,17 @@ describe('append', () => {
     expect(await storedIn(name)).toEqual(['"started"', '"stopped"']);
   });
 
+  test.each([
+    ['gzip', '\x1f\x8b\x08\x00'],
+    ['zstd', '\x28\xb5\x2f\xfd'],
+    ['utf16', '\xff\xfea\x00'],
+    ['zeros', '\x00\x00\x00\x00a'],
+  ])('append: --format bytes stores lines as they are, even if they start like %s', async (name, line) => {
+    const bytes = Buffer.from(`${line}\nsecond\n`, 'latin1');
+    expect(await appendFile(`bytes-${name}`, bytes, '--format bytes')).toMatchObject({ status: 0 });
+    expect(await storedIn(`bytes-${name}`)).toEqual([line, 'second']);
+  });
+
   test('append: a truncated gzip file is an error that says how far it was read', async () => {
     const { status, stderr } = await appendFile('cut', gzipSync('one\ntwo\n').subarray(0, -4));
     expect(stderr).toMatch(/^mendlog: cannot read standard input after line 2: the gzip data is truncated/m);
@@ -279,6 +290,29 @@ describe('search', () => {
       stdout: '',
       stderr: 'there is no partition ap\n',
     });
+  });
+
+  test.each([
+    [['search', 'api-1', 'n=7'], 0, 'no matches: n=7 was searched as text; for a JSON field, write n:7'],
+    [['search', 'api-1', 'n=7', '--count'], 0, 'no matches: n=7 was searched as text'],
+    [['search', 'reqId:r42'], 1, 'the partitions come before the query'],
+    [['search', 'api-1', 'timed', 'out'], 1, 'put the whole query in quotes'],
+    [['append', 'named', import.meta.filename], 0, "to store the file's lines, use <"],
+  ])('a common mistake gets its remedy: %j', async (args, status, remedy) => {
+    expect(await runMendlog(args, { env })).toMatchObject({
+      status,
+      stderr: expect.stringContaining(remedy),
+    });
+  });
+
+  test('search -f: a pattern passes over a partition that the token may only append to', async () => {
+    await client.partition('shop-audit').append('hidden');
+    await client.partition('shop').append('before');
+    const { token } = await client.createToken('shop', { read: ['shop'], append: ['shop*'] });
+    await using follower = startScript(`MENDLOG_TOKEN=${token} mendlog search 'shop*' -f --raw`);
+    await expect.poll(() => follower.stdout, { timeout: 30_000 }).toBe('before\n');
+    await client.partition('shop').append('after');
+    await expect.poll(() => follower.stdout, { timeout: 30_000 }).toBe('before\nafter\n');
   });
 });
 

@@ -22,7 +22,8 @@ program.allowExcessArguments().hook('preAction', (_, command) => {
   // Commander's own error only counts the extra arguments, and may name a command the user never typed.
   const isAny = command.registeredArguments.at(-1)?.variadic === true;
   const extra = isAny ? undefined : command.args[command.registeredArguments.length];
-  if (extra !== undefined) command.error(`unexpected argument '${extra}'`);
+  const remedy = command.name() === 'search' ? ': put the whole query in quotes' : '';
+  if (extra !== undefined) command.error(`unexpected argument '${extra}'${remedy}`);
 });
 
 program

@@ -7,14 +7,13 @@ import { decodedInput } from '../src/records/decoded-input.js';
 const TEXT = 'one\r\nzwö 🍵\r\n';
 const utf16 = (text: string) => Buffer.from(text, 'utf16le');
 
-async function decode(bytes: Buffer, { size = bytes.length, isText = true } = {}) {
+async function decode(bytes: Buffer, { size = bytes.length } = {}) {
   async function* input() {
     for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);
   }
   const chunks: Uint8Array[] = [];
   const skipped: number[] = [];
-  for await (const chunk of decodedInput(input(), { isText, onZerosSkipped: (count) => skipped.push(count) }))
-    chunks.push(chunk);
+  for await (const chunk of decodedInput(input(), (count) => skipped.push(count))) chunks.push(chunk);
   return { bytes: Buffer.concat(chunks), skipped };
 }
 
@@ -27,6 +26,8 @@ test.each([
   ['gzip of UTF-16', gzipSync(utf16(TEXT)), TEXT],
   ['two gzip members', Buffer.concat([gzipSync(TEXT), gzipSync(TEXT)]), TEXT + TEXT],
   ['text that starts like bzip2', Buffer.from('BZh9 started\n'), 'BZh9 started\n'],
+  ['fields separated by NUL', Buffer.from('a\0b\0c\0\nplain line\n'), 'a\0b\0c\0\nplain line\n'],
+  ['UTF-16 with the byte of a line feed in a character', utf16('at 上\nnext'), 'at 上\nnext'],
   ['one character', Buffer.from('a'), 'a'],
 ])('input: decoded in chunks of any size (%s)', async (_, bytes, text) => {
   for (let size = 1; size <= bytes.length; size++)
@@ -37,11 +38,6 @@ test('input: only leading zeros are skipped, and they are counted', async () => 
   const bytes = Buffer.concat([Buffer.alloc(101), Buffer.from('one\0\0\0\0\n')]);
   for (const size of [1, 7, 200])
     expect(await decode(bytes, { size })).toEqual({ bytes: bytes.subarray(101), skipped: [101] });
-});
-
-test('input: bytes are only decompressed', async () => {
-  for (const bytes of [utf16(`\ufeff${TEXT}`), Buffer.alloc(9)])
-    expect((await decode(gzipSync(bytes), { isText: false })).bytes).toEqual(bytes);
 });
 
 test('input: a lone surrogate makes only its own line invalid', async () => {
@@ -65,6 +61,6 @@ test('input: a short first line is passed on without waiting for more', async ()
     yield Buffer.from('a\n');
     await new Promise(() => {});
   }
-  const chunks = decodedInput(input(), { isText: true, onZerosSkipped() {} })[Symbol.asyncIterator]();
+  const chunks = decodedInput(input(), () => {})[Symbol.asyncIterator]();
   expect(String((await chunks.next()).value)).toBe('a\n');
 });

@@ -270,6 +270,7 @@ export type {
   KeyHoldings,
   Page,
   PartitionSummary,
+  RangeScan,
   RecordArrivals,
   Store,
   StoredHintBatch,
@@ -346,7 +347,7 @@ export {
 export { mergeListings, type RangeReadResponse } from './quorum/merge-listings.js';
 export { doubtfulKeys, withoutSuperseded } from './quorum/superseded.js';
 export { type ReplicaResponse, WriteQuorum, type WriteVerdict } from './quorum/write-quorum.js';
-export { isUtf16, textOf } from './read-text.js';
+export { isUtf16Log, textOf } from './read-text.js';
 export { RecentVersions } from './recent-versions.js';
 export {
   checkFrame,
@@ -429,6 +430,7 @@ export { compareHits, formatSearchCursor, parseSearchCursor } from './search/hit
 export { compareOutlines, type Outline, type OutlineRequest, outlineOf } from './search/outline.js';
 export { highlightPattern, highlightTerms } from './search/query/highlight.js';
 export type { CompiledQuery, Matcher, Matches, MatchOptions } from './search/query/matcher.js';
+export { noMatchHint } from './search/query/no-match-hint.js';
 export { parseQuery } from './search/query/parse-query.js';
 export { QUERY_LIMITS, type Query, queryError, type TextTerm } from './search/query/query.js';
 export { fieldEquals } from './search/query/query-reader.js';

@@ -18,9 +18,22 @@ export function textOf(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** Whether the bytes start like UTF-16. Only `textOf` checks that they are valid. */
-export function isUtf16(bytes: Uint8Array): boolean {
-  return encodingOf(bytes) !== 'utf-8';
+/** How far into a log its first line end is sought. */
+const LOG_HEAD_BYTES = 4096;
+const LF = 10;
+
+/**
+ * Whether a log is UTF-16; undefined if the rest of it has to decide. Only `textOf` checks that it is valid.
+ * UTF-8 with NUL separators can start like UTF-16, so without a BOM its line ends must be UTF-16 too.
+ */
+export function isUtf16Log(bytes: Uint8Array, { isPartial = false } = {}): boolean | undefined {
+  const encoding = encodingOf(bytes);
+  if (encoding === 'utf-8') return false;
+  if (bytes[0] !== 0 && bytes[1] !== 0) return true;
+  const head = bytes.subarray(0, LOG_HEAD_BYTES);
+  const [low, high] = encoding === 'utf-16le' ? [0, 1] : [1, 0];
+  for (let at = 0; at < head.length; at += 2) if (head[at + low] === LF && head[at + high] === 0) return true;
+  return isPartial && head.length < LOG_HEAD_BYTES ? undefined : !head.includes(LF);
 }
 
 /** Without a BOM, UTF-16 is recognised by the zero bytes next to two leading ASCII characters. */

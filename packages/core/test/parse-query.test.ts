@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MendlogError } from '../src/error-codes.js';
 import { highlightPattern, highlightTerms } from '../src/search/query/highlight.js';
+import { noMatchHint } from '../src/search/query/no-match-hint.js';
 import { parseQuery } from '../src/search/query/parse-query.js';
 import { QUERY_LIMITS, type Query } from '../src/search/query/query.js';
 import { fieldEquals } from '../src/search/query/query-reader.js';
@@ -22,6 +23,7 @@ test.for([
   [' ', 'and()'],
   ['*', 'and()'],
   ['level:>=50 "a b" NOT req.method:GET', "and(level>='50' 'a b' not(req.method'GET'))"],
+  ['_exists_:a.b NOT _exists_:(c OR d)', 'and(a.b? not(or(c? d?)))'],
   ['a OR b c AND d', "or('a' and('b' 'c' 'd'))"],
   ['(a || b) && !c -d +e', "and(or('a' 'b') not('c') not('d') 'e')"],
   ['ORDER NOTE not found', "and('ORDER' 'NOTE' 'not' 'found')"],
@@ -100,4 +102,19 @@ test('highlight: finds whole words, phrases and prefixes, but nothing negated', 
   const found = 'A (b aa a prefix é c d e 5'.match(highlightPattern(terms) as RegExp);
   expect(found).toEqual(['A (b', 'a', 'pre', 'é', 'd']);
   expect(highlightPattern([])).toBeUndefined();
+});
+
+test.for([
+  ['a level:error', 'pino writes levels as numbers'],
+  ['level:>=warn', 'pino writes levels as numbers'],
+  ['level==50', 'write level:50'],
+  ['NOT (a OR req.method!=GET)', 'write NOT req.method:GET'],
+  ['time:>now-15m', 'set the time range'],
+  ['hostname:=api-*', 'not after a comparison'],
+  ["msg:'timed out'", 'double quotes'],
+  ['status:5??', 'prefix*'],
+  ['upstrem~', 'prefix*'],
+  ['error level:50 url:a=b /a=b/ err:* state:nowhere', undefined],
+] as const)('query: without matches, %s gets the hint %s', ([text, hint]) => {
+  expect(noMatchHint(parseQuery(text))).toEqual(hint && expect.stringContaining(hint));
 });

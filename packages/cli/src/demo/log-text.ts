@@ -1,6 +1,6 @@
 /** Decodes log files that are gzipped (logrotate) or in UTF-16 (Windows). */
 import { gunzipSync } from 'node:zlib';
-import { compressionOf, isUtf16, messageOf, textOf } from '@mendlog/core';
+import { compressionOf, isUtf16Log, messageOf, textOf } from '@mendlog/core';
 
 const GZIP = '1f8b';
 const MARK_UTF8 = 'efbbbf';
@@ -12,7 +12,7 @@ export function logText(bytes: Uint8Array, bytesMax: number): Uint8Array {
   const begin = Buffer.from(bytes.subarray(0, 3)).toString('hex');
   if (begin.startsWith(GZIP)) return logText(unzipped(bytes, bytesMax), bytesMax);
   if (begin.startsWith(MARK_UTF8)) return bytes.subarray(MARK_UTF8.length / 2);
-  if (!isUtf16(bytes)) return bytes;
+  if (!isUtf16Log(bytes)) return bytes;
   const text = textOf(bytes);
   if (text === undefined) throw new Error('it starts like UTF-16 but is not valid UTF-16');
   return Buffer.from(text);

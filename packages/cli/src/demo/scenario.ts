@@ -70,13 +70,13 @@ export async function runScenario({ cluster, client, files, narrator, signal }: 
   narrator.say(`1. ${await write(0, SHARE_BEFORE_KILL)}`);
   const query = sampleQuery(files, SHARE_BEFORE_KILL);
   const before = await searchAnswer(client, query, signal);
-  narrator.say(`   search for ${query}: ${counted(before.total, 'record')}`);
+  narrator.say(`   search for "${query}": ${counted(before.total, 'record')}`);
   await cluster.kill(VICTIM);
   narrator.say(`2. ${VICTIM} killed with SIGKILL; writes continue`);
   const after = await searchAnswer(client, query, signal);
   if (!isDeepStrictEqual(before, after))
     throw new MendlogError('INTERNAL', `the search for ${query} gave a different answer without ${VICTIM}`);
-  narrator.say(`   search for ${query} without ${VICTIM}: the same ${counted(after.total, 'record')}`);
+  narrator.say(`   search for "${query}" without ${VICTIM}: the same ${counted(after.total, 'record')}`);
   narrator.say(`   ${await write(SHARE_BEFORE_KILL, 1)}`);
   const { unknownOutcomes } = written;
   if (unknownOutcomes > 0)

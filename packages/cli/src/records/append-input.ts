@@ -71,10 +71,8 @@ async function appendLines(
 ): Promise<void> {
   const stat = fstatSync(0);
   if (stat.isDirectory()) throw new Error('it is a directory');
-  const decoded = decodedInput(process.stdin, {
-    isText: format !== 'bytes',
-    onZerosSkipped: (count) => warn(`skipped ${count} zero bytes at the start of the input`),
-  });
+  const onZerosSkipped = (count: number) => warn(`skipped ${count} zero bytes at the start of the input`);
+  const decoded = format === 'bytes' ? process.stdin : decodedInput(process.stdin, onZerosSkipped);
   const batches = inputLines(decoded, { keepGoing });
   using progress = new Progress('records');
   try {

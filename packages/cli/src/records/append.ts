@@ -1,4 +1,5 @@
 /** `mendlog append`: appends the values on the command line, or one record per line of stdin. */
+import { existsSync } from 'node:fs';
 import { bytesCodec } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
@@ -27,6 +28,11 @@ export async function runAppend(
   await using cluster = await runningCluster(options, signal, { timeoutMs: TIMEOUT_MS });
   const partition = cluster.client.partition(name, { codec: bytesCodec });
   if (given.length === 0) return await appendInput(partition, options, signal);
+  const path = values.find((value) => /\w\.\w+$/.test(value) && existsSync(value));
+  if (path !== undefined && !options.json)
+    process.stderr.write(
+      `storing the name ${path} itself; to store the file's lines, use < before its name\n`,
+    );
   const how = { consistency: options.consistency, pipeline: 'ordered', signal } as const;
   const outcomes = await partition.appendMany(given, how);
   for (const outcome of outcomes) if (outcome.ok) printWritten(outcome, options);

@@ -5,15 +5,9 @@
 import { isUtf8 } from 'node:buffer';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { codeOf, compressionOf, isUtf16, messageOf } from '@mendlog/core';
+import { codeOf, compressionOf, isUtf16Log, messageOf } from '@mendlog/core';
 
 type Chunks = AsyncIterable<Uint8Array>;
-
-export interface Decoding {
-  /** If false, the input is only decompressed. */
-  readonly isText: boolean;
-  readonly onZerosSkipped: (count: number) => void;
-}
 
 const HEAD_BYTES = 4;
 const GZIP = /^1f8b08/;
@@ -22,24 +16,27 @@ const ZEROS = /^00000000/;
 const LF = 10;
 
 /** Throws an error that names the cause if the input cannot be decoded. */
-export async function* decodedInput(input: Chunks, { isText, onZerosSkipped }: Decoding): Chunks {
+export async function* decodedInput(input: Chunks, onZerosSkipped: (count: number) => void): Chunks {
   let source = await peeked(input);
   if (GZIP.test(source.magic)) source = await peeked(gunzipped(source.chunks));
   const compression = GZIP.test(source.magic) ? 'gzip twice' : compressionOf(source.head);
   // The magic number of bzip2 is ordinary text.
   if (compression !== undefined && !isUtf8(source.head))
     throw new Error(`it is compressed with ${compression}; decompress it first`);
-  if (!isText) return yield* source.chunks;
   if (ZEROS.test(source.magic)) source = await peeked(afterZeros(source.chunks, onZerosSkipped));
   if (UTF32.test(source.magic)) throw new Error('it is UTF-32; convert it to UTF-8 first');
-  yield* isUtf16(source.head) ? fromUtf16(source.chunks, /^(fe|00)/.test(source.magic)) : source.chunks;
+  yield* isUtf16Log(source.head) ? fromUtf16(source.chunks, /^(fe|00)/.test(source.magic)) : source.chunks;
 }
 
 /** Reads the first bytes without consuming them. A short first line does not wait for the second. */
 async function peeked(input: Chunks): Promise<{ head: Buffer; magic: string; chunks: Chunks }> {
   const iterator = input[Symbol.asyncIterator]();
   let head = Buffer.alloc(0);
-  while (head.length < HEAD_BYTES && (head.includes(0) || !head.includes(LF))) {
+  const isTooShort = () =>
+    head.length < HEAD_BYTES
+      ? head.includes(0) || !head.includes(LF)
+      : isUtf16Log(head, { isPartial: true }) === undefined;
+  while (isTooShort()) {
     const next = await iterator.next();
     if (next.done) break;
     head = Buffer.concat([head, next.value]);

@@ -70,7 +70,10 @@ export class PartitionTails implements Disposable {
         tail.next().then(
           ({ value: record }) => record && this.#push({ partition, record, resume }),
           (error) => {
-            this.#push({ error });
+            // As in a search, a pattern passes over partitions that the token may list but not read.
+            const isHidden =
+              toMendlogError(error).code === 'FORBIDDEN' && !this.#patterns.includes(partition);
+            if (!isHidden) this.#push({ error });
             onBegin();
           },
         );

@@ -1,6 +1,6 @@
 /** `mendlog search`: prints the records that match a query, counts them, or follows them. */
 import { bytesCodec } from '@mendlog/client';
-import { type ConsistencyLevel, MendlogError, parseQuery } from '@mendlog/core';
+import { type ConsistencyLevel, MendlogError, noMatchHint, parseQuery } from '@mendlog/core';
 import { listed } from '../arguments.js';
 import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
 import { type RecordFormat, RecordLines } from '../records/print-records.js';
@@ -26,10 +26,12 @@ export async function runSearch(
 ): Promise<number> {
   const { fromTime: fromTimeMs, toTime: toTimeMs, limit, by, every: everyMs, consistency } = options;
   // A syntax error needs no cluster.
-  parseQuery(query);
+  const hint = noMatchHint(parseQuery(query));
   const patterns = listed(names);
   if (patterns.length === 0)
     throw new MendlogError('BAD_REQUEST', "no partition is given: name one, or use '*' for all");
+  if (query === '*' && /[:"\s]/.test(patterns.join('')))
+    throw new MendlogError('BAD_REQUEST', "the partitions come before the query: use '*' for all of them");
   await using cluster = await runningCluster(options, signal);
   const { client } = cluster;
   const range = { fromTimeMs, toTimeMs, consistency, signal };
@@ -38,14 +40,20 @@ export async function runSearch(
     const counts = await client.count(patterns, query, { ...range, by, everyMs });
     onPartitions(counts.partitions);
     printCounts(counts, options);
+    if (counts.total === 0 && hint !== undefined) warn(`no matches: ${hint}`);
     return 0;
   }
   const lines = new RecordLines(options, signal);
   const hits = options.follow
     ? followMatches(client, { patterns, query, fromTimeMs, limit, consistency, signal, warn })
     : client.search(patterns, query, { ...range, limit, codec: bytesCodec, onPartitions });
-  for await (const hit of hits) await lines.print(hit);
+  let isEmpty = limit !== 0;
+  for await (const hit of hits) {
+    isEmpty = false;
+    await lines.print(hit);
+  }
   await lines.end();
+  if (isEmpty && hint !== undefined) warn(`no matches: ${hint}`);
   return 0;
 }
 

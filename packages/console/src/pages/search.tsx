@@ -18,6 +18,7 @@ const EXAMPLES = [
   ['"card declined"', 'a phrase'],
   ['conn*', 'words that start with conn'],
   ['req.method:GET', 'a word in a JSON field'],
+  ['host:=api-1', 'a field with exactly this value'],
   ['level:>=50', 'a comparison'],
   ['(a OR b) NOT c', 'operators; AND is implied'],
   ['/5\\d\\d/', 'a regular expression'],
@@ -29,12 +30,12 @@ export function SearchPage({ parameters }: { parameters: string }) {
   const { partition, q, from, to } = address;
   const [epoch, setEpoch] = useState(0);
   const reload = () => setEpoch(epoch + 1);
-  const { terms, invalid, search, source } = useMemo(() => {
-    const { terms, failure } = checkQuery(q);
+  const { terms, hint, invalid, search, source } = useMemo(() => {
+    const { terms, hint, failure } = checkQuery(q);
     const given = searchOf(address, Date.now());
     const invalid = failure ?? rangeFailure(given);
     const search = invalid ? undefined : given;
-    return { terms, invalid, search, source: search && searchSource(search, may) };
+    return { terms, hint, invalid, search, source: search && searchSource(search, may) };
   }, [partition, q, from, to, epoch]);
   const isFollowing = address.follow !== '' && to === '';
   const feed = useFeed(source, isFollowing);
@@ -52,7 +53,9 @@ export function SearchPage({ parameters }: { parameters: string }) {
   const iso = (ms: number) => new Date(ms).toISOString();
   const searched = buckets?.partitions.length;
   const emptyText =
-    searched === 0 ? `No partition that you can read matches ${partition}.` : 'No records match.';
+    searched === 0
+      ? `No partition that you can read matches ${partition}.`
+      : `No records match${hint ? `: ${hint}` : ''}.`;
   return (
     <>
       <section class="card">
@@ -74,7 +77,7 @@ export function SearchPage({ parameters }: { parameters: string }) {
         <Card
           title={
             buckets
-              ? `${counted(buckets.total, 'record')} in ${counted(searched ?? 0, 'partition')}`
+              ? `${counted(buckets.total, 'record')}, ${counted(searched ?? 0, 'partition')} searched`
               : 'Records'
           }
           aside={

@@ -48,7 +48,7 @@ export function FeedView({ feed, isFollowing, emptyText, onPause, onReload, ...o
       {hasOlder && (
         // Not `disabled`, which would take the keyboard focus away.
         <button type="button" class="plain older" aria-disabled={isLoading} onClick={loadOlder}>
-          Load older
+          Load older ones
         </button>
       )}
     </>

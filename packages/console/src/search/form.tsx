@@ -76,7 +76,7 @@ export function SearchForm({ address, failure, onSubmit }: SearchFormProps) {
       <datalist id="partitions">
         {known.map(({ partitionId }) => may.partition('read', partitionId) && <option value={partitionId} />)}
       </datalist>
-      <QueryBox label="Query" value={draft.q} failure={failure} onInput={(q) => edit({ q })} />
+      <QueryBox label="Query" isPrimary value={draft.q} failure={failure} onInput={(q) => edit({ q })} />
       <label>
         Time range
         <select

@@ -1,10 +1,13 @@
 /** The query field, and the note that points at an error in it. */
+import { useEffect, useRef } from 'preact/hooks';
 import type { Failure } from '../api.ts';
 import { FailureNote } from '../parts/basics.tsx';
 
 interface QueryBoxProps {
   readonly label: string;
   readonly description?: string;
+  /** Takes the keyboard focus when it appears. */
+  readonly isPrimary?: boolean;
   readonly value: string;
   readonly failure: Failure | undefined;
   readonly onInput: (text: string) => void;
@@ -12,12 +15,17 @@ interface QueryBoxProps {
 
 const positionOf = (failure: Failure | undefined) => Number(failure?.details?.position ?? 0);
 
-export function QueryBox({ label, description, value, failure, onInput }: QueryBoxProps) {
+export function QueryBox({ label, description, isPrimary = false, value, failure, onInput }: QueryBoxProps) {
   const isInvalid = positionOf(failure) > 0;
+  const input = useRef<HTMLInputElement>(null);
+  useEffect(() => {
+    if (isPrimary) input.current?.focus();
+  }, [isPrimary]);
   return (
     <label class="query">
       {label}
       <input
+        ref={input}
         type="search"
         value={value}
         placeholder='timeout "card declined" level:>=50'

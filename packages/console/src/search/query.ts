@@ -1,13 +1,16 @@
 /** Checks and extends the text of a query. */
-import { highlightTerms, parseQuery, type TextTerm, toMendlogError } from '@mendlog/core';
+import { highlightTerms, noMatchHint, parseQuery, type TextTerm, toMendlogError } from '@mendlog/core';
 import type { Failure } from '../api.ts';
 
 export function checkQuery(text: string): {
   readonly terms?: readonly TextTerm[];
+  /** Shown if nothing matches. */
+  readonly hint?: string | undefined;
   readonly failure?: Failure;
 } {
   try {
-    return { terms: highlightTerms(parseQuery(text)) };
+    const query = parseQuery(text);
+    return { terms: highlightTerms(query), hint: noMatchHint(query) };
   } catch (thrown) {
     return { failure: toMendlogError(thrown) };
   }

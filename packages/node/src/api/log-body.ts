@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createGunzip } from 'node:zlib';
-import { compressionOf, isUtf16, MendlogError, messageOf, textOf } from '@mendlog/core';
+import { compressionOf, isUtf16Log, MendlogError, messageOf, textOf } from '@mendlog/core';
 import type { CallContext } from '../calls/call-pipeline.js';
 import type { RejectionLog } from '../ingest/rejection-log.js';
 import type { BodyAccount, BodyBudget } from '../overload/body-budget.js';
@@ -78,7 +78,7 @@ export function asText(body: Buffer): Buffer {
   const compression = compressionOf(body);
   if (compression !== undefined && !isUtf8(body))
     throw unsupported(`the body is compressed with ${compression}; use gzip or none`);
-  if (!isUtf16(body)) return body.subarray(body.toString('hex', 0, 3) === 'efbbbf' ? 3 : 0);
+  if (!isUtf16Log(body)) return body.subarray(body.toString('hex', 0, 3) === 'efbbbf' ? 3 : 0);
   // After a byte order mark, an invalid character is damage rather than a sign of another encoding.
   const marked = { fffe: 'utf-16le', feff: 'utf-16be' }[body.toString('hex', 0, 2)];
   const text = marked === undefined ? textOf(body) : new TextDecoder(marked).decode(body);

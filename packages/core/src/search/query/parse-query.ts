@@ -88,6 +88,7 @@ class Parser {
     if (reader.take(/\*+(?=[\s)]|$)/y)) return field === undefined ? ALL : { kind: 'exists', field };
     const comparison = field === undefined ? undefined : this.#comparison(field);
     if (comparison !== undefined) return comparison;
+    if (field === '_exists_') return { kind: 'exists', field: reader.value() };
     const term = reader.term();
     if (term.kind === 'regex' && ++this.#regexes > regexesMax)
       throw queryError(start, `a query is limited to ${regexesMax} regular expressions`);

@@ -1,0 +1,24 @@
+/** Habits from other query languages that are valid here but mean something else, and so find nothing. */
+import type { Query } from './query.js';
+
+const LEVEL_NAME = /^(trace|debug|info|warn|error|fatal)$/i;
+
+/** What to suggest when a query has no matches; undefined if nothing in it looks like a mistake. */
+export function noMatchHint(query: Query): string | undefined {
+  if (query.kind === 'not') return noMatchHint(query.operand);
+  if ('operands' in query) return query.operands.map(noMatchHint).find((hint) => hint !== undefined);
+  if (query.kind !== 'text' && query.kind !== 'compare') return undefined;
+  const text = query.kind === 'text' ? query.text : query.value;
+  if (query.field === 'level' && LEVEL_NAME.test(text))
+    return 'pino writes levels as numbers: level:>=40 finds warnings and worse, and level:>=50 errors';
+  if (query.kind === 'compare') {
+    if (/^now($|[-+/])/.test(text)) return 'now is not a time in a query: set the time range of the search';
+    return text.endsWith('*') ? '* is a wildcard in field:text*, but not after a comparison' : undefined;
+  }
+  const [, field, operator, value] = /^([\w.@]+)(==?|!=)([\w.-]+)$/.exec(text) ?? [];
+  if (field !== undefined && query.field === undefined)
+    return `${text} was searched as text; for a JSON field, write ${operator === '!=' ? 'NOT ' : ''}${field}:${value}`;
+  if (text.startsWith("'")) return 'single quotes are searched as text; put a phrase in "double quotes"';
+  if (/\?$|~\d?$/.test(text)) return '? and ~ are searched as text; use prefix* or a /regular expression/';
+  return undefined;
+}

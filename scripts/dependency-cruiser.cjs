@@ -56,6 +56,7 @@ const NODE_LAYERS = [
   'api',
   'gateway',
   'config',
+  'worker',
 ];
 const REPLICATION_LAYERS = [
   'protocol',

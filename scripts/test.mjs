@@ -127,6 +127,7 @@ const longTests = [
   'tests/refusals.test.ts',
   'tests/rest-page.test.ts',
   'tests/silent-peer.test.ts',
+  'tests/worker-node.test.ts',
 ];
 
 const missingTests = longTests.filter((file) => !fs.existsSync(path.join(root, file)));

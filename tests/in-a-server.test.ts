@@ -41,14 +41,19 @@ const FRAMEWORKS: Readonly<Record<string, Framework>> = {
   },
 };
 
-describe.each(Object.entries(FRAMEWORKS))('in a server (%s)', (name, start) => {
+const SETUPS = Object.entries(FRAMEWORKS).flatMap(([name, start]) => [
+  [name, start, false] as const,
+  [`${name}, worker`, start, true] as const,
+]);
+
+describe.each(SETUPS)('in a server (%s)', (name, start, worker) => {
   const folder = temporaryFolder();
   let node: MendlogNode;
   let server: Server;
   let url: string;
 
   beforeAll(async () => {
-    node = await createNode({ dataDir: folder.path });
+    node = await createNode({ dataDir: folder.path, worker });
     const handler = node.handler('/logs');
     server = await start(handler);
     server.on('upgrade', handler.upgrade);
@@ -79,25 +84,32 @@ describe.each(Object.entries(FRAMEWORKS))('in a server (%s)', (name, start) => {
   });
 });
 
-test('in a server: what a parser has read before is refused by that name, and not waited for', async () => {
-  using folder = temporaryFolder();
-  await using node = await createNode({ dataDir: folder.path });
-  const app = express();
-  app.use(express.json());
-  app.use(node.handler('/logs'));
-  const server = createServer(app);
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const headers = { 'content-type': 'application/json' };
-  const body = JSON.stringify({ partitionId: 'events', message: 'hello' });
-  const { port } = server.address() as AddressInfo;
-  const response = await fetch(`http://127.0.0.1:${port}/logs/api/write`, { method: 'POST', headers, body });
-  expect(response.status).toBe(400);
-  expect(await response.json()).toMatchObject({
-    detail: expect.stringContaining('before any body parser'),
-  });
-  server.closeAllConnections();
-  await new Promise((resolve) => server.close(resolve));
-});
+test.each([false, true])(
+  'in a server: a body that a parser has read is refused (worker=%s)',
+  async (worker) => {
+    using folder = temporaryFolder();
+    await using node = await createNode({ dataDir: folder.path, worker });
+    const app = express();
+    app.use(express.json());
+    app.use(node.handler('/logs'));
+    const server = createServer(app);
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const headers = { 'content-type': 'application/json' };
+    const body = JSON.stringify({ partitionId: 'events', message: 'hello' });
+    const { port } = server.address() as AddressInfo;
+    const response = await fetch(`http://127.0.0.1:${port}/logs/api/write`, {
+      method: 'POST',
+      headers,
+      body,
+    });
+    expect(response.status).toBe(400);
+    expect(await response.json()).toMatchObject({
+      detail: expect.stringContaining('before any body parser'),
+    });
+    server.closeAllConnections();
+    await new Promise((resolve) => server.close(resolve));
+  },
+);
 
 test('in a server: a path that is none is BAD_CONFIG, and a path that only begins alike is the app’s', async () => {
   using folder = temporaryFolder();

@@ -19,7 +19,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vite
 import { WebSocket } from 'ws';
 import type { AppRouter, NodeCalls } from '../src/calls/all-calls.js';
 import { createGateway, type Gateway } from '../src/gateway/gateway.js';
-import { createNode, type MendlogNode } from '../src/node.js';
+import type { MendlogNode } from '../src/mendlog-node.js';
+import { createNode } from '../src/node.js';
 import { NodeCoordinator } from '../src/replication/coordinator/node-coordinator.js';
 import { abandonmentOf, RequestCaller } from '../src/replication/protocol/request-caller.js';
 import { eventually } from './eventually.js';

@@ -28,6 +28,7 @@ export class TopHits implements Collector {
   /** In result order. */
   #hits: Hit[] = [];
   #last: HitPosition | undefined;
+  #narrowed: HitsGoal | undefined;
 
   constructor(goal: HitsGoal) {
     this.#goal = goal;
@@ -47,11 +48,16 @@ export class TopHits implements Collector {
   }
 
   get goal(): HitsGoal {
-    const { window, after } = this.#goal;
+    this.#narrowed ??= this.#narrow();
+    return this.#narrowed;
+  }
+
+  #narrow(): HitsGoal {
+    const { window, limit, after } = this.#goal;
     const before = this.#last ?? this.#goal.before;
     const fromMs = Math.max(window.fromMs, before?.eventTimeMs ?? window.fromMs);
     const toMs = Math.min(window.toMs, after?.eventTimeMs ?? window.toMs);
-    return { ...this.#goal, before, window: { fromMs, toMs } };
+    return { kind: 'hits', window: { fromMs, toMs }, limit, after, before };
   }
 
   wants(extent: Extent): boolean {
@@ -86,6 +92,7 @@ export class TopHits implements Collector {
     hits.length = end + 1;
     const { eventTimeMs, partition, version } = hits[end] as Hit;
     this.#last = { eventTimeMs, partition, version };
+    this.#narrowed = undefined;
   }
 
   /** Whether any position from `first` to `last` can still be on the page. */

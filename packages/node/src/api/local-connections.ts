@@ -3,6 +3,15 @@ import { createServer } from 'node:http';
 import { type Duplex, duplexPair } from 'node:stream';
 import type { RequestRouter } from './request-router.js';
 
+/** What access control reads from the socket of a caller. */
+export interface CallerSocket {
+  readonly remoteAddress: string | undefined;
+  readonly localAddress?: string | undefined;
+  readonly encrypted: boolean;
+}
+
+export const LOCAL_SOCKET: CallerSocket = { remoteAddress: '127.0.0.1', encrypted: false };
+
 export class LocalConnections {
   readonly #server = createServer();
   readonly #ends = new Set<Duplex>();
@@ -18,13 +27,17 @@ export class LocalConnections {
     if (this.#isClosed) return undefined;
     const [near, far] = duplexPair();
     near.once('close', () => far.destroy());
-    this.#ends.add(far);
-    far.once('close', () => {
-      this.#ends.delete(far);
-      near.destroy();
-    });
-    this.#server.emit('connection', Object.assign(far, { remoteAddress: '127.0.0.1', bytesRead: 0 }));
+    far.once('close', () => near.destroy());
+    this.accept(Object.assign(far, { bytesRead: 0 }), LOCAL_SOCKET);
     return near;
+  }
+
+  /** Serves a stream as if it were the caller's socket. */
+  accept(stream: Duplex & { readonly bytesRead: number }, caller: CallerSocket): void {
+    if (this.#isClosed) return void stream.destroy();
+    this.#ends.add(stream);
+    stream.once('close', () => this.#ends.delete(stream));
+    this.#server.emit('connection', Object.assign(stream, caller));
   }
 
   close(): void {

@@ -22,10 +22,7 @@ export async function readBody(
   account: Pick<BodyAccount, 'take'>,
 ): Promise<Buffer> {
   if (Number(request.headers['content-length'] ?? 0) > bytesMax) throw tooLarge(bytesMax);
-  if (request.readableEnded || request.destroyed) {
-    const reason = 'the request body was already consumed; mount the node handler before any body parser';
-    throw new MendlogError('BAD_REQUEST', reason);
-  }
+  if (request.readableEnded || request.destroyed) throw bodyConsumed();
   return await collect(request, bytesMax, account);
 }
 
@@ -84,6 +81,11 @@ export function collect(
     stream.on('error', fail);
     stream.on('close', abort);
   });
+}
+
+export function bodyConsumed(): MendlogError {
+  const reason = 'the request body was already consumed; mount the node handler before any body parser';
+  return new MendlogError('BAD_REQUEST', reason);
 }
 
 function tooLarge(bytesMax: number): MendlogError {

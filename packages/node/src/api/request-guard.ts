@@ -1,7 +1,6 @@
 /** Authenticates each request and connection, selects the caller's handlers and applies rate limits. */
 
 import type { IncomingHttpHeaders } from 'node:http';
-import { TLSSocket } from 'node:tls';
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { Refusal } from '@mendlog/transport/connection-faults';
 import { isLoopback } from '@mendlog/transport/psk';
@@ -32,7 +31,11 @@ export interface RequestGuardOptions {
 /** What the guard reads of an HTTP request or a WebSocket handshake. */
 export interface GuardedRequest extends Closable {
   readonly headers: IncomingHttpHeaders;
-  readonly socket: Closable & { readonly remoteAddress?: string | undefined; readonly bytesRead: number };
+  readonly socket: Closable & {
+    readonly remoteAddress?: string | undefined;
+    readonly encrypted?: boolean;
+    readonly bytesRead: number;
+  };
 }
 
 interface Closable {
@@ -227,5 +230,5 @@ function rateLimitKey({ token }: Identity, address: string | undefined): string 
 }
 
 function isPlain(socket: GuardedRequest['socket']): boolean {
-  return !(socket instanceof TLSSocket) && !isLoopback(socket.remoteAddress ?? '');
+  return socket.encrypted !== true && !isLoopback(socket.remoteAddress ?? '');
 }

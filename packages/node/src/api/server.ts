@@ -41,6 +41,8 @@ export interface ApiServer extends Drainable {
   listen(address: { host: string; port: number; isShared?: boolean }): Promise<string>;
   /** Opens a connection for an in-process client. Returns undefined once the server is closed. */
   connect(): Duplex | undefined;
+  /** Serves a connection that another thread has accepted. */
+  accept: LocalConnections['accept'];
   close(): Promise<void>;
   /** Counts connections closed because of a fault, by reason. */
   readonly faults: ConnectionFaults;
@@ -99,6 +101,7 @@ export function createApiServer({ psk, certificates, ...rest }: ApiServerOptions
       return urlOf(host, (server.address() as AddressInfo).port);
     },
     connect: () => local.connect(),
+    accept: (stream, caller) => local.accept(stream, caller),
     drain: requests.drain,
     async close() {
       local.close();

@@ -37,12 +37,17 @@ export function replayWithoutOffer(answer: RequestListener) {
     response.setHeader('connection', 'close');
     answer(request, response);
   }).setTimeout(IDLE_MS);
-  return ({ method, url, httpVersion, rawHeaders }: IncomingMessage, socket: Duplex, head: Buffer): void => {
-    const lines = [`${method} ${url} HTTP/${httpVersion}`];
-    for (let i = 0; i < rawHeaders.length; i += 2)
-      if (rawHeaders[i]?.toLowerCase() !== 'upgrade') lines.push(`${rawHeaders[i]}: ${rawHeaders[i + 1]}`);
-    socket.unshift(Buffer.concat([Buffer.from(`${lines.join('\r\n')}\r\n\r\n`, 'latin1'), head]));
+  return (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
+    socket.unshift(Buffer.concat([requestHead(request, 'upgrade'), head]));
     server.emit('connection', socket);
     socket.resume();
   };
+}
+
+/** The request line and the headers as they were sent, without the header named `omitted`. */
+export function requestHead({ method, url, httpVersion, rawHeaders }: IncomingMessage, omitted = ''): Buffer {
+  const lines = [`${method} ${url} HTTP/${httpVersion}`];
+  for (let i = 0; i < rawHeaders.length; i += 2)
+    if (rawHeaders[i]?.toLowerCase() !== omitted) lines.push(`${rawHeaders[i]}: ${rawHeaders[i + 1]}`);
+  return Buffer.from(`${lines.join('\r\n')}\r\n\r\n`, 'latin1');
 }

@@ -36,6 +36,7 @@ const OPTIONS: OptionTable = {
   peers: 'other',
   secret: 'other',
   log: 'other',
+  worker: 'other',
   httpTimeouts: 'other',
   replicationFactor: 'replication.factor',
   consistency: 'consistency.default',
@@ -96,12 +97,14 @@ export function checkNodeOptions(options: NodeOptions | LoneNodeOptions): NodeOp
 }
 
 /** `store` and `dataDir` are mutually exclusive, and some options apply to only one of them. */
-function checkStoreOptions({ store, notes, dataDir, scrub, recover }: LoneNodeOptions | NodeOptions): void {
+function checkStoreOptions(options: LoneNodeOptions | NodeOptions): void {
+  const { store, notes, dataDir, scrub, recover, worker } = options;
   const refuse = (message: string) => {
     throw new MendlogError('BAD_CONFIG', message);
   };
-  if (recover !== undefined && typeof recover !== 'boolean')
-    refuse(`recover is ${JSON.stringify(recover)}: expected true or false`);
+  for (const [name, value] of Object.entries({ recover, worker }))
+    if (value !== undefined && typeof value !== 'boolean')
+      refuse(`${name} is ${JSON.stringify(value)}: expected true or false`);
   if (store === undefined) {
     if (notes !== undefined) refuse('notes requires a custom store: a dataDir keeps its own metadata');
     return;
@@ -110,6 +113,8 @@ function checkStoreOptions({ store, notes, dataDir, scrub, recover }: LoneNodeOp
     refuse('invalid store: expected an engine that passes storeConformance');
   if (dataDir !== undefined) refuse('store and dataDir are mutually exclusive: remove one of them');
   if (recover === true) refuse('recover needs a dataDir: to recover a custom store, give it a new storeId');
+  if (worker === true)
+    refuse('a custom store cannot be passed to a worker thread: use dataDir, or remove worker');
   if (scrub !== undefined) refuse('scrub requires a dataDir: it cannot check a custom store');
 }
 

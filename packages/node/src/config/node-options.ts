@@ -63,6 +63,8 @@ export interface NodeOptions {
   readonly http?: HttpOptions | undefined;
   readonly shutdown?: ShutdownOptions | undefined;
   readonly log?: Log;
+  /** Runs the node in a worker thread, so that replication and storage leave this thread's event loop free. */
+  readonly worker?: boolean | undefined;
 }
 
 /** Options for a node without peers. Defaults to the ID `node1` and a free loopback port. */

@@ -146,9 +146,9 @@ export class SearchRun {
     const [range = ALL_COUNTERS] = childRanges([index]);
     const byNode = await this.#outlines({ partition, level: 0, range });
     if (byNode === undefined) return await this.#readMerged(partition, counters);
-    const segments = compareOutlines([...byNode.values()], 0).map((row): Row => {
-      const exactTimes = row.digest && this.#parts.segmentTimes.get(row.digest);
-      return { ...row, partition, exactTimes, times: exactTimes ?? times };
+    const segments = compareOutlines([...byNode.values()], 0).map(({ index, counters, digest }): Row => {
+      const exactTimes = digest && this.#parts.segmentTimes.get(digest);
+      return { index, counters, digest, partition, exactTimes, times: exactTimes ?? times };
     });
     // This node comes first if it is among them.
     const replicas = [...byNode.keys()];

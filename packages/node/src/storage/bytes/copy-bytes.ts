@@ -9,11 +9,17 @@ export function copyBytes(
 
 /** Copies 16 bytes, such as a version or a record hash, four at a time. */
 export function copy16(to: DataView, at: number, from: DataView, start: number): void {
-  for (let i = 0; i < 16; i += 4) to.setInt32(at + i, from.getInt32(start + i, true), true);
+  to.setInt32(at, from.getInt32(start, true), true);
+  to.setInt32(at + 4, from.getInt32(start + 4, true), true);
+  to.setInt32(at + 8, from.getInt32(start + 8, true), true);
+  to.setInt32(at + 12, from.getInt32(start + 12, true), true);
 }
 
 export function isSame16(one: DataView, at: number, other: DataView, start: number): boolean {
-  for (let i = 0; i < 16; i += 4)
-    if (one.getInt32(at + i, true) !== other.getInt32(start + i, true)) return false;
-  return true;
+  return (
+    one.getInt32(at, true) === other.getInt32(start, true) &&
+    one.getInt32(at + 4, true) === other.getInt32(start + 4, true) &&
+    one.getInt32(at + 8, true) === other.getInt32(start + 8, true) &&
+    one.getInt32(at + 12, true) === other.getInt32(start + 12, true)
+  );
 }

@@ -164,39 +164,47 @@ export class IndexReader {
   /** Returns up to `range.limit` records, in the order of the range. */
   range(partitionId: number, range: VersionRange): LocatedRecord[] {
     const found: LocatedRecord[] = [];
-    this.#visit(partitionId, range, (block, place) => found.push(block.record(place)));
+    this.#visit(partitionId, range, (block, first, count, step) => {
+      for (let i = 0; i < count; i++) found.push(block.record(first + i * step));
+    });
     return found;
   }
 
   /** Like range(), but returns up to LISTED_MAX packed listing entries instead of objects. */
   listed(partitionId: number, range: VersionRange): Uint8Array {
     let end = 0;
-    this.#visit(partitionId, range, (block, place) => {
-      block.writeListed(place, listedView, end);
-      end += LISTING_ENTRY_BYTES;
+    this.#visit(partitionId, range, (block, first, count, step) => {
+      for (let i = 0; i < count; i++, end += LISTING_ENTRY_BYTES)
+        block.writeListed(first + i * step, listedView, end);
     });
     return listedBytes.slice(0, end);
   }
 
   /** Like range(), but fills the columns of `found`. Returns the record count. */
   locateRange(partitionId: number, range: VersionRange, found: FoundRecords): number {
-    let count = 0;
-    this.#visit(partitionId, range, (block, place) => block.copyTo(found, count++, place));
-    return count;
+    let slot = 0;
+    this.#visit(partitionId, range, (block, first, count, step) => {
+      for (let i = 0; i < count; i++) block.copyTo(found, slot++, first + i * step);
+    });
+    return slot;
   }
 
-  /** `visit` must not read from LMDB. */
-  #visit(partitionId: number, range: VersionRange, visit: (block: IndexBlock, place: number) => void): void {
+  /** Passes each block with the positions that are in the range. `visit` must not read from LMDB. */
+  #visit(
+    partitionId: number,
+    range: VersionRange,
+    visit: (block: IndexBlock, first: number, count: number, step: 1 | -1) => void,
+  ): void {
     const { from, to, descending = false } = range;
     let left = range.limit;
     for (const value of this.#blocks(partitionId, range)) {
       const block = new IndexBlock(value);
       const start = block.compareVersion(0, from) < 0 ? block.placeOf(from) : 0;
       const end = block.compareVersion(block.records - 1, to) > 0 ? block.after(to) : block.records;
-      for (let i = 0; i < end - start; i++) {
-        if (left-- === 0) return;
-        visit(block, descending ? end - 1 - i : start + i);
-      }
+      const count = Math.min(left, Math.max(0, end - start));
+      visit(block, descending ? end - 1 : start, count, descending ? -1 : 1);
+      left -= count;
+      if (left === 0) return;
     }
   }
 

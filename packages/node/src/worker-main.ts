@@ -1,0 +1,88 @@
+/** The entry point of a node's worker thread. It serves the calls of worker-node.ts. */
+import { type MessagePort, parentPort } from 'node:worker_threads';
+import { MendlogError } from '@mendlog/core';
+import type { CallerSocket } from './api/local-connections.js';
+import type { Log } from './common/log.js';
+import type { NodeOptions } from './config/node-options.js';
+import type { BackupProgress } from './storage/backup/create-backup.js';
+import { startSystemNode } from './system-node.js';
+import { PortStream } from './worker/port-stream.js';
+import { ThreadCalls } from './worker/thread-calls.js';
+
+/** While the application's thread is blocked, further log lines are counted and dropped. */
+const LOG_LINES_MAX = 1000;
+
+export type HostMethods = {
+  log(line: { level: keyof Log; message: string; fields: Parameters<Log['info']>[1] }): void;
+  backupProgress(input: { id: number; progress: BackupProgress }): void;
+};
+
+export type WorkerMethods = typeof methods;
+
+let running: Awaited<ReturnType<typeof startSystemNode>>;
+const operations = new Map<number, AbortController>();
+const tails = new Map<number, ReturnType<typeof running.service.tail>>();
+
+function signalOf(id: number): AbortSignal {
+  const controller = new AbortController();
+  operations.set(id, controller);
+  return controller.signal;
+}
+
+const methods = {
+  async start({ options, hasLog }: { options: NodeOptions; hasLog: boolean }) {
+    running = await startSystemNode(hasLog ? { ...options, log: forwardedLog() } : options);
+    const { url, service } = running;
+    const calls = Object.entries(service).flatMap(([name, value]) =>
+      typeof value === 'function' ? name : [],
+    );
+    return { url, calls, isStandalone: service.isStandalone };
+  },
+  connect({ port, caller }: { port: MessagePort; caller: CallerSocket }) {
+    running.server.accept(new PortStream(port), caller);
+  },
+  service: ({ name, args }: { name: string; args: unknown[] }): unknown =>
+    Reflect.apply(Reflect.get(running.service, name), undefined, args),
+  openTail({ id, query }: { id: number; query: Parameters<typeof running.service.tail>[0] }) {
+    tails.set(id, running.service.tail(query, signalOf(id)));
+  },
+  nextTailPage: (id: number) => tails.get(id)?.next(),
+  backup({ id, folder }: { id: number; folder: string }) {
+    const onProgress = (progress: BackupProgress) => void host.call('backupProgress', { id, progress });
+    return running.storage.disk.backup(folder, { signal: signalOf(id), onProgress });
+  },
+  /** Ends a tail or a backup, or forgets one that has ended. */
+  async cancel(id: number) {
+    const tail = tails.get(id);
+    operations.get(id)?.abort();
+    operations.delete(id);
+    tails.delete(id);
+    await tail?.return();
+  },
+  close: () => running.close(),
+};
+
+function forwardedLog(): Log {
+  let dropped = 0;
+  const send = (level: keyof Log, message: string, fields: Parameters<Log['info']>[1]) =>
+    // A line is lost if it cannot be cloned, or if the application's logger throws.
+    void host.call('log', { level, message, fields }).catch(() => {});
+  const at =
+    (level: keyof Log): Log['info'] =>
+    (message, fields) => {
+      if (host.inFlight >= LOG_LINES_MAX) return void dropped++;
+      if (dropped > 0) send('warn', 'log lines were dropped while the application was busy', { dropped });
+      dropped = 0;
+      send(level, message, fields && cloneable(fields));
+    };
+  return { debug: at('debug'), info: at('info'), warn: at('warn') };
+}
+
+function cloneable(fields: object): Record<string, unknown> {
+  const entries = Object.entries(fields);
+  return Object.fromEntries(
+    entries.map(([name, value]) => [name, value instanceof MendlogError ? value.toJSON() : value]),
+  );
+}
+
+const host: ThreadCalls<HostMethods> = new ThreadCalls(parentPort as MessagePort, methods);

@@ -5,8 +5,10 @@
  * its version, because the next version will be higher.
  */
 import {
+  APPEND_KEY_BYTES,
   type Backoff,
   backoffMs,
+  type Draft,
   draftOf,
   type ErrorCode,
   type MendlogError,
@@ -41,10 +43,10 @@ export async function pauseAfter(runtime: Runtime, sends: number, hintMs = 0): P
   await new Promise<void>((resolve) => runtime.setTimeout(resolve, ms));
 }
 
-export interface RetriedAppend {
+/** What all appends of a client share. */
+export interface AppendParts {
   readonly runtime: Runtime;
-  readonly value: Uint8Array;
-  readonly how: WriteHow;
+  readonly batcher: Pick<WriteBatcher, 'write'>;
   /** Limits retries after OVERLOADED. */
   readonly budget: RetryBudget;
   readonly pending: Pick<PendingWrites, 'track'>;
@@ -55,37 +57,31 @@ export interface RetriedAppend {
  * if the outcome remains unknown.
  */
 export function appendOnce(
-  batcher: Pick<WriteBatcher, 'write'>,
+  parts: AppendParts,
   partition: string,
-  append: RetriedAppend,
+  value: Uint8Array,
+  how: WriteHow,
 ): Promise<WriteResult> {
-  const { value, how, budget } = append;
-  const id = newAppendKey(append.runtime);
+  // Only the draft is kept while the write is in flight: what lives that long costs the most to collect.
+  const first = draftOf({ value, append: { id: newAppendKey(parts.runtime), attempt: 0 } });
   // Fast path: the first attempt usually succeeds, so it skips the retry loop.
-  return batcher.write(partition, draftOf({ value, append: { id, attempt: 0 } }), how).then(
+  return parts.batcher.write(partition, first, how).then(
     (result) => {
-      budget.earn();
+      parts.budget.earn();
       return result;
     },
     (thrown) =>
-      append.pending.track(
-        retryAppend(batcher, partition, { ...append, id, refusal: toMendlogError(thrown) }),
-      ),
+      parts.pending.track(retryAppend(parts, partition, { first, how, refusal: toMendlogError(thrown) })),
   );
 }
 
 async function retryAppend(
-  batcher: Pick<WriteBatcher, 'write'>,
+  { runtime, batcher, budget }: AppendParts,
   partition: string,
-  {
-    value,
-    how,
-    budget,
-    id,
-    refusal,
-    runtime,
-  }: RetriedAppend & { readonly id: Uint8Array; readonly refusal: MendlogError },
+  { first, how, refusal }: { readonly first: Draft; readonly how: WriteHow; readonly refusal: MendlogError },
 ): Promise<WriteResult> {
+  const { value, keyPart } = first;
+  const id = keyPart.subarray(-APPEND_KEY_BYTES);
   let error = refusal;
   let unknown: MendlogError | undefined;
   let attempt = 0;

@@ -24,7 +24,7 @@ import {
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { TailCursor, TailedFrame } from '@mendlog/transport/tail';
 import { abortableIterator } from './abortable-iterator.js';
-import { appendOnce } from './append-retry.js';
+import { type AppendParts, appendOnce } from './append-retry.js';
 import {
   type AppendOptions,
   type CallOptions,
@@ -92,6 +92,7 @@ export class Partition<T> {
   readonly #options: PartitionOptions<T>;
   readonly #defaultHow: WriteHow;
   readonly #reader: RecordReader<T>;
+  readonly #appendParts: AppendParts;
 
   /** @internal */
   constructor(name: string, options: PartitionOptions<T>) {
@@ -99,6 +100,8 @@ export class Partition<T> {
     this.name = name;
     this.#options = options;
     this.#defaultHow = { level: options.consistency, order: undefined };
+    const { pool, batcher, budget, pending } = options;
+    this.#appendParts = { runtime: pool.runtime, batcher, budget, pending };
     this.#reader = new RecordReader({ partition: name, codec: options.codec, seen: options.seen });
   }
 
@@ -114,7 +117,7 @@ export class Partition<T> {
   append(value: T, options: AppendOptions = {}): Promise<WriteResult> {
     return promised(options, () => {
       checkNames('append', options, OPTION_NAMES.append);
-      const { batcher, budget, codec, ordered, pending, pool } = this.#options;
+      const { batcher, codec, ordered, pending, pool } = this.#options;
       if (pool.isReady) batcher.checkCapacity(this.name);
       const bytes = encoded(codec, value);
       checkPipeline(options);
@@ -124,9 +127,7 @@ export class Partition<T> {
         pending.expectOpen();
         return pending.track(ordered.append(this.name, bytes, how));
       }
-      return this.#whenReady(() =>
-        appendOnce(batcher, this.name, { value: bytes, how, budget, pending, runtime: pool.runtime }),
-      );
+      return this.#whenReady(() => appendOnce(this.#appendParts, this.name, bytes, how));
     });
   }
 

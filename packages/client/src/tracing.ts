@@ -1,6 +1,6 @@
 /** Client spans, if the application uses OpenTelemetry. See transport/tracing.ts. */
 import { toMendlogError } from '@mendlog/core';
-import { type Span, startSpan } from '@mendlog/transport/tracing';
+import { isTracing, type Span, startSpan } from '@mendlog/transport/tracing';
 
 /** Runs a call in a span. Adds no overhead when tracing is off. */
 export function traced<Result>(
@@ -8,6 +8,7 @@ export function traced<Result>(
   partition: string,
   begin: (span: Span | undefined) => Promise<Result>,
 ): Promise<Result> {
+  if (!isTracing()) return begin(undefined);
   const span = startSpan(`${what} ${partition}`, {
     kind: 'client',
     attributes: { 'db.system.name': 'mendlog', 'db.operation.name': what, 'db.collection.name': partition },

@@ -34,13 +34,12 @@ class ScriptedBatcher implements Pick<WriteBatcher, 'write'> {
 }
 
 const append = (batcher: ScriptedBatcher, budget = newRetryBudget()) =>
-  appendOnce(batcher, 'p', {
-    value: Buffer.from('x'),
-    how: HOW,
-    budget,
-    pending: { track: (retry) => retry },
-    runtime: systemRuntime,
-  });
+  appendOnce(
+    { batcher, budget, pending: { track: (retry) => retry }, runtime: systemRuntime },
+    'p',
+    Buffer.from('x'),
+    HOW,
+  );
 
 describe('retried append', () => {
   test('retried append: attempts of unknown outcome are followed by others of the same key, numbered (SPEC I9)', async () => {

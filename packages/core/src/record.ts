@@ -136,9 +136,10 @@ export function draftFloor(view: DataView, start: number): number {
 
 /** Sets the counter that the version of the draft at `offset` must exceed. */
 export function writeDraftFloor(out: Uint8Array, offset: number, counter: number): void {
-  const view = new DataView(out.buffer, out.byteOffset, out.byteLength);
-  view.setUint32(offset + FRAME_VERSION_AT, Math.floor(counter / UINT32));
-  view.setUint32(offset + FRAME_VERSION_AT + 4, counter % UINT32);
+  const view = views.of({ bytes: out });
+  const at = out.byteOffset + offset + FRAME_VERSION_AT;
+  view.setUint32(at, Math.floor(counter / UINT32));
+  view.setUint32(at + 4, counter % UINT32);
 }
 
 /** Gives a draft its version and its time. */

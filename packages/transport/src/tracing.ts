@@ -9,6 +9,11 @@ import type * as OpenTelemetry from '@opentelemetry/api';
 
 type Api = typeof OpenTelemetry;
 
+interface Flushable extends OpenTelemetry.TracerProvider {
+  getDelegate?(): Flushable;
+  forceFlush?(): Promise<void>;
+}
+
 export interface Span {
   /** Identifies this span to its children. */
   readonly traceparent: string;
@@ -27,6 +32,19 @@ const TRACESTATE_CHARS_MAX = 512;
 
 let api: Api | undefined;
 let isLoadAttempted = false;
+/** What the API delegates to until an SDK is registered. */
+let noopProvider: OpenTelemetry.TracerProvider | undefined;
+
+/** Whether an SDK is registered. */
+export function isTracing(): boolean {
+  return listeningApi() !== undefined;
+}
+
+/** Exports the spans that this thread's SDK has buffered. Never rejects. */
+export async function flushSpans(): Promise<void> {
+  const provider: Flushable | undefined = listeningApi()?.trace.getTracerProvider();
+  await (provider?.getDelegate?.() ?? provider)?.forceFlush?.().catch(() => {});
+}
 
 /** Returns undefined if no SDK is registered or the trace is not sampled. */
 export function startSpan(name: string, options: SpanOptions): Span | undefined {
@@ -114,8 +132,7 @@ function listeningApi(): Api | undefined {
   }
   if (api === undefined) return undefined;
   const provider = api.trace.getTracerProvider();
-  const isNoop =
-    provider instanceof api.ProxyTracerProvider &&
-    provider.getDelegate() === new api.ProxyTracerProvider().getDelegate();
+  noopProvider ??= new api.ProxyTracerProvider().getDelegate();
+  const isNoop = provider instanceof api.ProxyTracerProvider && provider.getDelegate() === noopProvider;
   return isNoop ? undefined : api;
 }

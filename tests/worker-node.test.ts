@@ -1,8 +1,8 @@
 // A node in a worker thread has the interface of any other. in-a-server.test.ts covers its handler in frameworks.
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { createServer, request, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, connect } from 'node:net';
 import { join } from 'node:path';
 import type { Worker } from 'node:worker_threads';
 import { createClient } from '@mendlog/client';
@@ -175,4 +175,53 @@ test('worker: a program given with --eval runs it, and exits after close()', asy
   const args = ['--max-old-space-size=512', '--input-type=module', '--eval', program];
   await using command = startCommand(process.execPath, args, { cwd: import.meta.dirname });
   expect(await command.ended).toMatchObject({ status: 0, stdout: 'UP\n', stderr: '' });
+});
+
+test('worker: the handler serves HTTP/1.0 without a host, and ends the queued requests of a lost connection', async () => {
+  using folder = temporaryFolder();
+  await using node = await createNode({ dataDir: folder.path, worker: true });
+  using app = await mounted(node);
+  const open = (text: string) => {
+    const socket = connect(Number(new URL(app.url).port), '127.0.0.1');
+    socket.write(text);
+    return socket;
+  };
+  const ports = () => process.getActiveResourcesInfo().filter((name) => name === 'MessagePort').length;
+  const before = ports();
+  expect((await open('GET /logs/livez HTTP/1.0\r\n\r\n').toArray()).join('')).toMatch(/^HTTP\/1.1 200/);
+
+  const input = encodeURIComponent(JSON.stringify({ partitionId: 'orders' }));
+  const tails = open(
+    `GET /logs/trpc/records.tail?input=${input} HTTP/1.1\r\nhost: localhost\r\n\r\n`.repeat(5),
+  );
+  await once(tails, 'data');
+  await expect.poll(ports).toBeGreaterThanOrEqual(before + 5);
+  tails.destroy();
+  await expect.poll(ports, { timeout: 20_000 }).toBeLessThanOrEqual(before);
+});
+
+test('worker: a preloaded OpenTelemetry SDK exports the spans of the thread before it closes', async () => {
+  using folder = temporaryFolder();
+  const preload = join(folder.path, 'tracing.cjs');
+  const manifest = JSON.stringify(join(import.meta.dirname, '../packages/node/package.json'));
+  writeFileSync(
+    preload,
+    `const load = require('node:module').createRequire(${manifest});
+    const { BasicTracerProvider, BatchSpanProcessor } = load('@opentelemetry/sdk-trace-base');
+    const print = (spans, done) => {
+      require('node:fs').writeSync(1, spans.map(({ name }) => name).join());
+      done({ code: 0 });
+    };
+    const spanProcessors = [new BatchSpanProcessor({ export: print }, { scheduledDelayMillis: 600000 })];
+    load('@opentelemetry/api').trace.setGlobalTracerProvider(new BasicTracerProvider({ spanProcessors }));`,
+  );
+  const program = `
+    import { createNode } from '@mendlog/node';
+    const node = await createNode({ dataDir: ${JSON.stringify(join(folder.path, 'data'))}, worker: true });
+    const headers = { traceparent: '00-${'1'.repeat(32)}-${'2'.repeat(16)}-01' };
+    await (await fetch(node.url + '/api/ingest/app', { method: 'POST', body: 'line', headers })).text();
+    await node.close();`;
+  const args = ['--require', preload, '--input-type=module', '--eval', program];
+  await using command = startCommand(process.execPath, args, { cwd: import.meta.dirname });
+  expect(await command.ended).toMatchObject({ status: 0, stdout: expect.stringContaining('records.ingest') });
 });

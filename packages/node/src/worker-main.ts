@@ -1,6 +1,8 @@
 /** The entry point of a node's worker thread. It serves the calls of worker-node.ts. */
 import { type MessagePort, parentPort } from 'node:worker_threads';
 import { MendlogError } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { flushSpans } from '@mendlog/transport/tracing';
 import type { CallerSocket } from './api/local-connections.js';
 import type { Log } from './common/log.js';
 import type { NodeOptions } from './config/node-options.js';
@@ -11,6 +13,8 @@ import { ThreadCalls } from './worker/thread-calls.js';
 
 /** While the application's thread is blocked, further log lines are counted and dropped. */
 const LOG_LINES_MAX = 1000;
+/** How long closing waits for the export of this thread's spans. */
+const FLUSH_MS_MAX = 2000;
 
 export type HostMethods = {
   log(line: { level: keyof Log; message: string; fields: Parameters<Log['info']>[1] }): void;
@@ -59,7 +63,10 @@ const methods = {
     tails.delete(id);
     await tail?.return();
   },
-  close: () => running.close(),
+  async close() {
+    await running.close();
+    await Promise.race([flushSpans(), systemRuntime.pause(FLUSH_MS_MAX)]);
+  },
 };
 
 function forwardedLog(): Log {

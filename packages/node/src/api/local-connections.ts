@@ -13,7 +13,8 @@ export interface CallerSocket {
 export const LOCAL_SOCKET: CallerSocket = { remoteAddress: '127.0.0.1', encrypted: false };
 
 export class LocalConnections {
-  readonly #server = createServer();
+  /** A forwarded request has already passed the checks of the application's server, which may be laxer. */
+  readonly #server = createServer({ requireHostHeader: false, maxHeaderSize: 1024 * 1024 });
   readonly #ends = new Set<Duplex>();
   #isClosed = false;
 

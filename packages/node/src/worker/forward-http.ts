@@ -38,13 +38,19 @@ export function forwardHttp(target: ForwardTarget): Pick<RequestRouter, 'answer'
 
 function forwardRequest(target: ForwardTarget, request: IncomingMessage, response: ServerResponse): void {
   const { method, url: path, headers: given } = request;
+  if (request.socket.destroyed) return;
   const hasBody = given['transfer-encoding'] !== undefined || Number(given['content-length']) > 0;
   if (hasBody && request.readableEnded) throw bodyConsumed();
   // The application's server has already responded to Expect, and ignored any offer to upgrade.
   const { expect: _expect, upgrade: _upgrade, ...endToEnd } = given;
   const stream = target.connect(callerOf(request));
   if (stream === undefined) throw target.failure();
-  response.once('close', () => stream.destroy());
+  // A response that is queued behind another never closes, so the connection's end counts too.
+  const streams = streamsOf(request.socket).add(stream);
+  response.once('close', () => {
+    streams.delete(stream);
+    stream.destroy();
+  });
   const forwarded = httpRequest({
     createConnection: () => stream,
     method,
@@ -71,6 +77,20 @@ function forwardRequest(target: ForwardTarget, request: IncomingMessage, respons
   });
   if (hasBody) request.pipe(forwarded);
   else forwarded.end();
+}
+
+const openStreams = new WeakMap<Duplex, Set<Duplex>>();
+
+/** The streams to destroy when this socket closes. */
+function streamsOf(socket: Duplex): Set<Duplex> {
+  const known = openStreams.get(socket);
+  if (known !== undefined) return known;
+  const streams = new Set<Duplex>();
+  openStreams.set(socket, streams);
+  socket.once('close', () => {
+    for (const stream of streams) stream.destroy();
+  });
+  return streams;
 }
 
 function callerOf({ socket }: IncomingMessage): CallerSocket {

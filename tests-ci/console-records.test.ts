@@ -124,7 +124,7 @@ test('console: values are shown as stored, with their type and as text, and ever
   await page.getByRole('row', { name: 'zip string 01234' }).waitFor();
   for (let field = 0; field < 8; field++) {
     await page.locator('.fields button:first-child').nth(field).click();
-    await heading(page, '1 record in');
+    await heading(page, '1 record,');
     await expectIds(page, [5]);
     await page.goBack();
     await expectIds(page, range(5, 1));
@@ -218,4 +218,27 @@ test.each<BrowserContextOptions>([
   await button(page, 'Surrounding lines').click();
   await page.locator('dialog [aria-current]').waitFor();
   await expectAccessible(page);
+});
+
+test('search: following more than 32 partitions polls, and misses nothing', async () => {
+  await Promise.all(range(1, 33).map((i) => write(`many-${i}`, ['old'])));
+  await using page = await open('search?partition=many-*&q=fresh&follow=1');
+  await page.getByText('Checking for new records regularly.').waitFor();
+  await write('many-33', ['fresh']);
+  await texts(page, '.about b').toEqual(['many-33']);
+});
+
+test('search: a download stops after 100,000 records, and says so', { timeout: 180_000 }, async () => {
+  await post('ingest/long', entries(1, 100_001).join('\n'));
+  await using page = await open('search?partition=long');
+  const saved = page.waitForEvent('download', { timeout: 150_000 });
+  await button(page, 'Download').click();
+  const download = await saved;
+  expect(download.suggestedFilename()).toBe('mendlog-newest-100000.log');
+  expect(
+    readFileSync(await download.path(), 'utf8')
+      .trimEnd()
+      .split('\n'),
+  ).toHaveLength(100_000);
+  await page.getByText('Saved only the newest 100,000 records.').waitFor();
 });

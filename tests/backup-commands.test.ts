@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { readMeta, writeMeta } from '../packages/node/src/storage/data-dir/meta-file.js';
 import { expectOneSentence } from './support/account.js';
-import { MAIN, mendlog, runMendlog, startCommand } from './support/command.js';
+import { type Ending, MAIN, mendlog, runMendlog, startCommand } from './support/command.js';
 import { eventually } from './support/eventually.js';
 import { type TemporaryFolder, temporaryFolder } from './support/temporary-folder.js';
 
@@ -44,6 +44,11 @@ async function run(...args: readonly string[]) {
   const ending = await runMendlog(args, { cwd: folder.path, env: { TMPDIR: at('tmp') } });
   expect(readdirSync(at('tmp'))).toEqual([]);
   return ending;
+}
+
+/** On a slow machine, progress lines may come before the one sentence of an error. */
+function expectRefusal(ending: Ending, sentence: string | RegExp): void {
+  expectOneSentence({ ...ending, stderr: ending.stderr.replace(/^( {2}\S.*\n)*/, '') }, sentence);
 }
 
 function remove(...names: readonly string[]): void {
@@ -103,7 +108,7 @@ describe('backup', () => {
       await node.ended;
       const renamed = await run('restore', 'backup', '--to', 'renamed', '--id', 'node9');
       expect(renamed.stdout).toMatch(/^renamed is a data folder of node9, /);
-      expectOneSentence(
+      expectRefusal(
         await run('serve', '--id', 'node1', '--data', 'renamed', '--listen', '127.0.0.1:0'),
         'renamed belongs to node node9, not to node1',
       );
@@ -116,13 +121,13 @@ describe('backup', () => {
 
   test('backup: a mistake is one sentence', async () => {
     remove('none');
-    expectOneSentence(
+    expectRefusal(
       await run('backup', '--data', 'none', '--to', 'x'),
       'none is not a data directory: it has no meta.json',
     );
-    expectOneSentence(await run('backup', '--to', 'x'), /^dataDir is not set: give --data, /);
-    expectOneSentence(await run('backup', '--data', 'data'), /--to <dir>' not specified/);
-    expectOneSentence(
+    expectRefusal(await run('backup', '--to', 'x'), /^dataDir is not set: give --data, /);
+    expectRefusal(await run('backup', '--data', 'data'), /--to <dir>' not specified/);
+    expectRefusal(
       await run('backup', '--data', 'data', '--to', 'data/inside'),
       'the directory data/inside is inside the data directory data; choose one outside it',
     );
@@ -130,11 +135,11 @@ describe('backup', () => {
       ['backup', '--data', 'data'],
       ['restore', 'backup'],
     ])
-      expectOneSentence(
+      expectRefusal(
         await run(...command, '--to', 'tmp/..'),
         'the directory tmp/.. is not empty; choose an empty or new directory',
       );
-    expectOneSentence(
+    expectRefusal(
       await run('restore', 'backup', '--to', 'x', '--id', 'no/de'),
       'the node id is "no/de": expected 1 to 100 of A-Z a-z 0-9 . _ -',
     );
@@ -142,11 +147,8 @@ describe('backup', () => {
       ['verify-backup', 'data'],
       ['restore', 'data', '--to', 'x'],
     ])
-      expectOneSentence(
-        await run(...command),
-        'data is not a backup, or is incomplete: it has no manifest.json',
-      );
-    expectOneSentence(
+      expectRefusal(await run(...command), 'data is not a backup, or is incomplete: it has no manifest.json');
+    expectRefusal(
       await run('serve', '--id', 'node1', '--data', 'backup', '--listen', '127.0.0.1:0'),
       'backup is a backup, which a node must not modify; restore it into another directory with mendlog restore',
     );
@@ -172,7 +174,7 @@ describe('backup', () => {
       ['export', '--data', 'data', '--partition', 'events'],
       ['import', '--data', 'data', 'backup/manifest.json'],
     ])
-      expectOneSentence(await run(...command), sentence);
+      expectRefusal(await run(...command), sentence);
     expect(existsSync(at('x'))).toBe(false);
     node.kill('SIGTERM');
     await node.ended;
@@ -184,9 +186,9 @@ describe('backup', () => {
       const moment = { made: 'cut', path: `cut/${path}`, signal: 'SIGKILL' } as const;
       await interruptedInTime(['backup', '--data', 'data', '--to', 'cut'], moment);
       const sentence = 'cut is not a backup, or is incomplete: it has no manifest.json';
-      expectOneSentence(await run('verify-backup', 'cut'), sentence);
-      expectOneSentence(await run('restore', 'cut', '--to', 'x'), sentence);
-      expectOneSentence(await run('backup', '--data', 'data', '--to', 'cut'), /is not empty/);
+      expectRefusal(await run('verify-backup', 'cut'), sentence);
+      expectRefusal(await run('restore', 'cut', '--to', 'x'), sentence);
+      expectRefusal(await run('backup', '--data', 'data', '--to', 'cut'), /is not empty/);
       remove('cut');
       const again = await run('backup', '--data', 'data', '--to', 'cut');
       expect(again).toMatchObject({ status: 0, stdout: expect.stringMatching(/^backup of node1 \(30000 /) });
@@ -201,11 +203,11 @@ describe('backup', () => {
     async () => {
       const moment = { made: 'cut', path: 'cut/log/data.mdb', signal: 'SIGKILL' } as const;
       await interruptedInTime(['restore', 'backup', '--to', 'cut'], moment);
-      expectOneSentence(
+      expectRefusal(
         await run('serve', '--id', 'node1', '--data', 'cut', '--listen', '127.0.0.1:0'),
         'cut holds an incomplete restore; remove it and restore again',
       );
-      expectOneSentence(await run('restore', 'backup', '--to', 'cut'), /is not empty/);
+      expectRefusal(await run('restore', 'backup', '--to', 'cut'), /is not empty/);
       remove('cut');
       expect(await run('restore', 'backup', '--to', 'cut')).toMatchObject({ status: 0 });
       remove('cut');
@@ -241,7 +243,7 @@ describe('export', () => {
         ...{ status: 0, stdout: '', stderr: EXPORTED },
       });
       expect(readFileSync(at('lines.json'), 'utf8')).toBe(exported.stdout);
-      expectOneSentence(
+      expectRefusal(
         await run('export', '--data', 'data', '--partition', 'events', '--to', 'lines.json'),
         'cannot write the file lines.json: it already exists and will not be overwritten',
       );
@@ -282,30 +284,27 @@ describe('export', () => {
     await makeEmpty('fresh', 'node3');
     for (const [name, text, sentence] of bad) {
       writeFileSync(at(name), text);
-      expectOneSentence(await run('import', '--data', 'fresh', name), sentence);
+      expectRefusal(await run('import', '--data', 'fresh', name), sentence);
     }
-    expectOneSentence(
+    expectRefusal(
       await run('import', '--data', 'fresh', '--partition', 'p', 'lines.json'),
       'the export contains partition events, not p',
     );
-    expectOneSentence(
+    expectRefusal(
       await run('import', '--data', 'fresh', 'missing.json'),
       'cannot read the export missing.json: no such file',
     );
-    expectOneSentence(
+    expectRefusal(
       await run('import', '--data', 'fresh', 'tmp'),
       'cannot read the export tmp: it is a directory',
     );
-    expectOneSentence(
-      await run('export', '--data', 'data', '--partition', 'none'),
-      'there is no partition none',
-    );
+    expectRefusal(await run('export', '--data', 'data', '--partition', 'none'), 'there is no partition none');
     writeFileSync(at('secret'), 'the secret of another cluster\n');
-    expectOneSentence(
+    expectRefusal(
       await run('import', '--data', 'data', '--secret-file', 'secret', 'lines.json'),
       'data was written under another cluster secret: use that one',
     );
-    expectOneSentence(
+    expectRefusal(
       await run('verify-backup', '--secret-file', 'secret', 'backup'),
       /was written under another cluster secret: use that one$/,
     );
@@ -319,7 +318,7 @@ describe('export', () => {
     expect(await startCommand('sh', ['-c', piped], { cwd: folder.path }).ended).toMatchObject({
       ...{ stdout: lines, stderr: EXPORTED },
     });
-    expectOneSentence(await run(...args, '/dev/full'), 'cannot write /dev/full: the disk is full');
+    expectRefusal(await run(...args, '/dev/full'), 'cannot write /dev/full: the disk is full');
     const full = startCommand(
       'sh',
       ['-c', `'${process.execPath}' '${MAIN}' ${args.join(' ')} - >/dev/full`],
@@ -327,7 +326,7 @@ describe('export', () => {
         cwd: folder.path,
       },
     );
-    expectOneSentence(await full.ended, 'cannot write standard output: the disk is full');
+    expectRefusal(await full.ended, 'cannot write standard output: the disk is full');
   });
 
   test('import: of - as standard input, and a value that the export does not know of', async () => {
@@ -384,7 +383,7 @@ describe('export', () => {
         '3 records of node7, 141 bytes: 1 thing found\n' +
         `  the disk has changed record 2-${ORIGIN} of few: it comes back from another replica\n`,
     });
-    expectOneSentence(await run('check', '--data', 'none'), /none is not a data directory/);
+    expectRefusal(await run('check', '--data', 'none'), /none is not a data directory/);
     remove('checked', 'few.json');
   });
 

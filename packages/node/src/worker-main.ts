@@ -1,23 +1,20 @@
 /** The entry point of a node's worker thread. It serves the calls of worker-node.ts. */
 import { type MessagePort, parentPort } from 'node:worker_threads';
-import { MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { flushSpans } from '@mendlog/transport/tracing';
 import type { CallerSocket } from './api/local-connections.js';
-import type { Log } from './common/log.js';
 import type { NodeOptions } from './config/node-options.js';
 import type { BackupProgress } from './storage/backup/create-backup.js';
 import { startSystemNode } from './system-node.js';
+import { forwardedLog, type LogLine } from './worker/forwarded-log.js';
 import { PortStream } from './worker/port-stream.js';
 import { ThreadCalls } from './worker/thread-calls.js';
 
-/** While the application's thread is blocked, further log lines are counted and dropped. */
-const LOG_LINES_MAX = 1000;
 /** How long closing waits for the export of this thread's spans. */
 const FLUSH_MS_MAX = 2000;
 
 export type HostMethods = {
-  log(line: { level: keyof Log; message: string; fields: Parameters<Log['info']>[1] }): void;
+  log(line: LogLine): void;
   backupProgress(input: { id: number; progress: BackupProgress }): void;
 };
 
@@ -35,7 +32,9 @@ function signalOf(id: number): AbortSignal {
 
 const methods = {
   async start({ options, hasLog }: { options: NodeOptions; hasLog: boolean }) {
-    running = await startSystemNode(hasLog ? { ...options, log: forwardedLog() } : options);
+    running = await startSystemNode(
+      hasLog ? { ...options, log: forwardedLog((line) => host.call('log', line)) } : options,
+    );
     const { url, service } = running;
     const calls = Object.entries(service).flatMap(([name, value]) =>
       typeof value === 'function' ? name : [],
@@ -68,28 +67,5 @@ const methods = {
     await Promise.race([flushSpans(), systemRuntime.pause(FLUSH_MS_MAX)]);
   },
 };
-
-function forwardedLog(): Log {
-  let dropped = 0;
-  const send = (level: keyof Log, message: string, fields: Parameters<Log['info']>[1]) =>
-    // A line is lost if it cannot be cloned, or if the application's logger throws.
-    void host.call('log', { level, message, fields }).catch(() => {});
-  const at =
-    (level: keyof Log): Log['info'] =>
-    (message, fields) => {
-      if (host.inFlight >= LOG_LINES_MAX) return void dropped++;
-      if (dropped > 0) send('warn', 'log lines were dropped while the application was busy', { dropped });
-      dropped = 0;
-      send(level, message, fields && cloneable(fields));
-    };
-  return { debug: at('debug'), info: at('info'), warn: at('warn') };
-}
-
-function cloneable(fields: object): Record<string, unknown> {
-  const entries = Object.entries(fields);
-  return Object.fromEntries(
-    entries.map(([name, value]) => [name, value instanceof MendlogError ? value.toJSON() : value]),
-  );
-}
 
 const host: ThreadCalls<HostMethods> = new ThreadCalls(parentPort as MessagePort, methods);

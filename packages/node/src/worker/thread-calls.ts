@@ -31,10 +31,6 @@ export class ThreadCalls<Remote extends Methods> {
     });
   }
 
-  get inFlight(): number {
-    return this.#pending.size;
-  }
-
   /** Rejects with BAD_REQUEST if the input cannot be cloned. */
   call<Method extends keyof Remote & string>(
     method: Method,

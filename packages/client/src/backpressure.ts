@@ -20,11 +20,8 @@ export function queueBounds(kind: string, timeoutMs: number): QueueBounds {
 }
 
 /** The timeout of a batched request: the time left for its newest call. */
-export function timeLeft(
-  clock: Clock,
-  batch: readonly { readonly deadlineMs: number }[],
-): { readonly timeoutMs: number } {
-  return { timeoutMs: Math.max(1, (batch.at(-1)?.deadlineMs ?? 0) - clock.now()) };
+export function timeLeftMs(clock: Clock, batch: readonly { readonly deadlineMs: number }[]): number {
+  return Math.max(1, (batch.at(-1)?.deadlineMs ?? 0) - clock.now());
 }
 
 export function queueTimeout(): MendlogError {

@@ -147,8 +147,8 @@ export function createClientOn(network: NetworkPorts, options: ClientOptions): C
   function partition<T>(name: string, values: ValueOptions<T>): Partition<T>;
   function partition<T>(name: string, values?: ValueOptions<T>): Partition<unknown> | Partition<T> {
     checkNames('partition', values ?? {}, VALUE_OPTION_NAMES);
-    if (values === undefined) return new Partition<unknown>(name, { ...shared, codec: jsonCodec<unknown>() });
-    return new Partition<T>(name, { ...shared, codec: values.codec ?? jsonCodec(values.schema) });
+    if (values === undefined) return new Partition<unknown>(name, { codec: jsonCodec<unknown>(), ...shared });
+    return new Partition<T>(name, { codec: values.codec ?? jsonCodec(values.schema), ...shared });
   }
 
   function partitions(options: ChangeOptions = {}): AsyncGenerator<PartitionTotals, void, undefined> {

@@ -15,7 +15,7 @@ import {
   toMendlogError,
 } from '@mendlog/core';
 import type { Span } from '@mendlog/transport/tracing';
-import { queueBounds, queueTimeout, timeLeft } from './backpressure.js';
+import { queueBounds, queueTimeout, timeLeftMs } from './backpressure.js';
 import type { NodeConnection, NodePool } from './connection-pool.js';
 import { RequestPacer } from './request-pacer.js';
 import { traced, traceOf } from './tracing.js';
@@ -162,7 +162,7 @@ export class GetBatcher {
     try {
       const input = { packed: encodePacked(packKeyQueries(batch)), consistency: level };
       const { frames, failed } = await connection.call.batches.get.query(input, {
-        ...timeLeft(this.#pool.runtime, batch),
+        timeoutMs: timeLeftMs(this.#pool.runtime, batch),
         ...traceOf(batch),
       });
       const error = failed.length < batch.length ? undefined : failed[0]?.[1];

@@ -24,7 +24,7 @@ import {
   type WriteOrder,
 } from '@mendlog/core';
 import type { Span } from '@mendlog/transport/tracing';
-import { queueBounds, queueTimeout, timeLeft } from './backpressure.js';
+import { queueBounds, queueTimeout, timeLeftMs } from './backpressure.js';
 import type { NodeConnection, NodePool } from './connection-pool.js';
 import { RequestPacer } from './request-pacer.js';
 import type { SeenCounters } from './seen-counters.js';
@@ -263,7 +263,7 @@ export class WriteBatcher {
       );
       const input = { packed, consistency: level, order };
       const response = await connection.call.batches.write.mutate(input, {
-        ...timeLeft(this.#pool.runtime, batch),
+        timeoutMs: timeLeftMs(this.#pool.runtime, batch),
         ...traceOf(batch),
       });
       const { counters, acks, origins, originOf, refused } = response;

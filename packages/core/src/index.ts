@@ -391,6 +391,7 @@ export {
   type ClusterRelation,
   clusterRelation,
   FOUNDERS_MAX,
+  isSameIdentity,
   mergeIdentities,
   UNDONE_MAX,
 } from './recovery/cluster-identity.js';

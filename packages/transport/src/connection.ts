@@ -218,6 +218,12 @@ export class Connection<Calls extends object> {
     this.#socket?.send(encodeRequest(message));
   }
 
+  #messageOf(id: number, call: OutgoingCall): RequestMessage {
+    if (call.type === 'subscription') return { id, ...call };
+    const { type, path, input, timeoutMs, traceparent } = call;
+    return { id, type, path, input, timeoutMs, traceparent: traceContextIn(this.#protocol, traceparent) };
+  }
+
   /** If this throws, nothing was sent. */
   #send(call: OutgoingCall, outcome: Outcome): SentCall {
     if (this.#closed) throw new MendlogError('CLOSED', 'the connection was closed');
@@ -228,10 +234,7 @@ export class Connection<Calls extends object> {
         this.failure?.message ?? `no connection to ${this.url}`,
       );
     const id = this.#nextId++;
-
-    const trace =
-      call.type === 'subscription' ? {} : { traceparent: traceContextIn(this.#protocol, call.traceparent) };
-    const bytes = encodeRequest({ id, ...call, ...trace });
+    const bytes = encodeRequest(this.#messageOf(id, call));
     if (bytes.length > LIMITS.messageBytesMax) {
       throw new MendlogError(
         'TOO_LARGE',

@@ -27,9 +27,9 @@ export function sendUntilAborted(
   const { path } = call;
   if (signal.aborted) throw new MendlogError('CONNECTION_LOST', `${path} was aborted before it was sent`);
   const forget = () => signal.removeEventListener('abort', abort);
-  const { resolve, reject } = outcome;
+  const { resolve, reject, onItem } = outcome;
   const sent = send(call, {
-    ...outcome,
+    onItem,
     resolve(data) {
       forget();
       resolve(data);
@@ -48,5 +48,5 @@ export function sendUntilAborted(
     reject(new MendlogError('CONNECTION_LOST', `the caller aborted ${path}`));
   };
   signal.addEventListener('abort', abort);
-  return { ...sent, cancel };
+  return { cancel, grant: (bytes) => sent.grant(bytes) };
 }

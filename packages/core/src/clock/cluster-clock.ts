@@ -68,8 +68,8 @@ export class ClusterClock {
   }
 
   /** Records a peer's report, received at local monotonic time `elapsedMs`. */
-  observe(node: string, note: ClockReport, elapsedMs: number): void {
-    this.#reports.set(node, { ...note, elapsedMs });
+  observe(node: string, { timeMs, sureMs }: ClockReport, elapsedMs: number): void {
+    this.#reports.set(node, { timeMs, sureMs, elapsedMs });
   }
 
   /** Compares all clocks. Call it several times a second. */

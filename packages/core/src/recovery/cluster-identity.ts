@@ -62,6 +62,16 @@ export function mergeIdentities(own: ClusterIdentity, peer: ClusterIdentity): Cl
   };
 }
 
+export function isSameIdentity(a: ClusterIdentity, b: ClusterIdentity): boolean {
+  return (
+    a.origin === b.origin &&
+    a.founders.length === b.founders.length &&
+    a.founders.every((founder, i) => founder === b.founders[i]) &&
+    a.undone.length === b.undone.length &&
+    a.undone.every(({ fromMs, toMs }, i) => fromMs === b.undone[i]?.fromMs && toMs === b.undone[i].toMs)
+  );
+}
+
 function isRelated(
   { identity: a, store: storeOfA }: ClusterClaim,
   { identity: b, store: storeOfB }: ClusterClaim,

@@ -291,9 +291,9 @@ export class RecoveryState {
 
   /** Saves the peers' in-sync store IDs, so that any other store of theirs is recognised as new. */
   #remember(): void {
-    const known = { ...this.#note?.known, ...Object.fromEntries(this.#inSyncStores) };
     const isNews = [...this.#inSyncStores].some(([node, storeId]) => this.#note?.known[node] !== storeId);
-    if (isNews) this.#keep(known, 'peer changed');
+    if (isNews)
+      this.#keep({ ...this.#note?.known, ...Object.fromEntries(this.#inSyncStores) }, 'peer changed');
   }
 
   #keep(known: VoteNote['known'], occasion: MarkerReason): void {

@@ -67,8 +67,11 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
     history,
   } = options;
   const { purges, integrity, hints, fingerprints, historyChecks } = options;
-  const acknowledged = (result: ApplyResult): Acknowledgement => ({
-    ...result,
+  const acknowledged = ({ added, trimmed, fenced, purged }: ApplyResult): Acknowledgement => ({
+    added,
+    trimmed,
+    fenced,
+    purged,
     position: historyChecks?.position,
   });
   const roots = new RootPages(store);

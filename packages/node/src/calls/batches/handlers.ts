@@ -31,7 +31,7 @@ export function batchHandlers(service: RecordService): Handlers<typeof batches> 
     },
 
     async scan({ partition, range, time, consistency }, caller) {
-      const { frames, ...page } = await service.scan(partition, { ...range, time }, consistency, caller);
+      const { frames, ...page } = await service.scan(partition, { time, ...range }, consistency, caller);
       return { packed: encodeItems(partition, frames), ...page };
     },
 

@@ -168,7 +168,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
 
   /** A peer reports another process with this node's ID. No peer counts as alive while that lasts. */
   get #hasDuplicateId(): boolean {
-    return this.refusals.some(({ details }) => details.refused === 'twin');
+    return [...this.#peers.values()].some(({ refusal }) => refusal?.details.refused === 'twin');
   }
 
   close(): void {
@@ -235,10 +235,8 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     peer.beating = true;
     try {
       const handshake = this.#options.greeting?.(peer.id);
-      const input = {
-        ...(this.#announced ? { from: this.self } : {}),
-        ...(handshake === undefined ? {} : { store: handshake }),
-      };
+      const greeting = handshake === undefined ? {} : { store: handshake };
+      const input = this.#announced ? { from: this.self, ...greeting } : greeting;
       const sentMs = this.#options.runtime.now();
       const heartbeat = await peer.connection.call.peer.heartbeat.query(input, {
         timeoutMs: this.#deadAfterMs,

@@ -1,13 +1,13 @@
 /** Stores the cluster identity (core/recovery/cluster-identity.ts) and rejects foreign peers. */
 
 import { createHash } from 'node:crypto';
-import { isDeepStrictEqual } from 'node:util';
 import {
   type ClusterClaim,
   type ClusterIdentity,
   type ClusterRelation,
   clusterRelation,
   FOUNDERS_MAX,
+  isSameIdentity,
   MendlogError,
   mergeIdentities,
   type Store,
@@ -153,7 +153,7 @@ export class ClusterGuard {
 
   #persist(identity: ClusterIdentity): void {
     const { lineage, log } = this.#options;
-    if (isDeepStrictEqual(identity, lineage.cluster)) return;
+    if (lineage.cluster !== undefined && isSameIdentity(identity, lineage.cluster)) return;
     try {
       lineage.putCluster(identity);
     } catch (error) {

@@ -76,7 +76,8 @@ export class RollbackDetector {
   advance(nodeId: string, position: RunPosition | undefined): void {
     const known = this.#seen.get(nodeId);
     if (known === undefined || known.run !== position?.run || position.number <= known.number) return;
-    this.#seen.set(nodeId, { ...known, number: position.number });
+    const { storeId, generation, run } = known;
+    this.#seen.set(nodeId, { storeId, generation, run, number: position.number });
     this.#isDirty = true;
   }
 

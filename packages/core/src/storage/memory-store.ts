@@ -52,6 +52,8 @@ export interface MemoryStoreOptions {
 
 interface MemoryRecord {
   readonly version: Version;
+  /** The version as text. */
+  readonly name: string;
   readonly tag: Uint8Array;
   readonly frame: Uint8Array;
   /** The key's bytes as a string. */
@@ -154,11 +156,11 @@ export class MemoryStore implements Store {
           trimmed.set(partition, known.trimmedTo);
           continue;
         }
-        const holder = holderOf(record, known);
+        const holder = holderOf(record.key, known);
         const last =
           holder ?? (record.key === undefined ? undefined : known.trimmedAppends.holder(record.key));
         if (last !== undefined && compareClaims(last, record) > 0) continue;
-        const present = known.records.get(formatVersion(record.version));
+        const present = known.records.get(record.name);
         if (present !== undefined && compareTags(present.tag, record.tag) >= 0) continue;
         if (present === undefined && counter <= fencedTo && source === 'write') {
           fenced.set(partition, fencedTo);
@@ -169,8 +171,8 @@ export class MemoryStore implements Store {
           continue;
         }
         if (present === undefined) added++;
-        if (holder !== undefined) known.records.delete(formatVersion(holder.version));
-        known.records.set(formatVersion(record.version), record);
+        if (holder !== undefined) known.records.delete(holder.name);
+        known.records.set(record.name, record);
         this.#disk.arrivals.push({ partition, record });
         arrived.add(partition);
       }
@@ -178,8 +180,8 @@ export class MemoryStore implements Store {
     // A record superseded within the same batch does not raise the head.
     for (const { partition, records } of checked) {
       const known = this.#made(partition);
-      for (const { version } of records)
-        if (known.records.has(formatVersion(version))) known.head = Math.max(known.head, version.counter);
+      for (const { version, name } of records)
+        if (known.records.has(name)) known.head = Math.max(known.head, version.counter);
     }
     for (const hint of hints) this.#disk.hints.push({ ...hint, sequence: this.#disk.nextHint++ });
     if (arrived.size > 0) this.#listeners.tell({ partitions: arrived, end: this.arrivalEnd() });
@@ -345,7 +347,7 @@ export class MemoryStore implements Store {
   keyStates(partition: string, keys: readonly RecordKey[]): KeyState[] {
     const known = this.#disk.partitions.get(partition);
     return keys.map((key) => {
-      const held = known && holderOf({ key: keyOf(key) }, known);
+      const held = known && holderOf(keyOf(key), known);
       const trimmed = held === undefined ? known?.trimmedAppends.holder(keyOf(key)) : undefined;
       return held ?? (trimmed && { ...trimmed, tag: NO_TAG }) ?? 'absent';
     });
@@ -415,8 +417,7 @@ export class MemoryStore implements Store {
       if (records.length >= recordsMax || (records.length > 0 && bytes >= bytesMax))
         return { records, cursor: { storeId, arrival, ordinal: 0 }, atEnd: false };
       arrival++;
-      const isThere =
-        this.#disk.partitions.get(partition)?.records.get(formatVersion(record.version)) === record;
+      const isThere = this.#disk.partitions.get(partition)?.records.get(record.name) === record;
       if (!isThere || partitions?.has(partition) === false) continue;
       records.push({ partition, frame: record.frame.slice(), arrival, ordinal: 0 });
       bytes += record.frame.length;
@@ -509,7 +510,15 @@ export class MemoryStore implements Store {
       const frame = item.slice();
       const tag = this.#tagOf(partition, frame);
       const { key, attempt = 0, isTombstone = false } = frameKey(frame) ?? {};
-      return { version, tag, frame, key: key && keyOf(key), attempt, isTombstone };
+      return {
+        version,
+        name: formatVersion(version),
+        tag,
+        frame,
+        key: key && keyOf(key),
+        attempt,
+        isTombstone,
+      };
     });
     return { partition, records };
   }
@@ -522,11 +531,13 @@ export class MemoryStore implements Store {
   }
 
   #made(partition: string): MemoryPartition {
-    const nothing = { head: 0, trimmedTo: 0, fencedTo: 0, purgedTo: 0 };
     const known = this.#disk.partitions.get(partition) ?? {
       records: new Map(),
       trimmedAppends: new TrimmedAppends(),
-      ...nothing,
+      head: 0,
+      trimmedTo: 0,
+      fencedTo: 0,
+      purgedTo: 0,
     };
     this.#disk.partitions.set(partition, known);
     return known;
@@ -538,9 +549,9 @@ export class MemoryStore implements Store {
   }
 
   #within(partition: string, { from, to, descending }: VersionRange): MemoryRecord[] {
-    const within = this.#sorted(partition).filter(
-      ({ version }) => compareVersions(version, from) >= 0 && compareVersions(version, to) <= 0,
-    );
+    const within = [...(this.#disk.partitions.get(partition)?.records.values() ?? [])]
+      .filter(({ version }) => compareVersions(version, from) >= 0 && compareVersions(version, to) <= 0)
+      .sort((a, b) => compareVersions(a.version, b.version));
     return descending === true ? within.reverse() : within;
   }
 
@@ -569,7 +580,8 @@ export class MemoryStore implements Store {
 }
 
 function keyOf(key: RecordKey): string {
-  return String.fromCharCode(...key);
+  // A spread would iterate over the bytes, which takes several times as long.
+  return Reflect.apply(String.fromCharCode, undefined, key);
 }
 
 /** Adopts another replica's retried appends and removes their earlier attempts. */
@@ -593,10 +605,8 @@ function isBrought({ isTombstone }: MemoryRecord, purgedTo: number, source: Reco
 }
 
 /** The current record for this key. */
-function holderOf(
-  { key }: Pick<MemoryRecord, 'key'>,
-  { records }: MemoryPartition,
-): MemoryRecord | undefined {
+function holderOf(key: string | undefined, { records }: MemoryPartition): MemoryRecord | undefined {
   if (key === undefined) return undefined;
-  return [...records.values()].find((record) => record.key === key);
+  for (const record of records.values()) if (record.key === key) return record;
+  return undefined;
 }

@@ -41,6 +41,8 @@ export interface Metadata {
 export interface StoredRecord {
   readonly partition: string;
   readonly version: Version;
+  /** The version as text, if it is at hand. */
+  readonly name?: string;
 }
 
 interface PendingWrite {
@@ -93,8 +95,8 @@ export class Disk {
     return !this.isStale && this.flushed.voteNote()?.storeId === this.meta.storeId;
   }
 
-  holds({ partition, version }: StoredRecord): boolean {
-    return this.contents.partitions.get(partition)?.records.has(formatVersion(version)) === true;
+  holds({ partition, version, name = formatVersion(version) }: StoredRecord): boolean {
+    return this.contents.partitions.get(partition)?.records.has(name) === true;
   }
 
   isCorrupt(record: StoredRecord): boolean {

@@ -14,7 +14,7 @@ import type { Network } from '../world/network.js';
 import { type ClockError, SimProcess } from '../world/process.js';
 import type { World } from '../world/world.js';
 import { Disk, kernel } from './disk.js';
-import { lineageOf, notesOf } from './metadata.js';
+import { notesOf, SimLineage } from './metadata.js';
 import { createServer } from './server.js';
 import { SimStore, type StoreObserver } from './store.js';
 
@@ -69,7 +69,7 @@ export class Machine {
     const storage = {
       store,
       notes: notesOf(disk, store),
-      lineage: lineageOf(disk, store, world.random.uuid()),
+      lineage: new SimLineage(disk, store, world.random.uuid()),
       disk: NO_DISK,
       place: this.id,
       close: () => store.writeMetadata({}).catch(() => {}),

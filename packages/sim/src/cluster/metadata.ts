@@ -1,8 +1,14 @@
 /** The ports for a node's metadata, on a simulated disk. */
-import { hasPassed, RUNS_MAX } from '@mendlog/core';
+import {
+  type ClusterIdentity,
+  hasPassed,
+  RUNS_MAX,
+  type SeenPositions,
+  type StorePosition,
+} from '@mendlog/core';
 import type { NodeNotes } from '@mendlog/node';
 import type { Lineage } from '@mendlog/node/internal';
-import type { Disk } from './disk.js';
+import type { Disk, Metadata } from './disk.js';
 import type { SimStore } from './store.js';
 
 export function notesOf(disk: Disk, store: SimStore): NodeNotes {
@@ -22,45 +28,84 @@ export function notesOf(disk: Disk, store: SimStore): NodeNotes {
   };
 }
 
-/** Begins a run of the store, unless the disk is full. */
-export function lineageOf(disk: Disk, store: SimStore, runId: string): Lineage {
-  const { meta } = disk;
-  if (!disk.isFull) meta.runs = [...meta.runs, { id: runId, start: meta.changes }].slice(-RUNS_MAX);
-  return {
-    get storeId() {
-      return meta.storeId;
-    },
-    get position() {
-      const run = meta.runs.at(-1);
-      return run && { run: run.id, number: meta.changes };
-    },
-    hasPassed: (position) => hasPassed(meta.runs, meta.changes, position),
-    renew: () => disk.renew(),
-    get isRenewed() {
-      return meta.isRenewed === true;
-    },
-    get hasData() {
-      return meta.hasData === true || disk.contents.partitions.size > 0;
-    },
-    markHasData: () => void Object.assign(meta, { hasData: true }),
-    get partitionChangedMs() {
-      return meta.partitionChangedMs ?? 0;
-    },
-    get cluster() {
-      return meta.cluster;
-    },
-    putCluster: (cluster) => void Object.assign(meta, { cluster }),
-    get backupMs() {
-      return meta.backupMs;
-    },
-    get recoveryOrigins() {
-      return meta.recoveryOrigins ?? [];
-    },
-    addRecoveryOrigin(origin) {
-      meta.recoveryOrigins = [...(meta.recoveryOrigins ?? []), origin];
-    },
-    endRecovery: () => void Object.assign(meta, { backupMs: undefined, recoveryOrigins: [] }),
-    seenPositions: () => meta.seen,
-    putSeenPositions: (seen) => store.writeMetadata({ seen }),
-  };
+/** A class, because V8 keeps an object literal with getters as a hash table, and every heartbeat reads it. */
+export class SimLineage implements Lineage {
+  readonly #disk: Disk;
+  readonly #meta: Metadata;
+  readonly #store: SimStore;
+
+  /** Begins a run of the store, unless the disk is full. */
+  constructor(disk: Disk, store: SimStore, runId: string) {
+    const { meta } = disk;
+    this.#disk = disk;
+    this.#meta = meta;
+    this.#store = store;
+    if (!disk.isFull) meta.runs = [...meta.runs, { id: runId, start: meta.changes }].slice(-RUNS_MAX);
+  }
+
+  get storeId(): string {
+    return this.#meta.storeId;
+  }
+
+  get position(): Lineage['position'] {
+    const run = this.#meta.runs.at(-1);
+    return run && { run: run.id, number: this.#meta.changes };
+  }
+
+  hasPassed(position: StorePosition): boolean {
+    return hasPassed(this.#meta.runs, this.#meta.changes, position);
+  }
+
+  renew(): void {
+    this.#disk.renew();
+  }
+
+  get isRenewed(): boolean {
+    return this.#meta.isRenewed === true;
+  }
+
+  get hasData(): boolean {
+    return this.#meta.hasData === true || this.#disk.contents.partitions.size > 0;
+  }
+
+  markHasData(): void {
+    this.#meta.hasData = true;
+  }
+
+  get partitionChangedMs(): number {
+    return this.#meta.partitionChangedMs ?? 0;
+  }
+
+  get cluster(): ClusterIdentity | undefined {
+    return this.#meta.cluster;
+  }
+
+  putCluster(cluster: ClusterIdentity): void {
+    this.#meta.cluster = cluster;
+  }
+
+  get backupMs(): number | undefined {
+    return this.#meta.backupMs;
+  }
+
+  get recoveryOrigins(): readonly string[] {
+    return this.#meta.recoveryOrigins ?? [];
+  }
+
+  addRecoveryOrigin(origin: string): void {
+    this.#meta.recoveryOrigins = [...this.recoveryOrigins, origin];
+  }
+
+  endRecovery(): void {
+    this.#meta.backupMs = undefined;
+    this.#meta.recoveryOrigins = [];
+  }
+
+  seenPositions(): SeenPositions | undefined {
+    return this.#meta.seen;
+  }
+
+  putSeenPositions(seen: SeenPositions): Promise<void> {
+    return this.#store.writeMetadata({ seen });
+  }
 }

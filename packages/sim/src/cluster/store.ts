@@ -89,7 +89,11 @@ export class SimStore extends MemoryStore {
 
   override apply(...[groups, hints, source]: Arguments<'apply'>): Promise<ApplyResult> {
     // The caller may reuse its buffers, and `Buffer.slice` in the store would not copy them.
-    const copies = groups.map((group) => ({ ...group, bytes: new Uint8Array(group.bytes) }));
+    const copies = groups.map(({ partition, bytes, ends }) => ({
+      partition,
+      bytes: new Uint8Array(bytes),
+      ends,
+    }));
     return this.#write(async (store) => {
       const result = store.applyNow(copies, hints, source);
       for (const group of copies) {
@@ -250,6 +254,7 @@ export class SimStore extends MemoryStore {
   }
 
   #intact(partition: string, frames: readonly Uint8Array[]): Uint8Array[] {
+    if (this.#disk.corrupt.size === 0) return [...frames];
     return frames.filter((frame) => this.#isIntact(partition, frameVersion(frame)));
   }
 

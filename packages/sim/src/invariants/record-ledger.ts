@@ -43,7 +43,7 @@ export class RecordLedger {
   offered(partition: string, frame: Uint8Array): LedgerRecord {
     const version = frameVersion(frame);
     const name = formatVersion(version);
-    const known = this.find(partition, version);
+    const known = this.#partitions.get(partition)?.get(name);
     if (known !== undefined) {
       if (Buffer.compare(known.frame, frame) !== 0)
         this.#world.violated('I6', `${partition}/${name} is the version of two different records`, partition);
@@ -53,8 +53,18 @@ export class RecordLedger {
     const unit = `${partition}/${key === undefined ? name : key.join()}`;
     const rivals = this.#rivals.get(unit) ?? [];
     const writtenMs = Math.max(decodeFrame(frame).timeMs, this.#world.trueMs - UNFLUSHED_MS_MAX);
-    const times = { writtenMs, acknowledgedMs: Number.POSITIVE_INFINITY, requestedMs: 0 };
-    const record = { partition, version, attempt, frame, isTombstone, rivals, ...times };
+    const record = {
+      partition,
+      version,
+      name,
+      attempt,
+      frame,
+      isTombstone,
+      rivals,
+      writtenMs,
+      acknowledgedMs: Number.POSITIVE_INFINITY,
+      requestedMs: 0,
+    };
     rivals.push(record);
     this.#rivals.set(unit, rivals);
     this.#partitions.set(partition, (this.#partitions.get(partition) ?? new Map()).set(name, record));

@@ -115,14 +115,18 @@ export class ReplicaMonitor {
     return (frames) => {
       const isMoved = this.#cluster.currentReplicasOf(partition, machine).length !== replicas.length;
       for (const version of frames.map(frameVersion)) {
-        const name = recordName({ partition, version });
-        const holders = this.#holdersOf({ partition, version });
+        const stored = { partition, version };
+        const holders = this.#holdersOf(stored);
         if (version.counter <= trimmedTo && !isMoved)
-          this.#violated('I5', `a scan returns ${name}, trimmed to ${trimmedTo} before it began`, partition);
+          this.#violated(
+            'I5',
+            `a scan returns ${recordName(stored)}, trimmed to ${trimmedTo} before it began`,
+            partition,
+          );
         if (isBlocking && !isMoved && holders.length < needed)
           this.#violated(
             'I4',
-            `a scan returns ${name}, which ${needed} must have, and [${holders}] have`,
+            `a scan returns ${recordName(stored)}, which ${needed} must have, and [${holders}] have`,
             partition,
           );
       }
@@ -205,7 +209,7 @@ export class ReplicaMonitor {
     const { partition, version } = stored;
     const record = this.#ledger.find(partition, version);
     const has = (disk: Disk): boolean => {
-      if (disk.holds(stored)) return true;
+      if (disk.holds(record ?? stored)) return true;
       if (version.counter <= Math.max(disk.flushed.trimmedTo(partition), disk.flushed.purgedTo(partition)))
         return true;
       if (record === undefined) return false;

@@ -38,13 +38,15 @@ export class Recorder {
     const kind = kindOfPartition(partition);
     const isJudged = op !== 'get' && kind === 'strict';
     const start = this.instantNs();
+    const { trace } = this.#world;
     const note = (text: string): void =>
-      this.#world.trace.note(`client${client}`, `${op} ${partition}/${key ?? ''} ${value ?? ''}: ${text}`);
-    note('begins');
+      trace.note(`client${client}`, `${op} ${partition}/${key ?? ''} ${value ?? ''}: ${text}`);
+    if (trace.isOn) note('begins');
     if (isJudged) this.scans.issue(partition, { key, value, isRetried });
     const { outcome, result } = await this.attempt(op, perform);
     const version = result === undefined ? null : versionOf(result.version);
-    note(`${outcome} ${result?.value ?? ''} ${version === null ? '' : formatVersion(version)}`);
+    if (trace.isOn)
+      note(`${outcome} ${result?.value ?? ''} ${version === null ? '' : formatVersion(version)}`);
     if (isJudged && version !== null) this.scans.acknowledge(partition, { key, value, version });
     else if (isJudged) this.scans.end(partition, { key, value }, outcome === 'fail' ? 'fail' : 'unknown');
     const found = op === 'get' ? (result?.value ?? null) : value;

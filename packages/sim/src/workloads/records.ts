@@ -70,7 +70,7 @@ export class RecordsWorkload implements Workload {
         this.#record({ op: 'delete', partition: partition.name, key }, () => partition.delete(key, options)),
       append: () => this.#append(partition, options),
       bulk: () =>
-        several(random.between(1, 3), () => this.#append(partition, { ...options, idempotent: false })),
+        several(random.between(1, 3), () => this.#append(partition, { idempotent: false, ...options })),
       ordered: async () =>
         this.#checkOrder(
           await several(random.between(2, 4), () => this.#append(partition, { pipeline: 'ordered' })),
@@ -157,7 +157,7 @@ export class RecordsWorkload implements Workload {
     perform: (value: string) => Promise<{ version: string } | undefined>,
   ): Promise<Operation> {
     const value = call.op === 'put' || call.op === 'append' ? `${this.#number}.${++this.#values}` : null;
-    const operation = await this.#context.recorder.record({ ...call, client: this.#number, value }, () =>
+    const operation = await this.#context.recorder.record({ client: this.#number, value, ...call }, () =>
       perform(value ?? ''),
     );
     if (call.partition.startsWith('trimmed'))

@@ -1,4 +1,5 @@
 /** Runs seeds on several threads. Each run stays on one thread, so its result does not depend on their number. */
+import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import type { RunResult } from './run.js';
 import type { Simulation } from './scenario.js';
@@ -9,12 +10,29 @@ export type SeedResult = Omit<RunResult, 'trace'>;
 /** Most of what a run allocates then dies young. */
 const resourceLimits = { maxYoungGenerationSizeMb: 192 };
 
+/**
+ * A run spreads its time over a thousand functions, and by default V8 spends a third of the CPU time on optimizing
+ * them. Every core is busy with seeds, so V8's background threads gain nothing either. Other versions have other flags.
+ */
+const V8_11_FLAGS = [
+  '--interrupt-budget=150000',
+  '--max-inlined-bytecode-size=150',
+  '--max-inlined-bytecode-size-cumulative=300',
+  '--no-concurrent-recompilation',
+  '--no-parallel-scavenge',
+  '--no-allocation-site-pretenuring',
+  '--no-flush-bytecode',
+  '--initial-old-space-size=256',
+  '--min-semi-space-size=64',
+];
+
 /** Calls back with each result, in the order in which runs end. Rejects if a thread throws. */
 export async function runOnThreads(
   seeds: Iterable<number>,
   { threads, simulation }: { readonly threads: number; readonly simulation: Simulation },
   each: (result: SeedResult) => void,
 ): Promise<void> {
+  if (process.versions.v8.startsWith('11.')) setFlagsFromString(V8_11_FLAGS.join(' '));
   const left = seeds[Symbol.iterator]();
   const runAll = async () => {
     const worker = new Worker(new URL('./seed-thread.js', import.meta.url), {

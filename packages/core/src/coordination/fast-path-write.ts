@@ -12,6 +12,11 @@
  *
  * The fast path saves a lone commit one round trip, but delays later commits, whose versions must wait for
  * its verdict. So the coordinator uses it only while commits arrive one at a time.
+ *
+ * An unknown outcome is a WRITE_TIMEOUT. The coordinator has no copy to hint, so anti-entropy reconciles it.
+ * The same happens, after the timeout, if one peer refuses and the other is silent, although a counter round
+ * would have succeeded. Later writes wait up to 100 ms for a verdict; a write that is refuted after they have
+ * proceeded fails with UNAVAILABLE.
  */
 import type { MendlogError } from '../error-codes.js';
 import type { Cohort } from './group-commit.js';

@@ -4,7 +4,6 @@
  * Every call takes a batch and writes into a caller-supplied buffer, so a kernel compiled from Rust crosses
  * the language boundary once per batch and allocates nothing. The native addon, the WASM module and the
  * TypeScript oracle all implement it and pass the same test vectors.
- * module and the oracle in TypeScript; all pass the same vectors.
  *
  *   frame --tags()--> tag (16 bytes) --addTags()--> row of its segment (24 bytes)
  *

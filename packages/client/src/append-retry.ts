@@ -63,7 +63,7 @@ export function appendOnce(
   how: WriteHow,
 ): Promise<WriteResult> {
   // Only the draft is kept while the write is in flight: what lives that long costs the most to collect.
-  const first = draftOf({ value, append: { id: newAppendKey(parts.runtime), attempt: 0 } });
+  const first = draftOf({ value, append: { id: newAppendKey(parts.runtime, partition), attempt: 0 } });
   // Fast path: the first attempt usually succeeds, so it skips the retry loop.
   return parts.batcher.write(partition, first, how).then(
     (result) => {

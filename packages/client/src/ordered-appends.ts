@@ -47,7 +47,7 @@ export class OrderedAppends {
   /** Rejects like `appendOnce`, or with OVERLOADED if the queue is full, in which case nothing was sent. */
   append(partition: string, value: Uint8Array, how: WriteHow): Promise<WriteResult> {
     return new Promise((resolve, reject) => {
-      const id = newAppendKey(this.#runtime);
+      const id = newAppendKey(this.#runtime, partition);
       const bytes = draftBytes(draftFor({ value, id }, 0));
       if (this.#waitingBytes + bytes > LIMITS.writeQueueBytesMax)
         throw new MendlogError('OVERLOADED', 'too many writes are waiting; await some before you send more');

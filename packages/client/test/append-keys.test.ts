@@ -16,11 +16,25 @@ function expectAscending(keys: readonly Uint8Array[]): void {
   for (const text of texts) expect(text).toMatch(/^[0-9a-f]{12}7[0-9a-f]{3}[89ab][0-9a-f]{15}$/);
 }
 
-test('append keys: they ascend within a millisecond and over several', () => {
+test('append keys: those of a partition form a run for a second, whatever other partitions get', () => {
   const generator = new AppendKeys(systemRuntime);
-  const keys = Array.from({ length: 5000 }, (_, i) => generator.make(NOW_MS + Math.floor(i / 1000)));
+  const pairs = Array.from({ length: 1500 }, (_, ms) =>
+    ['a', 'b'].map((name) => generator.make(NOW_MS + ms, name)),
+  );
+  const keys = pairs.map(([key]) => key as Uint8Array);
   expectAscending(keys);
-  expect(new Set(keys.map(msOf))).toEqual(new Set([0, 1, 2, 3, 4].map((ms) => NOW_MS + ms)));
+  expect(new Set(keys.map(msOf))).toEqual(new Set([NOW_MS, NOW_MS + 1000]));
+  expect(keys.map((key) => Buffer.from(key).readUInt16BE(6) & 0xfff)).toEqual(keys.map((_, i) => i % 1000));
+  expect(new Set(pairs.flat().map(hex)).size).toBe(3000);
+});
+
+test('append keys: they ascend after so many partitions that the runs are forgotten', () => {
+  const generator = new AppendKeys(systemRuntime);
+  const first = generator.make(NOW_MS, 'a');
+  for (let i = 0; i < 8192; i++) generator.make(NOW_MS, `other ${i}`);
+  const second = generator.make(NOW_MS, 'a');
+  expectAscending([first, second]);
+  expect(msOf(second)).toBe(NOW_MS + 1);
 });
 
 test('append keys: a counter overflow continues in the next millisecond', () => {

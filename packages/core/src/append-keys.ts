@@ -1,4 +1,9 @@
-/** Generates append keys: version 7 UUIDs that ascend, so that a store rarely has to look a new one up. */
+/**
+ * Generates append keys: version 7 UUIDs that ascend within each partition, so that a store rarely has to look
+ * a new one up. For up to a second they differ only in their counter, so a store keeps them as one run.
+ *
+ *   time u48 | version u4 | counter u12 | variant u2 | random u62
+ */
 
 /** The part of a runtime that keys are made from. */
 export interface KeySource {
@@ -6,60 +11,62 @@ export interface KeySource {
   wallMs(): number;
 }
 
-const POOL_KEYS = 512;
-const RANDOM_BYTES = 10;
-const COUNTER_MAX = 0xfff;
-/** The counter starts in the lower half of its range, which leaves at least 2,048 keys per millisecond. */
-const FIRST_MASK = 0x7ff;
+const POOL_BYTES = 5120;
+const RANDOM_AT = 8;
+const RANDOM_BYTES = 8;
+const RUN_KEYS = 0x1000;
+const RUN_MS = 1000;
+const RUNS_MAX = 8192;
 
 export class AppendKeys {
   readonly #runtime: KeySource;
   #pool: Uint8Array = new Uint8Array(0);
-  #next = POOL_KEYS;
-  #lastMs = 0;
-  #counter = 0;
+  /** The current run of each partition. They all have the same time. */
+  readonly #runs = new Map<string, { readonly first: Uint8Array; keys: number }>();
+  #timeMs = 0;
 
   constructor(runtime: KeySource) {
     this.#runtime = runtime;
   }
 
-  /** Keys strictly increase, even if the clock goes back or the counter overflows within a millisecond. */
-  make(nowMs: number): Uint8Array {
-    if (this.#next === POOL_KEYS) {
-      this.#pool = this.#runtime.randomBytes(POOL_KEYS * RANDOM_BYTES);
-      this.#next = 0;
+  /** A partition's keys strictly increase, even if the clock goes back. */
+  make(nowMs: number, partition = ''): Uint8Array {
+    let run = this.#runs.get(partition);
+    const isFull = run === undefined ? this.#runs.size === RUNS_MAX : run.keys === RUN_KEYS;
+    if (isFull || nowMs >= this.#timeMs + RUN_MS) {
+      this.#timeMs = Math.max(nowMs, this.#timeMs + 1);
+      this.#runs.clear();
+      run = undefined;
     }
-    const at = this.#next++ * RANDOM_BYTES;
-    if (nowMs > this.#lastMs) this.#begin(nowMs, at);
-    else if (this.#counter === COUNTER_MAX) this.#begin(this.#lastMs + 1, at);
-    else this.#counter++;
-    const key = new Uint8Array(6 + RANDOM_BYTES);
-    // Shifts take the low 32 bits.
-    const high = this.#lastMs / 2 ** 32;
-    key[0] = high >>> 8;
-    key[1] = high;
-    for (let i = 0; i < 4; i++) key[5 - i] = this.#lastMs >>> (8 * i);
-    key[6] = 0x70 | (this.#counter >> 8);
-    key[7] = this.#counter & 0xff;
-    for (let i = 2; i < RANDOM_BYTES; i++) key[6 + i] = this.#pool[at + i] as number;
-    key[8] = 0x80 | ((key[8] as number) & 0x3f);
+    if (run === undefined) {
+      run = { first: this.#firstKey(), keys: 0 };
+      this.#runs.set(partition, run);
+    }
+    const key = new Uint8Array(run.first);
+    key[6] = 0x70 | (run.keys >> 8);
+    key[7] = run.keys++;
     return key;
   }
 
-  #begin(ms: number, at: number): void {
-    this.#lastMs = ms;
-    this.#counter = (((this.#pool[at] as number) << 8) | (this.#pool[at + 1] as number)) & FIRST_MASK;
+  #firstKey(): Uint8Array {
+    if (this.#pool.length === 0) this.#pool = this.#runtime.randomBytes(POOL_BYTES);
+    const key = new Uint8Array(RANDOM_AT + RANDOM_BYTES);
+    for (let i = 0; i < 6; i++) key[5 - i] = Math.floor(this.#timeMs / 256 ** i) % 256;
+    key.set(this.#pool.subarray(0, RANDOM_BYTES), RANDOM_AT);
+    this.#pool = this.#pool.subarray(RANDOM_BYTES);
+    key[RANDOM_AT] = 0x80 | ((key[RANDOM_AT] as number) & 0x3f);
+    return key;
   }
 }
 
 /** All writers of a process share one generator. */
 const generators = new WeakMap<KeySource, AppendKeys>();
 
-export function newAppendKey(runtime: KeySource): Uint8Array {
+export function newAppendKey(runtime: KeySource, partition: string): Uint8Array {
   let keys = generators.get(runtime);
   if (keys === undefined) {
     keys = new AppendKeys(runtime);
     generators.set(runtime, keys);
   }
-  return keys.make(runtime.wallMs());
+  return keys.make(runtime.wallMs(), partition);
 }

@@ -92,7 +92,9 @@ export class GroupWriter {
   async append(values: readonly Uint8Array[], options: GroupOptions): Promise<WrittenGroup> {
     const runtime = this.#runtime;
     // Keys cost disk space, and a lone node has no other node's failure to recover from.
-    const ids = this.#service.isStandalone ? undefined : values.map(() => newAppendKey(runtime));
+    const ids = this.#service.isStandalone
+      ? undefined
+      : values.map(() => newAppendKey(runtime, options.partition));
     const endMs = runtime.now() + RETRY_WINDOW_MS;
     let unknown: MendlogError | undefined;
     let attempts = 0;

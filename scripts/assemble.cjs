@@ -10,6 +10,7 @@ const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 // Paths are relative to the repository root.
 const path = require('node:path').posix;
+const { pruneTypes } = require('./prune-types.cjs');
 
 const root = path.dirname(__dirname.replaceAll('\\', '/'));
 
@@ -108,6 +109,7 @@ function assemble() {
   for (const [, name, file] of JSON.stringify([exports, bin]).matchAll(/dist\/([^/"]+)\/([^"]+)/g)) {
     copy(`packages/${name}/dist/${file}`, dependencies, copied);
   }
+  pruneTypes(`${root}/dist`);
   execFileSync(process.execPath, [`${root}/scripts/compact.mjs`], { stdio: 'inherit' });
   // npm does this on install, but some tools that link a checkout do not.
   for (const command of Object.values(bin)) fs.chmodSync(path.join(root, command), 0o755);

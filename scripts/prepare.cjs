@@ -104,6 +104,7 @@ function buildDigest() {
     'tsconfig.base.json',
     'scripts/assemble.cjs',
     'scripts/compact.mjs',
+    'scripts/prune-types.cjs',
     // The console is bundled by itself, and assembled with the rest.
     ...filesBelow('packages/node/page'),
   ];

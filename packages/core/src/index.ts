@@ -177,7 +177,7 @@ export {
   type WriteOutcome,
 } from './coordination/write-request.js';
 export { checkCounterJump } from './counter-jump.js';
-export { packIndexedRows, tooManyRows } from './digest/indexed-rows.js';
+export { isSameRow, packIndexedRows, tooManyRows } from './digest/indexed-rows.js';
 export {
   CELL_BYTES,
   type DigestKernel,
@@ -265,6 +265,8 @@ export type {
   ApplyResult,
   ArrivalCursor,
   Arrived,
+  CompressedBlock,
+  CompressedRange,
   DiscardRecords,
   HintBatch,
   KeyHoldings,
@@ -420,8 +422,10 @@ export {
   NO_TIME,
 } from './search/collector.js';
 export { EventTimeCache } from './search/event-time-cache.js';
+export { filterCompressed, type PartitionSearch } from './search/filter-compressed.js';
 export {
   compileSearch,
+  confirmedRanges,
   type FilterRequest,
   type FilterResponse,
   filterSegments,
@@ -430,11 +434,12 @@ export { GroupCounts } from './search/group-counts.js';
 export { compareHits, formatSearchCursor, parseSearchCursor } from './search/hit-order.js';
 export { compareOutlines, type Outline, type OutlineRequest, outlineOf } from './search/outline.js';
 export { highlightPattern, highlightTerms } from './search/query/highlight.js';
-export type { CompiledQuery, Matcher, Matches, MatchOptions } from './search/query/matcher.js';
+export type { BlockSummary, CompiledQuery, Matcher, Matches, MatchOptions } from './search/query/matcher.js';
 export { noMatchHint } from './search/query/no-match-hint.js';
 export { parseQuery } from './search/query/parse-query.js';
 export { QUERY_LIMITS, type Query, queryError, type TextTerm } from './search/query/query.js';
 export { fieldEquals } from './search/query/query-reader.js';
+export { mayMatch, type RequiredTokens } from './search/query/required-tokens.js';
 export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.js';
 export { firstPositionOf, TopHits } from './search/top-hits.js';
 export { type SecretReadings, secretReadings } from './secret-decoding.js';

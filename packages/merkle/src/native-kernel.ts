@@ -12,7 +12,7 @@ import { type DigestKernel, MendlogError } from '@mendlog/core';
 import { type KernelModule, kernelOf } from './kernel-module.js';
 import type { Search } from './matcher.js';
 
-type Addon = KernelModule & { readonly search: Search };
+type Addon = KernelModule & Search;
 
 const CALLS = [
   'deriveKey',
@@ -32,6 +32,8 @@ const CALLS = [
   'encodeSymbols',
   'decodeSymbols',
   'search',
+  'requiredTokens',
+  'summarize',
 ] as const satisfies readonly (keyof Addon)[];
 
 /** Candidate targets per platform. On Linux, the libc is determined by which addon loads. */
@@ -53,7 +55,7 @@ export function loadNativeKernel(): DigestKernel {
 
 /** Throws like loadNativeKernel(). */
 export function loadNativeSearch(): Search {
-  return requireModule().search;
+  return requireModule();
 }
 
 function requireModule(): Addon {

@@ -26,7 +26,7 @@ export function loadWasmKernel(): DigestKernel {
 /** Throws like loadWasmKernel(). */
 export function loadWasmSearch(): Search {
   instantiate('matcher', searchGlue, new URL('../wasm/search.wasm', import.meta.url));
-  return searchGlue.search;
+  return searchGlue;
 }
 
 /** Bytes of the module's linear memory, which grows to its largest batch and never shrinks. */

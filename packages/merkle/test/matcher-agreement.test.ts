@@ -1,6 +1,6 @@
 // On random records and queries, the compiled matchers agree with the oracle. Both are drawn from one small
 // vocabulary, so that matches and near misses are common. SEARCH_SEED and SEARCH_RUNS explore further.
-import { packItems, type Query } from '@mendlog/core';
+import { mayMatch, packItems, type Query } from '@mendlog/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ARRIVAL_MS, frameOf, MATCHERS } from './matchers.js';
@@ -207,6 +207,50 @@ test.for(MATCHERS)('matcher: agrees with the oracle ($kind, random records and q
   expect(matched / tried).toBeGreaterThan(0.1);
   expect(matched / tried).toBeLessThan(0.9);
 });
+
+test.for(MATCHERS)('matcher: a match has the tokens that its query requires ($kind)', ({ matcher }) => {
+  const values = fc.array(fc.oneof(intact, intact, damaged), { minLength: 1, maxLength: 30, size: 'max' });
+  const queries = fc.array(combined(term), { minLength: 1, maxLength: 60, size: 'max' });
+  let [kept, skipped] = [0, 0];
+  fc.assert(
+    fc.property(values, queries, (values, queries) => {
+      const frames = values.map((value) => frameOf(value));
+      const tokens = frames.map(
+        (frame) => matcher.summarize(packItems('p', [frame]), { findsRare: false }).tokens,
+      );
+      for (const query of queries) {
+        const compiled = matcher.compile(query);
+        const passes = (has: Uint32Array) =>
+          mayMatch(compiled.requiredTokens(), (hash) => has.includes(hash));
+        const { positions } = compiled.match(packItems('p', frames));
+        expect([...positions].filter((position) => !passes(tokens[position] as Uint32Array))).toEqual([]);
+        if (!passes(new Uint32Array())) kept += positions.length;
+        skipped += tokens.filter((has) => !passes(has)).length;
+      }
+    }),
+    RUNS,
+  );
+  expect(Math.min(kept, skipped)).toBeGreaterThan(20);
+});
+
+test.for(MATCHERS)(
+  'matcher: the hashes of tokens, which filters store, never change ($kind)',
+  ({ matcher }) => {
+    const frames = packItems('p', [frameOf('{"time":1700000000000,"msg":"Upstream_TIMEOUT at\\nline 42"}')]);
+    const { tokens, times } = matcher.summarize(frames, { findsRare: true });
+    expect(times).toEqual({ fromMs: 1_700_000_000_000, toMs: 1_700_000_000_000 });
+    expect([...tokens]).toMatchInlineSnapshot(`
+      [
+        2644701275,
+        2738510165,
+        988594894,
+        632778809,
+        3754905917,
+        2591369611,
+      ]
+    `);
+  },
+);
 
 const atom = of([
   ...[

@@ -1,13 +1,19 @@
 /* tslint:disable */
 /* eslint-disable */
 
+export function requiredTokens(program: Uint8Array | number[]): Uint8Array;
+
 export function search(program: Uint8Array | number[], frames: Uint8Array | number[], ends: Uint32Array | number[], from_ms: number, to_ms: number, wants_span: boolean): Uint8Array;
+
+export function summarize(frames: Uint8Array | number[], ends: Uint32Array | number[], finds_rare: boolean, seed: number): Uint8Array;
 
 export type InitInput = RequestInfo | URL | Response | BufferSource | WebAssembly.Module;
 
 export interface InitOutput {
     readonly memory: WebAssembly.Memory;
+    readonly requiredTokens: (a: number, b: number) => [number, number];
     readonly search: (a: number, b: number, c: number, d: number, e: number, f: number, g: number, h: number, i: number) => [number, number];
+    readonly summarize: (a: number, b: number, c: number, d: number, e: number, f: number) => [number, number];
     readonly __wbindgen_externrefs: WebAssembly.Table;
     readonly __wbindgen_malloc: (a: number, b: number) => number;
     readonly __wbindgen_free: (a: number, b: number, c: number) => void;

@@ -2,6 +2,19 @@
 
 /**
  * @param {Uint8Array | number[]} program
+ * @returns {Uint8Array}
+ */
+export function requiredTokens(program) {
+    const ptr0 = passArray8ToWasm0(program, wasm.__wbindgen_malloc);
+    const len0 = WASM_VECTOR_LEN;
+    const ret = wasm.requiredTokens(ptr0, len0);
+    var v2 = getArrayU8FromWasm0(ret[0], ret[1]).slice();
+    wasm.__wbindgen_free(ret[0], ret[1] * 1, 1);
+    return v2;
+}
+
+/**
+ * @param {Uint8Array | number[]} program
  * @param {Uint8Array | number[]} frames
  * @param {Uint32Array | number[]} ends
  * @param {number} from_ms
@@ -31,6 +44,33 @@ export function search(program, frames, ends, from_ms, to_ms, wants_span) {
     var v7 = getArrayU8FromWasm0(ret[0], ret[1]).slice();
     wasm.__wbindgen_free(ret[0], ret[1] * 1, 1);
     return v7;
+}
+
+/**
+ * @param {Uint8Array | number[]} frames
+ * @param {Uint32Array | number[]} ends
+ * @param {boolean} finds_rare
+ * @param {number} seed
+ * @returns {Uint8Array}
+ */
+export function summarize(frames, ends, finds_rare, seed) {
+    const val3 = +finds_rare;
+    const val4 = +seed;
+    let ptr0, len0, ptr1, len1;
+    try {
+        ptr0 = passArray8ToWasm0(frames, wasm.__wbindgen_malloc);
+        len0 = WASM_VECTOR_LEN;
+        ptr1 = passArray32ToWasm0(ends, wasm.__wbindgen_malloc);
+        len1 = WASM_VECTOR_LEN;
+    } catch (e) {
+        if (ptr1) { wasm.__wbindgen_free(ptr1, len1 * 4, 4); }
+        if (ptr0) { wasm.__wbindgen_free(ptr0, len0 * 1, 1); }
+        throw e;
+    }
+    const ret = wasm.summarize(ptr0, len0, ptr1, len1, val3, val4);
+    var v5 = getArrayU8FromWasm0(ret[0], ret[1]).slice();
+    wasm.__wbindgen_free(ret[0], ret[1] * 1, 1);
+    return v5;
 }
 function __wbg_get_imports() {
     const import0 = {

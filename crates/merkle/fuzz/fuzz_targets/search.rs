@@ -1,9 +1,10 @@
 //! Any record and any term: nothing panics, and a line matches in the same way when it is stored as a JSON string.
+//! A match contains the tokens that the term requires, so a filter never skips it.
 //! Input: the kind of the term, its flags, then the field, the text and the record, separated by line feeds.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use mendlog_search::search;
+use mendlog_search::{required_tokens, search, summarize};
 
 fuzz_target!(|input: &[u8]| {
     let Some((&[kind, flags], rest)) = input.split_first_chunk::<2>() else { return };
@@ -33,6 +34,14 @@ fuzz_target!(|input: &[u8]| {
     }
     quoted.push(b'"');
     let (plain, wrapped) = (run(line), run(&quoted));
+    if plain.starts_with(&[0, 0, 0, 0, 1]) {
+        let frame = [&[0; 26], line].concat();
+        let summary = summarize(&frame, &[frame.len() as u32], false, 0);
+        // After the status and the head of a conjunction come pairs of a kind and a hash.
+        for pair in required_tokens(&program)[12..].chunks(8) {
+            assert!(summary[24..].chunks(4).any(|hash| hash == &pair[4..]));
+        }
+    }
     // Whether an expression is too expensive depends on what it has searched before.
     if !line.trim_ascii().starts_with(b"\"") && plain[0] == 0 && wrapped[0] == 0 {
         assert_eq!(plain, wrapped);

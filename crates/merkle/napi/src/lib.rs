@@ -259,3 +259,13 @@ pub fn search(
 ) -> Uint8Array {
     Uint8Array::new(mendlog_search::search(&program, &frames, &ends, from_ms..=to_ms, wants_span))
 }
+
+#[napi]
+pub fn required_tokens(program: Uint8ArraySlice) -> Uint8Array {
+    Uint8Array::new(mendlog_search::required_tokens(&program))
+}
+
+#[napi]
+pub fn summarize(frames: Uint8ArraySlice, ends: Uint32ArraySlice, finds_rare: bool, seed: u32) -> Uint8Array {
+    Uint8Array::new(mendlog_search::summarize(&frames, &ends, finds_rare, seed))
+}

@@ -68,7 +68,7 @@ pub fn filter(
 }
 
 /// The arrival time and the value of a frame.
-fn split(frame: &[u8]) -> Option<(i64, &[u8])> {
+pub fn split(frame: &[u8]) -> Option<(i64, &[u8])> {
     let (header, rest) = frame.split_at_checked(HEADER_BYTES)?;
     let key_bytes = match header[1] {
         0 => 0,

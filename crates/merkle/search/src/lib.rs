@@ -20,14 +20,17 @@ mod pattern;
 mod phrase;
 mod program;
 mod record;
+mod summary;
 mod term;
 mod time;
+mod tokens;
 mod unicode;
 
 use std::cell::RefCell;
 use std::ops::RangeInclusive;
 
 use program::Program;
+use tokens::Required;
 
 /// Compiled programs kept per thread, so that callers hold no handle that they would have to free.
 const PROGRAMS_MAX: usize = 8;
@@ -56,19 +59,42 @@ pub fn search(
     window: RangeInclusive<f64>,
     wants_span: bool,
 ) -> Vec<u8> {
-    let result = PROGRAMS.with_borrow_mut(|programs| {
+    encode(with_program(program, |program| batch::filter(program, frames, ends, window, wants_span)))
+}
+
+/// The tokens that every match of `program` contains (see tokens.rs), after a status as in [`search`].
+pub fn required_tokens(program: &[u8]) -> Vec<u8> {
+    encode(with_program(program, |program| {
+        let mut required = Required::default();
+        program.query.require(&mut required);
+        Ok([0].iter().chain(&required.0).flat_map(|number| number.to_le_bytes()).collect())
+    }))
+}
+
+/// The tokens and event times of consecutive frames (see summary.rs). The result does not depend on `seed`.
+pub fn summarize(frames: &[u8], ends: &[u32], finds_rare: bool, seed: u32) -> Vec<u8> {
+    encode(summary::summarize(frames, ends, finds_rare, seed))
+}
+
+type Outcome = Result<Vec<u8>, Error>;
+
+fn with_program(program: &[u8], run: impl FnOnce(&mut Program) -> Outcome) -> Outcome {
+    PROGRAMS.with_borrow_mut(|programs| {
         let mut entry = match programs.iter().position(|(bytes, _)| bytes == program) {
             Some(index) => programs.remove(index),
             None => (program.to_vec(), Program::decode(program)?),
         };
-        let matches = batch::filter(&mut entry.1, frames, ends, window, wants_span);
+        let outcome = run(&mut entry.1);
         if programs.len() == PROGRAMS_MAX {
             programs.remove(0);
         }
         programs.push(entry);
-        matches
-    });
-    result.unwrap_or_else(|error| match error {
+        outcome
+    })
+}
+
+fn encode(outcome: Outcome) -> Vec<u8> {
+    outcome.unwrap_or_else(|error| match error {
         Error::Query { offset, problem } => {
             [&1u32.to_le_bytes(), &offset.to_le_bytes(), problem.as_bytes()].concat()
         }

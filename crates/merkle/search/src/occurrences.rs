@@ -1,5 +1,5 @@
-//! Tells which records of a batch contain a needle. One search runs on through all records that lack it, which
-//! is several times faster than starting a search in each.
+//! Tells which records of a batch contain a needle. One search runs on through all records that lack it, rather
+//! than starting again in each.
 
 use std::ops::Range;
 

@@ -9,10 +9,11 @@ pub struct Phrase {
     pub text: Vec<u8>,
     /// Set if the phrase is a number without wildcards.
     pub number: Option<Number<Vec<u8>>>,
+    /// A match may not continue a token at this edge.
+    pub guards_start: bool,
+    pub guards_end: bool,
     needle: Needle,
     is_ascii: bool,
-    guards_start: bool,
-    guards_end: bool,
     folded: Vec<u8>,
 }
 

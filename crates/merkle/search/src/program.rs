@@ -16,6 +16,7 @@ use crate::pattern::Pattern;
 use crate::phrase::Phrase;
 use crate::record::Record;
 use crate::term::{Bound, Term, Test};
+use crate::tokens::Required;
 
 /// Bounds the recursion. Each of the parser's 32 levels can add an OR and an AND.
 const DEPTH_MAX: usize = 128;
@@ -40,6 +41,22 @@ impl Query {
             Self::Not(operand) => operand.start_batch(),
             Self::And(operands) | Self::Or(operands) => operands.iter_mut().for_each(Self::start_batch),
         }
+    }
+
+    pub fn require(&self, required: &mut Required) {
+        let operands = match self {
+            Self::Term(term) => return term.require(required),
+            Self::Not(_) => return required.all(0),
+            Self::And(operands) => {
+                required.all(operands.len());
+                operands
+            }
+            Self::Or(operands) => {
+                required.any(operands.len());
+                operands
+            }
+        };
+        operands.iter().for_each(|operand| operand.require(required));
     }
 
     pub fn matches(&mut self, record: &mut Record) -> Result<bool, Error> {

@@ -12,6 +12,7 @@ use crate::pattern::Pattern;
 use crate::phrase::Phrase;
 use crate::record::Record;
 use crate::time::{parse_iso, parse_time};
+use crate::tokens::Required;
 
 pub enum Test {
     Exists,
@@ -51,6 +52,18 @@ impl Term {
 
     pub fn start_batch(&mut self) {
         self.value_needles.iter_mut().chain(&mut self.key_needle).for_each(Occurrences::start_batch);
+    }
+
+    pub fn require(&self, required: &mut Required) {
+        match &self.test {
+            Test::Phrase(phrase) if self.field.is_empty() || phrase.number.is_none() => {
+                required.text(&phrase.text, phrase.guards_start, phrase.guards_end);
+            }
+            Test::Compare(Bound { value: Value::Text(text), accepts: EQUAL }) => {
+                required.text(text, true, true)
+            }
+            _ => required.all(0),
+        }
     }
 
     pub fn matches(&mut self, record: &mut Record) -> Result<bool, Error> {

@@ -14,6 +14,7 @@ import type { Listing, VersionRange } from '../protocol/listing.js';
 import type { PackedGroup } from '../protocol/packed.js';
 import type { RecordKey } from '../record-key.js';
 import type { VoteNote } from '../recovery/recovery-marker.js';
+import type { RequiredTokens } from '../search/query/required-tokens.js';
 import type { RecordId, Version } from '../version.js';
 import type { RecordSource } from './record-source.js';
 import type { ChangeTracking, StoreIntegrity } from './store-extensions.js';
@@ -85,6 +86,22 @@ export interface RangeScan {
   readonly frames: PackedGroup;
   /** Where the rest of the range begins. */
   readonly next: Version | undefined;
+}
+
+/** All the records of some counters, as they were when the range was listed. */
+export interface CompressedRange {
+  readonly counters: IndexRange;
+  readonly records: number;
+  /** Bounds on the event times of all its records. */
+  readonly times: TimeWindow;
+  /** Only the blocks that may contain the required tokens, latest first. */
+  readonly blocks: readonly CompressedBlock[];
+}
+
+export interface CompressedBlock {
+  readonly times: TimeWindow;
+  /** Its records of the range, in any order. Undefined if it is corrupt or has been rewritten since. */
+  readonly read: () => PackedGroup | undefined;
 }
 
 export interface Page {
@@ -269,13 +286,18 @@ export interface Store {
    * forgotten the key, the version is VERSION_LOWEST.
    */
   keyStates(partition: string, keys: readonly RecordKey[]): KeyState[];
-  /** The frames of a range, in its order, until `bytesMax` is exceeded. At least one, if any exists. */
+  /**
+   * The frames of a range, in its order, until `bytesMax` is exceeded. At least one, if any exists.
+   * A page of compressed records may be truncated earlier.
+   */
   readRange(partition: string, range: VersionRange, bytesMax: number): Page;
   /**
    * The records of readRange() for an ascending range, in the form that a search reads fastest. Without this
    * method, or if it returns undefined, a search uses readRange().
    */
   scanRange?(partition: string, range: VersionRange, bytesMax: number): RangeScan | undefined;
+  /** The parts of `counters` that a search can read by block, ascending. They cover whole segments. */
+  compressedRanges?(partition: string, counters: IndexRange, tokens: RequiredTokens): CompressedRange[];
   list(partition: string, range: VersionRange): Listing;
   /** Counts the tombstones in an ascending range, examining at most `range.limit` records. */
   tombstones(partition: string, range: VersionRange): TombstoneTotals;

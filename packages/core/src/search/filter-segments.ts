@@ -4,19 +4,18 @@
  */
 
 import { unpackIndexedRows } from '../digest/indexed-rows.js';
-import { segmentCounters } from '../digest/layout.js';
+import { rowSpan, segmentCounters } from '../digest/layout.js';
 import { rowCount } from '../digest/row-count.js';
-import type { RangeScan, Store, TimeWindow } from '../ports/store.js';
+import type { CompressedRange, RangeScan, Store, TimeWindow } from '../ports/store.js';
 import { rangeOfCounters, type VersionRange } from '../protocol/listing.js';
 import { packItems } from '../protocol/packed.js';
 import { frameVersion } from '../record.js';
 import { versionAfter } from '../version.js';
-import { type Collected, type Collector, joinTimes, NO_TIME, type SearchGoal } from './collector.js';
-import { GroupCounts } from './group-counts.js';
+import { type Collected, joinTimes, NO_TIME, type SearchGoal } from './collector.js';
+import { collectorOf, filterCompressed, type PartitionSearch } from './filter-compressed.js';
 import { isSameDigest } from './outline.js';
 import type { CompiledQuery, Matcher } from './query/matcher.js';
 import { parseQuery } from './query/parse-query.js';
-import { TopHits } from './top-hits.js';
 
 export interface FilterRequest {
   readonly partition: string;
@@ -45,7 +44,7 @@ export interface FilterResponse {
 }
 
 export interface FilterPorts {
-  readonly store: Pick<Store, 'readRange' | 'scanRange' | 'rows'>;
+  readonly store: Pick<Store, 'readRange' | 'scanRange' | 'compressedRanges' | 'rows'>;
   readonly matcher: Matcher;
   /** Whether to respond now, and leave the remaining segments to another request. */
   readonly isTimeUp: () => boolean;
@@ -59,8 +58,18 @@ export function compileSearch(matcher: Matcher, query: string, goal: SearchGoal)
   return matcher.compile(parseQuery(query), goal.kind === 'count' && goal.by !== undefined ? [goal.by] : []);
 }
 
-function collectorOf(goal: SearchGoal): Collector {
-  return goal.kind === 'hits' ? new TopHits(goal) : new GroupCounts(goal);
+/** The compressed ranges of a digest row. There are none unless the store holds exactly the digest's records. */
+export function confirmedRanges(
+  store: FilterPorts['store'],
+  { partition, compiled }: PartitionSearch,
+  { level, index, digest }: { level: number; index: number; digest: Uint8Array },
+): CompressedRange[] {
+  if (store.compressedRanges === undefined) return [];
+  const counters = { from: index * rowSpan(level), to: (index + 1) * rowSpan(level) - 1 };
+  const ranges = store.compressedRanges(partition, counters, compiled.requiredTokens());
+  if (ranges.length === 0) return ranges;
+  const rows = unpackIndexedRows(store.rows(partition, level, [{ from: index, to: index }]));
+  return isSameDigest(digest, rows.get(index)) ? ranges : [];
 }
 
 /** Yields after each slice of work, with the bytes that it has read. Throws BAD_REQUEST and TOO_LARGE. */
@@ -70,11 +79,19 @@ export function* filterSegments(
 ): Generator<number, FilterResponse> {
   const compiled = compileSearch(matcher, query, goal);
   const all = collectorOf(goal);
+  const search = { partition, compiled, collector: all };
   const outcomes: SegmentOutcome[] = [];
   for (const { index, digest, times: bounds, wantsTimes } of segments) {
     const counters = segmentCounters(index);
     if (!all.wants({ partition, counters, times: bounds })) {
       outcomes.push({ isConfirmed: true });
+      continue;
+    }
+    const [compressed] = confirmedRanges(store, search, { level: 0, index, digest });
+    if (compressed !== undefined) {
+      const isConfirmed = yield* filterCompressed(search, compressed);
+      outcomes.push({ isConfirmed, times: compressed.times });
+      if (isTimeUp()) break;
       continue;
     }
     const part = collectorOf(all.goal);

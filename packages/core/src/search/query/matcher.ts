@@ -4,6 +4,7 @@
 import type { TimeWindow } from '../../ports/store.js';
 import type { PackedGroup } from '../../protocol/packed.js';
 import type { Query } from './query.js';
+import type { RequiredTokens } from './required-tokens.js';
 
 export interface Matcher {
   /**
@@ -11,6 +12,17 @@ export interface Matcher {
    * oversized regular expression, or for too many fields. The result holds nothing that needs closing.
    */
   compile(query: Query, fields?: readonly string[]): CompiledQuery;
+  /** Summarizes valid frames for a block's filter. With `findsRare`, it sets the unusual ones apart. */
+  summarize(frames: Pick<PackedGroup, 'bytes' | 'ends'>, options: { findsRare: boolean }): BlockSummary;
+}
+
+export interface BlockSummary {
+  /** 1 for each record with a word that few others contain. The tokens and times do not cover those. */
+  readonly isRare: Uint8Array;
+  /** The hashes of the distinct tokens. */
+  readonly tokens: Uint32Array;
+  /** The earliest and latest event time. */
+  readonly times: TimeWindow;
 }
 
 export interface CompiledQuery {
@@ -19,6 +31,7 @@ export interface CompiledQuery {
    * expression proves too expensive on these records.
    */
   match(frames: PackedGroup, options?: MatchOptions): Matches;
+  requiredTokens(): RequiredTokens;
 }
 
 export interface MatchOptions {

@@ -1,10 +1,14 @@
 /** Runs this node's share of all searches in small slices, one per iteration of the event loop. */
 import {
   type Caller,
+  type CompressedRange,
+  confirmedRanges,
   type FilterRequest,
   type FilterResponse,
+  filterCompressed,
   filterSegments,
   type Matcher,
+  type PartitionSearch,
   requestAbandoned,
   type Store,
 } from '@mendlog/core';
@@ -48,15 +52,38 @@ export class ReplicaFilter {
   }
 
   /** Rejects with BAD_REQUEST, TOO_LARGE or REQUEST_TIMEOUT. */
-  async filter(request: FilterRequest, caller: Caller): Promise<FilterResponse> {
-    const { runtime, store, matcher, metrics } = this.#options;
+  filter(request: FilterRequest, caller: Caller): Promise<FilterResponse> {
+    const { runtime, store, matcher } = this.#options;
     const endMs = runtime.now() + REQUEST_MS;
     const work = filterSegments({ store, matcher, isTimeUp: () => runtime.now() >= endMs }, request);
+    return this.#run(work, caller);
+  }
+
+  /** The compressed ranges of a span, if this node holds exactly the records of its digest. */
+  rangesOf(search: PartitionSearch, span: { index: number; digest: Uint8Array }): CompressedRange[] {
+    return confirmedRanges(this.#options.store, search, { ...span, level: 1 });
+  }
+
+  /** Filters the ranges in order, and resolves to those that could be read. Rejects like filter(). */
+  filterRanges(
+    search: PartitionSearch,
+    ranges: readonly CompressedRange[],
+    caller: Caller,
+  ): Promise<CompressedRange[]> {
+    function* work(): Generator<number, CompressedRange[]> {
+      const done: CompressedRange[] = [];
+      for (const range of ranges) if (yield* filterCompressed(search, range)) done.push(range);
+      return done;
+    }
+    return this.#run(work(), caller);
+  }
+
+  async #run<Result>(work: Generator<number, Result>, caller: Caller): Promise<Result> {
     for (;;) {
       await this.turn(caller);
       const step = work.next();
       if (step.done === true) return step.value;
-      metrics.filtered('replica', step.value);
+      this.#options.metrics.filtered('replica', step.value);
     }
   }
 }

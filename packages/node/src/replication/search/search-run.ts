@@ -5,6 +5,7 @@
  *   spans of R replicas --> segments of R replicas --equal--> one replica filters --confirmed--> collector
  *                                                  \--------> range read with repair, filtered here --/
  *
+ * If this node holds an agreed span, it first filters the span's compressed ranges, without listing segments.
  * Ranges are visited latest first, and skipped if their cached event times cannot change the result.
  * Whatever the digests do not prove goes to the range read, which is slower but also works with replicas of
  * earlier releases, and which alone decides that the consistency level cannot be met.
@@ -14,6 +15,7 @@ import {
   allRows,
   type Collector,
   type CompiledQuery,
+  type CompressedRange,
   childRanges,
   compareHits,
   compareOutlines,
@@ -34,6 +36,7 @@ import {
   packItems,
   ROW_BYTES,
   rangeOfCounters,
+  rowCount,
   type TimeWindow,
   toMendlogError,
   type VersionRange,
@@ -141,12 +144,26 @@ export class SearchRun {
     });
   }
 
-  async #searchSpan({ partition, index, counters, times }: Row): Promise<void> {
-    const { collector } = this.#request;
+  async #searchSpan({ partition, index, counters, times, digest }: Row): Promise<void> {
+    const { collector, caller } = this.#request;
+    const { replicaFilter, spanTimes } = this.#parts;
+    const search = { partition, collector, compiled: this.#compiled };
+    const ranges = digest === undefined ? [] : replicaFilter.rangesOf(search, { index, digest });
+    const done =
+      ranges.length === 0 ? [] : await replicaFilter.filterRanges(search, ranges.reverse(), caller);
+    if (digest !== undefined && done.reduce((sum, { records }) => sum + records, 0) === rowCount(digest))
+      return spanTimes.set(digest, done.map(({ times }) => times).reduce(joinTimes, NO_TIME));
     const [range = ALL_COUNTERS] = childRanges([index]);
     const byNode = await this.#outlines({ partition, level: 0, range });
-    if (byNode === undefined) return await this.#readMerged(partition, counters);
-    const segments = compareOutlines([...byNode.values()], 0).map(({ index, counters, digest }): Row => {
+    const rest = without(counters, done);
+    if (byNode === undefined) {
+      for (const part of rest) await this.#readMerged(partition, part);
+      return;
+    }
+    const rows = compareOutlines([...byNode.values()], 0).filter(({ counters: { to } }) =>
+      rest.some((part) => part.from <= to && to <= part.to),
+    );
+    const segments = rows.map(({ index, counters, digest }): Row => {
       const exactTimes = digest && this.#parts.segmentTimes.get(digest);
       return { index, counters, digest, partition, exactTimes, times: exactTimes ?? times };
     });
@@ -164,7 +181,7 @@ export class SearchRun {
     }
     for (const segment of latestFirst([...unproven, ...left]))
       if (collector.wants(segment)) await this.#readMerged(partition, segment.counters);
-    this.#rememberSpan(segments);
+    if (done.length === 0) this.#rememberSpan(segments);
   }
 
   /** Undefined if the replica fails. */
@@ -254,4 +271,12 @@ function isAgreed(row: Row): row is AgreedRow {
 
 function latestFirst<Item extends Extent>(extents: Item[]): Item[] {
   return extents.sort((a, b) => compareHits(firstPositionOf(a), firstPositionOf(b)));
+}
+
+/** The counters that descending `ranges` leave out, descending. */
+function without({ from, to }: IndexRange, ranges: readonly CompressedRange[]): IndexRange[] {
+  const tops = [to, ...ranges.map(({ counters }) => counters.from - 1)];
+  return tops
+    .map((top, i) => ({ from: (ranges[i]?.counters.to ?? from - 1) + 1, to: top }))
+    .filter((part) => part.from <= part.to);
 }

@@ -17,6 +17,7 @@ const writer = async () => {
     const number = ++next;
     await store.apply(decodePacked(Buffer.from(batches[number - 1], 'base64')), []);
     writeSync(acks, `${number}\n`);
+    if (number === batches.length >> 1) await store.compress();
   }
 };
 await Promise.all(Array.from({ length: OUTSTANDING }, writer));

@@ -57,7 +57,7 @@ export async function openNodeStore(options: NodeOptions, context: StorageContex
 
 async function storeInFolder(
   dataDir: string,
-  { id, recover }: NodeOptions,
+  { id, recover, compression }: NodeOptions,
   { kernel, secrets, peerUrls, address, log }: StorageContext,
 ): Promise<NodeStore> {
   const secret = await chooseSecret({ dataDir, peerUrls }, { kernel, secrets });
@@ -70,9 +70,12 @@ async function storeInFolder(
     secret,
     address,
     recover,
+    compresses: compression !== 'none',
     onDamage,
     onJournalFailure: (error) =>
       log.warn('the journal could not be written or removed', { error, folder: dataDir }),
+    onCompressionFailure: (error) =>
+      log.warn('records could not be compressed; it will be tried again', { error, folder: dataDir }),
     onDiskTrouble: (reason) => {
       if (reason === undefined) log.info('the disk accepts writes again');
       else log.warn('the disk refuses writes', { reason, folder: dataDir });

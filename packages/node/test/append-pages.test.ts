@@ -15,7 +15,14 @@ const PARTITIONS = [6, 7, 8];
 /** Number of keys: enough for several pages. */
 const SPACE = 400;
 
-const idOf = (number: number) => Buffer.from(number.toString(16).padStart(32, '0'), 'hex');
+/** Consecutive numbers form runs. In some of them the keys differ in their last 8 bytes too. */
+function idOf(number: number): Buffer {
+  const id = Buffer.alloc(16);
+  id.writeUInt32BE(number, 4);
+  if (number % 100 < 30) id.writeUInt32BE(number, 12);
+  return id;
+}
+const attemptOf = (number: number) => Math.floor(number / 45) % 256;
 const textOf = (number: number) => `\u0002${idOf(number).toString('latin1')}`;
 
 const anyChange = fc.record({
@@ -60,7 +67,7 @@ test('append pages: any appends and changes, as a map has them (partitions=3)', 
               counter++;
               const claim = what.isRemoved
                 ? undefined
-                : { version: version(counter), attempt: number % 256, mark: counter };
+                : { version: version(counter), attempt: attemptOf(number), mark: 0 };
               if (claim === undefined) held.delete(textOf(number));
               else held.set(textOf(number), claim);
               return [textOf(number), claim] as const;
@@ -81,7 +88,7 @@ test('append pages: any appends and changes, as a map has them (partitions=3)', 
         }
         for (const value of table.getRange().map(({ value }) => value)) {
           expect(value.length).toBeGreaterThan(0);
-          expect(value.length).toBeLessThanOrEqual(50 * 39);
+          expect(value.length).toBeLessThanOrEqual(1960);
         }
       } finally {
         await environment.close();
@@ -91,18 +98,25 @@ test('append pages: any appends and changes, as a map has them (partitions=3)', 
   );
 });
 
-test('append pages: appends fill a page before they begin another (steps=100, keys=1)', async () => {
-  using folder = temporaryFolder();
-  const { environment, table, pages } = openPages(folder.path);
-  const writer = new EntryWriter(kernel, 'test');
-  for (let number = 1; number <= 100; number++) {
-    const writes = new IndexWrites();
-    pages.append(writes, 7, [{ arrival: 1, entry: entryOf(writer, [number], number), from: 0, to: 1 }]);
-    environment.transactionSync(() => writes.run());
-  }
-  expect([...table.getRange()].map(({ value }) => value.length / 39)).toEqual([50, 50]);
-  await environment.close();
-});
+test.for([
+  { what: 'in one run', numberOf: (i: number) => 30 + i, pages: [35] },
+  { what: 'with their own tails', numberOf: (i: number) => 100 + i, pages: [35 + 14 * 8] },
+  { what: 'far apart', numberOf: (i: number) => 7 * i, keys: 60, pages: [56 * 35, 4 * 35] },
+])(
+  'append pages: keys $what fill a page before they begin another',
+  async ({ numberOf, keys = 15, pages: sizes }) => {
+    using folder = temporaryFolder();
+    const { environment, table, pages } = openPages(folder.path);
+    const writer = new EntryWriter(kernel, 'test');
+    for (let i = 0; i < keys; i++) {
+      const writes = new IndexWrites();
+      pages.append(writes, 7, [{ arrival: 1, entry: entryOf(writer, [numberOf(i)], i), from: 0, to: 1 }]);
+      environment.transactionSync(() => writes.run());
+    }
+    expect([...table.getRange()].map(({ value }) => value.length)).toEqual(sizes);
+    await environment.close();
+  },
+);
 
 function openPages(path: string) {
   const environment = open({ path, maxDbs: 1, noSync: true });
@@ -117,7 +131,7 @@ function openPages(path: string) {
 /** An entry of records with these append keys, of ascending counters. */
 function entryOf(writer: EntryWriter, numbers: readonly number[], after: number): LogEntry {
   const frames = numbers.map((number, i) =>
-    frameOf(after + 1 + i, '', { append: { id: idOf(number), attempt: number % 256 } }),
+    frameOf(after + 1 + i, '', { append: { id: idOf(number), attempt: attemptOf(number) } }),
   );
   const group = groupOf('p', frames);
   return writer.write(
@@ -127,6 +141,5 @@ function entryOf(writer: EntryWriter, numbers: readonly number[], after: number)
 }
 
 function claimIn(entry: LogEntry, place: number): IndexedClaim {
-  const mark = Buffer.from(entry.tag(place)).readUIntBE(0, 6);
-  return { version: entry.version(place), attempt: entry.key(place).attempt, mark };
+  return { version: entry.version(place), attempt: entry.key(place).attempt, mark: 0 };
 }

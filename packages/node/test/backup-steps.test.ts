@@ -19,7 +19,7 @@ import { kernel, openStore, secret } from './test-store.js';
 function newIndex(path: string, log?: ArrivalLog): VersionIndex {
   return new VersionIndex(path, {
     kernel,
-    frameOf: (_, record) => log?.frameOf(record),
+    frameOf: (id, record) => log?.frameOf(id, record),
     goneOf: () => ({ trimmedTo: 0, purgedTo: 0, isPurged: () => false, hasDamaged: false }),
   });
 }

@@ -92,6 +92,7 @@ describe('config', () => {
         MENDLOG_SCRUB_PAUSE_MS: '20',
         MENDLOG_TOMBSTONES_PURGE_INTERVAL_MS: '21',
         MENDLOG_ACCESS: 'tokens',
+        MENDLOG_COMPRESSION: 'none',
         MENDLOG_TOKEN_LEASE_MS: '5000',
         MENDLOG_TLS_CERT_FILE: '/cert.pem',
         MENDLOG_TLS_KEY_FILE: '/key.pem',
@@ -121,6 +122,7 @@ describe('config', () => {
     expect(nodeOptionsOf(config)).toEqual({
       id: 'node1',
       dataDir: 'data',
+      compression: 'none',
       listen: '127.0.0.1:8081',
       peers,
       plaintext: 'anywhere',

@@ -23,6 +23,8 @@ process.on('message', ({ id, groups, trim, purged }) => {
       : purged !== undefined
         ? purge(purged.partition, purged.counter)
         : store.apply(groups, []);
+  // Some deaths then interrupt a compression, and later trims and purges meet compressed records.
+  if (id % 40 === 0) store.compress().catch((cause) => process.send?.({ failed: id, cause: String(cause) }));
   done.then(
     () => process.send?.({ acknowledged: id }),
     (cause) => process.send?.({ failed: id, cause: String(cause) }),

@@ -46,6 +46,7 @@ const OPTIONS: OptionTable = {
   writeTimeoutMs: 'timeouts.writeMs',
   readTimeoutMs: 'timeouts.readMs',
   access: 'access',
+  compression: 'compression',
   tokenLeaseMs: 'tokenLeaseMs',
   tls: { certFile: 'tls.certFile', keyFile: 'tls.keyFile', clientCaFile: 'tls.clientCaFile' },
   limits: {
@@ -98,7 +99,7 @@ export function checkNodeOptions(options: NodeOptions | LoneNodeOptions): NodeOp
 
 /** `store` and `dataDir` are mutually exclusive, and some options apply to only one of them. */
 function checkStoreOptions(options: LoneNodeOptions | NodeOptions): void {
-  const { store, notes, dataDir, scrub, recover, worker } = options;
+  const { store, notes, dataDir, scrub, compression, recover, worker } = options;
   const refuse = (message: string) => {
     throw new MendlogError('BAD_CONFIG', message);
   };
@@ -115,6 +116,7 @@ function checkStoreOptions(options: LoneNodeOptions | NodeOptions): void {
   if (recover === true) refuse('recover needs a dataDir: to recover a custom store, give it a new storeId');
   if (worker === true)
     refuse('a custom store cannot be passed to a worker thread: use dataDir, or remove worker');
+  if (compression !== undefined) refuse('compression requires a dataDir: a custom store has its own format');
   if (scrub !== undefined) refuse('scrub requires a dataDir: it cannot check a custom store');
 }
 

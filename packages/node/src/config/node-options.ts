@@ -44,6 +44,8 @@ export interface NodeOptions {
   readonly tombstones?: { readonly purgeIntervalMs?: number } | undefined;
   /** The background check for on-disk corruption. A rate of 0 bytes per second disables it. */
   readonly scrub?: Partial<ScrubOptions> | undefined;
+  /** `none` stops compressing records, which makes bulk writes faster. Compressed records stay readable. */
+  readonly compression?: 'brotli' | 'none' | undefined;
   readonly readRepair?: ReadRepairMode | undefined;
   readonly readRepairChance?: number | undefined;
   /** The consistency level for calls that do not specify one. */

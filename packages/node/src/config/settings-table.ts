@@ -233,6 +233,11 @@ export const Settings = z.strictObject({
     NODE_DEFAULTS.tombstonePurgeIntervalMs,
     'interval between tombstone purges; 0 disables purging',
   ),
+  compression: oneOf(
+    ['brotli', 'none'],
+    'brotli',
+    'background compression of records; `none` makes bulk writes faster',
+  ),
   'scrub.bytesPerSecondMax': integer(
     [0, 1_000_000_000],
     NODE_DEFAULTS.scrubBytesPerSecondMax,

@@ -43,6 +43,7 @@ export function nodeOptionsOf(config: Config): NodeOptions {
     },
     retention: { intervalMs: config['retention.intervalMs'] },
     tombstones: { purgeIntervalMs: config['tombstones.purgeIntervalMs'] },
+    compression: config.compression,
     scrub: { bytesPerSecondMax: config['scrub.bytesPerSecondMax'], pauseMs: config['scrub.pauseMs'] },
     reconciliation: { intervalMs: config['reconciliation.intervalMs'] },
   };

@@ -8,9 +8,16 @@ import { flushFolder } from './data-dir/durable-file.js';
 import { dataDirError } from './data-dir/make-data-dir.js';
 import { LEGACY_FORMAT } from './data-dir/meta-file.js';
 import { loadTokens, saveLegacyTokens } from './data-dir/tokens-file.js';
+import { freeBytes } from './lmdb/store-error.js';
 import type { ArrivalLog } from './log/arrival-log.js';
 import { openLog } from './open-log.js';
+import { lastArrivalOf } from './packs/addresses.js';
 import type { LmdbStoreOptions } from './store-options.js';
+
+/** Entries converted per commit. */
+const COMMIT_ENTRIES = 256;
+/** Roughly what an entry and its index take for each byte of a log line's frame. */
+const EXPANSION = 1.5;
 
 /** Safe to interrupt: meta.json changes last, and until then this release converts the directory back. */
 export async function downgradeStore(options: LmdbStoreOptions): Promise<void> {
@@ -26,10 +33,11 @@ export async function downgradeStore(options: LmdbStoreOptions): Promise<void> {
         'DISK_FAILED',
         `the journal in ${dataDir} could not be removed; check the disk and try again`,
       );
+    const packs = checkPacks(log, dataDir);
     // The earlier release rebuilds the index. Removing it first frees disk space for the conversion.
     rmSync(join(dataDir, 'index', log.id), { recursive: true, force: true });
     if (existsSync(join(dataDir, 'index'))) flushFolder(join(dataDir, 'index'));
-    await log.downgrade();
+    await downgradeLog(log, packs);
     saveLegacyTokens(dataDir, loadTokens(dataDir, onDamage).tokens);
     meta.update({ format: LEGACY_FORMAT });
   } catch (cause) {
@@ -38,4 +46,55 @@ export async function downgradeStore(options: LmdbStoreOptions): Promise<void> {
     await opened?.close();
     lock.release();
   }
+}
+
+/** Returns the numbers of all packs. Throws LOG_DAMAGED or DISK_FULL if they cannot be expanded. */
+function checkPacks({ packs: { table } }: ArrivalLog, dataDir: string): number[] {
+  const packs: number[] = [];
+  let bytes = 0;
+  for (let pack = table.next(0); pack !== undefined; pack = table.next(pack + 1)) {
+    const blocks = table.directory(pack)?.blocks.filter(({ isLost }) => !isLost);
+    if (blocks === undefined || blocks.some((block) => table.storedBlock(pack, block) === undefined))
+      throw new MendlogError(
+        'LOG_DAMAGED',
+        `a compressed block in ${dataDir} is corrupt; run the node until its scrub has repaired it, and try again`,
+      );
+    for (const { frameBytes } of blocks) bytes += EXPANSION * frameBytes;
+    packs.push(pack);
+  }
+  if (bytes > freeBytes(dataDir))
+    throw new MendlogError(
+      'DISK_FULL',
+      `decompressing ${dataDir} needs about ${Math.ceil(bytes / 1e6)} MB of free disk`,
+    );
+  return packs;
+}
+
+/** The log can only be closed afterwards. */
+async function downgradeLog(log: ArrivalLog, packed: readonly number[]): Promise<void> {
+  const { packs, writer } = log;
+  // Latest first, so that what an interruption leaves expanded is compressed again.
+  for (const pack of packed.toReversed()) {
+    const found = packs.arrivalsOf(pack).map((arrival) => packs.read(arrival));
+    if (found.some(({ hasLoss }) => hasLoss))
+      throw new MendlogError('LOG_DAMAGED', `pack ${pack} cannot be read`);
+    const remove = packs.table.replacing(pack);
+    await log.commitUncounted(() => {
+      for (const { arrival, entry } of found) if (entry) log.putEntry(arrival, entry.toLegacy(writer));
+      log.putPackedTo(Math.max(0, lastArrivalOf(pack - 1)));
+      remove();
+    });
+  }
+  for (let arrival = log.nextUnpacked(0); arrival !== undefined; ) {
+    const converted = new Map<number, Uint8Array>();
+    for (; arrival !== undefined && converted.size < COMMIT_ENTRIES; arrival = log.nextUnpacked(arrival)) {
+      const entry = log.readWhole(arrival);
+      if (entry?.isLegacy === false) converted.set(arrival, entry.toLegacy(writer));
+    }
+    await log.commitUncounted(() => {
+      for (const [number, bytes] of converted) log.putEntry(number, bytes);
+    });
+  }
+  await log.commitUncounted(() => log.putPackedTo(0));
+  log.commitSync(() => log.tables.removeChecksums());
 }

@@ -7,7 +7,8 @@
  *
  * Payloads are stored in arrival order, so a write costs one sequential put however many partitions it
  * touches. Only the index has scattered writes; it is small and updated in batches. It follows the log and
- * can be rebuilt from it. docs/internals/storage.md describes the layout and the guarantees of each part.
+ * can be rebuilt from it. Older entries are compressed in the background (packs/), and the index then keeps
+ * only runs of them. docs/internals/storage.md describes the layout and the guarantees of each part.
  */
 
 import type { IntegrityStep, Placeholder } from '@mendlog/core';
@@ -207,6 +208,11 @@ export class LmdbStore extends StoreReads implements Store {
     return this.#parts.writes.indexed();
   }
 
+  /** Compresses everything written so far, without waiting for it to age. */
+  compress(): Promise<void> {
+    return this.#parts.packer.finish();
+  }
+
   cleaned(): Promise<void> {
     return this.#parts.follower.cleaned();
   }
@@ -301,8 +307,14 @@ export class LmdbStore extends StoreReads implements Store {
    * until they are received again, and a corrupt index is rebuilt the next time the store opens.
    */
   *checkSteps(): Generator<IntegrityStep> {
-    const { log, index, partitions, damage } = this.#parts;
-    const check = new IntegrityCheck({ log, index, kernel: this.#kernel, states: () => partitions.logged() });
+    const { log, index, partitions, damage, packer } = this.#parts;
+    const check = new IntegrityCheck({
+      log,
+      index,
+      kernel: this.#kernel,
+      states: () => partitions.logged(),
+      onCorruptFilter: (pack) => packer.rebuildFilters(pack),
+    });
     for (const step of check.steps()) {
       checkOpen(this.#closing);
       for (const finding of step.findings) damage.mark(finding);
@@ -338,10 +350,10 @@ export class LmdbStore extends StoreReads implements Store {
   async close(): Promise<void> {
     if (this.#closing.signal.aborted) return;
     this.#closing.abort(new MendlogError('CLOSED', 'the store is closed'));
-    const { watch, log, index, follower, commits } = this.#parts;
+    const { watch, log, index, follower, packer, commits } = this.#parts;
     await this.#backups.ended();
     await commits.lastCommit;
-    await follower.stop();
+    await Promise.all([packer.stop(), follower.stop()]);
     await log.close();
     await index.close();
     this.lineage.close();

@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { partitionKey } from '@mendlog/merkle';
 import { flushNames } from './data-dir/durable-file.js';
 import {
   checkLogIsSame,
@@ -17,11 +18,13 @@ import { legacyApplied } from './index/index-tables.js';
 import { markForRebuild } from './index/open-index.js';
 import { DiskWatch } from './lmdb/disk-watch.js';
 import { ArrivalLog } from './log/arrival-log.js';
+import { Partitions } from './partitions.js';
 import type { LmdbStoreOptions } from './store-options.js';
 
 export interface OpenedLog {
   readonly meta: OpenMeta;
   readonly log: ArrivalLog;
+  readonly partitions: Partitions;
   readonly watch: DiskWatch;
   /** Gives the store a new ID, since it may have lost acknowledged data, and reports why. */
   readonly onLoss: (what: string) => void;
@@ -29,7 +32,7 @@ export interface OpenedLog {
 
 /** `onOpened` receives the log before anything else can fail: the caller closes it. */
 export function openLog(options: LmdbStoreOptions, onOpened: (log: ArrivalLog) => void): OpenedLog {
-  const { dataDir, nodeId, kernel, onDamage = () => {} } = options;
+  const { dataDir, nodeId, kernel, secret, onDamage = () => {} } = options;
   const isMetaLost = options.recover === true && rewriteLostMeta(dataDir, nodeId);
   const found = ensureMeta(dataDir, nodeId);
   const secretCheck = checkSecret(dataDir, found.secretCheck, options);
@@ -42,6 +45,7 @@ export function openLog(options: LmdbStoreOptions, onOpened: (log: ArrivalLog) =
   const watch = new DiskWatch(options.onDiskTrouble);
   const log = new ArrivalLog(join(dataDir, 'log'), kernel, {
     watch,
+    tagKeyOf: (id) => partitions.byId(id)?.tagKey,
     onJournalFailure: options.onJournalFailure,
     noteJournal: (hasJournal) => meta.update({ hasJournal, hasData: true }),
     corruption: { onRepair: onDamage, onLoss },
@@ -73,5 +77,8 @@ export function openLog(options: LmdbStoreOptions, onOpened: (log: ArrivalLog) =
     hasPeers: (log.side.layout()?.nodes.length ?? 1) > 1,
     onLoss: () => onLoss('the journal is damaged or missing: some of the last records may be lost'),
   });
-  return { meta, log, watch, onLoss };
+  const partitions: Partitions = new Partitions(log.partitions(), (name) =>
+    partitionKey(kernel, secret, name),
+  );
+  return { meta, log, partitions, watch, onLoss };
 }

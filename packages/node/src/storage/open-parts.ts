@@ -2,7 +2,6 @@
 
 import { join } from 'node:path';
 import { ArrivalListeners, LIMITS } from '@mendlog/core';
-import { partitionKey } from '@mendlog/merkle';
 import type { OpenMeta } from './data-dir/open-meta.js';
 import { Fingerprints } from './fingerprints.js';
 import type { GoneRecords } from './index/change-writer.js';
@@ -10,11 +9,13 @@ import { IndexFollower } from './index/index-follower.js';
 import { markForRebuild, openFollowedIndex } from './index/open-index.js';
 import type { VersionIndex } from './index/version-index.js';
 import { DiskDamage } from './integrity/disk-damage.js';
+import { LostRanges } from './integrity/lost-ranges.js';
 import type { DiskWatch } from './lmdb/disk-watch.js';
 import type { ArrivalLog } from './log/arrival-log.js';
 import { recordAt } from './log/located-record.js';
 import { openLog } from './open-log.js';
-import { Partitions } from './partitions.js';
+import { Packer } from './packs/packer.js';
+import type { Partitions } from './partitions.js';
 import { RecordReader } from './reads/record-reader.js';
 import { TailReader } from './reads/tail-reader.js';
 import { Purges } from './removal/purges.js';
@@ -35,6 +36,7 @@ export interface StoreParts {
   readonly log: ArrivalLog;
   readonly index: VersionIndex;
   readonly follower: IndexFollower;
+  readonly packer: Packer;
   readonly partitions: Partitions;
   readonly reader: RecordReader;
   readonly tail: TailReader;
@@ -56,11 +58,11 @@ const NOTHING_GONE: GoneRecords = { trimmedTo: 0, purgedTo: 0, isPurged: () => f
 
 /** Throws LOG_DAMAGED only for recognized corruption. */
 export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: OpeningOptions): StoreParts {
-  const { dataDir, kernel, secret, onDamage, overlayBytesMax = LIMITS.overlayBytesMax } = options;
-  const { meta, log, watch, onLoss } = openLog(options, (log) => opened.add(log));
-  const partitions = new Partitions(log.partitions(), (partition) => partitionKey(kernel, secret, partition));
+  const { dataDir, kernel, onDamage, overlayBytesMax = LIMITS.overlayBytesMax } = options;
+  const { meta, log, partitions, watch, onLoss } = openLog(options, (log) => opened.add(log));
   const indexes = join(dataDir, 'index');
   const damage = new DiskDamage({ log, partitions, kernel, indexPath: join(indexes, log.id) });
+  const lostRanges = new LostRanges(partitions);
   const { index, follower, lost } = openFollowedIndex({
     path: indexes,
     logId: log.id,
@@ -68,6 +70,11 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
       kernel,
       watch,
       frameOf: (id, record) => damage.intactFrame(id, record),
+      packed: {
+        has: (arrival) => log.packs.has(arrival),
+        entryOf: (arrival, id) => log.peekPartition(arrival, id),
+        onLost: (id, range) => lostRanges.add(id, range),
+      },
       goneOf: (id) => partitions.byId(id) ?? NOTHING_GONE,
       onCorrupt: (what) => damage.mark({ kind: 'index', what }),
       onDoubt: () => damage.mark({ kind: 'index', what: 'the disk failed to flush the index' }),
@@ -105,6 +112,7 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
   for (const arrival of lost) log.setAside(arrival, join(dataDir, 'set-aside'));
   partitions.own(meta.current.storeId);
   const flushed = loadIndexed(partitions, { log, index });
+  lostRanges.start(index, follower);
   const reader = new RecordReader({ log, index, kernel, flushed });
   const lineage = new StoreLineage({ meta, log, partitions, flushed: () => reader.flushed });
   const fingerprints = new Fingerprints(partitions, reader, kernel);
@@ -112,11 +120,30 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
     storeId: () => lineage.storeId,
     log,
     kernel,
-    stateOf: (id) => partitions.byId(id),
+    partitions,
   });
   const listeners = new ArrivalListeners();
   const arrivalEnd = () => tail.end(reader.flushed);
-  const commits = new LogCommits({ log, follower, reader, damage, listeners, fingerprints, arrivalEnd });
+  const packer = new Packer({
+    log,
+    index,
+    follower,
+    partitions,
+    kernel,
+    flushed: () => reader.flushed,
+    isAutomatic: options.compresses ?? true,
+    onFailure: options.onCompressionFailure,
+  });
+  const commits = new LogCommits({
+    log,
+    follower,
+    packer,
+    reader,
+    damage,
+    listeners,
+    fingerprints,
+    arrivalEnd,
+  });
   const settled = () => commits.settled();
   const retried: RetriedAppends = new RetriedAppends({ log, index, follower, settled, kernel });
   const purges = new Purges({
@@ -135,7 +162,16 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
   }
   // If this fails, as on a full disk, the next purge finishes the removal.
   const ready = Promise.allSettled(partitions.logged().map((state) => purges.remove(state)));
-  const writes = new RecordWrites({ partitions, commits, follower, index, reader, kernel, checkOpen });
+  const writes = new RecordWrites({
+    partitions,
+    commits,
+    follower,
+    packer,
+    index,
+    reader,
+    kernel,
+    checkOpen,
+  });
   const watermarks = new Watermarks({ log, partitions, commits, follower, retried, purges, checkOpen });
   return {
     meta,
@@ -146,6 +182,7 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
     log,
     index,
     follower,
+    packer,
     partitions,
     reader,
     tail,

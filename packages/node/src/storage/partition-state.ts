@@ -67,6 +67,7 @@ export class PartitionState {
   #summedTo = 0;
   #root: Uint8Array = new Uint8Array(ROW_BYTES);
   #bytes = 0;
+  #hasLostHashes = false;
   /** The ID of the store that set the fence. */
   #fenceOf = '';
   /** Called when the set of corrupt records becomes non-empty. */
@@ -140,6 +141,11 @@ export class PartitionState {
     this.indexed(after);
   }
 
+  /** The index step in progress changes the sums in a way that the fingerprint has not followed. */
+  onHashesLost(): void {
+    this.#hasLostHashes = true;
+  }
+
   get hasDamaged(): boolean {
     return this.damaged.size > 0;
   }
@@ -161,6 +167,8 @@ export class PartitionState {
     this.#summedTo = applied;
     this.#root = root.slice();
     this.#bytes = bytes;
+    if (this.#hasLostHashes) this.fingerprint = undefined;
+    this.#hasLostHashes = false;
     this.changed();
   }
 

@@ -12,12 +12,16 @@ export interface LmdbStoreOptions {
   readonly address?: string | undefined;
   /** Flushed but unindexed bytes at which writes get backpressure. Defaults to LIMITS.overlayBytesMax. */
   readonly overlayBytesMax?: number;
+  /** Whether records are compressed in the background. Defaults to true. */
+  readonly compresses?: boolean;
   /** Called with a description of any corruption found while the store opens. */
   readonly onDamage?: (what: string) => void;
   /** Called when the disk starts rejecting writes, and with undefined when it recovers. */
   readonly onDiskTrouble?: (trouble: DiskTrouble | undefined) => void;
   /** Called when the journal cannot be written or removed. Commits go directly to LMDB for a while. */
   readonly onJournalFailure?: (cause: unknown) => void;
+  /** Called when background compression fails. Nothing is lost, and it is retried. */
+  readonly onCompressionFailure?: (cause: unknown) => void;
   /** Takes a new store id, and replaces a meta.json that is missing or corrupt. */
   readonly recover?: boolean | undefined;
 }

@@ -1,7 +1,7 @@
 /**
  * The lines of a history: each client's requests and responses, and the cluster's final contents.
  *
- * docs/internals/testing.md describes the file format and every field.
+ * docs/internals/testing.md describes the file format.
  */
 import type { Version } from '@mendlog/core';
 

@@ -15,6 +15,7 @@ import type { IndexTables } from './index-tables.js';
 import type { IndexWrites } from './index-writes.js';
 import { changeOf } from './partition-change.js';
 import type { PartitionChange, PartitionView } from './partition-view.js';
+import { RangeUnpacking, type TagChange } from './range-unpacking.js';
 import type { RecordKeys } from './record-keys.js';
 import { RowChanges } from './row-changes.js';
 import { type ArrivedRuns, recordsIn } from './step-slices.js';
@@ -39,13 +40,18 @@ interface Step {
   readonly isOfDisk: boolean;
 }
 
-export type GoneRecords = Pick<PartitionView, 'trimmedTo' | 'purgedTo' | 'isPurged' | 'hasDamaged'>;
+export type GoneRecords = Pick<PartitionView, 'trimmedTo' | 'purgedTo' | 'isPurged' | 'hasDamaged'> & {
+  /** Called when the digest rows change by more than the records that are added and removed. */
+  onHashesLost?(): void;
+};
 
 /** Records to remove, and the resulting trim or purge progress (none if another replica trimmed them). */
 export interface Removal {
   readonly removed: readonly LocatedRecord[];
   readonly held: readonly ClaimChange[];
   readonly progress: Partial<Pick<IndexedPartition, 'cleanedTo' | 'purgedTo'>>;
+  /** A counter whose packed range is to be unpacked. */
+  readonly unpacks?: number | undefined;
 }
 
 interface ChangeWriterPorts {
@@ -63,6 +69,7 @@ export class ChangeWriter {
   readonly #recordKeys: RecordKeys;
   readonly #goneOf: ChangeWriterPorts['goneOf'];
   readonly #rows: DigestRows;
+  readonly #unpacking: RangeUnpacking;
 
   constructor({ tables, index, recordKeys, kernel, goneOf }: ChangeWriterPorts) {
     this.#tables = tables;
@@ -70,6 +77,7 @@ export class ChangeWriter {
     this.#recordKeys = recordKeys;
     this.#goneOf = goneOf;
     this.#rows = new DigestRows(tables, kernel);
+    this.#unpacking = new RangeUnpacking(tables, index, kernel);
   }
 
   /** Computes the writes for the new records of some partitions. */
@@ -92,6 +100,7 @@ export class ChangeWriter {
         hasDamaged: isOfDisk && gone.hasDamaged,
         purgedTo: gone.purgedTo,
         isPurged: (record) => gone.isPurged(record),
+        isPacked: (arrival) => this.#index.packed.isInPack(partitionId, arrival),
         find: (version) => this.#index.find(partitionId, version),
         holder: (key) =>
           isAboveAppends(key, before.appendHead) ? undefined : this.#index.holder(partitionId, key),
@@ -109,7 +118,11 @@ export class ChangeWriter {
   }
 
   /** Removes records and the keys they held. Returns the updated partition. */
-  removal(writes: IndexWrites, partitionId: number, { removed, held, progress }: Removal): IndexedPartition {
+  removal(
+    writes: IndexWrites,
+    partitionId: number,
+    { removed, held, progress, unpacks }: Removal,
+  ): IndexedPartition {
     const before = this.#index.partition(partitionId);
     const keys = new Map(held.map(([key]) => [key, undefined]));
     const usages = new EntryUsages((arrival) => this.#index.live(arrival));
@@ -117,7 +130,7 @@ export class ChangeWriter {
     const after = new Map([[partitionId, before]]);
     const isDropped = progress.cleanedTo === undefined && progress.purgedTo === undefined;
     const compactable = new Set(isDropped ? removed.map(({ arrival }) => arrival) : []);
-    const change = { added: [], removed, dead: [], keys, hasNewAppends: false, compactable };
+    const change = { added: [], removed, dead: [], keys, hasNewAppends: false, compactable, unpacks };
     atOnce(this.#change(writes, partitionId, change, { usages, changes, after }));
     after.set(partitionId, { ...(after.get(partitionId) ?? before), ...progress });
     this.#rows.write(writes, changes, { before: new Map([[partitionId, before]]), after });
@@ -149,7 +162,7 @@ export class ChangeWriter {
   *#change(
     writes: IndexWrites,
     partitionId: number,
-    change: PartitionChange,
+    change: PartitionChange & Pick<Removal, 'unpacks'>,
     {
       usages,
       changes,
@@ -161,9 +174,11 @@ export class ChangeWriter {
     let { bytes, head, appendHead } = before;
     const isLarge = keys.size >= PIECE_RECORDS;
     if (isLarge) yield;
-    changeBlocks(change, before.head, this.#blockTable(writes, partitionId, before));
+    const { blocks, corrections } = yield* this.#unpacking.before(writes, partitionId, change, before.head);
+    if (corrections.length > 0) this.#goneOf(partitionId).onHashesLost?.();
+    changeBlocks(change, before.head, this.#blockTable(writes, partitionId, before, blocks));
     if (isLarge) yield;
-    noteTags(partitionId, change, changes);
+    noteTags(partitionId, change, corrections, changes);
     for (const { entry, from, to } of added) {
       bytes += entry.frameBytes(from, to);
       head = Math.max(head, entry.counter(to - 1));
@@ -196,20 +211,25 @@ export class ChangeWriter {
     if (isLarge) yield;
   }
 
-  #blockTable(writes: IndexWrites, partitionId: number, { head }: IndexedPartition): BlockTable {
+  #blockTable(
+    writes: IndexWrites,
+    partitionId: number,
+    { head }: IndexedPartition,
+    unpacked: ReadonlyMap<number, Buffer>,
+  ): BlockTable {
     const headBlock = blockOf(head);
     return {
       out: writes,
       // No block exists above the head, so the common case needs no lookup.
-      read: (block) => (block > headBlock ? undefined : this.#block(partitionId, block)),
+      read: (block) => (block > headBlock ? undefined : this.#block(partitionId, block, unpacked)),
       written: (block) => writes.put(this.#tables.blocks, blockLookup(partitionId, block), writes.end()),
       gone: (block) => writes.remove(this.#tables.blocks, blockLookup(partitionId, block)),
     };
   }
 
   /** Valid until the next read. */
-  #block(partitionId: number, block: number): IndexBlock | undefined {
-    const value = this.#tables.blocks.getBinaryFast(blockLookup(partitionId, block));
+  #block(partitionId: number, block: number, unpacked: ReadonlyMap<number, Buffer>): IndexBlock | undefined {
+    const value = unpacked.get(block) ?? this.#tables.blocks.getBinaryFast(blockLookup(partitionId, block));
     return value === undefined ? undefined : new IndexBlock(value as Buffer);
   }
 }
@@ -222,22 +242,30 @@ function claimIn(writes: IndexWrites, claim: IndexedClaim): Uint8Array {
 }
 
 /** Collects the added and removed record hashes, by ascending counter. */
-function noteTags(partitionId: number, { added, removed }: PartitionChange, changes: RowChanges): void {
-  if (removed.length === 0) {
+function noteTags(
+  partitionId: number,
+  { added, removed }: PartitionChange,
+  corrections: readonly TagChange[],
+  changes: RowChanges,
+): void {
+  if (removed.length + corrections.length === 0) {
     for (const run of added) changes.addRun(partitionId, run);
     return;
   }
+  const others = removed.map(({ version: { counter }, tag }): TagChange => ({ counter, tag, sign: -1 }));
+  if (corrections.length > 0) {
+    others.push(...corrections);
+    others.sort((a, b) => a.counter - b.counter);
+  }
   let r = 0;
-  /** Collects the removals below this counter. */
-  const outUpTo = (counter: number) => {
-    for (let record = removed[r]; record !== undefined; record = removed[++r]) {
-      if (record.version.counter >= counter) return;
-      changes.add(partitionId, record.version.counter, { bytes: record.tag, at: 0, sign: -1 });
-    }
+  /** Collects the other changes below this counter. */
+  const outUpTo = (limit: number) => {
+    for (let other = others[r]; other !== undefined && other.counter < limit; other = others[++r])
+      changes.add(partitionId, other.counter, { bytes: other.tag, at: 0, sign: other.sign });
   };
   for (const { arrival, entry, from, to } of added) {
     for (let place = from; place < to; place++) {
-      if (r < removed.length) outUpTo(entry.counter(place));
+      if (r < others.length) outUpTo(entry.counter(place));
       changes.addRun(partitionId, { arrival, entry, from: place, to: place + 1 });
     }
   }

@@ -2,10 +2,11 @@
  * Resolves conflicts among a step's records and the index, in arrival order: for one version the higher tag
  * (record hash) wins, and for one key the higher claim.
  *
- * Replaced records are not read. The key table stores a prefix of each holder's hash, which distinguishes it
- * from a different record with the same version.
+ * Replaced puts are not read. The key table stores a prefix of each holder's hash, which distinguishes it from
+ * a different record with the same version. Appends are rarely replaced, so their frames are read instead.
  */
 import { compareTags, compareVersions, type Version } from '@mendlog/core';
+import { isAppendKey } from '../bytes/key-text.js';
 import type { LocatedRecord, Run } from '../log/located-record.js';
 import type { LogEntry } from '../log/log-entry.js';
 import { isSuperseded } from '../overlay/key-holders.js';
@@ -57,8 +58,8 @@ export class ContestedRecords {
       return;
     }
     if (duplicate?.isIn === true) this.#evict(duplicate);
-    if (holder !== undefined && compareVersions(holder.version, version) !== 0) {
-      const held = this.#heldBy(holder);
+    if (named !== undefined && holder !== undefined && compareVersions(holder.version, version) !== 0) {
+      const held = this.#heldBy(named.key, holder);
       if (held !== undefined) {
         this.#takeOut(held);
         if (compareVersions(held.record.version, version) > 0) this.#compactable.add(held.record.arrival);
@@ -111,9 +112,12 @@ export class ContestedRecords {
   }
 
   /** Returns the record that a key's holder refers to, or undefined if it no longer exists. */
-  #heldBy({ version, mark, place }: Holder): Place | undefined {
+  #heldBy(key: string, { version, mark, place }: Holder): Place | undefined {
     const held = place ?? this.#find(version);
-    const isSame = held?.isIn === true && held.record.hasKey && markAt(held.record.tag, 0) === mark;
+    if (held?.isIn !== true || !held.record.hasKey) return undefined;
+    const isSame = isAppendKey(key)
+      ? (held.key ?? this.#view.keyOf(held.record)?.key ?? key) === key
+      : markAt(held.record.tag, 0) === mark;
     return isSame ? held : undefined;
   }
 
@@ -126,6 +130,8 @@ export class ContestedRecords {
   #evict(duplicate: Place): void {
     this.#takeOut(duplicate);
     const { record } = duplicate;
+    // It is usually corrupt, and a scrub would keep finding the block that it is in.
+    if (this.#view.isPacked(record.arrival)) this.#compactable.add(record.arrival);
     const key = duplicate.key ?? (record.hasKey ? this.#view.keyOf(record)?.key : undefined);
     if (key === undefined) return;
     const holder = this.#holder(key);

@@ -12,8 +12,9 @@ import type { IndexTables } from './index-tables.js';
 import type { IndexWrites } from './index-writes.js';
 import { arrivalLookup, type EntryUsage, liveValue } from './table-keys.js';
 
-/** A dummy value: only the key matters in the table of compactable entries. */
-const COMPACTABLE = Buffer.of(0xc3);
+/** The values in the table of compactable entries. An urgent one is compacted even if its pack is mostly live. */
+const MOSTLY_DEAD = Buffer.of(0);
+export const URGENT = Buffer.of(1);
 
 type Usage = { -readonly [Part in keyof EntryUsage]: EntryUsage[Part] };
 
@@ -21,7 +22,7 @@ export interface ChangedUsage {
   readonly arrival: number;
   /** Undefined if the usage is written at the end of the step. */
   readonly usage: EntryUsage | undefined;
-  readonly isCompactable: boolean;
+  readonly isUrgent: boolean;
 }
 
 export type ArrivedEntry = Pick<Run, 'arrival' | 'entry'>;
@@ -58,9 +59,7 @@ export class EntryUsages {
   /** Returns the usages that changed since the last call. */
   takeChanged(): ChangedUsage[] {
     const changed = [...this.#changed].map((arrival) => {
-      const usage = this.#older.get(arrival);
-      const isCompactable = this.#compactable.has(arrival) || (usage !== undefined && isMostlyDead(usage));
-      return { arrival, usage, isCompactable };
+      return { arrival, usage: this.#older.get(arrival), isUrgent: this.#compactable.has(arrival) };
     });
     this.#changed.clear();
     return changed;
@@ -69,7 +68,7 @@ export class EntryUsages {
   /** Returns the usages of the step's new entries. Call at the end of the step. */
   arrived(): ChangedUsage[] {
     return [...this.#arrived].map(([arrival, usage]) => {
-      return { arrival, usage, isCompactable: this.#compactable.has(arrival) || isMostlyDead(usage) };
+      return { arrival, usage, isUrgent: this.#compactable.has(arrival) };
     });
   }
 
@@ -94,10 +93,12 @@ export function writeUsages(
   writes: IndexWrites,
   usages: readonly ChangedUsage[],
 ): void {
-  for (const { arrival, usage, isCompactable } of usages) {
+  for (const { arrival, usage, isUrgent } of usages) {
     const key = arrivalLookup(arrival);
-    if (isCompactable) writes.put(compactable, key, COMPACTABLE);
+    if (isUrgent) writes.put(compactable, key, URGENT);
     if (usage === undefined) continue;
+    if (!isUrgent && isMostlyDead(usage) && compactable.getBinaryFast(key) === undefined)
+      writes.put(compactable, key, MOSTLY_DEAD);
     if (usage.records > 0) writes.put(live, key, liveValue(usage));
     else writes.remove(live, key);
   }

@@ -17,15 +17,17 @@ import {
   TAG_BYTES,
   VERSION_BYTES,
   type Version,
+  writeVersion,
 } from '@mendlog/core';
-import { copyBytes, isSame16 } from '../bytes/copy-bytes.js';
+import { copy16, copyBytes, isSame16 } from '../bytes/copy-bytes.js';
 import { lowerBound } from '../bytes/lower-bound.js';
 import { viewOf } from '../bytes/view-of.js';
 import type { LocatedRecord, Run } from '../log/located-record.js';
 import type { FoundRecords } from '../reads/found-records.js';
 
 /** Counters per block. Three dense blocks fill an LMDB page, which cannot hold a partial block. */
-const BLOCK_COUNTERS = 25;
+export const BLOCK_COUNTERS = 25;
+const ORIGIN_AT = 8;
 const TAG_AT = VERSION_BYTES;
 const ARRIVAL_AT = TAG_AT + TAG_BYTES;
 const ARRIVAL_BYTES = 6;
@@ -34,9 +36,18 @@ const KEY_BIT = 0x8000;
 const TOMBSTONE_BIT = 0x4000;
 const LENGTH_AT = ORDINAL_AT + 2;
 const RECORD_BYTES = LENGTH_AT + 4;
+const LOST_TAG = new DataView(new ArrayBuffer(TAG_BYTES));
 
 export function blockOf(counter: number): number {
   return Math.floor(counter / BLOCK_COUNTERS);
+}
+
+/**
+ * The hash of a record that was lost with a compressed block is zero. It is the lowest, so any intact copy wins
+ * over it.
+ */
+export function isLostTag(tag: Uint8Array): boolean {
+  return tag.every((byte) => byte === 0);
 }
 
 /** An output buffer for a block, with the write offset `at`. */
@@ -68,6 +79,21 @@ export function writeRun(out: BlockOut, { arrival, entry, from, to }: Run): void
     view.setUint32(at + LENGTH_AT, entry.length(place));
     out.at += RECORD_BYTES;
   }
+}
+
+/** Appends a record that has no put key, and whose hash is not known. */
+export function writeRecord(
+  out: BlockOut,
+  { version, arrival, ordinal, length, hasKey }: Omit<LocatedRecord, 'tag' | 'isTombstone'>,
+): void {
+  const { view, at } = out;
+  writeVersion(view, at, version);
+  copy16(view, at + TAG_AT, LOST_TAG, 0);
+  view.setUint16(at + ARRIVAL_AT, Math.floor(arrival / 2 ** 32));
+  view.setUint32(at + ARRIVAL_AT + 2, arrival % 2 ** 32);
+  view.setUint16(at + ORDINAL_AT, ordinal | (hasKey ? KEY_BIT : 0));
+  view.setUint32(at + LENGTH_AT, length);
+  out.at += RECORD_BYTES;
 }
 
 /** Appends a range of records from another block. */
@@ -110,6 +136,36 @@ export class IndexBlock {
     return this.#record(place, this.version(place));
   }
 
+  arrival(place: number): number {
+    const at = place * RECORD_BYTES + ARRIVAL_AT;
+    return this.#view.getUint16(at) * 2 ** 32 + this.#view.getUint32(at + 2);
+  }
+
+  ordinal(place: number): number {
+    return this.#view.getUint16(place * RECORD_BYTES + ORDINAL_AT) & ~(KEY_BIT | TOMBSTONE_BIT);
+  }
+
+  length(place: number): number {
+    return this.#view.getUint32(place * RECORD_BYTES + LENGTH_AT);
+  }
+
+  hasKey(place: number): boolean {
+    return (this.#view.getUint16(place * RECORD_BYTES + ORDINAL_AT) & KEY_BIT) !== 0;
+  }
+
+  hasSameOrigin(place: number, other: number): boolean {
+    const view = this.#view;
+    const at = place * RECORD_BYTES + ORIGIN_AT;
+    const otherAt = other * RECORD_BYTES + ORIGIN_AT;
+    return (
+      view.getInt32(at) === view.getInt32(otherAt) && view.getInt32(at + 4) === view.getInt32(otherAt + 4)
+    );
+  }
+
+  hasLostTag(place: number): boolean {
+    return isSame16(this.#view, place * RECORD_BYTES + TAG_AT, LOST_TAG, 0);
+  }
+
   /** Writes a record's version and hash in listing format. */
   writeListed(place: number, out: DataView, at: number): void {
     for (let byte = 0; byte < LISTING_ENTRY_BYTES; byte += 4)
@@ -126,12 +182,10 @@ export class IndexBlock {
 
   /** Copies the record at `place` into slot `i`. */
   copyTo(found: FoundRecords, i: number, place: number): void {
-    const at = place * RECORD_BYTES;
-    found.setHeld(i, this.#view, at);
-    found.arrivals[i] =
-      this.#view.getUint16(at + ARRIVAL_AT) * 2 ** 32 + this.#view.getUint32(at + ARRIVAL_AT + 2);
-    found.ordinals[i] = this.#view.getUint16(at + ORDINAL_AT) & ~(KEY_BIT | TOMBSTONE_BIT);
-    found.lengths[i] = this.#view.getUint32(at + LENGTH_AT);
+    found.setHeld(i, this.#view, place * RECORD_BYTES);
+    found.arrivals[i] = this.arrival(place);
+    found.ordinals[i] = this.ordinal(place);
+    found.lengths[i] = this.length(place);
   }
 
   /** Like placeOf(), for an encoded version. */
@@ -175,9 +229,9 @@ export class IndexBlock {
     return {
       version,
       tag,
-      arrival: this.#view.getUint16(at + ARRIVAL_AT) * 2 ** 32 + this.#view.getUint32(at + ARRIVAL_AT + 2),
+      arrival: this.arrival(place),
       ordinal: ordinal & ~(KEY_BIT | TOMBSTONE_BIT),
-      length: this.#view.getUint32(at + LENGTH_AT),
+      length: this.length(place),
       hasKey: (ordinal & KEY_BIT) !== 0,
       isTombstone: (ordinal & TOMBSTONE_BIT) !== 0,
     };

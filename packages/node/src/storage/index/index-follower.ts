@@ -79,7 +79,7 @@ interface FollowerOptions {
 export class IndexFollower {
   readonly #log: ArrivalLog;
   readonly #index: VersionIndex;
-  readonly #compaction: Compaction;
+  readonly compaction: Compaction;
   readonly #overlayBytesMax: number;
   readonly #checkKeyed: FollowerOptions['checkKeyed'];
   readonly #keepTrimmed: FollowerOptions['keepTrimmed'];
@@ -113,7 +113,7 @@ export class IndexFollower {
     this.#overlayBytesMax = overlayBytesMax;
     this.#log = log;
     this.#index = index;
-    this.#compaction = new Compaction(log, index);
+    this.compaction = new Compaction(log, index);
   }
 
   /**
@@ -129,15 +129,17 @@ export class IndexFollower {
     const apply = () => {
       const runs = [...arrived].sort(([a], [b]) => a - b);
       if (records > 0) this.#index.applySync({ runs, entries, applied: last });
+      const lowest = (of: Run[]) =>
+        of.reduce((low, { entry, from }) => Math.min(low, entry.counter(from)), Infinity);
+      if (this.#log.packedTo > 0)
+        this.#index.packRangesSync(new Map(runs.map(([id, of]) => [id, lowest(of)])));
       arrived = new Map();
       entries = [];
       records = 0;
     };
-    for (const { arrival, entry } of this.#log.after(this.#index.applied)) {
-      if (entry === undefined) {
-        lost.push(arrival);
-        continue;
-      }
+    for (const { arrival, entry, hasLoss } of this.#log.after(this.#index.applied)) {
+      if (hasLoss) lost.push(arrival);
+      if (entry === undefined) continue;
       for (const { partitionId, from, to } of entry.groups()) {
         const runs = arrived.get(partitionId) ?? [];
         arrived.set(partitionId, runs);
@@ -221,23 +223,23 @@ export class IndexFollower {
   /** Inside a step: removes or rewrites these entries. Throws OVERLOADED while they are held, or INTERNAL. */
   async rewrite(entries: readonly number[]): Promise<void> {
     if (entries.length === 0) return;
-    if (this.#compaction.isHeld)
+    if (this.compaction.isHeld)
       throw new MendlogError('OVERLOADED', 'a backup is in progress; retry when it has finished');
-    const left = await this.#compaction.rewrite(entries);
+    const left = await this.compaction.rewrite(entries);
     if (left.length > 0)
       throw new MendlogError('INTERNAL', `${left.length} log entries do not match the index`);
   }
 
   /** Inside a step: rewrites the oldest compactable entries up to `upTo`. Returns false if none exist. */
   async compact(upTo: number): Promise<boolean> {
-    const oldest = this.#compaction.oldest(upTo);
+    const oldest = this.compaction.oldest(upTo);
     await this.rewrite(oldest);
     return oldest.length > 0;
   }
 
   /** Keeps log entries from being removed or rewritten until the returned function is called. */
   async holdEntries(): Promise<() => void> {
-    const release = await this.#compaction.hold();
+    const release = await this.compaction.hold();
     return () => {
       release();
       this.#work();
@@ -291,7 +293,7 @@ export class IndexFollower {
   }
 
   #compactionIsDue(): boolean {
-    return this.#mayBeCompactable && !this.#compaction.isHeld;
+    return this.#mayBeCompactable && !this.compaction.isHeld;
   }
 
   async #steps(): Promise<void> {
@@ -309,7 +311,7 @@ export class IndexFollower {
       }
       const task = this.#dueTask();
       if (task !== undefined) await this.#taskStep(task);
-      if (this.#compactionIsDue()) this.#mayBeCompactable = await this.#compaction.step();
+      if (this.#compactionIsDue()) this.#mayBeCompactable = await this.compaction.step();
     }
   }
 

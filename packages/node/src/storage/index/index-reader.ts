@@ -16,15 +16,17 @@ import { isAppendKey } from '../bytes/key-text.js';
 import type { LocatedRecord } from '../log/located-record.js';
 import type { FoundRecords } from '../reads/found-records.js';
 import { EMPTY_PARTITION, isRootRow } from './digest-rows.js';
+import { URGENT } from './entry-usages.js';
 import { blockOf, IndexBlock } from './index-block.js';
 import type { IndexTables } from './index-tables.js';
+import { type Detail, type PackedLog, PackedRanges } from './packed-ranges.js';
 import { EMPTY_ROW } from './row-changes.js';
 import {
   arrivalKey,
   arrivalOfKey,
   attemptOfClaim,
-  blockKey,
   blockLookup,
+  blocksBetween,
   claimOf,
   type EntryUsage,
   entryUsage,
@@ -53,8 +55,10 @@ const listedView = new DataView(listedBytes.buffer);
 
 export class IndexReader {
   protected readonly tables: IndexTables;
+  readonly packed: PackedRanges;
 
-  constructor(tables: IndexTables) {
+  constructor(tables: IndexTables, log: PackedLog) {
+    this.packed = new PackedRanges(tables, log);
     this.tables = tables;
   }
 
@@ -73,24 +77,39 @@ export class IndexReader {
     partitionId: number,
     { version, arrival, ordinal }: Pick<LocatedRecord, 'version' | 'arrival' | 'ordinal'>,
   ): boolean {
-    const found = this.find(partitionId, version);
+    const found = this.location(partitionId, version);
     return found?.arrival === arrival && found.ordinal === ordinal;
   }
 
   find(partitionId: number, version: Version): LocatedRecord | undefined {
-    const value = this.tables.blocks.getBinaryFast(blockLookup(partitionId, blockOf(version.counter)));
-    return value === undefined ? undefined : new IndexBlock(value as Buffer).find(version);
+    const number = blockOf(version.counter);
+    const value = this.tables.blocks.getBinaryFast(blockLookup(partitionId, number));
+    if (value !== undefined) return new IndexBlock(value).find(version);
+    // A version that is absent costs no decompression.
+    return this.location(partitionId, version) && this.#block(partitionId, number, 'hashes')?.find(version);
+  }
+
+  /** Like find(), but never reads the log. */
+  location(partitionId: number, version: Version): Omit<LocatedRecord, 'tag' | 'length'> | undefined {
+    return this.#block(partitionId, blockOf(version.counter), 'locations')?.find(version);
+  }
+
+  /** Valid until the next read. */
+  #block(partitionId: number, number: number, detail: Detail): IndexBlock | undefined {
+    const value =
+      this.tables.blocks.getBinaryFast(blockLookup(partitionId, number)) ??
+      this.packed.block(partitionId, number, detail);
+    return value && new IndexBlock(value);
   }
 
   /** Locates the slots in `sought`, in that order. Consecutive records in one block share a lookup. */
-  locate(partitionId: number, found: FoundRecords, sought: Uint32Array): void {
+  locate(partitionId: number, found: FoundRecords, sought: Uint32Array, detail: Detail = 'hashes'): void {
     let last = -1;
     let block: IndexBlock | undefined;
     for (const i of sought) {
       const number = blockOf(found.counter(i));
       if (number !== last) {
-        const value = this.tables.blocks.getBinaryFast(blockLookup(partitionId, number));
-        block = value && new IndexBlock(value as Buffer);
+        block = this.#block(partitionId, number, detail);
         last = number;
       }
       block?.locate(found, i);
@@ -197,8 +216,7 @@ export class IndexReader {
   ): void {
     const { from, to, descending = false } = range;
     let left = range.limit;
-    for (const value of this.#blocks(partitionId, range)) {
-      const block = new IndexBlock(value);
+    for (const block of this.#blocks(partitionId, range)) {
       const start = block.compareVersion(0, from) < 0 ? block.placeOf(from) : 0;
       const end = block.compareVersion(block.records - 1, to) > 0 ? block.after(to) : block.records;
       const count = Math.min(left, Math.max(0, end - start));
@@ -209,25 +227,36 @@ export class IndexReader {
   }
 
   /** Each block is valid until the next is taken. */
-  *#blocks(partitionId: number, { from, to, descending }: VersionRange): Generator<Buffer> {
-    const { blocks } = this.tables;
-    const [first, last] = [blockOf(from.counter), blockOf(to.counter)];
+  *#blocks(partitionId: number, { from, to, descending = false }: VersionRange): Generator<IndexBlock> {
+    let [first, last] = [blockOf(from.counter), blockOf(to.counter)];
     if (last - first < LOOKUPS_MAX) {
       for (let i = 0; i <= last - first; i++) {
-        const value = blocks.getBinaryFast(blockLookup(partitionId, descending ? last - i : first + i));
-        if (value !== undefined) yield value;
+        const block = this.#block(partitionId, descending ? last - i : first + i, 'hashes');
+        if (block !== undefined) yield block;
       }
       return;
     }
-    const range = descending
-      ? {
-          start: blockKey(partitionId, last),
-          end: blockKey(partitionId, first),
-          reverse: true,
-          inclusiveEnd: true,
-        }
-      : { start: blockKey(partitionId, first), end: blockKey(partitionId, last + 1) };
-    for (const { value } of blocks.getRange(range)) yield value;
+    for (const range of this.packed.within(partitionId, { from: from.counter, to: to.counter }, descending)) {
+      const [low, high] = [blockOf(range.counters.from), blockOf(range.counters.to)];
+      yield* this.#storedBlocks(partitionId, descending ? [high + 1, last] : [first, low - 1], descending);
+      const [start, end] = [Math.max(first, low), Math.min(last, high)];
+      for (let i = 0; i <= end - start; i++) {
+        const value = this.packed.expand(partitionId, range, descending ? end - i : start + i, 'hashes');
+        if (value !== undefined) yield new IndexBlock(value);
+      }
+      [first, last] = descending ? [first, low - 1] : [high + 1, last];
+    }
+    yield* this.#storedBlocks(partitionId, [first, last], descending);
+  }
+
+  *#storedBlocks(
+    partitionId: number,
+    [first, last]: [number, number],
+    descending: boolean,
+  ): Generator<IndexBlock> {
+    if (first > last) return;
+    for (const { value } of this.tables.blocks.getRange(blocksBetween(partitionId, first, last, descending)))
+      yield new IndexBlock(value);
   }
 
   /** Returns the rows in the ranges, keyed by row index. Throws TOO_LARGE above LIMITS.rowsMax. */
@@ -270,6 +299,16 @@ export class IndexReader {
 
   isCompactable(arrival: number): boolean {
     return this.tables.compactable.getBinaryFast(arrivalKey(arrival)) !== undefined;
+  }
+
+  /** Whether the entry has dead records that must leave the log, however few they are. */
+  isUrgent(arrival: number): boolean {
+    return this.tables.compactable.getBinaryFast(arrivalKey(arrival))?.equals(URGENT) === true;
+  }
+
+  /** Finds the append keys that these versions hold. */
+  appendHolders(partitionId: number, versions: readonly Version[]): { key: string; claim: IndexedClaim }[] {
+    return this.tables.appends.heldBy(partitionId, versions);
   }
 
   live(arrival: number): EntryUsage | undefined {

@@ -25,9 +25,12 @@ const TABLES = [
   'live',
   'outworn',
   'meta',
-  'appends',
-  'trimmed appends',
+  'ranges',
+  'append runs',
+  'trimmed append runs',
 ] as const;
+/** Tables that only an index of store format 8 or 9 has. */
+const LEGACY_TABLES = ['appends', 'trimmed appends'];
 
 /** Every row is verified before the index opens, while it can still be rebuilt. */
 export const INDEX_SCHEMA: LmdbSchema = new Map(
@@ -49,6 +52,7 @@ export interface IndexTablesOptions {
 export class IndexTables {
   readonly env: Environment;
   readonly blocks: CheckedTable;
+  readonly ranges: CheckedTable;
   readonly rows: CheckedTable;
   readonly keys: CheckedTable;
   readonly appends: AppendPages;
@@ -70,14 +74,15 @@ export class IndexTables {
     try {
       const table = (name: (typeof TABLES)[number]) => new CheckedTable(env, name, onCorrupt);
       this.blocks = table('blocks');
+      this.ranges = table('ranges');
       this.rows = table('rows');
       this.keys = table('keys');
       this.partitions = table('partitions');
       this.live = table('live');
       this.compactable = table('outworn');
       this.#meta = table('meta');
-      this.appends = new AppendPages(table('appends'));
-      this.trimmedAppends = new TrimmedAppends(table('trimmed appends'));
+      this.appends = new AppendPages(table('append runs'));
+      this.trimmedAppends = new TrimmedAppends(table('trimmed append runs'));
     } catch (cause) {
       void env.close();
       throw cause;
@@ -128,7 +133,7 @@ export class IndexTables {
 /** The last arrival number in an index of store format 8 or 9; 0 if it is missing or unreadable. */
 export function legacyApplied(folder: string): number {
   try {
-    makeLmdbFileSafe(folder, new Map(TABLES.map((name) => [name, {}])));
+    makeLmdbFileSafe(folder, new Map([...TABLES, ...LEGACY_TABLES].map((name) => [name, {}])));
     const root = open({ path: folder, ...OPTIONS });
     try {
       return z.int().parse(root.openDB({ name: 'meta' }).get('applied'));

@@ -20,7 +20,7 @@ export function liveRecordsOf(index: VersionIndex, arrival: number, entry: LogEn
   for (const { partitionId, from, to } of entry.groups()) {
     // A group's records fall in few blocks, and each block is looked up once.
     for (let place = from; place < to; place++) found.seek(place, entry.version(place));
-    index.locate(partitionId, found, found.soughtByCounter(from, to));
+    index.locate(partitionId, found, found.soughtByCounter(from, to), 'locations');
     const places: number[] = [];
     for (let place = from; place < to; place++) {
       if (!found.isAt(place, arrival, entry.ordinal(place))) continue;

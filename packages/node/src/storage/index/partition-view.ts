@@ -35,6 +35,8 @@ export interface PartitionView {
   readonly purgedTo: number;
   /** Whether a record is purged, even if it is still in the log. */
   isPurged(record: Pick<LocatedRecord, 'version' | 'arrival' | 'isTombstone'>): boolean;
+  /** Whether this entry is in a pack, or was lost with one. */
+  isPacked(arrival: number): boolean;
   find(version: Version): LocatedRecord | undefined;
   holder(key: string): IndexedClaim | undefined;
   /** The key and attempt of a keyed record, or undefined if its frame is corrupt. */

@@ -1,6 +1,6 @@
 /** Finds the key that a record holds: from its frame or, if that is corrupt, from the index. */
 import { compareVersions, formatVersion, type Version } from '@mendlog/core';
-import { keyOfFrame } from '../bytes/key-text.js';
+import { isAppendKey, keyOfFrame } from '../bytes/key-text.js';
 import type { LocatedRecord } from '../log/located-record.js';
 import type { IndexReader } from './index-reader.js';
 import type { IndexedClaim } from './table-keys.js';
@@ -12,10 +12,10 @@ const KEYS_PAGE = 1000;
 export type FrameOf = (partitionId: number, record: LocatedRecord) => Uint8Array | undefined;
 
 export class RecordKeys {
-  readonly #index: Pick<IndexReader, 'holder' | 'holders'>;
+  readonly #index: Pick<IndexReader, 'holder' | 'holders' | 'appendHolders'>;
   readonly #frameOf: FrameOf;
 
-  constructor(index: Pick<IndexReader, 'holder' | 'holders'>, frameOf: FrameOf) {
+  constructor(index: Pick<IndexReader, 'holder' | 'holders' | 'appendHolders'>, frameOf: FrameOf) {
     this.#index = index;
     this.#frameOf = frameOf;
   }
@@ -26,15 +26,19 @@ export class RecordKeys {
     return frame && keyOfFrame(frame);
   }
 
-  /** The key that a record currently holds, if any. */
-  heldBy(partitionId: number, record: LocatedRecord): [key: string, holder: IndexedClaim][] {
-    if (!record.hasKey) return [];
-    const key =
-      this.keyOf(partitionId, record)?.key ??
-      this.search(partitionId, [record.version]).get(formatVersion(record.version))?.key;
-    const holder = key === undefined ? undefined : this.#index.holder(partitionId, key);
-    if (key === undefined || holder === undefined) return [];
-    return compareVersions(holder.version, record.version) === 0 ? [[key, holder]] : [];
+  /** The keys that these records currently hold. */
+  heldBy(partitionId: number, records: readonly LocatedRecord[]): [key: string, holder: IndexedClaim][] {
+    const held: [string, IndexedClaim][] = [];
+    const corrupt: Version[] = [];
+    for (const record of records.filter(({ hasKey }) => hasKey)) {
+      const key = this.keyOf(partitionId, record)?.key;
+      const holder = key === undefined ? undefined : this.#index.holder(partitionId, key);
+      if (key === undefined) corrupt.push(record.version);
+      else if (holder !== undefined && compareVersions(holder.version, record.version) === 0)
+        held.push([key, holder]);
+    }
+    for (const { key, claim } of this.search(partitionId, corrupt).values()) held.push([key, claim]);
+    return held;
   }
 
   /** Scans a partition's keys for those held by these versions. The result is keyed by formatted version. */
@@ -44,13 +48,17 @@ export class RecordKeys {
   ): Map<string, { key: string; claim: IndexedClaim }> {
     const wanted = new Set(versions.map(formatVersion));
     const found = new Map<string, { key: string; claim: IndexedClaim }>();
+    for (const holder of this.#index.appendHolders(partitionId, versions))
+      found.set(formatVersion(holder.claim.version), holder);
     for (let after: string | undefined = ''; after !== undefined && found.size < wanted.size; ) {
       const page = this.#index.holders(partitionId, after, KEYS_PAGE);
       for (const holder of page) {
         const name = formatVersion(holder.claim.version);
         if (wanted.has(name)) found.set(name, holder);
       }
-      after = page.length < KEYS_PAGE ? undefined : page.at(-1)?.key;
+      const last = page.at(-1)?.key;
+      // Append keys come last.
+      after = last === undefined || isAppendKey(last) ? undefined : last;
     }
     return found;
   }

@@ -4,9 +4,10 @@
  *
  *   log      entries    arrival u64                          -> entry
  *   index    blocks     partition u32 | counter / 25 u64     -> block (index-block.ts)
+ *            ranges     partition u32 | counter / 2000 u64   -> runs of compressed records (packed-range.ts)
  *            rows       partition u32 | level u8 | index u64 -> digest row 24, at level 0 | first, last time f64
  *            keys       partition u32 | put key              -> version 16 | attempt u8 | tag prefix 6
- *            appends    partition u32 | append key           -> the same for many append keys (append-pages.ts)
+ *            appends    partition u32 | append key           -> runs of append keys (append-page.ts)
  *            partitions partition u32 -> applied, head, cleaned to, purged to, bytes f64 | root 24 | highest append key
  *            live       arrival u64                          -> live records u32 | live bytes u32 | all bytes u32
  */
@@ -20,9 +21,9 @@ import {
   VERSION_BYTES,
   writeVersion,
 } from '@mendlog/core';
-import { copy16, copyBytes } from '../bytes/copy-bytes.js';
+import type { RangeOptions } from 'lmdb';
+import { copyBytes } from '../bytes/copy-bytes.js';
 import { viewOf } from '../bytes/view-of.js';
-import type { LogEntry } from '../log/log-entry.js';
 
 const PARTITION_KEY_BYTES = 4;
 const ROW_KEY_BYTES = 4 + 1 + 8;
@@ -52,7 +53,7 @@ export function arrivalLookup(arrival: number): Buffer {
   return arrivalScratch;
 }
 
-/** Like arrivalLookup(), for a block. */
+/** Like arrivalLookup(), for a block or a packed range. */
 export function blockLookup(partitionId: number, block: number): Buffer {
   blockScratch.writeUInt32BE(partitionId, 0);
   writeNumber(blockScratch, PARTITION_KEY_BYTES, block);
@@ -79,11 +80,26 @@ export function partitionIdKey(partitionId: number): Buffer {
   return key;
 }
 
-export function blockKey(partitionId: number, block: number): Buffer {
+function blockKey(partitionId: number, block: number): Buffer {
   const key = Buffer.allocUnsafe(PARTITION_KEY_BYTES + NUMBER_BYTES);
   key.writeUInt32BE(partitionId, 0);
   writeNumber(key, PARTITION_KEY_BYTES, block);
   return key;
+}
+
+/** The options that scan the blocks, or the packed ranges, from `first` to `last`. */
+export function blocksBetween(
+  partitionId: number,
+  first: number,
+  last: number,
+  reverse = false,
+): RangeOptions {
+  const [low, high] = [blockKey(partitionId, first), blockKey(partitionId, last)];
+  return { start: reverse ? high : low, end: reverse ? low : high, reverse, inclusiveEnd: true };
+}
+
+export function blockOfKey(key: Buffer): number {
+  return readNumber(key, PARTITION_KEY_BYTES);
 }
 
 export function rowKey(partitionId: number, level: number, index: number): Buffer {
@@ -158,7 +174,7 @@ export function textOfKeyKey(bytes: Buffer): string {
   return bytes.toString('latin1', PARTITION_KEY_BYTES);
 }
 
-/** The holder of a key, with the first 48 bits of its record hash as `mark`. */
+/** The holder of a key, with the first 48 bits of its record hash as `mark`; 0 for an append key. */
 export interface IndexedClaim extends KeyClaim {
   readonly mark: number;
 }
@@ -172,15 +188,6 @@ export function markAt(bytes: Uint8Array, at: number): number {
 }
 
 export const CLAIM_BYTES = MARK_AT + MARK_BYTES;
-
-/** Writes the claim of an entry's record that has an append key, in the encoding of claimValue(). */
-export function writeClaimOf(out: DataView, at: number, entry: LogEntry, place: number): void {
-  const { view } = entry;
-  copy16(out, at, view, entry.identityAt(place));
-  out.setUint8(at + VERSION_BYTES, entry.bytes[entry.appendKeyAt(place) - 1] as number);
-  out.setUint16(at + MARK_AT, view.getUint16(entry.tagAt(place)));
-  out.setUint32(at + MARK_AT + 2, view.getUint32(entry.tagAt(place) + 2));
-}
 
 export function writeClaim(out: DataView, at: number, { version, attempt, mark }: IndexedClaim): void {
   writeVersion(out, at, version);

@@ -20,6 +20,9 @@ import { type ArrivedEntry, EntryUsages, writeUsages } from './entry-usages.js';
 import { IndexReader } from './index-reader.js';
 import { IndexTables, type IndexTablesOptions } from './index-tables.js';
 import { IndexWrites } from './index-writes.js';
+import { RANGE_COUNTERS } from './packed-range.js';
+import type { PackedLog } from './packed-ranges.js';
+import { touchedRanges } from './range-unpacking.js';
 import { type FrameOf, RecordKeys } from './record-keys.js';
 import type { StepPace } from './step-pace.js';
 import { type ArrivedRuns, slicesOf } from './step-slices.js';
@@ -47,12 +50,15 @@ const AT_ONCE: Pick<StepPace, 'isSpread' | 'rest'> = {
   rest: async () => await systemRuntime.nextIteration(),
 };
 
+const NO_PACKS: PackedLog = { has: () => false, entryOf: () => undefined, onLost() {} };
+
 /** Receives the claims of the append records that a trim is about to remove. */
 type TrimmedKeys = (appends: readonly ClaimChange[]) => Promise<void>;
 
 export interface VersionIndexOptions extends IndexTablesOptions {
   readonly kernel: DigestKernel;
   readonly frameOf: FrameOf;
+  readonly packed?: PackedLog;
   /** Which records of a partition are deleted, even if still in the log: see PartitionView. */
   readonly goneOf: (partitionId: number) => GoneRecords;
 }
@@ -62,9 +68,9 @@ export class VersionIndex extends IndexReader {
   readonly #recordKeys: RecordKeys;
   readonly #changes: ChangeWriter;
 
-  constructor(path: string, { kernel, frameOf, goneOf, ...options }: VersionIndexOptions) {
+  constructor(path: string, { kernel, frameOf, goneOf, packed = NO_PACKS, ...options }: VersionIndexOptions) {
     const tables = new IndexTables(path, options);
-    super(tables);
+    super(tables, packed);
     this.path = path;
     this.#recordKeys = new RecordKeys(this, frameOf);
     this.#changes = new ChangeWriter({ tables, index: this, recordKeys: this.#recordKeys, kernel, goneOf });
@@ -103,6 +109,10 @@ export class VersionIndex extends IndexReader {
    * one advances with the last slice.
    */
   async apply({ runs, entries, applied }: Arrived, pace = AT_ONCE): Promise<ChangedPartitions> {
+    // One commit for each, or scattered late records would hold all their ranges in memory at once.
+    for (const [id, added] of runs)
+      for (const number of touchedRanges({ added, removed: [] }, this.partition(id).head))
+        if (this.packed.get(id, number) !== undefined) await this.unpack(id, number * RANGE_COUNTERS);
     const usages = new EntryUsages((arrival) => this.live(arrival), entries);
     const after = new Map<number, IndexedPartition>();
     // The next slices are computed while earlier ones are written, which is safe because they read other
@@ -214,7 +224,7 @@ export class VersionIndex extends IndexReader {
     progress: Removal['progress'],
     taking?: TrimmedKeys,
   ): Promise<IndexedPartition> {
-    const held = removed.flatMap((record) => this.#recordKeys.heldBy(partitionId, record));
+    const held = this.#recordKeys.heldBy(partitionId, removed);
     const writes = new IndexWrites();
     const after = this.#changes.removal(writes, partitionId, { removed, held, progress });
     if (taking !== undefined) {
@@ -226,13 +236,40 @@ export class VersionIndex extends IndexReader {
     return after;
   }
 
-  /** Records that these entries were removed from the log or compacted. */
-  async settle(entries: readonly { arrival: number; bytesInLog: number }[]): Promise<void> {
+  /** One step of PackedRanges.pack(). */
+  async packRanges(unpackedFrom: Map<number, number>): Promise<void> {
+    const writes = new IndexWrites();
+    this.packed.pack(writes, unpackedFrom, (id) => this.partition(id).head);
+    if (writes.size > 0) await this.tables.commit(writes);
+  }
+
+  /** Like packRanges(), but synchronous and complete. It keeps a rebuilt index from growing to its full size. */
+  packRangesSync(unpackedFrom: Map<number, number>): void {
+    const writes = new IndexWrites();
+    while (unpackedFrom.size > 0) this.packed.pack(writes, unpackedFrom, (id) => this.partition(id).head);
+    if (writes.size > 0) this.tables.commitSync(writes, this.applied);
+  }
+
+  /** Turns the packed range with this counter back into blocks. */
+  async unpack(partitionId: number, counter: number): Promise<IndexedPartition> {
+    const writes = new IndexWrites();
+    const after = this.#changes.removal(writes, partitionId, {
+      removed: [],
+      held: [],
+      progress: {},
+      unpacks: counter,
+    });
+    await this.tables.commit(writes);
+    return after;
+  }
+
+  /** Records that these entries were removed from the log or compacted, or else stay as they are. */
+  async settle(entries: readonly { arrival: number; bytesInLog?: number }[]): Promise<void> {
     const writes = new IndexWrites();
     for (const { arrival, bytesInLog } of entries) {
       const usage = this.live(arrival);
       writes.remove(this.tables.compactable, arrivalLookup(arrival));
-      if (usage !== undefined)
+      if (usage !== undefined && bytesInLog !== undefined)
         writes.put(this.tables.live, arrivalLookup(arrival), liveValue({ ...usage, bytesInLog }));
     }
     await this.tables.commit(writes);

@@ -27,7 +27,7 @@ export class DiskDamage {
   intactFrame(partitionId: number, record: LocatedRecord): Uint8Array | undefined {
     const { log, partitions, kernel } = this.#options;
     const { entry, place = 0 } = record;
-    const frame = entry === undefined ? log.frameOf(record) : entry.frame(place);
+    const frame = entry === undefined ? log.frameOf(partitionId, record) : entry.frame(place);
     const state = partitions.byId(partitionId);
     if (frame === undefined || state === undefined) return undefined;
     const { tagKey } = state;

@@ -25,7 +25,8 @@ import {
   toMendlogError,
 } from '@mendlog/core';
 import { isAppendKey, keyOfFrame } from '../bytes/key-text.js';
-import { liveRecordsOf } from '../index/live-records.js';
+import { isLostTag } from '../index/index-block.js';
+import { type LiveRecords, liveRecordsOf } from '../index/live-records.js';
 import { EMPTY_ROW } from '../index/row-changes.js';
 import type { VersionIndex } from '../index/version-index.js';
 import type { ArrivalLog } from '../log/arrival-log.js';
@@ -41,6 +42,7 @@ interface CheckOptions {
   readonly index: VersionIndex;
   readonly kernel: DigestKernel;
   readonly states: () => Iterable<PartitionState>;
+  readonly onCorruptFilter: (pack: number) => void;
 }
 
 /** Frame bytes checked per step. One record may exceed it. */
@@ -53,8 +55,10 @@ export class IntegrityCheck {
   readonly #index: VersionIndex;
   readonly #kernel: DigestKernel;
   readonly #states: () => Iterable<PartitionState>;
+  readonly #onCorruptFilter: (pack: number) => void;
 
-  constructor({ log, index, kernel, states }: CheckOptions) {
+  constructor({ log, index, kernel, states, onCorruptFilter }: CheckOptions) {
+    this.#onCorruptFilter = onCorruptFilter;
     this.#log = log;
     this.#index = index;
     this.#kernel = kernel;
@@ -63,12 +67,26 @@ export class IntegrityCheck {
 
   /** One pass over the whole store. */
   *steps(): Generator<IntegrityStep> {
+    yield* guarded('the log', this.#packs());
     for (const state of [...this.#states()]) {
       yield* guarded(state.name, this.#segments(state));
       yield* guarded(state.name, this.#rowSums(state));
       yield* guarded(state.name, this.#keys(state));
     }
     yield* guarded('the log', this.#entries());
+  }
+
+  /** Comes first, so that the later steps do not get the records of a corrupt block from a cache. */
+  *#packs(): Generator<IntegrityStep> {
+    const { packs } = this.#log;
+    for (let pack = packs.table.next(0); pack !== undefined; pack = packs.table.next(pack + 1)) {
+      const findings: IntegrityFinding[] = [];
+      if (!packs.check(pack).hasIntactFilters) {
+        this.#onCorruptFilter(pack);
+        findings.push({ kind: 'entry', arrival: packs.arrivalsOf(pack)[0] ?? 0 });
+      }
+      yield { records: 0, bytes: 0, findings };
+    }
   }
 
   /** Checks each segment that has records or a row. */
@@ -103,8 +121,8 @@ export class IntegrityCheck {
       limit: LIMITS.batchRecordsMax,
     });
     const findings: IntegrityFinding[] = [];
-    // A larger segment, as with very many writers, is only covered by the sums above it.
-    if (records.length < LIMITS.batchRecordsMax) {
+    // Only the sums above it cover a larger segment, as with very many writers, or one with lost hashes.
+    if (records.length < LIMITS.batchRecordsMax && !records.some(({ tag }) => isLostTag(tag))) {
       const row = new Uint8Array(ROW_BYTES);
       this.#kernel.addTags(row, new Uint32Array(records.length), packedTags(records), 1);
       if (Buffer.compare(row, this.#row(state, 0, segment)) !== 0)
@@ -138,10 +156,12 @@ export class IntegrityCheck {
     let peeked: { arrival: number; entry: LogEntry | undefined } | undefined;
     for (const [i, record] of records.entries()) {
       if (peeked?.arrival !== record.arrival)
-        peeked = { arrival: record.arrival, entry: this.#log.readWhole(record.arrival) };
+        peeked = { arrival: record.arrival, entry: this.#log.readPartition(record.arrival, state.id) };
       const { entry } = peeked;
       const place = entry?.placeOf(record.ordinal);
-      if (entry !== undefined && (place === undefined || !isSame(entry, place, record))) {
+      // A pack may have lost the record with a corrupt block.
+      const isLost = place === undefined ? this.#log.packs.has(record.arrival) : isLostTag(record.tag);
+      if (entry !== undefined && !isLost && (place === undefined || !isSame(entry, place, record))) {
         const { version, arrival } = record;
         findings.push(
           indexFinding(`${state.name} ${formatVersion(version)} is not in entry ${arrival} of the log`),
@@ -218,7 +238,7 @@ export class IntegrityCheck {
       const findings: IntegrityFinding[] = [];
       for (const { key, claim } of page) {
         if (claim.version.counter <= state.trimmedTo) continue;
-        if (this.#index.find(state.id, claim.version)?.hasKey === true) continue;
+        if (this.#index.location(state.id, claim.version)?.hasKey === true) continue;
         const holder = `${state.name} ${formatVersion(claim.version)}`;
         findings.push(indexFinding(`the key ${JSON.stringify(key)} is held by ${holder}, which is missing`));
       }
@@ -242,15 +262,17 @@ export class IntegrityCheck {
     const findings: IntegrityFinding[] = [];
     // The entry is about to be compacted, and whatever superseded its records may be gone already.
     if (this.#index.isCompactable(arrival)) return findings;
+    const live = liveRecordsOf(this.#index, arrival, entry);
     // An entry's usage is written at the end of the step that indexes it.
-    if (this.#index.applied >= arrival && !this.#isUsageValid(arrival, entry))
+    if (this.#index.applied >= arrival && !this.#isUsageValid(arrival, entry, live))
       findings.push(indexFinding(`the usage counts of log entry ${arrival} do not match the index`));
+    const indexed = new Set(live.groups.flatMap(({ places }) => places));
     for (const { partitionId, from, to } of entry.groups()) {
       const state = states.get(partitionId);
       // Records that are not indexed yet cannot be compared.
       if (state === undefined || this.#index.partition(partitionId).applied < arrival) continue;
       for (let place = from; place < to; place++) {
-        if (this.#isAccountedFor(state, { arrival, entry, place })) continue;
+        if (indexed.has(place) || this.#isAccountedFor(state, { arrival, entry, place })) continue;
         const text = formatVersion(entry.version(place));
         findings.push(indexFinding(`${state.name} ${text} is in the log but missing from the index`));
       }
@@ -258,9 +280,10 @@ export class IntegrityCheck {
     return findings;
   }
 
-  #isUsageValid(arrival: number, entry: LogEntry): boolean {
+  #isUsageValid(arrival: number, entry: LogEntry, { records, bytes }: LiveRecords): boolean {
     const usage = this.#index.live(arrival);
-    const { records, bytes } = liveRecordsOf(this.#index, arrival, entry);
+    // A pack keeps dead entries until most of it is dead, and its usages may count records that it has lost.
+    if (this.#log.packs.has(arrival)) return (usage?.records ?? 0) >= records;
     const bytesInLog = entry.frameBytes(0, entry.records);
     return usage?.records === records && usage.bytes === bytes && usage.bytesInLog === bytesInLog;
   }
@@ -273,7 +296,6 @@ export class IntegrityCheck {
     if (version.counter <= state.trimmedTo) return true;
     if (state.isPurged({ version, arrival, isTombstone: entry.isTombstone(place) })) return true;
     const indexed = this.#index.find(state.id, version);
-    if (indexed?.arrival === arrival && indexed.ordinal === entry.ordinal(place)) return true;
     // For one version the higher hash wins, and for equal hashes the later record.
     if (indexed !== undefined && compareTags(indexed.tag, entry.tag(place)) >= 0) return true;
     // An unindexed record with a corrupt frame cannot be judged.

@@ -3,6 +3,7 @@
  * here or in the journal.
  *
  *   entries     arrival number u64 -> entry (log-entry.ts), in the order of arrival
+ *   packs       older entries, compressed (packs/pack-table.ts)
  *   partitions  name -> id, watermarks and fence
  *   meta        the id of this log, after which its index is named; where its journal starts and ends
  *   hints, jobs, catalog, votes (recovery marker), layout (side-tables.ts)
@@ -28,6 +29,9 @@ import { DiskWatch } from '../lmdb/disk-watch.js';
 import { Environment } from '../lmdb/environment.js';
 import type { Table } from '../lmdb/table.js';
 import { makeLmdbFileSafe } from '../lmdb/validate-file.js';
+import { packOf } from '../packs/addresses.js';
+import { PackTable } from '../packs/pack-table.js';
+import { type FoundEntry, PackedEntries, type TagKeyOf } from '../packs/packed-entries.js';
 import type { LocatedRecord } from './located-record.js';
 import { EntryWriter, LogEntry } from './log-entry.js';
 import {
@@ -43,12 +47,11 @@ const ID_KEY = 'id';
 const JOURNAL_START_KEY = 'journal start';
 const JOURNAL_END_KEY = 'journal end';
 const LAST_ARRIVAL_KEY = 'last arrival';
+const PACKED_TO_KEY = 'packed to';
 const CHANGES_KEY = 'changes';
 const SECRET_KEY = 'secret check';
 const NODE_KEY = 'node';
 const PARTITION_CHANGED_KEY = 'partition changed';
-/** Entries converted per commit in a downgrade. */
-const DOWNGRADE_ENTRIES = 256;
 
 const Position = z.coerce.number().int().nonnegative().multipleOf(BLOCK_BYTES);
 
@@ -63,6 +66,7 @@ interface LogUpgrade {
 interface ArrivalLogOptions {
   readonly corruption?: CorruptionListener;
   readonly upgrade?: LogUpgrade;
+  readonly tagKeyOf?: TagKeyOf;
   readonly watch?: DiskWatch;
   readonly noteJournal?: NoteJournal;
   readonly onJournalFailure?: ((cause: unknown) => void) | undefined;
@@ -71,6 +75,7 @@ interface ArrivalLogOptions {
 /** Only after() sees the journal. Other reads follow the index, which points only to checkpointed entries. */
 export class ArrivalLog {
   readonly side: SideTables;
+  readonly packs: PackedEntries;
   /** Random, generated when the log is created. The index is named after it. */
   readonly id: string;
   readonly #env: Environment;
@@ -93,6 +98,7 @@ export class ArrivalLog {
       onJournalFailure = () => {},
       corruption,
       upgrade,
+      tagKeyOf = () => undefined,
     }: ArrivalLogOptions = {},
   ) {
     let env: Environment | undefined;
@@ -119,6 +125,8 @@ export class ArrivalLog {
       this.id = id ?? randomUUID();
       if (id === undefined) env.commitSync(() => meta.put(ID_KEY, this.id));
       this.writer = new EntryWriter(kernel, this.id);
+      const packs = new PackTable(env, (bytes) => this.writer.checksum(bytes));
+      this.packs = new PackedEntries(packs, { writer: this.writer, tagKeyOf, packedTo: () => this.packedTo });
       const position = (key: string) => readable(() => Position.parse(meta.get(key) ?? 0));
       this.#journal = new Journal({
         env,
@@ -152,25 +160,6 @@ export class ArrivalLog {
     const wasInSync = upgrade.isOwnStore(tables.votes.get(VOTE_NOTE_KEY)?.storeId ?? '');
     tables.resetPurges(({ dropped, purgedTo }) => !wasInSync && dropped.counter === purgedTo);
     this.keepLastArrival(upgrade.retireIndex(this.#meta.get(ID_KEY) ?? ''));
-  }
-
-  /** Converts the log to store format 8. It can only be closed afterwards. */
-  async downgrade(): Promise<void> {
-    for (let arrival = this.nextArrival(0); arrival !== undefined; ) {
-      const converted = new Map<number, Uint8Array>();
-      for (
-        ;
-        arrival !== undefined && converted.size < DOWNGRADE_ENTRIES;
-        arrival = this.nextArrival(arrival)
-      ) {
-        const entry = this.readWhole(arrival);
-        if (entry?.isLegacy === false) converted.set(arrival, entry.toLegacy(this.writer));
-      }
-      await this.commitUncounted(() => {
-        for (const [number, bytes] of converted) this.putEntry(number, bytes);
-      });
-    }
-    this.commitSync(() => this.tables.removeChecksums());
   }
 
   /** A second copy of these meta.json fields, in case that file is lost. */
@@ -207,8 +196,29 @@ export class ArrivalLog {
 
   /** The first arrival number above `after`, or undefined if there is none. */
   nextArrival(after: number): number | undefined {
+    const [packed] = this.packs.arrivalsAfter(after);
+    const unpacked = this.nextUnpacked(after);
+    return unpacked === undefined ? packed : Math.min(unpacked, packed ?? unpacked);
+  }
+
+  /** Like nextArrival(), for entries that are not in a pack. */
+  nextUnpacked(after: number): number | undefined {
     const [key] = this.#entries.getKeys({ start: arrivalKey(after + 1), limit: 1 });
     return key === undefined ? undefined : arrivalOfKey(key);
+  }
+
+  hasUnpacked(arrival: number): boolean {
+    return this.#entries.doesExist(arrivalLookup(arrival));
+  }
+
+  /** The arrival number up to which every entry is in a pack, or is to stay as it is. */
+  get packedTo(): number {
+    return Number(this.#meta.get(PACKED_TO_KEY) ?? 0);
+  }
+
+  /** Inside a commit. */
+  putPackedTo(arrival: number): void {
+    this.#meta.put(PACKED_TO_KEY, String(arrival));
   }
 
   /** Throws LOG_DAMAGED. */
@@ -271,46 +281,78 @@ export class ArrivalLog {
     return Number(this.#meta.get(PARTITION_CHANGED_KEY) ?? 0);
   }
 
-  /** Returns an entry that is valid until the next read, or undefined if it is missing or malformed. */
+  /** Returns an entry that is valid until the next read; undefined if it is missing, malformed or in a pack. */
   peek(arrival: number): LogEntry | undefined {
     return entryOf(this.#entries.getBinaryFast(arrivalLookup(arrival)));
   }
 
-  /** Returns a record's frame, valid until the next read, or undefined if it cannot be found. */
-  frameOf({ arrival, ordinal }: LocatedRecord): Uint8Array | undefined {
-    return this.peek(arrival)?.frameOf(ordinal);
+  /** Like peek(), but finds an entry in a pack too. It may lack the records of other partitions. */
+  peekPartition(arrival: number, partitionId: number): LogEntry | undefined {
+    return this.peek(arrival) ?? this.packs.ofPartition(arrival, partitionId);
   }
 
-  /** Returns a copy of an entry, or undefined if it is missing or corrupt. */
+  /** Returns a record's frame, valid until the next read, or undefined if it cannot be found. */
+  frameOf(partitionId: number, { arrival, ordinal }: LocatedRecord): Uint8Array | undefined {
+    return this.peekPartition(arrival, partitionId)?.frameOf(ordinal);
+  }
+
+  /** Returns a copy of an entry, or undefined if it is missing or any of it is corrupt. */
   readWhole(arrival: number): LogEntry | undefined {
-    const entry = entryOf(this.#entries.getBinary(arrivalKey(arrival)));
-    return entry?.isWhole(this.writer, arrival) === true ? entry : undefined;
+    const bytes = this.#entries.getBinary(arrivalKey(arrival));
+    const { entry, hasLoss } = bytes === undefined ? this.packs.read(arrival) : this.#checked(arrival, bytes);
+    return hasLoss ? undefined : entry;
+  }
+
+  /** Like peekPartition(), for a verified copy. */
+  readPartition(arrival: number, partitionId: number): LogEntry | undefined {
+    return this.packs.ofPartition(arrival, partitionId) ?? this.readWhole(arrival);
   }
 
   /**
-   * Yields the entries above an arrival number, in order, with `entry` undefined if it is corrupt. They must
-   * be consumed within the current event-loop iteration.
+   * Yields the entries above an arrival number, in order. They must be consumed within the current event-loop
+   * iteration. With `partitionIds`, they may lack the records of other partitions.
    */
-  *after(arrival: number): Generator<{ arrival: number; entry: LogEntry | undefined }> {
+  *after(arrival: number, partitionIds?: readonly number[]): Generator<FoundEntry> {
+    const packed = this.packs.arrivalsAfter(arrival);
+    let next = packed.next().value;
+    for (const found of this.#unpackedAfter(arrival)) {
+      for (; next !== undefined && next <= found.arrival; next = packed.next().value)
+        if (next < found.arrival) yield this.packs.read(next, partitionIds);
+      yield found;
+    }
+    for (; next !== undefined; next = packed.next().value) yield this.packs.read(next, partitionIds);
+  }
+
+  *#unpackedAfter(arrival: number): Generator<FoundEntry> {
     const { held } = this.#journal;
     let next = lowerBound(held.length, (i) => (held[i]?.arrival ?? 0) <= arrival);
     function* heldUpTo(stored: number) {
       for (let one = held[next]; one !== undefined && one.arrival <= stored; one = held[++next])
-        if (one.arrival < stored) yield { arrival: one.arrival, entry: new LogEntry(one.bytes) };
+        if (one.arrival < stored)
+          yield { arrival: one.arrival, entry: new LogEntry(one.bytes), hasLoss: false };
     }
     for (const { key, value } of this.#entries.getRange({ start: arrivalKey(arrival + 1) })) {
       const stored = arrivalOfKey(key);
       yield* heldUpTo(stored);
-      const entry = entryOf(value);
-      yield { arrival: stored, entry: entry?.isWhole(this.writer, stored) === true ? entry : undefined };
+      yield this.#checked(stored, value);
     }
     yield* heldUpTo(Number.POSITIVE_INFINITY);
   }
 
-  /** Moves an unreadable entry to a file in `folder`, for inspection. */
+  #checked(arrival: number, bytes: Uint8Array): FoundEntry {
+    const entry = entryOf(bytes);
+    const hasLoss = entry?.isWhole(this.writer, arrival) !== true;
+    return { arrival, entry: hasLoss ? undefined : entry, hasLoss };
+  }
+
+  /** Moves an unreadable entry, or the corrupt part of its pack, to a file in `folder`, for inspection. */
   setAside(arrival: number, folder: string): void {
     const bytes = this.#entries.getBinary(arrivalKey(arrival));
-    if (bytes === undefined) return;
+    if (bytes === undefined) {
+      const giveUp = this.packs.setAside(packOf(arrival), folder);
+      if (giveUp !== undefined) this.commitSync(giveUp);
+      return;
+    }
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, `entry-${arrival}`), bytes);
     this.#entries.removeSync(arrivalKey(arrival));

@@ -58,7 +58,7 @@ const ORDINAL_BYTES = 2;
  */
 const ENTRY_BYTES_TARGET = 4 * 4096 - 16;
 /** Limits entries of tiny records, well within the range of the 16-bit ordinals. */
-const ENTRY_RECORDS_MAX = 512;
+export const ENTRY_RECORDS_MAX = 512;
 
 /** Records of one partition. */
 export interface EntryGroup {
@@ -67,7 +67,7 @@ export interface EntryGroup {
     /** The key for the record hashes. */
     readonly tagKey: Uint8Array;
   };
-  readonly group: PackedGroup;
+  readonly group: Pick<PackedGroup, 'bytes' | 'ends'>;
   /** Set if the group is one placeholder: the hash of the record that it stands for. */
   readonly placeholderTag?: Uint8Array;
 }
@@ -129,16 +129,22 @@ export class EntryWriter {
     this.#sealKey = kernel.deriveKey('mendlog 2026-11 log entry v1', new TextEncoder().encode(logId));
   }
 
-  /** Encodes an entry from planned parts. Release its bytes with giveBack(). */
-  write(parts: readonly EntryPart[], arrival: number): LogEntry {
+  /**
+   * Encodes an entry from planned parts. Release its bytes with giveBack(). With `ordinals`, it recreates an
+   * earlier entry instead, in bytes of its own.
+   */
+  write(parts: readonly EntryPart[], arrival: number, ordinals?: readonly number[]): LogEntry {
     let records = 0;
     let frameBytes = 0;
     for (const { of, from, to } of parts) {
       records += to - from;
       frameBytes += itemStart(of.group, to) - itemStart(of.group, from);
     }
-    const size = { groups: parts.length, records, frameBytes, flags: 0 };
-    const { out, view, placesAt, framesAt } = newEntry(size, (bytes) => this.#slabs.take(bytes));
+    const size = { groups: parts.length, records, frameBytes, flags: ordinals ? FLAG_ORDINALS : 0 };
+    const allocate = ordinals ? Buffer.allocUnsafeSlow : (bytes: number) => this.#slabs.take(bytes);
+    const { out, view, placesAt, ordinalsAt, framesAt } = newEntry(size, allocate);
+    for (const [i, ordinal] of ordinals?.entries() ?? [])
+      view.setUint16(ordinalsAt + i * ORDINAL_BYTES, ordinal);
     const keys = this.#keys.subarray(0, parts.length * KEY_BYTES);
     const groupEnds = this.#groupEnds.subarray(0, parts.length);
     const ends = this.#ends.subarray(0, records);
@@ -396,6 +402,12 @@ export class LogEntry {
   /** The frames at the positions from `from` up to `to`. */
   frames(from: number, to: number): Uint8Array {
     return this.bytes.subarray(this.#framesAt + this.#start(from), this.#framesAt + this.#start(to));
+  }
+
+  allFrames(): Pick<PackedGroup, 'bytes' | 'ends'> {
+    const ends = new Uint32Array(this.records);
+    for (let place = 0; place < ends.length; place++) ends[place] = this.#end(place);
+    return { bytes: this.frames(0, this.records), ends };
   }
 
   hasKey(place: number): boolean {

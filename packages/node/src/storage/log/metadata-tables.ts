@@ -44,9 +44,10 @@ const ON_LOSS = {
 
 type TableName = keyof typeof ON_LOSS;
 
-/** Entries and hints have checksums of their own. */
+/** Entries, packs and hints have checksums of their own. */
 export const LOG_SCHEMA: LmdbSchema = new Map<string, TableChecks>([
   ['entries', { isOrdered: true }],
+  ['packs', { isOrdered: true }],
   ['hints', {}],
   ...Object.keys(ON_LOSS).flatMap((name): [string, TableChecks][] => [
     [name, {}],

@@ -25,15 +25,17 @@ import {
   type VersionRange,
 } from '@mendlog/core';
 import { isAboveAppends, textOfKey } from '../bytes/key-text.js';
+import { lowerBound } from '../bytes/lower-bound.js';
 import type { VersionIndex } from '../index/version-index.js';
 import type { ArrivalLog } from '../log/arrival-log.js';
 import type { LocatedRecord } from '../log/located-record.js';
 import type { LogEntry } from '../log/log-entry.js';
+import { packOf, READ_PACKS_MAX } from '../packs/addresses.js';
 import type { PartitionState } from '../partition-state.js';
 import { FoundRecords } from './found-records.js';
 
 export interface PointReadsOptions {
-  readonly log: Pick<ArrivalLog, 'peek'>;
+  readonly log: Pick<ArrivalLog, 'peek' | 'packs'>;
   readonly index: VersionIndex;
   readonly kernel: DigestKernel;
   /** The arrival number up to which everything is flushed or rejected. */
@@ -148,9 +150,7 @@ export class PointReads {
 
   /** Reads a fully indexed range, whose limit is the page size plus one. Undefined if a record is corrupt. */
   page(state: PartitionState, range: VersionRange, bytesMax: number): Page | undefined {
-    const found = this.#columns(range.limit);
-    const count = this.#options.index.locateRange(state.id, range, found);
-    const listed = heldOf(found, Math.min(count, range.limit - 1), Math.max(1, bytesMax));
+    const { found, count, listed } = this.#locateRange(state, range, bytesMax);
     const frames = this.#frames(found, [{ state, to: count }], listed);
     return frames.every((frame) => frame !== undefined)
       ? { frames, truncated: frames.length < count }
@@ -159,9 +159,7 @@ export class PointReads {
 
   /** Like page(), without an object per record or a new buffer. */
   scan(state: PartitionState, range: VersionRange, bytesMax: number): RangeScan | undefined {
-    const found = this.#columns(range.limit);
-    const count = this.#options.index.locateRange(state.id, range, found);
-    const listed = heldOf(found, Math.min(count, range.limit - 1), Math.max(1, bytesMax));
+    const { found, count, listed } = this.#locateRange(state, range, bytesMax);
     const { bytes, ends, tags } = this.#packed(found, [{ state, to: count }], listed, (size) => {
       this.#scanned ??= new Uint8Array(SCAN_BYTES);
       return size <= SCAN_BYTES ? this.#scanned.subarray(0, size) : Buffer.allocUnsafe(size);
@@ -169,6 +167,27 @@ export class PointReads {
     for (let i = 0; i < listed.length; i++) if (!found.hasTag(i, tags, i * TAG_BYTES)) return undefined;
     const next = listed.length < count ? found.version(listed.length) : undefined;
     return { frames: { partition: state.name, bytes, ends }, next };
+  }
+
+  #locateRange(state: PartitionState, range: VersionRange, bytesMax: number) {
+    const found = this.#columns(range.limit);
+    const count = this.#options.index.locateRange(state.id, range, found);
+    return {
+      found,
+      count,
+      listed: heldOf(found, this.#inFewPacks(found, Math.min(count, range.limit - 1)), Math.max(1, bytesMax)),
+    };
+  }
+
+  /** How many of the first `count` records lie in few enough packs for one read. */
+  #inFewPacks({ arrivals }: FoundRecords, count: number): number {
+    const packs = new Set<number>();
+    for (let i = 0; i < count; i++) {
+      const arrival = arrivals[i] as number;
+      if (i > 0 && packOf(arrival) === packOf(arrivals[i - 1] as number)) continue;
+      if (this.#options.log.packs.has(arrival) && packs.add(packOf(arrival)).size > READ_PACKS_MAX) return i;
+    }
+    return count;
   }
 
   #columns(count: number): FoundRecords {
@@ -270,7 +289,7 @@ export class PointReads {
       ends[j] = end;
     }
     const bytes = allocate(end);
-    this.#copy(found, listed, { bytes, ends });
+    this.#copy(found, groups, listed, { bytes, ends });
     const tags = new Uint8Array(listed.length * TAG_BYTES);
     this.#tags(groups, listed, { bytes, ends, tags });
     return { bytes, ends, tags: new DataView(tags.buffer) };
@@ -279,6 +298,7 @@ export class PointReads {
   /** Adjacent frames are copied together. An unreadable frame is zeroed, so that its hash will not match. */
   #copy(
     found: FoundRecords,
+    groups: readonly Group[],
     listed: Uint32Array,
     { bytes, ends }: { bytes: Uint8Array; ends: Uint32Array },
   ): void {
@@ -294,7 +314,8 @@ export class PointReads {
         peeked = this.#options.log.peek(arrival);
         peekedAt = arrival;
       }
-      const entry = inMemory ?? peeked;
+      const entry =
+        inMemory ?? peeked ?? this.#options.log.packs.ofPartition(arrival, partitionOf(groups, i));
       const place = inMemory ? found.places[i] : entry?.placeOf(found.ordinals[i] as number);
       let count = 0;
       while (entry !== undefined && place !== undefined && order[at + count] === j + count) {
@@ -347,6 +368,10 @@ export function trimmedHolder(
   return known === undefined || (retriedClaim !== undefined && compareClaims(retriedClaim, known) > 0)
     ? retriedClaim
     : known;
+}
+
+function partitionOf(groups: readonly Group[], slot: number): number {
+  return groups[lowerBound(groups.length, (g) => (groups[g] as Group).to <= slot)]?.state?.id ?? 0;
 }
 
 /** The found slots among the first `count`, in order, until `bytesMax` is reached. */

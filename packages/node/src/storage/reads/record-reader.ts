@@ -40,6 +40,7 @@ import type { LocatedRecord } from '../log/located-record.js';
 import type { Arrivals } from '../overlay/overlay.js';
 import type { PartitionState } from '../partition-state.js';
 import type { FoundHolder } from '../writes/prepare-batch.js';
+import { CompressedReads } from './compressed-reads.js';
 import { PointReads, trimmedHolder } from './point-reads.js';
 
 interface ReaderOptions {
@@ -53,11 +54,13 @@ export class RecordReader {
   /** The arrival number up to which everything is flushed or rejected. */
   flushed: number;
   readonly points: PointReads;
+  readonly compressed: CompressedReads;
   readonly #index: VersionIndex;
   readonly #kernel: DigestKernel;
 
   constructor({ log, index, kernel, flushed }: ReaderOptions) {
     this.points = new PointReads({ log, index, kernel, flushed: () => this.flushed });
+    this.compressed = new CompressedReads({ table: log.packs.table, index, flushed: () => this.flushed });
     this.#index = index;
     this.#kernel = kernel;
     this.flushed = flushed;

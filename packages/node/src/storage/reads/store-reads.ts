@@ -1,5 +1,6 @@
 /** The read-only half of the storage port: reads flushed data by partition name. */
 import {
+  type CompressedRange,
   type DigestKernel,
   type IndexRange,
   type KeyHoldings,
@@ -16,6 +17,7 @@ import {
   type RecordArrivals,
   type RecordId,
   type RecordKey,
+  type RequiredTokens,
   rowCount,
   type Store,
   type TimeRanges,
@@ -51,6 +53,7 @@ type Reads = Pick<
   | 'keyStates'
   | 'readRange'
   | 'scanRange'
+  | 'compressedRanges'
   | 'list'
   | 'arrivalsOf'
   | 'tombstones'
@@ -131,6 +134,11 @@ export class StoreReads implements Reads {
   scanRange(partition: string, range: VersionRange, bytesMax: number): RangeScan | undefined {
     const state = this.#states.getLogged(partition);
     return state && this.#reader.scan(state, range, bytesMax);
+  }
+
+  compressedRanges(partition: string, counters: IndexRange, tokens: RequiredTokens): CompressedRange[] {
+    const state = this.#states.getLogged(partition);
+    return state === undefined ? [] : this.#reader.compressed.ranges(state, counters, tokens);
   }
 
   list(partition: string, range: VersionRange): Listing {

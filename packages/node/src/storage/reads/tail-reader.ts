@@ -17,7 +17,9 @@ import {
 import type { ArrivalLog } from '../log/arrival-log.js';
 import { recordAt } from '../log/located-record.js';
 import type { LogEntry } from '../log/log-entry.js';
+import { packOf, READ_PACKS_MAX } from '../packs/addresses.js';
 import type { PartitionState } from '../partition-state.js';
+import type { Partitions } from '../partitions.js';
 
 /** Maximum entries scanned per page, however few of their records match. */
 const ENTRIES_MAX = 1024;
@@ -27,7 +29,7 @@ interface TailReaderOptions {
   readonly storeId: () => string;
   readonly log: ArrivalLog;
   readonly kernel: DigestKernel;
-  readonly stateOf: (partitionId: number) => PartitionState | undefined;
+  readonly partitions: Pick<Partitions, 'byId' | 'get'>;
 }
 
 /** A record whose frame is not verified yet. */
@@ -51,7 +53,8 @@ export class TailReader {
   }
 
   /** Reads a page, up to arrival `flushed`. */
-  page({ after, partitions, arrivals, recordsMax, bytesMax }: TailRange, flushed: number): TailPage {
+  page(range: TailRange, flushed: number): TailPage {
+    const { after, partitions, recordsMax, bytesMax } = range;
     const storeId = this.#options.storeId();
     checkCursor(storeId, after);
     if (after !== undefined && after.arrival > flushed)
@@ -64,16 +67,18 @@ export class TailReader {
     const found: Found[] = [];
     let bytes = 0;
     let entries = 0;
-    for (const { arrival, entry } of this.#entries(start.arrival, arrivals)) {
+    const packs = new Set<number>();
+    for (const { arrival, entry } of this.#entries(start.arrival, range)) {
       if (arrival > flushed) break;
-      if (++entries > ENTRIES_MAX) return { records: this.#intactRecords(found), cursor, atEnd: false };
-      // The entry is corrupt. Its records arrive again when another replica repairs them.
+      if (++entries > ENTRIES_MAX || packs.add(packOf(arrival)).size > READ_PACKS_MAX)
+        return { records: this.#intactRecords(found), cursor, atEnd: false };
+      // It has no wanted record, or is corrupt. Its records arrive again when another replica repairs them.
       if (entry === undefined) {
         cursor = { storeId, arrival, ordinal: ORDINAL_HIGHEST };
         continue;
       }
       for (const { partitionId, from, to } of entry.groups()) {
-        const state = this.#options.stateOf(partitionId);
+        const state = this.#options.partitions.byId(partitionId);
         if (state === undefined) continue;
         if (partitions?.has(state.name) === false) {
           const ordinal = to > from ? entry.ordinal(to - 1) : -1;
@@ -99,11 +104,12 @@ export class TailReader {
   }
 
   /** The entries from arrival `first` on, or the listed ones that still exist. */
-  *#entries(first: number, listed: readonly number[] | undefined): ReturnType<ArrivalLog['after']> {
+  *#entries(first: number, { arrivals, partitions }: TailRange): ReturnType<ArrivalLog['after']> {
     const { log } = this.#options;
-    if (listed === undefined) yield* log.after(Math.max(first - 1, 0));
-    for (const arrival of listed ?? []) {
-      const [found] = log.after(arrival - 1);
+    const ids = partitions && [...partitions].flatMap((name) => this.#options.partitions.get(name)?.id ?? []);
+    if (arrivals === undefined) yield* log.after(Math.max(first - 1, 0), ids);
+    for (const arrival of arrivals ?? []) {
+      const [found] = log.after(arrival - 1, ids);
       if (found?.arrival === arrival) yield found;
     }
   }

@@ -1,12 +1,14 @@
 /**
  * Reclaims the disk space of dead records. Log entries without live records are removed, and those less than
- * half live are rewritten under the same arrival number.
+ * half live are rewritten under the same arrival number. The same rule applies to a pack as a whole.
  */
 
 import { liveRecordsOf } from '../index/live-records.js';
 import type { EntryUsage } from '../index/table-keys.js';
 import type { VersionIndex } from '../index/version-index.js';
 import type { ArrivalLog } from '../log/arrival-log.js';
+import { packOf } from '../packs/addresses.js';
+import { isPackDue, rewritePack } from './pack-compaction.js';
 
 /** Entries removed or rewritten per step. */
 const STEP_ENTRIES = 64;
@@ -31,7 +33,7 @@ export class Compaction {
   /** Once this resolves, entries stay unchanged until the returned function is called. */
   async hold(): Promise<() => void> {
     this.#holders++;
-    await this.#stepping.catch(() => undefined);
+    await this.#stepping;
     return () => {
       this.#holders--;
     };
@@ -42,21 +44,51 @@ export class Compaction {
     return this.#index.compactable(STEP_ENTRIES).filter((arrival) => arrival <= upTo);
   }
 
-  /** Compacts the oldest entries. Returns false if there were none. */
+  /** Compacts the oldest entries, of at most one pack. Returns false if there were none. */
   async step(): Promise<boolean> {
-    const arrivals = this.oldest();
-    if (arrivals.length > 0) await this.rewrite(arrivals);
+    const oldest = this.oldest();
+    const lastPack = packOf(
+      oldest.find((arrival) => !this.#log.hasUnpacked(arrival)) ?? Number.POSITIVE_INFINITY,
+    );
+    const arrivals = oldest.filter((arrival) => packOf(arrival) <= lastPack);
+    const isDue = (pack: number) => isPackDue(this.#parts, pack);
+    if (arrivals.length > 0) await this.exclusively(() => this.#rewrite(arrivals, isDue));
     return arrivals.length > 0;
   }
 
   /** Removes these entries, or rewrites them without dead records. Returns those left unchanged. */
   rewrite(arrivals: readonly number[]): Promise<number[]> {
-    const step = this.#rewrite(arrivals);
-    this.#stepping = step;
+    return this.exclusively(() => this.#rewrite(arrivals, () => true));
+  }
+
+  /** Runs a change of existing entries after those requested before. Check `isHeld` first. */
+  exclusively<Result>(change: () => Promise<Result>): Promise<Result> {
+    const step = this.#stepping.then(change);
+    this.#stepping = step.catch(() => undefined);
     return step;
   }
 
-  async #rewrite(arrivals: readonly number[]): Promise<number[]> {
+  get #parts(): { log: ArrivalLog; index: VersionIndex } {
+    return { log: this.#log, index: this.#index };
+  }
+
+  async #rewrite(arrivals: readonly number[], isDue: (pack: number) => boolean): Promise<number[]> {
+    const { packs } = this.#log;
+    const left: number[] = [];
+    const unpacked = new Set(arrivals);
+    for (const pack of new Set(arrivals.map(packOf))) {
+      const packed = packs
+        .arrivalsOf(pack)
+        .filter((arrival) => unpacked.has(arrival) && !this.#log.hasUnpacked(arrival));
+      for (const arrival of packed) unpacked.delete(arrival);
+      if (packed.length === 0 || (isDue(pack) && (await rewritePack(this.#parts, pack)))) continue;
+      left.push(...packed);
+      await this.#index.settle(packed.map((arrival) => ({ arrival })));
+    }
+    return unpacked.size === 0 ? left : [...left, ...(await this.#rewriteUnpacked([...unpacked]))];
+  }
+
+  async #rewriteUnpacked(arrivals: readonly number[]): Promise<number[]> {
     const left: number[] = [];
     const settled: { arrival: number; bytesInLog: number }[] = [];
     const writes: (() => void)[] = [];

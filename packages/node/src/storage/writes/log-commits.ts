@@ -16,6 +16,7 @@ import type { IndexFollower } from '../index/index-follower.js';
 import type { DiskDamage } from '../integrity/disk-damage.js';
 import type { ArrivalLog } from '../log/arrival-log.js';
 import type { LocatedRecord } from '../log/located-record.js';
+import type { Packer } from '../packs/packer.js';
 import type { PartitionState } from '../partition-state.js';
 import type { RecordReader } from '../reads/record-reader.js';
 import { type ArrivedRun, entriesOf, type Sorted } from './prepare-batch.js';
@@ -32,6 +33,7 @@ interface LogBatch {
 interface LogCommitsOptions {
   readonly log: ArrivalLog;
   readonly follower: IndexFollower;
+  readonly packer: Packer;
   readonly reader: RecordReader;
   readonly damage: DiskDamage;
   readonly listeners: ArrivalListeners;
@@ -43,6 +45,7 @@ interface LogCommitsOptions {
 export class LogCommits {
   readonly #log: ArrivalLog;
   readonly #follower: IndexFollower;
+  readonly #packer: Packer;
   readonly #reader: RecordReader;
   readonly #damage: DiskDamage;
   readonly #listeners: ArrivalListeners;
@@ -52,7 +55,9 @@ export class LogCommits {
   readonly #inFlight = new Set<Promise<void>>();
   #lastCommit: Promise<unknown> = Promise.resolve();
 
-  constructor({ log, follower, reader, damage, listeners, fingerprints, arrivalEnd }: LogCommitsOptions) {
+  constructor(options: LogCommitsOptions) {
+    const { log, follower, packer, reader, damage, listeners, fingerprints, arrivalEnd } = options;
+    this.#packer = packer;
     this.#fingerprints = fingerprints;
     this.#log = log;
     this.#follower = follower;
@@ -186,6 +191,7 @@ export class LogCommits {
     }
     this.#reader.flushed = last;
     this.#follower.follow(runs, { last, bytes, indexed: () => this.#giveBack(entries) });
+    this.#packer.written(bytes);
     for (const { state, entry, to } of runs) {
       state.logged = true;
       state.changed();

@@ -14,6 +14,7 @@ import {
 } from '@mendlog/core';
 import type { IndexFollower } from '../index/index-follower.js';
 import type { VersionIndex } from '../index/version-index.js';
+import type { Packer } from '../packs/packer.js';
 import type { Partitions } from '../partitions.js';
 import type { RecordReader } from '../reads/record-reader.js';
 import type { LogCommits } from './log-commits.js';
@@ -23,6 +24,7 @@ interface RecordWritesOptions {
   readonly partitions: Partitions;
   readonly commits: LogCommits;
   readonly follower: IndexFollower;
+  readonly packer: Packer;
   readonly index: VersionIndex;
   readonly reader: RecordReader;
   readonly kernel: DigestKernel;
@@ -90,8 +92,8 @@ export class RecordWrites {
     hints: readonly HintBatch[],
     source: RecordSource,
   ): Promise<ApplyResult> {
-    const { commits, follower, index, kernel, checkOpen } = this.#options;
-    await follower.room();
+    const { commits, follower, packer, index, kernel, checkOpen } = this.#options;
+    await (packer.room()?.then(() => follower.room()) ?? follower.room());
     checkOpen();
     const sorted = sortArrivals(checked, { known: this.#known, kernel, source });
     // The duplicates' originals may still be in flight, in any of these commits.

@@ -1,0 +1,154 @@
+/**
+ * Stores packs in the log's LMDB environment, and reads their blocks. Contents are cut into pieces of the size
+ * of an entry, so they waste no page and fit wherever entries were removed.
+ *
+ *   pack u64 | 0 u16          ->  directory (pack-directory.ts) | CRC-32
+ *   pack u64 | 1, 2, ... u16  ->  a piece of the contents
+ */
+import { LruCache } from '../bytes/lru-cache.js';
+import { arrivalKey, arrivalOfKey } from '../index/table-keys.js';
+import type { Environment } from '../lmdb/environment.js';
+import { RowChecksum } from '../lmdb/row-checksum.js';
+import type { Table } from '../lmdb/table.js';
+import { decodeBlock } from './block-format.js';
+import type { BlockRecords } from './block-records.js';
+import { decompress } from './codec.js';
+import { decodeDirectory, type PackDirectory, type PlacedBlock } from './pack-directory.js';
+import { isIntactShard } from './token-filters.js';
+
+/** With LMDB's header, four pages. */
+const PIECE_BYTES = 4 * 4096 - 24;
+const BLOCK_CACHE_BYTES = 32 * 1024 ** 2;
+const DIRECTORY_CACHE_BYTES = 32 * 1024 ** 2;
+/** A parsed directory takes about this many times its stored size. */
+const DIRECTORY_GROWTH = 12;
+
+export interface EncodedPack {
+  readonly directory: Buffer;
+  readonly contents: Buffer;
+}
+
+export class PackTable {
+  readonly #table: Table<Buffer, Buffer>;
+  readonly #rowChecksum = new RowChecksum('packs');
+  readonly #checksum: (bytes: Uint8Array) => Uint8Array;
+  /** A commit is visible before it resolves, so a cached directory is compared with its row at each use. */
+  readonly #directories = new LruCache<number, { row: Buffer; directory: PackDirectory }>(
+    DIRECTORY_CACHE_BYTES,
+  );
+  /** By checksum. */
+  readonly #blocks = new LruCache<string, BlockRecords>(BLOCK_CACHE_BYTES);
+
+  constructor(env: Environment, checksum: (bytes: Uint8Array) => Uint8Array) {
+    this.#table = env.table({ name: 'packs', keyEncoding: 'binary', encoding: 'binary' });
+    this.#checksum = checksum;
+  }
+
+  /** The first pack at or above `least`, even if it is corrupt. */
+  next(least: number): number | undefined {
+    const [key] = this.#table.getKeys({ start: pieceKey(least, 0), limit: 1 });
+    return key && arrivalOfKey(key);
+  }
+
+  /** Undefined if it is missing or corrupt. */
+  directory(pack: number): PackDirectory | undefined {
+    const key = pieceKey(pack, 0);
+    const stored = this.#fastRead(key);
+    if (stored === undefined) return undefined;
+    const cached = this.#directories.get(pack);
+    if (cached?.row.equals(stored)) return cached.directory;
+    const row = Buffer.from(stored.slice().buffer);
+    const bytes = this.#rowChecksum.verify(key, row);
+    const directory = bytes && decodeDirectory(pack, bytes);
+    if (directory !== undefined)
+      this.#directories.set(pack, { row, directory }, DIRECTORY_GROWTH * row.length);
+    return directory;
+  }
+
+  /** Undefined if it is corrupt. The checksum is verified before anything is decompressed. */
+  block(pack: number, block: PlacedBlock): BlockRecords | undefined {
+    let records = this.#blocks.get(block.checksum);
+    if (records !== undefined) return records;
+    const stored = this.storedBlock(pack, block);
+    if (stored === undefined) return undefined;
+    records = decodeBlock(decompress(stored, block.encodedBytes));
+    this.#blocks.set(block.checksum, records, records.bytes.length + 2 * records.addresses.byteLength);
+    return records;
+  }
+
+  /** Reads from disk. Undefined if it is corrupt. */
+  storedBlock(pack: number, { at, storedBytes, checksum, isLost }: PlacedBlock): Buffer | undefined {
+    const stored = isLost ? undefined : this.#contents(pack, at, storedBytes);
+    return stored && this.checksumOf(stored) === checksum ? stored : undefined;
+  }
+
+  /** Undefined if it is corrupt. */
+  shard({ pack, shardBytes }: PackDirectory, number: number): Buffer | undefined {
+    const shard = this.#contents(pack, number * shardBytes, shardBytes);
+    return shard && isIntactShard(shard) ? shard : undefined;
+  }
+
+  checksumOf(stored: Uint8Array): string {
+    return Buffer.from(this.#checksum(stored)).toString('hex');
+  }
+
+  clearCache(): void {
+    this.#blocks.clear();
+  }
+
+  /** All stored bytes of a pack, unverified. */
+  rows(pack: number): Buffer[] {
+    return [...this.#table.getRange(keysOf(pack))].map(({ value }) => value);
+  }
+
+  /** Returns the writes, for a commit, that replace a pack or else remove it. */
+  replacing(pack: number, encoded?: EncodedPack): () => void {
+    const old = [...this.#table.getKeys(keysOf(pack))];
+    return () => {
+      for (const key of old) this.#table.remove(key);
+      if (encoded === undefined) return;
+      this.putDirectory(pack, encoded.directory);
+      for (let at = 0; at < encoded.contents.length; at += PIECE_BYTES)
+        this.#table.put(
+          pieceKey(pack, 1 + at / PIECE_BYTES),
+          encoded.contents.subarray(at, at + PIECE_BYTES),
+        );
+    };
+  }
+
+  /** Inside a commit. */
+  putDirectory(pack: number, directory: Buffer): void {
+    const key = pieceKey(pack, 0);
+    this.#table.put(key, this.#rowChecksum.append(key, directory));
+  }
+
+  #contents(pack: number, at: number, length: number): Buffer | undefined {
+    const out = Buffer.allocUnsafe(length);
+    for (let done = 0; done < length; ) {
+      const offset = (at + done) % PIECE_BYTES;
+      const wanted = Math.min(length - done, PIECE_BYTES - offset);
+      const piece = this.#fastRead(pieceKey(pack, 1 + Math.floor((at + done) / PIECE_BYTES)));
+      if (piece === undefined || piece.length < offset + wanted) return undefined;
+      out.set(piece.subarray(offset, offset + wanted), done);
+      done += wanted;
+    }
+    return out;
+  }
+
+  /** Valid until the next read. LMDB's buffer has its true length only in `length`. */
+  #fastRead(key: Buffer): Uint8Array | undefined {
+    const value = this.#table.getBinaryFast(key);
+    return value && new Uint8Array(value.buffer, value.byteOffset, value.length);
+  }
+}
+
+function pieceKey(pack: number, piece: number): Buffer {
+  const key = Buffer.allocUnsafe(10);
+  key.set(arrivalKey(pack));
+  key.writeUInt16BE(piece, 8);
+  return key;
+}
+
+function keysOf(pack: number): { start: Buffer; end: Buffer } {
+  return { start: pieceKey(pack, 0), end: pieceKey(pack + 1, 0) };
+}

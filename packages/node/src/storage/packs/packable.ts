@@ -1,0 +1,51 @@
+/** Decides which entries are compressed. The others stay in the log as they are. */
+import { type DigestKernel, KEY_BYTES, TAG_BYTES } from '@mendlog/core';
+import { ENTRY_RECORDS_MAX, type LogEntry } from '../log/log-entry.js';
+import type { TagKeyOf } from './packed-entries.js';
+
+const FRAME_BYTES_MAX = 0xffff;
+/** Of this many random bytes, about 162 are distinct. Text has fewer than 100. */
+const SAMPLE_BYTES = 256;
+const DISTINCT_MAX = 128;
+
+/** False for large records, for data that will not compress, and for put keys, which are read at random. */
+export function isWorthPacking(entry: LogEntry): boolean {
+  const { records } = entry;
+  if (entry.frameBytes(0, records) > FRAME_BYTES_MAX || entry.ordinal(records - 1) >= ENTRY_RECORDS_MAX)
+    return false;
+  for (let place = 0; place < records; place++)
+    if (entry.hasKey(place) && entry.appendKeyAt(place) === 0) return false;
+  return distinctBytes(entry.frames(0, records).subarray(-SAMPLE_BYTES)) <= DISTINCT_MAX;
+}
+
+const seen = new Uint8Array(256);
+
+function distinctBytes(bytes: Uint8Array): number {
+  seen.fill(0);
+  let distinct = 0;
+  for (let i = 0; i < bytes.length; i++) {
+    distinct += 1 - (seen[bytes[i] as number] as number);
+    seen[bytes[i] as number] = 1;
+  }
+  return distinct;
+}
+
+/** A pack does not keep the record hashes, so a corrupt frame must not enter it. */
+export function hasIntactFrames(entry: LogEntry, kernel: DigestKernel, tagKeyOf: TagKeyOf): boolean {
+  const groups = [...entry.groups()];
+  const keys = new Uint8Array(groups.length * KEY_BYTES);
+  for (const [i, { partitionId }] of groups.entries()) keys.set(tagKeyOf(partitionId) ?? [], i * KEY_BYTES);
+  const { bytes, ends } = entry.allFrames();
+  const tags = new Uint8Array(entry.records * TAG_BYTES);
+  kernel.groupTags(
+    keys,
+    Uint32Array.from(groups, ({ to }) => to),
+    bytes,
+    ends,
+    tags,
+  );
+  const view = new DataView(tags.buffer);
+  for (let place = 0; place < entry.records; place++)
+    if (!entry.hasTag(place, view, place * TAG_BYTES)) return false;
+  return true;
+}

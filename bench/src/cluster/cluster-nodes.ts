@@ -32,7 +32,7 @@ export interface ClusterNodesOptions {
   /** The built checkout whose nodes to run. Defaults to this one. */
   readonly checkout?: string | undefined;
   /** Additional node options. */
-  readonly node?: Pick<NodeOptions, 'access' | 'limits' | 'secret' | 'reconciliation'>;
+  readonly node?: Pick<NodeOptions, 'access' | 'compression' | 'limits' | 'secret' | 'reconciliation'>;
 }
 
 type NodeUrl = readonly [id: string, url: string];

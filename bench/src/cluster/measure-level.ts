@@ -1,4 +1,5 @@
 /** Measures throughput, latency and CPU use at one concurrency level, on a fresh cluster. */
+import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { bytesCodec, createClient } from '@mendlog/client';
@@ -76,7 +77,7 @@ export async function measureLevel(options: LevelOptions): Promise<LevelResult> 
       client.partition(`bench-${i}`, { codec: bytesCodec }),
     ),
   );
-  const call = await options.mode.begin({ partitions, value: Buffer.alloc(VALUE_BYTES, 'mendlog ') });
+  const call = await options.mode.begin({ partitions, value: randomBytes(VALUE_BYTES) });
   const profile = profiles === undefined ? undefined : new ClientProfile();
   await profile?.start();
   const readGauges = () => Promise.all(nodes.urls.map((url) => gaugesBehind(url, signal)));

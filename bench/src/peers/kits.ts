@@ -17,6 +17,7 @@ const MAVEN = ['mvn', '-q', '-B', COPY_JARS, '-DincludeScope=runtime', '-Doutput
 const COMMANDS = {
   npm: ['npm', 'ci', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'],
   go: ['go', 'build', '-buildvcs=false', '-o', 'bin/', 'tool', './load'],
+  victorialogs: ['go', 'build', '-buildvcs=false', '-o', 'bin/', 'tool'],
   kafka: MAVEN,
   cassandra: MAVEN,
 } as const;

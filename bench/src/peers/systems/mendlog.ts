@@ -21,6 +21,8 @@ export const mendlog: System = {
   async start({ folder, partitions, processes }) {
     const { stopping } = processes;
     const nodes = await ClusterNodes.start({
+      // No system compresses in this comparison.
+      node: { compression: 'none' },
       folder,
       profiles: undefined,
       onLost: (why) => stopping.abort(why),

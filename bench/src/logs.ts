@@ -1,0 +1,118 @@
+/**
+ * Ingest, disk and search against VictoriaLogs, on one node each:
+ * `npm run build && node bench/dist/logs.js FILE QUERY... [--runs N] [--only NAME] [--checkout DIR]`
+ *
+ * FILE has a JSON object per line, with `time`, `msg` and `hostname`. A query is `field:phrase`, which both
+ * systems understand. The systems take turns; each is measured a minute after its last write.
+ */
+import { execFileSync } from 'node:child_process';
+import { createReadStream, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { freePorts } from './cluster/free-ports.js';
+import { answerOf, type LogStore, mendlog, victoriaLogs } from './logs/stores.js';
+import { install } from './peers/kits.js';
+import { Processes } from './peers/processes.js';
+
+/** About 2,000 lines. */
+const BODY_BYTES = 450_000;
+const IN_FLIGHT = 4;
+const SETTLE_MS = 60_000;
+const SEARCHES = 7;
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    runs: { type: 'string', default: '3' },
+    only: { type: 'string' },
+    checkout: { type: 'string', default: join(import.meta.dirname, '../..') },
+  },
+});
+const [file, ...queries] = positionals;
+if (file === undefined) {
+  console.error('usage: node bench/dist/logs.js FILE QUERY... [--runs N] [--only NAME] [--checkout DIR]');
+  process.exit(2);
+}
+
+/** Cuts the file at line ends. */
+async function* bodiesOf(path: string): AsyncGenerator<Buffer> {
+  let rest: Buffer = Buffer.of();
+  for await (const chunk of createReadStream(path, { highWaterMark: BODY_BYTES })) {
+    const bytes = Buffer.concat([rest, chunk]);
+    const end = bytes.lastIndexOf('\n') + 1;
+    rest = bytes.subarray(end);
+    yield bytes.subarray(0, end);
+  }
+  if (rest.length > 0) yield rest;
+}
+
+/** Returns the number of lines. */
+async function ingest(url: string, path: string): Promise<number> {
+  const bodies = bodiesOf(path);
+  let lines = 0;
+  const send = async () => {
+    for await (const body of bodies) {
+      for (let at = body.indexOf('\n'); at >= 0; at = body.indexOf('\n', at + 1)) lines++;
+      await answerOf(url, {
+        method: 'POST',
+        body: new Uint8Array(body),
+        headers: { 'content-type': 'application/x-ndjson' },
+      });
+    }
+  };
+  await Promise.all(Array.from({ length: IN_FLIGHT }, send));
+  return lines;
+}
+
+async function timed<Result>(run: () => Promise<Result>): Promise<[ms: number, Result]> {
+  const startedMs = performance.now();
+  const result = await run();
+  return [performance.now() - startedMs, result];
+}
+
+async function measure(
+  name: string,
+  store: LogStore,
+  path: string,
+): Promise<Record<string, number | string>> {
+  const folder = mkdtempSync(join(tmpdir(), 'mendlog-bench-'));
+  try {
+    await using processes = new Processes(name, new AbortController());
+    const address = `127.0.0.1:${await freePorts(1)}`;
+    const url = `http://${address}`;
+    const { pid } = processes.start(...store.command(folder, address));
+    const anonymousMb = () =>
+      Number(/RssAnon:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1000;
+    await processes.until(() => answerOf(url + store.readyPath));
+    const [ingestMs, lines] = await timed(() => ingest(url + store.ingestPath, path));
+    const memoryMb = anonymousMb();
+    await delay(SETTLE_MS);
+    const diskBytes = 1024 * Number.parseInt(execFileSync('du', ['-sk', folder], { encoding: 'utf8' }), 10);
+    const row: Record<string, number | string> = {
+      'lines/s': Math.round((1000 * lines) / ingestMs),
+      'CPU s': Number(processes.cpuSeconds().toFixed(1)),
+      'disk / raw': Number((diskBytes / statSync(path).size).toFixed(3)),
+    };
+    for (const query of queries) {
+      const searches: [number, number][] = [];
+      for (let i = 0; i < SEARCHES; i++) searches.push(await timed(() => store.find(url, query)));
+      const [firstMs = 0, hits] = searches[0] ?? [];
+      const medianMs = searches.map(([ms]) => ms).sort((a, b) => a - b)[SEARCHES >> 1] ?? 0;
+      row[query.slice(0, 24)] = `${hits} hits: ${firstMs.toFixed(0)}, then ${medianMs.toFixed(1)} ms`;
+    }
+    return { ...row, 'anonymous MB': Math.round(Math.max(memoryMb, anonymousMb())) };
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+const stores = Object.entries({ mendlog: mendlog(values.checkout), victorialogs: victoriaLogs }).filter(
+  ([name]) => (values.only ?? name) === name,
+);
+if (values.only !== 'mendlog') install('victorialogs');
+const rows: Record<string, unknown> = {};
+for (let run = 1; run <= Number(values.runs); run++)
+  for (const [name, store] of stores) rows[`${name} ${run}`] = await measure(name, store, file);
+console.table(rows);

@@ -80,7 +80,6 @@ const store = LmdbStore.open({
   nodeId: 'bench',
   kernel: loadKernel(),
   secret: new Uint8Array(32),
-  compresses: false,
 });
 try {
   await load(store, file);

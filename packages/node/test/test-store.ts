@@ -27,6 +27,7 @@ export function openStore(
     nodeId,
     kernel,
     secret,
+    compresses: true,
     ...(overlayBytesMax === undefined ? {} : { overlayBytesMax }),
   });
 }

@@ -117,7 +117,8 @@ export class LmdbStore extends StoreReads implements Store {
       log,
       index,
       follower,
-      open: (folder, onDamage) => LmdbStore.open({ ...options, dataDir: folder, onDamage, recover: false }),
+      open: (folder, onDamage) =>
+        LmdbStore.open({ ...options, dataDir: folder, onDamage, recover: false, compresses: false }),
       closing: closing.signal,
     });
   }

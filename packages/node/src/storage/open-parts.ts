@@ -131,7 +131,7 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
     partitions,
     kernel,
     flushed: () => reader.flushed,
-    isAutomatic: options.compresses ?? true,
+    isAutomatic: options.compresses ?? false,
     onFailure: options.onCompressionFailure,
   });
   const commits = new LogCommits({

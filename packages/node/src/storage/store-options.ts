@@ -12,7 +12,7 @@ export interface LmdbStoreOptions {
   readonly address?: string | undefined;
   /** Flushed but unindexed bytes at which writes get backpressure. Defaults to LIMITS.overlayBytesMax. */
   readonly overlayBytesMax?: number;
-  /** Whether records are compressed in the background. Defaults to true. */
+  /** Compresses records in the background, as a running node does. Commands and backups leave them as they are. */
   readonly compresses?: boolean;
   /** Called with a description of any corruption found while the store opens. */
   readonly onDamage?: (what: string) => void;

@@ -246,6 +246,7 @@ export {
 export { planReplay } from './hints/replay-plan.js';
 export { LatencyHistogram, type LatencySummary } from './latency-histogram.js';
 export { LIMITS } from './limits.js';
+export { LruCache } from './lru-cache.js';
 export { nearestName } from './nearest-name.js';
 export {
   type ClusterLayout,

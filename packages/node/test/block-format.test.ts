@@ -1,9 +1,8 @@
 // The block format round-trips any records, and its parser rejects or decodes any bytes within bounds.
 import { brotliCompressSync } from 'node:zlib';
-import { encodeFrame, packItems } from '@mendlog/core';
+import { encodeFrame, LruCache, packItems } from '@mendlog/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { LruCache } from '../src/storage/bytes/lru-cache.js';
 import { addressOf, POSITIONS } from '../src/storage/packs/addresses.js';
 import { BLOCK_BYTES_MAX, decodeBlock, encodeBlock } from '../src/storage/packs/block-format.js';
 import { decompress } from '../src/storage/packs/codec.js';

@@ -50,17 +50,16 @@ export async function downgradeStore(options: LmdbStoreOptions): Promise<void> {
 
 /** Returns the numbers of all packs. Throws LOG_DAMAGED or DISK_FULL if they cannot be expanded. */
 function checkPacks({ packs: { table } }: ArrivalLog, dataDir: string): number[] {
-  const packs: number[] = [];
+  const packs = [...table.packs()];
   let bytes = 0;
-  for (let pack = table.next(0); pack !== undefined; pack = table.next(pack + 1)) {
-    const blocks = table.directory(pack)?.blocks.filter(({ isLost }) => !isLost);
-    if (blocks === undefined || blocks.some((block) => table.storedBlock(pack, block) === undefined))
+  for (const pack of packs) {
+    const directory = table.directory(pack);
+    if (directory === undefined || table.corruptBlocks(directory).length > 0)
       throw new MendlogError(
         'LOG_DAMAGED',
         `a compressed block in ${dataDir} is corrupt; run the node until its scrub has repaired it, and try again`,
       );
-    for (const { frameBytes } of blocks) bytes += EXPANSION * frameBytes;
-    packs.push(pack);
+    for (const { frameBytes, isLost } of directory.blocks) if (!isLost) bytes += EXPANSION * frameBytes;
   }
   if (bytes > freeBytes(dataDir))
     throw new MendlogError(

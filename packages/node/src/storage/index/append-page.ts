@@ -8,7 +8,7 @@
  * has bound them to a token, the run lists the tail of each key after the first.
  */
 import { APPEND_KEY_BYTES, readCounter, VERSION_BYTES } from '@mendlog/core';
-import { copy16 } from '../bytes/copy-bytes.js';
+import { copy16, copyBytes } from '../bytes/copy-bytes.js';
 import { viewOf } from '../bytes/view-of.js';
 import { CLAIM_BYTES } from './table-keys.js';
 
@@ -83,12 +83,12 @@ export class AppendPage {
 
   #place(at: number, offset: number, out: Buffer): Buffer {
     const { bytes } = this;
-    for (let i = 0; i < COUNT_AT; i++) out[i] = bytes[at + i] as number;
+    copyBytes(out, 0, { from: bytes, start: at, length: COUNT_AT });
     out.writeUInt32BE(bytes.readUInt32BE(at + 4) + offset, 4);
     out.writeUInt32BE(bytes.readUInt32BE(at + VERSION_AT + 4) + offset, VERSION_AT + 4);
     if (offset === 0 || !this.#hasTails(at)) return out;
     const tailAt = at + RUN_BYTES + (offset - 1) * TAIL_BYTES;
-    for (let i = 0; i < TAIL_BYTES; i++) out[TAIL_BYTES + i] = bytes[tailAt + i] as number;
+    copyBytes(out, TAIL_BYTES, { from: bytes, start: tailAt, length: TAIL_BYTES });
     return out;
   }
 }

@@ -79,7 +79,7 @@ export class IntegrityCheck {
   /** Comes first, so that the later steps do not get the records of a corrupt block from a cache. */
   *#packs(): Generator<IntegrityStep> {
     const { packs } = this.#log;
-    for (let pack = packs.table.next(0); pack !== undefined; pack = packs.table.next(pack + 1)) {
+    for (const pack of packs.table.packs()) {
       const findings: IntegrityFinding[] = [];
       if (!packs.check(pack).hasIntactFilters) {
         this.#onCorruptFilter(pack);

@@ -5,7 +5,7 @@
  *   pack u64 | 0 u16          ->  directory (pack-directory.ts) | CRC-32
  *   pack u64 | 1, 2, ... u16  ->  a piece of the contents
  */
-import { LruCache } from '../bytes/lru-cache.js';
+import { LruCache } from '@mendlog/core';
 import { arrivalKey, arrivalOfKey } from '../index/table-keys.js';
 import type { Environment } from '../lmdb/environment.js';
 import { RowChecksum } from '../lmdb/row-checksum.js';
@@ -44,8 +44,17 @@ export class PackTable {
     this.#checksum = checksum;
   }
 
-  /** The first pack at or above `least`, even if it is corrupt. */
-  next(least: number): number | undefined {
+  /** The packs from `least` on, corrupt ones too. Each is looked up when it is taken. */
+  *packs(least = 0): Generator<number> {
+    for (let pack = this.#next(least); pack !== undefined; pack = this.#next(pack + 1)) yield pack;
+  }
+
+  /** True for a corrupt pack too. */
+  exists(pack: number): boolean {
+    return this.#next(pack) === pack;
+  }
+
+  #next(least: number): number | undefined {
     const [key] = this.#table.getKeys({ start: pieceKey(least, 0), limit: 1 });
     return key && arrivalOfKey(key);
   }
@@ -69,15 +78,20 @@ export class PackTable {
   block(pack: number, block: PlacedBlock): BlockRecords | undefined {
     let records = this.#blocks.get(block.checksum);
     if (records !== undefined) return records;
-    const stored = this.storedBlock(pack, block);
+    const stored = this.#storedBlock(pack, block);
     if (stored === undefined) return undefined;
     records = decodeBlock(decompress(stored, block.encodedBytes));
     this.#blocks.set(block.checksum, records, records.bytes.length + 2 * records.addresses.byteLength);
     return records;
   }
 
+  /** Verifies the blocks on disk. Those whose loss was reported before do not count. */
+  corruptBlocks({ pack, blocks }: PackDirectory): PlacedBlock[] {
+    return blocks.filter((block) => !block.isLost && this.#storedBlock(pack, block) === undefined);
+  }
+
   /** Reads from disk. Undefined if it is corrupt. */
-  storedBlock(pack: number, { at, storedBytes, checksum, isLost }: PlacedBlock): Buffer | undefined {
+  #storedBlock(pack: number, { at, storedBytes, checksum, isLost }: PlacedBlock): Buffer | undefined {
     const stored = isLost ? undefined : this.#contents(pack, at, storedBytes);
     return stored && this.checksumOf(stored) === checksum ? stored : undefined;
   }

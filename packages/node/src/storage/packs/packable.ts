@@ -4,7 +4,7 @@ import { ENTRY_RECORDS_MAX, type LogEntry } from '../log/log-entry.js';
 import type { TagKeyOf } from './packed-entries.js';
 
 const FRAME_BYTES_MAX = 0xffff;
-/** Of this many random bytes, about 162 are distinct. Text has fewer than 100. */
+/** A sample of 256 random bytes contains about 162 distinct byte values. A sample of text contains fewer than 100. */
 const SAMPLE_BYTES = 256;
 const DISTINCT_MAX = 128;
 

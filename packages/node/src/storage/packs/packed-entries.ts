@@ -4,8 +4,7 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { KEY_BYTES } from '@mendlog/core';
-import { LruCache } from '../bytes/lru-cache.js';
+import { KEY_BYTES, LruCache } from '@mendlog/core';
 import type { ArrivedEntry } from '../index/entry-usages.js';
 import type { Cooperative } from '../index/work-slices.js';
 import { ENTRY_RECORDS_MAX, type EntryWriter, type LogEntry } from '../log/log-entry.js';
@@ -64,14 +63,14 @@ export class PackedEntries {
   arrivalsOf(pack: number): number[] {
     const directory = this.table.directory(pack);
     if (directory !== undefined) return slotsOf(directory).map((slot) => arrivalOf(pack, slot));
-    const packedTo = this.table.next(pack) === pack ? this.#packedTo() : 0;
+    const packedTo = this.table.exists(pack) ? this.#packedTo() : 0;
     return ALL_SLOTS.map((slot) => arrivalOf(pack, slot)).filter(
       (arrival) => arrival > 0 && arrival <= packedTo,
     );
   }
 
   *arrivalsAfter(after: number): Generator<number, undefined> {
-    for (let pack = this.table.next(packOf(after + 1)); pack !== undefined; pack = this.table.next(pack + 1))
+    for (const pack of this.table.packs(packOf(after + 1)))
       yield* this.arrivalsOf(pack).filter((arrival) => arrival > after);
   }
 
@@ -113,7 +112,7 @@ export class PackedEntries {
     const { table } = this;
     const directory = table.directory(pack);
     if (directory === undefined) return { hasIntactFilters: true };
-    if (this.#corruptBlocks(directory).length > 0) {
+    if (table.corruptBlocks(directory).length > 0) {
       table.clearCache();
       this.#cache.clear();
     }
@@ -125,8 +124,8 @@ export class PackedEntries {
   setAside(pack: number, folder: string): (() => void) | undefined {
     const { table } = this;
     const directory = table.directory(pack);
-    const corrupt = directory && this.#corruptBlocks(directory);
-    if (table.next(pack) !== pack || corrupt?.length === 0) return undefined;
+    const corrupt = directory && table.corruptBlocks(directory);
+    if (!table.exists(pack) || corrupt?.length === 0) return undefined;
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, `pack-${pack}`), Buffer.concat(table.rows(pack)));
     if (directory === undefined) return table.replacing(pack);
@@ -136,10 +135,6 @@ export class PackedEntries {
     const slots = slotsOf(directory).filter((slot) => this.read(arrivalOf(pack, slot)).entry !== undefined);
     if (slots.length === 0) return table.replacing(pack);
     return () => table.putDirectory(pack, encodeDirectory({ ...directory, slots, blocks }));
-  }
-
-  #corruptBlocks({ pack, blocks }: PackDirectory): PlacedBlock[] {
-    return blocks.filter((block) => !block.isLost && this.table.storedBlock(pack, block) === undefined);
   }
 
   #read({ pack, blocks }: PackDirectory, arrival: number, partitionIds?: readonly number[]): FoundEntry {

@@ -10,6 +10,7 @@ import {
   type IndexRange,
   isSameRow,
   joinTimes,
+  LruCache,
   NO_TIME,
   type PackedGroup,
   type RequiredTokens,
@@ -17,7 +18,6 @@ import {
   rowCount,
   rowSpan,
 } from '@mendlog/core';
-import { LruCache } from '../bytes/lru-cache.js';
 import type { PackedRange } from '../index/packed-range.js';
 import { offsetsIn } from '../index/packed-ranges.js';
 import type { VersionIndex } from '../index/version-index.js';

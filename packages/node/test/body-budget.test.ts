@@ -1,6 +1,7 @@
 // The memory and the event-loop time that log bodies share.
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
+import { withJsonAccount } from '../src/api/request-body.js';
 import { decodeScheduler } from '../src/ingest/decode-scheduler.js';
 import { BODY_BUDGET, BodyBudget } from '../src/overload/body-budget.js';
 
@@ -64,4 +65,19 @@ test('decode scheduler: other work runs between the slices of two bodies', async
   });
   await Promise.all([first, nextSlice().then(() => order.push('second'))]);
   expect(order).toEqual(['first', 'other', 'second']);
+});
+
+test('JSON bodies: large ones are parsed in separate iterations, and a small one does not wait', async () => {
+  const limits = { budget: new BodyBudget(systemRuntime), nextSlice: decodeScheduler(systemRuntime) };
+  const order: string[] = [];
+  const receive = async (name: string, bytes: number) => {
+    await withJsonAccount(limits, async (_, account) => {
+      await account.take(bytes);
+      return Buffer.alloc(bytes);
+    });
+    order.push(name);
+    if (name === 'first') setImmediate(() => order.push('flush'));
+  };
+  await Promise.all([receive('first', 100_000), receive('second', 100_000), receive('small', 100)]);
+  expect(order).toEqual(['small', 'first', 'flush', 'second']);
 });

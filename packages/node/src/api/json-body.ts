@@ -9,8 +9,7 @@ import type { IncomingMessage } from 'node:http';
 import { MendlogError, textOf } from '@mendlog/core';
 import { duplicateKeyOf } from '../common/json-duplicate-key.js';
 import { jsonSyntaxError, TYPED_CHARACTERS_MAX } from '../common/json-syntax-error.js';
-import type { BodyBudget } from '../overload/body-budget.js';
-import { mediaTypeOf, readBody, unsupported, withJsonAccount } from './request-body.js';
+import { type BodyLimits, mediaTypeOf, readBody, unsupported, withJsonAccount } from './request-body.js';
 
 const JSON_TYPE = /^application\/(?:[\w.+-]+\+)?json$/;
 const TREATED_AS_JSON = ['', 'text/plain', 'application/x-www-form-urlencoded'];
@@ -23,11 +22,11 @@ export function hasBody({ headers }: IncomingMessage): boolean {
 /** Returns undefined if there is no body. Throws BAD_REQUEST, TOO_LARGE, UNSUPPORTED_MEDIA_TYPE and OVERLOADED. */
 export async function readJsonBody(
   request: IncomingMessage,
-  budget: BodyBudget,
+  limits: BodyLimits,
 ): Promise<Record<string, unknown> | undefined> {
   if (!hasBody(request)) return undefined;
   checkType(request);
-  const bytes = await withJsonAccount(budget, (bytesMax, account) => readBody(request, bytesMax, account));
+  const bytes = await withJsonAccount(limits, (bytesMax, account) => readBody(request, bytesMax, account));
   if (bytes.length === 0) return undefined;
   const body = parse(bytes);
   if (!isObject(body)) throw new MendlogError('BAD_REQUEST', 'the body is not a JSON object');

@@ -5,13 +5,11 @@ import { createGunzip } from 'node:zlib';
 import { compressionOf, isUtf16Log, MendlogError, messageOf, textOf } from '@mendlog/core';
 import type { CallContext } from '../calls/call-pipeline.js';
 import type { RejectionLog } from '../ingest/rejection-log.js';
-import type { BodyAccount, BodyBudget } from '../overload/body-budget.js';
-import { collect, mediaTypeOf, readBody, unsupported } from './request-body.js';
+import type { BodyAccount } from '../overload/body-budget.js';
+import { type BodyLimits, collect, mediaTypeOf, readBody, unsupported } from './request-body.js';
 
 /** What the requests of one process share. */
-export interface Intake {
-  readonly budget: BodyBudget;
-  readonly nextSlice: () => Promise<void>;
+export interface Intake extends BodyLimits {
   readonly rejections: RejectionLog;
   readonly charge: (caller: CallContext, bytes: number) => void;
 }

@@ -26,9 +26,18 @@ export async function readBody(
   return await collect(request, bytesMax, account);
 }
 
-/** Charges a JSON body until it has arrived. From then on, admission control accounts for its call. */
+export interface BodyLimits {
+  readonly budget: BodyBudget;
+  /** Resolves in an event-loop iteration of the caller's own. */
+  readonly nextSlice: () => Promise<void>;
+}
+
+/**
+ * Charges a JSON body until it may be parsed. From then on, admission control accounts for its call. Large bodies
+ * are parsed one per iteration, or the first one's write could time out while the others are parsed.
+ */
 export async function withJsonAccount(
-  budget: BodyBudget,
+  { budget, nextSlice }: BodyLimits,
   read: (bytesMax: number, account: Pick<BodyAccount, 'take'>) => Promise<Buffer>,
 ): Promise<Buffer> {
   let account: BodyAccount | undefined;
@@ -40,7 +49,9 @@ export async function withJsonAccount(
     return account.take(bytes);
   };
   try {
-    return await read(LIMITS.jsonBodyBytesMax, { take });
+    const body = await read(LIMITS.jsonBodyBytesMax, { take });
+    if (account !== undefined) await nextSlice();
+    return body;
   } finally {
     account?.close();
   }

@@ -46,7 +46,7 @@ import { endWith, refuseSocket } from './malformed-request.js';
 import { OpenResponses } from './open-responses.js';
 import type { OriginGuard } from './origin-guard.js';
 import { retryAfterOf } from './problem-details.js';
-import { collect, withJsonAccount } from './request-body.js';
+import { type BodyLimits, collect, withJsonAccount } from './request-body.js';
 import { RequestGuard, type RequestGuardOptions } from './request-guard.js';
 import { eventStreamSink, socketSink } from './response-sinks.js';
 import { serveRest } from './rest.js';
@@ -141,7 +141,7 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
       const output =
         info.type === 'subscription' ? eventStreamOutput(res) : { responses: accounts.sinkOf(res, 2) };
       const context = httpContextOf(req, abandonment, output);
-      await untilChunksArrived(req, context, intake.budget);
+      await untilChunksArrived(req, context, intake);
       return context;
     },
     responseMeta({ errors }) {
@@ -263,12 +263,12 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
 async function untilChunksArrived(
   request: IncomingMessage,
   { refusal, identity }: CallContext,
-  budget: BodyBudget,
+  limits: BodyLimits,
 ): Promise<void> {
   const isRefused = refusal !== undefined || identity === NOBODY;
   if (isRefused || request.complete || request.headers['transfer-encoding'] === undefined) return;
   try {
-    await withJsonAccount(budget, (bytesMax, account) => collect(request, bytesMax, account));
+    await withJsonAccount(limits, (bytesMax, account) => collect(request, bytesMax, account));
   } catch (thrown) {
     request.resume();
     throw trpcErrorOf(thrown);

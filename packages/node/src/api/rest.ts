@@ -59,7 +59,7 @@ async function readInput(
     if (hasBody(request)) await refuseBody(exchange, route);
     return query;
   }
-  const body = await readJsonBody(request, intake.budget);
+  const body = await readJsonBody(request, intake);
   const [inQuery] = Object.keys(query);
   if (inQuery !== undefined)
     throw new MendlogError(
@@ -75,7 +75,7 @@ async function readInput(
 /** Allows `{}`, which many clients always send, but not options that would be ignored. Throws BAD_REQUEST. */
 async function refuseBody({ request, intake }: Exchange, { method, path }: Route): Promise<void> {
   // An unreadable body is rejected too.
-  const [name] = await readJsonBody(request, intake.budget).then(
+  const [name] = await readJsonBody(request, intake).then(
     (body) => Object.keys(body ?? {}),
     () => ['the input'],
   );

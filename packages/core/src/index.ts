@@ -177,7 +177,7 @@ export {
   type WriteOutcome,
 } from './coordination/write-request.js';
 export { checkCounterJump } from './counter-jump.js';
-export { isSameRow, packIndexedRows, tooManyRows } from './digest/indexed-rows.js';
+export { isSameRow, packIndexedRows, tooManyRows, unpackIndexedRows } from './digest/indexed-rows.js';
 export {
   CELL_BYTES,
   type DigestKernel,
@@ -263,6 +263,7 @@ export { checkCursor } from './ports/arrival-cursor.js';
 export { ArrivalListeners } from './ports/arrival-listeners.js';
 export type { RecordSource } from './ports/record-source.js';
 export type {
+  AgreedRow,
   ApplyResult,
   ArrivalCursor,
   Arrived,
@@ -426,21 +427,26 @@ export { EventTimeCache } from './search/event-time-cache.js';
 export { filterCompressed, type PartitionSearch } from './search/filter-compressed.js';
 export {
   compileSearch,
-  confirmedRanges,
   type FilterRequest,
   type FilterResponse,
   filterSegments,
 } from './search/filter-segments.js';
 export { GroupCounts } from './search/group-counts.js';
 export { compareHits, formatSearchCursor, parseSearchCursor } from './search/hit-order.js';
-export { compareOutlines, type Outline, type OutlineRequest, outlineOf } from './search/outline.js';
+export {
+  compareOutlines,
+  isSameDigest,
+  type Outline,
+  type OutlineRequest,
+  outlineOf,
+} from './search/outline.js';
 export { highlightPattern, highlightTerms } from './search/query/highlight.js';
 export type { BlockSummary, CompiledQuery, Matcher, Matches, MatchOptions } from './search/query/matcher.js';
 export { noMatchHint } from './search/query/no-match-hint.js';
 export { parseQuery } from './search/query/parse-query.js';
 export { QUERY_LIMITS, type Query, queryError, type TextTerm } from './search/query/query.js';
 export { fieldEquals } from './search/query/query-reader.js';
-export { mayMatch, type RequiredTokens } from './search/query/required-tokens.js';
+export { candidatesFor, type RequiredTokens } from './search/query/required-tokens.js';
 export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.js';
 export { firstPositionOf, TopHits } from './search/top-hits.js';
 export { type SecretReadings, secretReadings } from './secret-decoding.js';

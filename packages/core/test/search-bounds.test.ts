@@ -1,9 +1,12 @@
 // The bounds on what a search keeps in memory.
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LIMITS } from '../src/limits.js';
 import { ALL_TIME } from '../src/search/collector.js';
 import { EventTimeCache } from '../src/search/event-time-cache.js';
 import { GroupCounts } from '../src/search/group-counts.js';
+import { compareHits } from '../src/search/hit-order.js';
+import { TopHits } from '../src/search/top-hits.js';
 
 test('event time cache: the least recently used entry is evicted', () => {
   const cache = new EventTimeCache(2);
@@ -23,4 +26,34 @@ test('group counts: long values are refused, even in few groups', () => {
   };
   for (const letter of 'abab') add(letter);
   expect(() => add('c')).toThrow(/characters of field values.*fewer values than stack/);
+});
+
+test('top hits: the page is the same in whatever order and batches the hits come, and keeps no views', () => {
+  const memory = new Uint8Array(LIMITS.searchPageBytesMax);
+  const found = fc.record({ eventTimeMs: fc.nat(20), bytes: fc.constantFrom(1, 1, 1, memory.length / 4) });
+  const batches = fc.array(fc.array(found, { maxLength: 8 }), { maxLength: 8 });
+  fc.assert(
+    fc.property(batches, fc.integer({ min: 1, max: 20 }), (batches, limit) => {
+      let counter = 0;
+      const page = new TopHits({ kind: 'hits', window: ALL_TIME, limit });
+      const all = batches.flatMap((batch) => {
+        const hits = batch.map(({ eventTimeMs, bytes }) => {
+          const version = { counter: ++counter, origin: '0000000000001' };
+          return { eventTimeMs, partition: 'p', version, frame: memory.subarray(0, bytes) };
+        });
+        page.merge({ kind: 'hits', hits });
+        return hits;
+      });
+      let bytes = 0;
+      const expected = all.sort(compareHits).filter(({ frame }, i) => {
+        bytes += frame.length;
+        return i < limit && bytes - frame.length < memory.length;
+      });
+      const isFull = all.length >= limit || bytes >= memory.length;
+      expect(page.hits.map(({ version }) => version)).toEqual(expected.map(({ version }) => version));
+      expect(page.last?.version).toEqual(isFull ? expected.at(-1)?.version : undefined);
+      expect(page.hits.filter(({ frame }) => frame.buffer === memory.buffer)).toEqual([]);
+    }),
+    { seed: 1, numRuns: 200 },
+  );
 });

@@ -1,6 +1,6 @@
 // On random records and queries, the compiled matchers agree with the oracle. Both are drawn from one small
 // vocabulary, so that matches and near misses are common. SEARCH_SEED and SEARCH_RUNS explore further.
-import { mayMatch, packItems, type Query } from '@mendlog/core';
+import { candidatesFor, packItems, type Query } from '@mendlog/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ARRIVAL_MS, frameOf, MATCHERS } from './matchers.js';
@@ -221,7 +221,8 @@ test.for(MATCHERS)('matcher: a match has the tokens that its query requires ($ki
       for (const query of queries) {
         const compiled = matcher.compile(query);
         const passes = (has: Uint32Array) =>
-          mayMatch(compiled.requiredTokens(), (hash) => has.includes(hash));
+          candidatesFor(compiled.requiredTokens(), [has], (hash, left) => (has.includes(hash) ? left : []))
+            .length > 0;
         const { positions } = compiled.match(packItems('p', frames));
         expect([...positions].filter((position) => !passes(tokens[position] as Uint32Array))).toEqual([]);
         if (!passes(new Uint32Array())) kept += positions.length;

@@ -3,12 +3,12 @@ import { type MessagePort, parentPort } from 'node:worker_threads';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { flushSpans } from '@mendlog/transport/tracing';
 import type { CallerSocket } from './api/local-connections.js';
+import { ThreadCalls } from './common/thread-calls.js';
 import type { NodeOptions } from './config/node-options.js';
 import type { BackupProgress } from './storage/backup/create-backup.js';
 import { startSystemNode } from './system-node.js';
 import { forwardedLog, type LogLine } from './worker/forwarded-log.js';
 import { PortStream } from './worker/port-stream.js';
-import { ThreadCalls } from './worker/thread-calls.js';
 
 /** How long closing waits for the export of this thread's spans. */
 const FLUSH_MS_MAX = 2000;

@@ -5,13 +5,13 @@ import { MendlogError, messageOf } from '@mendlog/core';
 import { type CallerSocket, LOCAL_SOCKET } from './api/local-connections.js';
 import { mountedHandler } from './api/mounted-handler.js';
 import { logOf } from './common/log.js';
+import { ThreadCalls } from './common/thread-calls.js';
 import type { NodeOptions } from './config/node-options.js';
 import type { MendlogNode } from './mendlog-node.js';
 import type { Service } from './service.js';
 import type { BackupOptions } from './storage/backup/create-backup.js';
 import { forwardHttp } from './worker/forward-http.js';
 import { PortStream } from './worker/port-stream.js';
-import { ThreadCalls } from './worker/thread-calls.js';
 import type { HostMethods, WorkerMethods } from './worker-main.js';
 
 type Calls = ThreadCalls<WorkerMethods>;

@@ -69,15 +69,15 @@ test('decode scheduler: other work runs between the slices of two bodies', async
 
 test('JSON bodies: large ones are parsed in separate iterations, and a small one does not wait', async () => {
   const limits = { budget: new BodyBudget(systemRuntime), nextSlice: decodeScheduler(systemRuntime) };
-  const order: string[] = [];
-  const receive = async (name: string, bytes: number) => {
+  let iteration = 0;
+  const count = () => ++iteration < 10 && setImmediate(count);
+  setImmediate(count);
+  const parsedIn = async (bytes: number) => {
     await withJsonAccount(limits, async (_, account) => {
       await account.take(bytes);
       return Buffer.alloc(bytes);
     });
-    order.push(name);
-    if (name === 'first') setImmediate(() => order.push('flush'));
+    return iteration;
   };
-  await Promise.all([receive('first', 100_000), receive('second', 100_000), receive('small', 100)]);
-  expect(order).toEqual(['small', 'first', 'flush', 'second']);
+  expect(await Promise.all([100_000, 100_000, 100].map(parsedIn))).toEqual([1, 2, 0]);
 });

@@ -8,6 +8,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { downgradeStore } from '../src/storage/downgrade-store.js';
 import type { LmdbStore } from '../src/storage/lmdb-store.js';
 import type { PackDirectory } from '../src/storage/packs/pack-directory.js';
+import { packThread } from '../src/storage/packs/pack-thread.js';
 import { eventually } from './eventually.js';
 import {
   appendIdOf,
@@ -131,9 +132,9 @@ test('compression: begins by itself for records that are 20 to 40 seconds old, a
   expect((await storedBytes(opened)).packs).toBe(0);
   tick();
   await eventually(
-    { for: 'two compressed ranges' },
-    () => rangesOf(opened.store, 'p').length,
-    (ranges) => ranges === 2,
+    { for: 'a compressed range' },
+    () => rangesOf(opened.store, 'p')[0]?.records,
+    (records) => records === 3999,
   );
 });
 
@@ -154,6 +155,44 @@ test('compression: keeps pace with writes, so the file stays smaller than what w
   expect(opened.store.summary('p')?.bytes).toBeGreaterThan(75e6);
   expect(statSync(join(opened.dataDir, 'log/data.mdb')).size).toBeLessThan(45e6);
 }, 60_000);
+
+test('compression: writes go on while it is stuck', async () => {
+  await using opened = new TestStore();
+  const { build } = packThread;
+  let resume = () => {};
+  const stuck = new Promise<void>((resolve) => {
+    resume = resolve;
+  });
+  const spy = vi
+    .spyOn(packThread, 'build')
+    .mockImplementation((job) => stuck.then(() => build.call(packThread, job)));
+  const value = Buffer.from(counters(1, 40).map(lineOf).join());
+  for (const i of counters(0, 31)) {
+    const frames = counters(250 * i + 1, 250 * i + 250).map((n) => lineFrame(n, { value }));
+    await opened.store.apply([groupOf('p', frames)], []);
+  }
+  expect(opened.store.summary('p')?.bytes).toBeGreaterThan(30e6);
+  expect(spy).toHaveBeenCalledOnce();
+  resume();
+});
+
+test('compression: a span that was searched before its pack was rewritten gives the same records', async () => {
+  await using opened = new TestStore();
+  const { store } = opened;
+  await writeLines(store, 'other', LINES);
+  await writeLines(store, 'p', 1000);
+  await store.apply([groupOf('p', [lineFrame(64_000)])], []);
+  await lmdbOf(opened).compress();
+  const read = () =>
+    rangesOf(store, 'p', 'timeout')
+      .flatMap(({ blocks }) => blocks.flatMap((block) => [...itemsOf(block.read() ?? groupOf('', []))]))
+      .map(frameCounter);
+  const timeouts = counters(1, 6).map((n) => 150 * n);
+  expect(read()).toEqual(timeouts);
+  await store.trim('other', LINES);
+  await lmdbOf(opened).cleaned();
+  expect(read()).toEqual(timeouts);
+});
 
 test('compression: a search reads only the blocks that may have its words', async () => {
   const { opened, frames } = await compressed();
@@ -177,8 +216,7 @@ test('compression: a span that a search has skipped is looked at again once it c
   await writeLines(store, 'p', 1000);
   await store.apply([groupOf('p', [lineFrame(64_000)])], []);
   await lmdbOf(opened).compress();
-  const matching = (query: string) =>
-    rangesOf(store, 'p', query, 63_999).map(({ blocks }) => blocks.length > 0);
+  const matching = (query: string) => rangesOf(store, 'p', query).map(({ blocks }) => blocks.length > 0);
   for (const query of ['overdue', 'overdue', 'timeout'])
     expect(matching(query)).toEqual([query === 'timeout']);
   await store.apply([groupOf('p', [lineFrame(1500, { value: Buffer.from('overdue') })])], [], 'repair');
@@ -298,7 +336,7 @@ test('compression: a backup has the packs as they are, and a downgrade expands t
   expect(joined(framesOf(opened.store, 'p'))).toBe(joined(frames));
   expect(cursors()).toBe(before);
   await lmdbOf(opened).compress();
-  expect(rangesOf(opened.store, 'p')).toHaveLength(2);
+  expect(rangesOf(opened.store, 'p')).toMatchObject([{ records: 3999 }]);
 });
 
 test('compression: a downgrade refuses a corrupt block before it changes anything', async () => {

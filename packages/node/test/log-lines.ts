@@ -1,7 +1,15 @@
 // Records that look like a service's log, and helpers for stores that have compressed them.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { encodeFrame, type LogRecord, parseQuery, type Store, type TailRange } from '@mendlog/core';
+import {
+  allRows,
+  encodeFrame,
+  type LogRecord,
+  parseQuery,
+  type Store,
+  type TailRange,
+  unpackIndexedRows,
+} from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
 import { open } from 'lmdb';
 import { expect } from 'vitest';
@@ -54,9 +62,11 @@ export function arrivedAfter(store: Store, range: Pick<TailRange, 'after' | 'par
   }
 }
 
-export function rangesOf(store: Store, partition: string, query = '', to = Number.MAX_SAFE_INTEGER) {
+export function rangesOf(store: Store, partition: string, query = '') {
   const tokens = loadMatcher().compile(parseQuery(query)).requiredTokens();
-  return store.compressedRanges?.(partition, { from: 0, to }, tokens) ?? [];
+  return [...unpackIndexedRows(store.rows(partition, 1, [allRows(1)]))].flatMap(
+    ([index, digest]) => store.compressedRanges?.(partition, { level: 1, index, digest }, tokens) ?? [],
+  );
 }
 
 /** Flips a bit in the first pack of a closed store: in its directory, or at an offset of its contents. */

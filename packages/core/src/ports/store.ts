@@ -88,6 +88,13 @@ export interface RangeScan {
   readonly next: Version | undefined;
 }
 
+/** A row of the digest tree, with the digest on which a quorum agrees. */
+export interface AgreedRow {
+  readonly level: number;
+  readonly index: number;
+  readonly digest: Uint8Array;
+}
+
 /** All the records of some counters, as they were when the range was listed. */
 export interface CompressedRange {
   readonly counters: IndexRange;
@@ -296,8 +303,11 @@ export interface Store {
    * method, or if it returns undefined, a search uses readRange().
    */
   scanRange?(partition: string, range: VersionRange, bytesMax: number): RangeScan | undefined;
-  /** The parts of `counters` that a search can read by block, ascending. They cover whole segments. */
-  compressedRanges?(partition: string, counters: IndexRange, tokens: RequiredTokens): CompressedRange[];
+  /**
+   * The parts of a row that a search can read by block, ascending. They cover whole segments. There are none
+   * unless the store has exactly the records of the digest.
+   */
+  compressedRanges?(partition: string, row: AgreedRow, tokens: RequiredTokens): CompressedRange[];
   list(partition: string, range: VersionRange): Listing;
   /** Counts the tombstones in an ascending range, examining at most `range.limit` records. */
   tombstones(partition: string, range: VersionRange): TombstoneTotals;

@@ -4,15 +4,15 @@
  */
 
 import { unpackIndexedRows } from '../digest/indexed-rows.js';
-import { rowSpan, segmentCounters } from '../digest/layout.js';
+import { segmentCounters } from '../digest/layout.js';
 import { rowCount } from '../digest/row-count.js';
-import type { CompressedRange, RangeScan, Store, TimeWindow } from '../ports/store.js';
+import type { RangeScan, Store, TimeWindow } from '../ports/store.js';
 import { rangeOfCounters, type VersionRange } from '../protocol/listing.js';
 import { packItems } from '../protocol/packed.js';
 import { frameVersion } from '../record.js';
 import { versionAfter } from '../version.js';
 import { type Collected, joinTimes, NO_TIME, type SearchGoal } from './collector.js';
-import { collectorOf, filterCompressed, type PartitionSearch } from './filter-compressed.js';
+import { collectorOf, filterCompressed } from './filter-compressed.js';
 import { isSameDigest } from './outline.js';
 import type { CompiledQuery, Matcher } from './query/matcher.js';
 import { parseQuery } from './query/parse-query.js';
@@ -58,20 +58,6 @@ export function compileSearch(matcher: Matcher, query: string, goal: SearchGoal)
   return matcher.compile(parseQuery(query), goal.kind === 'count' && goal.by !== undefined ? [goal.by] : []);
 }
 
-/** The compressed ranges of a digest row. There are none unless the store holds exactly the digest's records. */
-export function confirmedRanges(
-  store: FilterPorts['store'],
-  { partition, compiled }: PartitionSearch,
-  { level, index, digest }: { level: number; index: number; digest: Uint8Array },
-): CompressedRange[] {
-  if (store.compressedRanges === undefined) return [];
-  const counters = { from: index * rowSpan(level), to: (index + 1) * rowSpan(level) - 1 };
-  const ranges = store.compressedRanges(partition, counters, compiled.requiredTokens());
-  if (ranges.length === 0) return ranges;
-  const rows = unpackIndexedRows(store.rows(partition, level, [{ from: index, to: index }]));
-  return isSameDigest(digest, rows.get(index)) ? ranges : [];
-}
-
 /** Yields after each slice of work, with the bytes that it has read. Throws BAD_REQUEST and TOO_LARGE. */
 export function* filterSegments(
   { store, matcher, isTimeUp }: FilterPorts,
@@ -87,7 +73,8 @@ export function* filterSegments(
       outcomes.push({ isConfirmed: true });
       continue;
     }
-    const [compressed] = confirmedRanges(store, search, { level: 0, index, digest });
+    const [compressed] =
+      store.compressedRanges?.(partition, { level: 0, index, digest }, compiled.requiredTokens()) ?? [];
     if (compressed !== undefined) {
       const isConfirmed = yield* filterCompressed(search, compressed);
       outcomes.push({ isConfirmed, times: compressed.times });

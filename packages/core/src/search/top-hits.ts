@@ -26,7 +26,8 @@ function lastPositionOf({ partition, counters, times }: Extent): HitPosition {
 export class TopHits implements Collector {
   readonly #goal: HitsGoal;
   /** In result order. */
-  #hits: Hit[] = [];
+  readonly #hits: Hit[] = [];
+  #bytes = 0;
   #last: HitPosition | undefined;
   #narrowed: HitsGoal | undefined;
 
@@ -69,30 +70,38 @@ export class TopHits implements Collector {
 
   add(frames: PackedGroup, { positions, timesMs }: Matches): void {
     const { partition } = frames;
-    const hits = Array.from(positions, (position, i): Hit => {
-      const frame = itemAt(frames, position);
-      return { eventTimeMs: timesMs[i] as number, partition, version: frameVersion(frame), frame };
-    });
-    this.merge({ kind: 'hits', hits });
+    const hits: Hit[] = [];
+    // Backwards, because later records tend to come first.
+    for (let i = positions.length - 1; i >= 0; i--) {
+      const frame = itemAt(frames, positions[i] as number);
+      hits.push({ eventTimeMs: timesMs[i] as number, partition, version: frameVersion(frame), frame });
+    }
+    this.#insert(hits, () => true);
   }
 
   merge(collected: Collected): void {
     if (collected.kind !== 'hits') throw new TypeError('counts cannot be merged into hits');
-    const wanted = collected.hits.filter((hit) => this.#isOpenBetween(hit, hit));
-    if (wanted.length === 0) return;
-    // A frame is a view that would keep a whole page or message in memory.
-    const hits = [...this.#hits, ...wanted.map((hit) => ({ ...hit, frame: new Uint8Array(hit.frame) }))];
-    this.#hits = hits.sort(compareHits);
-    let bytes = 0;
-    const end = hits.findIndex(({ frame }, i) => {
-      bytes += frame.length;
-      return i + 1 >= this.#goal.limit || bytes >= LIMITS.searchPageBytesMax;
-    });
-    if (end < 0) return;
-    hits.length = end + 1;
-    const { eventTimeMs, partition, version } = hits[end] as Hit;
-    this.#last = { eventTimeMs, partition, version };
-    this.#narrowed = undefined;
+    // A view would keep a whole message in memory.
+    this.#insert(collected.hits, (frame) => frame.length < frame.buffer.byteLength);
+  }
+
+  #insert(found: readonly Hit[], needsCopy: (frame: Uint8Array) => boolean): void {
+    const wanted = found.filter((hit) => this.#isOpenBetween(hit, hit)).sort(compareHits);
+    const [first] = wanted;
+    if (first === undefined) return;
+    const hits = this.#hits;
+    // New hits mostly belong at the end, so only the ones after them are sorted again.
+    const later = hits.splice(hits.findLastIndex((hit) => compareHits(hit, first) < 0) + 1);
+    for (const { frame } of later) this.#bytes -= frame.length;
+    for (const hit of later.length === 0 ? wanted : later.concat(wanted).sort(compareHits)) {
+      const { eventTimeMs, partition, version, frame } = hit;
+      hits.push(needsCopy(frame) ? { eventTimeMs, partition, version, frame: new Uint8Array(frame) } : hit);
+      this.#bytes += frame.length;
+      if (hits.length < this.#goal.limit && this.#bytes < LIMITS.searchPageBytesMax) continue;
+      this.#last = { eventTimeMs, partition, version };
+      this.#narrowed = undefined;
+      return;
+    }
   }
 
   /** Whether any position from `first` to `last` can still be on the page. */

@@ -129,7 +129,6 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
     index,
     follower,
     partitions,
-    kernel,
     flushed: () => reader.flushed,
     isAutomatic: options.compresses ?? false,
     onFailure: options.onCompressionFailure,

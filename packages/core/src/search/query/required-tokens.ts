@@ -6,10 +6,16 @@ export type RequiredTokens =
   /** `all` without operands requires nothing. */
   | { readonly kind: 'all' | 'any'; readonly operands: readonly RequiredTokens[] };
 
-/** False if no record can match that has only tokens for which `mayHave` holds. */
-export function mayMatch(required: RequiredTokens, mayHave: (hash: number) => boolean): boolean {
-  if (typeof required === 'number') return mayHave(required);
-  const decisive = required.kind === 'any';
-  for (const operand of required.operands) if (mayMatch(operand, mayHave) === decisive) return decisive;
-  return !decisive;
+/** The blocks in which a record may match. `withToken` returns those of some blocks that may have a token. */
+export function candidatesFor<Block>(
+  required: RequiredTokens,
+  blocks: readonly Block[],
+  withToken: (hash: number, blocks: readonly Block[]) => readonly Block[],
+): readonly Block[] {
+  if (blocks.length === 0) return blocks;
+  if (typeof required === 'number') return withToken(required, blocks);
+  if (required.kind === 'all')
+    return required.operands.reduce((left, operand) => candidatesFor(operand, left, withToken), blocks);
+  const kept = new Set(required.operands.flatMap((operand) => candidatesFor(operand, blocks, withToken)));
+  return blocks.filter((block) => kept.has(block));
 }

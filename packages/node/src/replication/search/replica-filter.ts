@@ -2,7 +2,6 @@
 import {
   type Caller,
   type CompressedRange,
-  confirmedRanges,
   type FilterRequest,
   type FilterResponse,
   filterCompressed,
@@ -60,8 +59,14 @@ export class ReplicaFilter {
   }
 
   /** The compressed ranges of a span, if this node holds exactly the records of its digest. */
-  rangesOf(search: PartitionSearch, span: { index: number; digest: Uint8Array }): CompressedRange[] {
-    return confirmedRanges(this.#options.store, search, { ...span, level: 1 });
+  rangesOf(
+    { partition, compiled }: PartitionSearch,
+    span: { index: number; digest: Uint8Array },
+  ): CompressedRange[] {
+    return (
+      this.#options.store.compressedRanges?.(partition, { ...span, level: 1 }, compiled.requiredTokens()) ??
+      []
+    );
   }
 
   /** Filters the ranges in order, and resolves to those that could be read. Rejects like filter(). */

@@ -16,7 +16,6 @@ import {
   type Collector,
   type CompiledQuery,
   type CompressedRange,
-  childRanges,
   compareHits,
   compareOutlines,
   compileSearch,
@@ -37,6 +36,7 @@ import {
   ROW_BYTES,
   rangeOfCounters,
   rowCount,
+  rowIndexOf,
   type TimeWindow,
   toMendlogError,
   type VersionRange,
@@ -84,7 +84,7 @@ interface Row extends Extent {
   exactTimes: TimeWindow | undefined;
 }
 
-type AgreedRow = Row & { readonly digest: Uint8Array };
+type AgreedExtent = Row & { readonly digest: Uint8Array };
 
 /** Partitions whose outlines are requested at once. */
 const OUTLINES_MAX = 16;
@@ -153,9 +153,10 @@ export class SearchRun {
       ranges.length === 0 ? [] : await replicaFilter.filterRanges(search, ranges.reverse(), caller);
     if (digest !== undefined && done.reduce((sum, { records }) => sum + records, 0) === rowCount(digest))
       return spanTimes.set(digest, done.map(({ times }) => times).reduce(joinTimes, NO_TIME));
-    const [range = ALL_COUNTERS] = childRanges([index]);
-    const byNode = await this.#outlines({ partition, level: 0, range });
     const rest = without(counters, done);
+    const [lowest, highest] = [rest.at(-1) ?? counters, rest[0] ?? counters];
+    const range = { from: rowIndexOf(lowest.from, 0), to: rowIndexOf(highest.to, 0) };
+    const byNode = await this.#outlines({ partition, level: 0, range });
     if (byNode === undefined) {
       for (const part of rest) await this.#readMerged(partition, part);
       return;
@@ -188,7 +189,7 @@ export class SearchRun {
   async #filterOn(
     node: string,
     partition: string,
-    rows: readonly AgreedRow[],
+    rows: readonly AgreedExtent[],
   ): Promise<FilterResponse | undefined> {
     const { peers, replicaFilter, readTimeoutMs, log } = this.#parts;
     const { query, collector, caller } = this.#request;
@@ -211,7 +212,7 @@ export class SearchRun {
   }
 
   /** Collects the response. Returns the segments that it does not cover. */
-  #take(segments: readonly AgreedRow[], response: FilterResponse): AgreedRow[] {
+  #take(segments: readonly AgreedExtent[], response: FilterResponse): AgreedExtent[] {
     this.#request.collector.merge(response.collected);
     for (const [i, segment] of segments.entries()) {
       const times = response.segments[i]?.times;
@@ -265,7 +266,7 @@ export class SearchRun {
   }
 }
 
-function isAgreed(row: Row): row is AgreedRow {
+function isAgreed(row: Row): row is AgreedExtent {
   return row.digest !== undefined;
 }
 

@@ -65,6 +65,10 @@ export class PackedRange {
     return this.#bytes.readUInt16BE(0);
   }
 
+  get runCount(): number {
+    return (this.#bytes.length - this.#runsAt) / RUN_BYTES;
+  }
+
   shares(): PackShare[] {
     const bytes = this.#bytes;
     const shares: PackShare[] = [];
@@ -83,7 +87,7 @@ export class PackedRange {
     const base = this.counters.from;
     const atOf = (run: number) => this.#runsAt + run * RUN_BYTES;
     const endOf = (run: number) => base + bytes.readUInt16BE(atOf(run)) + bytes.readUInt16BE(atOf(run) + 8);
-    const first = lowerBound((bytes.length - this.#runsAt) / RUN_BYTES, (run) => endOf(run) <= from);
+    const first = lowerBound(this.runCount, (run) => endOf(run) <= from);
     const runs: PackedRun[] = [];
     for (let at = atOf(first); at < bytes.length && base + bytes.readUInt16BE(at) <= to; at += RUN_BYTES) {
       const originAt = this.#originsAt + bytes.readUInt8(at + 2) * VERSION_BYTES;

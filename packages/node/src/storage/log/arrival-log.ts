@@ -125,7 +125,7 @@ export class ArrivalLog {
       this.id = id ?? randomUUID();
       if (id === undefined) env.commitSync(() => meta.put(ID_KEY, this.id));
       this.writer = new EntryWriter(kernel, this.id);
-      const packs = new PackTable(env, (bytes) => this.writer.checksum(bytes));
+      const packs = new PackTable(env, kernel, this.writer.checksumKey);
       this.packs = new PackedEntries(packs, { writer: this.writer, tagKeyOf, packedTo: () => this.packedTo });
       const position = (key: string) => readable(() => Position.parse(meta.get(key) ?? 0));
       this.#journal = new Journal({

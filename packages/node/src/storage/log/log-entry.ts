@@ -113,8 +113,8 @@ export function planEntries<Group extends EntryGroup>(groups: readonly Group[]):
 
 /** Encodes entries, with their record hashes and a checksum keyed by the log ID. */
 export class EntryWriter {
+  readonly checksumKey: Uint8Array;
   readonly #kernel: DigestKernel;
-  readonly #sealKey: Uint8Array;
   readonly #slabs = new EntrySlabs();
   /** Scratch buffers for kernel calls, reused across entries. */
   readonly #keys = new Uint8Array(ENTRY_RECORDS_MAX * KEY_BYTES);
@@ -126,7 +126,7 @@ export class EntryWriter {
 
   constructor(kernel: DigestKernel, logId: string) {
     this.#kernel = kernel;
-    this.#sealKey = kernel.deriveKey('mendlog 2026-11 log entry v1', new TextEncoder().encode(logId));
+    this.checksumKey = kernel.deriveKey('mendlog 2026-11 log entry v1', new TextEncoder().encode(logId));
   }
 
   /**
@@ -234,7 +234,7 @@ export class EntryWriter {
 
   #writeChecksum(bytes: Uint8Array, out: Uint8Array): void {
     this.#end[0] = bytes.length;
-    this.#kernel.tags(this.#sealKey, bytes, this.#end, out);
+    this.#kernel.tags(this.checksumKey, bytes, this.#end, out);
   }
 }
 

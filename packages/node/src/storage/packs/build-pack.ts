@@ -5,14 +5,13 @@
  *                                                         \--> rare records of all slices --> blocks
  */
 import type { BlockSummary } from '@mendlog/core';
-import { loadMatcher } from '@mendlog/merkle';
+import { loadKernel, loadMatcher } from '@mendlog/merkle';
 import type { ArrivedEntry } from '../index/entry-usages.js';
 import { addressOf, PACK_SLOTS, partitionAt, positionOf } from './addresses.js';
 import { encodeBlock } from './block-format.js';
 import { type BlockPart, type BlockRecords, bytesOf, joinParts, partsWhere } from './block-records.js';
 import { compress } from './codec.js';
-import { encodeDirectory } from './pack-directory.js';
-import type { EncodedPack, PackTable } from './pack-table.js';
+import { blockChecksum, type EncodedPack, encodeDirectory } from './pack-directory.js';
 import { buildFilters } from './token-filters.js';
 
 /** Frames per block. Larger blocks compress little better, and make reading one record slower. */
@@ -27,11 +26,11 @@ const matcher = loadMatcher();
 /** `entries` are ascending, intact and of one pack. */
 export async function buildPack(
   entries: readonly ArrivedEntry[],
-  table: Pick<PackTable, 'checksumOf'>,
+  checksumKey: Uint8Array,
 ): Promise<EncodedPack> {
   const compressing: ReturnType<typeof compressBlock>[] = [];
   const add = async (records: BlockRecords, summary: BlockSummary) => {
-    const block = compressBlock(records, summary);
+    const block = compressBlock(records, summary, checksumKey);
     // A failure is thrown where the block is awaited.
     block.catch(() => undefined);
     compressing.push(block);
@@ -51,16 +50,7 @@ export async function buildPack(
   }
   const compressed = await Promise.all(compressing);
   const { shards, sliceBytes } = buildFilters(compressed);
-  const blocks = compressed.map(({ stored, ...block }, i) => {
-    const slice = sliceBytes[i] as number;
-    return {
-      ...block,
-      storedBytes: stored.length,
-      sliceBytes: slice,
-      isLost: false,
-      checksum: table.checksumOf(stored),
-    };
-  });
+  const blocks = compressed.map((block, i) => ({ ...block, sliceBytes: sliceBytes[i] as number }));
   const slots = entries.map(({ arrival }) => arrival % PACK_SLOTS);
   return {
     directory: encodeDirectory({ slots, shards: shards.length, blocks }),
@@ -68,13 +58,19 @@ export async function buildPack(
   };
 }
 
-async function compressBlock(records: BlockRecords, { tokens, times }: BlockSummary) {
+async function compressBlock(
+  records: BlockRecords,
+  { tokens, times }: BlockSummary,
+  checksumKey: Uint8Array,
+) {
   const { addresses, bytes } = records;
   const encoded = encodeBlock(records);
   const [first, last] = [addresses[0] as number, addresses.at(-1) as number];
   const block = { first, last, tokens, times, frameBytes: bytes.length, encodedBytes: encoded.length };
   // A copy, because the output is a view of a buffer as large as the input.
-  return { ...block, stored: Buffer.from(await compress(encoded)) };
+  const stored = Buffer.from(await compress(encoded));
+  const checksum = blockChecksum(loadKernel(), checksumKey, stored);
+  return { ...block, stored, storedBytes: stored.length, checksum, isLost: false };
 }
 
 function whole(of: BlockRecords): BlockPart {

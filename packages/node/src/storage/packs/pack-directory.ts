@@ -5,15 +5,20 @@
  *   per block: first, last address f64 | earliest, latest event time f64 | stored, encoded, frame bytes u32
  *              | bytes of its filter slice u16 | it is lost u8 | keyed BLAKE3 of the stored bytes 16
  */
-import type { TimeWindow } from '@mendlog/core';
+import { type DigestKernel, TAG_BYTES, type TimeWindow } from '@mendlog/core';
 import { PACK_SLOTS } from './addresses.js';
-import { SHARD_CHECKSUM_BYTES } from './token-filters.js';
+import { SHARD_CHECKSUM_BYTES, seedOf } from './token-filters.js';
 
 const FORMAT = 1;
 const SLOTS_AT = 3;
 const HEAD_BYTES = SLOTS_AT + PACK_SLOTS / 8;
 const CHECKSUM_AT = 47;
 const BLOCK_BYTES = CHECKSUM_AT + 16;
+
+export interface EncodedPack {
+  readonly directory: Buffer;
+  readonly contents: Buffer;
+}
 
 export interface BlockInfo {
   readonly first: number;
@@ -36,15 +41,28 @@ export interface PlacedBlock extends BlockInfo {
   readonly sliceAt: number;
 }
 
+/** What is needed to read and verify a pack's filter shards. */
+export interface PackFilters {
+  readonly pack: number;
+  readonly shards: number;
+  readonly shardBytes: number;
+  readonly seed: number;
+}
+
 export interface PackDirectory {
   readonly pack: number;
   /** Differs for each directory that this process decodes. */
   readonly id: number;
   /** A bit for each slot. */
   readonly slots: Uint8Array;
-  readonly shards: number;
-  readonly shardBytes: number;
+  readonly filters: PackFilters;
   readonly blocks: readonly PlacedBlock[];
+}
+
+export function blockChecksum(kernel: DigestKernel, key: Uint8Array, stored: Uint8Array): string {
+  const checksum = Buffer.allocUnsafe(TAG_BYTES);
+  kernel.tags(key, stored, Uint32Array.of(stored.length), checksum);
+  return checksum.toString('hex');
 }
 
 export function encodeDirectory({
@@ -100,7 +118,7 @@ export function decodeDirectory(pack: number, bytes: Buffer): PackDirectory | un
     sliceAt += block.sliceBytes;
     return block;
   });
-  return { pack, id: ++decoded, slots, shards, shardBytes, blocks };
+  return { pack, id: ++decoded, slots, filters: { pack, shards, shardBytes, seed: seedOf(blocks) }, blocks };
 }
 
 export function hasSlot({ slots }: PackDirectory, slot: number): boolean {

@@ -5,7 +5,7 @@
  *   pack u64 | 0 u16          ->  directory (pack-directory.ts) | CRC-32
  *   pack u64 | 1, 2, ... u16  ->  a piece of the contents
  */
-import { LruCache } from '@mendlog/core';
+import { type DigestKernel, LruCache } from '@mendlog/core';
 import { arrivalKey, arrivalOfKey } from '../index/table-keys.js';
 import type { Environment } from '../lmdb/environment.js';
 import { RowChecksum } from '../lmdb/row-checksum.js';
@@ -13,7 +13,14 @@ import type { Table } from '../lmdb/table.js';
 import { decodeBlock } from './block-format.js';
 import type { BlockRecords } from './block-records.js';
 import { decompress } from './codec.js';
-import { decodeDirectory, type PackDirectory, type PlacedBlock } from './pack-directory.js';
+import {
+  blockChecksum,
+  decodeDirectory,
+  type EncodedPack,
+  type PackDirectory,
+  type PackFilters,
+  type PlacedBlock,
+} from './pack-directory.js';
 import { isIntactShard } from './token-filters.js';
 
 /** With LMDB's header, four pages. */
@@ -23,15 +30,11 @@ const DIRECTORY_CACHE_BYTES = 32 * 1024 ** 2;
 /** A parsed directory takes about this many times its stored size. */
 const DIRECTORY_GROWTH = 12;
 
-export interface EncodedPack {
-  readonly directory: Buffer;
-  readonly contents: Buffer;
-}
-
 export class PackTable {
+  readonly checksumKey: Uint8Array;
   readonly #table: Table<Buffer, Buffer>;
   readonly #rowChecksum = new RowChecksum('packs');
-  readonly #checksum: (bytes: Uint8Array) => Uint8Array;
+  readonly #kernel: DigestKernel;
   /** A commit is visible before it resolves, so a cached directory is compared with its row at each use. */
   readonly #directories = new LruCache<number, { row: Buffer; directory: PackDirectory }>(
     DIRECTORY_CACHE_BYTES,
@@ -39,9 +42,10 @@ export class PackTable {
   /** By checksum. */
   readonly #blocks = new LruCache<string, BlockRecords>(BLOCK_CACHE_BYTES);
 
-  constructor(env: Environment, checksum: (bytes: Uint8Array) => Uint8Array) {
+  constructor(env: Environment, kernel: DigestKernel, checksumKey: Uint8Array) {
     this.#table = env.table({ name: 'packs', keyEncoding: 'binary', encoding: 'binary' });
-    this.#checksum = checksum;
+    this.#kernel = kernel;
+    this.checksumKey = checksumKey;
   }
 
   /** The packs from `least` on, corrupt ones too. Each is looked up when it is taken. */
@@ -90,20 +94,16 @@ export class PackTable {
     return blocks.filter((block) => !block.isLost && this.#storedBlock(pack, block) === undefined);
   }
 
-  /** Reads from disk. Undefined if it is corrupt. */
-  #storedBlock(pack: number, { at, storedBytes, checksum, isLost }: PlacedBlock): Buffer | undefined {
+  /** Reads from disk; valid until the next read. Undefined if it is corrupt. */
+  #storedBlock(pack: number, { at, storedBytes, checksum, isLost }: PlacedBlock): Uint8Array | undefined {
     const stored = isLost ? undefined : this.#contents(pack, at, storedBytes);
-    return stored && this.checksumOf(stored) === checksum ? stored : undefined;
+    return stored && blockChecksum(this.#kernel, this.checksumKey, stored) === checksum ? stored : undefined;
   }
 
-  /** Undefined if it is corrupt. */
-  shard({ pack, shardBytes }: PackDirectory, number: number): Buffer | undefined {
+  /** Valid until the next read. Undefined if it is corrupt, or the pack has been rewritten. */
+  shard({ pack, shardBytes, seed }: PackFilters, number: number): Uint8Array | undefined {
     const shard = this.#contents(pack, number * shardBytes, shardBytes);
-    return shard && isIntactShard(shard) ? shard : undefined;
-  }
-
-  checksumOf(stored: Uint8Array): string {
-    return Buffer.from(this.#checksum(stored)).toString('hex');
+    return shard && isIntactShard(shard, seed) ? shard : undefined;
   }
 
   clearCache(): void {
@@ -136,14 +136,18 @@ export class PackTable {
     this.#table.put(key, this.#rowChecksum.append(key, directory));
   }
 
-  #contents(pack: number, at: number, length: number): Buffer | undefined {
-    const out = Buffer.allocUnsafe(length);
+  /** Valid until the next read. */
+  #contents(pack: number, at: number, length: number): Uint8Array | undefined {
+    let out: Uint8Array | undefined;
     for (let done = 0; done < length; ) {
       const offset = (at + done) % PIECE_BYTES;
       const wanted = Math.min(length - done, PIECE_BYTES - offset);
       const piece = this.#fastRead(pieceKey(pack, 1 + Math.floor((at + done) / PIECE_BYTES)));
       if (piece === undefined || piece.length < offset + wanted) return undefined;
-      out.set(piece.subarray(offset, offset + wanted), done);
+      const part = piece.subarray(offset, offset + wanted);
+      if (wanted === length) return part;
+      out ??= Buffer.allocUnsafe(length);
+      out.set(part, done);
       done += wanted;
     }
     return out;

@@ -116,7 +116,8 @@ export class PackedEntries {
       table.clearCache();
       this.#cache.clear();
     }
-    const shards = Array.from({ length: directory.shards }, (_, i) => table.shard(directory, i));
+    const { filters } = directory;
+    const shards = Array.from({ length: filters.shards }, (_, i) => table.shard(filters, i));
     return { hasIntactFilters: !shards.includes(undefined) };
   }
 
@@ -134,7 +135,8 @@ export class PackedEntries {
     );
     const slots = slotsOf(directory).filter((slot) => this.read(arrivalOf(pack, slot)).entry !== undefined);
     if (slots.length === 0) return table.replacing(pack);
-    return () => table.putDirectory(pack, encodeDirectory({ ...directory, slots, blocks }));
+    return () =>
+      table.putDirectory(pack, encodeDirectory({ shards: directory.filters.shards, slots, blocks }));
   }
 
   #read({ pack, blocks }: PackDirectory, arrival: number, partitionIds?: readonly number[]): FoundEntry {

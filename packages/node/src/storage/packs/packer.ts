@@ -1,12 +1,11 @@
 /**
  * Compresses the log in the background, in arrival order. An entry is due after 20 to 40 seconds, or once
- * 8 MiB are uncompressed. LMDB files never shrink, so writes wait if compression falls far behind them.
+ * 8 MiB are uncompressed. LMDB files never shrink, so writes are slowed if compression falls far behind them.
  *
  *   entries --one commit--> pack          then, in the index: blocks --one commit--> packed range
  *
  * Neither commit changes what the store holds, so a crash at any point only leaves work for the next start.
  */
-import type { DigestKernel } from '@mendlog/core';
 import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { runCooperatively } from '../../common/run-cooperatively.js';
@@ -17,16 +16,18 @@ import type { Cooperative } from '../index/work-slices.js';
 import type { ArrivalLog } from '../log/arrival-log.js';
 import type { Partitions } from '../partitions.js';
 import { lastArrivalOf, packOf } from './addresses.js';
-import { buildPack } from './build-pack.js';
-import { hasIntactFrames, isWorthPacking } from './packable.js';
+import { packThread } from './pack-thread.js';
+import { isWorthPacking } from './packable.js';
 
 const TICK_MS = 20_000;
 const RECENT_BYTES = 8 * 1024 ** 2;
 const BACKLOG_BYTES_MAX = 24 * 1024 ** 2;
+/** Well below the write timeout: a larger file is better than a failed write. */
+const WAIT_MS_MAX = 400;
 /** An incomplete pack is rewritten for each addition, so smaller additions wait. */
 const ADDITION_BYTES_MIN = 256 * 1024;
 /** Bytes of entries examined between two yields. */
-const SLICE_BYTES = 256 * 1024;
+const SLICE_BYTES = 1024 * 1024;
 /** Under load, the index is packed and the progress is saved after this many packs. */
 const ROUND_PACKS = 8;
 /** Under load, the index then gets at most this many steps, so that writes do not wait for a long search. */
@@ -37,7 +38,6 @@ interface PackerOptions {
   readonly index: VersionIndex;
   readonly follower: IndexFollower;
   readonly partitions: Partitions;
-  readonly kernel: DigestKernel;
   /** The arrival number up to which everything is flushed or rejected. */
   readonly flushed: () => number;
   /** If false, only finish() compresses. */
@@ -67,6 +67,7 @@ export class Packer {
   /** Packs to rewrite, because their filters are corrupt. */
   readonly #outdated = new Set<number>();
   readonly #blockedWrites: (() => void)[] = [];
+  #waitTimer: Timer | undefined;
   #working: Promise<void> | undefined;
   /** After a failure, during a backup or on a nearly full disk: until the next tick. */
   #isPaused = false;
@@ -89,6 +90,7 @@ export class Packer {
   /** Backpressure: a promise if the write must wait. */
   room(): Promise<void> | undefined {
     if (this.#working === undefined || this.#backlogBytes <= BACKLOG_BYTES_MAX) return undefined;
+    this.#waitTimer ??= systemRuntime.setTimeout(() => this.#admit(), WAIT_MS_MAX);
     return new Promise((resolve) => this.#blockedWrites.push(resolve));
   }
 
@@ -140,6 +142,8 @@ export class Packer {
   }
 
   #admit(): void {
+    if (this.#waitTimer !== undefined) systemRuntime.clearTimeout(this.#waitTimer);
+    this.#waitTimer = undefined;
     for (const resolve of this.#blockedWrites.splice(0)) resolve();
   }
 
@@ -188,8 +192,7 @@ export class Packer {
 
   /** Returns the entries up to this arrival number that can be compressed, and the size of all. */
   *#examine(upTo: number): Cooperative<{ entries: ArrivedEntry[]; bytes: number }> {
-    const { log, kernel, partitions } = this.#options;
-    const tagKeyOf = (id: number) => partitions.byId(id)?.tagKey;
+    const { log } = this.#options;
     const entries: ArrivedEntry[] = [];
     let [bytes, yieldedAt] = [0, 0];
     for (let arrival = this.#doneTo + 1; arrival <= upTo; arrival++) {
@@ -197,7 +200,7 @@ export class Packer {
       if (peeked === undefined) arrival = (log.nextUnpacked(arrival) ?? upTo + 1) - 1;
       bytes += peeked?.bytes.length ?? 0;
       const entry = peeked !== undefined && isWorthPacking(peeked) ? log.readWhole(arrival) : undefined;
-      if (entry !== undefined && hasIntactFrames(entry, kernel, tagKeyOf)) entries.push({ arrival, entry });
+      if (entry !== undefined) entries.push({ arrival, entry });
       if (bytes - yieldedAt < SLICE_BYTES) continue;
       yieldedAt = bytes;
       yield;
@@ -206,13 +209,20 @@ export class Packer {
   }
 
   /** Moves entries into their pack. One with a corrupt block is left alone, and false is returned. */
-  async #write(pack: number, added: readonly ArrivedEntry[], doneTo = this.#doneTo): Promise<boolean> {
-    const { log } = this.#options;
+  async #write(pack: number, offered: readonly ArrivedEntry[], doneTo = this.#doneTo): Promise<boolean> {
+    const { log, partitions } = this.#options;
     const { table } = log.packs;
     const old = await runCooperatively(systemRuntime, log.packs.readAll(pack));
-    const entries = [...old.entries, ...added].sort((a, b) => a.arrival - b.arrival);
-    if (old.hasLoss || entries.length === 0) return false;
-    const replace = table.replacing(pack, await buildPack(entries, table));
+    if (old.hasLoss) return false;
+    const { encoded, corrupt } = await packThread.build({
+      intact: old.entries,
+      unverified: offered,
+      tagKeyOf: (id) => partitions.byId(id)?.tagKey,
+      checksumKey: table.checksumKey,
+    });
+    if (encoded === undefined) return false;
+    const added = offered.filter(({ arrival }) => !corrupt.includes(arrival));
+    const replace = table.replacing(pack, encoded);
     await log.commitUncounted(() => {
       log.keepLastArrival();
       log.putPackedTo(doneTo);

@@ -3,6 +3,8 @@
  * filter. So one read of at most about 4 KiB tests a token against the whole pack.
  *
  *   shard = for each block: its slice | CRC-32 u32
+ *
+ * The CRC starts from a seed that depends on the pack's blocks, so a shard of a rewritten pack fails it.
  */
 import { crc32 } from 'node:zlib';
 
@@ -27,7 +29,13 @@ export interface TokenFilters {
   readonly sliceBytes: readonly number[];
 }
 
-export function buildFilters(blocks: readonly { tokens: Uint32Array; frameBytes: number }[]): TokenFilters {
+export function seedOf(blocks: readonly { checksum: string }[]): number {
+  return crc32(blocks.map(({ checksum }) => checksum).join());
+}
+
+export function buildFilters(
+  blocks: readonly { tokens: Uint32Array; frameBytes: number; checksum: string }[],
+): TokenFilters {
   const total = blocks.reduce((sum, { frameBytes }) => sum + frameBytes, 0);
   const sizes = blocks.map(({ tokens, frameBytes }) => {
     // Small blocks have more tokens for their size, so each may use a share of the pack's.
@@ -45,7 +53,8 @@ export function buildFilters(blocks: readonly { tokens: Uint32Array; frameBytes:
     if (slice.sliceBytes > 0) addTokens(shards, slice, tokens);
     sliceAt += slice.sliceBytes;
   }
-  for (const shard of shards) shard.writeUInt32BE(crc32(shard.subarray(0, shardBytes)), shardBytes);
+  const seed = seedOf(blocks);
+  for (const shard of shards) shard.writeUInt32BE(crc32(shard.subarray(0, shardBytes), seed), shardBytes);
   return { shards, sliceBytes };
 }
 
@@ -65,18 +74,25 @@ export function shardOf(hash: number, shards: number): number {
   return (hash & 0x3fff_ffff) % shards;
 }
 
-export function isIntactShard(shard: Buffer): boolean {
+export function isIntactShard(shard: Uint8Array, seed: number): boolean {
   const length = shard.length - SHARD_CHECKSUM_BYTES;
-  return crc32(shard.subarray(0, length)) === shard.readUInt32BE(length);
+  const stored = new DataView(shard.buffer, shard.byteOffset).getUint32(length);
+  return crc32(shard.subarray(0, length), seed) === stored;
 }
 
-/** False if the block certainly lacks the token, whose shard is given. */
-export function mayHaveToken(shard: Buffer, { sliceAt, sliceBytes }: Slice, hash: number): boolean {
-  for (let probe = 0, state = hash | 0; probe < PROBES; probe++) {
-    state = nextState(state);
-    if (((shard[sliceAt + byteOf(state, sliceBytes)] as number) & bitOf(state)) === 0) return false;
-  }
-  return true;
+/** The blocks that may have the token, whose shard is given. One without a filter may have any. */
+export function withToken<Block extends Slice>(
+  shard: Uint8Array,
+  blocks: readonly Block[],
+  hash: number,
+): Block[] {
+  return blocks.filter(({ sliceAt, sliceBytes }) => {
+    for (let probe = 0, state = hash | 0; probe < PROBES && sliceBytes > 0; probe++) {
+      state = nextState(state);
+      if (((shard[sliceAt + byteOf(state, sliceBytes)] as number) & bitOf(state)) === 0) return false;
+    }
+    return true;
+  });
 }
 
 function nextState(state: number): number {

@@ -2,113 +2,86 @@
  * Finds the blocks that a search has to read, and reads them without building entries. A block's checksum
  * stands in for the record hashes.
  *
- *   packed ranges --> their packs --> blocks with their addresses --token filters--> candidates
+ *   listings (block-listing.ts) --token filters--> candidates
  */
 import {
+  type AgreedRow,
   type CompressedBlock,
   type CompressedRange,
+  candidatesFor,
   type IndexRange,
+  isSameDigest,
   isSameRow,
-  joinTimes,
   LruCache,
-  NO_TIME,
-  type PackedGroup,
   type RequiredTokens,
   rangeOfCounters,
   rowCount,
   rowSpan,
 } from '@mendlog/core';
-import type { PackedRange } from '../index/packed-range.js';
-import { offsetsIn } from '../index/packed-ranges.js';
 import type { VersionIndex } from '../index/version-index.js';
-import { addressOf, packOf, positionOf, slotAt } from '../packs/addresses.js';
-import { joinParts, partBetween } from '../packs/block-records.js';
-import { FilteredPacks } from '../packs/filtered-packs.js';
-import { hasSlot, type PackDirectory, type PlacedBlock } from '../packs/pack-directory.js';
+import type { PlacedBlock } from '../packs/pack-directory.js';
 import type { PackTable } from '../packs/pack-table.js';
+import { shardOf, withToken } from '../packs/token-filters.js';
 import type { PartitionState } from '../partition-state.js';
+import { type ListedPack, type Listing, listBlocks, type Selection } from './block-listing.js';
 
 interface CompressedReadsOptions {
   readonly table: PackTable;
   readonly index: VersionIndex;
   /** The arrival number up to which everything is flushed or rejected. */
   readonly flushed: () => number;
+  readonly digestOf: (state: PartitionState, row: AgreedRow) => Uint8Array | undefined;
 }
 
-/** The records of a packed range that have some counters. */
-interface Selection {
-  readonly state: PartitionState;
-  readonly range: PackedRange;
-  readonly counters: IndexRange;
+interface ListedRow {
+  readonly digest: Uint8Array;
+  readonly listings: readonly Listing[];
+  /** False once a pack turns out to be corrupt or rewritten. */
+  isReadable: boolean;
 }
 
-/** A span of the digest tree whose records are all compressed. It stays valid while its row and packs do. */
-interface WholeSpan {
-  readonly row: Uint8Array;
-  /** The span as one range, for a query that matches in none of its blocks. */
-  readonly unmatched: CompressedRange;
-  readonly blocks: ReadonlyMap<PackDirectory, ReadonlySet<PlacedBlock>>;
-}
-
-const SPAN_CACHE_BYTES = 32 * 1024 ** 2;
-/** What a cached span keeps in memory for each block of its packs. */
-const CACHED_BLOCK_BYTES = 500;
+const SPAN_CACHE_BYTES = 48 * 1024 ** 2;
+/** What a cached span keeps in memory for each block, and for each run of its packed ranges. */
+const CACHED_BLOCK_BYTES = 400;
+const CACHED_RUN_BYTES = 32;
 
 export class CompressedReads {
   readonly #options: CompressedReadsOptions;
-  /** Most spans have no match for a rare token. This spares a search from reading their packed ranges. */
-  readonly #spans = new LruCache<string, WholeSpan>(SPAN_CACHE_BYTES);
+  /** Spans of the digest tree whose records are all compressed. The digest proves a listing, so the index is not read again. */
+  readonly #spans = new LruCache<string, ListedRow>(SPAN_CACHE_BYTES);
 
   constructor(options: CompressedReadsOptions) {
     this.#options = options;
   }
 
   /** See Store.compressedRanges(). */
-  ranges(state: PartitionState, counters: IndexRange, tokens: RequiredTokens): CompressedRange[] {
-    const { index, table } = this.#options;
-    const packs = new FilteredPacks(table, tokens);
-    const name = `${state.id} ${counters.from}`;
-    const row = this.#spanRow(state, counters);
-    const span = row && this.#spans.get(name);
-    if (span !== undefined && row !== undefined && isSameRow(span.row, row) && packs.excludeAll(span.blocks))
-      return [span.unmatched];
-    const found: CompressedRange[] = [];
-    for (const range of index.packed.within(state.id, counters)) {
-      const part = {
-        from: Math.max(counters.from, range.counters.from),
-        to: Math.min(counters.to, range.counters.to),
-      };
-      const listed = this.#isCurrent(state, part)
-        ? this.#list({ state, range, counters: part }, packs)
-        : undefined;
-      if (listed !== undefined) found.push(listed);
+  ranges(state: PartitionState, row: AgreedRow, tokens: RequiredTokens): CompressedRange[] {
+    const { table, digestOf } = this.#options;
+    const { level, index, digest } = row;
+    const name = `${state.id} ${level} ${index}`;
+    const cached = this.#spans.get(name);
+    if (cached?.isReadable && isSameRow(cached.digest, digest)) {
+      const ranges = this.#filter(state, cached, tokens);
+      if (cached.isReadable) return ranges;
     }
-    const records = found.reduce((sum, range) => sum + range.records, 0);
-    if (row !== undefined && records === rowCount(row)) {
-      const times = found.map((range) => range.times).reduce(joinTimes, NO_TIME);
-      const bytes = [...packs.tested.keys()].reduce(
-        (sum, { blocks }) => sum + blocks.length * CACHED_BLOCK_BYTES,
-        0,
-      );
-      this.#spans.set(
-        name,
-        { row, unmatched: { counters, records, times, blocks: [] }, blocks: packs.tested },
-        bytes,
-      );
+    const counters = { from: index * rowSpan(level), to: (index + 1) * rowSpan(level) - 1 };
+    const selections = [...this.#selections(state, counters)];
+    if (selections.length === 0 || !isSameDigest(digest, digestOf(state, row))) return [];
+    const listings = listBlocks(table, state.id, selections);
+    const listed = { digest: new Uint8Array(digest), listings, isReadable: true };
+    if (level > 0 && sumOf(listings, ({ records }) => records) === rowCount(digest)) {
+      const blocks = sumOf(listings, ({ packs }) => sumOf(packs, ({ blocks }) => blocks.length));
+      const runs = sumOf(selections, ({ range }) => range.runCount);
+      this.#spans.set(name, listed, blocks * CACHED_BLOCK_BYTES + runs * CACHED_RUN_BYTES);
     }
-    return found;
+    return this.#filter(state, listed, tokens);
   }
 
-  /** The digest row of these counters, if they are a span and the index shows it as it is. */
-  #spanRow(state: PartitionState, counters: IndexRange): Uint8Array | undefined {
-    const span = counters.from / rowSpan(1);
-    if (
-      counters.to !== (span + 1) * rowSpan(1) - 1 ||
-      !Number.isInteger(span) ||
-      !this.#isCurrent(state, counters)
-    )
-      return undefined;
-    return this.#options.index.rows(state.id, 1, [{ from: span, to: span }]).get(span);
+  *#selections(state: PartitionState, { from, to }: IndexRange): Generator<Selection> {
+    for (const range of this.#options.index.packed.within(state.id, { from, to })) {
+      const counters = { from: Math.max(from, range.counters.from), to: Math.min(to, range.counters.to) };
+      if (this.#isCurrent(state, counters)) yield { range, counters };
+    }
   }
 
   /** Whether the index shows exactly the records that a read of these counters returns. */
@@ -120,56 +93,31 @@ export class CompressedReads {
     return superseded === undefined && overlay.range({ ...range, limit: 1 }, arrivals).length === 0;
   }
 
-  /** Undefined if a pack may lack records of the range. */
-  #list(selection: Selection, packs: FilteredPacks): CompressedRange | undefined {
-    const { state, range, counters } = selection;
-    const blocks: CompressedBlock[] = [];
-    let { fromMs, toMs } = NO_TIME;
-    for (const { pack, first, last } of range.shares()) {
-      const directory = packs.directory(pack);
-      if (directory === undefined) return undefined;
-      if (!hasSlot(directory, slotAt(first)) || !hasSlot(directory, slotAt(last))) return undefined;
-      const lowest = addressOf(state.id, first);
-      const highest = addressOf(state.id, last);
-      for (const block of directory.blocks) {
-        if (block.last < lowest || block.first > highest) continue;
-        if (block.isLost) return undefined;
-        fromMs = Math.min(fromMs, block.times.fromMs);
-        toMs = Math.max(toMs, block.times.toMs);
-        if (packs.test(directory, block))
-          blocks.push({ times: block.times, read: () => this.#read(selection, directory, block) });
-      }
-    }
-    if (blocks.length > 1) blocks.sort((a, b) => b.times.toMs - a.times.toMs);
-    return { counters, records: recordsOf(selection), times: { fromMs, toMs }, blocks };
-  }
-
-  #read(
-    { state, range, counters }: Selection,
-    directory: PackDirectory,
-    block: PlacedBlock,
-  ): PackedGroup | undefined {
+  #filter({ name }: PartitionState, listed: ListedRow, tokens: RequiredTokens): CompressedRange[] {
     const { table } = this.#options;
-    const spans = range.runs(counters).flatMap((run) => {
-      const { from, to } = offsetsIn(run, counters);
-      const address = addressOf(state.id, positionOf(run.arrival, run.ordinal));
-      const [first, last] = [address + from, address + to - 1];
-      return packOf(run.arrival) === directory.pack && last >= block.first && first <= block.last
-        ? [{ first, last }]
-        : [];
+    const candidatesIn = ({ filters, blocks }: ListedPack) =>
+      candidatesFor(tokens, blocks, (hash, left) => {
+        const shard = table.shard(filters, shardOf(hash, filters.shards));
+        if (shard !== undefined) return withToken(shard, left, hash);
+        // A corrupt filter excludes nothing.
+        listed.isReadable = false;
+        return left;
+      });
+    const read = (pack: ListedPack, block: PlacedBlock) => {
+      const records = table.block(pack.filters.pack, block);
+      if (records === undefined) listed.isReadable = false;
+      return records && { partition: name, ...pack.select(records) };
+    };
+    return listed.listings.map(({ counters, records, times, packs }) => {
+      const blocks: CompressedBlock[] = [];
+      for (const pack of packs)
+        for (const block of pack.filters.shards === 0 ? pack.blocks : candidatesIn(pack))
+          blocks.push({ times: block.times, read: () => read(pack, block) });
+      return { counters, records, times, blocks: blocks.sort((a, b) => b.times.toMs - a.times.toMs) };
     });
-    if (spans.length === 0) return { partition: state.name, ...joinParts([]) };
-    // The checksum fails if the pack has been rewritten and the block is no longer where it was.
-    const records = table.block(directory.pack, block);
-    const parts = records && spans.map(({ first, last }) => partBetween(records, first, last));
-    return parts && { partition: state.name, ...joinParts(parts) };
   }
 }
 
-function recordsOf({ range, counters }: Selection): number {
-  if (counters.from === range.counters.from && counters.to === range.counters.to) return range.records;
-  return range
-    .runs(counters)
-    .map((run) => offsetsIn(run, counters))
-    .reduce((sum, { from, to }) => sum + to - from, 0);
+function sumOf<Item>(items: readonly Item[], sizeOf: (item: Item) => number): number {
+  return items.reduce((sum, item) => sum + sizeOf(item), 0);
 }

@@ -26,6 +26,7 @@ import {
   type TimeRanges,
   type TimeWindow,
   type TombstoneTotals,
+  unpackIndexedRows,
   type Version,
   type VersionRange,
   versionAfter,
@@ -60,7 +61,13 @@ export class RecordReader {
 
   constructor({ log, index, kernel, flushed }: ReaderOptions) {
     this.points = new PointReads({ log, index, kernel, flushed: () => this.flushed });
-    this.compressed = new CompressedReads({ table: log.packs.table, index, flushed: () => this.flushed });
+    this.compressed = new CompressedReads({
+      table: log.packs.table,
+      index,
+      flushed: () => this.flushed,
+      digestOf: (state, { level, index }) =>
+        unpackIndexedRows(this.rows(state, level, [{ from: index, to: index }])).get(index),
+    });
     this.#index = index;
     this.#kernel = kernel;
     this.flushed = flushed;

@@ -1,5 +1,6 @@
 /** The read-only half of the storage port: reads flushed data by partition name. */
 import {
+  type AgreedRow,
   type CompressedRange,
   type DigestKernel,
   type IndexRange,
@@ -136,9 +137,9 @@ export class StoreReads implements Reads {
     return state && this.#reader.scan(state, range, bytesMax);
   }
 
-  compressedRanges(partition: string, counters: IndexRange, tokens: RequiredTokens): CompressedRange[] {
+  compressedRanges(partition: string, row: AgreedRow, tokens: RequiredTokens): CompressedRange[] {
     const state = this.#states.getLogged(partition);
-    return state === undefined ? [] : this.#reader.compressed.ranges(state, counters, tokens);
+    return state === undefined ? [] : this.#reader.compressed.ranges(state, row, tokens);
   }
 
   list(partition: string, range: VersionRange): Listing {

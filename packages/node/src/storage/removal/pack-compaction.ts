@@ -6,7 +6,7 @@ import { liveRecordsOf } from '../index/live-records.js';
 import type { VersionIndex } from '../index/version-index.js';
 import type { Cooperative } from '../index/work-slices.js';
 import type { ArrivalLog } from '../log/arrival-log.js';
-import { buildPack } from '../packs/build-pack.js';
+import { packThread } from '../packs/pack-thread.js';
 
 interface Parts {
   readonly log: ArrivalLog;
@@ -31,7 +31,8 @@ export async function rewritePack({ log, index }: Parts, pack: number): Promise<
   const arrivals = entriesOf(log, pack);
   const live = await runCooperatively(systemRuntime, liveEntries({ log, index }, arrivals));
   if (live === undefined) return false;
-  const replace = table.replacing(pack, live.length > 0 ? await buildPack(live, table) : undefined);
+  const { encoded } = await packThread.build({ intact: live, checksumKey: table.checksumKey });
+  const replace = table.replacing(pack, encoded);
   await index.flushed();
   await log.commit(replace);
   const sizes = new Map(live.map(({ arrival, entry }) => [arrival, entry.frameBytes(0, entry.records)]));

@@ -1,0 +1,85 @@
+/**
+ * Builds packs in a worker thread, so that hashing and tokenizing do not compete with requests. The stores of a
+ * process share one thread. It starts with the first large pack and ends when it has been idle for a minute.
+ */
+import { Worker } from 'node:worker_threads';
+import { MendlogError } from '@mendlog/core';
+import type { Timer } from '@mendlog/transport/runtime';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { asBuffer } from '../../common/as-buffer.js';
+import { ThreadCalls } from '../../common/thread-calls.js';
+import { jobOf, type PackJob, type PackRequest, type PackResult, runPackJob } from './pack-job.js';
+
+/** A smaller pack takes a few milliseconds, which is not worth a thread. */
+const THREAD_BYTES_MIN = 512 * 1024;
+const IDLE_MS = 60_000;
+
+interface Thread {
+  readonly worker: Worker;
+  readonly calls: ThreadCalls<{ runPackJob: typeof runPackJob }>;
+}
+
+export class PackThread {
+  /** Packs that the thread has built. */
+  built = 0;
+  readonly #main: URL;
+  #thread: Thread | undefined;
+  #jobs = 0;
+  #idleTimer: Timer | undefined;
+
+  constructor(main: URL) {
+    this.#main = main;
+  }
+
+  /** Uses the calling thread if the other cannot run, as under Node.js's permission model. */
+  async build(request: PackRequest): Promise<PackResult<Buffer>> {
+    const job = jobOf(request);
+    const { encoded, corrupt } = await (job.entries.bytes.length < THREAD_BYTES_MIN
+      ? runPackJob(job)
+      : this.#send(job).catch(() => runPackJob(jobOf(request))));
+    return {
+      encoded: encoded && { directory: asBuffer(encoded.directory), contents: asBuffer(encoded.contents) },
+      corrupt,
+    };
+  }
+
+  /** Takes the job's bytes away from the caller. */
+  async #send(job: PackJob): Promise<PackResult> {
+    this.#thread ??= this.#start();
+    const { worker, calls } = this.#thread;
+    if (this.#idleTimer !== undefined) systemRuntime.clearTimeout(this.#idleTimer);
+    this.#jobs++;
+    worker.ref();
+    try {
+      const result = await calls.call('runPackJob', job, [job.entries.bytes.buffer as ArrayBuffer]);
+      this.built++;
+      return result;
+    } finally {
+      if (--this.#jobs === 0) {
+        worker.unref();
+        this.#idleTimer = systemRuntime.setTimeout(() => this.#stop(), IDLE_MS).unref();
+      }
+    }
+  }
+
+  #start(): Thread {
+    // The application's flags would load its hooks and instrumentation again.
+    const worker = new Worker(this.#main, { name: 'mendlog-compression', execArgv: [] });
+    const calls: Thread['calls'] = new ThreadCalls(worker, {});
+    const fail = (cause: unknown) =>
+      calls.fail(new MendlogError('CLOSED', 'the compression thread has ended', { cause }));
+    worker.on('error', fail).on('exit', fail);
+    return { worker, calls };
+  }
+
+  /** A thread that has failed is forgotten only here, so it is not started again for every pack. */
+  #stop(): void {
+    void this.#thread?.worker.terminate();
+    this.#thread = undefined;
+  }
+}
+
+/** The path also holds from `src`, where a thread could not load TypeScript. */
+export const packThread = new PackThread(
+  new URL('../../../dist/storage/packs/pack-thread-main.js', import.meta.url),
+);

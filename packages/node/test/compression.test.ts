@@ -279,6 +279,27 @@ test.for([
   expect(store.fingerprints.current('p')).toBe(lmdbOf(healthy).fingerprints.current('p'));
 });
 
+test.for([
+  { range: 'packed', lines: LINES },
+  { range: 'not yet packed', lines: 1900 },
+])(
+  'compression: a tail marks the records of a corrupt block for repair (range=$range)',
+  async ({ lines }) => {
+    await using opened = new TestStore();
+    await writeLines(opened.store, 'p', lines);
+    await lmdbOf(opened).compress();
+    await offline(opened, (dataDir) => spoilPack(dataDir, secondBlock));
+    const tailed = new Set(arrivedAfter(opened.store).map(({ frame }) => frameCounter(frame)));
+    const missed = counters(1, lines).filter((n) => !tailed.has(n));
+    expect(missed.length).toBeGreaterThan(500);
+    const marked = () =>
+      lmdbOf(opened)
+        .damaged()[0]
+        ?.versions.map(({ counter }) => counter);
+    await expect.poll(marked, { timeout: 15_000 }).toEqual(missed);
+  },
+);
+
 test('compression: a trim removes the records of a corrupt block, and the block with them', async () => {
   const { opened, frames } = await compressed();
   await using _ = opened;

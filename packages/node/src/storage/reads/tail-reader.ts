@@ -29,7 +29,9 @@ interface TailReaderOptions {
   readonly storeId: () => string;
   readonly log: ArrivalLog;
   readonly kernel: DigestKernel;
-  readonly partitions: Pick<Partitions, 'byId' | 'get'>;
+  readonly partitions: Pick<Partitions, 'byId' | 'get' | 'logged'>;
+  /** These partitions may have records in the corrupt part of a pack. */
+  readonly onCorruptPack: (pack: number, states: readonly PartitionState[]) => void;
 }
 
 /** A record whose frame is not verified yet. */
@@ -68,8 +70,13 @@ export class TailReader {
     let bytes = 0;
     let entries = 0;
     const packs = new Set<number>();
-    for (const { arrival, entry } of this.#entries(start.arrival, range)) {
+    let corruptPack: number | undefined;
+    for (const { arrival, entry, hasLoss } of this.#entries(start.arrival, range)) {
       if (arrival > flushed) break;
+      if (hasLoss && corruptPack !== packOf(arrival)) {
+        corruptPack = packOf(arrival);
+        this.#options.onCorruptPack(corruptPack, this.#statesOf(partitions));
+      }
       if (++entries > ENTRIES_MAX || packs.add(packOf(arrival)).size > READ_PACKS_MAX)
         return { records: this.#intactRecords(found), cursor, atEnd: false };
       // It has no wanted record, or is corrupt. Its records arrive again when another replica repairs them.
@@ -103,10 +110,17 @@ export class TailReader {
     return { records: this.#intactRecords(found), cursor, atEnd: true };
   }
 
+  #statesOf(names: TailRange['partitions']): PartitionState[] {
+    const { partitions } = this.#options;
+    return names === undefined
+      ? partitions.logged()
+      : [...names].flatMap((name) => partitions.get(name) ?? []);
+  }
+
   /** The entries from arrival `first` on, or the listed ones that still exist. */
   *#entries(first: number, { arrivals, partitions }: TailRange): ReturnType<ArrivalLog['after']> {
     const { log } = this.#options;
-    const ids = partitions && [...partitions].flatMap((name) => this.#options.partitions.get(name)?.id ?? []);
+    const ids = partitions && this.#statesOf(partitions).map(({ id }) => id);
     if (arrivals === undefined) yield* log.after(Math.max(first - 1, 0), ids);
     for (const arrival of arrivals ?? []) {
       const [found] = log.after(arrival - 1, ids);

@@ -1,0 +1,35 @@
+// Compression on a disk that is really full.
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { joined, rangesOf, writeLines } from '../packages/node/test/log-lines.js';
+import { framesOf } from '../packages/node/test/store-digests.js';
+import { openStore } from '../packages/node/test/test-store.js';
+import { smallDisk } from './support/small-disk.js';
+
+const LINES = 30_500;
+
+test('full disk: compression loses nothing, and continues once there is space', async () => {
+  using disk = smallDisk(512 * 1024 * 1024);
+  const dataDir = join(disk.path, 'data');
+  let store = openStore(dataDir);
+  try {
+    const written = joined(await writeLines(store, 'p', LINES));
+    await store.close();
+    store = openStore(dataDir);
+    disk.fill();
+    // Depending on when the store last looked at the disk, it pauses or a commit fails.
+    await store.compress().catch((error) => expect(error).toMatchObject({ code: 'DISK_FULL' }));
+    expect(rangesOf(store, 'p')[0]?.records ?? 0).toBeLessThan(29_999);
+    expect(joined(framesOf(store, 'p'))).toBe(written);
+
+    disk.free();
+    const compressed = () => store.compress().then(() => rangesOf(store, 'p')[0]?.records);
+    await expect.poll(compressed, { timeout: 60_000, interval: 500 }).toBe(29_999);
+    await store.close();
+    store = openStore(dataDir);
+    expect(joined(framesOf(store, 'p'))).toBe(written);
+    expect((await store.verify()).findings).toEqual([]);
+  } finally {
+    await store.close();
+  }
+});

@@ -210,6 +210,21 @@ test('compression: a search reads only the blocks that may have its words', asyn
     expect(read(query)).toHaveLength(3999);
 });
 
+test('compression: blocks with equal event times are ordered and bounded by their counters', async () => {
+  await using opened = new TestStore();
+  const value = Buffer.from('a line without a time of its own, like all the others. '.repeat(3));
+  await writeLines(opened.store, 'p', 8500, (n) => lineFrame(n, { value }));
+  await lmdbOf(opened).compress();
+  const blocks = rangesOf(opened.store, 'p').flatMap(({ blocks }) => blocks);
+  const highest = blocks.map(({ counters }) => counters.to);
+  expect(highest).toEqual(highest.toSorted((a, b) => b - a));
+  expect(new Set(highest)).toEqual(new Set([7999, 5999, 3999, 1999]));
+  for (const { counters, read } of blocks) {
+    const found = [...itemsOf(read() ?? groupOf('', []))].map(frameCounter);
+    expect(found.filter((n) => n < counters.from || n > counters.to)).toEqual([]);
+  }
+});
+
 test('compression: a span that a search has skipped is looked at again once it changes', async () => {
   await using opened = new TestStore();
   const { store } = opened;
@@ -331,7 +346,7 @@ test('compression: a corrupt filter hides nothing, and is built again after a ch
   const { opened } = await compressed();
   await using _ = opened;
   const blocksRead = () => rangesOf(opened.store, 'p', 'absent words').flatMap(({ blocks }) => blocks).length;
-  await offline(opened, (dataDir) => spoilPack(dataDir, () => 5));
+  await offline(opened, (dataDir) => spoilPack(dataDir, 'filter'));
   const everyShard = counters(1, 20)
     .map((n) => `absent${n}`)
     .join(' OR ');

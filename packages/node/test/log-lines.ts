@@ -69,15 +69,19 @@ export function rangesOf(store: Store, partition: string, query = '') {
   );
 }
 
-/** Flips a bit in the first pack of a closed store: in its directory, or at an offset of its contents. */
-export async function spoilPack(dataDir: string, where: 'directory' | ((pack: PackDirectory) => number)) {
+/** Flips a bit in the first pack of a closed store: in its directory, its last filter row, or at an offset of its contents. */
+export async function spoilPack(
+  dataDir: string,
+  where: 'directory' | 'filter' | ((pack: PackDirectory) => number),
+) {
   const root = open({ path: join(dataDir, 'log'), maxDbs: 32, readOnly: true });
   const table = root.openDB<Buffer, Buffer>({ name: 'packs', keyEncoding: 'binary', encoding: 'binary' });
   const [directory = Buffer.of(), ...pieces] = [...table.getRange()].map(({ value }) => Buffer.from(value));
   await root.close();
   const pack = decodeDirectory(0, directory.subarray(0, -4)) as PackDirectory;
-  const offset = where === 'directory' ? 40 : where(pack);
-  const row = where === 'directory' ? directory : (pieces[Math.floor(offset / PIECE_BYTES)] as Buffer);
+  const offset = typeof where === 'string' ? 40 : where(pack);
+  const piece = pieces.at(where === 'filter' ? -1 : Math.floor(offset / PIECE_BYTES)) as Buffer;
+  const row = where === 'directory' ? directory : piece;
   const path = join(dataDir, 'log/data.mdb');
   const file = readFileSync(path);
   expect(file.includes(row)).toBe(true);

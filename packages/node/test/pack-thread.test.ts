@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { EntryWriter, planEntries } from '../src/storage/log/log-entry.js';
 import { decodeDirectory, hasSlot } from '../src/storage/packs/pack-directory.js';
 import { PackThread, packThread } from '../src/storage/packs/pack-thread.js';
-import { lineFrame } from './log-lines.js';
+import { joined, lineFrame } from './log-lines.js';
 import { counters, groupOf } from './records.js';
 import { temporaryFolder } from './temporary-folder.js';
 import { kernel, tagKeyOf } from './test-store.js';
@@ -30,7 +30,7 @@ test('pack thread: builds large packs, and leaves out an entry with a corrupt fr
   const before = packThread.built;
   const { encoded, corrupt } = await packThread.build(request);
   expect([packThread.built - before, corrupt]).toEqual([1, [3]]);
-  const directory = encoded && decodeDirectory(0, encoded.directory);
+  const directory = encoded && decodeDirectory(0, Buffer.from(encoded.directory));
   expect([2, 3, 4].map((slot) => directory && hasSlot(directory, slot))).toEqual([true, false, true]);
   await packThread.build(requestOf(100));
   expect(packThread.built - before).toBe(1);
@@ -43,10 +43,9 @@ test.for([
   const request = requestOf(6000);
   const { encoded } = await packThread.build(request);
   const broken = new PackThread(main);
-  for (const result of [await broken.build(request), await broken.build(request)]) {
-    expect(result.encoded?.directory).toEqual(encoded?.directory);
-    expect(result.encoded?.contents.equals(encoded?.contents ?? Buffer.of())).toBe(true);
-  }
+  const bytesOf = (pack: typeof encoded) => pack && joined([pack.directory, ...pack.shards, pack.contents]);
+  for (const result of [await broken.build(request), await broken.build(request)])
+    expect(bytesOf(result.encoded)).toBe(bytesOf(encoded) ?? 'a pack');
   expect(broken.built).toBe(0);
 });
 

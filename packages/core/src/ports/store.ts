@@ -106,6 +106,8 @@ export interface CompressedRange {
 }
 
 export interface CompressedBlock {
+  /** Bounds on its records of the range. */
+  readonly counters: IndexRange;
   readonly times: TimeWindow;
   /** Its records of the range, in any order. Undefined if it is corrupt or has been rewritten since. */
   readonly read: () => PackedGroup | undefined;

@@ -19,10 +19,10 @@ export function collectorOf(goal: SearchGoal): Collector {
 /** Yields the bytes of each block. Returns false, having collected nothing, if a block cannot be read. */
 export function* filterCompressed(
   { partition, compiled, collector }: PartitionSearch,
-  { counters, blocks }: CompressedRange,
+  { blocks }: CompressedRange,
 ): Generator<number, boolean> {
   let part: Collector | undefined;
-  for (const { times, read } of blocks) {
+  for (const { counters, times, read } of blocks) {
     if (!(part ?? collector).wants({ partition, counters, times })) continue;
     const frames = read();
     if (frames === undefined) return false;

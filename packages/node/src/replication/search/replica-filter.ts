@@ -25,6 +25,8 @@ export interface ReplicaFilterOptions {
 
 /** A request starts no further segment after this time, so that it ends well within the read timeout. */
 const REQUEST_MS = 50;
+/** Spans in which the filters leave nothing to read share a slice for this long. */
+const SLICE_MS = 2;
 /** While writes are in flight, slices are this far apart, which leaves the CPU to the writes. */
 const PAUSE_MS = 1;
 /** The pauses continue this long after a write, because its writer is likely to send the next. */
@@ -33,6 +35,7 @@ const AFTER_WRITE_MS = 5;
 export class ReplicaFilter {
   readonly #options: ReplicaFilterOptions;
   #lastTurn = Promise.resolve();
+  #turnMs = 0;
   #pausesUntilMs = 0;
 
   constructor(options: ReplicaFilterOptions) {
@@ -47,6 +50,7 @@ export class ReplicaFilter {
       return runtime.now() < this.#pausesUntilMs ? runtime.pause(PAUSE_MS) : runtime.nextIteration();
     });
     await this.#lastTurn;
+    this.#turnMs = runtime.now();
     if (caller.isCancelled) throw requestAbandoned();
   }
 
@@ -70,17 +74,19 @@ export class ReplicaFilter {
   }
 
   /** Filters the ranges in order, and resolves to those that could be read. Rejects like filter(). */
-  filterRanges(
+  async filterRanges(
     search: PartitionSearch,
     ranges: readonly CompressedRange[],
     caller: Caller,
-  ): Promise<CompressedRange[]> {
+  ): Promise<readonly CompressedRange[]> {
+    const isSliceOver = this.#options.runtime.now() >= this.#turnMs + SLICE_MS;
+    if (!isSliceOver && ranges.every(({ blocks }) => blocks.length === 0)) return ranges;
     function* work(): Generator<number, CompressedRange[]> {
       const done: CompressedRange[] = [];
       for (const range of ranges) if (yield* filterCompressed(search, range)) done.push(range);
       return done;
     }
-    return this.#run(work(), caller);
+    return await this.#run(work(), caller);
   }
 
   async #run<Result>(work: Generator<number, Result>, caller: Caller): Promise<Result> {

@@ -144,15 +144,18 @@ export class SearchRun {
     });
   }
 
-  async #searchSpan({ partition, index, counters, times, digest }: Row): Promise<void> {
+  async #searchSpan({ partition, index, counters, times, exactTimes, digest }: Row): Promise<void> {
     const { collector, caller } = this.#request;
     const { replicaFilter, spanTimes } = this.#parts;
     const search = { partition, collector, compiled: this.#compiled };
     const ranges = digest === undefined ? [] : replicaFilter.rangesOf(search, { index, digest });
     const done =
       ranges.length === 0 ? [] : await replicaFilter.filterRanges(search, ranges.reverse(), caller);
-    if (digest !== undefined && done.reduce((sum, { records }) => sum + records, 0) === rowCount(digest))
-      return spanTimes.set(digest, done.map(({ times }) => times).reduce(joinTimes, NO_TIME));
+    if (digest !== undefined && done.reduce((sum, { records }) => sum + records, 0) === rowCount(digest)) {
+      if (exactTimes === undefined)
+        spanTimes.set(digest, done.map(({ times }) => times).reduce(joinTimes, NO_TIME));
+      return;
+    }
     const rest = without(counters, done);
     const [lowest, highest] = [rest.at(-1) ?? counters, rest[0] ?? counters];
     const range = { from: rowIndexOf(lowest.from, 0), to: rowIndexOf(highest.to, 0) };

@@ -54,7 +54,8 @@ export async function buildPack(
   const slots = entries.map(({ arrival }) => arrival % PACK_SLOTS);
   return {
     directory: encodeDirectory({ slots, shards: shards.length, blocks }),
-    contents: Buffer.concat([...shards, ...compressed.map(({ stored }) => stored)]),
+    shards,
+    contents: Buffer.concat(compressed.map(({ stored }) => stored)),
   };
 }
 

@@ -1,5 +1,5 @@
 /**
- * The directory of a pack. The pack's contents are its filter shards, then its compressed blocks.
+ * The directory of a pack. The pack's contents are its compressed blocks.
  *
  *   format u8 | shards u16 | a bit for each slot that has an entry 32
  *   per block: first, last address f64 | earliest, latest event time f64 | stored, encoded, frame bytes u32
@@ -16,8 +16,9 @@ const CHECKSUM_AT = 47;
 const BLOCK_BYTES = CHECKSUM_AT + 16;
 
 export interface EncodedPack {
-  readonly directory: Buffer;
-  readonly contents: Buffer;
+  readonly directory: Uint8Array;
+  readonly shards: readonly Uint8Array[];
+  readonly contents: Uint8Array;
 }
 
 export interface BlockInfo {
@@ -99,7 +100,7 @@ export function decodeDirectory(pack: number, bytes: Buffer): PackDirectory | un
   const shards = bytes.readUInt16BE(1);
   const rows = Array.from({ length: count }, (_, i) => bytes.subarray(HEAD_BYTES + i * BLOCK_BYTES));
   const shardBytes = rows.reduce((sum, row) => sum + row.readUInt16BE(44), SHARD_CHECKSUM_BYTES);
-  let [at, sliceAt] = [shards * shardBytes, 0];
+  let [at, sliceAt] = [0, 0];
   const blocks = rows.map((row): PlacedBlock => {
     const block = {
       first: row.readDoubleBE(0),

@@ -4,6 +4,7 @@ import { loadKernel } from '@mendlog/merkle';
 import type { ArrivedEntry } from '../index/entry-usages.js';
 import { LogEntry } from '../log/log-entry.js';
 import { buildPack } from './build-pack.js';
+import type { EncodedPack } from './pack-directory.js';
 import { hasIntactFrames } from './packable.js';
 import type { TagKeyOf } from './packed-entries.js';
 
@@ -24,9 +25,9 @@ export interface PackJob {
   readonly checksumKey: Uint8Array;
 }
 
-export interface PackResult<Bytes extends Uint8Array = Uint8Array> {
+export interface PackResult {
   /** Undefined if no entry is left. */
-  readonly encoded: { readonly directory: Bytes; readonly contents: Bytes } | undefined;
+  readonly encoded: EncodedPack | undefined;
   /** The arrival numbers of the entries that were left out. */
   readonly corrupt: readonly number[];
 }

@@ -2,10 +2,12 @@
  * Stores packs in the log's LMDB environment, and reads their blocks. Contents are cut into pieces of the size
  * of an entry, so they waste no page and fit wherever entries were removed.
  *
- *   pack u64 | 0 u16          ->  directory (pack-directory.ts) | CRC-32
- *   pack u64 | 1, 2, ... u16  ->  a piece of the contents
+ *   pack u64 | 0 u16                   ->  directory (pack-directory.ts) | CRC-32
+ *   pack u64 | 1, 2, ... u16           ->  a piece of the contents
+ *   pack u64 | 0x8000, 0x8001, ... u16 ->  two filter shards; a read copies the whole row, so it is only one page
  */
 import { type DigestKernel, LruCache } from '@mendlog/core';
+import { asBuffer } from '../../common/as-buffer.js';
 import { arrivalKey, arrivalOfKey } from '../index/table-keys.js';
 import type { Environment } from '../lmdb/environment.js';
 import { RowChecksum } from '../lmdb/row-checksum.js';
@@ -25,6 +27,8 @@ import { isIntactShard } from './token-filters.js';
 
 /** With LMDB's header, four pages. */
 const PIECE_BYTES = 4 * 4096 - 24;
+const FIRST_SHARD_ROW = 0x8000;
+const ROW_SHARDS = 2;
 const BLOCK_CACHE_BYTES = 32 * 1024 ** 2;
 const DIRECTORY_CACHE_BYTES = 32 * 1024 ** 2;
 /** A parsed directory takes about this many times its stored size. */
@@ -94,16 +98,18 @@ export class PackTable {
     return blocks.filter((block) => !block.isLost && this.#storedBlock(pack, block) === undefined);
   }
 
-  /** Reads from disk; valid until the next read. Undefined if it is corrupt. */
-  #storedBlock(pack: number, { at, storedBytes, checksum, isLost }: PlacedBlock): Uint8Array | undefined {
+  /** Reads from disk. Undefined if it is corrupt. */
+  #storedBlock(pack: number, { at, storedBytes, checksum, isLost }: PlacedBlock): Buffer | undefined {
     const stored = isLost ? undefined : this.#contents(pack, at, storedBytes);
     return stored && blockChecksum(this.#kernel, this.checksumKey, stored) === checksum ? stored : undefined;
   }
 
   /** Valid until the next read. Undefined if it is corrupt, or the pack has been rewritten. */
   shard({ pack, shardBytes, seed }: PackFilters, number: number): Uint8Array | undefined {
-    const shard = this.#contents(pack, number * shardBytes, shardBytes);
-    return shard && isIntactShard(shard, seed) ? shard : undefined;
+    const row = this.#fastRead(pieceKey(pack, FIRST_SHARD_ROW + Math.floor(number / ROW_SHARDS)));
+    const at = (number % ROW_SHARDS) * shardBytes;
+    const shard = row?.subarray(at, at + shardBytes);
+    return shard?.length === shardBytes && isIntactShard(shard, seed) ? shard : undefined;
   }
 
   clearCache(): void {
@@ -121,11 +127,17 @@ export class PackTable {
     return () => {
       for (const key of old) this.#table.remove(key);
       if (encoded === undefined) return;
-      this.putDirectory(pack, encoded.directory);
-      for (let at = 0; at < encoded.contents.length; at += PIECE_BYTES)
+      const { directory, shards, contents } = encoded;
+      this.putDirectory(pack, asBuffer(directory));
+      for (let at = 0; at < contents.length; at += PIECE_BYTES)
         this.#table.put(
           pieceKey(pack, 1 + at / PIECE_BYTES),
-          encoded.contents.subarray(at, at + PIECE_BYTES),
+          asBuffer(contents.subarray(at, at + PIECE_BYTES)),
+        );
+      for (let at = 0; at < shards.length; at += ROW_SHARDS)
+        this.#table.put(
+          pieceKey(pack, FIRST_SHARD_ROW + at / ROW_SHARDS),
+          Buffer.concat(shards.slice(at, at + ROW_SHARDS)),
         );
     };
   }
@@ -136,18 +148,14 @@ export class PackTable {
     this.#table.put(key, this.#rowChecksum.append(key, directory));
   }
 
-  /** Valid until the next read. */
-  #contents(pack: number, at: number, length: number): Uint8Array | undefined {
-    let out: Uint8Array | undefined;
+  #contents(pack: number, at: number, length: number): Buffer | undefined {
+    const out = Buffer.allocUnsafe(length);
     for (let done = 0; done < length; ) {
       const offset = (at + done) % PIECE_BYTES;
       const wanted = Math.min(length - done, PIECE_BYTES - offset);
       const piece = this.#fastRead(pieceKey(pack, 1 + Math.floor((at + done) / PIECE_BYTES)));
       if (piece === undefined || piece.length < offset + wanted) return undefined;
-      const part = piece.subarray(offset, offset + wanted);
-      if (wanted === length) return part;
-      out ??= Buffer.allocUnsafe(length);
-      out.set(part, done);
+      out.set(piece.subarray(offset, offset + wanted), done);
       done += wanted;
     }
     return out;

@@ -6,7 +6,6 @@ import { Worker } from 'node:worker_threads';
 import { MendlogError } from '@mendlog/core';
 import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { asBuffer } from '../../common/as-buffer.js';
 import { ThreadCalls } from '../../common/thread-calls.js';
 import { jobOf, type PackJob, type PackRequest, type PackResult, runPackJob } from './pack-job.js';
 
@@ -32,15 +31,10 @@ export class PackThread {
   }
 
   /** Uses the calling thread if the other cannot run, as under Node.js's permission model. */
-  async build(request: PackRequest): Promise<PackResult<Buffer>> {
+  async build(request: PackRequest): Promise<PackResult> {
     const job = jobOf(request);
-    const { encoded, corrupt } = await (job.entries.bytes.length < THREAD_BYTES_MIN
-      ? runPackJob(job)
-      : this.#send(job).catch(() => runPackJob(jobOf(request))));
-    return {
-      encoded: encoded && { directory: asBuffer(encoded.directory), contents: asBuffer(encoded.contents) },
-      corrupt,
-    };
+    if (job.entries.bytes.length < THREAD_BYTES_MIN) return await runPackJob(job);
+    return await this.#send(job).catch(() => runPackJob(jobOf(request)));
   }
 
   /** Takes the job's bytes away from the caller. */

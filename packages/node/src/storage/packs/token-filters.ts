@@ -1,6 +1,6 @@
 /**
  * The Bloom filters of a pack's blocks. A token's hash selects a shard, which holds a slice of every block's
- * filter. So one read of at most about 4 KiB tests a token against the whole pack.
+ * filter. So one read of about 2 KiB tests a token against the whole pack.
  *
  *   shard = for each block: its slice | CRC-32 u32
  *
@@ -8,7 +8,8 @@
  */
 import { crc32 } from 'node:zlib';
 
-const SHARD_BYTES = 4000;
+/** Without its checksum. Two shards fill an LMDB page. */
+const SHARD_BYTES = 2032;
 export const SHARD_CHECKSUM_BYTES = 4;
 const PROBES = 6;
 const TOKEN_BITS_MAX = 16;
@@ -43,7 +44,9 @@ export function buildFilters(
     const bytes = Math.min(limit, (Math.max(1, tokens.length) * TOKEN_BITS_MAX) / 8);
     return 8 * bytes < tokens.length * TOKEN_BITS_MIN ? 0 : bytes;
   });
-  const count = Math.ceil(sizes.reduce((sum, bytes) => sum + bytes, 0) / SHARD_BYTES);
+  // Each slice is rounded up to a byte.
+  const room = Math.max(SHARD_BYTES / 2, SHARD_BYTES - blocks.length);
+  const count = Math.ceil(sizes.reduce((sum, bytes) => sum + bytes, 0) / room);
   const sliceBytes = sizes.map((bytes) => (bytes === 0 ? 0 : Math.ceil(bytes / count)));
   const shardBytes = sliceBytes.reduce((sum, bytes) => sum + bytes, 0);
   const shards = Array.from({ length: count }, () => Buffer.alloc(shardBytes + SHARD_CHECKSUM_BYTES));

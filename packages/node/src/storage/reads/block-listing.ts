@@ -28,23 +28,31 @@ export interface Listing {
 }
 
 interface AddressRange {
-  first: number;
-  last: number;
+  readonly first: number;
+  readonly last: number;
 }
+
+/** The addresses between which a selection has records in one pack. */
+type Share = Selection & AddressRange;
 
 export class ListedPack {
   readonly filters: PackFilters;
   readonly blocks: readonly PlacedBlock[];
   readonly #partitionId: number;
-  readonly #selections: readonly Selection[];
+  readonly #shares: readonly Share[];
   /** The first and the last address of each run, ascending. */
   #runs: Float64Array | undefined;
 
-  constructor(partitionId: number, { directory, selections, first, last }: PackUse) {
-    this.filters = directory.filters;
-    this.blocks = directory.blocks.filter((block) => !block.isLost && overlap(block, { first, last }));
+  constructor(partitionId: number, { filters, blocks }: PackDirectory, shares: readonly Share[]) {
+    this.filters = filters;
+    this.blocks = blocks.filter((block) => shares.some((share) => overlap(block, share)));
     this.#partitionId = partitionId;
-    this.#selections = selections;
+    this.#shares = shares;
+  }
+
+  /** Bounds on the counters of one of its blocks. */
+  countersOf(block: PlacedBlock): IndexRange {
+    return countersOf(this.#shares.filter((share) => overlap(block, share)));
   }
 
   /** Leaves out a block's dead records, and those of other counters and partitions. */
@@ -67,7 +75,7 @@ export class ListedPack {
 
   #listRuns(): Float64Array {
     const bounds: number[] = [];
-    for (const { range, counters } of this.#selections) {
+    for (const { range, counters } of this.#shares) {
       for (const run of range.runs(counters)) {
         const { from, to } = offsetsIn(run, counters);
         const address = addressOf(this.#partitionId, positionOf(run.arrival, run.ordinal));
@@ -79,11 +87,6 @@ export class ListedPack {
   }
 }
 
-interface PackUse extends AddressRange {
-  readonly directory: PackDirectory;
-  readonly selections: Selection[];
-}
-
 /** `selections` ascend. One is left out if a pack may lack any of its records. */
 export function listBlocks(
   table: PackTable,
@@ -91,33 +94,37 @@ export function listBlocks(
   selections: Iterable<Selection>,
 ): Listing[] {
   const directories = new Map<number, PackDirectory | undefined>();
-  const groups: { selections: Selection[]; uses: Map<number, PackUse> }[] = [];
+  const groups: { selections: Selection[]; sharesByPack: Map<PackDirectory, Share[]> }[] = [];
   for (const selection of selections) {
-    const shares = selection.range.shares().map(({ pack, first, last }) => {
+    const { range, counters } = selection;
+    const inPacks = range.shares();
+    const readable = inPacks.flatMap(({ pack, first, last }) => {
       if (!directories.has(pack)) directories.set(pack, table.directory(pack));
       const directory = directories.get(pack);
-      return { pack, directory, first: addressOf(partitionId, first), last: addressOf(partitionId, last) };
+      const share = {
+        range,
+        counters,
+        first: addressOf(partitionId, first),
+        last: addressOf(partitionId, last),
+      };
+      return directory !== undefined && isReadable(directory, share) ? [{ directory, share }] : [];
     });
-    if (!shares.every(isReadable)) continue;
+    if (readable.length < inPacks.length) continue;
     let group = groups.at(-1);
-    if (group === undefined || group.selections.at(-1)?.counters.to !== selection.counters.from - 1) {
-      group = { selections: [], uses: new Map() };
+    if (group === undefined || group.selections.at(-1)?.counters.to !== counters.from - 1) {
+      group = { selections: [], sharesByPack: new Map() };
       groups.push(group);
     }
     group.selections.push(selection);
-    for (const { pack, directory, first, last } of shares) {
-      const use = group.uses.get(pack) ?? { directory, first, last, selections: [] };
-      group.uses.set(pack, use);
-      use.first = Math.min(use.first, first);
-      use.last = Math.max(use.last, last);
-      use.selections.push(selection);
-    }
+    for (const { directory, share } of readable)
+      group.sharesByPack.set(directory, [...(group.sharesByPack.get(directory) ?? []), share]);
   }
-  return groups.map(({ selections, uses }) => {
-    const packs = [...uses.values()].map((use) => new ListedPack(partitionId, use));
-    const [first, last] = [selections[0], selections.at(-1)] as [Selection, Selection];
+  return groups.map(({ selections, sharesByPack }) => {
+    const packs = [...sharesByPack].map(
+      ([directory, shares]) => new ListedPack(partitionId, directory, shares),
+    );
     return {
-      counters: { from: first.counters.from, to: last.counters.to },
+      counters: countersOf(selections),
       records: selections.reduce((sum, selection) => sum + recordsOf(selection), 0),
       times: packs.flatMap(({ blocks }) => blocks.map(({ times }) => times)).reduce(joinTimes, NO_TIME),
       packs,
@@ -125,20 +132,22 @@ export function listBlocks(
   });
 }
 
-function isReadable<Share extends AddressRange & { directory: PackDirectory | undefined }>(
-  share: Share,
-): share is Share & { directory: PackDirectory } {
-  const { directory, first, last } = share;
+function isReadable(directory: PackDirectory, share: AddressRange): boolean {
   return (
-    directory !== undefined &&
-    hasSlot(directory, slotAt(first)) &&
-    hasSlot(directory, slotAt(last)) &&
+    hasSlot(directory, slotAt(share.first)) &&
+    hasSlot(directory, slotAt(share.last)) &&
     !directory.blocks.some((block) => block.isLost && overlap(block, share))
   );
 }
 
-function overlap(a: Readonly<AddressRange>, b: Readonly<AddressRange>): boolean {
+function overlap(a: AddressRange, b: AddressRange): boolean {
   return a.first <= b.last && b.first <= a.last;
+}
+
+/** `selections` ascend, and there is at least one. */
+function countersOf(selections: readonly Selection[]): IndexRange {
+  const [first, last] = [selections[0], selections.at(-1)] as [Selection, Selection];
+  return { from: first.counters.from, to: last.counters.to };
 }
 
 function recordsOf({ range, counters }: Selection): number {

@@ -112,10 +112,18 @@ export class CompressedReads {
       const blocks: CompressedBlock[] = [];
       for (const pack of packs)
         for (const block of pack.filters.shards === 0 ? pack.blocks : candidatesIn(pack))
-          blocks.push({ times: block.times, read: () => read(pack, block) });
-      return { counters, records, times, blocks: blocks.sort((a, b) => b.times.toMs - a.times.toMs) };
+          blocks.push({
+            counters: pack.countersOf(block),
+            times: block.times,
+            read: () => read(pack, block),
+          });
+      return { counters, records, times, blocks: blocks.sort(latestFirst) };
     });
   }
+}
+
+function latestFirst(a: CompressedBlock, b: CompressedBlock): number {
+  return b.times.toMs - a.times.toMs || b.counters.to - a.counters.to;
 }
 
 function sumOf<Item>(items: readonly Item[], sizeOf: (item: Item) => number): number {

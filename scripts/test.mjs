@@ -81,6 +81,7 @@ const longTests = [
   'packages/node/test/layout-changes.test.ts',
   'packages/node/test/metrics.test.ts',
   'packages/node/test/overload.test.ts',
+  'packages/node/test/pack-thread.test.ts',
   'packages/node/test/partitions.test.ts',
   'packages/node/test/range-coordinator.test.ts',
   'packages/node/test/recovery.test.ts',

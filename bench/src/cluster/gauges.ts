@@ -17,12 +17,18 @@ export async function gaugesBehind(url: string, signal: AbortSignal): Promise<Ga
   );
 }
 
-/** Total read repairs since the nodes started. */
-export async function readRepairs(urls: readonly string[], signal: AbortSignal): Promise<number> {
+/** Read repairs and speculative reads since the nodes started. */
+export async function readCounts(
+  urls: readonly string[],
+  signal: AbortSignal,
+): Promise<{ repairs: number; speculative: number }> {
   const texts = await Promise.all(urls.map((url) => metricsText(url, signal)));
-  return texts
-    .flatMap((text) => samplesOf(text, 'read_repairs_triggered_total'))
-    .reduce((sum, sample) => sum + sample, 0);
+  const total = (name: string) =>
+    texts.flatMap((text) => samplesOf(text, name)).reduce((sum, sample) => sum + sample, 0);
+  return {
+    repairs: total('read_repairs_triggered_total'),
+    speculative: total('mendlog_speculative_reads_total'),
+  };
 }
 
 export async function seesItsPeers(url: string, signal: AbortSignal): Promise<boolean> {

@@ -6,7 +6,7 @@ import { mkdirSync } from 'node:fs';
 import { bytesCodec, createClient } from '@mendlog/client';
 import { LatencyHistogram, MendlogError } from '@mendlog/core';
 import { ClusterNodes } from './cluster-nodes.js';
-import { readRepairs } from './gauges.js';
+import { readCounts } from './gauges.js';
 import { VALUE_BYTES } from './measure-level.js';
 import { StaleReplicas } from './stale-replicas.js';
 
@@ -71,31 +71,30 @@ export async function measureRepair(options: RepairOptions): Promise<RepairResul
   const startedMs = performance.now();
   const warmMs = startedMs + options.warmUpSeconds * 1000;
   const endMs = warmMs + options.seconds * 1000;
-  let repairsBefore = await readRepairs(nodes.urls, signal);
+  let before = await readCounts(nodes.urls, signal);
   for (let i = 0, isWarm = false; performance.now() < endMs; i += 2) {
     signal.throwIfAborted();
     if (!isWarm && performance.now() >= warmMs) {
       isWarm = true;
       plain.clear();
       repairing.clear();
-      repairsBefore = await readRepairs(nodes.urls, signal);
+      before = await readCounts(nodes.urls, signal);
     }
     await get(i, plain);
     const { partition, key } = keyAt(keys, i + 1);
     await stale.leaveOneBehind(partition.name, key);
     await get(i + 1, repairing);
   }
-  const repairs = (await readRepairs(nodes.urls, signal)) - repairsBefore;
-  if (repairs < repairing.count * REPAIRED_SHARE_MIN)
+  const after = await readCounts(nodes.urls, signal);
+  const repairs = after.repairs - before.repairs;
+  // A slow get also queries the third replica, and may complete from the two that have the record.
+  if (repairs < repairing.count - (after.speculative - before.speculative))
     throw new MendlogError(
       'INTERNAL',
       `${repairing.count} gets should have repaired, but only ${repairs} did`,
     );
   return { plain: latenciesOf(plain), repairing: latenciesOf(repairing) };
 }
-
-/** A slow get also queries the third replica, and may complete from the two that have the record. */
-const REPAIRED_SHARE_MIN = 0.98;
 
 function keyAt<Item>(items: readonly Item[], at: number): Item {
   const item = items[at % items.length];

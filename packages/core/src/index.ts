@@ -162,6 +162,7 @@ export type { RangeReadResult } from './coordination/range-read-state.js';
 export type { RangeOutcome } from './coordination/range-task.js';
 export {
   digestsOf,
+  firstFramesOf,
   framesOf,
   pagesOf,
   type RangeStore,

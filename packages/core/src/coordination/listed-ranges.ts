@@ -60,6 +60,16 @@ export class ListedRanges {
     }
   }
 
+  /** Takes the frames of which this replica holds the winning copy, so they need not be fetched. */
+  cameWithListing(node: string, frames: readonly Uint8Array[]): void {
+    const given = new Map(frames.map((frame) => [formatVersion(frameVersion(frame)), frame]));
+    this.#wanted = this.#wanted.filter(({ version, holders }) => {
+      const frame = holders.includes(node) ? given.get(formatVersion(version)) : undefined;
+      if (frame !== undefined) this.#frames.set(formatVersion(version), frame);
+      return frame === undefined;
+    });
+  }
+
   /** The versions to fetch next, by replica. Empty when nothing more can be fetched. */
   wanted(): ReadonlyMap<string, readonly Version[]> {
     const byHolder = new Map<string, Version[]>();

@@ -6,7 +6,9 @@ import type { Listing, VersionRange } from '../protocol/listing.js';
 import type { Version } from '../version.js';
 
 export type RangeRequest = { readonly partition: string } & (
-  | { readonly ask: 'pages' | 'digests' | 'listings'; readonly ranges: readonly VersionRange[] }
+  | { readonly ask: 'pages' | 'digests'; readonly ranges: readonly VersionRange[] }
+  /** `withFrames` also asks for the first records of the first listing. Earlier releases ignore it. */
+  | { readonly ask: 'listings'; readonly ranges: readonly VersionRange[]; readonly withFrames?: true }
   | { readonly ask: 'frames'; readonly versions: readonly Version[] }
 );
 
@@ -14,7 +16,11 @@ export type RangeRequest = { readonly partition: string } & (
 export type RangeResponse =
   | { readonly ask: 'pages'; readonly pages: readonly RangePage[] }
   | { readonly ask: 'digests'; readonly digests: readonly RangeDigest[] }
-  | { readonly ask: 'listings'; readonly listings: readonly Listing[] }
+  | {
+      readonly ask: 'listings';
+      readonly listings: readonly Listing[];
+      readonly frames?: readonly Uint8Array[];
+    }
   | ({ readonly ask: 'frames' } & FramesResponse);
 
 /** A digest of the records that a replica holds in a range. */

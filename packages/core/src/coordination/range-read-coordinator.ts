@@ -232,6 +232,7 @@ export class RangeReads {
 
   #merge(read: RangeRead): void {
     const listings = read.takeListings();
+    const responses = [...read.responses];
     this.#enter(read, 'frames');
     try {
       read.round = new ListedRanges(read.open, listings);
@@ -242,6 +243,9 @@ export class RangeReads {
       this.#proceed(read);
       return;
     }
+    for (const [node, response] of responses)
+      if (response.ask === 'listings' && response.frames !== undefined)
+        read.round.cameWithListing(node, response.frames);
     this.#fetch(read);
   }
 

@@ -129,7 +129,9 @@ export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
   }
 
   listingsRequest(): RangeRequest {
-    return { ask: 'listings', partition: this.partition, ranges: this.open.map(({ range }) => range) };
+    const { open, partition } = this;
+    const request = { ask: 'listings', partition, ranges: open.map(({ range }) => range) } as const;
+    return open[0]?.isContended ? { ...request, withFrames: true } : request;
   }
 
   /** Listings of the open ranges, by replica. */

@@ -22,6 +22,7 @@ export interface RangeOutcome {
 
 /** Maximum attempts for a range whose listed records keep disappearing before they are fetched. */
 const EMPTY_ROUNDS_MAX = 16;
+const CONTENDED_ROUNDS = 2;
 
 export class RangeTask {
   /** The remaining range. It shrinks if its start turns out to be trimmed. */
@@ -31,6 +32,11 @@ export class RangeTask {
 
   constructor(range: VersionRange) {
     this.range = range;
+  }
+
+  /** Whether its records are overwritten too fast to be listed first and fetched later. */
+  get isContended(): boolean {
+    return this.#emptyRounds >= CONTENDED_ROUNDS;
   }
 
   /** Retries after a round that yielded no records. Throws READ_TIMEOUT after too many attempts. */

@@ -22,6 +22,8 @@ import type {
 /** Keeps a response well below the message limit. One record may exceed it. */
 export const PAGE_BYTES_MAX = LIMITS.messageBytesMax / 4;
 
+const FIRST_FRAMES = { recordsMax: 256, bytesMax: 256 * 1024 };
+
 export type RangeStore = Pick<Store, 'list' | 'readRange' | 'readVersions'>;
 
 export function serveRangeRequest(
@@ -35,11 +37,26 @@ export function serveRangeRequest(
       return { ask, pages: pagesOf(store, kernel, request) };
     case 'digests':
       return { ask, digests: digestsOf(store, kernel, request) };
-    case 'listings':
-      return { ask, listings: request.ranges.map((range) => store.list(partition, range)) };
+    case 'listings': {
+      const listings = request.ranges.map((range) => store.list(partition, range));
+      return request.withFrames
+        ? { ask, listings, frames: firstFramesOf(store, partition, listings[0]) }
+        : { ask, listings };
+    }
     case 'frames':
       return { ask, ...framesOf(store, partition, request.versions) };
   }
+}
+
+/** Call in the same turn as the listing, before any of its records can be superseded. Omits corrupt ones. */
+export function firstFramesOf(
+  store: RangeStore,
+  partition: string,
+  listing: Listing | undefined,
+): Uint8Array[] {
+  if (listing === undefined) return [];
+  const first = listing.entries.subarray(0, FIRST_FRAMES.recordsMax * LISTING_ENTRY_BYTES);
+  return store.readVersions(partition, versionsOfEntries([first]), FIRST_FRAMES.bytesMax);
 }
 
 /** The part of a range for which a page contains all of its replica's records. */

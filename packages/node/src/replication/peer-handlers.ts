@@ -6,6 +6,7 @@ import {
   digestsOf,
   encodeItems,
   encodePacked,
+  firstFramesOf,
   framesOf,
   MendlogError,
   outlineOf,
@@ -134,12 +135,15 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
     purge: async ({ partition, counter }) => void (await purges.raise(partition, counter)),
     purgeDigest: (request) => purgeDigest(store, kernel, request),
 
-    list: ({ ranges, asVote, replicas }) => ({
-      listings: ranges.map(({ partition, range }) => {
+    list({ ranges, asVote, replicas, withFrames }) {
+      const listings = ranges.map(({ partition, range }) => {
         if (asVote === true) recovery.expectInSync(partition, replicas);
         return store.list(partition, range);
-      }),
-    }),
+      });
+      const partition = ranges[0]?.partition;
+      if (withFrames !== true || partition === undefined) return { listings };
+      return { listings, packed: encodeItems(partition, firstFramesOf(store, partition, listings[0])) };
+    },
     pages({ partition, ranges, replicas }) {
       recovery.expectInSync(partition, replicas);
       return packPages(partition, pagesOf(store, kernel, { partition, ranges }));

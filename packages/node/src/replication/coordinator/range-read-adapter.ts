@@ -80,7 +80,9 @@ export function rangeReadPorts(options: RangeReadAdapterOptions, reads: () => Ra
         return { ask, ...(await digests.query({ partition, replicas, ranges: [...question.ranges] }, opts)) };
       case 'listings': {
         const ranges = question.ranges.map((range) => ({ partition, range }));
-        return { ask, ...(await list.query({ ranges, asVote: true, replicas }, opts)) };
+        const input = { ranges, asVote: true, replicas, ...(question.withFrames && { withFrames: true }) };
+        const { listings, packed } = await list.query(input, opts);
+        return packed === undefined ? { ask, listings } : { ask, listings, frames: decodeItems(packed) };
       }
       case 'frames': {
         const input = { partition, versions: [...question.versions] };

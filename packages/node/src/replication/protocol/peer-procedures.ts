@@ -179,8 +179,10 @@ export const peer = {
       /** The response is to count towards a quorum: rejects with NO_VOTE if this replica is not in sync. */
       asVote: z.boolean().optional(),
       replicas: ReplicaCount.optional(),
+      /** Also asks for the first records of the first listing. Earlier releases ignore it. */
+      withFrames: z.boolean().optional(),
     }),
-  ).returns<{ readonly listings: Listing[] }>(),
+  ).returns<{ readonly listings: Listing[]; readonly packed?: Uint8Array }>(),
   /** As many pages as fit in a response, at least one. Throws NO_VOTE, as do `digests` and `timeRanges`. */
   pages: query(Ranges).returns<PackedPages>(),
   digests: query(Ranges).returns<{ readonly digests: readonly RangeDigest[] }>(),

@@ -108,13 +108,20 @@ test.for([
   for (const id of corrupt) await spoil(cluster, id);
   cluster.wipe('n3');
   await cluster.startAll({ reconciliation: { intervalMs: 500 } });
-  const readOnAll = () => cluster.withClient((client) => client.count('other', '', { consistency: 'ALL' }));
-  await eventually({ for: 'the refill', deadlineMs: 40_000 }, readOnAll, Boolean);
+  // Partitions recover one by one, so only a read of this one shows that n3 counts for it.
+  const firstOnAll = () =>
+    cluster.withClient(async (client) => {
+      for await (const { value } of client
+        .partition('app', { codec: textCodec })
+        .scan({ consistency: 'ALL', limit: 1 }))
+        return value;
+      return undefined;
+    });
+  await eventually({ for: 'the refill', deadlineMs: 40_000 }, firstOnAll, (line) => line === lineOf(FIRST));
   await cluster.converged();
   if (!lost) return await expectAllLines(cluster);
   await cluster.withClient(async (client) => {
     await expect(client.count('app', '')).rejects.toThrow('health lists corrupt records');
-    const first = client.partition('app', { codec: textCodec }).scan({ consistency: 'ALL', limit: 1 });
-    for await (const { value } of first) expect(value).toBe(lineOf(FIRST));
   });
+  expect(await firstOnAll()).toBe(lineOf(FIRST));
 });

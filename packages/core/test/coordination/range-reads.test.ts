@@ -358,17 +358,21 @@ describe('range reads: bounds', () => {
     expect(shown(filled().read({ level: { r: 4, w: 1 } }))).toBe('TOO_FEW_NODES');
   });
 
-  test('range reads: a record that is gone whenever it is to be read ends as READ_TIMEOUT', () => {
+  test('range reads: a record that is gone whenever it is fetched comes with the listing', () => {
     const cluster = filled();
     cluster.put(['b'], put(1));
     const read = cluster.submit();
+    let latest = 1;
     for (let counter = 2; read.result === undefined && counter < 100; counter++) {
       const [one] = cluster.ports.held;
-      if (one !== undefined && 'question' in one && one.question.ask === 'frames')
-        cluster.put(['b'], put(counter));
+      if (one !== undefined && 'question' in one && one.question.ask === 'frames') {
+        latest = counter;
+        cluster.put(['b'], put(latest));
+      }
       cluster.next();
     }
-    expect(read.result).toMatchObject({ ok: false, error: { code: 'READ_TIMEOUT' } });
+    expect(latest).toBeGreaterThan(1);
+    expect(read.result && shown(read.result)).toEqual([[latest]]);
   });
 
   test('range reads: records of many ranges that are over a message are TOO_LARGE', () => {

@@ -13,7 +13,7 @@ import type { Load, Round, Row } from './results.js';
 import type { Door, System } from './system.js';
 import { progressLine } from './tables.js';
 
-const VALUE = 'v'.repeat(256);
+const VALUE_BYTES = 256;
 const SETTLING_MS = 600;
 /** A busy Node.js server is slow to accept connections, which is not what is measured. */
 const CONNECTING_MS = 3000;
@@ -55,7 +55,7 @@ async function start(system: System, folder: string, processes: Processes): Prom
   const target = {
     addresses: await system.start({ folder, partitions, processes }),
     partitions,
-    value: VALUE,
+    valueBytes: VALUE_BYTES,
   };
   return Promise.all(
     system.clients.map(async (client) => ({

@@ -8,7 +8,7 @@ export const HOST = '127.0.0.1';
 export interface Target {
   readonly addresses: readonly string[];
   readonly partitions: number;
-  readonly value: string;
+  readonly valueBytes: number;
 }
 
 /** Resolves when record number `n` is acknowledged. */

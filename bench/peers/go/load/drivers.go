@@ -37,10 +37,10 @@ func natsWrite(to target) write {
 			leaders[address] = must(jetstream.New(must(nats.Connect(address))))
 		}
 	}
-	value := []byte(to.Value)
+	value := randomValues(to.ValueBytes)
 	return func(n int) error {
 		stream := n % to.Partitions
-		future, err := leaders[to.Addresses[stream]].PublishAsync(fmt.Sprint("p", stream), value)
+		future, err := leaders[to.Addresses[stream]].PublishAsync(fmt.Sprint("p", stream), value(n))
 		if err == nil {
 			select {
 			case <-future.Ok():
@@ -55,8 +55,9 @@ func natsWrite(to target) write {
 
 func etcdWrite(to target) write {
 	client := must(etcd.New(etcd.Config{Endpoints: to.Addresses}))
+	value := randomValues(to.ValueBytes)
 	return func(n int) error {
-		_, err := client.Put(ctx, fmt.Sprintf("go/%012d", n), to.Value)
+		_, err := client.Put(ctx, fmt.Sprintf("go/%012d", n), string(value(n)))
 		return err
 	}
 }
@@ -71,9 +72,9 @@ func kafkaWrite(to target) write {
 		kgo.ProducerLinger(0),
 		kgo.ProducerBatchCompression(kgo.NoCompression()),
 	))
-	value := []byte(to.Value)
-	return func(int) error {
-		return client.ProduceSync(ctx, &kgo.Record{Topic: "bench", Value: value}).FirstErr()
+	value := randomValues(to.ValueBytes)
+	return func(n int) error {
+		return client.ProduceSync(ctx, &kgo.Record{Topic: "bench", Value: value(n)}).FirstErr()
 	}
 }
 
@@ -87,23 +88,25 @@ func cassandraWrite(to target) write {
 	cluster.WriteCoalesceWaitTime = 0
 	cluster.PoolConfig.HostSelectionPolicy = gocql.TokenAwareHostPolicy(gocql.RoundRobinHostPolicy())
 	session := must(cluster.CreateSession())
-	value := []byte(to.Value)
+	value := randomValues(to.ValueBytes)
 	return func(n int) error {
 		// Negative, so that no row of the Node.js client is overwritten.
-		return session.Query("INSERT INTO log (part, id, value) VALUES (?, ?, ?)", n%to.Partitions, -n, value).Exec()
+		return session.Query("INSERT INTO log (part, id, value) VALUES (?, ?, ?)", n%to.Partitions, -n, value(n)).Exec()
 	}
 }
 
 func mendlogWrite(to target) write {
+	text := randomTexts(to.ValueBytes)
 	return func(n int) error {
-		body := fmt.Sprintf(`{"partitionId":"p%d","message":"%s"}`, n%to.Partitions, to.Value)
+		body := fmt.Sprintf(`{"partitionId":"p%d","message":"%s"}`, n%to.Partitions, text(n))
 		return post(to.Addresses[n%to.Partitions]+"/api/write", "application/json", body)
 	}
 }
 
 func durableStreamsWrite(to target) write {
+	text := randomTexts(to.ValueBytes)
 	return func(n int) error {
-		return post(to.Addresses[n%to.Partitions], "application/octet-stream", to.Value)
+		return post(to.Addresses[n%to.Partitions], "application/octet-stream", text(n))
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 type target struct {
 	Addresses  []string
 	Partitions int
-	Value      string
+	ValueBytes int
 }
 
 // A write returns when record number n is acknowledged.

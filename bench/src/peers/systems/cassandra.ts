@@ -1,9 +1,11 @@
 /** Apache Cassandra, flushing before it acknowledges. Drivers need one port, so each node has its own IP. */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { freePorts } from '../../cluster/free-ports.js';
 import { fromNpm, inKit, pinned } from '../kits.js';
+import { randomValues } from '../random-values.js';
 import type { System } from '../system.js';
 
 const HOSTS = ['127.0.0.1', '127.0.0.2', '127.0.0.3'];
@@ -81,10 +83,10 @@ export const cassandra: System = {
     return addresses;
   },
 
-  async connect({ addresses, partitions, value }) {
-    const [session, bytes] = [sessionWith(addresses), Buffer.from(value)];
+  async connect({ addresses, partitions, valueBytes }) {
+    const [session, nextValue] = [sessionWith(addresses), randomValues(valueBytes)];
     const options = { prepare: true, consistency: CONSISTENCY.quorum };
-    return (n) => session.execute(INSERT, [n % partitions, n, bytes], options);
+    return (n) => session.execute(INSERT, [n % partitions, n, nextValue()], options);
   },
 };
 

@@ -1,7 +1,9 @@
 /** etcd, which flushes by default. A record is a new key, and the only address is the leader's. */
+
 import { join } from 'node:path';
 import { freePorts } from '../../cluster/free-ports.js';
 import { fromNpm, inKit, pinned } from '../kits.js';
+import { randomValues } from '../random-values.js';
 import { HOST, type System } from '../system.js';
 
 interface Etcd3 {
@@ -44,10 +46,10 @@ export const etcd: System = {
     });
   },
 
-  async connect({ addresses, value }) {
+  async connect({ addresses, valueBytes }) {
     const { kv } = new (fromNpm<Etcd3>('etcd3').Etcd3)({ hosts: addresses });
-    const bytes = Buffer.from(value);
-    return (n) => kv.put({ key: Buffer.from(`js/${String(n).padStart(12, '0')}`), value: bytes });
+    const nextValue = randomValues(valueBytes);
+    return (n) => kv.put({ key: Buffer.from(`js/${String(n).padStart(12, '0')}`), value: nextValue() });
   },
 };
 

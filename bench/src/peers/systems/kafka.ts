@@ -1,4 +1,5 @@
 /** Apache Kafka: three brokers that are the controllers too, and a topic that flushes every batch. */
+
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { promisify } from 'node:util';
 import { freePorts } from '../../cluster/free-ports.js';
 import { coalesce } from '../coalesce.js';
 import { fromNpm, inKit, pinned } from '../kits.js';
+import { randomValues } from '../random-values.js';
 import { HOST, type System } from '../system.js';
 
 const TOPIC = 'bench';
@@ -66,15 +68,15 @@ export const kafka: System = {
     return brokers;
   },
 
-  async connect({ addresses, partitions, value }) {
+  async connect({ addresses, partitions, valueBytes }) {
     const { Producer } = fromNpm<Kafka>('@platformatic/kafka');
     const producer = new Producer({ clientId: 'bench', bootstrapBrokers: addresses, acks: -1, retries: 20 });
-    const bytes = Buffer.from(value);
+    const nextValue = randomValues(valueBytes);
     let batches = 0;
     return coalesce((length) => {
       const partition = batches++ % partitions;
       return producer.send({
-        messages: Array.from({ length }, () => ({ topic: TOPIC, partition, value: bytes })),
+        messages: Array.from({ length }, () => ({ topic: TOPIC, partition, value: nextValue() })),
       });
     });
   },

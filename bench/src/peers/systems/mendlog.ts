@@ -1,8 +1,10 @@
 /** Mendlog with its defaults. Its addresses are each partition's coordinator, followed by all nodes. */
+
 import { bytesCodec, createClient } from '@mendlog/client';
 import { preferenceList } from '@mendlog/core';
 import { ClusterNodes } from '../../cluster/cluster-nodes.js';
 import { pinned } from '../kits.js';
+import { randomValues } from '../random-values.js';
 import { OURS } from '../results.js';
 import { inTurn, partitionNames, type System } from '../system.js';
 
@@ -21,8 +23,7 @@ export const mendlog: System = {
   async start({ folder, partitions, processes }) {
     const { stopping } = processes;
     const nodes = await ClusterNodes.start({
-      // No system compresses in this comparison.
-      node: { compression: 'none' },
+      node: {},
       folder,
       profiles: undefined,
       onLost: (why) => stopping.abort(why),
@@ -36,10 +37,10 @@ export const mendlog: System = {
     return [...coordinators, ...nodes.urls];
   },
 
-  async connect({ addresses, partitions, value }) {
+  async connect({ addresses, partitions, valueBytes }) {
     const client = createClient({ nodes: addresses.slice(partitions), consistency: 'QUORUM' });
     const logs = partitionNames(partitions).map((name) => client.partition(name, { codec: bytesCodec }));
-    const bytes = Buffer.from(value);
-    return (n) => inTurn(logs, n).append(bytes);
+    const nextValue = randomValues(valueBytes);
+    return (n) => inTurn(logs, n).append(nextValue());
   },
 };

@@ -1,8 +1,10 @@
 /** NATS JetStream: three-replica file streams that flush every write. Clients connect to each leader. */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '../../cluster/free-ports.js';
 import { fromNpm, inKit, pinned } from '../kits.js';
+import { randomValues } from '../random-values.js';
 import { HOST, inTurn, partitionNames, type System } from '../system.js';
 
 interface Connection {
@@ -60,15 +62,15 @@ export const nats: System = {
     return leaders;
   },
 
-  async connect({ addresses, partitions, value }) {
+  async connect({ addresses, partitions, valueBytes }) {
     const { jetstream } = fromNpm<JetStream>('@nats-io/jetstream');
     const leaders = [...new Set(addresses)];
     const clients = (await Promise.all(leaders.map(connectTo))).map((one) =>
       jetstream(one, { timeout: 30_000 }),
     );
     const byStream = addresses.map((address) => inTurn(clients, leaders.indexOf(address)));
-    const [subjects, bytes] = [partitionNames(partitions), Buffer.from(value)];
-    return (n) => inTurn(byStream, n).publish(inTurn(subjects, n), bytes);
+    const [subjects, nextValue] = [partitionNames(partitions), randomValues(valueBytes)];
+    return (n) => inTurn(byStream, n).publish(inTurn(subjects, n), nextValue());
   },
 };
 

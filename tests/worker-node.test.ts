@@ -177,6 +177,28 @@ test('worker: a program given with --eval runs it, and exits after close()', asy
   expect(await command.ended).toMatchObject({ status: 0, stdout: 'UP\n', stderr: '' });
 });
 
+test.each(['log/data.mdb', 'log/lock.mdb'])(
+  'worker: process.exit() does not abort once a backup has %s',
+  async (file) => {
+    using folder = temporaryFolder();
+    const [dataDir, backup] = ['data', 'backup'].map((name) => JSON.stringify(join(folder.path, name)));
+    const program = `
+    import { existsSync } from 'node:fs';
+    import { createNode } from '@mendlog/node';
+    const node = await createNode({ dataDir: ${dataDir}, worker: true });
+    for (let i = 0; i < 30; i++)
+      await (await fetch(node.url + '/api/ingest/p', { method: 'POST', body: 'x'.repeat(900_000) })).text();
+    void node.backup(${backup});
+    const has = (name) => existsSync(${backup} + '/' + name);
+    const endMs = Date.now() + 30_000;
+    while (!has('${file}') && !has('manifest.json') && Date.now() < endMs);
+    process.exit(has('log') ? 0 : 1);`;
+    const args = ['--input-type=module', '--eval', program];
+    await using command = startCommand(process.execPath, args, { cwd: import.meta.dirname });
+    expect(await command.ended).toMatchObject({ status: 0, stdout: '', stderr: '' });
+  },
+);
+
 test('worker: the handler serves HTTP/1.0 without a host, and ends the queued requests of a lost connection', async () => {
   using folder = temporaryFolder();
   await using node = await createNode({ dataDir: folder.path, worker: true });

@@ -8,6 +8,7 @@ import type { NodeOptions } from './config/node-options.js';
 import type { BackupProgress } from './storage/backup/create-backup.js';
 import { startSystemNode } from './system-node.js';
 import { forwardedLog, type LogLine } from './worker/forwarded-log.js';
+import { halt } from './worker/halt-at-exit.js';
 import { PortStream } from './worker/port-stream.js';
 
 /** How long closing waits for the export of this thread's spans. */
@@ -62,6 +63,7 @@ const methods = {
     tails.delete(id);
     await tail?.return();
   },
+  halt,
   async close() {
     await running.close();
     await Promise.race([flushSpans(), systemRuntime.pause(FLUSH_MS_MAX)]);

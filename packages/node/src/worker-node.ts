@@ -11,6 +11,7 @@ import type { MendlogNode } from './mendlog-node.js';
 import type { Service } from './service.js';
 import type { BackupOptions } from './storage/backup/create-backup.js';
 import { forwardHttp } from './worker/forward-http.js';
+import { haltAtExit } from './worker/halt-at-exit.js';
 import { PortStream } from './worker/port-stream.js';
 import type { HostMethods, WorkerMethods } from './worker-main.js';
 
@@ -34,6 +35,11 @@ export async function startWorkerNode({ log: given, ...options }: NodeOptions): 
     log: ({ level, message, fields }) => log[level](message, fields),
     backupProgress: ({ id, progress }) => backups.get(id)?.(progress),
   } satisfies HostMethods);
+
+  worker.once(
+    'exit',
+    haltAtExit((state) => void calls.call('halt', state).catch(() => {})),
+  );
 
   let stopped: MendlogError | undefined;
   const stop = (reason: MendlogError) => {

@@ -34,6 +34,7 @@ export class Backups {
   async make(folder: string, options: BackupOptions): Promise<BackupManifest> {
     const { dataDir, nodeId, meta, log, index, follower, open, closing } = this.#options;
     const { storeId, secretCheck, cluster } = meta.current;
+    const signal = options.signal === undefined ? closing : AbortSignal.any([closing, options.signal]);
     const source = {
       dataDir,
       nodeId,
@@ -43,15 +44,14 @@ export class Backups {
       cluster,
       complete: log.side.voteNote()?.storeId === storeId,
       holdEntries: () => follower.holdEntries(),
-      copyIndex: (to: string) => index.copyTo(to),
-      copyLog: (to: string) => log.copyTo(to),
+      copyIndex: (to: string) => index.copyTo(to, signal),
+      copyLog: (to: string) => log.copyTo(to, signal),
       openCopy: (onDamage: (what: string) => void) => {
         // An index that is known to be corrupt is rebuilt in the copy too.
         if (isMarkedForRebuild(index.path)) markForRebuild(join(folder, 'index', log.id));
         return open(folder, onDamage);
       },
     };
-    const signal = options.signal === undefined ? closing : AbortSignal.any([closing, options.signal]);
     const backup = backUpStore(source, folder, { ...options, signal });
     this.#inFlight.add(backup);
     return await backup.finally(() => this.#inFlight.delete(backup));

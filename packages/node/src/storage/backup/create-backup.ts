@@ -32,7 +32,6 @@ export interface BackupProgress extends BytesDone {
 }
 
 export interface BackupOptions {
-  /** Takes effect between steps: a file copy in progress finishes first. */
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: BackupProgress) => void) | undefined;
 }

@@ -112,8 +112,8 @@ export class IndexTables {
    * reboot. The copy lacks the pages of that older state, so one more commit, flushed on close, makes its
    * current state the flushed one.
    */
-  async copyTo(folder: string): Promise<void> {
-    await this.env.copyTo(folder);
+  async copyTo(folder: string, signal?: AbortSignal): Promise<void> {
+    await this.env.copyTo(folder, signal);
     const copy = open(folder, OPTIONS);
     const meta = copy.openDB<Buffer, Buffer>({ name: 'meta', keyEncoding: 'binary', encoding: 'binary' });
     meta.putSync(

@@ -276,8 +276,8 @@ export class VersionIndex extends IndexReader {
   }
 
   /** Copies a snapshot of the index into an existing directory. Closing waits for the copy. */
-  async copyTo(folder: string): Promise<void> {
-    await this.tables.copyTo(folder);
+  async copyTo(folder: string, signal?: AbortSignal): Promise<void> {
+    await this.tables.copyTo(folder, signal);
   }
 
   async close(): Promise<void> {

@@ -19,6 +19,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { type Key, open, type RootDatabaseOptions } from 'lmdb';
 import { flushFile } from '../data-dir/durable-file.js';
 import { DiskSpace, type Purpose } from '../disk-space.js';
+import { copyEnvironment } from './copy-environment.js';
 import { DiskWatch } from './disk-watch.js';
 import { DriveFlush } from './drive-flush.js';
 import { CommitFailure, OpenedEnvironment } from './opened-environment.js';
@@ -143,9 +144,9 @@ export class Environment {
   }
 
   /** Copies a snapshot of the environment into an existing directory. Closing waits for the copy. */
-  async copyTo(folder: string): Promise<void> {
+  async copyTo(folder: string, signal?: AbortSignal): Promise<void> {
     if (this.#opened.failure !== undefined) throw this.#refusal();
-    const copy = this.#opened.root.backup(folder, false);
+    const copy = copyEnvironment(this.#opened, { from: this.path, to: folder, signal });
     this.#copies.add(copy);
     await copy.finally(() => this.#copies.delete(copy));
   }

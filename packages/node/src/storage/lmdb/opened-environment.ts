@@ -45,6 +45,7 @@ export class OpenedEnvironment {
   readonly #native: NativeEnvironment;
   readonly #waiting: (() => void)[] = [];
   readonly #inFlight = new Set<(cause: CommitFailure) => void>();
+  readonly #beforeNext: (() => void)[] = [];
   readonly #untilIdle: (() => void)[] = [];
   #isWriting = false;
   #isClosed = false;
@@ -83,7 +84,11 @@ export class OpenedEnvironment {
 
   /** The end offset, in bytes, of the highest page ever used. */
   get end(): number {
-    return (this.#native.info().lastPageNumber + 1) * this.#native.stat().pageSize;
+    return (this.#native.info().lastPageNumber + 1) * this.pageBytes;
+  }
+
+  get pageBytes(): number {
+    return this.#native.stat().pageSize;
   }
 
   /** The ID of the last transaction before the failed one. */
@@ -106,6 +111,26 @@ export class OpenedEnvironment {
     });
   }
 
+  /** Runs `read` before the next transaction starts. Rejects with a CommitFailure if the current one fails. */
+  betweenTransactions<Result>(read: () => Result): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      const run = () => {
+        this.#inFlight.delete(reject);
+        try {
+          resolve(read());
+        } catch (thrown) {
+          reject(thrown);
+        }
+      };
+      if (this.#failure !== undefined) reject(this.#failure);
+      else if (!this.#isWriting) run();
+      else {
+        this.#inFlight.add(reject);
+        this.#beforeNext.push(run);
+      }
+    });
+  }
+
   /** Resolves when no transaction is in progress. A visible one may still be flushing. */
   async idle(): Promise<void> {
     if (this.#isWriting) await new Promise<void>((resolve) => this.#untilIdle.push(resolve));
@@ -124,6 +149,7 @@ export class OpenedEnvironment {
   #ended(ending: number, onStatus: StatusCallback): unknown {
     this.#isWriting = false;
     const status = ending === 0 && this.#overlappingSync && this.#hasPanicked() ? MDB_PANIC : ending;
+    for (const read of this.#beforeNext.splice(0)) if (status === 0) read();
     // Start the next transaction first, to keep the disk busy.
     if (status === 0) this.#waiting.shift()?.();
     // Always report success, and reject failed commits below. Given a failure, lmdb-js would print it, and

@@ -359,11 +359,11 @@ export class ArrivalLog {
   }
 
   /** Copies a snapshot of the environment into an existing directory. Closing waits for the copy. */
-  async copyTo(folder: string): Promise<void> {
+  async copyTo(folder: string, signal?: AbortSignal): Promise<void> {
     const resume = await this.#queue.bypassJournal();
     try {
       await this.#journal.prepareCopy(folder);
-      await this.#env.copyTo(folder);
+      await this.#env.copyTo(folder, signal);
     } finally {
       resume();
     }

@@ -162,8 +162,8 @@ export type { RangeReadResult } from './coordination/range-read-state.js';
 export type { RangeOutcome } from './coordination/range-task.js';
 export {
   digestsOf,
-  firstFramesOf,
   framesOf,
+  PAGE_BYTES_MAX,
   pagesOf,
   type RangeStore,
   serveRangeRequest,

@@ -49,11 +49,7 @@ export function serveRangeRequest(
 }
 
 /** Call in the same turn as the listing, before any of its records can be superseded. Omits corrupt ones. */
-export function firstFramesOf(
-  store: RangeStore,
-  partition: string,
-  listing: Listing | undefined,
-): Uint8Array[] {
+function firstFramesOf(store: RangeStore, partition: string, listing: Listing | undefined): Uint8Array[] {
   if (listing === undefined) return [];
   const first = listing.entries.subarray(0, FIRST_FRAMES.recordsMax * LISTING_ENTRY_BYTES);
   return store.readVersions(partition, versionsOfEntries([first]), FIRST_FRAMES.bytesMax);

@@ -3,20 +3,18 @@
 import {
   type ApplyResult,
   decodePacked,
-  digestsOf,
   encodeItems,
   encodePacked,
-  firstFramesOf,
-  framesOf,
+  type Listing,
   MendlogError,
   outlineOf,
-  pagesOf,
   partitionSnapshots,
   replicaSummary,
   serveItems,
   serveSymbols,
   streamedPage,
   unpackRecordItems,
+  type VersionRange,
 } from '@mendlog/core';
 import { runCooperatively } from '../common/run-cooperatively.js';
 import { adoptTrim } from './anti-entropy/adopt-trim.js';
@@ -33,6 +31,7 @@ import { packPages } from './protocol/packed-pages.js';
 import { packSnapshots, storeSnapshots, unpackSnapshots } from './protocol/packed-snapshots.js';
 import type { peer } from './protocol/peer-procedures.js';
 import { heldChanges } from './replica/partition-updates.js';
+import { serveRanges } from './replica/range-server.js';
 import { RootPages } from './replica/root-pages.js';
 import type { Replica } from './replica-lifecycle.js';
 
@@ -135,26 +134,34 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
     purge: async ({ partition, counter }) => void (await purges.raise(partition, counter)),
     purgeDigest: (request) => purgeDigest(store, kernel, request),
 
-    list({ ranges, asVote, replicas, withFrames }) {
-      const listings = ranges.map(({ partition, range }) => {
-        if (asVote === true) recovery.expectInSync(partition, replicas);
-        return store.list(partition, range);
-      });
-      const partition = ranges[0]?.partition;
-      if (withFrames !== true || partition === undefined) return { listings };
-      return { listings, packed: encodeItems(partition, firstFramesOf(store, partition, listings[0])) };
+    async list({ ranges: requested, asVote, replicas, withFrames }) {
+      const listings: Listing[] = [];
+      let packed: Uint8Array | undefined;
+      for (const { partition, ranges } of byPartition(requested)) {
+        const wantsFrames = withFrames === true && listings.length === 0;
+        const response = await serveRanges(
+          options,
+          { ask: 'listings', partition, ranges, ...(wantsFrames && { withFrames }) },
+          () => asVote === true && recovery.expectInSync(partition, replicas),
+        );
+        listings.push(...response.listings);
+        packed ??= response.frames && encodeItems(partition, response.frames);
+      }
+      return packed === undefined ? { listings } : { listings, packed };
     },
-    pages({ partition, ranges, replicas }) {
-      recovery.expectInSync(partition, replicas);
-      return packPages(partition, pagesOf(store, kernel, { partition, ranges }));
+    async pages({ partition, ranges, replicas }) {
+      const check = () => recovery.expectInSync(partition, replicas);
+      const { pages } = await serveRanges(options, { ask: 'pages', partition, ranges }, check);
+      return packPages(partition, pages);
     },
-    digests({ partition, ranges, replicas }) {
-      recovery.expectInSync(partition, replicas);
-      return { digests: digestsOf(store, kernel, { partition, ranges }) };
+    async digests({ partition, ranges, replicas }) {
+      const check = () => recovery.expectInSync(partition, replicas);
+      const { digests } = await serveRanges(options, { ask: 'digests', partition, ranges }, check);
+      return { digests };
     },
-    frames({ partition, versions }) {
-      const { frames, ...rest } = framesOf(store, partition, versions);
-      return { packed: encodeItems(partition, frames), ...rest };
+    async frames({ partition, versions }) {
+      const { frames, unread, reached } = await serveRanges(options, { ask: 'frames', partition, versions });
+      return { packed: encodeItems(partition, frames), unread, reached };
     },
     timeRanges({ partition, replicas, fromMs, toMs, from, limit }) {
       recovery.expectInSync(partition, replicas);
@@ -230,4 +237,15 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
     partition: ({ partition }) => changes.details(partition),
     changePartition: (change) => changes.execute(change),
   };
+}
+
+/** Groups consecutive ranges of one partition. */
+function byPartition(requested: readonly { partition: string; range: VersionRange }[]) {
+  const groups: { partition: string; ranges: VersionRange[] }[] = [];
+  for (const { partition, range } of requested) {
+    const last = groups.at(-1);
+    if (last?.partition === partition) last.ranges.push(range);
+    else groups.push({ partition, ranges: [range] });
+  }
+  return groups;
 }

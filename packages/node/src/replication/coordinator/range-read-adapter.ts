@@ -8,7 +8,6 @@ import {
   type RangeReads,
   type RangeResponse,
   type Store,
-  serveRangeRequest,
   toMendlogError,
 } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
@@ -19,6 +18,7 @@ import type { ReplicationMetrics } from '../ports/metrics.js';
 import { unpackPages } from '../protocol/packed-pages.js';
 import { timeLeftMs } from '../protocol/request-caller.js';
 import type { ReplicaRecovery } from '../recovery/replica-recovery.js';
+import { serveRanges } from '../replica/range-server.js';
 import { sendReadRepair } from './read-repair.js';
 
 export interface RangeReadAdapterOptions {
@@ -42,19 +42,8 @@ const SLOW_MS = 50;
 
 /** `reads` is a getter, because the state machine is created after its ports. */
 export function rangeReadPorts(options: RangeReadAdapterOptions, reads: () => RangeReads): RangeReadPorts {
-  const {
-    store,
-    kernel,
-    runtime,
-    peers,
-    placement,
-    recovery,
-    metrics,
-    log,
-    readTimeoutMs,
-    readRepairChance,
-    isBusy,
-  } = options;
+  const { runtime, peers, placement, recovery, metrics, log, readTimeoutMs, readRepairChance, isBusy } =
+    options;
   const running = new Map<number, { readonly slow: Timer; readonly end: Timer }>();
   const calls = new Map<number, AbortController>();
 
@@ -65,10 +54,12 @@ export function rangeReadPorts(options: RangeReadAdapterOptions, reads: () => Ra
   ): Promise<RangeResponse> => {
     const { ask, partition } = question;
     const replicas = placement.counted(request.replicas);
-    if (node === peers.self) {
-      if (ask !== 'frames') recovery.expectInSync(partition, replicas);
-      return serveRangeRequest(store, kernel, question);
-    }
+    if (node === peers.self)
+      return serveRanges(
+        options,
+        question,
+        () => ask !== 'frames' && recovery.expectInSync(partition, replicas),
+      );
     const { pages, digests, list, frames } = peers.connectionTo(node).call.peer;
     const opts = { signal, timeoutMs: timeLeftMs(runtime, deadlineMs, readTimeoutMs) };
     switch (ask) {

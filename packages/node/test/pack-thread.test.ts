@@ -1,7 +1,7 @@
 // Packs are the same whichever thread builds them.
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { EntryWriter, planEntries } from '../src/storage/log/log-entry.js';
 import { decodeDirectory, hasSlot } from '../src/storage/packs/pack-directory.js';
 import { PackThread, packThread } from '../src/storage/packs/pack-thread.js';
@@ -43,10 +43,12 @@ test.for([
   const request = requestOf(6000);
   const { encoded } = await packThread.build(request);
   const broken = new PackThread(main);
+  using warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   const bytesOf = (pack: typeof encoded) => pack && joined([pack.directory, ...pack.shards, pack.contents]);
   for (const result of [await broken.build(request), await broken.build(request)])
     expect(bytesOf(result.encoded)).toBe(bytesOf(encoded) ?? 'a pack');
   expect(broken.built).toBe(0);
+  expect(warn.mock.calls).toEqual([[expect.any(String), { code: 'MENDLOG_COMPRESSION_THREAD' }]]);
 });
 
 test('pack thread: keeps a process alive only while it works', async () => {

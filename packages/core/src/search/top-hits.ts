@@ -93,9 +93,11 @@ export class TopHits implements Collector {
     // New hits mostly belong at the end, so only the ones after them are sorted again.
     const later = hits.splice(hits.findLastIndex((hit) => compareHits(hit, first) < 0) + 1);
     for (const { frame } of later) this.#bytes -= frame.length;
+    const copied = new Set(later);
     for (const hit of later.length === 0 ? wanted : later.concat(wanted).sort(compareHits)) {
       const { eventTimeMs, partition, version, frame } = hit;
-      hits.push(needsCopy(frame) ? { eventTimeMs, partition, version, frame: new Uint8Array(frame) } : hit);
+      const isView = !copied.has(hit) && needsCopy(frame);
+      hits.push(isView ? { eventTimeMs, partition, version, frame: new Uint8Array(frame) } : hit);
       this.#bytes += frame.length;
       if (hits.length < this.#goal.limit && this.#bytes < LIMITS.searchPageBytesMax) continue;
       this.#last = { eventTimeMs, partition, version };

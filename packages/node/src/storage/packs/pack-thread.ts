@@ -3,7 +3,7 @@
  * process share one thread. It starts with the first large pack and ends when it has been idle for a minute.
  */
 import { Worker } from 'node:worker_threads';
-import { MendlogError } from '@mendlog/core';
+import { MendlogError, messageOf } from '@mendlog/core';
 import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { ThreadCalls } from '../../common/thread-calls.js';
@@ -24,6 +24,7 @@ export class PackThread {
   readonly #main: URL;
   #thread: Thread | undefined;
   #jobs = 0;
+  #hasWarned = false;
   #idleTimer: Timer | undefined;
 
   constructor(main: URL) {
@@ -34,7 +35,20 @@ export class PackThread {
   async build(request: PackRequest): Promise<PackResult> {
     const job = jobOf(request);
     if (job.entries.bytes.length < THREAD_BYTES_MIN) return await runPackJob(job);
-    return await this.#send(job).catch(() => runPackJob(jobOf(request)));
+    try {
+      return await this.#send(job);
+    } catch (cause) {
+      const result = await runPackJob(jobOf(request));
+      this.#warnOnce(cause);
+      return result;
+    }
+  }
+
+  #warnOnce(cause: unknown): void {
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
+    const message = `the compression thread cannot run, so compression now delays requests: ${messageOf(cause)}`;
+    process.emitWarning(message, { code: 'MENDLOG_COMPRESSION_THREAD' });
   }
 
   /** Takes the job's bytes away from the caller. */
@@ -61,7 +75,7 @@ export class PackThread {
     const worker = new Worker(this.#main, { name: 'mendlog-compression', execArgv: [] });
     const calls: Thread['calls'] = new ThreadCalls(worker, {});
     const fail = (cause: unknown) =>
-      calls.fail(new MendlogError('CLOSED', 'the compression thread has ended', { cause }));
+      calls.fail(new MendlogError('CLOSED', `it ended with ${messageOf(cause)}`, { cause }));
     worker.on('error', fail).on('exit', fail);
     return { worker, calls };
   }

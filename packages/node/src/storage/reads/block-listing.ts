@@ -20,7 +20,7 @@ export interface Selection {
   readonly counters: IndexRange;
 }
 
-export interface Listing {
+export interface BlockListing {
   readonly counters: IndexRange;
   readonly records: number;
   readonly times: TimeWindow;
@@ -92,7 +92,7 @@ export function listBlocks(
   table: PackTable,
   partitionId: number,
   selections: Iterable<Selection>,
-): Listing[] {
+): BlockListing[] {
   const directories = new Map<number, PackDirectory | undefined>();
   const groups: { selections: Selection[]; sharesByPack: Map<PackDirectory, Share[]> }[] = [];
   for (const selection of selections) {

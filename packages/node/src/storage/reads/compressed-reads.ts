@@ -23,7 +23,7 @@ import type { PlacedBlock } from '../packs/pack-directory.js';
 import type { PackTable } from '../packs/pack-table.js';
 import { shardOf, withToken } from '../packs/token-filters.js';
 import type { PartitionState } from '../partition-state.js';
-import { type ListedPack, type Listing, listBlocks, type Selection } from './block-listing.js';
+import { type BlockListing, type ListedPack, listBlocks, type Selection } from './block-listing.js';
 
 interface CompressedReadsOptions {
   readonly table: PackTable;
@@ -35,7 +35,7 @@ interface CompressedReadsOptions {
 
 interface ListedRow {
   readonly digest: Uint8Array;
-  readonly listings: readonly Listing[];
+  readonly listings: readonly BlockListing[];
   /** False once a pack turns out to be corrupt or rewritten. */
   isReadable: boolean;
 }

@@ -5,14 +5,14 @@
  * its version, because the next version will be higher.
  */
 import {
-  APPEND_KEY_BYTES,
+  appendKeyOf,
   type Backoff,
   backoffMs,
   type Draft,
   draftOf,
   type ErrorCode,
   type MendlogError,
-  newAppendKey,
+  newAppendDraft,
   type RetryBudget,
   toMendlogError,
 } from '@mendlog/core';
@@ -63,7 +63,7 @@ export function appendOnce(
   how: WriteHow,
 ): Promise<WriteResult> {
   // Only the draft is kept while the write is in flight: what lives that long costs the most to collect.
-  const first = draftOf({ value, append: { id: newAppendKey(parts.runtime, partition), attempt: 0 } });
+  const first = newAppendDraft(parts.runtime, partition, value);
   // Fast path: the first attempt usually succeeds, so it skips the retry loop.
   return parts.batcher.write(partition, first, how).then(
     (result) => {
@@ -80,8 +80,8 @@ async function retryAppend(
   partition: string,
   { first, how, refusal }: { readonly first: Draft; readonly how: WriteHow; readonly refusal: MendlogError },
 ): Promise<WriteResult> {
-  const { value, keyPart } = first;
-  const id = keyPart.subarray(-APPEND_KEY_BYTES);
+  const { value } = first;
+  const id = appendKeyOf(first);
   let error = refusal;
   let unknown: MendlogError | undefined;
   let attempt = 0;

@@ -1,6 +1,6 @@
 // Append keys are version 7 UUIDs that ascend regardless of the clock.
 
-import { AppendKeys } from '@mendlog/core';
+import { AppendKeys, appendKeyOf, decodeItems, encodeDraft, encodeDrafts } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 
@@ -53,4 +53,16 @@ test('append keys: keys of two processes differ', () => {
   const [a, b] = [new AppendKeys(systemRuntime), new AppendKeys(systemRuntime)];
   const keys = Array.from({ length: 1000 }, () => [a.make(NOW_MS), b.make(NOW_MS)]).flat();
   expect(new Set(keys.map(hex)).size).toBe(2000);
+});
+
+test('append keys: drafts that share the key of a run are encoded with their own keys', () => {
+  const generator = new AppendKeys(systemRuntime);
+  const value = Uint8Array.of(1, 2);
+  const drafts = Array.from({ length: 4096 }, () => generator.draft(NOW_MS, 'a', value));
+  expect(new Set(drafts.map(({ keyPart }) => keyPart)).size).toBe(1);
+  const keys = drafts.map(appendKeyOf);
+  expectAscending(keys);
+  expect(decodeItems(encodeDrafts([{ partition: 'a', drafts, floor: 0 }])).map(hex)).toEqual(
+    keys.map((id) => hex(encodeDraft({ value, append: { id, attempt: 0 } }))),
+  );
 });

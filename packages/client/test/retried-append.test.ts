@@ -1,6 +1,6 @@
 // The attempts of one append, against a batcher with scripted responses.
 
-import { type Draft, type ErrorCode, MendlogError } from '@mendlog/core';
+import { appendKeyOf, type Draft, type ErrorCode, MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { describe, expect, test } from 'vitest';
 import { appendOnce } from '../src/append-retry.js';
@@ -45,7 +45,7 @@ describe('retried append', () => {
   test('retried append: attempts of unknown outcome are followed by others of the same key, numbered (SPEC I9)', async () => {
     const batcher = new ScriptedBatcher('WRITE_TIMEOUT', 'CONNECTION_LOST', 'INTERNAL', 'done');
     expect(await append(batcher)).toEqual(RESULT);
-    const keys = batcher.drafts.map(({ keyPart }) => Buffer.from(keyPart.subarray(1)).toString('hex'));
+    const keys = batcher.drafts.map((draft) => Buffer.from(appendKeyOf(draft)).toString('hex'));
     expect(new Set(keys).size).toBe(1);
     expect(batcher.drafts.map(({ keyPart }) => keyPart[0])).toEqual([0, 1, 2, 3]);
     // Each retry is sent as its own group, so its result can reflect earlier attempts.

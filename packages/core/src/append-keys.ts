@@ -5,6 +5,8 @@
  *   time u48 | version u4 | counter u12 | variant u2 | random u62
  */
 
+import { appendKeyOf, type Draft, draftInRun, draftOf } from './record.js';
+
 /** The part of a runtime that keys are made from. */
 export interface KeySource {
   randomBytes(count: number): Uint8Array;
@@ -17,12 +19,13 @@ const RANDOM_BYTES = 8;
 const RUN_KEYS = 0x1000;
 const RUN_MS = 1000;
 const RUNS_MAX = 8192;
+const NO_VALUE = new Uint8Array(0);
 
 export class AppendKeys {
   readonly #runtime: KeySource;
   #pool: Uint8Array = new Uint8Array(0);
   /** The current run of each partition. They all have the same time. */
-  readonly #runs = new Map<string, { readonly first: Uint8Array; keys: number }>();
+  readonly #runs = new Map<string, { readonly first: Draft; keys: number }>();
   #timeMs = 0;
 
   constructor(runtime: KeySource) {
@@ -31,6 +34,11 @@ export class AppendKeys {
 
   /** A partition's keys strictly increase, even if the clock goes back. */
   make(nowMs: number, partition = ''): Uint8Array {
+    return appendKeyOf(this.draft(nowMs, partition, NO_VALUE));
+  }
+
+  /** The first attempt of an append with the next key. The drafts of a run share their key's bytes. */
+  draft(nowMs: number, partition: string, value: Uint8Array): Draft {
     let run = this.#runs.get(partition);
     const isFull = run === undefined ? this.#runs.size === RUNS_MAX : run.keys === RUN_KEYS;
     if (isFull || nowMs >= this.#timeMs + RUN_MS) {
@@ -39,19 +47,17 @@ export class AppendKeys {
       run = undefined;
     }
     if (run === undefined) {
-      run = { first: this.#firstKey(), keys: 0 };
+      run = { first: draftOf({ value: NO_VALUE, append: { id: this.#firstKey(), attempt: 0 } }), keys: 0 };
       this.#runs.set(partition, run);
     }
-    const key = new Uint8Array(run.first);
-    key[6] = 0x70 | (run.keys >> 8);
-    key[7] = run.keys++;
-    return key;
+    return draftInRun(run.first, run.keys++, value);
   }
 
   #firstKey(): Uint8Array {
     if (this.#pool.length === 0) this.#pool = this.#runtime.randomBytes(POOL_BYTES);
     const key = new Uint8Array(RANDOM_AT + RANDOM_BYTES);
     for (let i = 0; i < 6; i++) key[5 - i] = Math.floor(this.#timeMs / 256 ** i) % 256;
+    key[6] = 0x70;
     key.set(this.#pool.subarray(0, RANDOM_BYTES), RANDOM_AT);
     this.#pool = this.#pool.subarray(RANDOM_BYTES);
     key[RANDOM_AT] = 0x80 | ((key[RANDOM_AT] as number) & 0x3f);
@@ -62,11 +68,20 @@ export class AppendKeys {
 /** All writers of a process share one generator. */
 const generators = new WeakMap<KeySource, AppendKeys>();
 
-export function newAppendKey(runtime: KeySource, partition: string): Uint8Array {
+function generatorOf(runtime: KeySource): AppendKeys {
   let keys = generators.get(runtime);
   if (keys === undefined) {
     keys = new AppendKeys(runtime);
     generators.set(runtime, keys);
   }
-  return keys.make(runtime.wallMs(), partition);
+  return keys;
+}
+
+export function newAppendKey(runtime: KeySource, partition: string): Uint8Array {
+  return generatorOf(runtime).make(runtime.wallMs(), partition);
+}
+
+/** Throws TOO_LARGE for a value over the limit. */
+export function newAppendDraft(runtime: KeySource, partition: string, value: Uint8Array): Draft {
+  return generatorOf(runtime).draft(runtime.wallMs(), partition, value);
 }

@@ -89,7 +89,7 @@ export {
   UnverifiedPartitions,
   VERIFIED_MAX,
 } from './anti-entropy/unverified-partitions.js';
-export { AppendKeys, newAppendKey } from './append-keys.js';
+export { AppendKeys, newAppendDraft, newAppendKey } from './append-keys.js';
 export { type Backoff, backoffMs } from './backoff.js';
 export { BoundedQueue, type QueueBounds, tooMany } from './bounded-queue.js';
 export {
@@ -355,6 +355,7 @@ export { type ReplicaResponse, WriteQuorum, type WriteVerdict } from './quorum/w
 export { isUtf16Log, textOf } from './read-text.js';
 export { RecentVersions } from './recent-versions.js';
 export {
+  appendKeyOf,
   checkFrame,
   type Draft,
   decodeFrame,

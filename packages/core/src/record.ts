@@ -54,6 +54,8 @@ export const FRAME_TIME_AT = FRAME_VERSION_AT + VERSION_BYTES;
 export const FRAME_HEADER_BYTES = FRAME_TIME_AT + 8;
 const KEY_LENGTH_BYTES = 2;
 const FRAME_APPEND_KEY_BYTES = 1 + APPEND_KEY_BYTES;
+/** Offset of the counter in an append key: see append-keys.ts. */
+const APPEND_COUNTER_AT = 6;
 export const FRAME_BYTES_MAX =
   FRAME_HEADER_BYTES + KEY_LENGTH_BYTES + LIMITS.keyBytesMax + LIMITS.valueBytesMax;
 /** Offset of the origin and timestamp, which are zero in a draft. */
@@ -91,6 +93,28 @@ export interface Draft {
   readonly flags: number;
   readonly keyPart: Uint8Array;
   readonly value: Uint8Array;
+  /** Set if a run of appends shares `keyPart`: the number to add to the counter of its key. */
+  readonly keyOffset?: number;
+}
+
+/** The draft of one append in a run. */
+export function draftInRun(first: Draft, keyOffset: number, value: Uint8Array): Draft {
+  checkValueBytes(value.length);
+  return { flags: first.flags, keyPart: first.keyPart, value, keyOffset };
+}
+
+/** The key of an append's draft. */
+export function appendKeyOf({ keyPart, keyOffset = 0 }: Draft): Uint8Array {
+  const key = keyPart.slice(-APPEND_KEY_BYTES);
+  addToKey(key, 0, keyOffset);
+  return key;
+}
+
+function addToKey(bytes: Uint8Array, keyAt: number, offset: number): void {
+  const at = keyAt + APPEND_COUNTER_AT;
+  const counter = (bytes[at] as number) * 256 + (bytes[at + 1] as number) + offset;
+  bytes[at] = counter >> 8;
+  bytes[at + 1] = counter;
 }
 
 /** Throws BAD_REQUEST for an invalid key and TOO_LARGE for a value over the limit. */
@@ -101,11 +125,13 @@ export function draftOf(record: Omit<LogRecord, 'version' | 'timeMs'>): Draft {
 }
 
 /** Writes a draft at `offset` of a zeroed buffer and returns its end. */
-export function writeDraft(out: Uint8Array, offset: number, { flags, keyPart, value }: Draft): number {
+export function writeDraft(out: Uint8Array, offset: number, draft: Draft): number {
+  const { flags, keyPart, value, keyOffset } = draft;
   out[offset] = FRAME_FORMAT;
   out[offset + 1] = flags;
   const keyAt = offset + FRAME_HEADER_BYTES;
   if (keyPart.length > 0) out.set(keyPart, keyAt);
+  if (keyOffset !== undefined) addToKey(out, keyAt + 1, keyOffset);
   out.set(value, keyAt + keyPart.length);
   return keyAt + keyPart.length + value.length;
 }

@@ -95,3 +95,40 @@ test(`appends: keys that ascend, repeat and come late are held as in memory (rou
     expect((await (opened.store as LmdbStore).verify()).findings).toEqual([]);
   }
 });
+
+const inRun = (n: number, at = -1) => {
+  const id = Buffer.alloc(16, 7);
+  id.writeUInt32BE(n, 4);
+  if (at >= 0) id[at] = 8;
+  return id;
+};
+
+test.for<[string, (n: number) => { id?: Buffer; attempt?: number; counter?: number; origin?: number }]>([
+  ['nothing', () => ({})],
+  ['a skipped key', (n) => ({ id: inRun(n + 1) })],
+  ['a repeated key', (n) => ({ id: inRun(n - 1) })],
+  ['a later time', (n) => ({ id: inRun(n, 3) })],
+  ['another tail', (n) => ({ id: inRun(n, 8) })],
+  ['another last byte', (n) => ({ id: inRun(n, 15) })],
+  ['another attempt', () => ({ attempt: 1 })],
+  ['a skipped counter', (n) => ({ counter: n + 1 })],
+  ['another origin', () => ({ origin: 2 })],
+])('appends: a long run of keys is indexed like single keys, when %s breaks it', async ([, changeOf]) => {
+  await using opened = new TestStore();
+  const oracle = new MemoryStore({ storeId: 'oracle', kernel, tagKeyOf });
+  const records = Array.from({ length: 2500 }, (_, i) => {
+    const n = i + 1;
+    const { id = inRun(n), attempt = 0, counter = n, origin = 1 } = n > 1600 ? changeOf(n) : {};
+    return { version: version(counter, origin), timeMs: 1, value: Uint8Array.of(1), append: { id, attempt } };
+  });
+  for (const part of [records.slice(0, 1500), records.slice(1500)]) {
+    const groups = [groupOf('p', part.map(encodeFrame))];
+    await Promise.all([opened.store.apply(groups, []), oracle.apply(groups, [])]);
+  }
+  await opened.store.cleaned();
+  // Around the end of a page, of the first batch, of the first run and of all.
+  const sample = [1024, 1500, 1600, 2500].flatMap((n) => records.slice(n - 3, n + 3));
+  const keys = [...sample.map(({ append }) => append.id), inRun(2502)].map(appendKey);
+  expect(holdersOf(opened.store, keys)).toEqual(holdersOf(oracle, keys));
+  expect((await (opened.store as LmdbStore).verify()).findings).toEqual([]);
+});

@@ -134,6 +134,15 @@ export class AppendPageWriter {
     this.#keys++;
   }
 
+  /** Adds up to `keys` more that continue the last one, with its tail. Returns how many it added. */
+  advance(keys: number): number {
+    const field = view.getUint16(this.#runAt + COUNT_AT);
+    const added = field >= TAILS_BIT ? 0 : Math.min(keys, PAGE_KEYS_MAX - this.#keys);
+    view.setUint16(this.#runAt + COUNT_AT, field + added);
+    this.#keys += added;
+    return added;
+  }
+
   end(): void {
     if (this.#keys > 0) this.#onPage(page.subarray(0, this.#end));
     this.#end = 0;

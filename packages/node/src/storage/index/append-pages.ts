@@ -89,10 +89,11 @@ export class AppendPages {
     const last = this.#pageOf(partitionId, KEY_HIGHEST);
     const writer = this.#writer(writes, partitionId, last?.at);
     if (last !== undefined) writer.resume(last);
-    for (const { entry, from, to } of runs) {
+    for (const { entry, from, to, isKeyRun } of runs) {
       for (let place = from; place < to; place++) {
         const keyAt = entry.appendKeyAt(place);
         writer.add(entry.view, keyAt, entry.identityAt(place), entry.bytes[keyAt - 1] as number);
+        if (isKeyRun) place += writer.advance(to - place - 1);
       }
     }
     writer.end();

@@ -33,11 +33,13 @@ function areNewAppends(
   let below = Math.max(head, purgedTo);
   let last: Uint8Array | undefined;
   let lastAt = 0;
-  for (const { entry, from, to } of runs) {
+  for (const { entry, from, to, isKeyRun } of runs) {
     if (entry.counter(from) <= below) return false;
     below = entry.counter(to - 1);
     const { bytes } = entry;
-    for (let place = from; place < to; place++) {
+    // The first and last keys of a key run stand for all.
+    const step = isKeyRun ? Math.max(1, to - 1 - from) : 1;
+    for (let place = from; place < to; place += step) {
       const at = entry.hasKey(place) ? entry.appendKeyAt(place) : 0;
       if (at === 0) return false;
       const order =

@@ -27,6 +27,8 @@ export interface Run {
   readonly timeMs?: number | undefined;
   /** True if no record has a key; undefined if not checked. */
   readonly isKeyless?: boolean;
+  /** True if each record continues the one before it, as continuesKeyRun() defines. */
+  readonly isKeyRun?: boolean;
 }
 
 export function recordAt({ arrival, entry }: Pick<Run, 'arrival' | 'entry'>, place: number): LocatedRecord {

@@ -13,9 +13,10 @@ export function isWorthPacking(entry: LogEntry): boolean {
   const { records } = entry;
   if (entry.frameBytes(0, records) > FRAME_BYTES_MAX || entry.ordinal(records - 1) >= ENTRY_RECORDS_MAX)
     return false;
+  if (distinctBytes(entry.frames(0, records).subarray(-SAMPLE_BYTES)) > DISTINCT_MAX) return false;
   for (let place = 0; place < records; place++)
     if (entry.hasKey(place) && entry.appendKeyAt(place) === 0) return false;
-  return distinctBytes(entry.frames(0, records).subarray(-SAMPLE_BYTES)) <= DISTINCT_MAX;
+  return true;
 }
 
 const seen = new Uint8Array(256);

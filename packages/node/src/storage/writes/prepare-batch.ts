@@ -29,7 +29,7 @@ import {
   type Version,
 } from '@mendlog/core';
 import { asBuffer } from '../../common/as-buffer.js';
-import { compareAppendKeys, compareAppendKeyTo } from '../bytes/append-keys.js';
+import { compareAppendKeys, compareAppendKeyTo, continuesKeyRun } from '../bytes/append-keys.js';
 import { keyOfFrame } from '../bytes/key-text.js';
 import { ascendingRuns, type LocatedRecord, type Run } from '../log/located-record.js';
 import { type EntryGroup, type EntryWriter, planEntries } from '../log/log-entry.js';
@@ -51,6 +51,8 @@ export interface CheckedGroup extends EntryGroup {
   /** Every record has an append key, and the keys ascend. The last one is at `lastAppendAt`. */
   readonly appendsAscend: boolean;
   readonly lastAppendAt: number;
+  /** See Run. */
+  readonly isKeyRun: boolean;
   /** Its append keys are above all that were ever submitted to the log, so no record holds them. */
   hasNewAppends: boolean;
   /** Its counters ascend from above all submitted or batched so far, so none of its records exists yet. */
@@ -116,6 +118,7 @@ function checkGroup(state: PartitionState, group: PackedGroup, view: DataView): 
   let ascendsFrom: number | undefined = Number.POSITIVE_INFINITY;
   let hasKeys = false;
   let appendsAscend = true;
+  let isKeyRun = true;
   let appendAt = 0;
   let highest = 0;
   let timeMs: number | undefined;
@@ -136,7 +139,8 @@ function checkGroup(state: PartitionState, group: PackedGroup, view: DataView): 
     if (frameHasKey(bytes, start)) hasKeys = true;
     if (appendsAscend) {
       const at = frameAppendKeyAt(bytes, start);
-      appendsAscend = at > 0 && (appendAt === 0 || compareAppendKeys(bytes, appendAt, bytes, at) < 0);
+      isKeyRun &&= at > 0 && (i === 0 || continuesKeyRun(view, base + itemStart(group, i - 1), base + start));
+      appendsAscend = isKeyRun || (at > 0 && compareAppendKeys(bytes, appendAt, bytes, at) < 0);
       appendAt = at;
     }
     start = end;
@@ -151,6 +155,7 @@ function checkGroup(state: PartitionState, group: PackedGroup, view: DataView): 
     timeMs,
     appendsAscend,
     lastAppendAt: appendAt,
+    isKeyRun,
     isAboveAll: false,
     hasNewAppends: false,
   };
@@ -396,6 +401,8 @@ export function entriesOf(
         to: end,
         timeMs,
         isKeyless,
+        // Only a group with new keys is stored whole.
+        isKeyRun: hasNewAppends && of.isKeyRun,
         state,
         isAboveAll,
         hasNewAppends,

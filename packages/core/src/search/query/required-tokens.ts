@@ -14,8 +14,12 @@ export function candidatesFor<Block>(
 ): readonly Block[] {
   if (blocks.length === 0) return blocks;
   if (typeof required === 'number') return withToken(required, blocks);
-  if (required.kind === 'all')
-    return required.operands.reduce((left, operand) => candidatesFor(operand, left, withToken), blocks);
+  if (required.kind === 'all') {
+    let left = blocks;
+    for (let i = 0; i < required.operands.length && left.length > 0; i++)
+      left = candidatesFor(required.operands[i] as RequiredTokens, left, withToken);
+    return left;
+  }
   const kept = new Set(required.operands.flatMap((operand) => candidatesFor(operand, blocks, withToken)));
   return blocks.filter((block) => kept.has(block));
 }

@@ -8,7 +8,8 @@
  */
 import { type DigestKernel, LruCache } from '@mendlog/core';
 import { asBuffer } from '../../common/as-buffer.js';
-import { arrivalKey, arrivalOfKey } from '../index/table-keys.js';
+import { viewOf } from '../bytes/view-of.js';
+import { arrivalOfKey } from '../index/table-keys.js';
 import type { Environment } from '../lmdb/environment.js';
 import { RowChecksum } from '../lmdb/row-checksum.js';
 import type { Table } from '../lmdb/table.js';
@@ -106,7 +107,7 @@ export class PackTable {
 
   /** Valid until the next read. Undefined if it is corrupt, or the pack has been rewritten. */
   shard({ pack, shardBytes, seed }: PackFilters, number: number): Uint8Array | undefined {
-    const row = this.#fastRead(pieceKey(pack, FIRST_SHARD_ROW + Math.floor(number / ROW_SHARDS)));
+    const row = this.#fastRead(pieceLookup(pack, FIRST_SHARD_ROW + Math.floor(number / ROW_SHARDS)));
     const at = (number % ROW_SHARDS) * shardBytes;
     const shard = row?.subarray(at, at + shardBytes);
     return shard?.length === shardBytes && isIntactShard(shard, seed) ? shard : undefined;
@@ -153,7 +154,7 @@ export class PackTable {
     for (let done = 0; done < length; ) {
       const offset = (at + done) % PIECE_BYTES;
       const wanted = Math.min(length - done, PIECE_BYTES - offset);
-      const piece = this.#fastRead(pieceKey(pack, 1 + Math.floor((at + done) / PIECE_BYTES)));
+      const piece = this.#fastRead(pieceLookup(pack, 1 + Math.floor((at + done) / PIECE_BYTES)));
       if (piece === undefined || piece.length < offset + wanted) return undefined;
       out.set(piece.subarray(offset, offset + wanted), done);
       done += wanted;
@@ -169,10 +170,18 @@ export class PackTable {
 }
 
 function pieceKey(pack: number, piece: number): Buffer {
-  const key = Buffer.allocUnsafe(10);
-  key.set(arrivalKey(pack));
-  key.writeUInt16BE(piece, 8);
-  return key;
+  return Buffer.from(pieceLookup(pack, piece));
+}
+
+const keyScratch = Buffer.alloc(10);
+const keyView = viewOf(keyScratch);
+
+/** A key for one read. The next call overwrites it. */
+function pieceLookup(pack: number, piece: number): Buffer {
+  keyView.setUint32(0, Math.floor(pack / 2 ** 32));
+  keyView.setUint32(4, pack % 2 ** 32);
+  keyView.setUint16(8, piece);
+  return keyScratch;
 }
 
 function keysOf(pack: number): { start: Buffer; end: Buffer } {

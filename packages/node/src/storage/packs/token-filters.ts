@@ -79,23 +79,41 @@ export function shardOf(hash: number, shards: number): number {
 
 export function isIntactShard(shard: Uint8Array, seed: number): boolean {
   const length = shard.length - SHARD_CHECKSUM_BYTES;
-  const stored = new DataView(shard.buffer, shard.byteOffset).getUint32(length);
+  let stored = 0;
+  for (let at = length; at < shard.length; at++) stored = stored * 256 + (shard[at] as number);
   return crc32(shard.subarray(0, length), seed) === stored;
 }
 
-/** The blocks that may have the token, whose shard is given. One without a filter may have any. */
-export function withToken<Block extends Slice>(
+/** The start and the size of each block's slice. A search reads them for every block, so they lie together. */
+export function slicesOf(blocks: readonly Slice[]): Uint32Array {
+  const slices = new Uint32Array(2 * blocks.length);
+  for (const [i, { sliceAt, sliceBytes }] of blocks.entries()) {
+    slices[2 * i] = sliceAt;
+    slices[2 * i + 1] = sliceBytes;
+  }
+  return slices;
+}
+
+/** Those of some blocks, by their positions in `slices`, that may have a token. One without a filter may have any. */
+export function withToken(
   shard: Uint8Array,
-  blocks: readonly Block[],
+  slices: Uint32Array,
+  positions: readonly number[],
   hash: number,
-): Block[] {
-  return blocks.filter(({ sliceAt, sliceBytes }) => {
-    for (let probe = 0, state = hash | 0; probe < PROBES && sliceBytes > 0; probe++) {
+): number[] {
+  const kept: number[] = [];
+  for (let i = 0; i < positions.length; i++) {
+    const position = positions[i] as number;
+    const sliceAt = slices[2 * position] as number;
+    const sliceBytes = slices[2 * position + 1] as number;
+    let probe = sliceBytes === 0 ? PROBES : 0;
+    for (let state = hash | 0; probe < PROBES; probe++) {
       state = nextState(state);
-      if (((shard[sliceAt + byteOf(state, sliceBytes)] as number) & bitOf(state)) === 0) return false;
+      if (((shard[sliceAt + byteOf(state, sliceBytes)] as number) & bitOf(state)) === 0) break;
     }
-    return true;
-  });
+    if (probe === PROBES) kept.push(position);
+  }
+  return kept;
 }
 
 function nextState(state: number): number {

@@ -13,6 +13,7 @@ import { addressOf, packOf, positionOf, slotAt } from '../packs/addresses.js';
 import { type BlockPart, type BlockRecords, joinParts } from '../packs/block-records.js';
 import { hasSlot, type PackDirectory, type PackFilters, type PlacedBlock } from '../packs/pack-directory.js';
 import type { PackTable } from '../packs/pack-table.js';
+import { slicesOf } from '../packs/token-filters.js';
 
 /** The records of a packed range that have some counters. */
 export interface Selection {
@@ -38,6 +39,9 @@ type Share = Selection & AddressRange;
 export class ListedPack {
   readonly filters: PackFilters;
   readonly blocks: readonly PlacedBlock[];
+  /** See withToken(). */
+  readonly slices: Uint32Array;
+  readonly positions: readonly number[];
   readonly #partitionId: number;
   readonly #shares: readonly Share[];
   /** The first and the last address of each run, ascending. */
@@ -46,6 +50,8 @@ export class ListedPack {
   constructor(partitionId: number, { filters, blocks }: PackDirectory, shares: readonly Share[]) {
     this.filters = filters;
     this.blocks = blocks.filter((block) => shares.some((share) => overlap(block, share)));
+    this.slices = slicesOf(this.blocks);
+    this.positions = this.blocks.map((_, position) => position);
     this.#partitionId = partitionId;
     this.#shares = shares;
   }

@@ -95,10 +95,10 @@ export class CompressedReads {
 
   #filter({ name }: PartitionState, listed: ListedRow, tokens: RequiredTokens): CompressedRange[] {
     const { table } = this.#options;
-    const candidatesIn = ({ filters, blocks }: ListedPack) =>
-      candidatesFor(tokens, blocks, (hash, left) => {
+    const candidatesIn = ({ filters, slices, positions }: ListedPack) =>
+      candidatesFor(tokens, positions, (hash, left) => {
         const shard = table.shard(filters, shardOf(hash, filters.shards));
-        if (shard !== undefined) return withToken(shard, left, hash);
+        if (shard !== undefined) return withToken(shard, slices, left, hash);
         // A corrupt filter excludes nothing.
         listed.isReadable = false;
         return left;
@@ -111,12 +111,14 @@ export class CompressedReads {
     return listed.listings.map(({ counters, records, times, packs }) => {
       const blocks: CompressedBlock[] = [];
       for (const pack of packs)
-        for (const block of pack.filters.shards === 0 ? pack.blocks : candidatesIn(pack))
+        for (const position of pack.filters.shards === 0 ? pack.positions : candidatesIn(pack)) {
+          const block = pack.blocks[position] as PlacedBlock;
           blocks.push({
             counters: pack.countersOf(block),
             times: block.times,
             read: () => read(pack, block),
           });
+        }
       return { counters, records, times, blocks: blocks.sort(latestFirst) };
     });
   }

@@ -18,6 +18,18 @@ interface Lane {
   readonly reads: PendingRead[];
 }
 
+/** When a part of a failed batch last succeeded, or else when the batch failed. */
+interface Progress {
+  lastMs: number;
+}
+
+/** A failed batch is retried in parts of this size, one at a time. A failed part is retried read by read. */
+const PART_READS = 128;
+/** More single reads at once would wait for the node's query slots, and be rejected. */
+const SINGLE_READS = LIMITS.largeQueriesMax;
+/** Retries end when none has succeeded for this long. */
+const PATIENCE_MS = 4000;
+
 export class ReadBatcher {
   readonly #pool: NodePool;
   readonly #lanes = new Map<string, Lane>();
@@ -53,20 +65,33 @@ export class ReadBatcher {
         void this.#request({ ...lane, reads: lane.reads.slice(start, start + LIMITS.rangesMax) });
   }
 
-  async #request({ partition, level, reads }: Lane): Promise<void> {
+  async #request(lane: Lane, progress?: Progress): Promise<void> {
+    const { partition, level, reads } = lane;
+    const { runtime } = this.#pool;
     const input = { partition, ids: reads.map(({ id }) => id), consistency: level };
     try {
       const { records } = await this.#pool.read(partition, ({ call }) =>
         call.batches.read.query(input, traceOf(reads)),
       );
       for (const [i, { resolve }] of reads.entries()) resolve(records[i]?.frames ?? []);
+      if (progress !== undefined) progress.lastMs = runtime.now();
     } catch (thrown) {
       const error = toMendlogError(thrown);
-      // Retry individually: each may fit by itself, and one unreadable record must not fail the rest.
-      const shouldSplit = reads.length > 1 && (error.code === 'TOO_LARGE' || error.code === 'READ_TIMEOUT');
-      for (const read of reads)
-        if (shouldSplit) void this.#request({ partition, level, reads: [read] });
-        else read.reject(error);
+      if (reads.length > 1 && (error.code === 'TOO_LARGE' || error.code === 'READ_TIMEOUT'))
+        await this.#retryInParts(lane, error, progress ?? { lastMs: runtime.now() });
+      else for (const { reject } of reads) reject(error);
+    }
+  }
+
+  /** A part may fit or finish in time, and one unreadable record must not fail the rest. */
+  async #retryInParts({ reads, ...lane }: Lane, error: MendlogError, progress: Progress): Promise<void> {
+    for (let start = 0; start < reads.length; ) {
+      const round = reads.slice(start, start + (reads.length > PART_READS ? PART_READS : SINGLE_READS));
+      start += round.length;
+      const parts = reads.length > PART_READS ? [round] : round.map((read) => [read]);
+      if (this.#pool.runtime.now() >= progress.lastMs + PATIENCE_MS)
+        for (const { reject } of round) reject(error);
+      else await Promise.all(parts.map((part) => this.#request({ ...lane, reads: part }, progress)));
     }
   }
 }

@@ -43,3 +43,37 @@ test('read batcher: each partition and level has a request of its own', async ()
   ]);
   expect(requests).toEqual([['1', '4'], ['2'], ['3']]);
 });
+
+/** Reads 1,000 ids from a node that times out, after 2 s, on a request for more than `idsMax`. */
+async function readFromSlowNode(idsMax: number) {
+  let [nowMs, inFlight, inFlightMax, requests] = [0, 0, 0, 0];
+  const query = async ({ ids }: { ids: string[] }) => {
+    requests++;
+    inFlightMax = Math.max(inFlightMax, ++inFlight);
+    const endMs = nowMs + (ids.length > idsMax ? 2000 : 500);
+    await systemRuntime.nextIteration();
+    inFlight--;
+    nowMs = endMs;
+    if (ids.length > idsMax) throw new MendlogError('READ_TIMEOUT', 'too slow');
+    return { records: ids.map((id) => ({ frames: [Buffer.from(id)] })) };
+  };
+  const read = (_: string, send: (connection: object) => Promise<unknown>) =>
+    send({ call: { batches: { read: { query } } } });
+  const batcher = new ReadBatcher({
+    runtime: { ...systemRuntime, now: () => nowMs },
+    read,
+  } as unknown as NodePool);
+  const outcomes = await Promise.allSettled(
+    Array.from({ length: 1000 }, (_, id) => batcher.read('orders', String(id), undefined)),
+  );
+  return { read: outcomes.filter(({ status }) => status === 'fulfilled').length, inFlightMax, requests };
+}
+
+test('read batcher: a batch that takes too long is read in parts, without flooding the node', async () => {
+  expect(await readFromSlowNode(200)).toEqual({ read: 1000, inFlightMax: 1, requests: 9 });
+  expect(await readFromSlowNode(1)).toEqual({ read: 1000, inFlightMax: 16, requests: 1009 });
+});
+
+test('read batcher: gives up when no part succeeds', async () => {
+  expect(await readFromSlowNode(0)).toEqual({ read: 0, inFlightMax: 16, requests: 18 });
+});

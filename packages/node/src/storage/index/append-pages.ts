@@ -47,6 +47,20 @@ export class AppendPages {
     return claim && claimOf(claim);
   }
 
+  /** Like holder(), for many keys in a row while the table does not change. Neighbours share a page. */
+  holderFinder(partitionId: number): (key: string) => IndexedClaim | undefined {
+    let page: AppendPage | undefined;
+    return (text) => {
+      const key = bytesOf(text);
+      let claim = page?.find(key);
+      if (claim === undefined) {
+        page = this.#pageOf(partitionId, key);
+        claim = page?.find(key);
+      }
+      return claim && claimOf(claim);
+    };
+  }
+
   /** Lists up to `limit` keys above `after` with their claims, ascending. The empty string sorts first. */
   after(partitionId: number, after: string, limit: number): Holder[] {
     const found: Holder[] = [];

@@ -140,6 +140,12 @@ export class IndexReader {
     return value === undefined ? undefined : claimOf(value);
   }
 
+  /** Like holder(), for many keys in a row while the index does not change. */
+  holderFinder(partitionId: number): (key: string) => IndexedClaim | undefined {
+    const appendHolder = this.tables.appends.holderFinder(partitionId);
+    return (key) => (isAppendKey(key) ? appendHolder(key) : this.holder(partitionId, key));
+  }
+
   /** Returns the holder of an append key whose record was trimmed; the lowest version if possibly evicted. */
   trimmedHolder(partitionId: number, key: string): KeyClaim | undefined {
     return this.tables.trimmedAppends.holder(partitionId, key);

@@ -12,10 +12,10 @@ const KEYS_PAGE = 1000;
 export type FrameOf = (partitionId: number, record: LocatedRecord) => Uint8Array | undefined;
 
 export class RecordKeys {
-  readonly #index: Pick<IndexReader, 'holder' | 'holders' | 'appendHolders'>;
+  readonly #index: Pick<IndexReader, 'holderFinder' | 'holders' | 'appendHolders'>;
   readonly #frameOf: FrameOf;
 
-  constructor(index: Pick<IndexReader, 'holder' | 'holders' | 'appendHolders'>, frameOf: FrameOf) {
+  constructor(index: Pick<IndexReader, 'holderFinder' | 'holders' | 'appendHolders'>, frameOf: FrameOf) {
     this.#index = index;
     this.#frameOf = frameOf;
   }
@@ -30,9 +30,10 @@ export class RecordKeys {
   heldBy(partitionId: number, records: readonly LocatedRecord[]): [key: string, holder: IndexedClaim][] {
     const held: [string, IndexedClaim][] = [];
     const corrupt: Version[] = [];
+    const holderOf = this.#index.holderFinder(partitionId);
     for (const record of records.filter(({ hasKey }) => hasKey)) {
       const key = this.keyOf(partitionId, record)?.key;
-      const holder = key === undefined ? undefined : this.#index.holder(partitionId, key);
+      const holder = key === undefined ? undefined : holderOf(key);
       if (key === undefined) corrupt.push(record.version);
       else if (holder !== undefined && compareVersions(holder.version, record.version) === 0)
         held.push([key, holder]);

@@ -13,10 +13,15 @@ export class EventTimeCache {
   }
 
   get(digest: Uint8Array): TimeWindow | undefined {
-    return this.#entries.get(String.fromCharCode(...digest));
+    return this.#entries.get(textOf(digest));
   }
 
   set(digest: Uint8Array, times: TimeWindow): void {
-    this.#entries.set(String.fromCharCode(...digest), times, 1);
+    this.#entries.set(textOf(digest), times, 1);
   }
+}
+
+/** Spreading the bytes instead would iterate over them, which is several times slower. */
+function textOf(digest: Uint8Array): string {
+  return Reflect.apply(String.fromCharCode, undefined, digest);
 }

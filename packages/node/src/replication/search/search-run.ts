@@ -138,9 +138,9 @@ export class SearchRun {
     const outlines = [...byNode.values()];
     const trimmedTo = Math.max(...outlines.map((outline) => outline.trimmedTo));
     if (outlines.some(({ head }) => head > trimmedTo)) this.#existing.add(partition);
-    return compareOutlines(outlines, 1).map((row) => {
-      const exactTimes = row.digest && this.#parts.spanTimes.get(row.digest);
-      return { ...row, partition, exactTimes, times: exactTimes ?? ALL_TIME };
+    return compareOutlines(outlines, 1).map(({ index, counters, digest }) => {
+      const exactTimes = digest && this.#parts.spanTimes.get(digest);
+      return { index, counters, digest, partition, exactTimes, times: exactTimes ?? ALL_TIME };
     });
   }
 

@@ -70,6 +70,7 @@ test('worker: a backup reports its progress, and can be cancelled', async () => 
   const verified = await verifyBackup(join(folder.path, 'one'), { kernel, secret: Buffer.from(secret) });
   expect(verified).toEqual(manifest);
   await expect(node.backup(join(folder.path, 'one'))).rejects.toMatchObject({ code: 'BAD_CONFIG' });
+  await expect(node.backup({ to: 'one' } as never)).rejects.toThrow('must be the path of a directory');
 
   const stop = new AbortController();
   const cancelled = node.backup(join(folder.path, 'two'), { signal: stop.signal });

@@ -26,6 +26,8 @@ interface StoreDisk {
   readonly diskTrouble: DiskTrouble | undefined;
   /** Bytes that are flushed and not indexed yet. */
   readonly indexLagBytes: number;
+  /** The disk space that records take, by form: compressed or uncompressed. */
+  readonly storedBytes: Readonly<Record<string, number>>;
 
   backup(folder: string, options?: BackupOptions): Promise<BackupManifest>;
 }
@@ -107,6 +109,7 @@ const owners = new WeakMap<Store, string>();
 export const NO_DISK: StoreDisk = {
   diskTrouble: undefined,
   indexLagBytes: 0,
+  storedBytes: {},
   isIndexCorrupt: false,
   backup: async () => {
     throw new MendlogError('BAD_CONFIG', 'backups require a dataDir, but this node uses a custom store');

@@ -1,4 +1,5 @@
 /** `createNode`: runs a node in this thread or in a worker thread. */
+import { MendlogError } from '@mendlog/core';
 import { mountedHandler } from './api/mounted-handler.js';
 import { checkNodeOptions } from './config/check-node-options.js';
 import type { LoneNodeOptions, NodeOptions } from './config/node-options.js';
@@ -15,7 +16,17 @@ export function createNode(options: LoneNodeOptions): Promise<MendlogNode>;
 export function createNode(options: NodeOptions): Promise<MendlogNode>;
 export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<MendlogNode> {
   const options = checkNodeOptions(given);
-  if (options.worker === true) return await startWorkerNode(options);
+  const node = await (options.worker === true ? startWorkerNode(options) : startInThisThread(options));
+  return {
+    ...node,
+    async backup(folder, backupOptions) {
+      if (typeof folder === 'string') return await node.backup(folder, backupOptions);
+      throw new MendlogError('BAD_CONFIG', 'the first argument of backup() must be the path of a directory');
+    },
+  };
+}
+
+async function startInThisThread(options: NodeOptions): Promise<MendlogNode> {
   const { url, service, server, storage, close } = await startSystemNode(options);
   return {
     id: options.id,

@@ -41,6 +41,17 @@ async function compressed(): Promise<{ opened: TestStore; frames: Uint8Array[] }
   return { opened, frames };
 }
 
+test('compression: the stored bytes move from one form to the other', async () => {
+  await using opened = new TestStore();
+  await writeLines(opened.store, 'p', LINES);
+  const { compressed: none, uncompressed: before = 0 } = lmdbOf(opened).storedBytes;
+  await lmdbOf(opened).compress();
+  const { compressed: after = 0, uncompressed } = lmdbOf(opened).storedBytes;
+  expect([none, uncompressed]).toEqual([0, 0]);
+  expect(after).toBeGreaterThan(0);
+  expect(after).toBeLessThan(before / 4);
+});
+
 /** Closes the store, lets `change` work on its directory, and opens it again. */
 async function offline<Result>(opened: TestStore, change: (dataDir: string) => Promise<Result>) {
   await opened.store.close();

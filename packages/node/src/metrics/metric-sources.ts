@@ -9,7 +9,11 @@ import type { MetricSources } from './state-gauges.js';
 
 interface NodeState {
   readonly totals: () => NodeTotals;
-  readonly disk: { readonly diskTrouble: DiskTrouble | undefined; readonly indexLagBytes: number };
+  readonly disk: {
+    readonly diskTrouble: DiskTrouble | undefined;
+    readonly indexLagBytes: number;
+    readonly storedBytes: Readonly<Record<string, number>>;
+  };
   readonly gate: AdmissionControl;
   readonly faults: ConnectionFaults;
 }
@@ -36,6 +40,7 @@ export function metricSourcesOf(replica: Replica, { totals, disk, gate, faults }
     diskTrouble: () => disk.diskTrouble,
     withoutVote: () => recovery.withoutVote(),
     indexLagBytes: () => disk.indexLagBytes,
+    storedBytes: () => disk.storedBytes,
     writeQueueBytes: () => coordinator.queuedBytes,
     readQueueReads: () => coordinator.queuedReads,
     speculativeReads: () => coordinator.speculativeReads,

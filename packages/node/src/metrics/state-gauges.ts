@@ -26,6 +26,7 @@ export interface MetricSources {
   calls(): { readonly inFlight: number; readonly refused: number };
   /** Bytes that are flushed and not in the index yet. */
   indexLagBytes(): number;
+  storedBytes(): Readonly<Record<string, number>>;
   jobs(): Readonly<Record<string, number>>;
   /** The age of the oldest pending job, or 0 if there is none. */
   oldestPendingJobMs(): number;
@@ -67,6 +68,9 @@ export function registerStateGauges(registry: Registry, sources: MetricSources):
     Object.entries({ ...Object.fromEntries(sources.peers().map(({ id }) => [id, 0])), ...values });
 
   gauge('mendlog_index_lag_bytes', 'Bytes flushed but not yet indexed', () => sources.indexLagBytes());
+  gaugeBy('form', 'mendlog_stored_bytes', 'Disk space of records, compressed or uncompressed', () =>
+    Object.entries(sources.storedBytes()),
+  );
   gauge('hints_pending', 'Hints awaiting replay', () => sources.hints().pending);
   gaugeBy('target', 'mendlog_hints_pending_by_target', 'Pending hints, by target', () =>
     byPeer(sources.hints().byTarget),

@@ -5,7 +5,7 @@
  */
 import { LIMITS } from '@mendlog/core';
 
-/** Health checks must not wait, and reads by key or ID are batched into responses of bounded size. */
+/** Health checks must not wait, and single reads and batches of gets have responses of bounded size. */
 const EXEMPT: ReadonlySet<string> = new Set([
   'cluster.health',
   'cluster.layout',

@@ -223,6 +223,10 @@ export class LmdbStore extends StoreReads implements Store {
     return this.#parts.watch.trouble;
   }
 
+  get storedBytes(): Readonly<Record<string, number>> {
+    return this.#parts.log.storedBytes;
+  }
+
   /** Bytes that are flushed but not yet indexed. */
   get indexLagBytes(): number {
     return this.#parts.follower.lagBytes;

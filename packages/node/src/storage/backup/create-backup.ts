@@ -184,7 +184,7 @@ const NEXT_STEPS: ReadonlyMap<string, string> = new Map([
 ]);
 
 function failure(folder: string, thrown: unknown): MendlogError {
-  const cause = dataDirError(folder, thrown);
+  const cause = dataDirError(folder, thrown, 'directory');
   const next = NEXT_STEPS.get(cause.code) ?? 'take the backup again';
   return new MendlogError(
     cause.code,

@@ -41,6 +41,6 @@ function isEmpty(path: string): boolean {
   try {
     return readdirSync(path).length === 0;
   } catch (cause) {
-    throw dataDirError(path, cause);
+    throw dataDirError(path, cause, 'directory');
   }
 }

@@ -31,7 +31,7 @@ export function makeDataDir(dataDir: string): void {
 }
 
 /** Wraps an error in one that names the data directory. A MendlogError is returned unchanged. */
-export function dataDirError(dataDir: string, cause: unknown): MendlogError {
+export function dataDirError(dataDir: string, cause: unknown, kind = 'data directory'): MendlogError {
   if (cause instanceof MendlogError) return cause;
   const message = messageOf(cause);
   const code = codeOf(cause);
@@ -39,7 +39,7 @@ export function dataDirError(dataDir: string, cause: unknown): MendlogError {
   const reason = isFull ? 'the disk is full' : (reasonOf(code, pathOf(cause) ?? dataDir) ?? message);
   return new MendlogError(
     isFull ? 'DISK_FULL' : 'BAD_CONFIG',
-    `cannot use the data directory ${dataDir}: ${reason}`,
+    `cannot use the ${kind} ${dataDir}: ${reason}`,
     { cause },
   );
 }

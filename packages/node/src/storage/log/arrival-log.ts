@@ -27,6 +27,7 @@ import { BLOCK_BYTES } from '../journal/journal-batch.js';
 import { JournalFile, type NoteJournal } from '../journal/journal-file.js';
 import { DiskWatch } from '../lmdb/disk-watch.js';
 import { Environment } from '../lmdb/environment.js';
+import { tableBytes } from '../lmdb/pages-in-use.js';
 import type { Table } from '../lmdb/table.js';
 import { makeLmdbFileSafe } from '../lmdb/validate-file.js';
 import { packOf } from '../packs/addresses.js';
@@ -356,6 +357,15 @@ export class ArrivalLog {
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, `entry-${arrival}`), bytes);
     this.#entries.removeSync(arrivalKey(arrival));
+  }
+
+  /** The space that records take in the log's file. Empty while the disk has failed. */
+  get storedBytes(): Readonly<Record<string, number>> {
+    try {
+      return { compressed: this.packs.table.bytes, uncompressed: tableBytes(this.#entries) };
+    } catch {
+      return {};
+    }
   }
 
   /** Copies a snapshot of the environment into an existing directory. Closing waits for the copy. */

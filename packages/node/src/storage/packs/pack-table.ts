@@ -11,6 +11,7 @@ import { asBuffer } from '../../common/as-buffer.js';
 import { viewOf } from '../bytes/view-of.js';
 import { arrivalOfKey } from '../index/table-keys.js';
 import type { Environment } from '../lmdb/environment.js';
+import { tableBytes } from '../lmdb/pages-in-use.js';
 import { RowChecksum } from '../lmdb/row-checksum.js';
 import type { Table } from '../lmdb/table.js';
 import { decodeBlock } from './block-format.js';
@@ -56,6 +57,10 @@ export class PackTable {
   /** The packs from `least` on, corrupt ones too. Each is looked up when it is taken. */
   *packs(least = 0): Generator<number> {
     for (let pack = this.#next(least); pack !== undefined; pack = this.#next(pack + 1)) yield pack;
+  }
+
+  get bytes(): number {
+    return tableBytes(this.#table);
   }
 
   /** True for a corrupt pack too. */

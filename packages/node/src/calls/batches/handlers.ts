@@ -2,7 +2,7 @@
 import { decodePacked, encodeItems, itemsOf, LIMITS, MendlogError, parseRecordId } from '@mendlog/core';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import { packKeyOutcomes, packOutcomes } from '../../replication/protocol/packed-outcomes.js';
-import type { RecordService } from '../../replication/protocol/record-service.js';
+import type { ReadOutcome, RecordService } from '../../replication/protocol/record-service.js';
 import { tailItems } from '../../replication/tails/tail-nodes.js';
 import type { batches } from './procedures.js';
 
@@ -26,8 +26,22 @@ export function batchHandlers(service: RecordService): Handlers<typeof batches> 
     },
 
     async read({ partition, ids, consistency }, caller) {
-      const found = await service.read(partition, ids.map(parseRecordId), consistency, caller);
-      return { records: found.map(({ frames, repaired }) => ({ frames, repaired })) };
+      // In order, neighbours in a log entry or compressed block are read together.
+      const sorted = ids
+        .map((text, place) => ({ id: parseRecordId(text), place }))
+        .sort((a, b) => a.id.counter - b.id.counter);
+      const found = await service.read(
+        partition,
+        sorted.map(({ id }) => id),
+        consistency,
+        caller,
+      );
+      const records = new Array<Pick<ReadOutcome, 'frames' | 'repaired'>>(found.length);
+      for (const [i, { place }] of sorted.entries()) {
+        const { frames, repaired } = found[i] as ReadOutcome;
+        records[place] = { frames, repaired };
+      }
+      return { records };
     },
 
     async scan({ partition, range, time, consistency }, caller) {

@@ -21,8 +21,9 @@ interface RangeServerParts {
 
 type ResponseTo<Request extends RangeRequest> = Extract<RangeResponse, { ask: Request['ask'] }>;
 
-/** Ranges or versions per slice. */
-const SLICE_ITEMS = 32;
+/** Ranges or versions per slice. It doubles until the first break, because uncompressed records are cheap. */
+const SLICE_ITEMS_MIN = 32;
+const SLICE_ITEMS_MAX = 256;
 /** Slices follow each other without a break for this long. */
 const TURN_MS = 10;
 
@@ -34,22 +35,33 @@ export async function serveRanges<Request extends RangeRequest>(
 ): Promise<ResponseTo<Request>> {
   check();
   let turnMs = runtime.now();
-  let response = serveRangeRequest(store, kernel, sliceOf(request, 0));
   const items = request.ask === 'frames' ? request.versions.length : request.ranges.length;
-  for (let at = SLICE_ITEMS; at < items && servedBy(response) === at; at += SLICE_ITEMS) {
+  const parts: RangeResponse[] = [];
+  let [records, bytes] = [0, 0];
+  for (let at = 0, size = SLICE_ITEMS_MIN, sizeMax = SLICE_ITEMS_MAX; ; ) {
+    const part = serveRangeRequest(store, kernel, sliceOf(request, at, size));
+    for (const { frames } of part.ask === 'pages' ? part.pages : part.ask === 'frames' ? [part] : []) {
+      records += frames.length;
+      for (const { length } of frames) bytes += length;
+    }
+    // Pages and frames may end early, so a slice that would exceed a limit is left out.
+    if (at > 0 && (records > LIMITS.batchRecordsMax || bytes > PAGE_BYTES_MAX)) break;
+    parts.push(part);
+    at += size;
+    if (at >= items || servedBy(part) < size) break;
     if (runtime.now() >= turnMs + TURN_MS) {
       await runtime.nextIteration();
       check();
-      turnMs = runtime.now();
+      [turnMs, sizeMax] = [runtime.now(), SLICE_ITEMS_MIN];
     }
-    response = joined(response, serveRangeRequest(store, kernel, sliceOf(request, at)));
+    size = Math.min(2 * size, sizeMax);
   }
-  return response as ResponseTo<Request>;
+  return parts.reduce(joined) as ResponseTo<Request>;
 }
 
-function sliceOf(request: RangeRequest, at: number): RangeRequest {
-  if (request.ask === 'frames') return { ...request, versions: request.versions.slice(at, at + SLICE_ITEMS) };
-  const ranges = request.ranges.slice(at, at + SLICE_ITEMS);
+function sliceOf(request: RangeRequest, at: number, size: number): RangeRequest {
+  if (request.ask === 'frames') return { ...request, versions: request.versions.slice(at, at + size) };
+  const ranges = request.ranges.slice(at, at + size);
   return at === 0 ? { ...request, ranges } : { ask: request.ask, partition: request.partition, ranges };
 }
 
@@ -66,35 +78,23 @@ function servedBy(response: RangeResponse): number {
   }
 }
 
-/** Both are of one kind. Pages and frames may end early, so those that would exceed a limit are left out. */
+/** Both are of one kind. */
 function joined(first: RangeResponse, next: RangeResponse): RangeResponse {
   switch (first.ask) {
-    case 'pages': {
-      const pages = [...first.pages, ...(next as typeof first).pages];
-      return fits(pages) ? { ...first, pages } : first;
-    }
+    case 'pages':
+      return { ...first, pages: first.pages.concat((next as typeof first).pages) };
     case 'digests':
-      return { ...first, digests: [...first.digests, ...(next as typeof first).digests] };
+      return { ...first, digests: first.digests.concat((next as typeof first).digests) };
     case 'listings':
-      return { ...first, listings: [...first.listings, ...(next as typeof first).listings] };
+      return { ...first, listings: first.listings.concat((next as typeof first).listings) };
     case 'frames': {
       const { frames, unread, reached } = next as typeof first;
-      if (!fits([first, { frames }])) return first;
       return {
         ask: 'frames',
-        frames: [...first.frames, ...frames],
-        unread: [...first.unread, ...unread],
+        frames: first.frames.concat(frames),
+        unread: first.unread.concat(unread),
         reached: first.reached + reached,
       };
     }
   }
-}
-
-function fits(parts: readonly { readonly frames: readonly Uint8Array[] }[]): boolean {
-  let [records, bytes] = [0, 0];
-  for (const { frames } of parts) {
-    records += frames.length;
-    for (const { length } of frames) bytes += length;
-  }
-  return records <= LIMITS.batchRecordsMax && bytes <= PAGE_BYTES_MAX;
 }

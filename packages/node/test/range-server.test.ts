@@ -1,7 +1,7 @@
 // Requests for many ranges are served in slices, with the result of serving them at once.
 import { LIMITS, MendlogError, PAGE_BYTES_MAX, type RangeRequest, serveRangeRequest } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import { serveRanges } from '../src/replication/replica/range-server.js';
+import { serveRanges } from '../src/replication/protocol/range-server.js';
 import { counters, frame, groupOf, version } from './records.js';
 import { kernel, TestStore } from './test-store.js';
 

@@ -30,8 +30,8 @@ import { packOutcomes } from './protocol/packed-outcomes.js';
 import { packPages } from './protocol/packed-pages.js';
 import { packSnapshots, storeSnapshots, unpackSnapshots } from './protocol/packed-snapshots.js';
 import type { peer } from './protocol/peer-procedures.js';
+import { serveRanges } from './protocol/range-server.js';
 import { heldChanges } from './replica/partition-updates.js';
-import { serveRanges } from './replica/range-server.js';
 import { RootPages } from './replica/root-pages.js';
 import type { Replica } from './replica-lifecycle.js';
 

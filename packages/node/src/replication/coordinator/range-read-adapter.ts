@@ -16,9 +16,9 @@ import type { Peers } from '../membership/failure-detector.js';
 import type { Placement } from '../membership/placement-cache.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
 import { unpackPages } from '../protocol/packed-pages.js';
+import { serveRanges } from '../protocol/range-server.js';
 import { timeLeftMs } from '../protocol/request-caller.js';
 import type { ReplicaRecovery } from '../recovery/replica-recovery.js';
-import { serveRanges } from '../replica/range-server.js';
 import { sendReadRepair } from './read-repair.js';
 
 export interface RangeReadAdapterOptions {

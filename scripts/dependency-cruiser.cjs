@@ -73,6 +73,7 @@ const REPLICATION_LAYERS = [
   'catalog',
   'search',
   'replica',
+  'moves',
   'assembly',
 ];
 

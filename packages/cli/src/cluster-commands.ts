@@ -1,11 +1,11 @@
 /** Defines the commands that operate on a running cluster. main.ts defines the others. */
+
 import { CONSISTENCY_LEVELS, JOB_STATUSES, LIMITS, WRITE_LEVELS } from '@mendlog/core';
 import { type Command, Option } from 'commander';
 import { byteCount, durationMs, integerFrom, listed, pastTimeMs, regularExpression } from './arguments.js';
-import { exitStatusOf } from './exit-status.js';
+import { clusterCommand, examples, exec } from './command-parts.js';
+import { addMembershipCommands } from './membership-commands.js';
 import { VALUE_FORMATS } from './records/value-format.js';
-import { type CommandRun, run } from './run-command.js';
-import { namingTokenSource } from './token-variable.js';
 
 export function addClusterCommands(program: Command): void {
   program.commandsGroup('Read and write a running cluster:');
@@ -16,6 +16,7 @@ export function addClusterCommands(program: Command): void {
   addPartitions(program);
   addTokens(program);
   addOperations(program);
+  addMembershipCommands(program);
   program.commandsGroup('Other commands:');
 }
 
@@ -284,23 +285,6 @@ function addOperations(program: Command): void {
     );
 }
 
-function clusterCommand(
-  program: Command,
-  nameAndArguments: string,
-  how: { isDefault?: boolean } = {},
-): Command {
-  return program
-    .command(nameAndArguments, how)
-    .option(
-      '--cluster <url>',
-      'node or gateway URLs (default: MENDLOG_CLUSTER, then the peers setting, then the local cluster)',
-      listed,
-    )
-    .option('--json', 'print one JSON object per line')
-    .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
-    .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)');
-}
-
 function withSettings(command: Command): Command {
   return command
     .addOption(new Option('--consistency <level>', 'default consistency level').choices(CONSISTENCY_LEVELS))
@@ -326,17 +310,4 @@ function writeLevel(): Option {
 
 function readLevel(): Option {
   return new Option('--consistency <level>', 'read consistency level').choices(CONSISTENCY_LEVELS);
-}
-
-/** Formats the examples of a help page. A test runs every one of them. */
-function examples(...lines: readonly string[]): string {
-  return `\nExamples:\n${lines.map((line) => `  ${line}`).join('\n')}`;
-}
-
-/** Exits with status 0 if the reader closes the pipe early, as `head` does. */
-function exec(command: CommandRun): Promise<void> {
-  return run((signal) => command(signal).catch(namingTokenSource), {
-    statusOf: exitStatusOf,
-    unreadStatus: 0,
-  });
 }

@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { CONSISTENCY_LEVELS, LIMITS } from '@mendlog/core';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { integerFrom, numberFrom } from './arguments.js';
+import { integerFrom, listed, numberFrom } from './arguments.js';
 import { addClusterCommands } from './cluster-commands.js';
 import { addCompletion } from './completion.js';
 import { keptByNpm } from './npm-flags.js';
@@ -33,11 +33,25 @@ program
   .option('--data <dir>', 'data directory (created if missing)')
   .option('--listen <host:port>', 'address to listen on')
   .option(
+    '--advertise <url>',
+    'where other nodes and clients reach this one (default: its --peer entry, then --listen)',
+  )
+  .option('--zone <name>', 'rack or availability zone, over which replicas are spread')
+  .option(
+    '--join <url>',
+    'member of a running cluster; the node waits for mendlog cluster add (repeatable)',
+    listed,
+  )
+  .option(
     '--recover',
     'recover from the other replicas first, as after a rolled-back snapshot or a lost meta.json',
   )
   .option('--peer <id=url>', 'cluster member (repeat for each node)', collectPeer)
   .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
+  .option(
+    '--previous-secret-file <file>',
+    'secret that is being rotated out (default: read MENDLOG_PREVIOUS_SECRET)',
+  )
   .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
   .option('--stop-with-stdin', 'exit when stdin closes, for example when the parent process dies')
   .action((options) => run(async (signal) => await (await import('./serve.js')).runServe(options, signal)));
@@ -48,6 +62,10 @@ program
   .option('--listen <host:port...>', 'one or more addresses to listen on')
   .option('--peer <id=url>', 'cluster member (repeat for each node)', collectPeer)
   .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
+  .option(
+    '--previous-secret-file <file>',
+    'secret that is being rotated out (default: read MENDLOG_PREVIOUS_SECRET)',
+  )
   .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
   .option('--stop-with-stdin', 'exit when stdin closes, for example when the parent process dies')
   .action((options) =>

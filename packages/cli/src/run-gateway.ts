@@ -5,7 +5,7 @@ import { readConfig } from './config.js';
 import { shownUrl } from './format-numbers.js';
 import { processLog } from './log.js';
 import { parentSupervisor } from './node-control.js';
-import { readSecret } from './secret.js';
+import { readPreviousSecret, readSecret } from './secret.js';
 import { untilStopped } from './signals.js';
 
 export interface GatewayCommandOptions {
@@ -13,20 +13,22 @@ export interface GatewayCommandOptions {
   /** Unparsed --peer values, such as `node1=http://127.0.0.1:8081`. */
   readonly peer?: readonly string[];
   readonly secretFile?: string;
+  readonly previousSecretFile?: string;
   readonly config?: string;
   readonly stopWithStdin?: boolean;
 }
 
 export async function runGateway(options: GatewayCommandOptions, signal: AbortSignal): Promise<number> {
-  const { listen, peer, secretFile } = options;
+  const { listen, peer, secretFile, previousSecretFile } = options;
   const config = readConfig(
-    { listen, peers: peer && peersFromText(peer.join(), '--peer'), secretFile },
+    { listen, peers: peer && peersFromText(peer.join(), '--peer'), secretFile, previousSecretFile },
     options.config,
   );
   const gatewayOptions = gatewayOptionsOf(config);
   await using gateway = await createGateway({
     ...gatewayOptions,
     secret: readSecret(config.secretFile),
+    previousSecret: readPreviousSecret(config.previousSecretFile),
     log: processLog('gateway'),
     // Process managers also open an IPC channel, but would never respond on it.
     supervisor: options.stopWithStdin ? parentSupervisor() : undefined,

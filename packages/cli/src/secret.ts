@@ -9,8 +9,11 @@ const VARIABLE = 'MENDLOG_CLUSTER_SECRET';
 const UNDECODED = '\ufffd';
 
 /** The bytes of a file, or the text of the variable. Throws BAD_CONFIG. */
-export function readSecret(secretFile: string | undefined): string | Uint8Array | undefined {
-  if (secretFile === undefined) return secretOfEnvironment();
+export function readSecret(
+  secretFile: string | undefined,
+  variable = VARIABLE,
+): string | Uint8Array | undefined {
+  if (secretFile === undefined) return secretOfEnvironment(variable);
   try {
     return readFileSync(secretFile);
   } catch (cause) {
@@ -24,14 +27,19 @@ export function readSecret(secretFile: string | undefined): string | Uint8Array 
   }
 }
 
+/** The secret that is being rotated out, if any. An empty variable counts as none. */
+export function readPreviousSecret(secretFile: string | undefined): string | Uint8Array | undefined {
+  return readSecret(secretFile, 'MENDLOG_PREVIOUS_SECRET') || undefined;
+}
+
 /** Returns all interpretations of the secret, for offline commands. Throws BAD_CONFIG if it is invalid. */
 export function readSecrets(secretFile: string | undefined): SecretReadings {
   return clusterSecrets(readSecret(secretFile), '127.0.0.1');
 }
 
-function secretOfEnvironment(): string | Uint8Array | undefined {
-  const text = process.env[VARIABLE];
-  return text?.includes(UNDECODED) ? (bytesOfVariable(VARIABLE) ?? text) : text;
+function secretOfEnvironment(variable: string): string | Uint8Array | undefined {
+  const text = process.env[variable];
+  return text?.includes(UNDECODED) ? (bytesOfVariable(variable) ?? text) : text;
 }
 
 /** Returns a variable's raw bytes at process start, or undefined if /proc does not have them. */

@@ -4,25 +4,39 @@ import { nodeOptionsOf, peersFromText } from '@mendlog/node/config';
 import { readConfig } from './config.js';
 import { shownUrl } from './format-numbers.js';
 import { processLog } from './log.js';
-import { readSecret } from './secret.js';
+import { readPreviousSecret, readSecret } from './secret.js';
 import { untilStopped } from './signals.js';
 
 export interface ServeOptions {
   readonly id?: string;
   readonly data?: string;
   readonly listen?: string;
+  readonly advertise?: string;
+  readonly zone?: string;
+  readonly join?: readonly string[];
   /** Unparsed --peer values, such as `node1=http://127.0.0.1:8081`. */
   readonly peer?: readonly string[];
   readonly secretFile?: string;
+  readonly previousSecretFile?: string;
   readonly config?: string;
   readonly recover?: boolean;
   readonly stopWithStdin?: boolean;
 }
 
 export async function runServe(options: ServeOptions, signal: AbortSignal): Promise<number> {
-  const { id, data, listen, peer, secretFile } = options;
+  const { id, data, listen, advertise, zone, join, peer, secretFile, previousSecretFile } = options;
   const config = readConfig(
-    { id, dataDir: data, listen, peers: peer && peersFromText(peer.join(), '--peer'), secretFile },
+    {
+      id,
+      dataDir: data,
+      listen,
+      advertise,
+      zone,
+      join,
+      peers: peer && peersFromText(peer.join(), '--peer'),
+      secretFile,
+      previousSecretFile,
+    },
     options.config,
   );
   const nodeOptions = nodeOptionsOf(config);
@@ -31,6 +45,7 @@ export async function runServe(options: ServeOptions, signal: AbortSignal): Prom
     ...nodeOptions,
     recover: options.recover,
     secret: readSecret(config.secretFile),
+    previousSecret: readPreviousSecret(config.previousSecretFile),
     log: processLog(nodeOptions.id),
   });
   process.stdout.write(`${node.id} listens on ${shownUrl(node.url, nodeOptions.tls !== undefined)}\n`);

@@ -6,6 +6,7 @@ import { ownerProof, pskOf } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import { systemNetwork } from '@mendlog/transport/websocket';
 import type { CircuitEvent } from './circuit-breaker.js';
+import { ClusterAdmin } from './cluster-admin.js';
 import { type Codec, jsonCodec, type Schema } from './codec.js';
 import { type LocalNode, NodePool } from './connection-pool.js';
 import { snapshot } from './copy-options.js';
@@ -97,6 +98,8 @@ export interface Client extends AsyncDisposable {
    * nodes have stored the revocation so far.
    */
   revokeToken(id: string, options?: ChangeOptions): Promise<RevokedToken>;
+  /** Shows and changes the members of the cluster. */
+  readonly cluster: ClusterAdmin;
   /** Resolves once every write called so far has settled, retries included. Never rejects. */
   flush(): Promise<void>;
   /** Rejects new writes, waits up to `timeoutMs` for pending ones, and disconnects. */
@@ -185,6 +188,7 @@ export function createClientOn(network: NetworkPorts, options: ClientOptions): C
     createToken,
     tokens,
     revokeToken,
+    cluster: new ClusterAdmin(pool),
     flush: () => pending.flush(),
     close,
     [Symbol.asyncDispose]: close,

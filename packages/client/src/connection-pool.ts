@@ -5,11 +5,11 @@
  */
 
 import type { Duplex } from 'node:stream';
-import { type ErrorCode, isDraining, MendlogError, preferenceList, toMendlogError } from '@mendlog/core';
-import type { NodeCalls } from '@mendlog/node';
+import { type ErrorCode, isDraining, MendlogError, rankedMembers, toMendlogError } from '@mendlog/core';
+import type { Layout, NodeCalls } from '@mendlog/node';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
 import { isLoopback } from '@mendlog/transport/psk';
-import type { Runtime } from '@mendlog/transport/runtime';
+import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import { CircuitBreaker, type CircuitEvent } from './circuit-breaker.js';
 
@@ -42,19 +42,23 @@ interface NodePoolOptions {
   readonly onCircuit?: ((event: CircuitEvent) => void) | undefined;
 }
 
-interface Layout {
-  readonly replicationFactor: number;
-  readonly nodes: readonly { readonly id: string; readonly url: string }[];
-}
-
 /** Normalizes a node's URL, keeping any path prefix that a proxy serves it under. */
 function addressOf(url: string): string {
   const { origin, pathname } = new URL(url);
   return origin + pathname.replace(/\/+$/, '');
 }
 
+function membersIn(layout: Layout | undefined): Layout['nodes'] {
+  return [...(layout?.nodes ?? []), ...(layout?.joining ?? [])];
+}
+
+function addressesIn(layout: Layout | undefined): Set<string> {
+  return new Set(membersIn(layout).map(({ url }) => addressOf(url)));
+}
+
 const REPLICA_SETS_CACHED_MAX = 65_536;
 const RETRY_MS = 50;
+const RETIRED_MS = 10_000;
 const READ_ATTEMPTS_MAX = 3;
 /** The node did not execute the call, for a reason that other nodes may not share, such as a restart. */
 const ELSEWHERE: ReadonlySet<ErrorCode> = new Set(['UNREACHABLE', 'UNAVAILABLE', 'NO_VOTE', 'CLOSED']);
@@ -80,6 +84,10 @@ export class NodePool {
   /** URLs of in-process nodes by ID. The cluster may know such a node by another address. */
   readonly #localUrls = new Map<string, string>();
   #layout: Layout | undefined;
+  /** The connections to former members, each with the timer that closes it once its calls have had time to end. */
+  readonly #retired = new Map<NodeConnection, Timer>();
+  /** Connections on which the layout is being fetched, and whether another notice has arrived meanwhile. */
+  readonly #refreshing = new Map<NodeConnection, boolean>();
   #ready: Promise<void> | undefined;
   #closed = false;
 
@@ -117,9 +125,18 @@ export class NodePool {
     return this.#layout?.replicationFactor ?? 0;
   }
 
+  /** A new object after each change. Undefined once the pool is closed. */
+  get layout(): object | undefined {
+    return this.#closed ? undefined : this.#layout;
+  }
+
+  get epoch(): number {
+    return this.#layout?.epoch ?? 0;
+  }
+
   /** An open connection whose URL is not that of any node, and so must be a gateway's. */
   get openGateway(): NodeConnection | undefined {
-    const nodeAddresses = new Set(this.#layout?.nodes.map(({ url }) => addressOf(url)));
+    const nodeAddresses = addressesIn(this.#layout);
     return [...this.#connections].find(([url, { isOpen }]) => isOpen && !nodeAddresses.has(url))?.[1];
   }
 
@@ -238,7 +255,7 @@ export class NodePool {
     if (this.#closed) throw new MendlogError('CLOSED', 'the client is closed');
     const { nodes = [] } = this.#layout ?? {};
     const urlOf = new Map(nodes.map(({ id, url }) => [id, addressOf(url)]));
-    return preferenceList(partition, [...urlOf.keys()], nodes.length).primaries.flatMap((id) => {
+    return rankedMembers(partition, nodes).flatMap((id) => {
       const url = urlOf.get(id) ?? '';
       const [connection, attempted] = [this.#connections.get(url), this.#attempts.get(url)];
       return connection === undefined || attempted === undefined ? [] : [{ id, connection, attempted }];
@@ -247,7 +264,8 @@ export class NodePool {
 
   close(): void {
     this.#closed = true;
-    for (const connection of this.#connections.values()) connection.close();
+    for (const timer of this.#retired.values()) this.runtime.clearTimeout(timer);
+    for (const connection of [...this.#connections.values(), ...this.#retired.keys()]) connection.close();
   }
 
   /** The error for a call that could not be sent on this connection. */
@@ -307,6 +325,7 @@ export class NodePool {
         connect,
         onOpen: resolve,
         onClose: resolve,
+        onNotice: () => void this.#refresh(connection),
       };
       const connection: NodeConnection = new Connection({ url: key, ...how }, this.#network);
       this.#connections.set(key, connection);
@@ -326,7 +345,7 @@ export class NodePool {
     if (connections === undefined) {
       const { nodes, replicationFactor } = this.#layout;
       const urlOf = new Map(nodes.map(({ id, url }) => [id, addressOf(url)]));
-      const { primaries: replicas } = preferenceList(partition, [...urlOf.keys()], replicationFactor);
+      const replicas = rankedMembers(partition, nodes).slice(0, replicationFactor);
       connections = replicas.flatMap((id) => this.#connections.get(urlOf.get(id) ?? '') ?? []);
       if (this.#replicaSets.size >= REPLICA_SETS_CACHED_MAX) this.#replicaSets.clear();
       this.#replicaSets.set(partition, connections);
@@ -334,6 +353,53 @@ export class NodePool {
     this.#lastPartition = partition;
     this.#lastReplicaSet = connections;
     return connections;
+  }
+
+  /** Never rejects. A fetch that fails is left to the notices of the other nodes, or of the next connection. */
+  async #refresh(connection: NodeConnection): Promise<void> {
+    const isInFlight = this.#refreshing.has(connection);
+    this.#refreshing.set(connection, isInFlight);
+    if (isInFlight) return;
+    const layout = await connection.call.cluster.layout.query(undefined).catch(() => undefined);
+    if (layout !== undefined) this.#follow(layout);
+    const isOutdated = this.#refreshing.get(connection);
+    this.#refreshing.delete(connection);
+    if (isOutdated) await this.#refresh(connection);
+  }
+
+  /** Connects to the members of a layout, and lets go of those that are in it no longer. */
+  #follow(layout: Layout): void {
+    if (this.#closed || (layout.epoch ?? 0) < this.epoch) return;
+    const known = new Map(membersIn(this.#layout).map(({ id, url }) => [id, url]));
+    const reached = (node: Layout['nodes'][number]) => {
+      // Nodes may know a member by different addresses, so one that works is kept.
+      const kept = known.get(node.id);
+      const isWorking = kept !== undefined && this.#connections.get(addressOf(kept))?.isOpen === true;
+      return {
+        ...node,
+        url: isWorking ? kept : (this.#localUrls.get(node.id) ?? this.#withSeedScheme(node.url)),
+      };
+    };
+    const before = addressesIn(this.#layout);
+    this.#layout = { ...layout, nodes: layout.nodes.map(reached), joining: layout.joining?.map(reached) };
+    const now = addressesIn(this.#layout);
+    for (const address of before) if (!now.has(address)) this.#retire(address);
+    for (const address of now) this.#connect(address);
+    this.#replicaSets.clear();
+    this.#lastPartition = undefined;
+  }
+
+  #retire(address: string): void {
+    const connection = this.#connections.get(address);
+    if (connection === undefined) return;
+    this.#connections.delete(address);
+    this.#attempts.delete(address);
+    this.#breakers.delete(connection);
+    const close = (): void => {
+      this.#retired.delete(connection);
+      connection.close();
+    };
+    this.#retired.set(connection, this.runtime.setTimeout(close, RETIRED_MS));
   }
 
   async #learnLayout(): Promise<void> {
@@ -349,12 +415,7 @@ export class NodePool {
         .query(undefined, { timeoutMs: leftMs })
         .catch(() => undefined);
       if (layout !== undefined) {
-        const nodes = layout.nodes.map(({ id, url }) => ({
-          id,
-          url: this.#localUrls.get(id) ?? this.#withSeedScheme(url),
-        }));
-        this.#layout = { ...layout, nodes };
-        for (const { url } of nodes) this.#connect(url);
+        this.#follow(layout);
         return;
       }
       await new Promise<void>((resolve) => this.runtime.setTimeout(resolve, Math.min(RETRY_MS, leftMs)));

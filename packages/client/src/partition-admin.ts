@@ -2,7 +2,7 @@
  * Lists and administers partitions. Any node forwards a change to the partition's coordinator. Changes are
  * never retried: after a lost connection the outcome is unknown, and the caller decides what to do.
  */
-import { MendlogError, mergePartitions, unlessUnreachable } from '@mendlog/core';
+import { isDraining, MendlogError, mergePartitions, unlessUnreachable } from '@mendlog/core';
 import type { Partitions } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodeConnection, NodePool } from './connection-pool.js';
@@ -80,12 +80,17 @@ export class PartitionChanges {
   /** Each node lists only partitions that it stores or that have options, so the pages are merged. */
   async #page(cursor: string | undefined): Promise<Partitions> {
     await this.#pool.ready();
+    const { epoch } = this.#pool;
     const input = { limit: PAGE_PARTITIONS, cursor };
     const request = async ({ call }: NodeConnection) =>
-      await call.partitions.list.query(input).catch(unlessUnreachable);
+      await call.partitions.list
+        .query(input)
+        .catch((thrown: unknown) => (isDraining(thrown) ? undefined : unlessUnreachable(thrown)));
     const nodes = this.#pool.nodesFor('');
     await Promise.all(nodes.map(({ attempted }) => attempted));
     const responses = await Promise.all(nodes.map(({ connection }) => request(connection)));
+    // The partitions may have moved meanwhile.
+    if (this.#pool.epoch !== epoch) return await this.#page(cursor);
     const missing = nodes.flatMap(({ id }, i) => (responses[i] === undefined ? id : [])).sort();
     const pages = responses.flatMap((page) => page ?? []);
     if (missing.length < this.#pool.replicationFactor)

@@ -57,15 +57,22 @@ export async function* tailPages(
 }
 
 function nodesOf(pool: NodePool, partition: string): TailNodes {
-  return {
-    runtime: pool.runtime,
-    all: pool.nodesFor(partition).map(({ id, attempted, connection }) => ({
+  const current = (): TailNodes['all'] =>
+    pool.nodesFor(partition).map(({ id, attempted, connection }) => ({
       id,
       attempted,
       isOpen: () => connection.isOpen,
       isResponsive: () => connection.isResponsive,
       ...tailCallsOf(() => connection.call.batches),
-    })),
+    }));
+  let { layout } = pool;
+  let all = current();
+  return {
+    runtime: pool.runtime,
+    get all() {
+      if (pool.layout !== layout && pool.layout !== undefined) [layout, all] = [pool.layout, current()];
+      return all;
+    },
     expectAccess() {
       try {
         pool.peek(partition);

@@ -248,6 +248,24 @@ export { planReplay } from './hints/replay-plan.js';
 export { LatencyHistogram, type LatencySummary } from './latency-histogram.js';
 export { LIMITS } from './limits.js';
 export { LruCache } from './lru-cache.js';
+export { afterBallot, type EpochBallots, highestBallots } from './membership/epoch-register.js';
+export {
+  advanced,
+  decidingRosters,
+  idsOf,
+  MEMBERS_MAX,
+  type Member,
+  type Membership,
+  MOVE_PHASES,
+  type Move,
+  type MovePhase,
+  membersOf,
+  type Roster,
+  requiredFor,
+  reverted,
+  withMove,
+} from './membership/membership.js';
+export { type MembershipChange, type NodeFacts, planMove } from './membership/plan-move.js';
 export { nearestName } from './nearest-name.js';
 export {
   type ClusterLayout,
@@ -259,7 +277,7 @@ export {
   layoutText,
 } from './node-list-changes.js';
 export { checkPartitionName, PARTITION_NAME_PATTERN } from './partition-name.js';
-export { type PreferenceList, preferenceList } from './placement.js';
+export { type PreferenceList, preferenceList, rankedMembers } from './placement.js';
 export { checkCursor } from './ports/arrival-cursor.js';
 export { ArrivalListeners } from './ports/arrival-listeners.js';
 export type { RecordSource } from './ports/record-source.js';
@@ -291,6 +309,7 @@ export type {
   FingerprintSource,
   IntegrityFinding,
   IntegrityStep,
+  PartitionHandover,
   Placeholder,
   StoreIntegrity,
 } from './ports/store-extensions.js';
@@ -350,6 +369,7 @@ export {
   type WriteLevel,
 } from './quorum/consistency-levels.js';
 export { mergeListings, type RangeReadResponse } from './quorum/merge-listings.js';
+export { jointSet, type ReplicaSet } from './quorum/replica-set.js';
 export { doubtfulKeys, withoutSuperseded } from './quorum/superseded.js';
 export { type ReplicaResponse, WriteQuorum, type WriteVerdict } from './quorum/write-quorum.js';
 export { isUtf16Log, textOf } from './read-text.js';

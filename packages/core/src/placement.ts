@@ -22,6 +22,27 @@ export function preferenceList(
   return { primaries: ordered.slice(0, replicationFactor), fallbacks: ordered.slice(replicationFactor) };
 }
 
+/**
+ * The same order, taking one node of each zone before a second of any. A node without a zone is a zone of its own.
+ * Every replica set is a prefix of this list.
+ */
+export function rankedMembers(
+  partition: string,
+  members: readonly { readonly id: string; readonly zone?: string | undefined }[],
+): readonly string[] {
+  const zones = new Map(members.map(({ id, zone }) => [id, zone]));
+  const taken = new Map<string, number>();
+  return preferenceList(partition, [...zones.keys()], zones.size)
+    .primaries.map((id) => {
+      const zone = zones.get(id);
+      const round = zone === undefined ? 0 : (taken.get(zone) ?? 0);
+      if (zone !== undefined) taken.set(zone, round + 1);
+      return { id, round };
+    })
+    .sort((a, b) => a.round - b.round)
+    .map(({ id }) => id);
+}
+
 /** FNV-1a over both names, then MurmurHash3's finaliser, which spreads the last bytes. */
 function score(partition: string, nodeId: string): number {
   let hash = 0x811c9dc5;

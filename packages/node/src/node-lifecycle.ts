@@ -4,6 +4,7 @@ import type { DigestKernel, Matcher } from '@mendlog/core';
 import { isLoopback } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import { Access, accessMode } from './access/authentication.js';
+import { credentialsOf } from './access/credentials.js';
 import { drainServer } from './api/graceful-shutdown.js';
 import { type ProcessPhase, readinessOf } from './api/livez-readyz.js';
 import { OriginGuard } from './api/origin-guard.js';
@@ -11,8 +12,9 @@ import type { ApiServer, ApiServerOptions } from './api/server.js';
 import { TrustedProxies } from './api/trusted-proxies.js';
 import type { NodeCalls } from './calls/all-calls.js';
 import { authorizedHandlers } from './calls/authorization/authorized-handlers.js';
+import { expectServed } from './calls/member-calls.js';
 import { nodeHandlers } from './calls/node-handlers.js';
-import { clusterSecrets, connectionKey } from './common/cluster-secret.js';
+import { clusterSecrets, previousSecrets, secretCheckText } from './common/cluster-secret.js';
 import { logOf } from './common/log.js';
 import { parseListen } from './common/parse-listen.js';
 import { VERSION } from './common/version.js';
@@ -35,7 +37,7 @@ import {
 } from './replication/replica-lifecycle.js';
 import { type Service, serviceOf } from './service.js';
 
-export type NodeServer = Pick<ApiServer, 'listen' | 'drain' | 'close' | 'faults'>;
+export type NodeServer = Pick<ApiServer, 'listen' | 'drain' | 'close' | 'faults' | 'notify'>;
 
 export interface NodePorts<Server extends NodeServer> extends NetworkPorts {
   readonly hostname: string;
@@ -71,13 +73,28 @@ export async function startNode<Server extends NodeServer>(
   const peerUrls = [...nodes].flatMap(([id, url]) => (id === options.id ? [] : url));
   const address = nodes.get(options.id) || (listen.port > 0 ? options.listen : undefined);
 
-  const storage = await ports.openStorage({ kernel, secrets, peerUrls, address, log });
-  const { disk, secret } = storage;
+  const previous = previousSecrets(options);
+  const storage = await ports.openStorage({
+    kernel,
+    secrets,
+    previous,
+    peerUrls,
+    seeds: config.seeds,
+    address,
+    log,
+  });
+  const { disk } = storage;
+  const { hashSecret, accepted, sealed } = storage.secrets;
+  const credentials = credentialsOf(kernel, accepted);
   const metrics = new Metrics(options.id);
   const replica = await startReplica<NodeCalls>({
     ...config,
     ...ports,
     ...storage,
+    secret: hashSecret,
+    secretCheck: secretCheckText(kernel, hashSecret),
+    sealedSecret: sealed.length === 0 ? undefined : sealed,
+    keys: credentials.keys,
     nodes,
     log,
     metrics,
@@ -86,7 +103,7 @@ export async function startNode<Server extends NodeServer>(
     throw cause;
   });
 
-  const { records, tokens, tokenSync, appendKeys } = replica;
+  const { records, tokens, tokenSync, appendKeys, view } = replica;
   const totals = (): NodeTotals => ({
     ...replica.ledger.totals(),
     withoutVote: replica.recovery.withoutVote(),
@@ -98,17 +115,23 @@ export async function startNode<Server extends NodeServer>(
   const startedAt = new Date(runtime.wallMs()).toISOString();
   const load = machineLoad(options.dataDir);
   const history = () => ({ node: options.id, version: VERSION, startedAt, ...load(), ...metrics.history });
-  const handlers = nodeHandlers(replica, { metrics, totals, history });
-  const gate = new AdmissionControl({ isBusy: replica.load.isBusy });
-  const { token, psk } = connectionKey(kernel, secret);
+  const handlers = nodeHandlers(replica, {
+    metrics,
+    totals,
+    history,
+    hasSecret: options.secret !== undefined,
+  });
+  const gate = new AdmissionControl({
+    isBusy: replica.load.isBusy,
+    expectServed: (path) => expectServed(view, path),
+  });
   let phase: ProcessPhase = 'starting';
   const access = new Access({
     mode,
     tokens,
     tokenSync,
     tokenLeaseMs: options.tokenLeaseMs,
-    secret,
-    peerToken: token,
+    ...credentials.access,
   });
   const server = ports.createServer({
     readiness: () =>
@@ -119,15 +142,18 @@ export async function startNode<Server extends NodeServer>(
     limits: options.limits,
     certificates: options.tls,
     gate,
-    token,
-    psk,
+    ...credentials.server,
     plaintext: options.plaintext,
     sites: new OriginGuard(options.http ?? {}, nodes.values()),
     proxies: new TrustedProxies(options.http?.trustedProxies),
     keepAliveMs: options.http?.keepAliveMs,
     log,
     timeouts: options.httpTimeouts,
+    hasNotice: () => view.epoch > 0,
   });
+  const notify = (): void => server.notify();
+  view.onChange(notify);
+  view.onAddress(notify);
   metrics.observe(metricSourcesOf(replica, { totals, disk, gate, faults: server.faults }));
 
   let closing: Promise<void> | undefined;
@@ -143,7 +169,7 @@ export async function startNode<Server extends NodeServer>(
     const url = await server.listen(listen);
     if (nodes.get(options.id) === '') nodes.set(options.id, url);
     await joinCluster(replica);
-    if (mode === 'tokens' && !tokenSync.hasSynced) await tokenSync.refresh();
+    if (mode === 'tokens' && !tokenSync.hasSynced && view.standing === 'member') await tokenSync.refresh();
     phase = 'running';
     log.info('node listens', { node: options.id, url });
     if (isOpen)

@@ -12,7 +12,7 @@ import type { NodeOptions } from './config/node-options.js';
 import { checkStoreTags } from './custom-engine-check.js';
 import { NO_NOTES, type NodeNotes } from './replication/ports/node-metadata.js';
 import type { StoragePorts } from './replication/ports/ports.js';
-import { chooseSecret } from './startup/choose-secret.js';
+import { type ChosenSecrets, chooseSecrets } from './startup/choose-secret.js';
 import { expectSameCluster } from './startup/cluster-probe.js';
 import type { BackupOptions } from './storage/backup/create-backup.js';
 import type { BackupManifest } from './storage/backup/manifest.js';
@@ -34,8 +34,7 @@ interface StoreDisk {
 
 export interface NodeStore extends StoragePorts {
   readonly disk: StoreDisk;
-  /** The interpretation of the cluster secret that keys the record hashes. */
-  readonly secret: Uint8Array;
+  readonly secrets: ChosenSecrets;
   /** Call only after the rest of the node has stopped using the store. */
   close(): Promise<void>;
 }
@@ -43,7 +42,10 @@ export interface NodeStore extends StoragePorts {
 export interface StorageContext {
   readonly kernel: DigestKernel;
   readonly secrets: SecretReadings;
+  readonly previous: SecretReadings | undefined;
   readonly peerUrls: readonly string[];
+  /** The URLs of the `join` option, if the node needs it. */
+  readonly seeds: readonly string[];
   /** The node's listen address, reported to any process that finds the data directory locked. */
   readonly address: string | undefined;
   readonly log: Log;
@@ -60,16 +62,17 @@ export async function openNodeStore(options: NodeOptions, context: StorageContex
 async function storeInFolder(
   dataDir: string,
   { id, recover, compression }: NodeOptions,
-  { kernel, secrets, peerUrls, address, log }: StorageContext,
+  { kernel, secrets: given, previous, peerUrls, seeds, address, log }: StorageContext,
 ): Promise<NodeStore> {
-  const secret = await chooseSecret({ dataDir, peerUrls }, { kernel, secrets });
-  await expectSameCluster(dataDir, peerUrls, connectionKey(kernel, secret));
+  const secrets = await chooseSecrets({ dataDir, peerUrls, seeds }, { kernel, secrets: given, previous });
+  await expectSameCluster(dataDir, peerUrls, connectionKey(kernel, secrets.accepted[0]));
   const onDamage = (what: string): void => log.warn('detected corruption in the store', { what });
   const store = openStore({
     dataDir,
     nodeId: id,
     kernel,
-    secret,
+    secret: secrets.hashSecret,
+    sealedSecret: secrets.sealed,
     address,
     recover,
     compresses: compression !== 'none',
@@ -88,6 +91,8 @@ async function storeInFolder(
   const notes: NodeNotes = {
     layout: () => store.layout(),
     putLayout: (layout) => store.putLayout(layout),
+    membership: () => store.membership(),
+    putMembership: (note) => store.putMembership(note),
     sureMs: () => loadTrustedTime(dataDir, onDamage),
     putSureMs: (sureMs) => saveTrustedTime(dataDir, sureMs),
     tokens: () => storedTokens().tokens,
@@ -100,7 +105,7 @@ async function storeInFolder(
     await store.indexed().catch(() => undefined);
     await store.close();
   };
-  return { store, disk: store, lineage: store.lineage, notes, place: dataDir, secret, close };
+  return { store, disk: store, lineage: store.lineage, notes, place: dataDir, secrets, close };
 }
 
 /** The ID of the node that is using each custom store. */
@@ -134,5 +139,12 @@ function customStore(
     unwatch();
     owners.delete(store);
   };
-  return { store, disk: NO_DISK, notes, place: 'the custom store', secret, close };
+  return {
+    store,
+    disk: NO_DISK,
+    notes,
+    place: 'the custom store',
+    secrets: { hashSecret: secret, accepted: [secret], sealed: [] },
+    close,
+  };
 }

@@ -1,9 +1,16 @@
 /** The in-process API of an embedded node: the network calls as plain functions. */
+
 import type { PackedGroup, PartitionOptions } from '@mendlog/core';
 import type { Health, Layout, Summary } from './calls/cluster/procedures.js';
 import type { NodeHandlers } from './calls/handler-table.js';
 import type { HintStats, HintsPage } from './calls/hints/procedures.js';
 import type { Jobs, JobsQuery, Preview, Trigger } from './calls/jobs/procedures.js';
+import {
+  type MembershipPlan,
+  type MembershipRequest,
+  type MembershipStatus,
+  validChange,
+} from './calls/membership/procedures.js';
 import type { merkle } from './calls/merkle/procedures.js';
 import type { Partitions } from './calls/partitions/procedures.js';
 import type { Handlers } from './replication/protocol/handler-types.js';
@@ -27,6 +34,11 @@ export interface Service extends RecordService {
   summary(): Promise<Summary[]>;
   /** Returns the metrics in the Prometheus text format. */
   metrics(): Promise<string>;
+
+  membership(): Promise<MembershipStatus>;
+  /** Resolves once the change has begun. */
+  changeMembership(change: MembershipRequest): Promise<MembershipPlan>;
+  abortMembership(): Promise<MembershipStatus>;
 
   partitions(page: Page): Promise<Partitions>;
   partition(partition: string): Promise<PartitionDetails>;
@@ -58,7 +70,7 @@ function copyOf({ partition, bytes, ends }: PackedGroup): PackedGroup {
 
 export function serviceOf(
   records: RecordService,
-  { cluster, partitions, merkle, hints, antiEntropy }: NodeHandlers,
+  { cluster, membership, partitions, merkle, hints, antiEntropy }: NodeHandlers,
 ): Service {
   const caller = LOCAL_CALLER;
   return {
@@ -68,6 +80,9 @@ export function serviceOf(
     health: async () => cluster.health(undefined, caller),
     summary: async () => cluster.summary(undefined, caller),
     metrics: async () => cluster.metrics(undefined, caller),
+    membership: async () => membership.status(undefined, caller),
+    changeMembership: async (change) => membership.change(validChange(change), caller),
+    abortMembership: async () => membership.abort(undefined, caller),
     partitions: async (page) => partitions.list(page, caller),
     partition: async (partitionId) => partitions.get({ partitionId }, caller),
     createPartition: async (partitionId, options) =>

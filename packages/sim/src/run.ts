@@ -5,6 +5,7 @@
  *
  * I16, liveness: each phase after the faults has a deadline.
  */
+
 import { DIGEST_LAYOUT, LIMITS } from '@mendlog/core';
 import { checkExactlyOnce } from './checkers/appends.js';
 import { checkHistory } from './checkers/check-history.js';
@@ -26,6 +27,7 @@ import {
   type Scenario,
   type Simulation,
 } from './scenario.js';
+import { MembersWorkload } from './workloads/members.js';
 import { PartitionsWorkload } from './workloads/partitions.js';
 import { Recorder } from './workloads/recorder.js';
 import { RecordsWorkload } from './workloads/records.js';
@@ -120,7 +122,9 @@ async function run(world: World, scenario: Scenario): Promise<void> {
 
   const isHealed =
     (await world.eventually('I16', () =>
-      running > 0 ? 'a call has not ended' : unrecovered(cluster, injector),
+      running > 0
+        ? 'a call has not ended'
+        : (unrecovered(cluster, injector) ?? monitors.membership.difference()),
     )) &&
     (await succeed('write')) &&
     (await world.eventually('I2', () => unconverged(context), CONVERGENCE_MS));
@@ -153,24 +157,26 @@ async function run(world: World, scenario: Scenario): Promise<void> {
 }
 
 function workloadsOf(context: WorkloadContext): Workload[] {
-  const { simulation, clients, node } = context.cluster.scenario;
+  const { simulation, clients, node, members } = context.cluster.scenario;
   const Kind = simulation === 'partitions' ? PartitionsWorkload : RecordsWorkload;
   return [
     ...Array.from({ length: clients }, (_, i) => new Kind(i + 1, context)),
     ...(simulation === 'retention' ? [retentionWorkload(context)] : []),
     ...(simulation === 'search' ? [1, 2].map((i) => new SearchWorkload(clients + i, context)) : []),
     ...(node.access === 'tokens' ? [new TokensWorkload(context)] : []),
+    ...(members === undefined ? [] : [1, 2].map((i) => new MembersWorkload(i, members, context))),
   ];
 }
 
-function unrecovered({ machines }: Cluster, injector: FaultInjector): string | undefined {
-  const waiting = machines.find(({ isRunning, disk }) => !isRunning || !disk.isInSync);
+function unrecovered({ members }: Cluster, injector: FaultInjector): string | undefined {
+  const waiting = members.find(({ isRunning, disk }) => !isRunning || !disk.isInSync);
   if (waiting !== undefined) return `${waiting.id} is not in sync`;
   return injector.isQuiet ? undefined : 'a fault has not ended';
 }
 
 async function unconverged({ cluster, monitors }: WorkloadContext): Promise<string | undefined> {
-  const difference = monitors.catalog.difference() ?? differenceOf(cluster);
+  const difference =
+    monitors.membership.difference() ?? monitors.catalog.difference() ?? differenceOf(cluster);
   if (difference === undefined || cluster.scenario.healing !== 'hints alone') return difference;
   // A fast-path write with an unknown outcome is not on its coordinator, and leaves a repair job instead of a hint.
   // That job may run before the write has reached a replica.

@@ -23,12 +23,25 @@ export type PartitionKind =
 /** How replicas get what they lack. With hints alone, no fault may lose a hint. */
 export const HEALINGS = ['hints and anti-entropy', 'hints alone', 'anti-entropy alone'] as const;
 
-export const SIMULATIONS = ['records', 'partitions', 'retention', 'search'] as const;
+export const SIMULATIONS = ['records', 'partitions', 'retention', 'search', 'members'] as const;
 export type Simulation = (typeof SIMULATIONS)[number];
 
+/** The bounds within which operators change the members, so that the other faults stay survivable. */
+export interface MemberChanges {
+  /** How many of the nodes form the cluster at first. The others wait to be added. */
+  readonly founders: number;
+  readonly zones: Readonly<Record<string, string>>;
+  readonly sizeMin: number;
+  readonly factorMin: number;
+  /** Nodes are lost for good, and removed as gone. */
+  readonly losesNodes: boolean;
+}
+
 export interface Scenario {
-  readonly simulation: Simulation;
+  /** Selects the workload. The `members` simulation runs one of the others while the members change. */
+  readonly simulation: Exclude<Simulation, 'members'>;
   readonly nodeIds: readonly string[];
+  readonly members?: MemberChanges;
   readonly node: Partial<NodeOptions> & { readonly replicationFactor: number };
   /** Limits that are lowered, so that they are reached. */
   readonly limits: Partial<Record<keyof typeof LIMITS, number>>;
@@ -69,8 +82,8 @@ export function kindOfPartition(partition: string): PartitionKind {
   return partition.startsWith('strict') ? 'strict' : 'trimmed';
 }
 
-export function losesData({ faultKinds }: Pick<Scenario, 'faultKinds'>): boolean {
-  return DATA_LOSS_FAULTS.some((kind) => faultKinds.includes(kind));
+export function losesData({ faultKinds, members }: Pick<Scenario, 'faultKinds' | 'members'>): boolean {
+  return members?.losesNodes === true || DATA_LOSS_FAULTS.some((kind) => faultKinds.includes(kind));
 }
 
 const HINTS_KEPT: HintPolicy = { expiryMs: 3_600_000, attemptsMax: 1000, backoffMs: 200, backoffMaxMs: 800 };
@@ -155,6 +168,48 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       digestLayout: { segmentSize: random.of([5, 10]), fanout: 4 },
       clients: 3,
       hasScans: false,
+      epilogue: 'no epilogue',
+    };
+  },
+
+  members(random) {
+    const kind = random.weighted({ records: 7, partitions: 2, retention: 0.5, search: 0.5 });
+    const base =
+      kind === 'records'
+        ? recordsScenario(random, random.of([HEALINGS[0], HEALINGS[2]]))
+        : SCENARIOS[kind](random);
+    const nodeIds = [...NODE_IDS, 'f'];
+    const loss = random.weighted({ none: 5, disks: 3, nodes: 2 });
+    const sizeMin = loss === 'none' ? random.between(1, 3) : 3;
+    const zones = random.chance(0.3) ? nodeIds.map((id) => [id, random.of(['x', 'y', 'z'])]) : [];
+    const diskFaults =
+      kind === 'records' ? [...DATA_LOSS_FAULTS, 'corrupt records' as const] : DATA_LOSS_FAULTS;
+    return {
+      ...base,
+      nodeIds,
+      members: {
+        founders: random.between(sizeMin, 4),
+        zones: Object.fromEntries(zones),
+        sizeMin,
+        factorMin: loss === 'none' ? 1 : 3,
+        losesNodes: loss === 'nodes',
+      },
+      node: {
+        ...base.node,
+        replicationFactor: loss === 'none' ? random.of([1, 2, 3, 3]) : 3,
+        scrub: { pauseMs: 3000 },
+      },
+      limits: kind === 'search' ? base.limits : {},
+      callsMax: 1000,
+      durationMs: random.between(3000, 7000),
+      areHintsSafe: base.areHintsSafe && loss === 'none',
+      faultKinds: [
+        ...someOf(random, TRANSIENT_FAULTS),
+        ...(loss === 'disks' ? someOf(random, diskFaults) : []),
+      ],
+      faults: random.between(0, 6),
+      blocked: [],
+      wrongClocks: [],
       epilogue: 'no epilogue',
     };
   },

@@ -9,7 +9,17 @@ import type { Network, NodeState } from './network.js';
 /** The node options that a test can set. The cluster sets the rest. */
 export type TestNodeOptions = Omit<
   NodeOptions,
-  'id' | 'dataDir' | 'store' | 'notes' | 'listen' | 'peers' | 'secret' | 'plaintext'
+  | 'id'
+  | 'dataDir'
+  | 'store'
+  | 'notes'
+  | 'listen'
+  | 'peers'
+  | 'join'
+  | 'advertise'
+  | 'secret'
+  | 'previousSecret'
+  | 'plaintext'
 >;
 
 /** What a test sees of a node. */
@@ -28,16 +38,20 @@ export class ClusterNode implements TestNode {
   readonly #folder: string;
   readonly #options: TestNodeOptions;
   readonly #endings = new Set<Promise<void>>();
+  readonly #isAdded: boolean;
+  /** The nodes that the running instance has links to. */
+  #linked: readonly string[] = [];
   #starts = 1;
   #start: Promise<void> | undefined;
   #node: MendlogNode | undefined;
 
   constructor(
     id: string,
-    { network, folder }: { network: Network; folder: string },
+    { network, folder, isAdded = false }: { network: Network; folder: string; isAdded?: boolean },
     options: TestNodeOptions,
   ) {
     this.id = id;
+    this.#isAdded = isAdded;
     this.#network = network;
     this.#folder = folder;
     this.#options = options;
@@ -60,6 +74,11 @@ export class ClusterNode implements TestNode {
     return this.#start !== undefined;
   }
 
+  /** It reaches a node that was added after its start directly, and so cannot be cut off from it. */
+  hasLinkTo(id: string): boolean {
+    return this.#linked.includes(id);
+  }
+
   async start(): Promise<void> {
     this.#start = this.#startNow().finally(() => {
       this.#start = undefined;
@@ -71,7 +90,10 @@ export class ClusterNode implements TestNode {
     for (let attempt = 1; ; attempt++) {
       const port = await freePort();
       const peers = await this.#network.connect(this.id, port);
-      const own = { id: this.id, dataDir: this.#dataDir, listen: `127.0.0.1:${port}`, peers };
+      this.#linked = Object.keys(peers);
+      const { [this.id]: advertise, ...others } = peers;
+      const place = this.#isAdded ? { peers: others, join: Object.values(others), advertise } : { peers };
+      const own = { id: this.id, dataDir: this.#dataDir, listen: `127.0.0.1:${port}`, ...place };
       try {
         this.#node = await createNode({ ...this.#options, ...own });
         return;

@@ -26,7 +26,9 @@ export function startCluster(options: ClusterOptions = {}): Promise<TestCluster>
 export class TestCluster implements AsyncDisposable {
   readonly #folder = ClusterFolder.make();
   readonly #network = new Network();
-  readonly #nodes: readonly ClusterNode[];
+  #nodes: readonly ClusterNode[];
+  readonly #options: TestNodeOptions;
+  #lastNumber: number;
   #client: Client | undefined;
   #closing: Promise<void> | undefined;
 
@@ -46,6 +48,8 @@ export class TestCluster implements AsyncDisposable {
   }
 
   private constructor(count: number, options: TestNodeOptions) {
+    this.#options = options;
+    this.#lastNumber = count;
     const place = { network: this.#network, folder: this.#folder.path };
     this.#nodes = Array.from({ length: count }, (_, i) => new ClusterNode(`node${i + 1}`, place, options));
   }
@@ -60,7 +64,7 @@ export class TestCluster implements AsyncDisposable {
     return this.#nodes;
   }
 
-  /** Node URLs for `createClient({ nodes })` in the application under test. They never change. */
+  /** Node URLs for `createClient({ nodes })` in the application under test. A node keeps its URL. */
   get urls(): readonly string[] {
     return this.#nodes.map(({ url }) => url);
   }
@@ -82,6 +86,45 @@ export class TestCluster implements AsyncDisposable {
     if (wasAllDown) await this.#untilClientReconnects();
   }
 
+  /** Starts another node and adds it to the cluster. Resolves once it holds its replicas. */
+  async addNode({ zone }: Pick<TestNodeOptions, 'zone'> = {}): Promise<TestNode> {
+    const place = { network: this.#network, folder: this.#folder.path, isAdded: true };
+    const node = new ClusterNode(`node${++this.#lastNumber}`, place, {
+      ...this.#options,
+      ...(zone && { zone }),
+    });
+    await this.#network.open([node.id]);
+    this.#nodes = [...this.#nodes, node];
+    try {
+      await node.start();
+      await this.client.cluster.change({ add: [node.id] });
+    } catch (cause) {
+      await this.#drop(node);
+      throw cause;
+    }
+    await this.#untilNoticed();
+    return node;
+  }
+
+  /** Removes a node from the cluster, even a killed one, and stops it. Rejects like `client.cluster.change`. */
+  async removeNode(
+    id: string,
+    { replicationFactor }: { readonly replicationFactor?: number } = {},
+  ): Promise<void> {
+    const node = this.#expect(id, ['running', 'killed']);
+    await this.client.cluster.change({
+      [node.state === 'killed' ? 'gone' : 'remove']: [id],
+      replicationFactor,
+    });
+    await this.#drop(node);
+  }
+
+  async #drop(node: ClusterNode): Promise<void> {
+    this.#nodes = this.#nodes.filter((other) => other !== node);
+    this.#network.remove(node.id);
+    await node.close();
+  }
+
   /** Simulates SIGSTOP: connections stay open but carry no data. Peers detect it in a second or two. */
   async pause(id: string): Promise<void> {
     this.#expect(id, ['running']);
@@ -92,8 +135,14 @@ export class TestCluster implements AsyncDisposable {
     await this.#change(id, 'paused', 'running');
   }
 
-  /** Cuts the node off from its peers, but not from clients. Resolves once all nodes have detected it. */
+  /** Cuts the node off from its peers, but not from clients. Resolves once all nodes have detected it.
+   * A node that is older than the last `addNode` is restarted first. */
   async isolate(id: string): Promise<void> {
+    const node = this.#expect(id, ['running']);
+    if (!this.#nodes.every((other) => node.hasLinkTo(other.id))) {
+      await this.kill(id);
+      await this.restart(id);
+    }
     await this.#change(id, 'running', 'isolated');
   }
 

@@ -36,6 +36,12 @@ export class Network {
     await Promise.all(ids.map(async (id) => this.#clientUrls.set(id, await this.#open(id, id))));
   }
 
+  /** Forgets a node that was removed from the cluster. Its ID is not used again. */
+  remove(id: string): void {
+    this.setState(id, 'killed');
+    this.#clientUrls.delete(id);
+  }
+
   /** Returns the node's URL for clients, which survives restarts. */
   clientUrlOf(id: string): string {
     return this.#clientUrls.get(id) ?? '';

@@ -24,6 +24,7 @@ export interface BinaryAdapter {
   readonly faults: ConnectionFaults;
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
   readonly drain: ServedConnections<IncomingMessage>['drain'];
+  notify(): void;
   close(): void;
 }
 
@@ -80,6 +81,7 @@ export function createBinaryAdapter(options: BinaryAdapterOptions): BinaryAdapte
       });
     },
     drain: (kind, timeoutMs) => served.drain(kind, timeoutMs),
+    notify: () => served.notify(),
     close() {
       served.close();
       server.close();

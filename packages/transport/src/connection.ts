@@ -20,7 +20,7 @@ import {
 } from './messages.js';
 import type { Outcome, OutgoingCall, SendCall, SentCall } from './outgoing-call.js';
 import { PendingCalls } from './pending-calls.js';
-import { DRAINED_CLOSE_CODE, traceContextIn } from './protocol.js';
+import { DRAINED_CLOSE_CODE, NOTICE_ID, traceContextIn } from './protocol.js';
 import type { Timer } from './runtime.js';
 import { SilenceDetector } from './silence-detector.js';
 import type { Dial, MessageSocket, NetworkPorts } from './socket.js';
@@ -48,6 +48,8 @@ export interface ConnectionOptions extends ConnectionKey {
   /** Protocol versions, the latest first. Defaults to all that this release supports. */
   readonly protocols?: readonly string[];
   readonly onOpen?: () => void;
+  /** Called when the node reports that the members of the cluster may have changed. */
+  readonly onNotice?: () => void;
   /** Called whenever a socket closes, even one that never opened. */
   readonly onClose?: () => void;
 }
@@ -211,7 +213,8 @@ export class Connection<Calls extends object> {
       this.#socket?.close(1007, 'malformed response');
       return;
     }
-    this.#pending.settle(response, bytes.length + ITEM_OVERHEAD_BYTES);
+    if (response.id === NOTICE_ID) this.#options.onNotice?.();
+    else this.#pending.settle(response, bytes.length + ITEM_OVERHEAD_BYTES);
   }
 
   #sendMessage(message: RequestMessage): void {

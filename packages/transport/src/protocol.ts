@@ -30,3 +30,9 @@ export function latestCommon(
  * id of the last call that it accepted, so the caller knows that later ones were not executed.
  */
 export const DRAINED_CLOSE_CODE = 4503;
+
+/**
+ * A server sends an item with this id, which no call has, when the members of the cluster or their addresses have
+ * changed. Earlier releases ignore it.
+ */
+export const NOTICE_ID = 0;

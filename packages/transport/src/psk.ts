@@ -13,6 +13,7 @@ const OWNER_CONTEXT = 'mendlog 2026-12 owner token v1';
 /** Prefix of the token that proves possession of the cluster secret. */
 export const OWNER_PROOF = 'mendlog_owner_';
 const PSK_IDENTITY = 'mendlog';
+const NAME_YOUR_KEY = 'mendlog key id v1';
 const PSK_BYTES = 32;
 
 const SUITE = {
@@ -32,15 +33,32 @@ export function ownerProof(secret: Uint8Array): string {
   return `${OWNER_PROOF}${Buffer.from(proof).toString('hex')}`;
 }
 
-export function pskServerOptions(psk: Uint8Array): TlsOptions {
-  const pskCallback = (_socket: unknown, identity: string) => (identity === PSK_IDENTITY ? psk : null);
-  return { ...SUITE, pskCallback };
+/** One key, or two while the secret is rotated. */
+export type ServerPsk = Uint8Array | { readonly current: Uint8Array; readonly previous: Uint8Array };
+
+/**
+ * A server with two keys asks clients to name theirs. Clients of earlier releases cannot, and are assumed to have the
+ * previous one.
+ */
+export function pskServerOptions(psk: ServerPsk): TlsOptions {
+  const hasOne = ArrayBuffer.isView(psk);
+  const keys = new Map([[PSK_IDENTITY, hasOne ? psk : psk.previous]]);
+  if (!hasOne) for (const key of [psk.current, psk.previous]) keys.set(identityOf(key), key);
+  const pskCallback = (_socket: unknown, identity: string) => keys.get(identity) ?? null;
+  return { ...SUITE, pskCallback, ...(!hasOne && { pskIdentityHint: NAME_YOUR_KEY }) };
+}
+
+function identityOf(psk: Uint8Array): string {
+  return Buffer.from(hkdfSync('sha256', psk, new Uint8Array(0), NAME_YOUR_KEY, 8)).toString('hex');
 }
 
 export function pskClientOptions(psk: Uint8Array) {
   return {
     ...SUITE,
-    pskCallback: () => ({ psk, identity: PSK_IDENTITY }),
+    pskCallback: (hint: string | null) => ({
+      psk,
+      identity: hint === NAME_YOUR_KEY ? identityOf(psk) : PSK_IDENTITY,
+    }),
     // There is no certificate to check: the key authenticates the server.
     checkServerIdentity: () => undefined,
   };

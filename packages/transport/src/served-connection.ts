@@ -13,7 +13,7 @@ import {
   type ResponseMessage,
   type SubscribeMessage,
 } from './messages.js';
-import { DRAINED_CLOSE_CODE } from './protocol.js';
+import { DRAINED_CLOSE_CODE, NOTICE_ID } from './protocol.js';
 import type { Runtime, Timer } from './runtime.js';
 import { sendItems } from './send-subscription-items.js';
 import type { MessageSocket, SocketEvents } from './socket.js';
@@ -103,6 +103,10 @@ export class ServedConnection implements SocketEvents {
   dropUnread(): void {
     this.fail('answers-unread');
     this.#socket.terminate();
+  }
+
+  notify(): void {
+    this.#send({ id: NOTICE_ID, type: 'item', data: null });
   }
 
   onPong(): void {

@@ -20,6 +20,8 @@ export interface ServedConnectionsOptions<Request> {
   readonly isPeer?: (request: Request) => boolean;
   /** Whether a client's token has expired or was revoked since the handshake. */
   readonly isRevoked?: (request: Request) => boolean;
+  /** Whether a new connection gets a notice, since its caller may have missed one. */
+  readonly hasNotice?: (() => boolean) | undefined;
   readonly faults: ConnectionFaults;
   /** The limit for clients. */
   readonly connectionsMax?: number;
@@ -104,7 +106,14 @@ export class ServedConnections<Request> {
       onClose: () => group.delete(connection),
     });
     group.set(connection, request);
+    // After the response to the handshake.
+    if (this.#options.hasNotice?.()) this.#runtime.setImmediate(() => connection.notify());
     return connection;
+  }
+
+  /** See NOTICE_ID. */
+  notify(): void {
+    for (const connection of this.#all) connection.notify();
   }
 
   /** Drains the open connections of one kind. The caller must not accept more of that kind. */

@@ -33,8 +33,8 @@ export interface CatalogStatePorts {
   readonly key: Uint8Array;
   /** How many replicas a partition has with these options. */
   replicas(options: PartitionOptions): number;
-  /** Whether this node is among the first `replicas` nodes of the partition's preference list. */
-  isReplica(partition: string, replicas: number): boolean;
+  /** Whether this node is a replica of the partition with these options, under which it has `replicas`. */
+  isReplica(partition: string, replicas: number, options: PartitionOptions): boolean;
   /** Whether a record of the partition with a counter above this one is flushed here. */
   holdsAbove(partition: string, counter: number): boolean;
 }
@@ -330,9 +330,15 @@ export class CatalogState {
     const isOpen =
       slot === undefined ||
       ((slot.accepted === undefined || !this.#moves(slot.accepted)) &&
-        (isEmpty(slot) || this.#ports.isReplica(partition, this.#ports.replicas(slot.options))));
+        (isEmpty(slot) ||
+          this.#ports.isReplica(partition, this.#ports.replicas(slot.options), slot.options)));
     if (isOpen) this.#closed.delete(partition);
     else this.#closed.add(partition);
+  }
+
+  /** Call when the members have changed. */
+  reopenAll(): void {
+    for (const partition of this.#slots.keys()) this.reopen(partition);
   }
 
   /** The change in replica count under this entry. A partition's replica sets are prefixes of one list. */

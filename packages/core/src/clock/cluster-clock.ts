@@ -38,11 +38,11 @@ const HEARD_MS = 5000;
 
 export class ClusterClock {
   readonly #self: string;
-  readonly #majority: number;
+  #majority = 1;
   /** How many other nodes there are. */
-  readonly #peers: number;
+  #peers = 0;
   /** False for a gateway, whose clock does not count. */
-  readonly #isNode: boolean;
+  #isNode = false;
   readonly #reports = new Map<string, ClockReport & { readonly elapsedMs: number }>();
   #last: ClockReading;
   #trusted: TrustedTime;
@@ -59,12 +59,18 @@ export class ClusterClock {
   ) {
     const { wallMs, elapsedMs } = reading;
     this.#self = self;
-    this.#majority = majorityOf(nodes.length);
-    this.#peers = nodes.filter((node) => node !== self).length;
-    this.#isNode = nodes.includes(self);
+    this.setNodes(nodes);
     this.#last = reading;
     this.#trusted = { sureMs: Math.min(wallMs, sureMs ?? wallMs), elapsedMs };
     this.#stamp = { timeMs: wallMs, isOfOthers: false };
+  }
+
+  /** Sets the nodes whose clocks count. */
+  setNodes(nodes: readonly string[]): void {
+    this.#majority = majorityOf(nodes.length);
+    this.#peers = nodes.filter((node) => node !== this.#self).length;
+    this.#isNode = nodes.includes(this.#self);
+    for (const node of this.#reports.keys()) if (!nodes.includes(node)) this.#reports.delete(node);
   }
 
   /** Records a peer's report, received at local monotonic time `elapsedMs`. */

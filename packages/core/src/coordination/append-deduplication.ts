@@ -16,7 +16,8 @@
 
 import { type ErrorDetails, MendlogError } from '../error-codes.js';
 import { itemsOf, type PackedGroup } from '../protocol/packed.js';
-import { acknowledgementsNeeded, majorityOf } from '../quorum/consistency-levels.js';
+import { acknowledgementsNeeded, type Level, majorityOf } from '../quorum/consistency-levels.js';
+import type { ReplicaSet } from '../quorum/replica-set.js';
 import { frameHasKey, frameKey, frameKeyAt, frameVersion } from '../record.js';
 import type { Version } from '../version.js';
 import type { KeyReads } from './key-read-coordinator.js';
@@ -54,11 +55,11 @@ type Found = { readonly version: Version } | 'rewrite' | 'unclear' | MendlogErro
 
 export class EarlierAttempts {
   readonly #reads: Pick<KeyReads, 'submit'>;
-  readonly #replicaSet: (partition: string) => readonly string[];
+  readonly #replicaSet: (partition: string) => ReplicaSet;
   /** Lookups in arrival order, each with a callback to run once all earlier ones have finished. */
   readonly #lookups: { end?: () => void }[] = [];
 
-  constructor(reads: Pick<KeyReads, 'submit'>, replicaSet: (partition: string) => readonly string[]) {
+  constructor(reads: Pick<KeyReads, 'submit'>, replicaSet: (partition: string) => ReplicaSet) {
     this.#reads = reads;
     this.#replicaSet = replicaSet;
   }
@@ -117,10 +118,7 @@ export class EarlierAttempts {
     end: (append: RetriedAppend, found: Found) => void,
   ): void {
     const questions = appends.map(({ question }) => question);
-    const levelOf = (partition: string) => {
-      const replicas = ofAll ? this.#replicaSet(partition).length : this.#needed(request, partition);
-      return { r: replicas, w: replicas };
-    };
+    const levelOf = (partition: string) => (ofAll ? 'ALL' : this.#levelOf(request, partition));
     this.#reads.submit({ questions, levelOf, repair, caller: request.caller }, (outcomes) => {
       const unclear: RetriedAppend[] = [];
       for (const [i, append] of appends.entries()) {
@@ -143,12 +141,20 @@ export class EarlierAttempts {
     if (trimmed === undefined) return 'rewrite';
     const { version, holders, strangers } = trimmed;
     if (version.counter > 0 && holders >= this.#needed(request, partition)) return { version };
-    const replicas = this.#replicaSet(partition).length;
-    return replicas - strangers < majorityOf(replicas) ? 'rewrite' : 'unclear';
+    const { length, sizes = [length] } = this.#replicaSet(partition);
+    return length - strangers < majorityOf(Math.min(...sizes)) ? 'rewrite' : 'unclear';
+  }
+
+  /** The read level that queries as many replicas as the write needs, and at least a majority. */
+  #levelOf(request: WriteRequest, partition: string): Level {
+    const level = request.levelOf(partition);
+    if (level === 'ANY' || this.#needed(request, partition) === majorityOf(this.#replicaSet(partition)))
+      return 'QUORUM';
+    return typeof level === 'string' ? level : { r: level.w, w: level.w };
   }
 
   #needed({ levelOf }: WriteRequest, partition: string): number {
-    const replicas = this.#replicaSet(partition).length;
+    const replicas = this.#replicaSet(partition);
     return Math.max(acknowledgementsNeeded(levelOf(partition), replicas), majorityOf(replicas));
   }
 

@@ -54,7 +54,7 @@ export class CounterRound {
         .sort((a, b) => Number(isNodeInSync(b)) - Number(isNodeInSync(a)));
       const isReplica = left.length < cohort.replicas.length;
       const own = isReplica && isNodeInSync(self) ? 1 : 0;
-      const missing = majorityOf(cohort.replicas.length) - own;
+      const missing = majorityOf(cohort.replicas) - own;
       if (missing <= 0) continue;
       const withoutVote = isReplica && own === 0 ? [self] : [];
       this.#parts.push({ cohort, partitions, left, waiting: new Set(), withoutVote, missing });

@@ -6,27 +6,34 @@
 import type { MendlogError } from '../error-codes.js';
 import type { PackedGroup } from '../protocol/packed.js';
 import type { WriteLevel } from '../quorum/consistency-levels.js';
+import type { ReplicaSet } from '../quorum/replica-set.js';
 import { WriteQuorum } from '../quorum/write-quorum.js';
 import type { Caller } from './caller.js';
+import type { WriteOrder } from './write-request.js';
 
-/** One group of a request, from its admission to its outcome. */
-export interface PendingWrite {
-  group: PackedGroup;
-  readonly caller: Caller;
-  readonly replicas: readonly string[];
-  readonly level: WriteLevel;
+/** What a write's level means for its current replicas. */
+export interface WritePlacement {
+  readonly replicas: ReplicaSet;
   readonly needed: number;
   /** This node is not a replica and may store the write as hints, which count as an acknowledgement. */
   readonly isCarried: boolean;
   /** The version must exceed that of every write acknowledged before this one arrived. */
   readonly inRealTime: boolean;
+}
+
+/** One group of a request, from its admission to its outcome. */
+export interface PendingWrite extends WritePlacement {
+  group: PackedGroup;
+  readonly caller: Caller;
+  readonly level: WriteLevel;
+  readonly order: WriteOrder;
   firstCounter: number;
   isRefused: boolean;
   readonly end: (result: 'acknowledged' | MendlogError, acks: number) => void;
 }
 
 export interface Cohort {
-  readonly replicas: readonly string[];
+  readonly replicas: ReplicaSet;
   readonly quorum: WriteQuorum;
   readonly inRealTime: boolean;
   readonly isCarried: boolean;
@@ -34,6 +41,8 @@ export interface Cohort {
   readonly isApart: boolean;
   /** This node stores the cohort as hints for the replicas, and counts toward the quorum. */
   isKept: boolean;
+  /** The writes were sent in an earlier epoch too, so no refusal proves that nothing was stored. */
+  isResent: boolean;
   writes: PendingWrite[];
   /** The outcomes have been reported. Later responses do not change them. */
   isSettled: boolean;
@@ -87,6 +96,7 @@ function cohortOf(write: PendingWrite, isApart: boolean, self: string): Cohort {
     isCarried,
     isApart,
     isKept: false,
+    isResent: false,
     writes: [write],
     isSettled: false,
   };
@@ -113,10 +123,10 @@ export function splitCohort(cohort: Cohort, isApart: (write: PendingWrite) => bo
 const replicaSets = new WeakMap<readonly string[], string>();
 
 /** An order-independent key for a replica set. */
-export function replicaSetOf(replicas: readonly string[]): string {
+export function replicaSetOf(replicas: ReplicaSet): string {
   let name = replicaSets.get(replicas);
   if (name === undefined) {
-    name = [...replicas].sort().join('\n');
+    name = `${[...replicas].sort().join('\n')} ${replicas.sizes ?? ''}`;
     replicaSets.set(replicas, name);
   }
   return name;

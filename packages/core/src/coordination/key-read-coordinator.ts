@@ -133,6 +133,15 @@ export class KeyReads {
     }
   }
 
+  /** A quorum counts responses from one epoch, so all reads start over. */
+  epochChanged(): void {
+    for (const round of [...this.#rounds.values()]) {
+      this.#again(round, round.reads);
+      this.#end(round);
+    }
+    this.#queue.placeAgain();
+  }
+
   timeUp(id: number): void {
     const round = this.#rounds.get(id);
     if (round === undefined) return;

@@ -1,6 +1,8 @@
 /** The ports through which key read coordination reaches the node. All calls return immediately. */
+
 import type { KeyState } from '../protocol/key-claims.js';
 import type { PackedGroup } from '../protocol/packed.js';
+import type { ReplicaSet } from '../quorum/replica-set.js';
 import type { RecordKey } from '../record-key.js';
 
 export interface KeyQuery {
@@ -21,7 +23,7 @@ export interface KeyResponses {
 
 export interface KeyReadPorts {
   readonly self: string;
-  replicaSet(partition: string): readonly string[];
+  replicaSet(partition: string): ReplicaSet;
   isAlive(node: string): boolean;
   /** Exact for this node. For a peer: whether it is known to be in sync on all partitions. */
   isInSyncOn(partition: string, node: string): boolean;

@@ -66,7 +66,7 @@ export class KeyReadQueue {
         checkRecordKey(question.key);
         const replicas = this.#ports.replicaSet(question.partition);
         const level = levelOf(question.partition);
-        const needed = responsesNeeded(level, replicas.length);
+        const needed = responsesNeeded(level, replicas);
         const read = {
           question,
           caller,
@@ -111,21 +111,29 @@ export class KeyReadQueue {
     this.#queue.turned(this.#ports.elapsedMs());
   }
 
-  /** Requeues a read, excluding some replicas. */
+  /** Requeues a read, excluding some replicas. It starts over if the replication factor has changed. */
   again(read: PendingRead, excluded: ReadonlyMap<string, Exclusion>): void {
+    const hasMoved = this.#ports.replicaSet(read.question.partition).length !== read.replicas.length;
+    this.#add(read, () => (hasMoved ? this.#placed(read) : { ...read, excluded }));
+  }
+
+  /** Restarts the queued reads on their current replicas. */
+  placeAgain(): void {
+    for (const read of this.#queue.takeAll()) this.#add(read, () => this.#placed(read));
+  }
+
+  #add(read: PendingRead, again: () => PendingRead): void {
     try {
-      const again = this.#moved(read) ?? { ...read, excluded };
-      this.#queue.add(again, bytesOf(read.question), this.#ports.elapsedMs());
+      this.#queue.add(again(), bytesOf(read.question), this.#ports.elapsedMs());
     } catch (thrown) {
       read.end(failureOf(thrown));
     }
   }
 
-  /** Restarts the read if the partition's replication factor has changed. Throws TOO_FEW_NODES. */
-  #moved(read: PendingRead): PendingRead | undefined {
+  /** Throws TOO_FEW_NODES. */
+  #placed(read: PendingRead): PendingRead {
     const replicas = this.#ports.replicaSet(read.question.partition);
-    if (replicas.length === read.replicas.length) return undefined;
-    return { ...read, replicas, needed: responsesNeeded(read.level, replicas.length), excluded: NOBODY };
+    return { ...read, replicas, needed: responsesNeeded(read.level, replicas), excluded: NOBODY };
   }
 }
 

@@ -72,14 +72,25 @@ export class RangeReads {
       respond(result);
       if (result.ok && this.#ports.comparesAll()) this.#compareAll(request);
     };
-    try {
-      const replicas = this.#ports.replicaSet(partition);
-      const needed = responsesNeeded(level, replicas.length);
-      this.#begin({ id, partition, ranges, replicas, level, needed, repair, caller, end });
-    } catch (thrown) {
-      respond({ ok: false, error: toMendlogError(thrown).toShape() });
-    }
+    this.#place({ id, partition, ranges, level, repair, caller, end });
     return id;
+  }
+
+  /** A quorum counts responses from one epoch, so all reads start over. */
+  epochChanged(): void {
+    for (const read of [...this.#reads.values()]) {
+      this.#close(read);
+      this.#place(read.admitted);
+    }
+  }
+
+  #place(read: Omit<AdmittedRead, 'replicas' | 'needed'>): void {
+    try {
+      const replicas = this.#ports.replicaSet(read.partition);
+      this.#begin({ ...read, replicas, needed: responsesNeeded(read.level, replicas) });
+    } catch (thrown) {
+      read.end({ ok: false, error: toMendlogError(thrown).toShape() });
+    }
   }
 
   /** Ends an abandoned read with REQUEST_TIMEOUT, without further queries or repairs. */

@@ -1,5 +1,7 @@
 /** The ports through which range read coordination reaches the node. All calls return immediately. */
+
 import type { PackedGroup } from '../protocol/packed.js';
+import type { ReplicaSet } from '../quorum/replica-set.js';
 import type { RangeRequest } from './range-messages.js';
 
 export interface RangeQuery {
@@ -12,7 +14,7 @@ export interface RangeQuery {
 
 export interface RangeReadPorts {
   readonly self: string;
-  replicaSet(partition: string): readonly string[];
+  replicaSet(partition: string): ReplicaSet;
   isAlive(node: string): boolean;
   /** Exact for this node. For a peer: whether it is known to be in sync on all partitions. */
   isInSyncOn(partition: string, node: string): boolean;

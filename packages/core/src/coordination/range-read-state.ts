@@ -39,6 +39,7 @@ interface RangeQuery {
 }
 
 export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
+  readonly admitted: AdmittedRead;
   readonly id: number;
   readonly partition: string;
   readonly level: Level;
@@ -57,6 +58,7 @@ export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
   constructor(ports: Pick<RangeReadPorts, 'self' | 'isAlive' | 'isInSyncOn'>, admitted: AdmittedRead) {
     const { id, partition, ranges, replicas, level, needed, repair, caller, end } = admitted;
     super(replicas, needed);
+    this.admitted = admitted;
     this.id = id;
     this.partition = partition;
     this.level = level;

@@ -23,8 +23,9 @@ import {
   canUseFastPath,
   FastPathWrite,
 } from './fast-path-write.js';
-import type { Cohort } from './group-commit.js';
+import { type Cohort, cohortsOf, refuseWrite } from './group-commit.js';
 import { responseOf } from './write-outcomes.js';
+import { placeAgain } from './write-placement.js';
 import type { WritePorts } from './write-ports.js';
 
 export class VersionSequencer {
@@ -112,13 +113,26 @@ export class VersionSequencer {
     commit.fastPath = undefined;
     commit.isVersioned = false;
     commit.pending.clear();
-    commit.round = new CounterRound(commit.cohorts, this.#ports);
+    if (commit.isStale) this.#placeAgain(commit);
+    else commit.round = new CounterRound(commit.cohorts, this.#ports);
     takeVersionsBack(commit);
     this.#unversioned.unshift(commit);
     this.#undecided = undefined;
     this.#ports.stopTimers(commit.id);
     this.#ports.startTimer(commit.id, 'slow');
     this.#queryHeads(commit);
+  }
+
+  /** Starts all counter rounds over, on the current replicas. */
+  epochChanged(): void {
+    const commits = [...this.#unversioned];
+    for (const commit of commits) this.#placeAgain(commit);
+    for (const commit of commits) if (!commit.isVersioned) this.#queryHeads(commit);
+  }
+
+  #placeAgain(commit: Commit): void {
+    commit.cohorts = cohortsOf(placeAgain(this.#ports, commit.writes, refuseWrite), this.#ports);
+    commit.round = new CounterRound(commit.cohorts, this.#ports);
   }
 
   #queryHeads(commit: Commit, everybody = false): void {
@@ -158,6 +172,6 @@ function withoutMajority(
   const missing = replicas.filter((node) => !ports.isAlive(node));
   const why = withoutVote.length === 0 ? '' : ` (still recovering: ${withoutVote.join(', ')})`;
   return new MendlogError('UNAVAILABLE', `no majority of replicas is available${why}: nothing was written`, {
-    details: { needed: majorityOf(replicas.length), missing, withoutVote },
+    details: { needed: majorityOf(replicas), missing, withoutVote },
   });
 }

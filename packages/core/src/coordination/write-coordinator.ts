@@ -10,6 +10,7 @@
  * overlap and finish in any order, but versions are assigned in commit order, so a client's writes are
  * ordered as sent. A lone commit may skip the round: see fast-path-write.ts.
  */
+
 import { MendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import type { ApplyResult } from '../ports/store.js';
@@ -21,10 +22,11 @@ import { type Commit, groupsOf, hasAllOutcomes, refuseSome } from './commit.js';
 import { hintsFor } from './commit-hints.js';
 import { CounterRound, type HeadsRequest, NO_VOTE } from './counter-round.js';
 import type { FastPathWrite } from './fast-path-write.js';
-import { cohortsOf, type PendingWrite, partitionsOf, splitCohort } from './group-commit.js';
+import { type Cohort, cohortsOf, type PendingWrite, partitionsOf, splitCohort } from './group-commit.js';
 import { countTooLate, type RefusingMark } from './stale-writes.js';
 import { VersionSequencer } from './version-sequencer.js';
 import { countResponse, responseOf, settleCohort, withdrawAcknowledgement } from './write-outcomes.js';
+import { placeAgain } from './write-placement.js';
 import type { WritePorts } from './write-ports.js';
 import { WriteQueue, type WriteRequest } from './write-queue.js';
 import type { WriteOutcome } from './write-request.js';
@@ -141,7 +143,13 @@ export class WriteCoordinator {
   stored(id: number, node: string, { trimmed, fenced }: Pick<ApplyResult, 'trimmed' | 'fenced'>): void {
     const commit = this.#commits.get(id);
     if (commit === undefined) return;
-    if (commit.fastPath?.verdict === 'open') this.#prove(commit, commit.fastPath, node);
+    if (commit.fastPath?.verdict === 'open') {
+      if (commit.isStale) {
+        this.#proveStale(commit);
+        return;
+      }
+      this.#prove(commit, commit.fastPath, node);
+    }
     for (const { partition, fencedTo } of fenced)
       this.#tooLate(commit, node, { code: 'FENCED', partition, upTo: fencedTo });
     for (const { partition, trimmedTo } of trimmed) {
@@ -207,6 +215,51 @@ export class WriteCoordinator {
     }
   }
 
+  /**
+   * A quorum counts responses from one epoch. Writes without versions start over on the current replicas, and the
+   * others are sent again with the same versions. A fast-path write first needs its verdict.
+   */
+  epochChanged(): void {
+    const versioned = [...this.#commits.values()].filter(({ isVersioned }) => isVersioned);
+    this.#queue.placeAgain();
+    this.#sequencer.epochChanged();
+    for (const commit of versioned) {
+      if (commit.fastPath?.verdict === 'open') commit.isStale = true;
+      else this.#resend(commit);
+    }
+  }
+
+  /** Hands the writes without an outcome to a new commit. The old one only leaves hints from now on. */
+  #resend(commit: Commit): void {
+    const open = commit.cohorts.filter(({ isSettled }) => !isSettled);
+    for (const cohort of open) {
+      cohort.isSettled = true;
+      cohort.quorum.timeUp();
+    }
+    const writes = placeAgain(
+      this.#ports,
+      open.flatMap((cohort) => cohort.writes),
+      (write, { message }) => write.end(new MendlogError('WRITE_TIMEOUT', `outcome unknown: ${message}`), 0),
+    );
+    if (writes.length > 0) {
+      const again = this.#open(writes, cohortsOf(writes, this.#ports), undefined);
+      again.isVersioned = true;
+      for (const cohort of again.cohorts) cohort.isResent = true;
+      this.#ports.startTimer(again.id, 'slow');
+      this.#replicate(again);
+    }
+    this.#checkOver(commit);
+  }
+
+  /** The acceptance proves the versions, but is no acknowledgement in this epoch. */
+  #proveStale(commit: Commit): void {
+    if (hasAllOutcomes(commit)) this.#ports.mayDiffer(partitionsOf(commit.writes));
+    commit.pending.clear();
+    commit.isDoneHere = true;
+    this.#resend(commit);
+    this.#sequencer.decided(commit);
+  }
+
   /** Fails writes that already have versions, regardless of later responses. */
   #leaveBehind(commit: Commit, isLeft: (write: PendingWrite) => boolean, failure: MendlogError): void {
     const left = commit.cohorts
@@ -239,12 +292,17 @@ export class WriteCoordinator {
   #begin(writes: readonly PendingWrite[]): void {
     const cohorts = cohortsOf(writes, this.#ports);
     const fastPath = this.#sequencer.fastPathFor(cohorts, this.#commits.values());
+    this.#sequencer.add(this.#open(writes, cohorts, fastPath));
+  }
+
+  #open(writes: readonly PendingWrite[], cohorts: Cohort[], fastPath: FastPathWrite | undefined): Commit {
     const commit: Commit = {
       id: this.#nextCommit++,
       writes,
       cohorts,
       round: new CounterRound(fastPath === undefined ? cohorts : [], this.#ports),
       fastPath,
+      isStale: false,
       isVersioned: false,
       pending: new Set(),
       hints: [],
@@ -254,7 +312,7 @@ export class WriteCoordinator {
     };
     this.#commits.set(commit.id, commit);
     this.#inFlight++;
-    this.#sequencer.add(commit);
+    return commit;
   }
 
   /** A peer accepted the fast-path write, so it continues as a normal commit. */

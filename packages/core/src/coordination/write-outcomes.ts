@@ -66,7 +66,7 @@ export function settleCohort(cohort: Cohort, failure?: MendlogError): void {
   const result =
     quorum.verdict === 'acknowledged'
       ? 'acknowledged'
-      : quorum.verdict === 'refused' && failure !== undefined
+      : quorum.verdict === 'refused' && failure !== undefined && !cohort.isResent
         ? failure
         : unknownOutcome(quorum, failure);
   const acks = quorum.acks - (cohort.isKept ? 1 : 0);

@@ -1,6 +1,8 @@
 /** The ports through which write coordination reaches the node. All calls return immediately. */
+
 import type { ApplyResult, HintBatch } from '../ports/store.js';
 import type { PackedGroup } from '../protocol/packed.js';
+import type { ReplicaSet } from '../quorum/replica-set.js';
 import type { HeadsRequest } from './counter-round.js';
 
 export interface WritePorts {
@@ -9,7 +11,7 @@ export interface WritePorts {
   /** The origin of the versions that this node assigns. Random, and new at each start. */
   readonly incarnation: string;
   /** Returns the same array for a partition as long as its replica set is unchanged. */
-  replicaSet(partition: string): readonly string[];
+  replicaSet(partition: string): ReplicaSet;
   isAlive(node: string): boolean;
   /** Exact for this node. For a peer: whether it is known to be in sync on all partitions. */
   isInSyncOn(partition: string, node: string): boolean;

@@ -8,12 +8,13 @@ import { MendlogError, toMendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import { BufferViews } from '../protocol/buffer-views.js';
 import type { PackedGroup } from '../protocol/packed.js';
-import { acknowledgementsNeeded, majorityOf, type WriteLevel } from '../quorum/consistency-levels.js';
+import type { WriteLevel } from '../quorum/consistency-levels.js';
 import { draftFloor } from '../record.js';
 import type { AssignedHeads } from './assigned-heads.js';
 import { type Caller, NO_DEADLINE, requestAbandoned } from './caller.js';
 import { FloorBudget } from './counter-advance-limit.js';
 import { type PendingWrite, refuseWrite } from './group-commit.js';
+import { placeAgain, placementOf } from './write-placement.js';
 import type { WritePorts } from './write-ports.js';
 import { refusedWrite, type WriteOptions, type WriteOutcome } from './write-request.js';
 
@@ -130,6 +131,11 @@ export class WriteQueue {
       if (write.group.partition === partition && !write.isRefused) refuseWrite(write, refusal);
   }
 
+  /** Directs the queued writes to their current replicas. */
+  placeAgain(): void {
+    placeAgain(this.#ports, this.#queue.items, refuseWrite);
+  }
+
   /** Rejects queued and future writes. */
   close(): void {
     this.#isClosed = true;
@@ -159,18 +165,20 @@ export class WriteQueue {
     if (this.#isClosed) throw new MendlogError('CLOSED', 'the node is closing');
     if (!this.#queue.hasCapacity(group.bytes.length)) throw this.#queue.refusal(this.#ports.elapsedMs());
     const level = levelOf(group.partition);
-    const replicas = this.#ports.replicaSet(group.partition);
-    const needed = acknowledgementsNeeded(level, replicas.length);
-    const isCarried = level === 'ANY' && !replicas.includes(this.#ports.self);
+    const { replicas, needed, isCarried, inRealTime } = placementOf(
+      this.#ports,
+      group.partition,
+      level,
+      order,
+    );
     if (aliveOf(replicas) + (isCarried ? 1 : 0) < needed) throw tooFewReplicas(this.#ports, replicas, needed);
-    // Below a majority of acknowledgements there is no real-time order to keep.
-    const inRealTime = order === 'real-time' && level !== 'ANY' && needed >= majorityOf(replicas.length);
     this.#raiseTo(group, view, { byToken, inRealTime });
     const pending: PendingWrite = {
       group,
       caller,
       replicas,
       level,
+      order,
       needed,
       isCarried,
       inRealTime,

@@ -1,5 +1,6 @@
-/** Optional parts of the storage port. They enable scrubbing and divergence detection. */
+/** Optional parts of the storage port. They enable scrubbing, divergence detection and membership changes. */
 
+import type { RecordKey } from '../record-key.js';
 import type { Version } from '../version.js';
 import type { RecordSource } from './record-source.js';
 
@@ -55,4 +56,14 @@ export interface FingerprintSource {
   current(partition: string): number | undefined;
   /** Returns the given fingerprints that no partition has or recently had. */
   unknown(fingerprints: Iterable<number>): Set<number>;
+}
+
+/** What a store does when a partition moves to or from it. */
+export interface PartitionHandover {
+  /** Removes a partition with its watermarks, as if the store had never held it. Resolves once flushed. */
+  discard(partition: string): Promise<void>;
+  /** The highest append key that was trimmed here or marked as forgotten. Complete once `cleaned` resolves. */
+  highestTrimmedKey(partition: string): RecordKey | undefined;
+  /** Makes `keyStates` report absent append keys up to this one as possibly forgotten. Resolves once flushed. */
+  forgetKeys(partition: string, upTo: RecordKey): Promise<void>;
 }

@@ -17,7 +17,7 @@ import type { VoteNote } from '../recovery/recovery-marker.js';
 import type { RequiredTokens } from '../search/query/required-tokens.js';
 import type { RecordId, Version } from '../version.js';
 import type { RecordSource } from './record-source.js';
-import type { ChangeTracking, StoreIntegrity } from './store-extensions.js';
+import type { ChangeTracking, PartitionHandover, StoreIntegrity } from './store-extensions.js';
 
 export interface PartitionSummary {
   readonly partition: string;
@@ -196,6 +196,8 @@ export interface Store {
   readonly storeId: string;
   readonly integrity?: StoreIntegrity;
   readonly changeTracking?: ChangeTracking;
+  /** Without it, the members of the cluster cannot be changed online. */
+  readonly handover?: PartitionHandover;
 
   /**
    * Stores frames and hints in one transaction.

@@ -5,6 +5,7 @@
  * ANY is for writes only. It needs one replica or, if none is reachable, a hint on the coordinator.
  */
 import { MendlogError } from '../error-codes.js';
+import { quorumOf, type ReplicaSet } from './replica-set.js';
 
 export const CONSISTENCY_LEVELS = ['ONE', 'TWO', 'THREE', 'QUORUM', 'ALL'] as const;
 export type ConsistencyLevel = (typeof CONSISTENCY_LEVELS)[number];
@@ -14,20 +15,21 @@ export type Level = ConsistencyLevel | { readonly r: number; readonly w: number 
 export const WRITE_LEVELS = ['ANY', ...CONSISTENCY_LEVELS] as const;
 export type WriteLevel = 'ANY' | Level;
 
-export function majorityOf(replicationFactor: number): number {
-  return Math.floor(replicationFactor / 2) + 1;
+export function majorityOf(replicas: number | ReplicaSet): number {
+  if (typeof replicas !== 'number') return quorumOf(replicas, majorityOf);
+  return Math.floor(replicas / 2) + 1;
 }
 
 /** How many replicas must respond to a read. Throws TOO_FEW_NODES, or BAD_REQUEST for ANY. */
-export function responsesNeeded(level: WriteLevel, replicationFactor: number): number {
+export function responsesNeeded(level: WriteLevel, replicas: number | ReplicaSet): number {
   if (level === 'ANY')
     throw new MendlogError('BAD_REQUEST', 'consistency ANY is only for writes; read at ONE or higher');
-  return needed(level, 'r', replicationFactor);
+  return quorumOf(replicas, (size) => needed(level, 'r', size));
 }
 
 /** How many replicas must flush a write. Throws TOO_FEW_NODES if there are not that many. */
-export function acknowledgementsNeeded(level: WriteLevel, replicationFactor: number): number {
-  return level === 'ANY' ? 1 : needed(level, 'w', replicationFactor);
+export function acknowledgementsNeeded(level: WriteLevel, replicas: number | ReplicaSet): number {
+  return quorumOf(replicas, (size) => (level === 'ANY' ? 1 : needed(level, 'w', size)));
 }
 
 /** Formats a level as one word: `QUORUM`, `r2w3`. */

@@ -26,6 +26,8 @@ export interface RecoveryPorts {
   readonly others: readonly string[];
   /** The store held no record when this process opened it. */
   readonly wasEmpty: boolean;
+  /** The node waits to be added to a cluster, so it must not found one. */
+  readonly isWaiting?: boolean;
   replicaSet(partition: string): readonly string[];
   isAlive(node: string): boolean;
   /** Saves the marker. Calls `kept` once it is flushed or `notKept` on failure, never synchronously. */
@@ -39,7 +41,7 @@ export interface RecoveryPorts {
 }
 
 /** Before a `recovered` marker is saved, the store must inherit the catalog ballots of all its peers. */
-export type MarkerReason = 'founded' | 'recovered' | 'peer changed';
+export type MarkerReason = 'founded' | 'joined' | 'recovered' | 'peer changed';
 
 export interface CompareWork {
   readonly tick: number;
@@ -134,6 +136,11 @@ export class RecoveryState {
     if (!this.#notifiedAt.has(node)) this.#markNotified(node);
     this.#found();
     this.#proceed();
+  }
+
+  /** The store was empty when it was added to the cluster, so it has nothing to recover. */
+  joined(): void {
+    if (!this.#isInSync) this.#keep({}, 'joined');
   }
 
   /** Called with each round of heartbeats. */
@@ -240,8 +247,8 @@ export class RecoveryState {
 
   /** Founds a new cluster if the conditions hold, which makes the nodes present in sync. */
   #found(): void {
-    const { others, wasEmpty } = this.#ports;
-    if (this.#isInSync || this.#isNewcomer || (!wasEmpty && others.length > 0)) return;
+    const { others, wasEmpty, isWaiting = false } = this.#ports;
+    if (this.#isInSync || this.#isNewcomer || isWaiting || (!wasEmpty && others.length > 0)) return;
     const here = others.filter((node) => this.#ports.isAlive(node) && this.#notifiedAt.has(node));
     const isEnough =
       here.length === others.length ||
@@ -271,7 +278,7 @@ export class RecoveryState {
   }
 
   #proceed(): void {
-    if (this.#isInSync) return;
+    if (this.#isInSync || this.#ports.isWaiting === true) return;
     if (!this.#knowsPlacement) {
       this.#learn();
       return;

@@ -33,6 +33,7 @@ import type {
   TimeWindow,
   TombstoneTotals,
 } from '../ports/store.js';
+import type { PartitionHandover } from '../ports/store-extensions.js';
 import { packAppendClaims, unpackAppendClaims } from '../protocol/append-claims.js';
 import { type KeyState, packKeyStates } from '../protocol/key-claims.js';
 import { compareTags, type Listing, packListingEntries, type VersionRange } from '../protocol/listing.js';
@@ -119,6 +120,21 @@ export class MemoryStore implements Store {
   get storeId(): string {
     return this.#options.storeId;
   }
+
+  readonly handover: PartitionHandover = {
+    discard: async (partition) => {
+      this.#checkOpen();
+      this.#disk.partitions.delete(partition);
+    },
+    highestTrimmedKey: (partition) => {
+      const key = this.#disk.partitions.get(partition)?.trimmedAppends.highest;
+      return key ? Uint8Array.from(key, (character) => character.charCodeAt(0)) : undefined;
+    },
+    forgetKeys: async (partition, upTo) => {
+      this.#checkOpen();
+      this.#made(partition).trimmedAppends.forgetTo(keyOf(upTo));
+    },
+  };
 
   /** Opens a new store on the same data. */
   reopened(): MemoryStore {

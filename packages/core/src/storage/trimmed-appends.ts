@@ -40,6 +40,17 @@ export class TrimmedAppends {
     return known === undefined || (retried && compareClaims(retried, known) > 0) ? retried : known;
   }
 
+  /** The highest key that was trimmed or may have been; empty if there is none. */
+  get highest(): string {
+    let highest = this.#forgottenTo;
+    for (const key of this.#claims.keys()) if (key > highest) highest = key;
+    return highest;
+  }
+
+  forgetTo(key: string): void {
+    if (key > this.#forgottenTo) this.#forgottenTo = key;
+  }
+
   copy(): TrimmedAppends {
     const copy = new TrimmedAppends();
     for (const [key, claim] of this.#claims) copy.#claims.set(key, claim);
@@ -52,7 +63,7 @@ export class TrimmedAppends {
     const keys = [...this.#claims.keys()].sort();
     for (const key of keys.slice(0, keys.length - LIMITS.trimmedAppendsMax)) {
       this.#claims.delete(key);
-      this.#forgottenTo = key;
+      this.forgetTo(key);
     }
   }
 }

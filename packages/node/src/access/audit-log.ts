@@ -10,6 +10,8 @@ const AUDITED: ReadonlySet<string> = new Set([
   'partitions.drop',
   'tokens.create',
   'tokens.revoke',
+  'membership.change',
+  'membership.abort',
   'hints.drop',
   'antiEntropy.trigger',
   'antiEntropy.cancel',

@@ -26,6 +26,8 @@ export interface AccessOptions {
   readonly secret: Uint8Array;
   /** The bearer token that other nodes present. */
   readonly peerToken: string;
+  /** The same two for a secret that is being rotated out. */
+  readonly previous?: { readonly secret: Uint8Array; readonly token: string } | undefined;
 }
 
 /** Throws BAD_CONFIG if tokens would rest on the public development key, which overrides them all. */
@@ -43,14 +45,17 @@ const SCHEME = 'Bearer ';
 export class Access {
   readonly mode: AccessMode;
   readonly #options: AccessOptions;
-  readonly #ownerProof: string;
+  readonly #ownerProofs: readonly string[];
+  readonly #peerTokens: readonly string[];
   /** One identity per token, so that its handlers are built only once. */
   readonly #identities = new WeakMap<object, Identity>();
 
   constructor(options: AccessOptions) {
     this.mode = options.mode;
     this.#options = options;
-    this.#ownerProof = ownerProof(options.secret);
+    const { secret, peerToken, previous } = options;
+    this.#ownerProofs = [secret, ...(previous ? [previous.secret] : [])].map(ownerProof);
+    this.#peerTokens = [peerToken, ...(previous ? [previous.token] : [])];
   }
 
   /** Whether a valid token would be served now. */
@@ -75,11 +80,11 @@ export class Access {
    * tell. `hasLookupFailed` says that `lookUp` reached none.
    */
   identify(authorization: string | undefined, hasLookupFailed = false): Identity {
-    const { peerToken, tokens, tokenSync } = this.#options;
+    const { tokens, tokenSync } = this.#options;
     if (authorization === undefined) return this.#withoutToken;
-    if (carriesToken(authorization, peerToken)) return PEER;
+    if (this.isPeer(authorization)) return PEER;
     if (!MENDLOG_BEARER.test(authorization)) return this.#withoutToken;
-    if (carriesToken(authorization, this.#ownerProof)) return OWNER;
+    if (this.#ownerProofs.some((proof) => carriesToken(authorization, proof))) return OWNER;
     // A proof of another cluster's secret is harmless in open mode.
     if (authorization.startsWith(`${SCHEME}${OWNER_PROOF}`) && this.mode === 'open') return ANYONE;
     const token = tokens.recognize(authorization.slice(SCHEME.length));
@@ -97,6 +102,10 @@ export class Access {
     this.expectValid(identity);
     if (!tokenSync.hasSynced) throw notSynced('has not synced its tokens since it started');
     return identity;
+  }
+
+  isPeer(authorization: string | undefined): boolean {
+    return this.#peerTokens.some((token) => carriesToken(authorization, token));
   }
 
   isValid({ token }: Identity): boolean {

@@ -10,6 +10,8 @@ import { isMajorityAlive } from '../replication/membership/live-majority.js';
 export type Readiness =
   | 'ready'
   | 'starting'
+  | 'waiting to be added'
+  | 'removed from the cluster'
   | 'no majority of nodes is reachable'
   | 'tokens are not synced'
   | 'shutting down';
@@ -19,12 +21,14 @@ export type ProcessPhase = 'starting' | 'running' | 'shutting down';
 /** A node is still starting while `isAwaitingPeers`: until then, its peers would route nothing to it. */
 export function readinessOf(
   { phase, isAwaitingPeers = false }: { phase: ProcessPhase; isAwaitingPeers?: boolean },
-  peers: Pick<Peers, 'nodeIds' | 'isAlive'>,
+  peers: Pick<Peers, 'voters' | 'isAlive' | 'view'>,
   access: Pick<Access, 'mode' | 'servesTokens'>,
 ): Readiness {
   if (phase !== 'running') return phase;
+  if (peers.view.standing === 'waiting') return 'waiting to be added';
+  if (peers.view.standing === 'removed') return 'removed from the cluster';
   if (isAwaitingPeers) return 'starting';
-  if (!isMajorityAlive(peers, peers.nodeIds)) return 'no majority of nodes is reachable';
+  if (!isMajorityAlive(peers, peers.voters)) return 'no majority of nodes is reachable';
   return access.mode === 'open' || access.servesTokens ? 'ready' : 'tokens are not synced';
 }
 

@@ -124,7 +124,9 @@ export class RequestGuard {
   }
 
   isPeer({ headers }: GuardedRequest): boolean {
-    return carriesToken(withCanonicalScheme(headers.authorization), this.#options.token);
+    const { access, token } = this.#options;
+    const authorization = withCanonicalScheme(headers.authorization);
+    return access?.isPeer(authorization) ?? carriesToken(authorization, token);
   }
 
   /** Returns the reason to reject a binary connection, if any. */

@@ -58,11 +58,14 @@ export interface RouterOptions extends RequestGuardOptions {
   readonly sites: OriginGuard;
   readonly log: Log;
   readonly readiness: () => Readiness;
+  /** Whether the members have ever changed, which a new connection is then told. */
+  readonly hasNotice?: () => boolean;
 }
 
 export interface RequestRouter extends Drainable {
   answer(request: IncomingMessage, response: ServerResponse): void;
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
+  readonly notify: () => void;
   /** Closes all WebSockets. */
   close(): void;
   /** Counts connections closed because of a fault, by reason. */
@@ -72,7 +75,14 @@ export interface RequestRouter extends Drainable {
 /** How often connections are checked for an expired or revoked token. */
 const TOKEN_CHECK_MS = 500;
 
-export function createRequestRouter({ gate, sites, log, readiness, ...rest }: RouterOptions): RequestRouter {
+export function createRequestRouter({
+  gate,
+  sites,
+  log,
+  readiness,
+  hasNotice,
+  ...rest
+}: RouterOptions): RequestRouter {
   const guard = new RequestGuard(rest, systemRuntime);
   const server = { clock: systemRuntime, gate, log };
   const budget = new ResponseBudget(systemRuntime);
@@ -153,6 +163,7 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
   });
   const faults = new ConnectionFaults({ warn: (message, fields) => log.warn(message, fields) });
   const binary = createBinaryAdapter({
+    hasNotice,
     ...binaryEndpoint(guard, server, ({ socket }: IncomingMessage) => socketOutput(socket, 'binary').paced),
     faults,
     otherClients: () => json.connections,
@@ -246,6 +257,7 @@ export function createRequestRouter({ gate, sites, log, readiness, ...rest }: Ro
       if (path === '/trpc/binary') guard.afterLookup(request, accept);
       else accept();
     },
+    notify: () => binary.notify(),
     async drain(kind, timeoutMs) {
       draining.add(kind);
       const others = kind === 'clients' ? [responses.drain(timeoutMs), json.drain(timeoutMs)] : [];

@@ -1,10 +1,12 @@
 /** The HTTP server of a node or gateway. It serves all APIs on one port, with and without TLS. */
+
 import cluster from 'node:cluster';
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo, isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
 import type { ConnectionFaults, FaultReason } from '@mendlog/transport/connection-faults';
+import type { ServerPsk } from '@mendlog/transport/psk';
 import { NODE_DEFAULTS } from '../common/node-defaults.js';
 import { withDefaults } from '../common/with-defaults.js';
 import { WORKER_REMEDY } from '../common/worker-conflict-advice.js';
@@ -18,7 +20,7 @@ import { WebSocketOnlyMessage } from './upgrade-offers.js';
 
 export interface ApiServerOptions extends RouterOptions {
   /** The pre-shared key for TLS connections. */
-  readonly psk: Uint8Array;
+  readonly psk: ServerPsk;
   /** For HTTPS. */
   readonly certificates?: CertificateFiles | undefined;
   readonly keepAliveMs?: number | undefined;
@@ -44,6 +46,8 @@ export interface ApiServer extends Drainable {
   /** Serves a connection that another thread has accepted. */
   accept: LocalConnections['accept'];
   close(): Promise<void>;
+  /** Tells the callers on binary connections that the members or their addresses have changed. */
+  notify(): void;
   /** Counts connections closed because of a fault, by reason. */
   readonly faults: ConnectionFaults;
   /** Handlers for mounting the API on another HTTP server. */
@@ -103,6 +107,7 @@ export function createApiServer({ psk, certificates, ...rest }: ApiServerOptions
     connect: () => local.connect(),
     accept: (stream, caller) => local.accept(stream, caller),
     drain: requests.drain,
+    notify: requests.notify,
     async close() {
       local.close();
       requests.close();

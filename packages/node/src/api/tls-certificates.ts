@@ -4,9 +4,9 @@
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync, unwatchFile, watchFile } from 'node:fs';
-import { DEFAULT_CIPHERS, type Server, type TlsOptions } from 'node:tls';
+import { DEFAULT_CIPHERS, DEFAULT_MAX_VERSION, type Server, type TlsOptions } from 'node:tls';
 import { MendlogError, messageOf, toMendlogError } from '@mendlog/core';
-import { pskServerOptions } from '@mendlog/transport/psk';
+import { pskServerOptions, type ServerPsk } from '@mendlog/transport/psk';
 import type { Log } from '../common/log.js';
 
 export interface CertificateFiles {
@@ -20,7 +20,7 @@ export interface CertificateFiles {
 const POLL_MS = 5000;
 
 /** Throws BAD_CONFIG if the files are unreadable or do not match. */
-export function tlsOptions(psk: Uint8Array, files: CertificateFiles | undefined): TlsOptions {
+export function tlsOptions(psk: ServerPsk, files: CertificateFiles | undefined): TlsOptions {
   const pskOptions = pskServerOptions(psk);
   if (files === undefined) return pskOptions;
   const { certFile, keyFile, clientCaFile } = files;
@@ -35,7 +35,8 @@ export function tlsOptions(psk: Uint8Array, files: CertificateFiles | undefined)
   }
   const suites = DEFAULT_CIPHERS.split(':').filter((suite) => suite !== '!PSK');
   return {
-    pskCallback: pskOptions.pskCallback,
+    ...pskOptions,
+    maxVersion: DEFAULT_MAX_VERSION,
     cert,
     key,
     minVersion: 'TLSv1.2',
@@ -49,7 +50,7 @@ export function tlsOptions(psk: Uint8Array, files: CertificateFiles | undefined)
 /** Reloads on change; keeps the current certificate if the new one is invalid. Returns a stop function. */
 export function followFiles(
   server: Server,
-  { psk, files, log }: { psk: Uint8Array; files: CertificateFiles; log: Log },
+  { psk, files, log }: { psk: ServerPsk; files: CertificateFiles; log: Log },
 ): () => void {
   const paths = [files.certFile, files.keyFile, files.clientCaFile].flatMap((path) => path ?? []);
   const reload = () => {

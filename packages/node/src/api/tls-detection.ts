@@ -7,12 +7,13 @@ import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
 import { createServer } from 'node:tls';
 import type { ConnectionFaults, FaultReason } from '@mendlog/transport/connection-faults';
+import type { ServerPsk } from '@mendlog/transport/psk';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { Log } from '../common/log.js';
 import { type CertificateFiles, followFiles, tlsOptions } from './tls-certificates.js';
 
 export interface FirstByteOptions {
-  readonly psk: Uint8Array;
+  readonly psk: ServerPsk;
   readonly certificates?: CertificateFiles | undefined;
   readonly log: Log;
   /** Timeout for the first byte, and for the TLS handshake. */

@@ -24,13 +24,14 @@ export interface CopyOptions {
  */
 export async function copyBackup(options: CopyOptions): Promise<void> {
   const { from, to, manifest, nodeId, storeId, signal, onProgress } = options;
-  const { secretCheck, cluster } = peekMeta(from);
+  const { secretCheck, sealedSecret, cluster } = peekMeta(from);
   const restoredFrom = { storeId: manifest.storeId, madeAtMs: Date.parse(manifest.madeAt) };
   const meta: StoreMeta = {
     format: manifest.storeFormat,
     nodeId,
     storeId,
     secretCheck,
+    sealedSecret,
     cluster,
     restoredFrom,
     hasData: manifest.partitions.length > 0,

@@ -10,10 +10,11 @@ import { basename, join, resolve } from 'node:path';
 import { type DigestKernel, MendlogError, packItems, ROW_BYTES, type Store, TAG_BYTES } from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { unsealSecret } from '../common/sealed-secret.js';
 import { checkFiles, type FileWork } from '../storage/backup/check-backup-files.js';
 import type { BackedUpPartition, BackupManifest } from '../storage/backup/manifest.js';
 import { dataDirError } from '../storage/data-dir/make-data-dir.js';
-import { checkSecret, secretCheckOf } from '../storage/data-dir/meta-file.js';
+import { checkSecret, peekMeta } from '../storage/data-dir/meta-file.js';
 import { LmdbStore } from '../storage/lmdb-store.js';
 import { copyBackup } from './copy-backup.js';
 import { recordPages } from './record-pages.js';
@@ -41,13 +42,13 @@ export type VerifyProgress =
  * supports copy-on-write clones.
  */
 export async function verifyBackup(folder: string, options: VerifyOptions): Promise<BackupManifest> {
-  const { kernel, secret, signal, onProgress } = options;
+  const { kernel, signal, onProgress } = options;
   const hashing: FileWork = {
     signal,
     onProgress: onProgress && ((done) => onProgress({ step: 'hashing', ...done })),
   };
   const manifest = await checkFiles(folder, hashing);
-  checkSecret(folder, secretCheckOf(folder), { kernel, secret });
+  const secret = hashSecretOf(folder, options);
   const { nodeId } = manifest;
   const dataDir = folderForCopy(folder);
   try {
@@ -60,7 +61,10 @@ export async function verifyBackup(folder: string, options: VerifyOptions): Prom
       signal,
       onProgress: onProgress && ((path) => onProgress({ step: 'copying', path })),
     });
-    const faults = await faultsOf(LmdbStore.open({ dataDir, nodeId, kernel, secret }), manifest, options);
+    const faults = await faultsOf(LmdbStore.open({ dataDir, nodeId, kernel, secret }), manifest, {
+      ...options,
+      secret,
+    });
     if (faults.length > 0) throw invalid(folder, faults);
     return manifest;
   } finally {
@@ -148,4 +152,12 @@ function invalid(folder: string, faults: readonly string[]): MendlogError {
   return new MendlogError('BACKUP_INVALID', `the backup ${folder} has corrupt records: ${faults[0]}${more}`, {
     details: { faults: faults.slice(0, FAULTS_MAX) },
   });
+}
+
+/** Accepts the secret that the node had at the backup, and the hash secret itself. Throws BAD_CONFIG. */
+function hashSecretOf(folder: string, { kernel, secret: given }: VerifyOptions): Uint8Array {
+  const { secretCheck, sealedSecret = [] } = peekMeta(folder);
+  const secret = unsealSecret(sealedSecret, given) ?? given;
+  checkSecret(folder, secretCheck, { kernel, secret });
+  return secret;
 }

@@ -7,6 +7,7 @@ import { t } from './call-pipeline.js';
 import { cluster } from './cluster/procedures.js';
 import { hints } from './hints/procedures.js';
 import { antiEntropy } from './jobs/procedures.js';
+import { membership } from './membership/procedures.js';
 import { merkle } from './merkle/procedures.js';
 import { partitions } from './partitions/procedures.js';
 import { processes } from './processes/procedures.js';
@@ -20,6 +21,7 @@ export const jsonCalls: JsonCalls = {
   search,
   partitions,
   cluster,
+  membership,
   merkle,
   hints,
   antiEntropy,
@@ -33,6 +35,7 @@ type JsonCalls = {
   readonly search: typeof search;
   readonly partitions: typeof partitions;
   readonly cluster: typeof cluster;
+  readonly membership: typeof membership;
   readonly merkle: typeof merkle;
   readonly hints: typeof hints;
   readonly antiEntropy: typeof antiEntropy;

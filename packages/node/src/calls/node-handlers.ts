@@ -11,6 +11,7 @@ import { clusterOnNode } from './cluster/handlers.js';
 import type { NodeHandlers } from './handler-table.js';
 import { hintsOnNode } from './hints/handlers.js';
 import { jobsOnNode } from './jobs/handlers.js';
+import { membershipHandlers } from './membership/handlers.js';
 import { merkleOnNode } from './merkle/handlers.js';
 import { partitionsOnNode } from './partitions/handlers.js';
 import { processHandlers } from './processes/handlers.js';
@@ -22,11 +23,12 @@ interface NodeState {
   readonly metrics: Metrics;
   readonly totals: () => NodeTotals;
   readonly history: () => NodeHistory;
+  readonly hasSecret: boolean;
 }
 
 export function nodeHandlers(
   replica: Replica<NodeCalls>,
-  { metrics, totals, history }: NodeState,
+  { metrics, totals, history, hasSecret }: NodeState,
 ): NodeHandlers {
   const { runtime, records, antiEntropy } = replica;
   const partitions = partitionsOnNode(replica);
@@ -42,6 +44,7 @@ export function nodeHandlers(
       ownHistory: history,
       ownChanges: (after) => heldChanges(replica, after),
     }),
+    membership: membershipHandlers({ ...replica, hasSecret }),
     merkle: merkleOnNode(replica),
     hints: hintsOnNode(replica),
     antiEntropy: jobsOnNode(antiEntropy),

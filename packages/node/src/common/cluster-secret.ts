@@ -38,6 +38,26 @@ export function clusterSecrets(secret: GivenSecret, listenHost: string): SecretR
   return { meant: usable.length > 0 ? meant : longEnough(meant), earlier: usable };
 }
 
+/** The secret that is being rotated out, if any. Throws BAD_CONFIG. */
+export function previousSecrets({
+  secret,
+  previousSecret,
+}: {
+  secret?: GivenSecret;
+  previousSecret?: GivenSecret;
+}): SecretReadings | undefined {
+  if (previousSecret === undefined) return undefined;
+  if (secret === undefined)
+    throw new MendlogError('BAD_CONFIG', 'a previous secret needs a new one beside it');
+  return clusterSecrets(previousSecret, '');
+}
+
+/** Derives a value that identifies a secret without revealing it. */
+export function secretCheckText(kernel: DigestKernel, secret: Uint8Array): string {
+  const key = kernel.deriveKey('mendlog 2026-11 secret check v1', secret);
+  return Buffer.from(key.subarray(0, 16)).toString('hex');
+}
+
 export function isLongEnough({ length }: Uint8Array): boolean {
   return length >= SECRET_BYTES_MIN;
 }
@@ -51,8 +71,13 @@ export function longEnough(secret: Uint8Array): Uint8Array {
   );
 }
 
+export interface PeerKey {
+  readonly token: string;
+  readonly psk: Uint8Array;
+}
+
 /** The credentials with which a node or gateway connects to nodes. */
-export function connectionKey(kernel: DigestKernel, secret: Uint8Array): { token: string; psk: Uint8Array } {
+export function connectionKey(kernel: DigestKernel, secret: Uint8Array): PeerKey {
   return { token: peerToken(kernel, secret), psk: pskOf(secret) };
 }
 

@@ -35,6 +35,10 @@ const OPTIONS: OptionTable = {
   listen: 'other',
   peers: 'other',
   secret: 'other',
+  previousSecret: 'other',
+  join: 'join',
+  advertise: 'advertise',
+  zone: 'zone',
   log: 'other',
   worker: 'other',
   httpTimeouts: 'other',
@@ -81,6 +85,8 @@ export function checkNodeOptions(options: NodeOptions | LoneNodeOptions): NodeOp
   for (const name of ['id', 'listen'] as const)
     if (options[name] === undefined && Object.keys(peers ?? {}).length > 0)
       throw new MendlogError('BAD_CONFIG', `${name} is required for a node with peers`);
+  if (options.join !== undefined && options.id === undefined)
+    throw new MendlogError('BAD_CONFIG', 'id is required for a node that joins a cluster');
   const { id = 'node1', listen = '127.0.0.1:0' } = options;
   checkNodeId(id, 'id');
   if (dataDir !== undefined && typeof dataDir !== 'string')
@@ -117,6 +123,8 @@ function checkStoreOptions(options: LoneNodeOptions | NodeOptions): void {
   if (worker === true)
     refuse('a custom store cannot be passed to a worker thread: use dataDir, or remove worker');
   if (compression !== undefined) refuse('compression requires a dataDir: a custom store has its own format');
+  if (options.previousSecret !== undefined)
+    refuse('previousSecret requires a dataDir: a custom store is keyed by its creator');
   if (scrub !== undefined) refuse('scrub requires a dataDir: it cannot check a custom store');
 }
 

@@ -29,10 +29,21 @@ export interface NodeOptions {
   /** Node URLs by node ID. This node's own entry is optional. */
   readonly peers?: Readonly<Record<string, string>> | undefined;
   /**
+   * URLs of members of a running cluster. A node with an empty directory waits until it is added to that cluster.
+   * Ignored once it is a member, and if `peers` lists it.
+   */
+  readonly join?: string | readonly string[] | undefined;
+  /** The URL at which other nodes and clients reach this one. Defaults to its entry in `peers`, then to `listen`. */
+  readonly advertise?: string | undefined;
+  /** A rack or availability zone. Each membership change spreads the replicas of a partition over the zones. */
+  readonly zone?: string | undefined;
+  /**
    * The cluster secret, as text or the bytes of its file: at least 16 bytes, identical on all nodes. Defaults
    * to a development key, which is allowed only on loopback.
    */
   readonly secret?: string | Uint8Array | undefined;
+  /** The secret that is being rotated out. The node accepts both, and opens a directory that has either. */
+  readonly previousSecret?: string | Uint8Array | undefined;
   readonly replicationFactor?: number | undefined;
   readonly writeTimeoutMs?: number | undefined;
   readonly readTimeoutMs?: number | undefined;

@@ -6,7 +6,7 @@ import { withDefaults } from '../common/with-defaults.js';
 import type { ReplicationConfig } from '../replication/assembly/config.js';
 import type { NodeOptions } from './node-options.js';
 
-/** Throws BAD_CONFIG. This node's URL is empty if `peers` leaves it out. */
+/** Throws BAD_CONFIG. This node's URL is empty if neither `advertise` nor `peers` has it. */
 export function replicationConfigOf(options: NodeOptions, hostname: string): ReplicationConfig {
   const {
     id,
@@ -14,15 +14,19 @@ export function replicationConfigOf(options: NodeOptions, hostname: string): Rep
     consistency = NODE_DEFAULTS.consistency,
   } = options;
   const nodes = new Map(Object.entries(options.peers ?? {}));
-  nodes.set(id, nodes.get(id) ?? '');
+  // A founder that is started with the same options as the later nodes has nothing to join.
+  const seeds = nodes.has(id) ? [] : [options.join ?? []].flat();
+  nodes.set(id, options.advertise ?? nodes.get(id) ?? '');
   const merkleOptions = withDefaults(MERKLE_DEFAULT, options.merkle);
   checkMerkleOptions(merkleOptions);
-  responsesNeeded(consistency, Math.min(replicationFactor, nodes.size));
+  if (seeds.length === 0) responsesNeeded(consistency, Math.min(replicationFactor, nodes.size));
   return {
     self: id,
     nodes,
     address: `${options.listen} on ${hostname}`,
     layout: { nodes: [...nodes.keys()].sort(), replicationFactor },
+    seeds,
+    zone: options.zone,
     consistency,
     writeTimeoutMs: options.writeTimeoutMs ?? NODE_DEFAULTS.writeTimeoutMs,
     readTimeoutMs: options.readTimeoutMs ?? NODE_DEFAULTS.readTimeoutMs,

@@ -61,6 +61,8 @@ const Address = z.string().refine((address) => {
   }
 });
 
+const HttpUrl = z.url({ protocol: /^https?$/ }).max(1000);
+
 function isOrigin(text: string): boolean {
   try {
     return originOf(text) !== '';
@@ -88,7 +90,33 @@ export const Settings = z.strictObject({
       expected: 'URLs by node id, such as {"node1": "http://127.0.0.1:8081"}',
       meaning: 'the nodes of the cluster (`serve`, `gateway`)',
     }),
+  join: z
+    .union([HttpUrl, z.array(HttpUrl).min(1).max(100)])
+    .optional()
+    .register(facts, {
+      form: 'list',
+      expected: 'a URL such as http://127.0.0.1:8081, or a list of them',
+      meaning: 'members of the cluster that this node waits to be added to (`serve`)',
+    }),
+  advertise: HttpUrl.optional().register(facts, {
+    form: 'text',
+    expected: 'a URL such as http://10.0.0.4:8081',
+    meaning: 'where others reach this node, if not at its entry in `peers` or at `listen` (`serve`)',
+  }),
+  zone: z
+    .string()
+    .regex(/^[A-Za-z0-9._-]{1,100}$/)
+    .optional()
+    .register(facts, {
+      form: 'text',
+      expected: 'a name such as eu-west-1a',
+      meaning: 'rack or availability zone of this node (`serve`)',
+    }),
   secretFile: text('a file', 'cluster secret file; alternatively, set `MENDLOG_CLUSTER_SECRET`'),
+  previousSecretFile: text(
+    'a file',
+    'the secret that is being rotated out; alternatively, set `MENDLOG_PREVIOUS_SECRET`',
+  ),
   'transport.plaintext': oneOf(
     ['loopback', 'anywhere'],
     'loopback',

@@ -4,6 +4,7 @@ import { type ClusterLayout, layoutChange, layoutText } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { systemNetwork } from '@mendlog/transport/websocket';
 import { Access, type AccessMode, accessMode } from '../access/authentication.js';
+import { credentialsOf } from '../access/credentials.js';
 import { checkTokenLease } from '../access/token-lease.js';
 import { drainServer, type ShutdownOptions } from '../api/graceful-shutdown.js';
 import type { HttpOptions } from '../api/http-options.js';
@@ -19,35 +20,45 @@ import { clusterOnGateway } from '../calls/cluster/handlers.js';
 import { Nodes } from '../calls/cluster-nodes.js';
 import { hintsOnGateway } from '../calls/hints/handlers.js';
 import { jobsOnGateway } from '../calls/jobs/handlers.js';
+import { membershipHandlers } from '../calls/membership/handlers.js';
 import { merkleOnGateway } from '../calls/merkle/handlers.js';
 import { partitionsOnGateway } from '../calls/partitions/handlers.js';
 import { processHandlers, type Supervisor } from '../calls/processes/handlers.js';
 import { recordHandlers } from '../calls/records/handlers.js';
 import { searchOnGateway } from '../calls/search/gateway-handlers.js';
 import { tokenHandlers } from '../calls/tokens/handlers.js';
-import { clusterSecrets, connectionKey, type PlaintextFrom } from '../common/cluster-secret.js';
+import {
+  clusterSecrets,
+  connectionKey,
+  type PlaintextFrom,
+  previousSecrets,
+} from '../common/cluster-secret.js';
 import { type Log, logOf } from '../common/log.js';
 import { NODE_DEFAULTS } from '../common/node-defaults.js';
 import { parseListen } from '../common/parse-listen.js';
 import { checkPeers } from '../common/peer-list.js';
+import { unsealSecret } from '../common/sealed-secret.js';
 import { AdmissionControl } from '../overload/admission-control.js';
 import type { LimitOptions } from '../overload/rate-limiter.js';
 import { Clocks } from '../replication/membership/clock-skew.js';
 import { Peers } from '../replication/membership/failure-detector.js';
+import { MembershipView } from '../replication/membership/membership-view.js';
 import { Placement } from '../replication/membership/placement-cache.js';
 import { AppendKeyBinding } from '../replication/tokens/append-key-binding.js';
 import { TokenStore } from '../replication/tokens/token-store.js';
 import { TokenSync } from '../replication/tokens/token-sync.js';
-import { chooseGatewaySecret } from '../startup/choose-secret.js';
+import { chooseGatewaySecrets } from '../startup/choose-secret.js';
 import { gatewayRecords } from './gateway-records.js';
 
 export interface GatewayOptions {
   /** One or more `host:port` addresses, each of which serves the full API. */
   readonly listen: readonly string[];
-  /** Node URLs by node ID. */
+  /** Node URLs by node ID. The gateway follows membership changes from any of them. */
   readonly nodes: Readonly<Record<string, string>>;
   /** The cluster secret, as text or the bytes of its file. */
   readonly secret?: string | Uint8Array | undefined;
+  /** The secret that is being rotated out. The gateway accepts both. */
+  readonly previousSecret?: string | Uint8Array | undefined;
   readonly replicationFactor?: number;
   /** `tokens` rejects requests without a token. `open`, the default, gives them full access. */
   readonly access?: AccessMode | undefined;
@@ -94,24 +105,42 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     nodes: [...nodes.keys()].sort(),
     replicationFactor: options.replicationFactor ?? NODE_DEFAULTS.replicationFactor,
   };
-  const placement = new Placement(layout.nodes, layout.replicationFactor);
-  const { secret, others } = await chooseGatewaySecret([...nodes.values()], { kernel, secrets });
-  const { token, psk } = connectionKey(kernel, secret);
-  const otherKeys = others.map((other) => connectionKey(kernel, other));
   const { runtime } = systemNetwork;
-  const peers = new Peers<NodeCalls>({ ...systemNetwork, self: NO_NODE, nodes, token, psk, otherKeys, log });
-  const clocks = new Clocks({ runtime, peers, log });
+  const view = new MembershipView({
+    runtime,
+    self: NO_NODE,
+    nodes,
+    replicationFactor: layout.replicationFactor,
+  });
+  const placement = new Placement(layout.nodes, layout.replicationFactor).follow(view);
+  const previous = previousSecrets(options);
+  const { accepted, others } = await chooseGatewaySecrets([...nodes.values()], { kernel, secrets, previous });
+  const credentials = credentialsOf(kernel, accepted);
+  const [key, ...older] = credentials.keys;
+  const otherKeys = [...older, ...others.map((other) => connectionKey(kernel, other))];
+  const peers = new Peers<NodeCalls>({
+    ...systemNetwork,
+    self: NO_NODE,
+    nodes,
+    view,
+    ...key,
+    otherKeys,
+    log,
+  });
+  const clocks = new Clocks({ runtime, peers, view, log });
   warnOfOtherLayouts(peers, layout, log);
   const clusterNodes = new Nodes(peers, placement);
   const records = gatewayRecords(runtime, clusterNodes, placement);
   const tokens = new TokenStore({ clocks });
   const tokenSync = new TokenSync({ runtime, peers, tokens, log });
-  const appendKeys = new AppendKeyBinding({ runtime, peers, kernel, secret });
+  const appendKeys = new AppendKeyBinding({ runtime, peers, kernel, secret: accepted.at(-1) ?? accepted[0] });
+  followHashSecret(peers, accepted, appendKeys);
   const handlers = {
     records: recordHandlers(runtime, records),
     batches: batchHandlers(records),
     partitions: partitionsOnGateway(clusterNodes),
     cluster: clusterOnGateway(clusterNodes, { runtime, placement, clocks }),
+    membership: membershipHandlers({ peers, hasSecret: options.secret !== undefined }),
     search: searchOnGateway(clusterNodes),
     merkle: merkleOnGateway(clusterNodes),
     hints: hintsOnGateway(clusterNodes),
@@ -120,7 +149,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     processes: processHandlers(options.supervisor),
   };
   let closing: Promise<void> | undefined;
-  const access = new Access({ mode, tokens, tokenSync, tokenLeaseMs, secret, peerToken: token });
+  const access = new Access({ mode, tokens, tokenSync, tokenLeaseMs, ...credentials.access });
   const server = createApiServer({
     readiness: () =>
       readinessOf({ phase: closing === undefined ? 'running' : 'shutting down' }, peers, access),
@@ -131,8 +160,8 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     certificates: options.tls,
     // The nodes apply their own admission control to forwarded calls.
     gate: new AdmissionControl({ isBusy: () => false }),
-    token,
-    psk,
+    ...credentials.server,
+    hasNotice: () => view.epoch > 0,
     plaintext: options.plaintext,
     sites,
     proxies,
@@ -140,6 +169,8 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     log,
     timeouts: options.httpTimeouts,
   });
+  view.onChange(server.notify);
+  view.onAddress(server.notify);
   const stop = async () => {
     await server.close();
     await clocks.close();
@@ -150,6 +181,8 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     return closing;
   };
   try {
+    await peers.firstContact();
+    // The first contact may have brought other members.
     await peers.firstContact();
     await tokenSync.settled();
     const urls: string[] = [];
@@ -166,9 +199,26 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
 /** A gateway with a different layout omits unknown nodes or misjudges health by the wrong factor. */
 function warnOfOtherLayouts(peers: Peers, own: ClusterLayout, log: Log): void {
   const warned = new Set<string>();
-  peers.onHeartbeat((nodeId, { layout }) => {
-    if (layout === undefined || warned.has(nodeId) || layoutChange(layout, own) === 'none') return;
+  peers.onHeartbeat((nodeId, { layout, membership }) => {
+    if (
+      layout === undefined ||
+      membership !== undefined ||
+      warned.has(nodeId) ||
+      layoutChange(layout, own) === 'none'
+    )
+      return;
     warned.add(nodeId);
     log.warn(`${nodeId} was started with ${layoutText(layout)}, but this gateway with ${layoutText(own)}`);
+  });
+}
+
+/** Append keys are bound with the hash secret, so that a retry has the same key on every process. */
+function followHashSecret(peers: Peers, accepted: readonly Uint8Array[], appendKeys: AppendKeyBinding): void {
+  let isKnown = false;
+  peers.onHeartbeat((_, { sealedSecret }) => {
+    if (isKnown || sealedSecret === undefined) return;
+    const [hashSecret] = accepted.flatMap((secret) => unsealSecret(sealedSecret, secret) ?? []);
+    if (hashSecret !== undefined) appendKeys.rekey(hashSecret);
+    isKnown = hashSecret !== undefined;
   });
 }

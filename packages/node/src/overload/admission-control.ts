@@ -11,6 +11,8 @@ import { QuerySlots } from './query-slots.js';
 export interface AdmissionControlOptions {
   /** True while work arrives faster than it completes. Hint replay is rejected during that time. */
   readonly isBusy: () => boolean;
+  /** Throws if this process does not serve such calls now. */
+  readonly expectServed?: (path: string) => void;
   readonly callsMax?: number;
   readonly bytesMax?: number;
   /** The heap that the decoded inputs of clients may take. Defaults to a quarter of the heap limit. */
@@ -35,6 +37,7 @@ export type CallGate = Pick<AdmissionControl, 'enter' | 'holdInput' | 'leave' | 
 export class AdmissionControl {
   readonly queries = new QuerySlots();
   readonly #isBusy: () => boolean;
+  readonly #expectServed: AdmissionControlOptions['expectServed'];
   readonly #callsMax: number;
   readonly #bytesMax: number;
   readonly #inputBytesMax: number;
@@ -47,6 +50,7 @@ export class AdmissionControl {
   constructor(options: AdmissionControlOptions) {
     const { isBusy, callsMax = LIMITS.nodeCallsMax, bytesMax = LIMITS.nodeCallBytesMax } = options;
     this.#isBusy = isBusy;
+    this.#expectServed = options.expectServed;
     this.#callsMax = callsMax;
     this.#bytesMax = bytesMax;
     this.#inputBytesMax = options.inputBytesMax ?? getHeapStatistics().heap_size_limit / 4;
@@ -63,6 +67,7 @@ export class AdmissionControl {
 
   /** Throws OVERLOADED. Otherwise, call `leave` with the same byte count when the call ends. */
   enter(path: string, bytes: number): void {
+    this.#expectServed?.(path);
     const kind = kindOf(path);
     if (kind !== undefined && !this.#hasCapacity(kind, bytes)) this.#refuse();
     this.#calls++;

@@ -20,7 +20,10 @@ import { runCooperatively } from '../common/run-cooperatively.js';
 import { adoptTrim } from './anti-entropy/adopt-trim.js';
 import { purgeDigest } from './anti-entropy/purge-digest.js';
 import { timeRangesOf } from './coordinator/time-ranges.js';
+import { handlersInEpoch } from './membership/epoch-calls.js';
+import { epochResponseTo } from './membership/epoch-gossip.js';
 import { treeView } from './merkle/compare.js';
+import { arrivalsOf, transfersFrom, trimmedKeysOf } from './moves/move-sources.js';
 import { fingerprintResponse } from './protocol/fingerprint-check.js';
 import type { Handlers } from './protocol/handler-types.js';
 import type { Acknowledgement } from './protocol/heartbeat.js';
@@ -66,7 +69,8 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
     totals,
     history,
   } = options;
-  const { purges, integrity, hints, fingerprints, historyChecks } = options;
+  const { purges, integrity, hints, fingerprints, historyChecks, view, membershipLedger, sealedSecret } =
+    options;
   const acknowledged = ({ added, trimmed, fenced, purged }: ApplyResult): Acknowledgement => ({
     added,
     trimmed,
@@ -76,9 +80,18 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
   });
   const roots = new RootPages(store);
 
-  return {
-    async heartbeat({ from, store: request }) {
-      if (request !== undefined) await admission.expectPeer(request);
+  const handlers: Handlers<typeof peer> = {
+    async heartbeat({ from, store: sender, membership }) {
+      if (sender !== undefined) admission.expectCompatible(sender);
+      const { epoch = 0, state, url } = membership ?? {};
+      // Only a node of this cluster may bring an epoch.
+      if (sender !== undefined && state !== undefined && view.isNews(state))
+        if (historyChecks?.cluster.admit(sender, 'request') !== false) view.adopt(state);
+      // A sender in another epoch may have been removed. It learns that from the response.
+      const isPeer = () => epoch === view.epoch && view.standing === 'member';
+      if (sender !== undefined && isPeer()) await admission.expectPeer(sender);
+      const request = isPeer() ? sender : undefined;
+      if (request !== undefined && url !== undefined) peers.advertised(request.node, url);
       if (from !== undefined) peers.heardFrom(from);
       if (request !== undefined) historyChecks?.onRequest(request);
       const response =
@@ -98,6 +111,10 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
         hasSafeRecovery: true,
         hasFingerprints: fingerprints !== undefined,
         hintsFor: hints.targets,
+        ...((view.epoch > 0 || view.standing !== 'member') && {
+          membership: epochResponseTo(peers, membership),
+        }),
+        ...(sender === undefined && sealedSecret !== undefined && { sealedSecret }),
         ...historyChecks?.fieldsFor(request?.node),
         ...response,
       };
@@ -224,7 +241,10 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
       entries: catalog.page(after, limit),
       forgottenTo: catalog.forgottenTo,
     }),
-    ballots: ({ after, limit }) => catalog.ballots(after, limit),
+    async ballots({ after, limit }) {
+      const [ballots, epochs] = await Promise.all([catalog.ballots(after, limit), membershipLedger.shared()]);
+      return epochs === undefined ? ballots : { ...ballots, epochs };
+    },
     mergeCatalog: (request) => catalog.answer(request),
     tokenSummary: ({ unless }) => ({
       digest: tokens.digest,
@@ -236,7 +256,23 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
     learnTokens: ({ tokens: received }) => tokens.learn(received),
     partition: ({ partition }) => changes.details(partition),
     changePartition: (change) => changes.execute(change),
+
+    announce: options.onAnnounced,
+    report: options.ownReport,
+    transfers: (move) => transfersFrom(options, view.current, move),
+    ballot({ epoch = 0, ballot, value }) {
+      options.watchMoves();
+      return membershipLedger.respond(epoch, ballot, value);
+    },
+    async barrier() {
+      await membershipLedger.barrier();
+      if (recovery.greeting.votes) return store.storeId;
+      throw new MendlogError('NO_VOTE', `${nodeId} is still recovering`);
+    },
+    arrivals: ({ partition, after }) => arrivalsOf(store, partition, after),
+    trimmedKeys: async ({ trims }) => ({ keys: await trimmedKeysOf(store, trims) }),
   };
+  return handlersInEpoch(handlers, view);
 }
 
 /** Groups consecutive ranges of one partition. */

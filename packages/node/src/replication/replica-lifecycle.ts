@@ -3,30 +3,34 @@
 import { majorityOf } from '@mendlog/core';
 import { type ClusterParts, startClusterParts } from './assembly/cluster-parts.js';
 import type { ReplicationContext } from './assembly/config.js';
+import { type MoveParts, startMoveParts } from './assembly/move-parts.js';
 import { type RepairParts, startRepairParts } from './assembly/repair-parts.js';
 import { type ServingParts, startServingParts } from './assembly/serving-parts.js';
-import { awaitAdmission } from './membership/await-admission.js';
+import { awaitAdmission, removedError } from './membership/await-admission.js';
 import type { PeerCalls } from './membership/failure-detector.js';
 import { checkLayout } from './membership/stored-node-list.js';
 
 export type Replica<Calls extends PeerCalls = PeerCalls> = ReplicationContext &
   ClusterParts<Calls> &
   RepairParts &
-  ServingParts;
+  ServingParts &
+  MoveParts;
 
 /** How long a starting node waits for a majority to be up. */
 const JOIN_TIMEOUT_MS = 1000;
 /** How long it then waits for a majority to be in sync. */
 const IN_SYNC_TIMEOUT_MS = 2000;
 
-/** Rejects with BAD_CONFIG if the store was written under an incompatible layout. */
+/** Rejects with BAD_CONFIG if the node was removed, or its store was written under an incompatible layout. */
 export async function startReplica<Calls extends PeerCalls>(
   context: ReplicationContext,
 ): Promise<Replica<Calls>> {
-  await checkLayout(context, context.layout);
+  const { membership, isRemoved } = context.notes.membership?.() ?? {};
+  if (isRemoved) throw removedError(context.self);
+  if (membership === undefined && context.seeds.length === 0) await checkLayout(context, context.layout);
   const cluster = { ...context, ...startClusterParts<Calls>(context) };
   const repair = { ...cluster, ...startRepairParts(cluster) };
-  return { ...repair, ...startServingParts(repair) };
+  return { ...repair, ...startServingParts(repair), ...startMoveParts(repair) };
 }
 
 /** Fetches catalog, watermarks and tokens from live peers before serving. Rejects with BAD_CONFIG. */
@@ -44,9 +48,14 @@ export async function syncMetadata(replica: Replica): Promise<void> {
 }
 
 /** Announces the node and waits briefly for a majority, so the first write works. Rejects with BAD_CONFIG. */
-export async function joinCluster({ runtime, peers, recovery, log }: Replica): Promise<void> {
-  const majority = majorityOf(peers.nodeIds.length);
+export async function joinCluster({ runtime, view, peers, recovery, announce, log }: Replica): Promise<void> {
+  const majority = majorityOf(peers.voters.length);
   peers.announce();
+  if (view.standing === 'waiting') {
+    await announce();
+    log.info('this node waits to be added with "mendlog cluster add"');
+    return;
+  }
   await peers.untilAlive(majority, JOIN_TIMEOUT_MS);
   await awaitAdmission(runtime, peers);
   await recovery.untilInSync(majority, IN_SYNC_TIMEOUT_MS);
@@ -65,7 +74,7 @@ export async function drainWrites({ coordinator, peers }: Replica): Promise<void
 export async function stopReplica(replica: Replica): Promise<void> {
   const { recovery, catalogSync, tokenSync, watermarkSync, layoutRecorder, clocks, peers, historyChecks } =
     replica;
-  await recovery.close();
+  await Promise.all([recovery.close(), replica.closeMoves()]);
   await Promise.all([replica.closeRepair(), replica.closeCatalogTasks()]);
   await Promise.all([
     catalogSync.settled(),

@@ -1,64 +1,122 @@
 /**
- * Chooses how to interpret the cluster secret, which must be the same on all nodes. If an earlier release
- * interpreted it differently, stored data is keyed that way, so new nodes and replaced disks must follow.
+ * Chooses the secrets of a starting process. The hash secret must be the same on all nodes, so an empty directory
+ * takes it from a peer. If an earlier release interpreted the secret differently, that interpretation is followed.
  */
-import type { DigestKernel, SecretReadings } from '@mendlog/core';
-import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
-import type { NodeCalls } from '../calls/all-calls.js';
-import { connectionKey, isLongEnough, longEnough } from '../common/cluster-secret.js';
-import { secretOfFolder } from '../storage/data-dir/stored-secret.js';
+import { type DigestKernel, MendlogError, type SecretReadings } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { clusterSecret, connectionKey, isLongEnough, longEnough } from '../common/cluster-secret.js';
+import { sealSecret, unsealSecret } from '../common/sealed-secret.js';
+import { type OpenedSecret, openSecret } from '../storage/data-dir/stored-secret.js';
+import { probeNode } from './probe-node.js';
 
 interface Readings {
   readonly kernel: DigestKernel;
   readonly secrets: SecretReadings;
+  /** The secret that is being rotated out. */
+  readonly previous?: SecretReadings | undefined;
 }
 
-/** Prefers the interpretation used by the node's data, then its peers'. Throws BAD_CONFIG if too short. */
-export async function chooseSecret(
-  { dataDir, peerUrls }: { dataDir: string; peerUrls: readonly string[] },
+export interface ChosenSecrets {
+  /** Keys the record hashes. */
+  readonly hashSecret: Uint8Array;
+  /** The secrets that the process accepts. It presents them in this order. */
+  readonly accepted: readonly [Uint8Array, ...Uint8Array[]];
+  /** The hash secret under each of them; empty if it is the only one. */
+  readonly sealed: readonly string[];
+}
+
+const PROBE_MS = 2000;
+/** A joining node cannot open its store without the hash secret, so it waits for a seed that is still starting. */
+const SEED_ATTEMPTS = 20;
+const SEED_PAUSE_MS = 500;
+
+/** Prefers what the node's data says, then its peers. Throws BAD_CONFIG. */
+export async function chooseSecrets(
+  { dataDir, peerUrls, seeds }: { dataDir: string; peerUrls: readonly string[]; seeds: readonly string[] },
   readings: Readings,
-): Promise<Uint8Array> {
-  const { meant, earlier } = readings.secrets;
-  if (earlier.length === 0) return meant;
-  return longEnough(secretOfFolder(dataDir, readings) ?? (await secretOfPeers(peerUrls, readings)) ?? meant);
+): Promise<ChosenSecrets> {
+  const { kernel, secrets, previous } = readings;
+  // The development key is public, so a directory that has only known it takes a secret from anyone who can open it.
+  const development = clusterSecret(undefined, '127.0.0.1');
+  const candidates = [...allOf(secrets), ...allOf(previous)];
+  const isDevelopment = Buffer.compare(secrets.meant, development) === 0;
+  let opened = openSecret(dataDir, kernel, [...candidates, development]);
+  if (opened === undefined && seeds.length > 0) opened = await secretOfSeeds(seeds, readings, isDevelopment);
+  else if (opened === undefined && !isDevelopment) opened = (await secretOfPeers(peerUrls, readings)).opened;
+  const accepted = acceptedOf(readings, opened?.by);
+  const { hashSecret = accepted[0] } = opened ?? {};
+  const isPlain = accepted.length === 1 && Buffer.compare(hashSecret, accepted[0]) === 0;
+  return {
+    hashSecret,
+    accepted,
+    sealed: isPlain ? [] : accepted.map((secret) => sealSecret(hashSecret, secret)),
+  };
 }
 
-/** Returns the nodes' interpretation, plus others to try with late nodes: a gateway has no data to check. */
-export async function chooseGatewaySecret(
+/** Returns the accepted secrets, plus other interpretations to try with late nodes: a gateway has no data to check. */
+export async function chooseGatewaySecrets(
   nodeUrls: readonly string[],
   readings: Readings,
-): Promise<{ secret: Uint8Array; others: readonly Uint8Array[] }> {
-  const { meant, earlier } = readings.secrets;
-  if (earlier.length === 0) return { secret: meant, others: [] };
-  const usable = [meant, ...earlier].filter(isLongEnough);
-  const secret = (await secretOfPeers(nodeUrls, readings)) ?? usable[0] ?? meant;
-  return { secret, others: usable.filter((other) => other !== secret) };
+): Promise<Pick<ChosenSecrets, 'accepted'> & { readonly others: readonly Uint8Array[] }> {
+  const { secrets, previous } = readings;
+  const usable = allOf(secrets).filter(isLongEnough);
+  const isAmbiguous = secrets.earlier.length + (previous?.earlier.length ?? 0) > 0;
+  const found = isAmbiguous ? (await secretOfPeers(nodeUrls, readings)).opened?.by : undefined;
+  const accepted = acceptedOf(
+    { ...readings, secrets: { ...secrets, meant: usable[0] ?? secrets.meant } },
+    found,
+  );
+  return { accepted, others: usable.filter((other) => other !== accepted[0]) };
 }
 
-/** Returns undefined if no reachable node accepts any interpretation. */
+/** Takes each secret as it was meant, unless `found` is another interpretation of it. */
+function acceptedOf(
+  { secrets, previous }: Readings,
+  found: Uint8Array | undefined,
+): ChosenSecrets['accepted'] {
+  const chosen = (readings: SecretReadings) =>
+    longEnough(allOf(readings).find((one) => one === found) ?? readings.meant);
+  return previous === undefined ? [chosen(secrets)] : [chosen(secrets), chosen(previous)];
+}
+
+function allOf(readings: SecretReadings | undefined): Uint8Array[] {
+  return readings === undefined ? [] : [readings.meant, ...readings.earlier];
+}
+
+async function secretOfSeeds(
+  seeds: readonly string[],
+  readings: Readings,
+  isDevelopment: boolean,
+): Promise<OpenedSecret | undefined> {
+  for (let attempt = 1; ; attempt++) {
+    const { opened, isRejected } = await secretOfPeers(seeds, readings);
+    if (opened !== undefined || (isDevelopment && !isRejected)) return opened;
+    if (isRejected || attempt >= SEED_ATTEMPTS) {
+      const why = isRejected ? 'it has a different cluster secret' : 'no node responds there';
+      throw new MendlogError('BAD_CONFIG', `cannot join the cluster at ${seeds.join(', ')}: ${why}`);
+    }
+    await systemRuntime.pause(SEED_PAUSE_MS);
+  }
+}
+
+/** `opened` is undefined if no reachable node accepts any interpretation. */
 async function secretOfPeers(
   urls: readonly string[],
-  { kernel, secrets: { meant, earlier } }: Readings,
-): Promise<Uint8Array | undefined> {
+  { kernel, secrets, previous }: Readings,
+): Promise<{ readonly opened: OpenedSecret | undefined; readonly isRejected: boolean }> {
+  let isRejected = false;
   // One interpretation at a time, because a node logs a warning for each that it rejects.
-  const attempts = urls.map(async (url) => {
-    for (const secret of [meant, ...earlier]) {
-      const outcome = await tryKey(url, connectionKey(kernel, secret));
-      if (outcome === 'accepted') return secret;
-      if (outcome === 'unreachable') break;
+  const attempts = urls.map(async (url): Promise<OpenedSecret> => {
+    for (const by of [...allOf(secrets), ...allOf(previous)]) {
+      const { outcome, heartbeat } = await probeNode(url, connectionKey(kernel, by), PROBE_MS);
+      if (outcome === 'rejected') continue;
+      const hashSecret =
+        heartbeat?.sealedSecret === undefined ? by : unsealSecret(heartbeat.sealedSecret, by);
+      if (heartbeat === undefined || hashSecret === undefined) throw new Error(`no node responds at ${url}`);
+      return { hashSecret, by };
     }
+    isRejected = true;
     throw new Error(`${url} did not accept the secret`);
   });
-  return await Promise.any(attempts).catch(() => undefined);
-}
-
-async function tryKey(url: string, key: ConnectionKey): Promise<'accepted' | 'rejected' | 'unreachable'> {
-  let connection: Connection<NodeCalls> | undefined;
-  const isOpen = await new Promise<boolean>((resolve) => {
-    connection = new Connection({ url, ...key, onOpen: () => resolve(true), onClose: () => resolve(false) });
-  });
-  const isRejected = connection?.failure?.code === 'UNAUTHORIZED';
-  connection?.close();
-  if (isOpen) return 'accepted';
-  return isRejected ? 'rejected' : 'unreachable';
+  return { opened: await Promise.any(attempts).catch(() => undefined), isRejected };
 }

@@ -1,11 +1,8 @@
 import { clusterRelation, majorityOf } from '@mendlog/core';
 import type { ConnectionKey } from '@mendlog/transport/connection';
-import { Connection } from '@mendlog/transport/connection';
-import { systemRuntime } from '@mendlog/transport/system-runtime';
-import type { NodeCalls } from '../calls/all-calls.js';
-import type { Heartbeat } from '../replication/protocol/heartbeat.js';
 import { clusterMismatch, storeHash } from '../replication/recovery/cluster-guard.js';
 import { readMeta, type StoreMeta } from '../storage/data-dir/meta-file.js';
+import { probeNode } from './probe-node.js';
 
 /** A slower peer is checked later, on its first heartbeat. */
 const PROBE_MS = 500;
@@ -23,8 +20,8 @@ export async function expectSameCluster(
     store: storeHash(meta.storeId),
     stateMs: meta.restoredFrom?.madeAtMs,
   };
-  const heartbeats = await Promise.all(peerUrls.map((url) => probe(url, key)));
-  const refusals = heartbeats.flatMap((heartbeat) => {
+  const probes = await Promise.all(peerUrls.map((url) => probeNode(url, key, PROBE_MS)));
+  const refusals = probes.flatMap(({ heartbeat }) => {
     if (heartbeat?.cluster === undefined) return [];
     const relation = clusterRelation(own, heartbeat.cluster);
     return relation === 'foreign' || relation === 'undone'
@@ -41,21 +38,4 @@ function metaIfAny(dataDir: string): StoreMeta | undefined {
     // Opening the store reports what is wrong.
     return undefined;
   }
-}
-
-function probe(url: string, key: ConnectionKey): Promise<Heartbeat | undefined> {
-  return new Promise((resolve) => {
-    const end = (heartbeat?: Heartbeat): void => {
-      resolve(heartbeat);
-      systemRuntime.clearTimeout(timer);
-      connection.close();
-    };
-    const timer = systemRuntime.setTimeout(end, PROBE_MS);
-    const connection: Connection<NodeCalls> = new Connection({
-      url,
-      ...key,
-      onOpen: () => void connection.call.peer.heartbeat.query({}).then(end, () => end()),
-      onClose: () => systemRuntime.queueMicrotask(end),
-    });
-  });
 }

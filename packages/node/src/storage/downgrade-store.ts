@@ -33,6 +33,16 @@ export async function downgradeStore(options: LmdbStoreOptions): Promise<void> {
         'DISK_FAILED',
         `the journal in ${dataDir} could not be removed; check the disk and try again`,
       );
+    if (log.side.membership()?.membership !== undefined)
+      throw new MendlogError(
+        'BAD_CONFIG',
+        `the members of the cluster of ${dataDir} were changed online, which earlier releases cannot follow; use export and import`,
+      );
+    if (meta.current.sealedSecret !== undefined)
+      throw new MendlogError(
+        'BAD_CONFIG',
+        `the secret of ${dataDir} was added or rotated, which earlier releases cannot follow; use export and import`,
+      );
     const packs = checkPacks(log, dataDir);
     // The earlier release rebuilds the index. Removing it first frees disk space for the conversion.
     rmSync(join(dataDir, 'index', log.id), { recursive: true, force: true });

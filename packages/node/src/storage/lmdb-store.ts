@@ -11,7 +11,6 @@
  * only runs of them. docs/internals/storage.md describes the layout and the guarantees of each part.
  */
 
-import type { IntegrityStep, Placeholder } from '@mendlog/core';
 import {
   type ApplyResult,
   type ArrivalCursor,
@@ -22,10 +21,13 @@ import {
   type DiscardRecords,
   type FingerprintSource,
   type HintBatch,
+  type IntegrityStep,
   type Job,
   type KnownLayout,
   MendlogError,
   type PackedGroup,
+  type PartitionHandover,
+  type Placeholder,
   type RecordSource,
   type Store,
   type StoredHintBatch,
@@ -36,6 +38,7 @@ import {
   type VoteNote,
 } from '@mendlog/core';
 import type { DiskTrouble } from '../common/disk-trouble.js';
+import type { MembershipNote } from '../replication/ports/node-metadata.js';
 import { Backups } from './backup/backups.js';
 import type { BackupOptions } from './backup/create-backup.js';
 import type { BackupManifest } from './backup/manifest.js';
@@ -118,7 +121,14 @@ export class LmdbStore extends StoreReads implements Store {
       index,
       follower,
       open: (folder, onDamage) =>
-        LmdbStore.open({ ...options, dataDir: folder, onDamage, recover: false, compresses: false }),
+        LmdbStore.open({
+          ...options,
+          dataDir: folder,
+          onDamage,
+          recover: false,
+          compresses: false,
+          sealedSecret: undefined,
+        }),
       closing: closing.signal,
     });
   }
@@ -133,6 +143,10 @@ export class LmdbStore extends StoreReads implements Store {
 
   get changeTracking(): ChangeTracking {
     return this;
+  }
+
+  get handover(): PartitionHandover {
+    return this.#parts.handover;
   }
 
   get lineage(): StoreLineage {
@@ -293,6 +307,14 @@ export class LmdbStore extends StoreReads implements Store {
 
   putLayout(layout: KnownLayout): Promise<void> {
     return this.#parts.log.side.putLayout(layout);
+  }
+
+  membership(): MembershipNote | undefined {
+    return this.#parts.log.side.membership();
+  }
+
+  putMembership(note: MembershipNote): Promise<void> {
+    return this.#parts.log.side.putMembership(note);
   }
 
   catalog(): CatalogSlot[] {

@@ -65,6 +65,9 @@ export function openLog(options: LmdbStoreOptions, onOpened: (log: ArrivalLog) =
   if (isMetaLost && owner.nodeId !== undefined) meta.update({ nodeId: owner.nodeId });
   checkNode(dataDir, meta.current, nodeId);
   checkSecret(dataDir, owner.secretCheck, options);
+  const { sealedSecret = found.sealedSecret ?? [] } = options;
+  if (`${sealedSecret}` !== `${found.sealedSecret ?? []}`)
+    meta.update({ sealedSecret: sealedSecret.length === 0 ? undefined : sealedSecret });
   if (found.logId === undefined || found.secretCheck === undefined) {
     // Record the log in meta.json once its directories are durable, and before any acknowledgement.
     flushNames(join(dataDir, 'log'));
@@ -74,7 +77,8 @@ export function openLog(options: LmdbStoreOptions, onOpened: (log: ArrivalLog) =
   log.recover({
     setAside: join(dataDir, 'set-aside'),
     isExpected: meta.current.hasJournal === true,
-    hasPeers: (log.side.layout()?.nodes.length ?? 1) > 1,
+    hasPeers:
+      (log.side.membership()?.membership?.roster.members ?? log.side.layout()?.nodes ?? []).length > 1,
     onLoss: () => onLoss('the journal is damaged or missing: some of the last records may be lost'),
   });
   const partitions: Partitions = new Partitions(log.partitions(), (name) =>

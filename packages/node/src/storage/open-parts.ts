@@ -1,7 +1,7 @@
 /** Opens the components of a store and wires them together. */
 
 import { join } from 'node:path';
-import { ArrivalListeners, LIMITS } from '@mendlog/core';
+import { ArrivalListeners, LIMITS, type PartitionHandover } from '@mendlog/core';
 import type { OpenMeta } from './data-dir/open-meta.js';
 import { Fingerprints } from './fingerprints.js';
 import type { GoneRecords } from './index/change-writer.js';
@@ -19,6 +19,7 @@ import { Packer } from './packs/packer.js';
 import type { Partitions } from './partitions.js';
 import { RecordReader } from './reads/record-reader.js';
 import { TailReader } from './reads/tail-reader.js';
+import { handoverOf } from './removal/handover.js';
 import { Purges } from './removal/purges.js';
 import { Watermarks } from './removal/raise-watermarks.js';
 import { RetriedAppends, retriedOf } from './removal/trimmed-retries.js';
@@ -46,6 +47,7 @@ export interface StoreParts {
   readonly commits: LogCommits;
   readonly writes: RecordWrites;
   readonly watermarks: Watermarks;
+  readonly handover: PartitionHandover;
 }
 
 interface OpeningOptions {
@@ -193,6 +195,7 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
     commits,
     writes,
     watermarks,
+    handover: handoverOf({ log, index, follower, partitions, commits, checkOpen }),
   };
 }
 

@@ -24,7 +24,8 @@ export class PartitionState {
   readonly holders = new KeyHolders();
   readonly leaving = new SupersededRecords();
   readonly damaged = new CorruptRecordSet(() => this.onDamaged());
-  readonly name: string;
+  /** It changes only when the partition is discarded. */
+  name: string;
   readonly id: number;
   /** The key for its record hashes. */
   readonly tagKey: Uint8Array;
@@ -50,6 +51,8 @@ export class PartitionState {
   retriedTag: Uint8Array = NOTHING;
   /** The value of `retried` that is stored in the log. */
   retriedInLog: Uint8Array = NOTHING;
+  /** See LoggedPartition. */
+  forgottenTo = '';
   cleanedTo = 0;
   /** The purge watermark that readers and peers see. It rises as the tombstones leave the index. */
   visiblePurgedTo = 0;
@@ -82,7 +85,16 @@ export class PartitionState {
   }
 
   /** Loads the state stored in the log. */
-  load({ trimmedTo, head, fence, purgedTo, dropped, hasDiscarded = false }: LoggedPartition): void {
+  load({
+    trimmedTo,
+    head,
+    fence,
+    purgedTo,
+    dropped,
+    hasDiscarded = false,
+    forgottenTo = '',
+  }: LoggedPartition): void {
+    this.forgottenTo = forgottenTo;
     this.visiblePurgedTo = purgedTo;
     this.hasDiscarded = hasDiscarded;
     this.logged = true;
@@ -203,6 +215,7 @@ export class PartitionState {
       purgedTo: this.purge.loggedTo,
       hasDiscarded: this.hasDiscarded,
       dropped: this.dropped,
+      ...(this.forgottenTo !== '' && { forgottenTo: this.forgottenTo }),
     };
   }
 }

@@ -7,7 +7,10 @@ export interface LmdbStoreOptions {
   readonly dataDir: string;
   readonly nodeId: string;
   readonly kernel: DigestKernel;
+  /** Keys the record hashes. */
   readonly secret: Uint8Array;
+  /** Replaces the sealed copies of that secret in meta.json. By default they stay as they are. */
+  readonly sealedSecret?: readonly string[] | undefined;
   /** The node's listen address, shown to any process that finds the data directory locked. */
   readonly address?: string | undefined;
   /** Flushed but unindexed bytes at which writes get backpressure. Defaults to LIMITS.overlayBytesMax. */

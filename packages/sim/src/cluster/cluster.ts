@@ -1,7 +1,7 @@
 /** The machines of a run, their network, and production clients that connect to them. */
 import type { Client, ClientOptions } from '@mendlog/client';
 import { createClientOn } from '@mendlog/client/internal';
-import { preferenceList } from '@mendlog/core';
+import { type Membership, membersOf, rankedMembers } from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
 import { Connection } from '@mendlog/transport/connection';
 import type { Scenario } from '../scenario.js';
@@ -18,21 +18,64 @@ export class Cluster {
   readonly network: Network;
   readonly machines: readonly Machine[];
   readonly clientHosts: string[] = [];
+  /** The latest that any node has adopted. */
+  #membership: Membership;
   readonly #preferred = new Map<string, Machine[]>();
+  /** The nodes that have been members. */
+  readonly #added = new Set<string>();
   readonly #urls: Readonly<Record<string, string>>;
 
   constructor(world: World, scenario: Scenario) {
-    const { nodeIds, callsMax } = scenario;
+    const { nodeIds, members, callsMax } = scenario;
     const peers = Object.fromEntries(nodeIds.map((id, i) => [id, `http://127.0.0.1:${7001 + i}`]));
     const network = new Network(world, (url) => nodeIds.find((id) => peers[id] === url) ?? url);
     this.world = world;
     this.scenario = scenario;
     this.network = network;
     this.#urls = peers;
-    this.machines = Object.entries(peers).map(([id, url]) => {
-      const node = { ...scenario.node, id, listen: new URL(url).host, peers, secret: SECRET };
-      return new Machine({ world, network, node, callsMax });
+    const founders = Object.entries(peers).slice(0, members?.founders);
+    const roster = {
+      members: founders.map(([id, url]) => ({ id, url, joined: 0 })),
+      replicationFactor: scenario.node.replicationFactor,
+    };
+    this.#membership = { epoch: 0, base: 0, roster };
+    this.machines = Object.entries(peers).map(([id, url], i) => {
+      const place =
+        i < founders.length
+          ? { peers: Object.fromEntries(founders) }
+          : { join: Object.values(peers).filter((one) => one !== url) };
+      const node = {
+        ...scenario.node,
+        ...place,
+        id,
+        listen: new URL(url).host,
+        zone: members?.zones[id],
+        secret: SECRET,
+      };
+      return new Machine({ world, network, node, callsMax, isRemoved: () => this.isRemoved(id) });
     });
+    this.membership = this.#membership;
+  }
+
+  get membership(): Membership {
+    return this.#membership;
+  }
+
+  set membership(membership: Membership) {
+    this.#membership = membership;
+    this.#preferred.clear();
+    for (const { id } of membersOf(membership)) this.#added.add(id);
+  }
+
+  /** The machines in the latest epoch, including those that are joining. */
+  get members(): readonly Machine[] {
+    if (this.scenario.members === undefined) return this.machines;
+    const members = membersOf(this.#membership);
+    return this.machines.filter((machine) => members.some(({ id }) => id === machine.id));
+  }
+
+  isRemoved(id: string): boolean {
+    return this.#added.has(id) && !this.members.some((machine) => machine.id === id);
   }
 
   /** It applies to the processes that start from now on. */
@@ -40,12 +83,11 @@ export class Cluster {
     for (const machine of this.machines) machine.observer = observer;
   }
 
-  /** By default with the cluster's replication factor. */
-  replicasOf(partition: string, replicationFactor = this.scenario.node.replicationFactor): Machine[] {
-    const { nodeIds } = this.scenario;
+  /** By default with the cluster's replication factor. During a move, the old replicas. */
+  replicasOf(partition: string, replicationFactor = this.#membership.roster.replicationFactor): Machine[] {
     const preferred =
       this.#preferred.get(partition) ??
-      preferenceList(partition, nodeIds, nodeIds.length).primaries.flatMap((id) =>
+      rankedMembers(partition, this.#membership.roster.members).flatMap((id) =>
         this.machines.filter((machine) => machine.id === id),
       );
     this.#preferred.set(partition, preferred);
@@ -53,7 +95,7 @@ export class Cluster {
   }
 
   /** By the catalog of one node. */
-  currentReplicasOf(partition: string, machine = this.machines[0]): Machine[] {
+  currentReplicasOf(partition: string, machine = this.members[0]): Machine[] {
     return this.replicasOf(
       partition,
       machine?.disk.contents.catalog.get(partition)?.options.replicationFactor,
@@ -61,7 +103,7 @@ export class Cluster {
   }
 
   othersThan(machine: Machine): Machine[] {
-    return this.machines.filter((other) => other !== machine);
+    return this.members.filter((other) => other !== machine);
   }
 
   /** A connection to one node, from a host that no fault cuts off. */

@@ -2,6 +2,7 @@
  * A node's data directory. Writes are atomic and flushed in order, in group commits. They are visible and acknowledged
  * only then. A crash loses the writes that are not flushed, or keeps the first of them unacknowledged.
  */
+
 import {
   type ClusterIdentity,
   formatVersion,
@@ -16,6 +17,7 @@ import {
   type Version,
 } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
+import type { MembershipNote } from '@mendlog/node';
 import type { SimProcess } from '../world/process.js';
 import type { World } from '../world/world.js';
 
@@ -33,6 +35,7 @@ export interface Metadata {
   backupMs?: number | undefined;
   recoveryOrigins?: readonly string[];
   layout?: KnownLayout;
+  membership?: MembershipNote;
   trustedMs?: number | undefined;
   tokens?: readonly TokenEntry[];
   areTokensPartial?: boolean;

@@ -31,6 +31,8 @@ export interface MachineOptions {
   readonly node: NodeOptions;
   /** Calls in flight on one connection. */
   readonly callsMax: number;
+  /** Whether the cluster has removed it, so that it must not start. */
+  readonly isRemoved: () => boolean;
 }
 
 const SHUTDOWN_MS_MAX = 60_000;
@@ -45,6 +47,8 @@ export class Machine {
   process: SimProcess | undefined;
   /** Set once the process has started. */
   node: RunningNode | undefined;
+  /** No fault may start it. */
+  isHeldDown = false;
   readonly #options: MachineOptions;
 
   constructor(options: MachineOptions) {
@@ -60,7 +64,7 @@ export class Machine {
   /** Resolves when the node has started, failed to start, or crashed meanwhile. A failure is a violation by default. */
   start(onFailure?: (error: unknown) => void): Promise<void> {
     const { world, network, node, callsMax } = this.#options;
-    if (this.process !== undefined) return Promise.resolve();
+    if (this.process !== undefined || this.isHeldDown) return Promise.resolve();
     const { disk, observer } = this;
     if (observer === undefined) throw new TypeError('a machine needs an observer before it starts');
     const process = new SimProcess(world, this.id, this.clock);
@@ -82,7 +86,10 @@ export class Machine {
         kernel,
         matcher: loadMatcher(),
         observer: observer.decisionsOf(this),
-        openStorage: async ({ secrets }) => ({ ...storage, secret: secrets.meant }),
+        openStorage: async ({ secrets }) => ({
+          ...storage,
+          secrets: { hashSecret: secrets.meant, accepted: [secrets.meant], sealed: [] },
+        }),
         createServer: (options) => {
           if ('peer' in options.answers) observer.serving(this, options.answers);
           return createServer(options, { network, process, grant: { calls: callsMax, bytes: 2 ** 26 } });
@@ -97,6 +104,7 @@ export class Machine {
         (error: unknown) => {
           this.crash();
           if (onFailure !== undefined) onFailure(error);
+          else if (this.#options.isRemoved()) world.count('removed node refused');
           else world.violated('I16', `${this.id} does not start: ${toMendlogError(error).message}`);
         },
       ),
@@ -112,6 +120,16 @@ export class Machine {
     this.node = undefined;
     process.exit();
     this.disk.crash(kept);
+  }
+
+  holdDown(): void {
+    this.isHeldDown = true;
+    this.crash();
+  }
+
+  release(): Promise<void> {
+    this.isHeldDown = false;
+    return this.start();
   }
 
   /** SIGTERM. */

@@ -16,6 +16,8 @@ export function notesOf(disk: Disk, store: SimStore): NodeNotes {
   return {
     layout: () => meta.layout,
     putLayout: (layout) => store.writeMetadata({ layout }),
+    membership: () => meta.membership,
+    putMembership: (note) => store.putMembership(note),
     sureMs: () => meta.trustedMs,
     putSureMs: (trustedMs) => store.writeMetadata({ trustedMs }),
     tokens: () => meta.tokens ?? [],

@@ -24,7 +24,12 @@ export function createServer(
   const faults = new ConnectionFaults({ warn: log.warn, nowMs: () => process.now() });
   const guard = new RequestGuard(options, process);
   const endpoint = binaryEndpoint(guard, { clock: process, gate, log });
-  const served = new ServedConnections(process, { ...endpoint, ...limits, faults });
+  const served = new ServedConnections(process, {
+    ...endpoint,
+    ...limits,
+    faults,
+    hasNotice: options.hasNotice,
+  });
   const draining = new Set<ConnectionKind>();
   const listener: Listener = {
     process,
@@ -54,6 +59,7 @@ export function createServer(
       network.listeners.set(process.host, listener);
       return `http://${host}:${port}`;
     },
+    notify: () => served.notify(),
     drain(kind, timeoutMs) {
       draining.add(kind);
       return served.drain(kind, timeoutMs);

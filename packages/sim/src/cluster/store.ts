@@ -1,4 +1,5 @@
 /** The store port on a simulated disk: a `MemoryStore` whose writes wait for a flush, and whose records can be corrupt. */
+
 import {
   type ApplyResult,
   type ChangeTracking,
@@ -7,15 +8,18 @@ import {
   type IntegrityStep,
   itemsOf,
   type KeyState,
+  type Membership,
   MemoryStore,
   type PackedGroup,
   type Page,
+  type PartitionHandover,
   packItems,
   type Store,
   type StoreIntegrity,
   type TailPage,
   type Version,
 } from '@mendlog/core';
+import type { MembershipNote } from '@mendlog/node';
 import type { SimProcess } from '../world/process.js';
 import { type Disk, recordName, type StoredRecord } from './disk.js';
 
@@ -24,6 +28,9 @@ export interface StoreObserver {
   stored(disk: Disk, groups: readonly PackedGroup[]): void;
   /** A purge or a discard begins. The result is called when it is done. */
   removing(disk: Disk, partition: string): () => void;
+  discarded(disk: Disk, partition: string): void;
+  /** A node is in this epoch, whether or not its disk will have it. */
+  adopted(membership: Membership): void;
   catalogStored(disk: Disk): void;
   inSyncStored(disk: Disk): void;
 }
@@ -55,6 +62,18 @@ export class SimStore extends MemoryStore {
       this.#changed.clear();
       return changed;
     },
+  };
+
+  override readonly handover: PartitionHandover = {
+    discard: (partition) =>
+      this.#moveWatermark(partition, async (store) => {
+        for (const [name, record] of this.#disk.corrupt)
+          if (record.partition === partition) this.#disk.corrupt.delete(name);
+        this.#observer.discarded(this.#disk, partition);
+        await store.handover.discard(partition);
+      }),
+    highestTrimmedKey: (partition) => this.#disk.flushed.handover.highestTrimmedKey(partition),
+    forgetKeys: (partition, upTo) => this.#write((store) => store.handover.forgetKeys(partition, upTo)),
   };
 
   readonly integrity: StoreIntegrity = {
@@ -160,6 +179,11 @@ export class SimStore extends MemoryStore {
 
   override deleteCatalogEntries(...args: Arguments<'deleteCatalogEntries'>): Promise<void> {
     return this.#write((store) => store.deleteCatalogEntries(...args));
+  }
+
+  putMembership(note: MembershipNote): Promise<void> {
+    if (note.membership !== undefined) this.#observer.adopted(note.membership);
+    return this.#write(async () => void Object.assign(this.#disk.meta, { membership: note }));
   }
 
   /** Changes the metadata with the next flush. It does not advance the store's position. */

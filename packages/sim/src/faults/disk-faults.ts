@@ -34,12 +34,13 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
     for (let left = random.between(2, 6); left > 0; left--) {
       const isScarce = random.chance(0.7);
       const corruptOne = (): boolean => {
-        const machine = random.of(cluster.machines);
+        const machine = random.of(cluster.members);
         const candidates = recordsOf(machine.disk).filter((record) => {
           const { intact, others } = copiesOf(cluster, machine, record);
           return intact > 0 && others - intact < majorityOf(others + 1) && (!isScarce || intact < others);
         });
-        if (candidates.length === 0 || !cluster.machines.every(({ disk }) => disk.isInSync)) return false;
+        if (candidates.length === 0 || !cluster.members.every(({ disk }) => disk.isInSync)) return false;
+        if (cluster.membership.move !== undefined) return false;
         const record = random.of(candidates);
         machine.disk.corrupt.set(recordName(record), record);
         trace.note('fault', `${recordName(record)} is corrupt on ${machine.id}`);
@@ -64,7 +65,7 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
   rollback: (context) =>
     context.exclusively(async () => {
       const { cluster, machine, begin } = context;
-      if (!cluster.machines.every(({ isRunning }) => isRunning) || !canLoseData(cluster, machine)) return;
+      if (!cluster.members.every(({ isRunning }) => isRunning) || !canLoseData(cluster, machine)) return;
       begin();
       const { disk } = copyOfSnapshot(context);
       const { storeId, runs, changes } = disk.meta;
@@ -153,6 +154,7 @@ function canLoseData(cluster: Cluster, machine: Machine): boolean {
     others.some((disk) => disk.holds(record) && !disk.isCorrupt(record));
   const tokens = others.flatMap(({ meta }) => meta.tokens ?? []);
   return (
+    cluster.members.includes(machine) &&
     others.every(
       (disk) =>
         disk.isInSync && [...disk.corrupt.values()].every((one) => !disk.holds(one) || isSafeElsewhere(one)),

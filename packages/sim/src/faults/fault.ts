@@ -48,6 +48,6 @@ export function isolate({ network, scenario, clientHosts }: Cluster, { id }: Mac
 }
 
 /** With more than two nodes out, hardly anything would be acknowledged. */
-export function canTakeOut({ machines }: Cluster, machine: Machine): boolean {
-  return machine.isRunning && machines.filter(({ isRunning }) => !isRunning).length < 2;
+export function canTakeOut({ members }: Cluster, machine: Machine): boolean {
+  return machine.isRunning && members.filter(({ isRunning }) => !isRunning).length < 2;
 }

@@ -169,7 +169,7 @@ export class CatalogMonitor {
   /** Why the catalogs have not converged yet; undefined if they have. */
   difference(): string | undefined {
     for (const [partition, { latest }] of this.#logs)
-      for (const { id, disk } of this.#cluster.machines) {
+      for (const { id, disk } of this.#cluster.members) {
         const slot = disk.contents.catalog.get(partition);
         if (slot?.accepted !== undefined) return `${id} waits for a decision on ${partition}`;
         if ((slot?.version.counter ?? 0) !== (latest?.version.counter ?? 0))

@@ -20,7 +20,7 @@ function stateOf({ contents }: Disk, partition: string): string[] {
 
 /** Why the cluster has not converged yet; undefined if it has. */
 export function differenceOf(cluster: Cluster): string | undefined {
-  for (const { id, disk } of cluster.machines) {
+  for (const { id, disk } of cluster.members) {
     const corrupt = [...disk.corrupt.values()].find((record) => disk.holds(record));
     if (corrupt !== undefined) return `${recordName(corrupt)} is corrupt on ${id}`;
     if (disk.contents.hints.length > 0) return `${id} has hints`;

@@ -1,5 +1,13 @@
 /** Connects the monitors to the nodes: to their stores, their request handlers, and their decisions. */
-import { decodeItems, decodePacked, itemsOf, NO_VOTE, type PackedGroup } from '@mendlog/core';
+
+import {
+  decodeItems,
+  decodePacked,
+  itemsOf,
+  type Membership,
+  NO_VOTE,
+  type PackedGroup,
+} from '@mendlog/core';
 import {
   LOCAL_CALLER,
   type NodeHandlers,
@@ -10,6 +18,7 @@ import type { Cluster } from '../cluster/cluster.js';
 import type { Disk } from '../cluster/disk.js';
 import type { Machine, NodeObserver } from '../cluster/machine.js';
 import { CatalogMonitor } from './catalog-monitor.js';
+import { MembershipMonitor } from './membership-monitor.js';
 import { RecordLedger } from './record-ledger.js';
 import { ReplicaMonitor } from './replica-monitor.js';
 import { RetentionMonitor } from './retention-monitor.js';
@@ -20,6 +29,7 @@ export class Monitors implements NodeObserver {
   readonly ledger: RecordLedger;
   readonly catalog: CatalogMonitor;
   readonly retention: RetentionMonitor;
+  readonly membership: MembershipMonitor;
   /** How many pages of scans did not reach the end of their range. */
   partialPages = 0;
   readonly #peerHandlers = new Map<Machine, { readonly peer: NodeHandlers['peer']; readonly disk: Disk }>();
@@ -31,6 +41,7 @@ export class Monitors implements NodeObserver {
     this.ledger = new RecordLedger(cluster.world);
     this.#replicas = new ReplicaMonitor(cluster, this.ledger);
     this.catalog = new CatalogMonitor(cluster, this.ledger);
+    this.membership = new MembershipMonitor(cluster, this.ledger);
     this.retention = new RetentionMonitor(cluster, this.ledger, this.catalog);
   }
 
@@ -46,6 +57,15 @@ export class Monitors implements NodeObserver {
   removing(disk: Disk, partition: string): () => void {
     this.#cluster.world.count('purge');
     return this.#replicas.removing(disk, partition);
+  }
+
+  discarded(disk: Disk, partition: string): void {
+    this.#cluster.world.count('partition discarded');
+    this.#replicas.discarded(disk, partition);
+  }
+
+  adopted(membership: Membership): void {
+    this.membership.adopted(membership);
   }
 
   catalogStored(disk: Disk): void {
@@ -95,12 +115,20 @@ export class Monitors implements NodeObserver {
 
   #checkReplicas(partition: string): void {
     this.catalog.checkPlacement(partition);
+    this.membership.checkPlacement(partition);
+    const { epoch } = this.#cluster.membership;
     for (const [machine, { peer, disk }] of this.#peerHandlers) {
       // An epilogue has other monitors, so these may be the handlers of a process that has lost its disk.
       if (disk !== machine.disk) continue;
       if (machine.lostDisks.length === 0 || !this.#cluster.network.listeners.has(machine.id)) continue;
       if (!this.#cluster.currentReplicasOf(partition, machine).includes(machine)) continue;
-      const response = peer.heads({ partitions: [partition] }, LOCAL_CALLER);
+      if (
+        epoch !== (machine.node?.replica.view.epoch ?? 0) ||
+        (machine.node === undefined && this.#cluster.scenario.members)
+      )
+        continue;
+      const request = { partitions: [partition], epoch };
+      const response = peer.heads(request, LOCAL_CALLER);
       if ('heads' in response && response.heads[0] !== NO_VOTE) this.#replicas.inSync(machine, partition);
     }
   }

@@ -62,6 +62,12 @@ export class ReplicaMonitor {
       );
   }
 
+  /** A node that gets the partition back starts afresh. */
+  discarded(disk: Disk, partition: string): void {
+    const holders = this.#holders.get(disk);
+    for (const [key, record] of holders ?? []) if (record.partition === partition) holders?.delete(key);
+  }
+
   /**
    * A group of drafts reaches a node. The result takes its outcome. A group that the node forwards has no place in its
    * order of arrival, even if it comes back from a draining coordinator.
@@ -71,6 +77,7 @@ export class ReplicaMonitor {
     const arrival = this.#arrivals++;
     const replicasBefore = this.#fewestReplicas(partition);
     const requestedMs = this.#cluster.world.scheduler.nowMs;
+    const epoch = machine.node?.replica.view.epoch;
     const { trueMs } = this.#cluster.world;
     const isRetry = [...itemsOf(group)].some((draft) => (frameKey(draft)?.attempt ?? 0) > 0);
     return (outcome) => {
@@ -91,7 +98,8 @@ export class ReplicaMonitor {
       if (isRetry || origin !== machine.node?.replica.incarnation) return;
       const first = this.#ledger.find(partition, { counter: firstCounter, origin });
       if (first !== undefined) first.writtenMs = Math.max(first.writtenMs, trueMs);
-      if (!isCoordinated) return;
+      // A write that a new epoch has refused is routed again.
+      if (!isCoordinated || epoch !== machine.node.replica.view.epoch) return;
       const name = `${origin} ${partition}`;
       const pipeline = this.#pipelines.get(name) ?? [];
       if (pipeline.some((other) => other.arrival < arrival !== other.counter < firstCounter))
@@ -111,9 +119,12 @@ export class ReplicaMonitor {
     // Whichever replicas it asks, one of them has trimmed this far.
     const watermarks = replicas.map(({ disk }) => (disk.isInSync ? disk.flushed.trimmedTo(partition) : 0));
     const trimmedTo = watermarks.sort((a, b) => a - b)[needed - 1] ?? 0;
+    const { membership } = this.#cluster;
     const isBlocking = (this.#cluster.scenario.node.readRepair ?? 'blocking') === 'blocking';
     return (frames) => {
-      const isMoved = this.#cluster.currentReplicasOf(partition, machine).length !== replicas.length;
+      const isMoved =
+        this.#cluster.membership !== membership ||
+        this.#cluster.currentReplicasOf(partition, machine).length !== replicas.length;
       for (const version of frames.map(frameVersion)) {
         const stored = { partition, version };
         const holders = this.#holdersOf(stored);

@@ -32,7 +32,7 @@ export class PartitionsWorkload implements Workload {
     const partition = random.of(this.#partitions());
     const replicationFactor = random.chance(0.2)
       ? undefined
-      : random.between(losesData(scenario) ? 2 : 1, scenario.nodeIds.length);
+      : random.between(losesData(scenario) ? 2 : 1, scenario.members?.sizeMin ?? scenario.nodeIds.length);
     const change = (perform: () => Promise<unknown>) => (): Promise<unknown> =>
       recorder.attempt('change', perform);
     const operations = {

@@ -61,7 +61,7 @@ export class TokensWorkload implements Workload {
     const holder = await this.#create(endMs);
     if (holder === undefined) return;
     await scheduler.sleep(random.below(PROBE_MS_MAX));
-    const machine = random.of(cluster.machines);
+    const machine = random.of(cluster.members);
     isolate(cluster, machine);
     await this.#revoke(holder);
     if (random.chance(0.5)) {
@@ -72,9 +72,9 @@ export class TokensWorkload implements Workload {
   }
 
   async read(): Promise<boolean> {
-    const { machines, scenario } = this.#context.cluster;
+    const { members, scenario } = this.#context.cluster;
     for (const holder of this.#holders.filter(({ isRevoked }) => isRevoked !== undefined)) {
-      if (!machines.every(({ disk }) => isStored(disk, holder))) return false;
+      if (!members.every(({ disk }) => isStored(disk, holder))) return false;
       const code = await holder.client
         .partition(scenario.partitions[0] ?? '')
         .get('no such key')
@@ -120,7 +120,9 @@ export class TokensWorkload implements Workload {
     const { result } = await recorder.attempt('change', () => this.#operator.revokeToken(holder.id));
     if (result === undefined) return;
     holder.isRevoked = true;
-    const unconfirmed = machines.filter(({ id }) => result.unconfirmed?.includes(id));
+    const unconfirmed = machines.filter(
+      ({ id }) => result.unconfirmed?.includes(id) || cluster.isRemoved(id),
+    );
     holder.revocation = {
       acknowledgedMs: world.scheduler.nowMs,
       unconfirmed: new Set(unconfirmed.map(({ process }) => process)),
@@ -161,11 +163,11 @@ export class TokensWorkload implements Workload {
   }
 
   #expectMajority(holder: Holder): void {
-    const { machines, world } = this.#context.cluster;
+    const { machines, scenario, world } = this.#context.cluster;
     const stored = machines.filter(({ disk, lostDisks }) =>
       [disk, ...lostDisks].some((one) => isStored(one, holder)),
     );
-    if (stored.length < majorityOf(machines.length))
+    if (stored.length < majorityOf(scenario.members?.sizeMin ?? machines.length))
       world.violated(
         'I15',
         `a change of token ${holder.id} has succeeded, and only ${stored.length} nodes have it`,

@@ -17,7 +17,7 @@ export interface TailNode {
 
 export interface TailNodes {
   readonly runtime: Runtime;
-  /** All nodes, in order of preference. */
+  /** All nodes, in order of preference. It changes with the members of the cluster. */
   readonly all: readonly TailNode[];
   /** Throws if no node will ever serve the tail: the client is closed, or its token is refused. */
   expectAccess(): void;

@@ -17,7 +17,10 @@ export class TailReplicas {
 
   /** The replicas in order of preference, or all nodes until one has reported the replica set. */
   get known(): readonly TailNode[] {
-    return this.#nodes.all.filter(({ id }) => this.#replicaIds?.includes(id) ?? true);
+    const { all } = this.#nodes;
+    const replicas = all.filter(({ id }) => this.#replicaIds?.includes(id) ?? true);
+    // The replicas that were reported may all have been removed since.
+    return replicas.length > 0 ? replicas : all;
   }
 
   /** Learns the replica set from a NOT_REPLICA error. Returns whether it was one. */

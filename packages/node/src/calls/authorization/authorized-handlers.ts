@@ -17,11 +17,12 @@ export function authorizedHandlers<All extends GatewayHandlers>(
 ): All | GatewayHandlers {
   const { runtime, handlers } = parts;
   if (identity.grants === ALL_GRANTS) return handlers;
-  const { cluster, partitions, merkle, hints, antiEntropy, tokens, processes } = handlers;
+  const { cluster, membership, partitions, merkle, hints, antiEntropy, tokens, processes } = handlers;
   const allowed = authorizedRecords(identity, parts);
   const records = recordHandlers(runtime, allowed);
   const { expectServed = () => {} } = identity;
   return {
+    membership,
     merkle,
     hints,
     antiEntropy,

@@ -36,7 +36,9 @@ export function authorizedRecords(
   };
 
   return {
-    isStandalone: service.isStandalone,
+    get isStandalone() {
+      return service.isStandalone;
+    },
     write: (groups, options, caller) =>
       authorizeEach(
         groups,

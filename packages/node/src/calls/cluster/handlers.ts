@@ -1,6 +1,6 @@
 /** Handlers for cluster-wide calls. */
 
-import { type DigestKernel, type Store, TAG_BYTES } from '@mendlog/core';
+import { type DigestKernel, type Member, membersOf, type Store, TAG_BYTES } from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Metrics } from '../../metrics/counters.js';
@@ -81,9 +81,17 @@ async function historyOf(peers: Peers<NodeCalls>, own?: () => NodeHistory): Prom
 }
 
 function layoutOf({ peers, placement }: Pick<ClusterSources, 'peers' | 'placement'>): Layout {
+  const { current } = peers.view;
+  const { epoch, roster } = current;
+  const nodeOf = ({ id, zone }: Member) => ({
+    id,
+    url: peers.urlOf(id),
+    ...(zone !== undefined && { zone }),
+  });
   return {
     replicationFactor: placement.replicationFactor,
-    nodes: peers.nodeIds.map((id) => ({ id, url: peers.urlOf(id) })),
+    nodes: roster.members.map(nodeOf),
+    ...(epoch > 0 && { epoch, joining: membersOf(current).slice(roster.members.length).map(nodeOf) }),
   };
 }
 

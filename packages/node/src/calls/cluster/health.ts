@@ -21,7 +21,7 @@ export interface ClusterHealth {
 
 const TOTALS_TIMEOUT_MS = 1000;
 
-type HealthPeers = Pick<Peers, 'self' | 'nodeIds' | 'urlOf' | 'isAlive' | 'connectionTo'>;
+type HealthPeers = Pick<Peers, 'self' | 'nodeIds' | 'urlOf' | 'isAlive' | 'connectionTo' | 'voters' | 'view'>;
 
 export interface HealthSources {
   readonly peers: HealthPeers;
@@ -50,15 +50,17 @@ export async function healthOf({
       return { id, url, status: 'UP', ...totals, ...(clockAheadMs === 0 ? {} : { clockAheadMs }) };
     }),
   );
-  const out = nodes.filter(
-    ({ status, withoutVote }) => status === 'DOWN' || withoutVote !== undefined,
-  ).length;
+  const out = nodes.filter(({ status, withoutVote }) => status === 'DOWN' || withoutVote !== undefined);
   const isHealthy =
-    out === 0 &&
+    out.length === 0 &&
     nodes.every(({ disk, isSilent, clockAheadMs, lostRecords, isIndexCorrupt }) =>
       [disk, isSilent, clockAheadMs, lostRecords, isIndexCorrupt].every((problem) => problem === undefined),
     );
-  const quorumEverywhere = out <= placement.replicationFactor - majorityOf(placement.replicationFactor);
+  const { view, voters } = peers;
+  if (view.standing !== 'member') return { status: 'DOWN', nodes };
+  // A joining node counts in no quorum before the joint phase.
+  const counted = out.filter(({ id }) => view.isJoint || voters.includes(id)).length;
+  const quorumEverywhere = counted <= placement.replicationFactor - majorityOf(placement.replicationFactor);
   return { status: isHealthy ? 'UP' : quorumEverywhere ? 'DEGRADED' : 'DOWN', nodes };
 }
 

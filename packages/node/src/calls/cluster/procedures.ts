@@ -79,9 +79,13 @@ const HistoryShape = z.object({
 });
 export type ClusterHistory = z.infer<typeof HistoryShape>;
 
+const LayoutNode = z.object({ id: NodeId, url: z.string(), zone: z.string().optional() });
 const LayoutShape = z.object({
   replicationFactor: z.int(),
-  nodes: z.array(z.object({ id: NodeId, url: z.string() })),
+  nodes: z.array(LayoutNode),
+  /** These two are absent while the cluster is configured by its peer list. */
+  epoch: z.int().optional(),
+  joining: z.array(LayoutNode).optional(),
 });
 export type Layout = z.infer<typeof LayoutShape>;
 

@@ -29,6 +29,11 @@ export interface NameSources {
   readonly readTimeoutMs: number;
 }
 
+interface NamesRequest {
+  readonly level: RequestedLevel;
+  readonly caller: RequestCaller;
+}
+
 interface NodeNames {
   readonly names: readonly string[];
   readonly isInSync: boolean;
@@ -38,14 +43,22 @@ const NO_NAMES: NodeNames = { names: [], isInSync: false };
 const PAGE_NAMES = 1000;
 
 /** Returns the names in order. Rejects with UNAVAILABLE or TOO_LARGE. */
-export async function partitionsMatching(
+export function partitionsMatching(
   sources: NameSources,
   patterns: readonly string[],
-  { level, caller }: { readonly level: RequestedLevel; readonly caller: RequestCaller },
+  how: NamesRequest,
+): Promise<string[]> {
+  return sources.peers.view.retried(() => matchingIn(sources, patterns, how));
+}
+
+async function matchingIn(
+  sources: NameSources,
+  patterns: readonly string[],
+  { level, caller }: NamesRequest,
 ): Promise<string[]> {
   const wildcards = patterns.filter((pattern) => pattern.endsWith('*'));
   if (wildcards.length === 0) return patterns.toSorted();
-  const { nodeIds } = sources.peers;
+  const { voters: nodeIds } = sources.peers;
   const { replicationFactor } = sources.placement;
   const needed = responsesNeeded(level ?? sources.consistency, replicationFactor);
   const responses = await Promise.all(
@@ -75,7 +88,11 @@ async function namesOn(
   const options = { ...forwardedFor(caller), timeoutMs: readTimeoutMs };
   const call = node === peers.self ? undefined : peers.connectionTo(node).call;
   // Before the names, which are complete only if the node was in sync by then.
-  const { votes } = call === undefined ? recovery.greeting : await call.peer.heartbeat.query({}, options);
+  const { epoch } = peers.view;
+  const heartbeat = await call?.peer.heartbeat.query({}, options);
+  const { votes } = heartbeat ?? recovery.greeting;
+  // A node in a later epoch may have discarded partitions.
+  await peers.view.reach(heartbeat?.membership?.epoch ?? 0);
   const wanted = { read: wildcards };
   const names: string[] = [];
   let cursor = cursorAfter(wanted, '');
@@ -88,5 +105,6 @@ async function namesOn(
       if (allowsPartition(wanted, 'read', partitionId)) names.push(partitionId);
     cursor = page.next === undefined ? undefined : cursorAfter(wanted, page.next);
   }
+  peers.view.expect(epoch);
   return { names, isInSync: votes === true };
 }

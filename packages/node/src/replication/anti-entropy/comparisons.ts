@@ -34,7 +34,7 @@ export interface ComparisonsOptions {
   readonly runtime: Runtime;
   readonly store: Store;
   readonly kernel: DigestKernel;
-  readonly peers: Peers;
+  readonly peers: Pick<Peers, 'self' | 'onHeartbeat' | 'connectionTo'>;
   readonly placement: Placement;
   readonly purges: PurgeAdoption;
   readonly corruptRecords: CorruptRecords;
@@ -71,7 +71,7 @@ export class Comparisons {
   async session(
     partition: string,
     peerId: string,
-    { preview = false, isBrief = false } = {},
+    { preview = false, isBrief = false, ignoresReplaced = false } = {},
   ): Promise<SessionReport> {
     const { runtime, kernel, metrics, peers, purges, sessionBegins, store } = this.#options;
     metrics.compared(1);
@@ -82,6 +82,7 @@ export class Comparisons {
       {
         preview,
         isBrief,
+        ignoresReplaced,
       },
     ).catch((thrown: unknown) => {
       if (preview || !needsListing(thrown)) throw thrown;
@@ -203,7 +204,7 @@ export class Comparisons {
 }
 
 /** Sessions fail on a corrupt record, and on counters so sparse that the digest rows exceed a message. */
-function needsListing(thrown: unknown): boolean {
+export function needsListing(thrown: unknown): boolean {
   const { code } = toMendlogError(thrown);
   return code === 'NOT_FOUND' || code === 'TOO_LARGE';
 }

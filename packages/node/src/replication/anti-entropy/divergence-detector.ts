@@ -53,7 +53,7 @@ export class DivergenceDetector {
   readonly #heartbeats = new Map<string, Heartbeat>();
   readonly #rounds: PeriodicTask;
   #comparable: ReadonlySet<string> = new Set();
-  /** The comparable nodes and their processes. When they change, all partitions are compared. */
+  /** The epoch, the comparable nodes and their processes. When they change, all partitions are compared. */
   #view = '';
   /** The time since which at least one node has been skipped. */
   #incompleteSinceMs: number | undefined;
@@ -115,7 +115,7 @@ export class DivergenceDetector {
     this.#incompleteSinceMs =
       inSync.length === peers.nodeIds.length ? undefined : (this.#incompleteSinceMs ?? this.#runtime.now());
     const comparable = inSync.filter((nodeId) => statusOf(nodeId)?.hasFingerprints === true);
-    const view = comparable.map((nodeId) => `${nodeId} ${this.#heartbeats.get(nodeId)?.process}`).join();
+    const view = `${peers.view.epoch} ${comparable.map((nodeId) => `${nodeId} ${this.#heartbeats.get(nodeId)?.process}`)}`;
     if (view === this.#view) return;
     this.#view = view;
     this.#comparable = new Set(comparable);

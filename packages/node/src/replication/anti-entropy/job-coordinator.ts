@@ -29,12 +29,16 @@ import {
   toMendlogError,
 } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { Peers } from '../membership/failure-detector.js';
 import { compareTogether, VISITS_MAX } from './batch-comparison.js';
 import { Comparisons, type ComparisonsOptions } from './comparisons.js';
 import type { JobOptions } from './job-options.js';
 import { RepairScheduler } from './repair-scheduler.js';
 
 export interface AntiEntropyOptions extends Omit<ComparisonsOptions, 'leads'> {
+  readonly peers: Peers;
+  /** This node may still hold partitions that the last move took away. */
+  readonly hasLeftovers: () => boolean;
   /** Jobs wait while this node is overloaded. */
   readonly isBusy: () => boolean;
   /** The interval between scheduled comparisons of all partitions; 0 disables them. */
@@ -83,7 +87,11 @@ export class AntiEntropy {
   constructor(options: AntiEntropyOptions) {
     this.#options = options;
     this.#runtime = options.runtime;
-    this.#scheduler = new RepairScheduler(this.#jobs, (nodeId) => options.peers.isAlive(nodeId));
+    this.#scheduler = new RepairScheduler(
+      this.#jobs,
+      (nodeId) => options.peers.isAlive(nodeId),
+      (job) => this.#leftOf(job),
+    );
     for (const job of options.store.jobs()) this.#jobs.put(jobAfterRestart(job));
     this.#comparisons = new Comparisons(
       { ...options, leads: (partition) => this.leads(partition) },
@@ -293,6 +301,34 @@ export class AntiEntropy {
     return peers.firstAlive(placement.replicaSet(partition)) === peers.self;
   }
 
+  /** The partitions of the jobs that still have nodes to visit. */
+  openPartitions(): string[] {
+    return [...this.#jobs.all()]
+      .filter((job) => job.status === 'RUNNING' || (job.status === 'PENDING' && this.#leftOf(job).length > 0))
+      .map(({ partition }) => partition);
+  }
+
+  /** After a move, a job skips former replicas. Their fences would vouch for purges that they have missed. */
+  #leftOf({ partition, left }: Job): readonly string[] {
+    const { store, peers, placement, hasLeftovers } = this.#options;
+    if (peers.view.epoch === 0) return left;
+    const replicas = placement.replicaSet(partition);
+    // Records that were written here before the partition was created must still reach its replicas.
+    const { records = 0, fencedTo = 0 } = replicas.includes(peers.self)
+      ? {}
+      : (store.summary(partition) ?? {});
+    const isStray =
+      records > 0 &&
+      fencedTo === 0 &&
+      !hasLeftovers() &&
+      !placement.newReplicas(partition).includes(peers.self);
+    if (!replicas.includes(peers.self) && !isStray) return [];
+    const { gone = [] } = peers.view.current.move ?? {};
+    return left.filter(
+      (nodeId) => replicas.includes(nodeId) && (!gone.includes(nodeId) || peers.isAlive(nodeId)),
+    );
+  }
+
   /** The replicas that this node compares a partition with. */
   #othersOf(partition: string): string[] {
     const { peers, placement } = this.#options;
@@ -456,7 +492,8 @@ export class AntiEntropy {
    */
   async compareAll(isVerified: (nodeId: string) => boolean = () => false): Promise<void> {
     const { log, peers } = this.#options;
-    if (this.#paused) return;
+    // The new replicas are copying by themselves.
+    if (this.#paused || peers.view.isJoint) return;
     for (const peerId of peers.nodeIds) {
       if (peerId === peers.self || !peers.isAlive(peerId)) continue;
       if (isVerified(peerId)) {

@@ -58,6 +58,11 @@ export class PurgeAdoption {
 
   async close(): Promise<void> {
     this.#isClosed = true;
+    await this.settled();
+  }
+
+  /** Resolves when the adoptions in flight have ended. */
+  async settled(): Promise<void> {
     await Promise.allSettled(this.#running.values());
   }
 

@@ -12,12 +12,15 @@ export interface JobBatch {
 export class RepairScheduler {
   readonly #jobs: JobList;
   readonly #isAlive: (nodeId: string) => boolean;
+  readonly #leftOf: (job: Job) => readonly string[];
   /** The IDs of the next jobs, in order. Cached, because finding them scans all jobs. */
   #next: string[] = [];
   /** Jobs whose partitions need a session each. */
   readonly #alone = new Set<string>();
 
-  constructor(jobs: JobList, isAlive: (nodeId: string) => boolean) {
+  /** `leftOf` gives the nodes that a job still has to visit. */
+  constructor(jobs: JobList, isAlive: (nodeId: string) => boolean, leftOf = (job: Job) => job.left) {
+    this.#leftOf = leftOf;
     this.#jobs = jobs;
     this.#isAlive = isAlive;
   }
@@ -57,14 +60,15 @@ export class RepairScheduler {
   #waiting(): Job[] {
     return this.#next.flatMap((id) => {
       const job = this.#jobs.get(id);
-      return job?.status === 'PENDING' ? job : [];
+      return job?.status === 'PENDING' ? { ...job, left: this.#leftOf(job) } : [];
     });
   }
 
   /** Manual jobs always run, so that they report failures. Other jobs wait until one of their nodes is up. */
   *#runnable(): Generator<Job> {
     for (const job of this.#jobs.all()) {
-      const { left, reason } = job;
+      const { reason } = job;
+      const left = job.status === 'PENDING' ? this.#leftOf(job) : job.left;
       if (reason === 'manual' || left.length === 0 || left.some(this.#isAlive)) yield job;
     }
   }

@@ -49,7 +49,10 @@ export interface SessionPeers {
 export async function runSession(
   replicas: SessionPeers,
   partition: string,
-  options: SessionOptions,
+  options: SessionOptions & {
+    /** Records that the peer replaces during the session leave it whole. The caller fetches their successors. */
+    readonly ignoresReplaced?: boolean;
+  },
 ): Promise<SessionReport> {
   const { runtime, kernel, store } = replicas;
   const { peer } = replicas.peer.call;
@@ -118,7 +121,7 @@ export async function runSession(
         bytes.sent += pulled.sent + pushed.sent;
         unread += pulled.unread + pushed.unread;
         // Unreadable records fail the session only at the end, after all others are transferred.
-        step = session.transferred(pulled.vanished + pulled.unread);
+        step = session.transferred((options.ignoresReplaced ? 0 : pulled.vanished) + pulled.unread);
         break;
       }
       case 'nothing':

@@ -56,6 +56,9 @@ export class TombstonePurger {
 
   async #runPass(): Promise<void> {
     const { store, peers, placement } = this.#options;
+    const { epoch, move } = peers.view.current;
+    // A new replica would miss the proof.
+    if (move !== undefined) return;
     const placedHere = new Set<string>();
     const due: { partition: string; settledHead: number }[] = [];
     for (const { partition, head } of store.partitions()) {
@@ -70,7 +73,7 @@ export class TombstonePurger {
     }
     this.#heads.keep(placedHere);
     for (const { partition, settledHead } of due) {
-      if (this.#task.isClosed) return;
+      if (this.#task.isClosed || peers.view.epoch !== epoch) return;
       await this.#round(partition, settledHead);
     }
   }
@@ -80,8 +83,12 @@ export class TombstonePurger {
     const replicas = placement.replicaSet(partition);
     const purge = new TombstonePurge({ self: peers.self, primaries: replicas, settledHead });
     try {
+      const { epoch } = peers.view;
       let step = purge.start();
-      while (step.need !== 'nothing') step = await this.#perform(partition, purge, step);
+      while (step.need !== 'nothing') {
+        const next = step;
+        step = await peers.view.within(epoch, () => this.#perform(partition, purge, next));
+      }
       ended(step.outcome);
       if (step.outcome === 'unproven')
         log.info('tombstone purge postponed: the replicas still differ', { partition });

@@ -58,7 +58,7 @@ export class WatermarkSync {
 
 /** Yields the root and watermarks of each partition on a live peer, fetched page by page. */
 export async function* summariesOf(
-  peers: Peers,
+  peers: Pick<Peers, 'connectionTo'>,
   peerId: string,
 ): AsyncGenerator<[partition: string, summary: ReplicaSummary], void, undefined> {
   for (let after = ''; ; ) {

@@ -1,17 +1,18 @@
 /** The first stage of a replica: cluster membership and recovery state, all driven by heartbeats. */
 
 import { type Level, originFromBits, type WriteLevel } from '@mendlog/core';
-import { connectionKey } from '../../common/cluster-secret.js';
 import { Catalog } from '../catalog/catalog.js';
 import { CatalogSync } from '../catalog/catalog-sync.js';
 import { ForegroundLoad } from '../coordinator/foreground-load.js';
 import { PartitionSurvey } from '../coordinator/partition-survey.js';
 import { Clocks } from '../membership/clock-skew.js';
 import { type PeerCalls, Peers } from '../membership/failure-detector.js';
+import { MembershipView } from '../membership/membership-view.js';
 import { newestRecordMs } from '../membership/newest-record.js';
 import { Admission } from '../membership/peer-admission.js';
 import { Placement } from '../membership/placement-cache.js';
 import { LayoutRecorder } from '../membership/stored-node-list.js';
+import { MembershipLedger } from '../moves/membership-ledger.js';
 import { HistoryChecks } from '../recovery/history-checks.js';
 import { ReplicaRecovery } from '../recovery/replica-recovery.js';
 import { AppendKeyBinding } from '../tokens/append-key-binding.js';
@@ -22,6 +23,8 @@ import type { ReplicationContext } from './config.js';
 export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
   /** Random for each start: the origin of the versions that this process assigns. */
   readonly incarnation: string;
+  readonly view: MembershipView;
+  readonly membershipLedger: MembershipLedger;
   readonly peers: Peers<Calls>;
   readonly admission: Admission;
   readonly placement: Placement;
@@ -52,26 +55,45 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
   const incarnation = originFromBits(runtime.randomBytes(8).readBigUInt64BE());
   const load = new ForegroundLoad();
   const isInSync = (): boolean => recovery.greeting.votes;
-  const placement = new Placement(
+  const view = new MembershipView({
+    ...context,
+    replicationFactor: layout.replicationFactor,
+    stored: notes.membership?.(),
+    joins: context.seeds.length > 0,
+    hasRecords: () => store.partitions().some(({ records }) => records > 0),
+  });
+  const membershipLedger = new MembershipLedger({
+    view,
+    notes,
+    isInSync,
+    drained: () => Promise.all([view.drained(), catalog.writes.settled()]),
+  });
+  const placement: Placement = new Placement(
     layout.nodes,
     layout.replicationFactor,
     (partition) => catalog.optionsOf(partition).replicationFactor,
-  );
-  const catalog: Catalog = new Catalog({ ...context, placement, isInSync });
+  ).follow(view);
+  const catalog: Catalog = new Catalog({ ...context, view, placement, isInSync });
+  const [key, ...otherKeys] = context.keys;
   const peers: Peers<Calls> = new Peers({
     ...context,
-    ...connectionKey(context.kernel, context.secret),
+    ...key,
+    otherKeys,
+    view,
     greeting: (nodeId) => ({
       node: self,
       process: incarnation,
       at: context.address,
+      hasEpochs: true,
+      secretCheck: context.secretCheck,
       layout,
       ...recovery.greeting,
       ...historyChecks?.fieldsFor(nodeId),
     }),
     admit: (heartbeat) => historyChecks?.onResponse(heartbeat),
+    admitEpoch: (heartbeat) => historyChecks?.cluster.admit(heartbeat, 'response'),
   });
-  const shared = { ...context, peers, placement, catalog, incarnation, isInSync };
+  const shared = { ...context, view, peers, placement, catalog, incarnation, isInSync };
   const historyChecks: HistoryChecks | undefined =
     lineage &&
     new HistoryChecks({
@@ -98,7 +120,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
   const recovery: ReplicaRecovery = new ReplicaRecovery({
     ...shared,
     fetchCatalog: (nodeId) => catalogSync.fetch(nodeId),
-    inheritCatalog: (nodeId) => catalogSync.inherit(nodeId),
+    inheritCatalog: (nodeId) => catalogSync.inherit(nodeId, (ballots) => membershipLedger.inherit(ballots)),
     inheritTokens: (nodeId) => tokenSync.inherit(nodeId),
     cluster: historyChecks?.cluster,
     isPlacedHere: (partition, counted) => catalog.isPlacedHere(partition, counted),
@@ -109,6 +131,8 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
   const survey = new PartitionSurvey({ ...shared, recovery, levelOf });
   return {
     incarnation,
+    view,
+    membershipLedger,
     peers,
     admission,
     placement,

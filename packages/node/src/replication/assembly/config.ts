@@ -7,6 +7,7 @@ import type {
   MerkleOptions,
   ReadRepairMode,
 } from '@mendlog/core';
+import type { PeerKey } from '../../common/cluster-secret.js';
 import type { ReplicationPorts } from '../ports/ports.js';
 import type { ScrubOptions } from '../scrub/scrubber.js';
 
@@ -17,6 +18,9 @@ export interface ReplicationConfig {
   /** Where this node listens, for error messages. */
   readonly address: string;
   readonly layout: ClusterLayout;
+  /** The URLs to which a node that waits to be added announces itself. Empty for any other node. */
+  readonly seeds: readonly string[];
+  readonly zone: string | undefined;
   readonly consistency: ConsistencyLevel;
   readonly writeTimeoutMs: number;
   readonly readTimeoutMs: number;
@@ -31,5 +35,11 @@ export interface ReplicationConfig {
 }
 
 export interface ReplicationContext extends ReplicationConfig, ReplicationPorts {
+  /** Keys the record hashes. */
   readonly secret: Uint8Array;
+  /** The credentials for other nodes, in the order in which they are tried. */
+  readonly keys: readonly [PeerKey, ...PeerKey[]];
+  readonly secretCheck: string;
+  /** See Heartbeat. */
+  readonly sealedSecret?: readonly string[] | undefined;
 }

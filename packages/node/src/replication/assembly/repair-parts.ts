@@ -9,6 +9,7 @@ import { PurgeAdoption } from '../anti-entropy/purge-adoption.js';
 import { SummaryFingerprints } from '../anti-entropy/summary-fingerprints.js';
 import { TombstonePurger } from '../anti-entropy/tombstone-purge-schedule.js';
 import { WatermarkSync } from '../anti-entropy/watermark-sync.js';
+import { HintRedirect } from '../hints/hint-redirect.js';
 import { HintedHandoff } from '../hints/hinted-handoff.js';
 import { createMerkleService, type MerkleService } from '../merkle/merkle-service.js';
 import { MerkleTrees } from '../merkle/merkle-trees.js';
@@ -60,6 +61,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     purges,
     corruptRecords,
     intervalMs: reconciliationIntervalMs,
+    hasLeftovers: () => parts.membershipLedger.sweptTo < peers.view.current.base,
     isVerified: (nodeId) => detector?.isVerified(nodeId) ?? false,
     isKnown: async (partition) => catalog.exists(partition) || (await survey.isKnown(partition)),
     sessionBegins: () => recovery.sessionBegins(),
@@ -70,6 +72,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     ...parts,
     isBusy,
     policy: parts.hintPolicy,
+    redirect: new HintRedirect(parts),
     give: (target, packed) => peers.connectionTo(target).call.peer.replay.mutate({ packed }),
     nowMs: () => clocks.ownTrustedMs(),
     onLost: (target, partitions) => antiEntropy.repairSoon(partitions, 'hint-lost', { target }),
@@ -86,7 +89,8 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
       fingerprints,
       ledger,
       status: () => ({ votes: recovery.greeting.votes, hintsFor: hints.targets, hasFingerprints: true }),
-      isPaused: () => antiEntropy.isPaused,
+      // New replicas copy by themselves in the joint phase.
+      isPaused: () => antiEntropy.isPaused || peers.view.isJoint,
       repair: (partition, differing) => antiEntropy.diverged(partition, differing),
     });
   const purger = new TombstonePurger({

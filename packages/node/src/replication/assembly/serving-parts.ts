@@ -40,6 +40,11 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   recovery.onStoreReplaced((nodeId) => {
     for (const part of [entries, coordinator, ranges]) part.storeReplaced(nodeId);
   });
+  parts.view.onChange(() => {
+    coordinator.epochChanged();
+    ranges.epochChanged();
+    ledger.touch(store.partitions().map(({ partition }) => partition));
+  });
   catalog.onLearned(({ moved }) => {
     ledger.touch(moved);
     for (const partition of moved) {

@@ -22,7 +22,7 @@ const DROPPED_SHARE_MIN = 1 / 8;
 export interface CatalogCleanerOptions {
   readonly runtime: Runtime;
   readonly catalog: Catalog;
-  readonly peers: Pick<Peers, 'self' | 'nodeIds' | 'isAlive' | 'connectionTo'>;
+  readonly peers: Pick<Peers, 'self' | 'nodeIds' | 'isAlive' | 'connectionTo' | 'view'>;
   readonly incarnation: string;
   readonly log: Log;
 }
@@ -49,12 +49,15 @@ export class CatalogCleaner {
 
   async #runPass(): Promise<void> {
     const { catalog, incarnation, peers } = this.#options;
+    const { epoch, move } = peers.view.current;
+    if (move !== undefined) return;
     const isFirst = peers.nodeIds.every((nodeId) => peers.self <= nodeId);
     if (!isFirst || !peers.nodeIds.every((nodeId) => peers.isAlive(nodeId))) return;
     const dropped = catalog.dropped().length;
     if (dropped < DROPPED_MIN || dropped < DROPPED_SHARE_MIN * catalog.size) return;
     // A seal restarts changes that are in flight, so wait until there are none.
     if (!(await this.#areEqualSealedTo(0))) return;
+    peers.view.expect(epoch);
     const { counter } = catalog.nextVersion(incarnation);
     if (await this.#areEqualSealedTo(counter)) await catalog.forgetDropped(counter);
   }

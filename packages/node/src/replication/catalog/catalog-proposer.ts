@@ -40,6 +40,8 @@ interface ChangeInFlight {
   readonly partition: string;
   readonly change: CatalogChange;
   readonly decide: Decide;
+  /** Promises and acceptances count only in the epoch in which the change began. */
+  readonly epoch: number;
   readonly observer: CatalogChangeObserver | undefined;
 }
 
@@ -58,13 +60,19 @@ export class CatalogProposer {
    * Rejects with UNAVAILABLE, OVERLOADED, PARTITION_EXISTS or the error of `decide` if nothing was changed,
    * and with WRITE_TIMEOUT if the outcome is unknown.
    */
-  async change(partition: string, decide: Decide): Promise<void> {
+  async change(partition: string, decide: Decide, isSettling = false): Promise<void> {
     const { catalog, incarnation, peers } = this.#options;
+    const { epoch, move } = peers.view.current;
+    if (move?.phase === 'joint' || (move?.phase === 'settling' && !isSettling))
+      throw new MendlogError(
+        'OVERLOADED',
+        `${partition} was not changed while the members switch over; try again in a moment`,
+      );
     catalog.expectCapacity(partition);
     const change = new CatalogChange({
       self: peers.self,
       partition,
-      nodes: peers.nodeIds,
+      nodes: peers.voters,
       nextVersion: () => catalog.nextVersion(incarnation),
       raise: (counter) => catalog.raise(counter),
       listsFor: (entry) => this.#listsFor(entry),
@@ -78,7 +86,7 @@ export class CatalogProposer {
         if (step.need === 'content' && this.#options.runtime.now() > untilMs)
           throw this.#failureOf(partition, 'contested');
         observer?.step(step, catalog.entry(partition));
-        step = await this.#perform({ partition, change, decide, observer }, step);
+        step = await this.#perform({ partition, change, decide, epoch, observer }, step);
       }
     } catch (thrown) {
       throw change.isInDoubt ? this.#failureOf(partition, 'unknown', thrown) : thrown;
@@ -97,10 +105,14 @@ export class CatalogProposer {
   /** Resolves an undecided entry: commits what a majority may have accepted, and nothing else. */
   async settle(partition: string, isDisputed: boolean): Promise<void> {
     const { catalog } = this.#options;
-    await this.change(partition, async (before) => {
-      if (!isDisputed && !catalog.undecided.includes(partition)) return undefined;
-      return settledEntry(before);
-    });
+    await this.change(
+      partition,
+      async (before) => {
+        if (!isDisputed && !catalog.undecided.includes(partition)) return undefined;
+        return settledEntry(before);
+      },
+      true,
+    );
   }
 
   /** Clears a dropped partition's options, unless it has new records, which are located by those options. */
@@ -118,13 +130,13 @@ export class CatalogProposer {
     const { catalog, peers } = this.#options;
     const entry = catalog.entry(partition);
     if (entry === undefined) return true;
-    const others = peers.nodeIds.filter((nodeId) => nodeId !== peers.self);
+    const others = peers.voters.filter((nodeId) => nodeId !== peers.self);
     const responses = await this.#callLive(
       others,
       async (merge) => (await merge({ entries: [entry] })).entries,
     );
     await catalog.merge([...responses.values()].flat());
-    const isMajority = responses.size + 1 >= majorityOf(peers.nodeIds.length);
+    const isMajority = responses.size + 1 >= majorityOf(peers.voters.length);
     return isMajority && catalog.entry(partition)?.version.counter === entry.version.counter;
   }
 
@@ -137,7 +149,7 @@ export class CatalogProposer {
   }
 
   async #perform(
-    { partition, change, decide, observer }: ChangeInFlight,
+    { partition, change, decide, epoch, observer }: ChangeInFlight,
     step: Exclude<ChangeStep, { need: 'nothing' }>,
   ): Promise<ChangeStep | undefined> {
     const { catalog, peers } = this.#options;
@@ -145,8 +157,9 @@ export class CatalogProposer {
       case 'promises': {
         const ballot = { partition, version: step.version };
         const promises = await this.#callLive<CatalogPromise | 'older'>(
-          peers.nodeIds,
+          peers.voters,
           async (merge) => (await merge({ entries: [], promise: ballot })).promise ?? 'older',
+          epoch,
         );
         observer?.promised(promises.values());
         return change.promised(promises);
@@ -166,12 +179,13 @@ export class CatalogProposer {
           await this.#callLive<CatalogAcceptance>(
             step.nodes,
             async (merge) => (await merge({ entries, accept: entry })).acceptance ?? 'outdated',
+            epoch,
           ),
         );
       }
       case 'announce': {
         const entries = [step.entry];
-        const responses = await this.#callLive(peers.nodeIds, (merge) => merge({ entries }));
+        const responses = await this.#callLive(peers.voters, (merge) => merge({ entries }));
         return change.announced(new Set(responses.keys()));
       }
     }
@@ -179,7 +193,7 @@ export class CatalogProposer {
 
   #failureOf(partition: string, outcome: Exclude<ChangeOutcome, 'changed'>, cause?: unknown): MendlogError {
     const { peers } = this.#options;
-    const missing = peers.nodeIds.filter((nodeId) => !peers.isAlive(nodeId));
+    const missing = peers.voters.filter((nodeId) => !peers.isAlive(nodeId));
     switch (outcome) {
       case 'unreached': {
         const who = missing.length === 0 ? 'a majority of the nodes' : missing.join(', ');
@@ -205,15 +219,16 @@ export class CatalogProposer {
   async #callLive<Result>(
     nodeIds: readonly string[],
     call: (merge: (request: CatalogRequest) => Promise<CatalogResponse>) => Promise<Result>,
+    epoch = this.#options.peers.view.epoch,
   ): Promise<Map<string, Result>> {
     const { catalog, peers } = this.#options;
     const results = new Map<string, Result>();
     const callOne = (nodeId: string) =>
-      call((request) =>
-        nodeId === peers.self
-          ? catalog.answer(request)
-          : peers.connectionTo(nodeId).call.peer.mergeCatalog.mutate(toWire(request)),
-      );
+      call((request) => {
+        if (nodeId === peers.self) return peers.view.within(epoch, () => catalog.answer(request));
+        peers.view.expect(epoch);
+        return peers.connectionTo(nodeId).call.peer.mergeCatalog.mutate(toWire(request));
+      });
     const live = nodeIds.filter((nodeId) => peers.isAlive(nodeId));
     await Promise.allSettled(live.map(async (nodeId) => results.set(nodeId, await callOne(nodeId))));
     return results;

@@ -19,7 +19,7 @@ export interface CatalogSettlerOptions {
   readonly runtime: Runtime;
   readonly catalog: Catalog;
   readonly changes: Pick<PartitionChanges, 'settle'>;
-  readonly peers: Pick<Peers, 'self' | 'nodeIds' | 'isAlive'>;
+  readonly peers: Pick<Peers, 'self' | 'voters' | 'isAlive'>;
   readonly log: Log;
 }
 
@@ -51,7 +51,7 @@ export class CatalogSettler {
     const inDoubt = new Set([...disputed, ...catalog.undecided]);
     for (const partition of this.#waited.keys()) if (!inDoubt.has(partition)) this.#waited.delete(partition);
     // Nodes step in one after another, so that they do not compete.
-    const rank = peers.nodeIds.filter((nodeId) => peers.isAlive(nodeId) && nodeId < peers.self).length;
+    const rank = peers.voters.filter((nodeId) => peers.isAlive(nodeId) && nodeId < peers.self).length;
     for (const partition of inDoubt) {
       if (this.#task.isClosed) return;
       const waited = this.#waited.get(partition) ?? 0;

@@ -3,7 +3,7 @@
  * fetches the peer's entries. Both nodes do so, and the newer entries win. Names that the peer has removed
  * are removed here too.
  */
-import { LIMITS, toMendlogError } from '@mendlog/core';
+import { type EpochBallots, LIMITS, toMendlogError } from '@mendlog/core';
 import type { Log } from '../../common/log.js';
 import type { Peers } from '../membership/failure-detector.js';
 import type { Catalog } from './catalog.js';
@@ -51,12 +51,13 @@ export class CatalogSync {
   }
 
   /** For recovery: copies a peer's promises and accepted entries, then the entries committed meanwhile. */
-  async inherit(peerId: string): Promise<void> {
+  async inherit(peerId: string, inheritEpochs?: (ballots: EpochBallots) => Promise<void>): Promise<void> {
     for (let page = 0, after = ''; page < PAGES_MAX && !this.#older.has(peerId); page++) {
       const ballots = await this.#peers
         .connectionTo(peerId)
         .call.peer.ballots.query({ after, limit: PAGE_ENTRIES });
       await this.#catalog.inherit(ballots);
+      if (ballots.epochs !== undefined) await inheritEpochs?.(ballots.epochs);
       const last = ballots.accepted[PAGE_ENTRIES - 1];
       if (last === undefined) break;
       after = last.partition;

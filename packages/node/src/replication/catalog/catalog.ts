@@ -23,6 +23,7 @@ import {
 } from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
 import { adoptTrim } from '../anti-entropy/adopt-trim.js';
+import type { MembershipView } from '../membership/membership-view.js';
 import type { Placement } from '../membership/placement-cache.js';
 import type { CatalogRequest, CatalogResponse } from '../protocol/catalog-messages.js';
 import { PlacedWrites } from './placed-writes.js';
@@ -32,7 +33,9 @@ export interface CatalogOptions {
   readonly store: Store;
   readonly kernel: DigestKernel;
   readonly secret: Uint8Array;
-  readonly placement: Pick<Placement, 'replicasWith' | 'replicaSetWith'>;
+  readonly placement: Pick<Placement, 'replicasWith' | 'isReplica' | 'replicaSet'>;
+  /** Without it, the nodes never change. */
+  readonly view?: Pick<MembershipView, 'epoch' | 'onChange'>;
   /** Whether this store holds all that it has ever acknowledged. */
   readonly isInSync: () => boolean;
 }
@@ -44,12 +47,13 @@ export class Catalog {
   readonly #store: Store;
   readonly #isInSync: () => boolean;
   readonly #state: CatalogState;
+  readonly #hasMovedAway: (partition: string) => boolean;
   /** All writes from coordinators go through this. */
   readonly writes: PlacedWrites;
   readonly #listeners: ((learned: Pick<Learned, 'disputed' | 'moved'>) => void)[] = [];
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor({ self, store, kernel, secret, placement, isInSync }: CatalogOptions) {
+  constructor({ self, store, kernel, secret, placement, view, isInSync }: CatalogOptions) {
     this.#store = store;
     this.#isInSync = isInSync;
     this.#state = new CatalogState(
@@ -57,12 +61,17 @@ export class Catalog {
         kernel,
         key: partitionKey(kernel, secret, CATALOG_KEY_NAME),
         replicas: ({ replicationFactor }) => placement.replicasWith(replicationFactor),
-        isReplica: (partition, replicas) => placement.replicaSetWith(partition, replicas).includes(self),
+        isReplica: (partition, _, { replicationFactor }) =>
+          placement.isReplica(self, partition, replicationFactor),
         holdsAbove: (partition, counter) => holdsAbove(store, partition, counter),
       },
       store.catalog(),
     );
-    this.writes = new PlacedWrites(store, this.#state);
+    view?.onChange(() => this.#state.reopenAll());
+    // Work of an earlier epoch may still ask about a partition that has moved away.
+    this.#hasMovedAway = (partition) =>
+      (view?.epoch ?? 0) > 0 && !placement.replicaSet(partition).includes(self);
+    this.writes = new PlacedWrites(store, this);
   }
 
   entry(partition: string): CatalogEntry | undefined {
@@ -84,7 +93,7 @@ export class Catalog {
   }
 
   isPlacedHere(partition: string, counted?: number): boolean {
-    return this.#state.isPlacedHere(partition, counted);
+    return this.#state.isPlacedHere(partition, counted) && !this.#hasMovedAway(partition);
   }
 
   get undecided(): readonly string[] {

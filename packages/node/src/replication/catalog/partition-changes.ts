@@ -18,6 +18,7 @@ import {
   NO_VOTE,
   type PartitionOptions,
   type PartitionSettings,
+  type ReplicaSet,
   type Store,
 } from '@mendlog/core';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
@@ -98,8 +99,8 @@ export class PartitionChanges {
   async trim(partition: string, to: number): Promise<PartitionDetails> {
     return await this.#mutex.run(partition, async () => {
       await this.#expectKnown(partition);
-      const replicas = this.#options.placement.replicaSet(partition);
-      const head = await this.#head(partition, replicas);
+      const { peers, placement } = this.#options;
+      const head = await peers.view.retried(() => this.#head(partition, placement.replicaSet(partition)));
       // An implicitly created partition would vanish with its last record, so give it a catalog entry.
       if (to >= head && !this.#options.catalog.exists(partition)) {
         await this.#options.entries.change(partition, async (before) =>
@@ -152,7 +153,11 @@ export class PartitionChanges {
    * Raises the watermark on the live replicas; a majority must succeed. This node trims last, and only if
    * that completes a majority: otherwise a failed trim would take effect when the others are reachable again.
    */
-  async trimReplicas(partition: string, counter: number): Promise<void> {
+  trimReplicas(partition: string, counter: number): Promise<void> {
+    return this.#options.peers.view.retried((epoch) => this.#trimReplicas(partition, counter, epoch));
+  }
+
+  async #trimReplicas(partition: string, counter: number, epoch: number): Promise<void> {
     const { peers, placement, store } = this.#options;
     const replicas = placement.replicaSet(partition);
     this.#expectMajority(replicas, partition);
@@ -160,8 +165,8 @@ export class PartitionChanges {
     const done = await this.#onLive(others, async (nodeId) => {
       await peers.connectionTo(nodeId).call.peer.trim.mutate({ partition, counter });
     });
-    if (replicas.includes(peers.self) && done.size + 1 >= majorityOf(replicas.length)) {
-      await store.trim(partition, counter);
+    if (replicas.includes(peers.self) && done.size + 1 >= majorityOf(replicas)) {
+      await peers.view.within(epoch, () => store.trim(partition, counter));
       done.add(peers.self);
     }
     this.#expectDone(replicas, done, `the trim of ${partition}`);
@@ -175,7 +180,9 @@ export class PartitionChanges {
 
   #cluster(): { nodes: number; replicationFactor: number } {
     const { peers, placement } = this.#options;
-    return { nodes: peers.nodeIds.length, replicationFactor: placement.replicationFactor };
+    const { roster, move } = peers.view.current;
+    const nodes = Math.min(roster.members.length, (move?.to ?? roster).members.length);
+    return { nodes, replicationFactor: Math.min(placement.replicationFactor, nodes) };
   }
 
   async #expectKnown(partition: string): Promise<void> {
@@ -184,7 +191,7 @@ export class PartitionChanges {
   }
 
   /** The highest counter known to a majority of the replicas. */
-  async #head(partition: string, replicas: readonly string[]): Promise<number> {
+  async #head(partition: string, replicas: ReplicaSet): Promise<number> {
     const { reportHead, peers } = this.#options;
     this.#expectMajority(replicas, partition);
     let head = 0;
@@ -203,7 +210,7 @@ export class PartitionChanges {
   }
 
   /** Forces later acknowledged writes above the counter, so that the drop can never delete them. */
-  async #fence(partition: string, counter: number, replicas: readonly string[]): Promise<void> {
+  async #fence(partition: string, counter: number, replicas: ReplicaSet): Promise<void> {
     const { peers, store } = this.#options;
     if (counter === 0) return;
     const done = await this.#onLive(replicas, async (nodeId) => {
@@ -216,7 +223,7 @@ export class PartitionChanges {
       const { raised } = await fence.mutate({ partition, counter, purgedTo });
       if (!raised) throw new MendlogError('OVERLOADED', `${nodeId} is purging ${partition} concurrently`);
     });
-    if (done.size < majorityOf(replicas.length))
+    if (done.size < majorityOf(replicas))
       throw new MendlogError('UNAVAILABLE', `too few replicas of ${partition} responded: it was not dropped`);
   }
 
@@ -234,9 +241,9 @@ export class PartitionChanges {
     return done;
   }
 
-  #expectMajority(nodeIds: readonly string[], partition: string): void {
+  #expectMajority(nodeIds: ReplicaSet, partition: string): void {
     const missing = nodeIds.filter((nodeId) => !this.#options.peers.isAlive(nodeId));
-    if (nodeIds.length - missing.length >= majorityOf(nodeIds.length)) return;
+    if (nodeIds.length - missing.length >= majorityOf(nodeIds)) return;
     throw new MendlogError(
       'UNAVAILABLE',
       `${missing.join(', ')} cannot be reached: ${partition} was not changed`,
@@ -244,9 +251,9 @@ export class PartitionChanges {
     );
   }
 
-  #expectDone(nodeIds: readonly string[], done: ReadonlySet<string>, what: string): void {
+  #expectDone(nodeIds: ReplicaSet, done: ReadonlySet<string>, what: string): void {
     const acks = nodeIds.filter((nodeId) => done.has(nodeId)).length;
-    const needed = majorityOf(nodeIds.length);
+    const needed = majorityOf(nodeIds);
     if (acks >= needed) return;
     throw new MendlogError(
       'WRITE_TIMEOUT',

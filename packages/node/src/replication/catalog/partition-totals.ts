@@ -8,6 +8,6 @@ export function partitionTotals(
   partition: string,
 ): PartitionTotals {
   const { bytes = 0, head = 0, records = 0, trimmedTo = 0 } = store.summary(partition) ?? {};
-  const primaries = [...placement.replicaSet(partition)];
+  const primaries = [...placement.oldReplicas(partition)];
   return { partitionId: partition, records, bytes, head, trimmedTo, primaries };
 }

@@ -57,7 +57,7 @@ export class RetentionWorker {
   async #trimAll(): Promise<void> {
     const { catalog, log, peers, placement } = this.#options;
     for (const { partition, options } of catalog.existing()) {
-      const leader = peers.firstAlive(placement.replicaSet(partition));
+      const leader = peers.firstAlive(placement.oldReplicas(partition));
       if (options.retention === undefined || leader !== peers.self) continue;
       try {
         await this.#trim(partition);
@@ -73,7 +73,7 @@ export class RetentionWorker {
       self: peers.self,
       partition,
       get primaries() {
-        return placement.replicaSet(partition);
+        return placement.oldReplicas(partition);
       },
       store,
       retention: () => catalog.optionsOf(partition).retention,

@@ -23,7 +23,7 @@ import type { TracedWork } from './traced-work.js';
 export interface KeyReadAdapterOptions {
   readonly runtime: Runtime;
   readonly store: Store;
-  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo'>;
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo' | 'view'>;
   readonly placement: Pick<Placement, 'replicaSet' | 'counted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn' | 'isInSyncHere'>;
   readonly metrics: Pick<ReplicationMetrics, 'readRepair'>;

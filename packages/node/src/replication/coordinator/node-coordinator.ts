@@ -102,6 +102,13 @@ export class NodeCoordinator {
     this.#checkIdle();
   }
 
+  /** Starts the requests in flight over, on the replicas of the new epoch. */
+  epochChanged(): void {
+    this.#core.writes.epochChanged();
+    this.#core.reads.epochChanged();
+    this.#checkIdle();
+  }
+
   /** The partition's replica set has changed: ends the writes in flight to the old replicas. */
   moved(partition: string): void {
     this.#core.writes.moved(partition);

@@ -9,6 +9,7 @@ import {
   type Outline,
   type OutlineRequest,
   outlineOf,
+  type ReplicaSet,
   requestAbandoned,
   responsesNeeded,
   type Store,
@@ -29,7 +30,7 @@ import { mergeTimeRanges, type ReplicaTimeRanges, timeRangesOf } from './time-ra
 export interface PartitionSurveyOptions {
   readonly runtime: Runtime;
   readonly store: Store;
-  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo'>;
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo' | 'view'>;
   readonly placement: Pick<Placement, 'replicaSet' | 'replicasCounted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;
   readonly levelOf: (partition: string, level: RequestedLevel) => Level;
@@ -42,9 +43,9 @@ interface CallOptions {
 
 interface SurveyRequest<Result> {
   readonly here: () => Result;
-  readonly there: (call: PeerConnection['call'], opts: CallOptions) => Promise<Result>;
+  readonly there: (call: PeerConnection['call'], replicas: number, opts: CallOptions) => Promise<Result>;
   /** The number of responses needed, given the number of usable replicas. */
-  readonly needed: (usable: number) => number;
+  readonly needed: (replicas: ReplicaSet, usable: number) => number;
   readonly caller?: RequestCaller;
 }
 
@@ -67,14 +68,13 @@ export class PartitionSurvey {
     level: RequestedLevel,
     caller: RequestCaller = LOCAL_CALLER,
   ): Promise<ReplicaTimeRanges> {
-    const { store, placement, levelOf } = this.#options;
-    const replicas = placement.replicasCounted(partition);
-    const needed = responsesNeeded(levelOf(partition, level), placement.replicaSet(partition).length);
+    const { store, levelOf } = this.#options;
     const limit = LIMITS.rangesMax;
     const responses = await this.#collect<ReplicaTimeRanges>(partition, {
       here: () => timeRangesOf(store, partition, { time, from, limit }),
-      there: ({ peer }, opts) => peer.timeRanges.query({ partition, replicas, ...time, from, limit }, opts),
-      needed: () => needed,
+      there: ({ peer }, replicas, opts) =>
+        peer.timeRanges.query({ partition, replicas, ...time, from, limit }, opts),
+      needed: (replicas) => responsesNeeded(levelOf(partition, level), replicas),
       caller,
     });
     return mergeTimeRanges([...responses.values()]);
@@ -86,42 +86,44 @@ export class PartitionSurvey {
     level: RequestedLevel,
     caller: RequestCaller,
   ): Promise<Map<string, Outline>> {
-    const { store, placement, levelOf } = this.#options;
+    const { store, levelOf } = this.#options;
     const { partition } = request;
-    const replicas = placement.replicasCounted(partition);
-    const needed = responsesNeeded(levelOf(partition, level), placement.replicaSet(partition).length);
     return this.#collect<Outline>(partition, {
       here: () => outlineOf(store, request),
-      there: ({ peer }, opts) => peer.outline.query({ ...request, replicas }, opts),
-      needed: () => needed,
+      there: ({ peer }, replicas, opts) => peer.outline.query({ ...request, replicas }, opts),
+      needed: (replicas) => responsesNeeded(levelOf(partition, level), replicas),
       caller,
     });
   }
 
   /** Whether any live replica has records (needs a quorum). Rejects with UNAVAILABLE or READ_TIMEOUT. */
   async isKnown(partition: string): Promise<boolean> {
-    const { store, placement } = this.#options;
-    const replicas = placement.replicasCounted(partition);
-    const quorum = responsesNeeded('QUORUM', placement.replicaSet(partition).length);
+    const { store } = this.#options;
     const responses = await this.#collect<Listing | undefined>(partition, {
       here: () => store.list(partition, ANY_RECORD),
-      there: async ({ peer }, opts) =>
+      there: async ({ peer }, replicas, opts) =>
         (await peer.list.query({ ranges: [{ partition, range: ANY_RECORD }], asVote: true, replicas }, opts))
           .listings[0],
-      needed: (usable) => Math.max(quorum, usable),
+      needed: (replicas, usable) => Math.max(responsesNeeded('QUORUM', replicas), usable),
     });
     const listings = [...responses.values()];
     const heads = listings.map((listing) => listing?.head ?? 0);
     return Math.max(...heads) > Math.max(...listings.map((listing) => listing?.trimmedTo ?? 0));
   }
 
+  #collect<Result>(partition: string, request: SurveyRequest<Result>): Promise<Map<string, Result>> {
+    return this.#options.peers.view.retried((epoch) => this.#collectIn(epoch, partition, request));
+  }
+
   /** Retries without the replicas that failed. Each round excludes at least one more, so it terminates. */
-  async #collect<Result>(
+  async #collectIn<Result>(
+    epoch: number,
     partition: string,
     { here, there, needed, caller = LOCAL_CALLER }: SurveyRequest<Result>,
   ): Promise<Map<string, Result>> {
     const { peers, placement, recovery, readTimeoutMs } = this.#options;
     const replicaSet = placement.replicaSet(partition);
+    const replicas = placement.replicasCounted(partition);
     const failed = new Map<string, ErrorCode>();
     if (!recovery.isInSyncOn(partition, peers.self)) failed.set(peers.self, 'NO_VOTE');
     const responses = new Map<string, Result>();
@@ -129,7 +131,7 @@ export class PartitionSurvey {
       const opts = { timeoutMs: timeLeftMs(this.#options.runtime, caller.deadlineMs, readTimeoutMs) };
       responses.set(
         nodeId,
-        nodeId === peers.self ? here() : await there(peers.connectionTo(nodeId).call, opts),
+        nodeId === peers.self ? here() : await there(peers.connectionTo(nodeId).call, replicas, opts),
       );
     };
     // Replicas that may be recovering come last; they reject with NO_VOTE if they are.
@@ -137,8 +139,9 @@ export class PartitionSurvey {
       responses.has(nodeId) ? 0 : nodeId === peers.self ? 1 : recovery.isInSyncOn(partition, nodeId) ? 2 : 3;
     for (;;) {
       if (caller.isCancelled) throw requestAbandoned();
+      peers.view.expect(epoch);
       const usable = replicaSet.filter((nodeId) => peers.isAlive(nodeId) && !failed.has(nodeId));
-      const required = needed(usable.length);
+      const required = needed(replicaSet, usable.length);
       if (usable.length < required) throw tooFew(replicaSet, { usable, needed: required, failed });
       const left = usable
         .sort((a, b) => rank(a) - rank(b))

@@ -34,6 +34,11 @@ export class RangeCoordinator {
     );
   }
 
+  /** Starts the reads in flight over, on the replicas of the new epoch. */
+  epochChanged(): void {
+    this.#core.epochChanged();
+  }
+
   /** A peer's store was replaced, so responses from the old store no longer count. */
   storeReplaced(nodeId: string): void {
     this.#core.storeReplaced(nodeId);

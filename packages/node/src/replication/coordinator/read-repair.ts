@@ -4,7 +4,7 @@ import type { Peers } from '../membership/failure-detector.js';
 
 interface ReadRepairParts {
   readonly store: Store;
-  readonly peers: Pick<Peers, 'self' | 'connectionTo'>;
+  readonly peers: Pick<Peers, 'self' | 'connectionTo' | 'view'>;
 }
 
 /** Rejects with the replica's error, or with CONNECTION_LOST. */
@@ -14,7 +14,7 @@ export async function sendReadRepair(
   opts: { readonly signal?: AbortSignal; readonly timeoutMs: number },
 ): Promise<void> {
   if (node === peers.self) {
-    await store.apply(groups, [], 'repair');
+    await peers.view.within(peers.view.epoch, () => store.apply(groups, [], 'repair'));
     return;
   }
   const { store: storeThere } = peers.connectionTo(node).call.peer;

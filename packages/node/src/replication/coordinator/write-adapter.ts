@@ -28,7 +28,7 @@ export interface WriteAdapterOptions {
   readonly placedWrites: {
     apply(groups: readonly PackedGroup[], hints: readonly HintBatch[]): Promise<ApplyResult>;
   };
-  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo'>;
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo' | 'view'>;
   readonly placement: Pick<Placement, 'replicaSet' | 'replicasCounted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;
   readonly hints: Pick<HintedHandoff, 'keep' | 'noteStored' | 'reserve' | 'release'>;

@@ -21,6 +21,10 @@ export class HintCounts {
     return this.#totals;
   }
 
+  get hasPayloads(): boolean {
+    return this.#carriedBytes > 0;
+  }
+
   /** The nodes that have pending hints. */
   get targets(): string[] {
     return [...this.#pending.keys()].filter((target) => this.pendingFor(target) > 0);

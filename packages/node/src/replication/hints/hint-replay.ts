@@ -26,6 +26,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import type { Peers } from '../membership/failure-detector.js';
 import type { HintCounts, HintEnding } from './hint-counts.js';
+import type { HintRedirect } from './hint-redirect.js';
 
 export interface HintReplayOptions {
   readonly runtime: Runtime;
@@ -33,6 +34,8 @@ export interface HintReplayOptions {
   readonly peers: Pick<Peers, 'isAlive'>;
   /** Stores packed records on a live target. */
   readonly give: (target: string, packed: Uint8Array) => Promise<Pick<ApplyResult, 'fenced'>>;
+  /** Without it, the replicas never change. */
+  readonly redirect?: Pick<HintRedirect, 'isObsolete' | 'deliver'>;
   readonly policy: HintPolicy;
   readonly log: Log;
   /** The clock for hint expiry. It must not jump ahead with the wall clock. */
@@ -67,8 +70,14 @@ export class HintReplay {
   async run(target: string, isOver: () => boolean): Promise<void> {
     const { store, peers, policy, nowMs, isBusy, onLost } = this.#options;
     while (!isOver() && !isBusy()) {
+      const page = store.hints({ target, limit: BATCHES_PER_READ });
+      const obsolete = page.filter((hint) => this.#options.redirect?.isObsolete(hint));
+      if (obsolete.length > 0) {
+        if (!(await this.#redirect(obsolete))) return;
+        continue;
+      }
       const brought = new Map<StoredHintBatch, readonly PackedGroup[]>();
-      const { ended, due } = planReplay(store.hints({ target, limit: BATCHES_PER_READ }), {
+      const { ended, due } = planReplay(page, {
         nowMs: nowMs(),
         isTargetAlive: peers.isAlive(target),
         policy,
@@ -90,6 +99,16 @@ export class HintReplay {
       const sent = due.map((hint) => ({ hint, groups: brought.get(hint) ?? [] }));
       if (sent.length > 0 && !(await this.#attempt(target, sent))) return;
     }
+  }
+
+  /** Records go to the current replicas, and versions become repair jobs. Resolves to false if it has to wait. */
+  async #redirect(hints: readonly StoredHintBatch[]): Promise<boolean> {
+    const { redirect, onLost } = this.#options;
+    for (const { payload } of hints)
+      if (payload !== undefined && !(await redirect?.deliver(decodePacked(payload)))) return false;
+    await this.#end(hints, 'replayed');
+    onLost(hints[0]?.target ?? '', hintedPartitions(hints));
+    return true;
   }
 
   async #attempt(target: string, due: readonly DueHint[]): Promise<boolean> {

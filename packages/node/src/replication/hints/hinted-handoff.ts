@@ -81,6 +81,11 @@ export class HintedHandoff {
     }
   }
 
+  /** Whether some hints hold records, of which they may be the only copy. */
+  get hasPayloads(): boolean {
+    return this.#counts.hasPayloads;
+  }
+
   get targets(): readonly string[] {
     return this.#counts.targets;
   }

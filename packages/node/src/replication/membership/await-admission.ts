@@ -1,6 +1,6 @@
 /** Aborts startup if the peers reject this node, since it would serve different data than they do. */
 
-import { majorityOf } from '@mendlog/core';
+import { MendlogError, majorityOf } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Peers } from './failure-detector.js';
 
@@ -12,6 +12,7 @@ const POLL_MS = 50;
 export async function awaitAdmission(runtime: Runtime, peers: Peers): Promise<void> {
   const untilMs = runtime.now() + DUPLICATE_GRACE_MS;
   for (;;) {
+    if (peers.view.standing === 'removed') throw removedError(peers.self);
     const { refusals } = peers;
     const layoutErrors = refusals.filter(({ details }) => details.refused === 'layout');
     const accepting = peers.nodeIds.filter((nodeId) => peers.isAlive(nodeId)).length;
@@ -25,4 +26,13 @@ export async function awaitAdmission(runtime: Runtime, peers: Peers): Promise<vo
     if (runtime.now() >= untilMs) throw duplicateError;
     await runtime.pause(POLL_MS);
   }
+}
+
+export function removedError(nodeId: string): MendlogError {
+  return new MendlogError(
+    'BAD_CONFIG',
+    `${nodeId} is not a member of this cluster, or was removed from it; its data directory is untouched. To add the node, ` +
+      'start it with --join and an empty data directory, and run "mendlog cluster add"',
+    { details: { refused: 'removed' } },
+  );
 }

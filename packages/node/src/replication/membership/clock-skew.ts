@@ -13,10 +13,13 @@ import {
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import type { Peers } from './failure-detector.js';
+import type { MembershipView } from './membership-view.js';
 
 export interface ClocksOptions {
   readonly runtime: Runtime;
-  readonly peers: Pick<Peers, 'self' | 'nodeIds' | 'onHeartbeat'>;
+  readonly peers: Pick<Peers, 'self' | 'voters' | 'onHeartbeat'>;
+  /** Without it, the nodes never change. */
+  readonly view?: Pick<MembershipView, 'onChange'>;
   readonly log: Log;
   /** The last trusted time of this node, if known. */
   readonly sureMs?: number | undefined;
@@ -46,12 +49,14 @@ export class Clocks {
     this.#options = options;
     this.#runtime = options.runtime;
     this.#persistedAtMs = this.#runtime.now();
-    this.#clock = new ClusterClock({ self: peers.self, nodes: peers.nodeIds, sureMs }, this.#reading());
+    this.#clock = new ClusterClock({ self: peers.self, nodes: peers.voters, sureMs }, this.#reading());
+    options.view?.onChange(() => this.#clock.setNodes(peers.voters));
     peers.onHeartbeat((nodeId, { clock }, sentMs) => {
       const receivedMs = this.#runtime.now();
       // Assume the peer read its clock halfway. A long round trip, as in a process pause, is too imprecise.
       const isKnown = receivedMs - sentMs <= ROUND_TRIP_MAX_MS;
-      if (clock !== undefined && isKnown) this.#clock.observe(nodeId, clock, (sentMs + receivedMs) / 2);
+      if (clock !== undefined && isKnown && peers.voters.includes(nodeId))
+        this.#clock.observe(nodeId, clock, (sentMs + receivedMs) / 2);
     });
     this.#timer = this.#runtime.setInterval(() => this.#beat(), BEAT_MS);
   }

@@ -16,6 +16,7 @@ export interface AdmissionOptions {
   /** The process ID that this node reports in heartbeats. */
   readonly process: string;
   readonly layout: ClusterLayout;
+  readonly secretCheck?: string;
   readonly log: Log;
 }
 
@@ -35,6 +36,22 @@ export class Admission {
     options.peers.onHeartbeat((nodeId, { process }) => this.#processes.set(nodeId, process));
   }
 
+  /** Throws BAD_CONFIG for a node that could not replicate with this one in any epoch. */
+  expectCompatible({ node, hasEpochs, secretCheck }: HeartbeatRequest): void {
+    const { peers, secretCheck: own = secretCheck } = this.#options;
+    if (secretCheck !== undefined && secretCheck !== own)
+      throw this.#refusal(
+        'layout',
+        `the records of ${node} and ${peers.self} are keyed with different first secrets: empty the data directory of the ` +
+          'newer node, and start it while the other is up',
+      );
+    if (hasEpochs || peers.view.epoch === 0) return;
+    throw this.#refusal(
+      'layout',
+      `${node} runs a release that cannot follow the membership changes of this cluster: upgrade it`,
+    );
+  }
+
   /** Rejects with BAD_CONFIG; `details.refused` gives the reason. */
   async expectPeer(request: HeartbeatRequest): Promise<void> {
     const { peers, process } = this.#options;
@@ -50,7 +67,7 @@ export class Admission {
         'stranger',
         `${node} is not in the peer list of ${peers.self}: add it to that list, or stop ${node}`,
       );
-    this.#compareLayouts(request);
+    if (peers.view.epoch === 0) this.#compareLayouts(request);
     await this.#expectOnlyOne(request);
   }
 

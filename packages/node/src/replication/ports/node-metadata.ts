@@ -1,5 +1,20 @@
 /** Metadata that a node persists for itself. It is not replicated, and not part of the Store interface. */
-import type { KnownLayout, TokenEntry } from '@mendlog/core';
+import type { EpochBallots, KnownLayout, Membership, TokenEntry } from '@mendlog/core';
+
+/** A node's epoch, and its acceptor state for the next. */
+export interface MembershipNote extends EpochBallots {
+  /** Missing while the cluster is configured by its peer list. */
+  readonly membership?: Membership | undefined;
+  readonly isRemoved?: boolean;
+  /** The epoch for which the partitions that are placed elsewhere were last discarded. */
+  readonly sweptTo?: number;
+  /** The members that have moved, each with the URL that the peer list had for it at the time. */
+  readonly addresses?: readonly {
+    readonly id: string;
+    readonly url: string;
+    readonly configured: string | undefined;
+  }[];
+}
 
 export interface NodeNotes {
   /** The layout under which the records were placed; undefined if none was recorded. */
@@ -14,6 +29,9 @@ export interface NodeNotes {
   areTokensPartial?(): boolean;
   /** Returns when the tokens are flushed. */
   putTokens?(tokens: readonly TokenEntry[], isPartial?: boolean): void;
+  /** Without these two, the members of the cluster cannot be changed online. */
+  membership?(): MembershipNote | undefined;
+  putMembership?(note: MembershipNote): Promise<void>;
 }
 
 /** For a node that persists no metadata. */

@@ -9,6 +9,7 @@ import type {
   HandshakeResponse,
   StorePosition,
 } from '@mendlog/core';
+import type { EpochResponse } from './membership-messages.js';
 
 /** Missing from earlier releases, and from nodes with a custom engine. */
 export interface HistoryFields {
@@ -33,6 +34,10 @@ export interface HeartbeatRequest extends HandshakeRequest, HistoryFields {
   /** The sender's listen address, for error messages. */
   readonly at?: string | undefined;
   readonly layout?: ClusterLayout | undefined;
+  /** The sender can follow membership changes. */
+  readonly hasEpochs?: true | undefined;
+  /** Identifies the secret that keys its record hashes. */
+  readonly secretCheck?: string | undefined;
 }
 
 /** The response to a heartbeat. */
@@ -59,4 +64,8 @@ export interface Heartbeat extends HandshakeResponse, HistoryFields {
   readonly hasFingerprints?: boolean;
   /** The nodes for which the responder has pending hints. */
   readonly hintsFor?: readonly string[];
+  /** Missing in epoch 0, except from a node that waits to be added. */
+  readonly membership?: EpochResponse | undefined;
+  /** The hash secret, encrypted under each accepted secret. Missing while the two are the same. */
+  readonly sealedSecret?: readonly string[] | undefined;
 }

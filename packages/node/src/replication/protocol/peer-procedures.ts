@@ -1,11 +1,13 @@
 /** The RPCs between nodes. They require the cluster secret, and are served by nodes, not gateways. */
 
-import type { Placeholder, TokenEntry, TokenStatus } from '@mendlog/core';
 import {
   type ApplyResult,
+  type ArrivalCursor,
   allRows,
   type CatalogBallots,
   type CatalogEntry,
+  CONSISTENCY_LEVELS,
+  type EpochBallots,
   type FilterResponse,
   type FramesResponse,
   type ItemsResponse,
@@ -13,11 +15,15 @@ import {
   LIMITS,
   type Listing,
   type Outline,
+  type Placeholder,
   type PurgeDigest,
   type RangeDigest,
+  type RecordKey,
   type ReplicaSummary,
   type SymbolsResponse,
   type TimeRanges,
+  type TokenEntry,
+  type TokenStatus,
   VERIFIED_MAX,
 } from '@mendlog/core';
 import { z } from 'zod';
@@ -27,6 +33,17 @@ import type { CatalogResponse } from './catalog-messages.js';
 import { FINGERPRINT_BYTES, type FingerprintResponse } from './fingerprint-check.js';
 import type { Acknowledgement, Heartbeat } from './heartbeat.js';
 import type { PackedKeyResponses } from './key-lookup.js';
+import {
+  type BallotResponse,
+  EpochRequest,
+  type MemberReport,
+  MembershipShape,
+  NodeIds,
+  NodeUrl,
+  RosterShape,
+  type Transfer,
+  Zone,
+} from './membership-messages.js';
 import type { MerkleComparison, TreeView } from './merkle-messages.js';
 import type { HeldChanges, NodeHistory, NodeTotals } from './node-status.js';
 import type { PackedOutcomes } from './packed-outcomes.js';
@@ -73,6 +90,8 @@ const HandshakeRequest = z.object({
   votes: z.boolean(),
   process: z.string().max(100).optional(),
   at: z.string().max(1000).optional(),
+  hasEpochs: z.literal(true).optional(),
+  secretCheck: z.string().max(100).optional(),
   position: Position.optional(),
   seen: Position.optional(),
   cluster: z
@@ -135,10 +154,14 @@ const Segment = z.int().min(0).max(allRows(0).to);
 /** Frames, packed as one group. */
 type Packed<Result> = Omit<Result, 'frames'> & { readonly packed: Uint8Array };
 
-export const peer = {
+const calls = {
   /** `from` names a sender that is listening. Rejects with BAD_CONFIG if the sender is not a valid peer. */
   heartbeat: query(
-    z.object({ from: NodeId.optional(), store: HandshakeRequest.optional() }),
+    z.object({
+      from: NodeId.optional(),
+      store: HandshakeRequest.optional(),
+      membership: EpochRequest.optional(),
+    }),
   ).returns<Heartbeat>(),
   totals: query(NoInput).returns<NodeTotals>(),
   history: query(NoInput).returns<NodeHistory>(),
@@ -276,8 +299,8 @@ export const peer = {
 
   /** A page of entries in name order. Missing names with counters up to `forgottenTo` were dropped. */
   catalog: query(PageOfNames).returns<{ readonly entries: CatalogEntry[]; readonly forgottenTo: number }>(),
-  /** For a recovering node: a page of accepted entries in name order. */
-  ballots: query(PageOfNames).returns<CatalogBallots>(),
+  /** For a recovering node: a page of accepted entries in name order, and the ballots for the next epoch. */
+  ballots: query(PageOfNames).returns<CatalogBallots & { readonly epochs?: EpochBallots }>(),
   /** A node of an earlier release responds with its entries only. */
   mergeCatalog: mutation(
     z.object({
@@ -315,4 +338,69 @@ export const peer = {
       PartitionOnly.extend({ change: z.literal('drop') }),
     ]),
   ).returns<PartitionDetails>(),
+
+  /** From a node that was started with `join`. */
+  announce: mutation(
+    z.object({
+      id: NodeId,
+      url: NodeUrl,
+      zone: Zone,
+      storeId: z.string().max(100),
+      consistency: z.enum(CONSISTENCY_LEVELS),
+      obstacle: z.string().max(1000).optional(),
+    }),
+  ).returns<void>(),
+  report: query(z.object({})).returns<MemberReport>(),
+  transfers: query(z.object({ to: RosterShape, gone: NodeIds })).returns<Transfer[]>(),
+  /** A Paxos request for the next epoch: to accept the value, or without one, to promise. */
+  ballot: mutation(
+    z.object({ epoch: Counter.optional(), ballot: VersionShape, value: MembershipShape.optional() }),
+  ).returns<BallotResponse>(),
+  /** Responds with the store's ID once it has all that it acknowledges in earlier epochs. Throws NO_VOTE. */
+  barrier: mutation(z.object({})).returns<string>(),
+  /** The records that have arrived after a cursor. Without one, only the end of the log. */
+  arrivals: query(
+    PartitionOnly.extend({
+      after: z.object({ storeId: z.string().max(100), arrival: Counter, ordinal: Counter }).optional(),
+    }),
+  ).returns<{
+    readonly packed: Uint8Array;
+    readonly purgedTo: number;
+    readonly cursor: ArrivalCursor;
+    readonly atEnd: boolean;
+  }>(),
+  /** Trims, and returns the highest trimmed append key of each partition that has one. */
+  trimmedKeys: mutation(
+    z.object({ trims: z.array(PartitionAndCounter).max(LIMITS.batchGroupsMax) }),
+  ).returns<{
+    readonly keys: readonly { readonly partition: string; readonly key: RecordKey }[];
+  }>(),
 };
+
+/** Calls that forward a request or only report, or whose responses carry their own proof. */
+const IN_ANY_EPOCH: ReadonlySet<string> = new Set<keyof typeof calls>([
+  'heartbeat',
+  'totals',
+  'history',
+  'held',
+  'tree',
+  'compare',
+  'write',
+  'partition',
+  'changePartition',
+  'filter',
+  'catalog',
+  'tokens',
+  'tokenPage',
+  'announce',
+]);
+
+/** The calls that carry the caller's epoch, unless it is 0 (membership/epoch-calls.ts). */
+export const EPOCH_CALLS: readonly string[] = Object.keys(calls).filter((name) => !IN_ANY_EPOCH.has(name));
+
+for (const name of EPOCH_CALLS) {
+  const { declared }: { declared: { input: z.ZodObject } } = Reflect.get(calls, name);
+  declared.input = declared.input.safeExtend({ epoch: Counter.optional() });
+}
+
+export const peer = calls;

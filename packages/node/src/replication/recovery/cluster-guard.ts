@@ -90,11 +90,11 @@ export class ClusterGuard {
     };
   }
 
-  /** Throws BAD_CONFIG. A peer that must give way is let through only so it can read this node's claim. */
-  admit(peer: PeerClaim, as: 'request' | 'response'): void {
+  /** Throws BAD_CONFIG. Returns false for a peer that must give way, which is let through to read this node's claim. */
+  admit(peer: PeerClaim, as: 'request' | 'response'): boolean {
     const { lineage, peers, log, recover } = this.#options;
     const relation = peer.cluster === undefined ? 'same' : clusterRelation(this.claim, peer.cluster);
-    if (relation === 'absorb' && as === 'request') return;
+    if (relation === 'absorb' && as === 'request') return false;
     const identity = peer.cluster?.identity;
     if (relation === 'join' && identity !== undefined) {
       log.warn('this node had formed an empty cluster, and joins the existing cluster of a peer', {
@@ -111,6 +111,7 @@ export class ClusterGuard {
     if (peers.nodeIds.includes(peer.node)) this.#claims.set(peer.node, peer);
     if (peer.votes && peer.cluster?.isBlank !== true) lineage.markHasData();
     this.#noteFullRestore(peer.node);
+    return true;
   }
 
   /** The store is about to be in sync for the first time: it has founded a cluster, or recovered. */

@@ -22,6 +22,7 @@ import {
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import type { Peers } from '../membership/failure-detector.js';
+import type { MembershipView } from '../membership/membership-view.js';
 import type { Placement } from '../membership/placement-cache.js';
 import type { RecoveryStatus } from '../protocol/node-status.js';
 import type { ClusterGuard } from './cluster-guard.js';
@@ -30,6 +31,7 @@ export interface ReplicaRecoveryOptions {
   readonly runtime: Runtime;
   readonly store: Store;
   readonly peers: Peers;
+  readonly view: MembershipView;
   readonly placement: Placement;
   readonly log: Log;
   /** Fetches a peer's catalog, which determines placement. */
@@ -76,7 +78,20 @@ export class ReplicaRecovery {
       this.#notify();
     });
     this.#timer = this.#runtime.setInterval(() => this.#beat(), BEAT_MS);
+    options.view.onChange(() => {
+      // The replica sets have changed, so a recovery starts over.
+      this.#restartedMs = this.#runtime.now();
+      this.#state = this.#newState();
+      this.#join();
+    });
     this.#state.beat();
+    this.#join();
+  }
+
+  /** A store that the current move has added is in sync, and holds nothing yet. */
+  #join(): void {
+    const { view, store } = this.#options;
+    if (view.standing === 'member' && view.current.move?.stores.includes(store.storeId)) this.#state.joined();
   }
 
   /** Restarts recovery after the store took a new ID. Work in flight still reports to the old state. */
@@ -89,14 +104,16 @@ export class ReplicaRecovery {
   }
 
   #newState(): RecoveryState {
-    const { store, peers, placement, cluster, log } = this.#options;
+    const { store, peers, view, placement, cluster, log } = this.#options;
     const state: RecoveryState = new RecoveryState(
       {
         self: peers.self,
         storeId: store.storeId,
         others: peers.nodeIds.filter((nodeId) => nodeId !== peers.self),
         // Any recovery marker means that a cluster existed, which may have records that are not here.
+        isWaiting: view.standing !== 'member',
         wasEmpty:
+          view.epoch === 0 &&
           store.voteNote() === undefined &&
           cluster?.hasJoined !== true &&
           store.partitions().every(({ records }) => records === 0),
@@ -204,8 +221,8 @@ export class ReplicaRecovery {
     const { peers } = this.#options;
     const isEnough = () =>
       this.#state.isInSync &&
-      peers.nodeIds.filter((nodeId) => this.#state.isNodeInSync(nodeId)).length >= count;
-    const alive = peers.nodeIds.filter((nodeId) => peers.isAlive(nodeId)).length;
+      peers.voters.filter((nodeId) => this.#state.isNodeInSync(nodeId)).length >= count;
+    const alive = peers.voters.filter((nodeId) => peers.isAlive(nodeId)).length;
     if (alive < count || isEnough()) return;
     await new Promise<void>((resolve) => {
       const end = () => {
@@ -228,6 +245,8 @@ export class ReplicaRecovery {
   }
 
   #beat(): void {
+    if (this.#options.view.standing !== 'member') return;
+    this.#join();
     this.#state.beat();
     this.#logState();
     if (this.#state.isInSync || this.#isQueueing) return;
@@ -255,7 +274,8 @@ export class ReplicaRecovery {
       const others = peers.nodeIds.filter((nodeId) => nodeId !== peers.self);
       if (occasion === 'recovered')
         await Promise.all([...others.map(inheritCatalog), ...others.map(inheritTokens)]);
-      if (marker.storeId !== store.storeId) return;
+      // A state of an earlier epoch has not caught up with the current replicas.
+      if (marker.storeId !== store.storeId || state !== this.#state) return;
       if (occasion !== 'peer changed') cluster?.inSync(marker);
       await store.putVoteNote(marker);
     } catch (thrown) {

@@ -33,14 +33,17 @@ const SAME_COUNTER_MAX = 64;
 export function nodeRecords(options: NodeRecordsOptions): RecordService {
   const { peers, placement, catalog, coordinator, ranges, survey } = options;
   return {
-    isStandalone: placement.replicasWith(2) === 1,
+    get isStandalone() {
+      return peers.nodeIds.length === 1;
+    },
     write: (groups, how, caller = LOCAL_CALLER) =>
       routeWrites(groups, {
-        // At ANY, this node stores the write as a hint if no replica is alive.
-        coordinatorOf: (partition) =>
-          how.level === 'ANY'
-            ? (peers.firstAlive(placement.replicaSet(partition)) ?? peers.self)
-            : coordinatorOf(options, partition),
+        coordinatorOf(partition) {
+          peers.view.expectMember();
+          if (how.level !== 'ANY') return coordinatorOf(options, partition);
+          // This node stores the write as a hint if no replica is alive.
+          return peers.firstAlive(placement.replicaSet(partition)) ?? peers.self;
+        },
         async send(nodeId, part) {
           if (nodeId === peers.self) return await coordinator.write(part, how, caller);
           const input = {

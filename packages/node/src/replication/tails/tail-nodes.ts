@@ -26,8 +26,7 @@ export function tailNodesOf(
   local: LocalTails | undefined,
   partition: string,
 ): TailNodes {
-  const ids = new Set([...(local ? [peers.self] : []), ...placement.replicaSet(partition), ...peers.nodeIds]);
-  const all = [...ids].map((id): TailNode => {
+  const nodeOf = (id: string): TailNode => {
     const calls: Pick<TailNode, 'end' | 'pages'> =
       local !== undefined && id === peers.self
         ? { end: (query) => local.tailEnd(query), pages: (query, signal) => tailItems(local, query, signal) }
@@ -41,8 +40,15 @@ export function tailNodesOf(
       end: (query, signal) => calls.end({ ...query, partition }, signal),
       pages: (query, signal) => calls.pages({ ...query, partition }, signal),
     };
-  });
-  return { runtime, all, expectAccess: () => {} };
+  };
+  return {
+    runtime,
+    get all() {
+      const own = local && peers.view.standing === 'member' ? [peers.self] : [];
+      return [...new Set([...own, ...placement.oldReplicas(partition), ...peers.nodeIds])].map(nodeOf);
+    },
+    expectAccess: () => {},
+  };
 }
 
 export async function* tailItems(

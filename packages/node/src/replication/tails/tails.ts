@@ -36,7 +36,7 @@ export function createTails(options: TailsOptions): Pick<RecordService, 'tail' |
   const source = store.changeTracking?.fingerprints ?? options.fingerprints;
 
   const replicaSetOf = (partition: string): readonly string[] => {
-    const primaries = placement.replicaSet(partition);
+    const primaries = placement.oldReplicas(partition);
     if (!primaries.includes(peers.self)) throw notReplica(`node ${peers.self}`, partition, primaries);
     return primaries;
   };
@@ -50,7 +50,11 @@ export function createTails(options: TailsOptions): Pick<RecordService, 'tail' |
     async *tail(query, signal) {
       replicaSetOf(query.partition);
       const isInSync = () => recovery.isInSyncHere(query.partition);
-      yield* tailPages({ runtime, store, isInSync }, query, signal);
+      const { epoch } = peers.view;
+      for await (const page of tailPages({ runtime, store, isInSync }, query, signal)) {
+        if (peers.view.epoch !== epoch) replicaSetOf(query.partition);
+        yield page;
+      }
     },
 
     async tailEnd({ partition, after, fingerprints = [] }) {

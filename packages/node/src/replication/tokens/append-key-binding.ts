@@ -32,7 +32,7 @@ const UPGRADE_GRACE_MS = 30_000;
 
 export class AppendKeyBinding {
   readonly #options: AppendKeyBindingOptions;
-  readonly #key: Uint8Array;
+  #key: Uint8Array;
   /** When the grace period ends, by this process's own observation, and by that of any node. */
   #ownGraceEndMs = 0;
   #graceEndMs = 0;
@@ -47,6 +47,11 @@ export class AppendKeyBinding {
       if (unboundKeysMs === undefined) this.#ownGraceEndMs = endMs;
       this.#graceEndMs = Math.max(this.#graceEndMs, endMs);
     });
+  }
+
+  /** For a gateway, which learns the hash secret from the nodes. */
+  rekey(secret: Uint8Array): void {
+    this.#key = this.#options.kernel.deriveKey(KEY_CONTEXT, secret);
   }
 
   /** For heartbeats, because the last node to be upgraded sees no earlier release itself. */

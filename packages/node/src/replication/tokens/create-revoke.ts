@@ -2,7 +2,7 @@
  * Creates and revokes tokens. A change is sent to all nodes at once, and is acknowledged when a majority has
  * flushed it. The others fetch it later (token-sync.ts).
  */
-import { MendlogError, majorityOf, type TokenEntry } from '@mendlog/core';
+import { decidingRosters, idsOf, MendlogError, majorityOf, type TokenEntry } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { Peers } from '../membership/failure-detector.js';
 import type { TokenStore } from './token-store.js';
@@ -23,7 +23,7 @@ export async function addToken(options: TokenChangesOptions, token: TokenEntry):
   const limit = tokens.limitReached(token.issuers);
   if (limit !== undefined) throw new MendlogError('OVERLOADED', `token limit reached: ${limit}`);
   const missing = peers.nodeIds.filter((nodeId) => !peers.isAlive(nodeId));
-  if (peers.nodeIds.length - missing.length < majorityOf(peers.nodeIds.length))
+  if (!isMajority(peers, (nodeId) => peers.isAlive(nodeId)))
     throw new MendlogError('UNAVAILABLE', 'too few nodes are up to store a token', { details: { missing } });
   await tokens.adding(token, () => replicate(options, token, 0));
 }
@@ -38,15 +38,27 @@ export function revokeToken(options: TokenChangesOptions, token: TokenEntry): Pr
   return replicate(options, revoked, STRAGGLERS_MS);
 }
 
+/** During the joint phase of a move, a change needs a majority of the old and of the new members. */
+function isMajority({ view }: Peers, isAmong: (nodeId: string) => boolean): boolean {
+  return decidingRosters(view.current)
+    .map(idsOf)
+    .every((nodeIds) => nodeIds.filter(isAmong).length >= majorityOf(nodeIds.length));
+}
+
 /** Resolves to the nodes that have not confirmed the change. */
-async function replicate(
+function replicate(options: TokenChangesOptions, token: TokenEntry, stragglersMs: number): Promise<string[]> {
+  return options.peers.view.retried(() => replicateOnce(options, token, stragglersMs));
+}
+
+async function replicateOnce(
   { runtime, peers, tokens }: TokenChangesOptions,
   token: TokenEntry,
   stragglersMs: number,
 ): Promise<string[]> {
-  const { nodeIds } = peers;
-  const needed = majorityOf(nodeIds.length);
+  const { nodeIds, view } = peers;
+  const { epoch } = view;
   const confirmed = new Set<string>();
+  const isStored = () => view.epoch === epoch && isMajority(peers, (nodeId) => confirmed.has(nodeId));
   const failures: unknown[] = [];
   const storeAt = async (nodeId: string): Promise<void> => {
     if (nodeId === peers.self) return tokens.learn([token]);
@@ -56,7 +68,8 @@ async function replicate(
   let timer: Timer | undefined;
   await new Promise<void>((resolve) => {
     const onConfirmed = (nodeId: string): void => {
-      if (confirmed.add(nodeId).size !== needed) return;
+      confirmed.add(nodeId);
+      if (timer !== undefined || !isStored()) return;
       if (stragglersMs === 0) resolve();
       else timer = runtime.setTimeout(resolve, stragglersMs);
     };
@@ -70,12 +83,12 @@ async function replicate(
   });
   runtime.clearTimeout(timer);
   const unconfirmed = nodeIds.filter((nodeId) => !confirmed.has(nodeId)).sort();
-  if (confirmed.size >= needed) return unconfirmed;
+  if (isStored()) return unconfirmed;
   // The only node's own disk error says more than a timeout.
   if (nodeIds.length === 1 && nodeIds[0] === peers.self) throw failures[0];
   throw new MendlogError(
     'WRITE_TIMEOUT',
-    `fewer than ${needed} nodes have stored the token change so far; it reaches ${unconfirmed.join(', ')} when they are back`,
+    `fewer than ${majorityOf(peers.voters.length)} nodes have stored the token change so far; it reaches ${unconfirmed.join(', ')} when they are back`,
     { details: { unconfirmed }, cause: failures[0] },
   );
 }

@@ -7,6 +7,8 @@
  * digest confirms that nothing is missing, at no further cost.
  */
 import {
+  decidingRosters,
+  idsOf,
   LIMITS,
   type TokenEntry,
   type TokenSource,
@@ -54,16 +56,33 @@ export class TokenSync {
   readonly #peers = new Map<string, PeerTokens>();
   /** Callers of `refresh`, with the time of their call. */
   readonly #waiters = new Map<() => void, number>();
+  #epoch = 0;
   #syncedMs = NEVER;
   #flushFailedMs = NEVER;
 
   constructor(options: TokenSyncOptions) {
     this.#options = options;
     const { peers } = options;
-    for (const nodeId of peers.nodeIds)
-      if (nodeId !== peers.self) this.#peers.set(nodeId, { source: NO_SOURCE });
+    this.#follow();
+    peers.view.onChange(() => this.#follow());
     peers.onHeartbeat((nodeId, heartbeat, sentMs) => this.#onHeartbeat(nodeId, heartbeat, sentMs));
-    if (this.#peers.size === 0) this.#syncedMs = Number.POSITIVE_INFINITY;
+  }
+
+  /** What the nodes said in another epoch does not count: a new member may have lacked tokens then. */
+  #follow(): void {
+    const { runtime, peers } = this.#options;
+    const { epoch, standing } = peers.view;
+    const before = new Map(this.#peers);
+    this.#peers.clear();
+    for (const nodeId of peers.nodeIds)
+      if (nodeId !== peers.self)
+        this.#peers.set(nodeId, { ...before.get(nodeId), source: NO_SOURCE, fetching: undefined });
+    const isAlone = standing === 'member' && this.#peers.size === 0;
+    // A node that was alone knew all tokens, unless it only took itself for alone.
+    if (this.#syncedMs === Number.POSITIVE_INFINITY)
+      this.#syncedMs = epoch === this.#epoch + 1 ? runtime.now() : NEVER;
+    if (isAlone) this.#syncedMs = Number.POSITIVE_INFINITY;
+    this.#epoch = epoch;
   }
 
   /** Whether this process has synced with a majority since it started. */
@@ -73,7 +92,9 @@ export class TokenSync {
 
   /** This process knows every change that was acknowledged longer ago than this. */
   get ageMs(): number {
-    return this.#options.runtime.now() - this.#syncedMs;
+    const { runtime, peers } = this.#options;
+    const decidesAlone = peers.voters.length === 1 && peers.voters[0] === peers.self && !peers.view.isJoint;
+    return decidesAlone && this.hasSynced ? 0 : runtime.now() - this.#syncedMs;
   }
 
   /** Whether this node holds every change that it has acknowledged. */
@@ -89,7 +110,7 @@ export class TokenSync {
   async refresh(): Promise<boolean> {
     const { runtime, peers } = this.#options;
     const sinceMs = runtime.now();
-    const canWait = isMajorityAlive(peers, peers.nodeIds) && this.#waiters.size < LIMITS.tokenLookupsMax;
+    const canWait = isMajorityAlive(peers, peers.voters) && this.#waiters.size < LIMITS.tokenLookupsMax;
     if (this.#syncedMs < sinceMs && canWait)
       await new Promise<void>((resolve) => {
         const end = (): void => {
@@ -108,6 +129,12 @@ export class TokenSync {
   async inherit(nodeId: string): Promise<void> {
     const peer = this.#peers.get(nodeId);
     if (peer !== undefined && peer.source.asOfMs === NEVER) await this.#fetch(nodeId, peer);
+    this.#options.tokens.flush();
+  }
+
+  /** Like `inherit`, for a new member, which must have all that the node has at the time of the call. */
+  async fetchFrom(nodeId: string): Promise<void> {
+    await this.#fetch(nodeId, { ...this.#peers.get(nodeId), source: NO_SOURCE, merged: undefined });
     this.#options.tokens.flush();
   }
 
@@ -161,7 +188,7 @@ export class TokenSync {
     const asOfMs = runtime.now();
     const calls = peers.connectionTo(nodeId).call.peer;
     const { heartbeat } = peer;
-    if (heartbeat?.hasAllTokens === undefined) {
+    if (heartbeat?.hasAllTokens === undefined && peers.view.epoch === 0) {
       const all = heartbeat?.tokens === undefined ? [] : (await calls.tokens.query(undefined)).tokens;
       this.#onSummary(nodeId, peer, all);
       tokens.merge(all);
@@ -222,9 +249,15 @@ export class TokenSync {
 
   #confirm(peer: PeerTokens, source: TokenSource): void {
     if (source.asOfMs >= peer.source.asOfMs) peer.source = source;
-    const sources = [...this.#peers.values()].map((one) => one.source);
-    if (!this.#isGateway) sources.push({ asOfMs: Number.POSITIVE_INFINITY, isComplete: this.isComplete });
-    const syncedMs = tokensSyncedMs(sources);
+    const { peers } = this.#options;
+    const own = { asOfMs: Number.POSITIVE_INFINITY, isComplete: this.isComplete };
+    const sourceOf = (nodeId: string) =>
+      nodeId === peers.self ? own : (this.#peers.get(nodeId)?.source ?? NO_SOURCE);
+    const rosters = decidingRosters(peers.view.current);
+    const syncedMs = Math.min(
+      this.#options.runtime.now(),
+      ...rosters.map((roster) => tokensSyncedMs(idsOf(roster).map(sourceOf))),
+    );
     if (syncedMs > this.#syncedMs) {
       this.#syncedMs = syncedMs;
       this.#options.tokens.markComplete();

@@ -33,7 +33,7 @@ export class Backups {
 
   async make(folder: string, options: BackupOptions): Promise<BackupManifest> {
     const { dataDir, nodeId, meta, log, index, follower, open, closing } = this.#options;
-    const { storeId, secretCheck, cluster } = meta.current;
+    const { storeId, secretCheck, sealedSecret, cluster } = meta.current;
     const signal = options.signal === undefined ? closing : AbortSignal.any([closing, options.signal]);
     const source = {
       dataDir,
@@ -41,6 +41,7 @@ export class Backups {
       storeId,
       logId: log.id,
       secretCheck,
+      sealedSecret,
       cluster,
       complete: log.side.voteNote()?.storeId === storeId,
       holdEntries: () => follower.holdEntries(),

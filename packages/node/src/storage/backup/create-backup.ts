@@ -43,6 +43,7 @@ export interface BackupSource {
   readonly logId: string;
   /** Identifies the secret that its record hashes are keyed with. */
   readonly secretCheck?: string | undefined;
+  readonly sealedSecret?: readonly string[] | undefined;
   readonly cluster?: ClusterIdentity | undefined;
   /** The store was in sync when the backup began. */
   readonly complete?: boolean;
@@ -60,11 +61,11 @@ export async function backUpStore(
 ): Promise<BackupManifest> {
   signal?.throwIfAborted();
   checkIsOutside(source.dataDir, folder);
-  const { nodeId, storeId, logId, secretCheck, cluster, complete } = source;
+  const { nodeId, storeId, logId, secretCheck, sealedSecret, cluster, complete } = source;
   const target = new TargetDirectory(folder);
   /** Keeps stores from opening the directory, even before it has a manifest. */
   const refuse = (refusal: string) =>
-    writeMeta(folder, { format: STORE_FORMAT, nodeId, storeId, secretCheck, cluster, refusal });
+    writeMeta(folder, { format: STORE_FORMAT, nodeId, storeId, secretCheck, sealedSecret, cluster, refusal });
   const progressOf = (step: BackupProgress['step']): FileWork => ({
     signal,
     onProgress: onProgress && ((done) => onProgress({ step, ...done })),

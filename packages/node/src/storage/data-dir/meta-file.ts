@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { type DigestKernel, MendlogError } from '@mendlog/core';
 import { z } from 'zod';
 import { ClusterIdentityShape } from '../../common/cluster-identity-schema.js';
+import { secretCheckText } from '../../common/cluster-secret.js';
 import { checkedJson, parseCheckedJson } from './checked-json.js';
 import { writeDurably } from './durable-file.js';
 
@@ -28,6 +29,8 @@ const Meta = z.object({
   logId: z.string().optional(),
   /** Identifies the cluster secret that keys the record hashes, without revealing it. */
   secretCheck: z.string().optional(),
+  /** That secret, encrypted under each one that the node accepts, if they differ from it. */
+  sealedSecret: z.array(z.string()).readonly().optional(),
   /** Why no store may open the directory: it is a backup, or incomplete. */
   refusal: z.string().optional(),
   hasJournal: z.boolean().optional(),
@@ -120,12 +123,6 @@ export function checkSecret(
   return secretCheck;
 }
 
-/** Derives a value that identifies a secret without revealing it. */
-export function secretCheckText(kernel: DigestKernel, secret: Uint8Array): string {
-  const key = kernel.deriveKey('mendlog 2026-11 secret check v1', secret);
-  return Buffer.from(key.subarray(0, 16)).toString('hex');
-}
-
 /** Throws LOG_DAMAGED if the directory had a log that is now missing. */
 export function checkLogIsThere(dataDir: string, { logId }: StoreMeta): void {
   const folder = join(dataDir, 'log');
@@ -145,11 +142,6 @@ export function checkLogIsSame(dataDir: string, meta: StoreMeta, logId: string):
 /** Reads the meta.json of any directory, including a backup. Throws FORMAT_UNKNOWN. */
 export function peekMeta(folder: string): StoreMeta {
   return parse(join(folder, FILE));
-}
-
-/** Returns the secret check value of a directory, even one that no store may open. */
-export function secretCheckOf(dataDir: string): string | undefined {
-  return peekMeta(dataDir).secretCheck;
 }
 
 export function writeMeta(dataDir: string, meta: StoreMeta): void {

@@ -151,6 +151,11 @@ export class IndexReader {
     return this.tables.trimmedAppends.holder(partitionId, key);
   }
 
+  /** Without its namespace; empty if there is none. */
+  highestTrimmedKey(partitionId: number): string {
+    return this.tables.trimmedAppends.highest(partitionId);
+  }
+
   hasPutKey(partitionId: number): boolean {
     const [found] = this.tables.keys.getKeys({
       start: partitionIdKey(partitionId),

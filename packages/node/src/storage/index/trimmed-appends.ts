@@ -15,7 +15,7 @@ import type { CheckedTable } from './checked-table.js';
 import type { IndexWrites } from './index-writes.js';
 import { type IndexedClaim, partitionIdKey, partitionLookup } from './table-keys.js';
 
-const FORGOTTEN: KeyClaim = { attempt: 0, version: VERSION_LOWEST };
+export const FORGOTTEN: KeyClaim = { attempt: 0, version: VERSION_LOWEST };
 /** Keys are only recounted once they may exceed the limit by this fraction. */
 const SLACK = 0.1;
 
@@ -47,6 +47,12 @@ export class TrimmedAppends {
     const kept = claims.filter(([key]) => key.slice(1) > forgottenTo);
     this.#pages.change(writes, partitionId, kept);
     this.#putCount(writes, partitionId, { added: added + kept.length, forgottenTo });
+  }
+
+  /** The highest key, remembered or evicted, without its namespace; empty if there is none. */
+  highest(partitionId: number): string {
+    const last = [...this.#pages.extents(partitionId)].at(-1);
+    return last?.highest.toString('latin1') ?? this.#count(partitionId).forgottenTo;
   }
 
   /** Whether the number of keys may exceed the limit. */

@@ -9,6 +9,7 @@ import type {
   Version,
   VoteNote,
 } from '@mendlog/core';
+import type { MembershipNote } from '../../replication/ports/node-metadata.js';
 import type { Environment } from '../lmdb/environment.js';
 import type { LmdbSchema, TableChecks } from '../lmdb/validate-pages.js';
 import { MirroredTable, mirrorOf } from './mirrored-table.js';
@@ -25,6 +26,8 @@ export interface LoggedPartition {
   readonly dropped: { readonly counter: number; readonly arrival: number };
   /** A lower bound for the head, whose record may no longer be in the log. */
   readonly head: number;
+  /** Append keys up to this one may have been trimmed on a former replica. */
+  readonly forgottenTo?: string;
 }
 
 /** What it means to lose both copies of a row. */
@@ -67,7 +70,7 @@ export class MetadataTables {
   readonly partitions: MirroredTable<LoggedPartition>;
   readonly catalog: MirroredTable<CatalogSlot>;
   readonly votes: MirroredTable<VoteNote>;
-  readonly layout: MirroredTable<KnownLayout>;
+  readonly layout: MirroredTable<KnownLayout | MembershipNote>;
   readonly retried: MirroredTable<Uint8Array>;
   readonly runs: MirroredTable<readonly StoreRun[]>;
   readonly peers: MirroredTable<SeenPositions>;

@@ -4,6 +4,7 @@
  */
 
 import type { CatalogSlot, Job, KnownLayout, VoteNote } from '@mendlog/core';
+import type { MembershipNote } from '../../replication/ports/node-metadata.js';
 import type { Environment } from '../lmdb/environment.js';
 import { HintTable, type HintTableOptions } from './hint-table.js';
 import type { MetadataTables } from './metadata-tables.js';
@@ -11,6 +12,7 @@ import type { MirroredTable } from './mirrored-table.js';
 
 export const VOTE_NOTE_KEY = 'note';
 const LAYOUT_KEY = 'layout';
+const MEMBERSHIP_KEY = 'membership';
 
 export class SideTables {
   readonly hints: HintTable;
@@ -21,7 +23,7 @@ export class SideTables {
   #jobsPut: Promise<void> | undefined;
   readonly #catalog: MirroredTable<CatalogSlot>;
   readonly #votes: MirroredTable<VoteNote>;
-  readonly #layout: MirroredTable<KnownLayout>;
+  readonly #layout: MetadataTables['layout'];
   readonly #retried: MirroredTable<Uint8Array>;
 
   constructor(env: Environment, tables: MetadataTables, options: HintTableOptions) {
@@ -77,11 +79,19 @@ export class SideTables {
   }
 
   layout(): KnownLayout | undefined {
-    return this.#layout.get(LAYOUT_KEY);
+    return this.#layout.get(LAYOUT_KEY) as KnownLayout | undefined;
   }
 
   async putLayout(layout: KnownLayout): Promise<void> {
     await this.#commit(() => this.#layout.put(LAYOUT_KEY, layout));
+  }
+
+  membership(): MembershipNote | undefined {
+    return this.#layout.get(MEMBERSHIP_KEY) as MembershipNote | undefined;
+  }
+
+  async putMembership(note: MembershipNote): Promise<void> {
+    await this.#commit(() => this.#layout.put(MEMBERSHIP_KEY, note));
   }
 
   catalog(): CatalogSlot[] {

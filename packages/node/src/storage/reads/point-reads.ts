@@ -7,6 +7,7 @@
  * once, and one kernel call computes all hashes. LMDB's next read overwrites its buffer, so everything is
  * copied out.
  */
+
 import {
   APPEND_NAMESPACE,
   compareClaims,
@@ -26,6 +27,7 @@ import {
 } from '@mendlog/core';
 import { isAboveAppends, textOfKey } from '../bytes/key-text.js';
 import { lowerBound } from '../bytes/lower-bound.js';
+import { FORGOTTEN } from '../index/trimmed-appends.js';
 import type { VersionIndex } from '../index/version-index.js';
 import type { ArrivalLog } from '../log/arrival-log.js';
 import type { LocatedRecord } from '../log/located-record.js';
@@ -357,14 +359,15 @@ export class PointReads {
 /** Returns the former holder of an append key whose record was trimmed, here or on another replica. */
 export function trimmedHolder(
   index: VersionIndex,
-  { id, trimmedTo, appendHead, retried }: PartitionState,
+  { id, trimmedTo, appendHead, retried, forgottenTo }: PartitionState,
   key: string,
 ): KeyClaim | undefined {
   if (trimmedTo === 0) return undefined;
   const retriedClaim =
     retried.length > 0 ? findAppendClaim(retried, Buffer.from(key.slice(1), 'latin1')) : undefined;
   // A record that was trimmed here must have been indexed.
-  const known = isAboveAppends(key, appendHead) ? undefined : index.trimmedHolder(id, key);
+  const indexed = isAboveAppends(key, appendHead) ? undefined : index.trimmedHolder(id, key);
+  const known = indexed ?? (key <= forgottenTo ? FORGOTTEN : undefined);
   return known === undefined || (retriedClaim !== undefined && compareClaims(retriedClaim, known) > 0)
     ? retriedClaim
     : known;

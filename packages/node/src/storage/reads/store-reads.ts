@@ -30,7 +30,7 @@ import {
 } from '@mendlog/core';
 import { EMPTY_ROW } from '../index/row-changes.js';
 import type { PartitionState } from '../partition-state.js';
-import type { Partitions } from '../partitions.js';
+import { isDiscarded, type Partitions } from '../partitions.js';
 import type { RecordReader } from './record-reader.js';
 
 const NO_SUMS = { root: EMPTY_ROW, bytes: 0 };
@@ -91,7 +91,10 @@ export class StoreReads implements Reads {
   }
 
   partitions(): PartitionSummary[] {
-    return this.#states.logged().map((state) => this.#summaryOf(state));
+    return this.#states
+      .logged()
+      .filter(({ name }) => !isDiscarded(name))
+      .map((state) => this.#summaryOf(state));
   }
 
   summary(partition: string): PartitionSummary | undefined {

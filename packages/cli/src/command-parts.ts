@@ -1,0 +1,36 @@
+/** What the commands that operate on a running cluster have in common. */
+import type { Command } from 'commander';
+import { listed } from './arguments.js';
+import { exitStatusOf } from './exit-status.js';
+import { type CommandRun, run } from './run-command.js';
+import { namingTokenSource } from './token-variable.js';
+
+export function clusterCommand(
+  program: Command,
+  nameAndArguments: string,
+  how: { isDefault?: boolean } = {},
+): Command {
+  return program
+    .command(nameAndArguments, how)
+    .option(
+      '--cluster <url>',
+      'node or gateway URLs (default: MENDLOG_CLUSTER, then the peers setting, then the local cluster)',
+      listed,
+    )
+    .option('--json', 'print one JSON object per line')
+    .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
+    .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)');
+}
+
+/** Formats the examples of a help page. A test runs every one of them. */
+export function examples(...lines: readonly string[]): string {
+  return `\nExamples:\n${lines.map((line) => `  ${line}`).join('\n')}`;
+}
+
+/** Exits with status 0 if the reader closes the pipe early, as `head` does. */
+export function exec(command: CommandRun): Promise<void> {
+  return run((signal) => command(signal).catch(namingTokenSource), {
+    statusOf: exitStatusOf,
+    unreadStatus: 0,
+  });
+}

@@ -1,0 +1,56 @@
+/** Defines `mendlog cluster` and its subcommands. */
+import type { Command } from 'commander';
+import { byteCount, integerFrom } from './arguments.js';
+import { clusterCommand, examples, exec } from './command-parts.js';
+
+const commands = async () => await import('./operating/membership.js');
+
+export function addMembershipCommands(program: Command): void {
+  const cluster = program.command('cluster').description('list, add and remove nodes');
+  const factor = integerFrom(1, 100);
+  const change = (nameAndArguments: string, description: string): Command =>
+    clusterCommand(cluster, nameAndArguments)
+      .description(description)
+      .option('--dry-run', 'only check the change, and print what it would copy')
+      .option('--rate <bytes>', 'bytes per second that each node may copy, such as 50M', byteCount)
+      .option('--yes', 'skip the confirmation prompt');
+
+  clusterCommand(cluster, 'status', { isDefault: true })
+    .description('list the members, the nodes that wait to be added, and the change in progress (default)')
+    .addHelpText('after', examples('mendlog cluster status'))
+    .action((options) => exec(async (signal) => (await commands()).runMembers(options, signal)));
+
+  change('add <node...>', 'add nodes that were started with serve --join')
+    .option('--factor <n>', 'also set the replication factor', factor)
+    .action((add, options) =>
+      exec(async (signal) =>
+        (await commands()).runChange({ add, replicationFactor: options.factor }, options, signal),
+      ),
+    );
+
+  change('remove <node...>', 'move the data off nodes, and remove them')
+    .option('--gone', 'do not wait for the nodes, which are down for good')
+    .option('--factor <n>', 'also set the replication factor', factor)
+    .action((nodes, options) => {
+      const request = { [options.gone ? 'gone' : 'remove']: nodes, replicationFactor: options.factor };
+      return exec(async (signal) => (await commands()).runChange(request, options, signal));
+    });
+
+  change(
+    'replace <old> <new>',
+    'replace a node that is down for good by one started with serve --join',
+  ).action((old, fresh, options) =>
+    exec(async (signal) => (await commands()).runChange({ gone: [old], add: [fresh] }, options, signal)),
+  );
+
+  change('set-factor', 'set the replication factor of the partitions without their own')
+    .argument('<n>', 'replicas per partition', factor)
+    .addHelpText('after', examples('mendlog cluster set-factor 2 --dry-run'))
+    .action((replicationFactor, options) =>
+      exec(async (signal) => (await commands()).runChange({ replicationFactor }, options, signal)),
+    );
+
+  clusterCommand(cluster, 'abort')
+    .description('abort the change in progress, and return to the old members')
+    .action((options) => exec(async (signal) => (await commands()).runAbort(options, signal)));
+}

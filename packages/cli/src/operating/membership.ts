@@ -1,0 +1,135 @@
+/** `mendlog cluster`: shows the members, and changes them while the cluster serves. */
+import type { Client, MembershipOptions } from '@mendlog/client';
+import { MendlogError } from '@mendlog/core';
+import type { MembershipPlan, MembershipStatus } from '@mendlog/node';
+import { typedAnswer } from '../confirm-prompt.js';
+import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
+import { bytesInWords, counted } from '../format-numbers.js';
+import { Progress } from '../progress.js';
+import { printRows } from '../table.js';
+
+export interface ChangeCommandOptions extends ClusterOptions {
+  readonly dryRun?: boolean;
+  readonly yes?: boolean;
+  /** Bytes per second. */
+  readonly rate?: number;
+}
+
+type Change = Pick<MembershipOptions, 'add' | 'remove' | 'gone' | 'replicationFactor'>;
+type Node = MembershipStatus['nodes'][number];
+
+const COLUMNS = {
+  node: ({ id }: Node) => id,
+  role: ({ role }: Node) => role,
+  status: ({ status }: Node) => status,
+  url: ({ url }: Node) => url,
+  zone: ({ zone }: Node) => zone,
+  problem: ({ problem }: Node) => problem,
+};
+
+export async function runMembers(options: ClusterOptions, signal: AbortSignal): Promise<number> {
+  await using cluster = await runningCluster(options, signal);
+  printStatus(await cluster.client.cluster.status({ signal }), options);
+  return 0;
+}
+
+export async function runAbort(options: ClusterOptions, signal: AbortSignal): Promise<number> {
+  await using cluster = await runningCluster(options, signal);
+  const status = await cluster.client.cluster.abort({ signal });
+  printStatus(status, options);
+  if (status.lastChange?.outcome === 'aborted') return 0;
+  throw new MendlogError('NOT_FOUND', 'the change was committed before it could be aborted');
+}
+
+export async function runChange(
+  change: Change,
+  options: ChangeCommandOptions,
+  signal: AbortSignal,
+): Promise<number> {
+  await using cluster = await runningCluster(options, signal);
+  const { client } = cluster;
+  const request = { ...change, bytesPerSecond: options.rate, signal };
+  const plan = await client.cluster.plan(request);
+  if (options.dryRun) {
+    process.stdout.write(`${options.json ? JSON.stringify(plan) : planText(plan)}\n`);
+    return 0;
+  }
+  say(planText(plan));
+  if (options.yes !== true) await confirm(signal);
+  printStatus(await changeShowingProgress(client, request), options);
+  const removed = [...(change.remove ?? []), ...(change.gone ?? [])];
+  if (removed.length > 0)
+    say(`removed ${removed.join(', ')}: stop the process, and delete its data directory`);
+  return 0;
+}
+
+async function changeShowingProgress(client: Client, request: MembershipOptions): Promise<MembershipStatus> {
+  using progress = new Progress('MiB');
+  let last = '';
+  const onProgress = ({ change, nodes }: MembershipStatus): void => {
+    if (change === undefined) return;
+    const { phase, bytes, copiedBytes } = change;
+    const text = [`phase: ${phase}`, ...nodes.flatMap(problemOf)].join('; ');
+    if (text !== last) {
+      progress.clear();
+      say(last === '' ? `${text}; the change continues if this command is interrupted` : text);
+    }
+    last = text;
+    progress.show(Math.round(copiedBytes / 2 ** 20), bytes === 0 ? 1 : copiedBytes / bytes);
+  };
+  return await client.cluster.change({ ...request, onProgress });
+}
+
+function problemOf({ id, role, status, problem }: Node): string[] {
+  if (role === 'gone' || role === 'waiting') return [];
+  return status === 'DOWN'
+    ? [`waiting for ${id}, which is down`]
+    : problem === undefined
+      ? []
+      : [`${id}: ${problem}`];
+}
+
+function planText({ nodes, replicationFactor, bytes, transfers }: MembershipPlan): string {
+  const lines = transfers.map(
+    (one) => `  ${one.node} receives ${counted(one.partitions, 'partition')}, ${bytesInWords(one.bytes)}`,
+  );
+  const replicas = counted(Math.min(replicationFactor, nodes.length), 'replica');
+  return [
+    `members afterwards: ${nodes.join(', ')}, with ${replicas}`,
+    `to copy: ${bytesInWords(bytes)}`,
+    ...lines,
+  ].join('\n');
+}
+
+function printStatus(status: MembershipStatus, options: ClusterOptions): void {
+  if (options.json) {
+    process.stdout.write(`${JSON.stringify(status)}\n`);
+    return;
+  }
+  const { nodes, replicationFactor, change, lastChange } = status;
+  printRows(nodes, COLUMNS, options);
+  if (change !== undefined)
+    say(
+      `a change is in phase ${change.phase}: ${bytesInWords(change.copiedBytes)} of ${bytesInWords(change.bytes)} copied` +
+        (change.waitsFor.length === 0 ? '' : `, waiting for ${change.waitsFor.join(', ')}`),
+    );
+  else
+    say(
+      `replication factor ${replicationFactor}${lastChange ? `; the last change was ${lastChange.outcome}` : ''}`,
+    );
+}
+
+async function confirm(signal: AbortSignal): Promise<void> {
+  if (!process.stdin.isTTY)
+    throw new MendlogError('BAD_REQUEST', 'nothing was changed: pass --yes to confirm');
+  const answer = await typedAnswer('Go ahead? [y/N] ', {
+    input: process.stdin,
+    output: process.stderr,
+    signal,
+  });
+  if (!/^y(es)?$/i.test(answer?.trim() ?? '')) throw new MendlogError('BAD_REQUEST', 'nothing was changed');
+}
+
+function say(text: string): void {
+  process.stderr.write(`${text}\n`);
+}

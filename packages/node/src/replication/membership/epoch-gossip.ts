@@ -1,0 +1,47 @@
+/** How heartbeats spread epochs and addresses. Whichever node is ahead sends its epoch along. */
+import type { z } from 'zod';
+import type { EpochRequest, EpochResponse } from '../protocol/membership-messages.js';
+import type { MembershipView } from './membership-view.js';
+
+interface Gossiper {
+  readonly self: string;
+  readonly view: MembershipView;
+  readonly nodeIds: readonly string[];
+  isAlive(nodeId: string): boolean;
+}
+
+type Request = z.infer<typeof EpochRequest>;
+
+export function epochRequestFor(
+  peers: Gossiper,
+  peerEpoch: number | undefined,
+  isListening: boolean,
+): Request {
+  const { self, view, nodeIds } = peers;
+  const missing = nodeIds.filter((nodeId) => !peers.isAlive(nodeId));
+  return {
+    epoch: view.epoch,
+    ...(peerEpoch !== view.epoch && { state: view.current }),
+    ...(isListening && { url: view.advertisedBy(self) }),
+    ...(missing.length > 0 && { missing }),
+  };
+}
+
+export function epochResponseTo(peers: Gossiper, request: Request | undefined): EpochResponse {
+  const { view } = peers;
+  const { epoch, standing } = view;
+  const reachable = request?.missing?.filter((nodeId) => peers.isAlive(nodeId)) ?? [];
+  return {
+    epoch,
+    ...((request?.epoch ?? 0) < epoch && { state: view.current }),
+    ...(reachable.length > 0 && {
+      urls: Object.fromEntries(reachable.map((id) => [id, view.advertisedBy(id)])),
+    }),
+    ...(standing !== 'member' && { isOutside: true }),
+  };
+}
+
+/** A node that listens on all interfaces does not know by which it is reached. */
+export function isUsableUrl(url: string): boolean {
+  return URL.canParse(url) && !['0.0.0.0', '[::]'].includes(new URL(url).hostname);
+}

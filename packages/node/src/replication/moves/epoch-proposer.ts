@@ -1,0 +1,80 @@
+/** Runs one round of Paxos for the next epoch, among the members of the old roster. */
+import { highestBallots, type Membership, MendlogError, majorityOf, type Version } from '@mendlog/core';
+import type { Peers } from '../membership/failure-detector.js';
+import type { MembershipView } from '../membership/membership-view.js';
+import type { BallotResponse } from '../protocol/membership-messages.js';
+import type { MembershipLedger } from './membership-ledger.js';
+
+interface EpochProposerOptions {
+  readonly view: MembershipView;
+  readonly peers: Peers;
+  readonly membershipLedger: MembershipLedger;
+  readonly incarnation: string;
+}
+
+const CALL_OPTIONS = { timeoutMs: 2000 };
+
+export class EpochProposer {
+  readonly #options: EpochProposerOptions;
+  #counter = 0;
+  /** Counts replaced stores. What such a store has promised is lost, so the round in flight is void. */
+  #replacements = 0;
+
+  constructor(options: EpochProposerOptions) {
+    this.#options = options;
+  }
+
+  storeReplaced(): void {
+    this.#replacements++;
+  }
+
+  /**
+   * Chooses and adopts the epoch after `epoch`: one that another proposer has begun, or else `wanted`. Resolves to
+   * whether it was `wanted`. Rejects with UNAVAILABLE if nothing was proposed, and with WRITE_TIMEOUT if it may yet be
+   * chosen.
+   */
+  async propose(epoch: number, wanted: Membership | undefined): Promise<boolean> {
+    const { view, membershipLedger: ledger, incarnation } = this.#options;
+    const replacements = this.#replacements;
+    this.#counter = Math.max(this.#counter, ledger.ballots.promised?.counter ?? 0) + 1;
+    const ballot = { counter: this.#counter, origin: incarnation };
+    const promises = await this.#majority(epoch, ballot, undefined);
+    if (promises === undefined || replacements !== this.#replacements)
+      throw new MendlogError(
+        'UNAVAILABLE',
+        'no majority of the members has agreed to a change; nothing was changed',
+      );
+    const value = highestBallots(promises).accepted?.value ?? wanted;
+    if (value === undefined) return false;
+    if ((await this.#majority(epoch, ballot, value)) === undefined || replacements !== this.#replacements)
+      throw new MendlogError(
+        'WRITE_TIMEOUT',
+        'outcome unknown: some members have accepted the change. It takes effect within seconds or not at all',
+      );
+    view.adopt(value);
+    return value === wanted;
+  }
+
+  /** Resolves to the responses of a majority that includes this node; undefined if there is none. */
+  #majority(
+    epoch: number,
+    ballot: Version,
+    value: Membership | undefined,
+  ): Promise<BallotResponse[] | undefined> {
+    const { view, peers, membershipLedger: ledger } = this.#options;
+    const { voters, self } = peers;
+    const granted = new Map<string, BallotResponse>();
+    return new Promise((resolve) => {
+      const calls = voters.map(async (nodeId) => {
+        view.expect(epoch);
+        const response = await (nodeId === self
+          ? ledger.respond(epoch, ballot, value)
+          : peers.connectionTo(nodeId).call.peer.ballot.mutate({ ballot, value }, CALL_OPTIONS));
+        this.#counter = Math.max(this.#counter, response.promised?.counter ?? 0);
+        if (response.isGranted) granted.set(nodeId, response);
+        if (granted.has(self) && granted.size >= majorityOf(voters.length)) resolve([...granted.values()]);
+      });
+      void Promise.allSettled(calls).then(() => resolve(undefined));
+    });
+  }
+}

@@ -1,0 +1,94 @@
+/** An operator who adds, removes and replaces nodes, changes the replication factor, and often loses patience. */
+import type { Client, MembershipOptions } from '@mendlog/client';
+import { type ErrorCode, toMendlogError } from '@mendlog/core';
+import type { Machine } from '../cluster/machine.js';
+import type { MemberChanges } from '../scenario.js';
+import type { Workload, WorkloadContext } from './workload.js';
+
+/** The operator's view is often outdated, and faults interrupt the commands. */
+const EXPECTED: ReadonlySet<ErrorCode> = new Set([
+  'BAD_REQUEST',
+  'CONNECTION_LOST',
+  'FENCED',
+  'NOT_FOUND',
+  'OVERLOADED',
+  'REQUEST_TIMEOUT',
+  'TOO_FEW_NODES',
+  'UNAVAILABLE',
+  'UNREACHABLE',
+  'WRITE_TIMEOUT',
+]);
+
+export class MembersWorkload implements Workload {
+  readonly #context: WorkloadContext;
+  readonly #changes: MemberChanges;
+  readonly #client: Client;
+
+  /** Two operators compete, each through nodes of its own choice. */
+  constructor(number: number, changes: MemberChanges, context: WorkloadContext) {
+    this.#context = context;
+    this.#changes = changes;
+    this.#client = context.cluster.connect(`operator${number}`);
+  }
+
+  async step(): Promise<void> {
+    const { cluster } = this.#context;
+    const { random, scheduler } = cluster.world;
+    await scheduler.sleep(random.below(600));
+    if (cluster.membership.move !== undefined) {
+      if (random.chance(0.1)) await this.#attempt('abort', () => this.#client.cluster.abort());
+      return;
+    }
+    const { members } = cluster;
+    const { sizeMin, factorMin, losesNodes } = this.#changes;
+    const some = (machines: readonly Machine[], most: number): string[] =>
+      machines.flatMap(({ id }) => (random.chance(0.5) ? id : [])).slice(0, Math.max(0, most));
+    const add = some(
+      cluster.machines.filter(
+        ({ id, disk }) => !members.some((one) => one.id === id) && !disk.meta.membership,
+      ),
+      random.below(4),
+    );
+    const lost = losesNodes && members.length >= 3 && random.chance(0.4) ? random.of(members) : undefined;
+    const size = members.length + add.length - (lost === undefined ? 0 : 1);
+    // A corrupt copy looks like an intact one until it is read, so the last intact one must not leave.
+    const isIntact = cluster.machines.every(({ disk }) => disk.corrupt.size === 0);
+    const remove = some(
+      members.filter((one) => one !== lost && isIntact),
+      Math.min(size - sizeMin, random.below(5)),
+    );
+    if (size < sizeMin) return;
+    const left = size - remove.length;
+    const keepsFactor =
+      !isIntact || (left >= cluster.membership.roster.replicationFactor && random.chance(0.6));
+    const replicationFactor = keepsFactor ? undefined : random.between(Math.min(factorMin, left), left);
+    const bytesPerSecond = random.chance(0.2) ? random.of([2000, 20_000]) : undefined;
+    await this.#change({ add, remove, replicationFactor, bytesPerSecond }, lost);
+  }
+
+  close(): Promise<void> {
+    return this.#client.close();
+  }
+
+  /** A lost node stays down until the change has ended, and then tries to come back. */
+  async #change(change: MembershipOptions, lost: Machine | undefined): Promise<void> {
+    const { cluster } = this.#context;
+    if (lost !== undefined && cluster.machines.some(({ isHeldDown }) => isHeldDown)) return;
+    lost?.holdDown();
+    if (lost !== undefined) await cluster.world.scheduler.sleep(cluster.world.random.below(500));
+    await this.#attempt('change', () => this.#client.cluster.change({ ...change, gone: lost && [lost.id] }));
+    await lost?.release();
+  }
+
+  async #attempt(what: string, perform: () => Promise<unknown>): Promise<void> {
+    const { world } = this.#context.cluster;
+    try {
+      await perform();
+      world.count(`members ${what} ok`);
+    } catch (thrown) {
+      const { code, message } = toMendlogError(thrown);
+      world.count(`members ${what} ${code}`);
+      if (!EXPECTED.has(code)) world.violated('I8', `a membership ${what} fails with ${code}: ${message}`);
+    }
+  }
+}

@@ -13,6 +13,7 @@ const write = (partition: string, needed = 2): PendingWrite => ({
   needed,
   isCarried: false,
   inRealTime: true,
+  order: 0,
   firstCounter: 0,
   isRefused: false,
   end: () => {},

@@ -4,7 +4,7 @@ import { loadKernel } from '@mendlog/merkle';
 import { createGateway, createNode } from '@mendlog/node';
 import { expect, test } from 'vitest';
 import { clusterSecrets } from '../src/common/cluster-secret.js';
-import { chooseSecret } from '../src/startup/choose-secret.js';
+import { chooseSecrets } from '../src/startup/choose-secret.js';
 import { LmdbStore } from '../src/storage/lmdb-store.js';
 import { eventually } from './eventually.js';
 import { frame, groupOf } from './records.js';
@@ -41,8 +41,8 @@ test.each(GIVEN)(
     await oldFolder(old, 'n1', before);
     await using node = await createNode({ id: 'n1', dataDir: old, listen: '127.0.0.1:0', secret });
     const readings = { kernel: loadKernel(), secrets: clusterSecrets(secret, '127.0.0.1') };
-    const chosen = await chooseSecret({ dataDir: fresh, peerUrls: [node.url] }, readings);
-    expect(Buffer.from(chosen)).toEqual(Buffer.from(before));
+    const chosen = await chooseSecrets({ dataDir: fresh, peerUrls: [node.url], seeds: [] }, readings);
+    expect(Buffer.from(chosen.hashSecret)).toEqual(Buffer.from(before));
 
     await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: { n1: node.url }, secret });
     await eventually(
@@ -76,8 +76,8 @@ test('secret: a new node with the right secret causes no warning about a wrong o
   const secret = 'a secret of the cluster\n';
   await using node = await createNode({ id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0', secret });
   const probe = (given: string) =>
-    chooseSecret(
-      { dataDir: join(folder.path, 'new'), peerUrls: [node.url] },
+    chooseSecrets(
+      { dataDir: join(folder.path, 'new'), peerUrls: [node.url], seeds: [] },
       { kernel: loadKernel(), secrets: clusterSecrets(given, '127.0.0.1') },
     );
   await probe(secret);

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { healthOf } from '../src/calls/cluster/health.js';
 import type { NodeTotals } from '../src/replication/protocol/node-status.js';
+import { staticView } from './static-view.js';
 
 const TOTALS: NodeTotals = { partitions: 1, records: 2 };
 const NEW: NodeTotals = { ...TOTALS, withoutVote: { partitions: 1, first: ['p'], waitsFor: ['n2'] } };
@@ -12,6 +13,8 @@ const seen = async (own: NodeTotals, others: readonly ('down' | 'silent')[]) =>
     peers: {
       self: 'n1',
       nodeIds: ['n1', ...others.map((_, i) => `n${i + 2}`)],
+      voters: ['n1', ...others.map((_, i) => `n${i + 2}`)],
+      view: staticView(),
       urlOf: (id) => `http://${id}`,
       isAlive: (id) => id === 'n1' || others[Number(id.slice(1)) - 2] === 'silent',
       connectionTo: () => {

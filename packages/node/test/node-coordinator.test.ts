@@ -6,6 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { silentLog } from '../src/common/log.js';
 import { NodeCoordinator } from '../src/replication/coordinator/node-coordinator.js';
 import { version } from './records.js';
+import { staticView } from './static-view.js';
 import { kernel, tagKeyOf } from './test-store.js';
 
 /** Two peers that appear alive but refuse connections. */
@@ -16,6 +17,7 @@ function coordinatorOf({ onConnect = () => {} }: { onConnect?: () => void } = {}
     placedWrites: store,
     peers: {
       self: 'n1',
+      view: staticView(),
       isAlive: () => true,
       connectionTo() {
         onConnect();

@@ -7,7 +7,14 @@ import { SimProcess } from '../src/world/process.js';
 import { World } from '../src/world/world.js';
 
 const versionOf = (counter: number) => ({ counter, origin: '0000000000001' });
-const UNOBSERVED = { stored() {}, removing: () => () => {}, catalogStored() {}, inSyncStored() {} };
+const UNOBSERVED = {
+  stored() {},
+  removing: () => () => {},
+  discarded() {},
+  adopted() {},
+  catalogStored() {},
+  inSyncStored() {},
+};
 
 function open() {
   const world = new World(1, false);

@@ -56,4 +56,12 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     expect(perRun('search ok') / perRun('search ok', 'search fail')).toBeGreaterThan(0.6);
     expect(perRun('search hit')).toBeGreaterThan(100);
   });
+
+  test('simulator: the members change under all faults (SPEC I1 I2 I3 I4 I5 I8 I16 I20)', async () => {
+    const perRun = await runSeeds('members', 40);
+    expect(perRun('epoch: committed')).toBeGreaterThan(1);
+    for (const name of ['epoch: aborted', 'partition discarded', 'removed node refused', 'purge'])
+      expect(perRun(name), name).toBeGreaterThan(0.1);
+    expect(perRun(...of('ok')) / perRun(...of('ok'), ...of('fail'), ...of('unknown'))).toBeGreaterThan(0.6);
+  });
 });

@@ -159,3 +159,17 @@ describe('cluster', () => {
     await expect(cluster.kill('node1')).rejects.toThrow('the cluster is closed');
   });
 });
+
+test('a node is added, and a killed one is removed', { timeout: 60_000 }, async () => {
+  await using cluster = await startCluster();
+  await visitsOf(cluster).append('before');
+  expect(await cluster.addNode()).toMatchObject({ id: 'node4' });
+  await cluster.kill('node1');
+  await cluster.removeNode('node1');
+  await cluster.isolate('node2');
+  await cluster.rejoin('node2');
+  await visitsOf(cluster).append('after');
+  await cluster.untilHealed({ timeoutMs: 20_000 });
+  expect((await replicasOf(cluster, 'visits')).sort()).toEqual(['node2', 'node3', 'node4']);
+  expect(await valuesOf(cluster)).toEqual(['before', 'after']);
+});

@@ -23,7 +23,6 @@ export const mendlog: System = {
   async start({ folder, partitions, processes }) {
     const { stopping } = processes;
     const nodes = await ClusterNodes.start({
-      node: {},
       folder,
       profiles: undefined,
       onLost: (why) => stopping.abort(why),

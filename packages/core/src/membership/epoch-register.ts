@@ -5,7 +5,7 @@
 import { compareVersions, laterVersion, VERSION_LOWEST, type Version } from '../version.js';
 import type { Membership } from './membership.js';
 
-export interface EpochProposal {
+interface EpochProposal {
   readonly ballot: Version;
   readonly value: Membership;
 }

@@ -2,15 +2,16 @@
  * Record hashes stay keyed with the cluster's first secret, the hash secret, when another is added or rotated in.
  * It is then stored and sent encrypted under each secret that the node accepts.
  */
-import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
+import { createCipheriv, createDecipheriv, hkdfSync } from 'node:crypto';
+import type { Runtime } from '@mendlog/transport/runtime';
 
 const CONTEXT = 'mendlog 2026-12 sealed hash secret v1';
 const CIPHER = 'aes-256-gcm';
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 
-export function sealSecret(hashSecret: Uint8Array, secret: Uint8Array): string {
-  const nonce = randomBytes(NONCE_BYTES);
+export function sealSecret(hashSecret: Uint8Array, secret: Uint8Array, runtime: Runtime): string {
+  const nonce = runtime.randomBytes(NONCE_BYTES);
   const cipher = createCipheriv(CIPHER, keyOf(secret), nonce);
   return Buffer.concat([nonce, cipher.update(hashSecret), cipher.final(), cipher.getAuthTag()]).toString(
     'base64',

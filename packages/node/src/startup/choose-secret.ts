@@ -49,7 +49,7 @@ export async function chooseSecrets(
   return {
     hashSecret,
     accepted,
-    sealed: isPlain ? [] : accepted.map((secret) => sealSecret(hashSecret, secret)),
+    sealed: isPlain ? [] : accepted.map((secret) => sealSecret(hashSecret, secret, systemRuntime)),
   };
 }
 

@@ -1,5 +1,5 @@
 /**
- * I19: the members change one epoch after another.
+ * I20: the members change one epoch after another.
  *
  *   - An epoch has one membership, whichever node adopts it.
  *   - In every epoch, every majority of a partition's replicas has each record that a majority acknowledged.
@@ -30,7 +30,7 @@ export class MembershipMonitor {
     ]);
     const known = this.#epochs.get(epoch);
     if (known !== undefined && known !== text)
-      world.violated('I19', `epoch ${epoch} is both ${known} and ${text}`);
+      world.violated('I20', `epoch ${epoch} is both ${known} and ${text}`);
     this.#epochs.set(epoch, text);
     if (epoch <= this.#cluster.membership.epoch) return;
     world.count(`epoch: ${move?.phase ?? ended?.as}`);
@@ -48,7 +48,7 @@ export class MembershipMonitor {
       if (lacking.length < majorityOf(replicas.length)) continue;
       const where = `in epoch ${this.#cluster.membership.epoch}`;
       this.#cluster.world.violated(
-        'I19',
+        'I20',
         `[${lacking}] lack ${partition}/${formatVersion(record.version)} ${where}`,
         partition,
       );

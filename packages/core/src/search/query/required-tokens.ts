@@ -16,8 +16,7 @@ export function candidatesFor<Block>(
   if (typeof required === 'number') return withToken(required, blocks);
   if (required.kind === 'all') {
     let left = blocks;
-    for (let i = 0; i < required.operands.length && left.length > 0; i++)
-      left = candidatesFor(required.operands[i] as RequiredTokens, left, withToken);
+    for (const operand of required.operands) left = candidatesFor(operand, left, withToken);
     return left;
   }
   const kept = new Set(required.operands.flatMap((operand) => candidatesFor(operand, blocks, withToken)));

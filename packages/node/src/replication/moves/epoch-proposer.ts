@@ -13,6 +13,7 @@ interface EpochProposerOptions {
 }
 
 const CALL_OPTIONS = { timeoutMs: 2000 };
+const PREPARES_MAX = 2;
 
 export class EpochProposer {
   readonly #options: EpochProposerOptions;
@@ -34,11 +35,9 @@ export class EpochProposer {
    * chosen.
    */
   async propose(epoch: number, wanted: Membership | undefined): Promise<boolean> {
-    const { view, membershipLedger: ledger, incarnation } = this.#options;
+    const { view } = this.#options;
     const replacements = this.#replacements;
-    this.#counter = Math.max(this.#counter, ledger.ballots.promised?.counter ?? 0) + 1;
-    const ballot = { counter: this.#counter, origin: incarnation };
-    const promises = await this.#majority(epoch, ballot, undefined);
+    const { ballot, promises } = await this.#prepare(epoch);
     if (promises === undefined || replacements !== this.#replacements)
       throw new MendlogError(
         'UNAVAILABLE',
@@ -53,6 +52,17 @@ export class EpochProposer {
       );
     view.adopt(value);
     return value === wanted;
+  }
+
+  /** Promises outlast their epoch, so a node that has missed some rounds needs a refusal to learn the ballot. */
+  async #prepare(epoch: number): Promise<{ ballot: Version; promises: BallotResponse[] | undefined }> {
+    const { membershipLedger: ledger, incarnation } = this.#options;
+    for (let attempt = 1; ; attempt++) {
+      this.#counter = Math.max(this.#counter, ledger.ballots.promised?.counter ?? 0) + 1;
+      const ballot = { counter: this.#counter, origin: incarnation };
+      const promises = await this.#majority(epoch, ballot, undefined);
+      if (promises !== undefined || attempt >= PREPARES_MAX) return { ballot, promises };
+    }
   }
 
   /** Resolves to the responses of a majority that includes this node; undefined if there is none. */

@@ -36,7 +36,7 @@ export function continuesKeyRun(view: DataView, before: number, start: number): 
   );
 }
 
-/** Whether 16 bytes are equal, except that their second word is higher by one. */
+/** Whether 16 bytes are equal, except that their second word is higher by one. Index pages form runs likewise. */
 function isAhead(view: DataView, before: number, at: number): boolean {
   return (
     view.getUint32(at + 4) === view.getUint32(before + 4) + 1 &&

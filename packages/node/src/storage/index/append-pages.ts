@@ -43,8 +43,7 @@ export class AppendPages {
   }
 
   holder(partitionId: number, key: string): IndexedClaim | undefined {
-    const claim = this.claimAt(partitionId, bytesOf(key), 0);
-    return claim && claimOf(claim);
+    return this.holderFinder(partitionId)(key);
   }
 
   /** Like holder(), for many keys in a row while the table does not change. Neighbours share a page. */

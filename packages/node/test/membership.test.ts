@@ -1,0 +1,172 @@
+// Real nodes are added, removed and replaced while the cluster serves.
+import type { Client } from '@mendlog/client';
+import { createGateway } from '@mendlog/node';
+import { describe, expect, test } from 'vitest';
+import { eventually } from './eventually.js';
+import { GrowingCluster } from './growing-cluster.js';
+import { contentsOf, freePorts, TestCluster } from './test-cluster.js';
+
+const PARTITIONS = Array.from({ length: 12 }, (_, i) => `p${i}`);
+const fill = (client: Client, value = 'value') =>
+  Promise.all(PARTITIONS.map((name) => client.partition(name).put('key', value)));
+const membersOf = async (client: Client) =>
+  (await client.cluster.status()).nodes.flatMap(({ id, role }) => (role === 'member' ? id : [])).sort();
+
+async function expectFilled(client: Client, consistency: 'QUORUM' | 'ALL' = 'ALL'): Promise<void> {
+  for (const name of PARTITIONS) expect(await contentsOf(client, name, consistency)).toEqual(['key=value']);
+}
+
+/** Appends and overwrites until it is stopped. Any failed call or stale read rejects `stop`. */
+function startLoad(client: Client) {
+  let isStopped = false;
+  const loops = Promise.all(
+    PARTITIONS.slice(0, 4).map(async (name) => {
+      const partition = client.partition(name);
+      const appended: string[] = [];
+      for (let i = 0; !isStopped; i++) {
+        await partition.append(`${i}`);
+        appended.push(`${i}`);
+        await partition.put('hot', `${i}`);
+        expect((await partition.get('hot'))?.value).toBe(`${i}`);
+      }
+      return [name, [...appended, `hot=${appended.length - 1}`, 'key=value'].sort()] as const;
+    }),
+  );
+  loops.catch(() => {});
+  return {
+    stop() {
+      isStopped = true;
+      return loops;
+    },
+  };
+}
+
+describe('membership', { timeout: 180_000 }, () => {
+  test('one node grows to five and shrinks to three others, and no call fails', async () => {
+    await using cluster = new GrowingCluster();
+    const first = await cluster.start('a');
+    const client = cluster.client('a');
+    await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: { a: first.url } });
+    await fill(client);
+    const load = startLoad(client);
+    for (const id of ['b', 'c']) await cluster.start(id);
+    await client.cluster.change({ add: ['b', 'c'] });
+    for (const id of ['d', 'e']) await cluster.start(id);
+    await client.cluster.change({ add: ['d', 'e'] });
+    await client.cluster.change({ remove: ['a', 'b'] });
+    for (const id of ['a', 'b']) await cluster.stop(id);
+    expect(await membersOf(client)).toEqual(['c', 'd', 'e']);
+    for (const [name, expected] of await load.stop())
+      expect(await contentsOf(client, name, 'ALL')).toEqual(expected);
+    const response = await fetch(`${gateway.urls[0]}/api/partitions/p11`);
+    expect(await response.json()).toMatchObject({ primaries: expect.arrayContaining(['c', 'd', 'e']) });
+    await expect(cluster.start('a')).rejects.toThrow(/a is not a member of this cluster, or was removed/);
+  });
+
+  test('former replicas free their space, and a restart keeps the members', async () => {
+    await using cluster = new GrowingCluster();
+    const client = await cluster.form(['a', 'b', 'c']);
+    await fill(client);
+    await cluster.start('d');
+    const { transfers } = await client.cluster.plan({ add: ['d'] });
+    expect(await membersOf(client)).toEqual(['a', 'b', 'c']);
+    await client.cluster.change({ add: ['d'] });
+    expect(transfers).toMatchObject([{ node: 'd', partitions: await cluster.recordsOn('d') }]);
+    const ids = ['a', 'b', 'c', 'd'];
+    await eventually(
+      { for: 'three copies of each record' },
+      () => Promise.all(ids.map((id) => cluster.recordsOn(id))),
+      (counts) => counts.reduce((a, b) => a + b) === 3 * PARTITIONS.length,
+    );
+    for (const id of ids) await cluster.stop(id);
+    await Promise.all(ids.map((id) => cluster.start(id)));
+    await allUp(cluster, 'a');
+    await expectFilled(cluster.client('a'), 'QUORUM');
+  });
+
+  test('a lost node is replaced, and refused when it comes back', async () => {
+    await using cluster = new GrowingCluster();
+    const client = await cluster.form(['a', 'b', 'c']);
+    await cluster.stop('c');
+    await fill(client);
+    await cluster.start('d');
+    await expect(client.cluster.change({ add: ['d'] })).rejects.toThrow(/c cannot be reached/);
+    await client.cluster.change({ gone: ['c'], add: ['d'] });
+    expect(await cluster.recordsOn('d')).toBe(PARTITIONS.length);
+    await expect(cluster.start('c')).rejects.toMatchObject({ details: { refused: 'removed' } });
+    await expectFilled(client);
+  });
+
+  test('a throttled change refuses a second one, and is aborted', async () => {
+    await using cluster = new GrowingCluster();
+    await cluster.start('a');
+    const client = cluster.client('a');
+    for (let i = 0; i < 8; i++) await fill(client, `${i}`.repeat(10_000));
+    await Promise.all(PARTITIONS.map((name) => client.partition(name).append('x'.repeat(500_000))));
+    await cluster.start('b');
+    const change = client.cluster.change({ add: ['b'], bytesPerSecond: 2000 }).catch((error) => error);
+    await eventually(
+      { for: 'the change' },
+      () => client.cluster.status(),
+      ({ change }) => change !== undefined,
+    );
+    await expect(client.cluster.change({ replicationFactor: 1 })).rejects.toThrow(
+      /another membership change/,
+    );
+    expect(await client.cluster.abort()).toMatchObject({ lastChange: { outcome: 'aborted' } });
+    expect(await change).toMatchObject({ message: 'the membership change was aborted' });
+    expect(await membersOf(client)).toEqual(['a']);
+    await cluster.stop('b');
+    await fill(client);
+    await expect(client.cluster.abort()).rejects.toMatchObject({ code: 'NOT_FOUND' });
+  });
+
+  test('a member restarts at another address', async () => {
+    await using cluster = new GrowingCluster();
+    const client = await cluster.form(['a', 'b', 'c']);
+    await fill(client);
+    await cluster.stop('c');
+    const { url } = await cluster.start('c', { listen: `127.0.0.1:${(await freePorts(1))[0]}` });
+    expect((await allUp(cluster, 'a')).nodes).toContainEqual(expect.objectContaining({ id: 'c', url }));
+    await expectFilled(client);
+  });
+
+  test('a cluster of peers changes its factor over REST, and restarts with its old options', async () => {
+    await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
+    await cluster.withClient(fill);
+    const body = JSON.stringify({ replicationFactor: 3 });
+    const response = await fetch(`${cluster.urlOf('n1')}/api/membership/change`, { method: 'POST', body });
+    expect(await response.json()).toMatchObject({ replicationFactor: 3 });
+    await cluster.withClient((client) =>
+      eventually(
+        { for: 'the commit' },
+        () => client.cluster.status(),
+        ({ lastChange }) => lastChange?.outcome === 'committed',
+      ),
+    );
+    await cluster.stopAll();
+    await cluster.startAll({}, ['n2', 'n3']);
+    await cluster.allSeen();
+    await cluster.withClient((client) => expectFilled(client, 'QUORUM'));
+  });
+
+  test('a change needs the secret, and so does a node that joins', async () => {
+    await using cluster = new GrowingCluster();
+    const secret = 'the secret of this cluster';
+    await cluster.start('a', { secret });
+    await expect(cluster.start('b', { secret: 'the secret of another cluster' })).rejects.toThrow(
+      /it has a different cluster secret/,
+    );
+    await cluster.start('b', { secret });
+    await expect(cluster.client('a').cluster.change({ add: ['b'] })).rejects.toThrow(/secret/);
+    await cluster.client('a', { secret }).cluster.change({ add: ['b'] });
+  });
+});
+
+function allUp(cluster: GrowingCluster, id: string) {
+  return eventually(
+    { for: 'all members to be up' },
+    () => cluster.node(id).service.membership(),
+    ({ nodes }) => nodes.every(({ status, problem }) => status === 'UP' && problem === undefined),
+  );
+}

@@ -1,0 +1,68 @@
+// A directory takes its first secret in place, and a cluster rotates it by rolling restarts.
+import { rmSync } from 'node:fs';
+import { loadKernel } from '@mendlog/merkle';
+import { restoreBackup, verifyBackup } from '@mendlog/node/backup';
+import { describe, expect, test } from 'vitest';
+import { eventually } from './eventually.js';
+import { GrowingCluster } from './growing-cluster.js';
+
+const [OLD, NEW] = ['the first secret of the cluster', 'the second secret of the cluster'];
+const IDS = ['a', 'b', 'c'];
+
+function allUp(cluster: GrowingCluster) {
+  return eventually(
+    { for: 'every node to see all members' },
+    () => Promise.all(IDS.map((id) => cluster.node(id).service.health())),
+    (views) => views.every(({ nodes }) => nodes.every((one) => one.status === 'UP' && !one.withoutVote)),
+  );
+}
+
+describe('secrets', { timeout: 180_000 }, () => {
+  test('a directory takes its first secret, and then needs it', async () => {
+    await using cluster = new GrowingCluster();
+    await cluster.start('a');
+    await cluster.client('a').partition('settings').put('colour', 'green');
+    await cluster.stop('a');
+    const client = await cluster.form(['a', 'b'], { secret: OLD });
+    expect(await client.partition('settings').get('colour', { consistency: 'ALL' })).toMatchObject({
+      value: 'green',
+    });
+    for (const id of ['a', 'b']) await cluster.stop(id);
+    for (const options of [{}, { secret: NEW }])
+      await expect(cluster.start('a', options)).rejects.toMatchObject({ code: 'BAD_CONFIG' });
+  });
+
+  test('records, tokens and backups outlast a rotation, and the old secret does not', async () => {
+    await using cluster = new GrowingCluster();
+    const admin = await cluster.form(IDS, { secret: OLD, access: 'tokens' });
+    const { token } = await admin.createToken('app', { read: ['*'], append: ['*'], put: ['*'] });
+    const settings = cluster.client('a', { token }).partition('settings');
+    await settings.put('colour', 'green');
+    await cluster.node('a').backup(cluster.pathOf('before'));
+    const passes = [
+      { secret: OLD, previousSecret: NEW },
+      { secret: NEW, previousSecret: OLD },
+      { secret: NEW },
+    ];
+    for (const [pass, secrets] of passes.entries())
+      for (const id of IDS) {
+        await cluster.stop(id);
+        await cluster.start(id, { ...secrets, access: 'tokens' });
+        await allUp(cluster);
+        await settings.put('step', `${pass} ${id}`);
+      }
+    await expect(cluster.client('a', { secret: OLD }).tokens()).rejects.toThrow();
+
+    await cluster.node('b').backup(cluster.pathOf('after'));
+    await verifyBackup(cluster.pathOf('after'), { kernel: loadKernel(), secret: Buffer.from(NEW) });
+    for (const id of ['a', 'c']) {
+      await cluster.stop(id);
+      rmSync(cluster.pathOf(id), { recursive: true });
+      if (id === 'a') await restoreBackup({ from: cluster.pathOf('before'), to: cluster.pathOf('a') });
+      await cluster.start(id, { secret: NEW, access: 'tokens', ...(id === 'a' && { previousSecret: OLD }) });
+      await allUp(cluster);
+    }
+    for (const id of IDS) expect(await cluster.recordsOn(id)).toBe(2);
+    expect(await settings.get('colour')).toMatchObject({ value: 'green' });
+  });
+});

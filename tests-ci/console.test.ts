@@ -180,3 +180,28 @@ test(
   },
   TIMEOUT_MS,
 );
+
+test(
+  'console: it shows a node that waits to be added, and then the change',
+  async () => {
+    using data = temporaryFolder();
+    await using first = await createNode({ id: 'first', dataDir: `${data.path}/1`, listen: '127.0.0.1:0' });
+    await using _second = await createNode({
+      id: 'second',
+      dataDir: `${data.path}/2`,
+      listen: '127.0.0.1:0',
+      join: first.url,
+    });
+    const client = first.client();
+    for (let i = 0; i < 20; i++) await client.partition('events').append('x'.repeat(500_000));
+    await using page = await openPage(browser, first.url);
+    await page.getByText('second is waiting to be added.').waitFor();
+    const change = client.cluster.change({ add: ['second'], bytesPerSecond: 1000 }).catch((error) => error);
+    await page.getByText('A change is in phase learning').waitFor();
+    await page.getByText('second is joining.').waitFor();
+    await expectAccessible(page);
+    await client.cluster.abort();
+    expect(await change).toMatchObject({ code: 'UNAVAILABLE' });
+  },
+  TIMEOUT_MS,
+);

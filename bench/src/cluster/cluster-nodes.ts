@@ -1,5 +1,5 @@
 /**
- * Three local nodes, each a process with its own data directory. Each has its own process group, so Ctrl-C
+ * Local nodes, each a process with its own data directory. Each has its own process group, so Ctrl-C
  * reaches only the benchmark, which then stops them. They also exit if the benchmark dies.
  */
 import { type ChildProcess, fork } from 'node:child_process';
@@ -13,7 +13,6 @@ import { seesItsPeers } from './gauges.js';
 
 const CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));
 export const NODE_PROCESS = 'bench/dist/cluster/node-process.js';
-const NODE_IDS = ['node1', 'node2', 'node3'] as const;
 const REPLICATION = 3;
 const HOST = '127.0.0.1';
 const POLL_MS = 50;
@@ -31,6 +30,8 @@ export interface ClusterNodesOptions {
   readonly signal: AbortSignal;
   /** The built checkout whose nodes to run. Defaults to this one. */
   readonly checkout?: string | undefined;
+  /** Defaults to 3. */
+  readonly count?: number;
   /** Additional node options. */
   readonly node?: Pick<NodeOptions, 'access' | 'compression' | 'limits' | 'secret' | 'reconciliation'>;
 }
@@ -53,15 +54,16 @@ export class ClusterNodes implements AsyncDisposable {
 
   /** Resolves when all nodes see each other. On failure, stops them and rejects with BAD_CONFIG. */
   static async start(options: ClusterNodesOptions): Promise<ClusterNodes> {
-    const ports = await freePorts(NODE_IDS.length);
-    const urls = NODE_IDS.map((id, i) => [id, `http://${HOST}:${ports[i]}`] as const);
+    const ports = await freePorts(options.count ?? 3);
+    const urls = ports.map((port, i) => [`node${i + 1}`, `http://${HOST}:${port}`] as const);
     const nodes = new ClusterNodes(options, urls);
     const timeout = AbortSignal.timeout(START_TIMEOUT_MS);
     try {
       const signal = AbortSignal.any([options.signal, timeout]);
       await Promise.all(nodes.#nodes.map((node) => untilListens(node, signal)));
       for (const { url } of nodes.#nodes) {
-        while (!(await seesItsPeers(url, signal))) await delay(POLL_MS, undefined, { signal });
+        while (urls.length > 1 && !(await seesItsPeers(url, signal)))
+          await delay(POLL_MS, undefined, { signal });
       }
       return nodes;
     } catch (cause) {
@@ -78,9 +80,18 @@ export class ClusterNodes implements AsyncDisposable {
     this.#nodes = urls.map((one) => this.#fork(one));
   }
 
-  #fork([id, url]: NodeUrl): RunningNode {
-    const { profiles, onLost, checkout = CHECKOUT } = this.#options;
-    const options = nodeOptions(id, Object.fromEntries(this.#urls), this.#options);
+  #fork([id, url]: NodeUrl, checkout = this.#options.checkout ?? CHECKOUT): RunningNode {
+    const { folder, node, profiles, onLost } = this.#options;
+    const peers = Object.fromEntries(this.#urls);
+    const place = id in peers ? { peers } : { join: Object.values(peers) };
+    const options = {
+      id,
+      dataDir: join(folder, id),
+      listen: new URL(url).host,
+      replicationFactor: REPLICATION,
+      ...place,
+      ...node,
+    };
     const child = fork(join(checkout, NODE_PROCESS), [JSON.stringify(options)], {
       detached: true,
       execArgv: profiles === undefined ? [] : profileArguments(profiles, id),
@@ -115,14 +126,27 @@ export class ClusterNodes implements AsyncDisposable {
   }
 
   /** Stops a node, applies `change` to its directory, and restarts it. Resolves when it is listening. */
-  async restart(id: string, change: (dataDir: string) => void): Promise<void> {
+  async restart(id: string, change: (dataDir: string) => void, checkout?: string): Promise<void> {
     const at = this.#nodes.findIndex((node) => node.id === id);
     const [node, url] = [this.#nodes[at], this.#urls[at]];
     if (node === undefined || url === undefined) throw new TypeError(`there is no ${id}`);
     await this.#stop(node);
     change(join(this.#options.folder, id));
-    const started = this.#fork(url);
+    const started = this.#fork(url, checkout);
     this.#nodes[at] = started;
+    await untilListens(started, this.#options.signal);
+  }
+
+  /** Restarts a node from this checkout. */
+  upgrade(id: string): Promise<void> {
+    return this.restart(id, () => {}, CHECKOUT);
+  }
+
+  /** Starts a node of this checkout that waits to be added. */
+  async join(id: string): Promise<void> {
+    const [port] = await freePorts(1);
+    const started = this.#fork([id, `http://${HOST}:${port}`], CHECKOUT);
+    this.#nodes.push(started);
     await untilListens(started, this.#options.signal);
   }
 
@@ -137,15 +161,6 @@ export class ClusterNodes implements AsyncDisposable {
     await exited;
     clearTimeout(timer);
   }
-}
-
-function nodeOptions(
-  id: string,
-  peers: Readonly<Record<string, string>>,
-  { folder, node }: ClusterNodesOptions,
-) {
-  const listen = new URL(peers[id] ?? '').host;
-  return { id, dataDir: join(folder, id), listen, peers, replicationFactor: REPLICATION, ...node };
 }
 
 function profileArguments(folder: string, id: string): string[] {

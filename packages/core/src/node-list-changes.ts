@@ -1,8 +1,8 @@
 /**
  * The inputs to partition placement, and which changes to them keep acknowledged records readable.
  *
- * There is no membership change protocol yet: nothing moves records when the node list or replication factor
- * changes. One node may still be removed and one added, if every node holds every partition before and after:
+ * Unlike a move (membership/membership.ts), editing the peer list or the replication factor copies no
+ * records. One node may still be removed and one added, if every node holds every partition before and after:
  *
  *   - Anything a majority acknowledged is still on a remaining node, and a new node syncs with all of them
  *     before it counts toward quorums.

@@ -2,6 +2,7 @@
 import { api, type Responses } from '../api.ts';
 import { useLive } from '../live.ts';
 import { Action, Card, FailureNote, Time } from '../parts/basics.tsx';
+import { Move } from '../parts/move.tsx';
 import { Legend, Plot } from '../parts/plot.tsx';
 import { usePermissions } from '../permissions.ts';
 import { problemsOf } from '../problems.ts';
@@ -30,6 +31,7 @@ export function ClusterPage({ health }: { health: Health }) {
   return (
     <>
       <Problems health={health} replicas={replicas.value} />
+      <Move />
       <Card title="Nodes">
         <Nodes health={health} history={history.value} running={running} changed={processes.refresh} />
         {running.size > 0 && (

@@ -1,0 +1,47 @@
+// What a store does when a partition moves away from it or to it, also across a crash.
+import { appendKey } from '@mendlog/core';
+import { expect, test } from 'vitest';
+import { counters, frame, frameOf, groupOf } from './records.js';
+import { TestStore } from './test-store.js';
+
+const idOf = (last: number) => new Uint8Array(16).fill(last, 15);
+const appended = (counter: number) => frameOf(counter, 'v', { append: { id: idOf(counter), attempt: 0 } });
+
+test.each(['reopen', 'crash'] as const)(
+  'a discarded partition leaves nothing, and can come back (%s)',
+  async (restart) => {
+    await using opened = new TestStore();
+    const records = groupOf(
+      'orders',
+      counters(1, 600).map((counter) => frame(counter, 'value')),
+    );
+    await opened.store.apply([records, groupOf('kept', [frame(1)])], []);
+    const { root } = opened.store.summary('orders') ?? {};
+    await opened.store.trim('orders', 100);
+    await opened.store.fence('orders', 500);
+    await opened.store.handover?.discard('orders');
+    await opened[restart]();
+    const { store } = opened;
+    expect(store.partitions().map(({ partition }) => partition)).toEqual(['kept']);
+    expect([store.head('orders'), store.trimmedTo('orders'), store.purgedTo('orders')]).toEqual([0, 0, 0]);
+    await store.apply([records], []);
+    await opened[restart]();
+    expect(opened.store.summary('orders')).toMatchObject({ records: 600, root });
+  },
+);
+
+test('a new replica does not call the keys absent that an old one has trimmed', async () => {
+  await using old = new TestStore();
+  await using fresh = new TestStore();
+  await old.store.apply([groupOf('orders', [3, 5, 8].map(appended))], []);
+  expect(old.store.handover?.highestTrimmedKey('orders')).toBeUndefined();
+  await old.store.trim('orders', 5);
+  await old.store.cleaned();
+  const highest = old.store.handover?.highestTrimmedKey('orders') ?? new Uint8Array();
+  expect(highest).toEqual(appendKey(idOf(5)));
+  await fresh.store.trim('orders', 5);
+  await fresh.store.handover?.forgetKeys('orders', highest);
+  await fresh.crash();
+  const keys = [3, 5, 6].map((last) => appendKey(idOf(last)));
+  expect(fresh.store.keyStates('orders', keys)).toEqual(['forgotten', 'forgotten', 'absent']);
+});

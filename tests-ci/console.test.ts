@@ -192,7 +192,7 @@ test(
       listen: '127.0.0.1:0',
       join: first.url,
     });
-    const client = first.client();
+    await using client = createClient({ nodes: [first.url] });
     for (let i = 0; i < 20; i++) await client.partition('events').append('x'.repeat(500_000));
     await using page = await openPage(browser, first.url);
     await page.getByText('second is waiting to be added.').waitFor();

@@ -76,6 +76,31 @@ describe('chaos', () => {
     TIMEOUT_MS,
   );
 
+  test(
+    'chaos: every check holds while nodes are added and removed',
+    async () => {
+      using folder = temporaryFolder();
+      const args = [
+        '--seconds',
+        '12',
+        '--seed',
+        '7',
+        '--clients',
+        '4',
+        '--faults',
+        'slow,clock',
+        '--members',
+      ];
+      await using command = chaos(args, folder.path);
+      const { status, stdout, stderr } = await command.ended;
+      expect({ status, stderr }, stdout).toEqual({ status: 0, stderr: '' });
+      expect(stdout).toMatch(/^ +change \{"add":\["node4"\]/m);
+      expect(lastLine(stdout)).toMatch(/; 0 violations$/);
+      expect(processesWith(folder.path)).toEqual([]);
+    },
+    TIMEOUT_MS,
+  );
+
   test.each(['SIGINT', 'SIGTERM'] as const)(
     'chaos: it stops everything when asked to (%s)',
     async (signal) => {

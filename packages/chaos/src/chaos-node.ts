@@ -14,6 +14,19 @@ import { NodeChild } from './node-child.js';
 
 const HEALTH_TIMEOUT_MS = 500;
 
+export const NODE_OPTIONS: Omit<NodeOptions, 'id'> = {
+  listen: '127.0.0.1:0',
+  replicationFactor: 3,
+  // Short, so that more outcomes are unknown.
+  writeTimeoutMs: 1000,
+  readTimeoutMs: 1000,
+  hints: { backoffMs: 200, backoffMaxMs: 2000 },
+  // So that retention runs while a clock is wrong.
+  retention: { intervalMs: 300 },
+  // So that restored nodes have missed purges.
+  tombstones: { purgeIntervalMs: 2000 },
+};
+
 export interface ChaosNodeOptions {
   readonly id: NodeId;
   readonly dataDir: string;
@@ -170,19 +183,10 @@ export class ChaosNode {
   #spawn(dataDir: string): NodeChild {
     const { id, network } = this.#options;
     const node: NodeOptions = {
+      ...NODE_OPTIONS,
       id,
       dataDir,
-      listen: '127.0.0.1:0',
       peers: network.urlsFor(id),
-      replicationFactor: 3,
-      // Short, so that more outcomes are unknown.
-      writeTimeoutMs: 1000,
-      readTimeoutMs: 1000,
-      hints: { backoffMs: 200, backoffMaxMs: 2000 },
-      // So that retention runs while a clock is wrong.
-      retention: { intervalMs: 300 },
-      // So that restored nodes have missed purges.
-      tombstones: { purgeIntervalMs: 2000 },
       recover: this.#recover,
     };
     const environment = this.#disk?.environment ?? {};

@@ -14,13 +14,15 @@ export interface ChaosOptions {
   readonly schedule: Schedule;
   /** The kinds of fault to inject. */
   readonly faults: readonly FaultKind[];
+  /** Whether an operator adds and removes nodes meanwhile. */
+  readonly members: boolean;
 }
 
 const SCHEDULES = ['random', 'one-of-each', 'rolling'] as const;
 type Schedule = (typeof SCHEDULES)[number];
 
 export const USAGE =
-  'npm run chaos -- [--seconds 60] [--seed N] [--history FILE] [--clients 8] [--keepers 2] [--schedule random|one-of-each|rolling] [--faults kill,clock]';
+  'npm run chaos -- [--seconds 60] [--seed N] [--history FILE] [--clients 8] [--keepers 2] [--schedule random|one-of-each|rolling] [--faults kill,clock] [--members]';
 
 const SECONDS = { min: 5, max: 86_400 };
 const SEED = { min: 0, max: 2 ** 32 - 1 };
@@ -45,15 +47,17 @@ export function parseOptions(args: readonly string[], randomSeed: number): Chaos
     history: given.history,
     schedule,
     faults: given.faults === undefined ? FAULT_KINDS : kindsOf(given.faults),
+    members: given.members,
   };
 }
 
 /** The command that reproduces the same fault schedule. */
-export function replayCommand({ seconds, seed, clients, keepers, schedule, faults }: ChaosOptions): string {
+export function replayCommand(options: ChaosOptions): string {
+  const { seconds, seed, clients, keepers, schedule, faults, members } = options;
   const planned = schedule === 'random' ? '' : ` --schedule ${schedule}`;
   const chosen = faults === FAULT_KINDS ? '' : ` --faults ${faults.join(',')}`;
   const kept = keepers === KEEPERS_DEFAULT ? '' : ` --keepers ${keepers}`;
-  return `npm run chaos -- --seconds ${seconds} --seed ${seed} --clients ${clients}${kept}${planned}${chosen}`;
+  return `npm run chaos -- --seconds ${seconds} --seed ${seed} --clients ${clients}${kept}${planned}${chosen}${members ? ' --members' : ''}`;
 }
 
 /** Returns the kinds in the order of FAULT_KINDS, regardless of input order. */
@@ -80,6 +84,7 @@ function parsed(args: readonly string[]) {
         history: { type: 'string' },
         schedule: { type: 'string', default: 'random' },
         faults: { type: 'string' },
+        members: { type: 'boolean', default: false },
       },
     }).values;
   } catch (cause) {

@@ -12,11 +12,12 @@ import type { FaultKind } from './fault.js';
 import { runFaults, runRollingRestart } from './fault-runner.js';
 import { untilHealed } from './healing.js';
 import { readEverything } from './last-reads.js';
+import { Operator } from './operator.js';
 import type { ChaosOptions } from './options.js';
 import { PartitionCalls } from './partition-calls.js';
 import { keptBy, PartitionWorkload } from './partition-workload.js';
 import { Recorder } from './recorder.js';
-import { oneOfEach, randomSchedule } from './schedule.js';
+import { oneOfEach, randomSchedule, withCalmSpells } from './schedule.js';
 
 /** Longer than the nodes' own timeouts, so that they respond first if they can. */
 const CALL_TIMEOUT_MS = 2500;
@@ -62,6 +63,17 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
     say('skipping disk faults: they need Linux and a C compiler (cc)');
   await using cluster = await Cluster.start({ folder: join(folder, 'nodes'), failingDisk, onLost });
   await keepForDays(cluster, signal);
+  const losesNodes = !kinds.some((kind) => kind === 'wipe' || kind === 'restore' || kind === 'rollback');
+  await using operator = options.members
+    ? new Operator({
+        cluster,
+        folder: join(folder, 'nodes'),
+        seeded: new Seeded(options.seed),
+        losesNodes,
+        say,
+        onLost,
+      })
+    : undefined;
   const judge = new ScanJudge();
   const tally = new Tally(options.schedule === 'rolling');
   const isOver = new AbortController();
@@ -70,17 +82,19 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
   const clients = Array.from({ length: callers }, (_, number) => clientBeside(cluster, number));
   let faults: ReadonlyMap<FaultKind, number> = new Map();
   try {
-    const work = Promise.all(
-      clients.map(({ client, number, url }) => {
+    const untilOver = AbortSignal.any([isOver.signal, broken]);
+    const work = Promise.all([
+      operator?.run(untilOver),
+      ...clients.map(({ client, number, url }) => {
         const seeded = new Seeded(options.seed * 1009 + number);
         const about = { number, client, seeded, recorder, tally };
         const caller =
           number < options.clients
             ? new ChaosClient({ ...about, judge })
             : new PartitionWorkload({ ...about, calls: new PartitionCalls(url, CALL_TIMEOUT_MS) });
-        return caller.run(AbortSignal.any([isOver.signal, broken]));
+        return caller.run(untilOver);
       }),
-    );
+    ]);
     // `work` is still awaited below.
     work.catch((thrown: unknown) => lost.abort(thrown));
     const lengthMs = options.seconds * 1000;
@@ -91,11 +105,13 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
     const faultRun = { cluster, lengthMs, signal: broken, say };
     faults = await (options.schedule === 'rolling'
       ? runRollingRestart(faultRun)
-      : runFaults({ ...faultRun, faults: schedule }));
+      : runFaults({ ...faultRun, faults: options.members ? withCalmSpells(schedule) : schedule }));
     isOver.abort();
     await work;
     say('all faults are over: healing');
     await cluster.heal();
+    await operator?.shrink(broken);
+    if (operator !== undefined) say(operator.summary);
     const { tookMs, records } = await untilHealed(cluster.nodes, broken);
     say(`healed in ${(tookMs / 1000).toFixed(1)} s: ${records} records on each node`);
     await using last = createClient({

@@ -11,6 +11,7 @@ import { canProgress, type Fault, type FaultKind, NODE_IDS, occupies } from './f
 const CALM_MS = 500;
 /** Time allowed for nodes to reconnect after a fault. A missing heartbeat is detected after 1.5 s. */
 const RECOVERY_MS = 1500;
+const SPELL_MS = 8000;
 const TRIES_MAX = 20;
 /** Maximum faults per schedule; far more than a day-long run has. */
 const FAULTS_MAX = 100_000;
@@ -63,6 +64,11 @@ export function oneOfEach(lengthMs: number, kinds: readonly FaultKind[]): Fault[
     atMs: CALM_MS + i * eachMs,
     forMs: Math.floor(eachMs * 0.6),
   }));
+}
+
+/** A membership change waits until all nodes are up, so half of the time no fault begins. */
+export function withCalmSpells(faults: readonly Fault[]): Fault[] {
+  return faults.filter(({ atMs }) => Math.floor(atMs / SPELL_MS) % 2 === 1);
 }
 
 /** Returns undefined if no candidate is compatible with the earlier faults. */

@@ -1,5 +1,5 @@
 // What a store does when a partition moves away from it or to it, also across a crash.
-import { appendKey } from '@mendlog/core';
+import { appendKey, VERSION_LOWEST } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { counters, frame, frameOf, groupOf } from './records.js';
 import { TestStore } from './test-store.js';
@@ -42,6 +42,7 @@ test('a new replica does not call the keys absent that an old one has trimmed', 
   await fresh.store.trim('orders', 5);
   await fresh.store.handover?.forgetKeys('orders', highest);
   await fresh.crash();
+  const forgotten = { attempt: 0, version: VERSION_LOWEST };
   const keys = [3, 5, 6].map((last) => appendKey(idOf(last)));
-  expect(fresh.store.keyStates('orders', keys)).toEqual(['forgotten', 'forgotten', 'absent']);
+  expect(fresh.store.keyStates('orders', keys)).toMatchObject([forgotten, forgotten, 'absent']);
 });

@@ -4,6 +4,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { silentLog } from '../src/common/log.js';
 import type { Peers } from '../src/replication/membership/failure-detector.js';
+import { MembershipView } from '../src/replication/membership/membership-view.js';
 import { TokenStore } from '../src/replication/tokens/token-store.js';
 import { TokenSync } from '../src/replication/tokens/token-sync.js';
 
@@ -44,7 +45,14 @@ test('tokens: a gateway repeats a revocation until the node has it, and then sto
     tokens: storeOf({ ...TOKEN, revoked: true, revokedMs: 1000 }),
     peers: {
       self: 'gateway',
+      view: new MembershipView({
+        runtime: systemRuntime,
+        self: 'gateway',
+        nodes: new Map([['n1', '']]),
+        replicationFactor: 1,
+      }),
       nodeIds: ['n1'],
+      voters: ['n1'],
       isAlive: () => true,
       connectionTo: () => ({ call: { peer } }),
       onHeartbeat(listener: typeof onHeartbeat) {

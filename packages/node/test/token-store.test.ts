@@ -5,6 +5,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { tokenHandlers } from '../src/calls/tokens/handlers.js';
 import type { Peers } from '../src/replication/membership/failure-detector.js';
+import { MembershipView } from '../src/replication/membership/membership-view.js';
 import { identityOf, OWNER } from '../src/replication/protocol/identity.js';
 import type { RequestCaller } from '../src/replication/protocol/request-caller.js';
 import { TokenEntryShape } from '../src/replication/protocol/token-schemas.js';
@@ -32,9 +33,15 @@ test('tokens: prefixes that are too long together are refused, and the file stay
   const tokenStore = tokenStoreWith((tokens) => {
     kept = tokens;
   });
+  const view = new MembershipView({
+    runtime: systemRuntime,
+    self: 'n1',
+    nodes: new Map([['n1', '']]),
+    replicationFactor: 1,
+  });
   const { create } = tokenHandlers({
     runtime: systemRuntime,
-    peers: { self: 'n1', nodeIds: ['n1'], isAlive: () => true } as unknown as Peers,
+    peers: { self: 'n1', view, nodeIds: ['n1'], isAlive: () => true } as unknown as Peers,
     tokens: tokenStore,
     tokenSync: { refresh: async () => true },
   });

@@ -18,5 +18,6 @@ test('cluster: a node whose port was taken meanwhile takes another one', async (
   await using cluster = await startCluster();
   await cluster.client.partition('visits').append('/');
   await cluster.untilHealed();
-  expect(freePort).toHaveBeenCalledTimes(4);
+  // Three nodes and one retry, or more if another port was really taken.
+  expect(vi.mocked(freePort).mock.calls.length).toBeGreaterThan(3);
 });

@@ -31,6 +31,7 @@ export interface StoreObserver {
   discarded(disk: Disk, partition: string): void;
   /** A node is in this epoch, whether or not its disk will have it. */
   adopted(membership: Membership): void;
+  membershipStored(disk: Disk, note: MembershipNote): void;
   catalogStored(disk: Disk): void;
   inSyncStored(disk: Disk): void;
 }
@@ -183,7 +184,10 @@ export class SimStore extends MemoryStore {
 
   putMembership(note: MembershipNote): Promise<void> {
     if (note.membership !== undefined) this.#observer.adopted(note.membership);
-    return this.#write(async () => void Object.assign(this.#disk.meta, { membership: note }));
+    return this.#write(async () => {
+      this.#disk.meta.membership = note;
+      this.#observer.membershipStored(this.#disk, note);
+    });
   }
 
   /** Changes the metadata with the next flush. It does not advance the store's position. */

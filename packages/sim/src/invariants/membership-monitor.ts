@@ -1,19 +1,30 @@
 /**
  * I20: the members change one epoch after another.
  *
- *   - An epoch has one membership, whichever node adopts it.
+ *   - An epoch has one membership, whichever node adopts it or majority accepts it.
+ *   - After its barrier, a replica stores nothing for an earlier epoch.
+ *   - When a move commits, every new replica has what was acknowledged before the joint phase.
  *   - In every epoch, every majority of a partition's replicas has each record that a majority acknowledged.
  *   - In the end all members are in the last epoch, and none holds records that are placed elsewhere.
  */
-import { formatVersion, type Membership, majorityOf } from '@mendlog/core';
+import { formatVersion, idsOf, type Membership, majorityOf } from '@mendlog/core';
+import type { MembershipNote } from '@mendlog/node';
+import type { NodeHandlers } from '@mendlog/node/internal';
 import type { Cluster } from '../cluster/cluster.js';
-import { kindOfPartition } from '../scenario.js';
+import { type Disk, recordName } from '../cluster/disk.js';
+import type { Machine } from '../cluster/machine.js';
+import { kindOfPartition, losesData } from '../scenario.js';
 import type { RecordLedger } from './record-ledger.js';
 
 export class MembershipMonitor {
   readonly #cluster: Cluster;
   readonly #ledger: RecordLedger;
   readonly #epochs = new Map<number, string>();
+  /** Of the epochs that have ended. */
+  readonly #voters = new Map<number, readonly string[]>();
+  /** By epoch and ballot. */
+  readonly #acceptors = new Map<string, Set<string>>();
+  #jointMs = 0;
 
   constructor(cluster: Cluster, ledger: RecordLedger) {
     this.#cluster = cluster;
@@ -21,22 +32,79 @@ export class MembershipMonitor {
   }
 
   adopted(membership: Membership): void {
-    const { world, scenario } = this.#cluster;
+    const cluster = this.#cluster;
+    const { world, scenario } = cluster;
     const { epoch, move, ended } = membership;
-    const { roster } = membership;
-    const text = JSON.stringify([
-      move?.phase,
-      ...[roster, move?.to].map((one) => one && [one.replicationFactor, one.members.map(({ id }) => id)]),
-    ]);
-    const known = this.#epochs.get(epoch);
-    if (known !== undefined && known !== text)
-      world.violated('I20', `epoch ${epoch} is both ${known} and ${text}`);
-    this.#epochs.set(epoch, text);
-    if (epoch <= this.#cluster.membership.epoch) return;
+    this.#chosen(membership);
+    if (epoch <= cluster.membership.epoch) return;
     world.count(`epoch: ${move?.phase ?? ended?.as}`);
-    world.trace.note('fault', `epoch ${epoch}: ${text}`);
-    this.#cluster.membership = membership;
-    for (const partition of scenario.partitions) this.checkPlacement(partition);
+    world.trace.note('fault', `epoch ${epoch}: ${textOf(membership)}`);
+    const before = scenario.partitions.map((partition) => cluster.replicasOf(partition));
+    this.#voters.set(cluster.membership.epoch, idsOf(cluster.membership.roster));
+    cluster.membership = membership;
+    if (move?.phase === 'joint') this.#jointMs = world.scheduler.nowMs;
+    for (const [i, partition] of scenario.partitions.entries()) {
+      this.checkPlacement(partition);
+      const after = cluster.replicasOf(partition);
+      if (new Set([...after, ...(before[i] ?? [])]).size > Math.min(after.length, before[i]?.length ?? 0))
+        this.#checkCopied(partition);
+    }
+  }
+
+  /** An acceptor has flushed its state. A value is chosen once a majority has accepted it under one ballot. */
+  flushed(disk: Disk, { accepted }: MembershipNote): void {
+    if (accepted === undefined) return;
+    const { value, ballot } = accepted;
+    const { membership, machines } = this.#cluster;
+    const voters = this.#voters.get(value.epoch - 1) ?? idsOf(membership.roster);
+    const round = `${value.epoch} ${formatVersion(ballot)}`;
+    const acceptors = this.#acceptors.get(round) ?? new Set();
+    this.#acceptors.set(round, acceptors);
+    for (const machine of machines) if (machine.disk === disk) acceptors.add(machine.id);
+    if (acceptors.size >= majorityOf(voters.length)) this.#chosen(value);
+  }
+
+  /** Wraps the handlers in place. It also delays read repairs, since few would meet a barrier by chance. */
+  serving({ id, process }: Machine, peer: NodeHandlers['peer']): void {
+    const { world } = this.#cluster;
+    const { barrier, store } = peer;
+    const epochOf = (input: object): number => Reflect.get(input, 'epoch') ?? 0;
+    let passed = { epoch: 0, atMs: 0 };
+    const watchedBarrier: typeof barrier = async (input, caller) => {
+      const storeId = await barrier(input, caller);
+      if (epochOf(input) > passed.epoch) passed = { epoch: epochOf(input), atMs: world.scheduler.nowMs };
+      return storeId;
+    };
+    const watchedStore: typeof store = async (input, caller) => {
+      if (input.source === 'repair' && this.#cluster.membership.move && world.random.chance(0.3))
+        await process?.pause(world.random.below(600));
+      const stored = await store(input, caller);
+      if (epochOf(input) < passed.epoch && world.scheduler.nowMs > passed.atMs)
+        world.violated(
+          'I20',
+          `${id} stores for epoch ${epochOf(input)} after its barrier of ${passed.epoch}`,
+        );
+      return stored;
+    };
+    Object.assign(peer, { barrier: watchedBarrier, store: watchedStore });
+  }
+
+  #chosen(membership: Membership): void {
+    const [{ epoch }, text] = [membership, textOf(membership)];
+    const known = this.#epochs.get(epoch) ?? text;
+    if (known !== text) this.#cluster.world.violated('I20', `epoch ${epoch} is both ${known} and ${text}`);
+    this.#epochs.set(epoch, known);
+  }
+
+  /** With lost or corrupt disks, only a majority is promised. */
+  #checkCopied(partition: string): void {
+    const { scenario, world } = this.#cluster;
+    const mayLose = losesData(scenario) || scenario.faultKinds.includes('corrupt records');
+    if (mayLose || kindOfPartition(partition) !== 'strict') return;
+    for (const record of this.#ledger.live(partition, 0))
+      for (const { id, disk } of this.#cluster.replicasOf(partition))
+        if (record.acknowledgedMs < this.#jointMs && !disk.holds(record))
+          world.violated('I20', `${id} has not copied ${recordName(record)}`, partition);
   }
 
   /** A replica that is recovering is in no majority. */
@@ -72,4 +140,9 @@ export class MembershipMonitor {
     }
     return undefined;
   }
+}
+
+function textOf({ roster, move }: Membership): string {
+  const rosters = [roster, move?.to].map((one) => one && [one.replicationFactor, idsOf(one)]);
+  return JSON.stringify([move?.phase, move?.bytesPerSecond, ...rosters]);
 }

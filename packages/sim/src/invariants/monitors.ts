@@ -8,6 +8,7 @@ import {
   NO_VOTE,
   type PackedGroup,
 } from '@mendlog/core';
+import type { MembershipNote } from '@mendlog/node';
 import {
   LOCAL_CALLER,
   type NodeHandlers,
@@ -68,6 +69,10 @@ export class Monitors implements NodeObserver {
     this.membership.adopted(membership);
   }
 
+  membershipStored(disk: Disk, note: MembershipNote): void {
+    this.membership.flushed(disk, note);
+  }
+
   catalogStored(disk: Disk): void {
     this.catalog.stored(disk);
   }
@@ -110,6 +115,7 @@ export class Monitors implements NodeObserver {
       scan: watchedScan,
       get: watchedGet,
     });
+    if (this.#cluster.scenario.members !== undefined) this.membership.serving(machine, peer);
     Object.assign(peer, { write: this.#watched(machine, peer.write, () => true) });
   }
 

@@ -35,3 +35,6 @@ export const wrongClocks: Condition = (scenario) => scenario.wrongClocks.length 
 export const earlyFences: Condition = (scenario) =>
   purges(scenario) && (scenario.node.writeTimeoutMs ?? 0) <= 120;
 export const manyKeys: Condition = ({ keys }) => keys.length > 3;
+export const noLoss: Condition = ({ members }) => members?.factorMin === 1;
+export const replicated: Condition = ({ simulation, members, node }) =>
+  simulation === 'records' && (members?.founders ?? 0) >= 3 && node.replicationFactor === 3;

@@ -1,6 +1,7 @@
 /** An operator who adds, removes and replaces nodes, changes the replication factor, and often loses patience. */
 import type { Client, MembershipOptions } from '@mendlog/client';
 import { type ErrorCode, toMendlogError } from '@mendlog/core';
+import type { MembershipRequest } from '@mendlog/node';
 import type { Machine } from '../cluster/machine.js';
 import type { MemberChanges } from '../scenario.js';
 import type { Workload, WorkloadContext } from './workload.js';
@@ -37,6 +38,7 @@ export class MembersWorkload implements Workload {
     await scheduler.sleep(random.below(600));
     if (cluster.membership.move !== undefined) {
       if (random.chance(0.1)) await this.#attempt('abort', () => this.#client.cluster.abort());
+      else if (random.chance(0.3)) await this.#holdUp();
       return;
     }
     const { members } = cluster;
@@ -63,11 +65,31 @@ export class MembersWorkload implements Workload {
       !isIntact || (left >= cluster.membership.roster.replicationFactor && random.chance(0.6));
     const replicationFactor = keepsFactor ? undefined : random.between(Math.min(factorMin, left), left);
     const bytesPerSecond = random.chance(0.2) ? random.of([2000, 20_000]) : undefined;
-    await this.#change({ add, remove, replicationFactor, bytesPerSecond }, lost);
+    const change = { add, remove, replicationFactor, bytesPerSecond };
+    if (lost === undefined && random.chance(0.3)) this.#compete({ ...change, bytesPerSecond: 1_000_000 });
+    await this.#change(change, lost);
   }
 
   close(): Promise<void> {
     return this.#client.close();
+  }
+
+  /** Requests from one member to another arrive late, often after their epoch has ended. */
+  async #holdUp(): Promise<void> {
+    const { members, network, world } = this.#context.cluster;
+    const restore = network.cut([`${world.random.of(members).id}=>${world.random.of(members).id}`]);
+    await world.scheduler.sleep(world.random.below(1000));
+    restore();
+  }
+
+  /** Another member proposes a rival epoch at about the same time. */
+  #compete(change: MembershipRequest): void {
+    const { members, world } = this.#context.cluster;
+    const { node, process } = world.random.of(members);
+    process?.setTimeout(
+      () => void node?.service.changeMembership(change).catch(() => {}),
+      world.random.below(40),
+    );
   }
 
   /** A lost node stays down until the change has ended, and then tries to come back. */
@@ -76,8 +98,18 @@ export class MembersWorkload implements Workload {
     if (lost !== undefined && cluster.machines.some(({ isHeldDown }) => isHeldDown)) return;
     lost?.holdDown();
     if (lost !== undefined) await cluster.world.scheduler.sleep(cluster.world.random.below(500));
+    // A move must not depend on other repairs, which would hide what it misses.
+    const { simulation, healing } = cluster.scenario;
+    const pauses =
+      simulation === 'records' && healing === 'anti-entropy alone' && this.#changes.factorMin === 1;
+    if (pauses) this.#setPaused(true);
     await this.#attempt('change', () => this.#client.cluster.change({ ...change, gone: lost && [lost.id] }));
+    if (pauses) this.#setPaused(false);
     await lost?.release();
+  }
+
+  #setPaused(isPaused: boolean): void {
+    for (const { node } of this.#context.cluster.machines) node?.replica.antiEntropy.setPaused(isPaused);
   }
 
   async #attempt(what: string, perform: () => Promise<unknown>): Promise<void> {

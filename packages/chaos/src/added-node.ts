@@ -1,0 +1,41 @@
+/** A node that joins during a run. It shares the links of one of the first three, and each start changes its address. */
+import { join } from 'node:path';
+import { MendlogError } from '@mendlog/core';
+import type { NodeOptions } from '@mendlog/node';
+import { NODE_OPTIONS } from './chaos-node.js';
+import { NodeChild } from './node-child.js';
+
+export class AddedNode {
+  readonly id: string;
+  readonly #options: NodeOptions;
+  readonly #onLost: (why: MendlogError) => void;
+  #running: NodeChild | undefined;
+
+  constructor(
+    id: string,
+    { folder, peers }: { readonly folder: string; readonly peers: Record<string, string> },
+    onLost: (why: MendlogError) => void,
+  ) {
+    this.id = id;
+    this.#options = { ...NODE_OPTIONS, id, dataDir: join(folder, id), peers, join: Object.values(peers) };
+    this.#onLost = onLost;
+  }
+
+  /** Does nothing if it runs. It may fail to start, because it has been removed meanwhile. */
+  async start(): Promise<void> {
+    if (this.#running !== undefined) return;
+    const running = new NodeChild({ node: this.#options, clockShiftMs: 0, environment: {} });
+    this.#running = running;
+    const startup = await running.startup();
+    if (startup !== undefined && 'failure' in startup) return await this.kill();
+    void running.exited.then(() => {
+      if (!running.isKilled)
+        this.#onLost(new MendlogError('INTERNAL', `${this.id} exited unexpectedly ${running.ending}`));
+    });
+  }
+
+  async kill(): Promise<void> {
+    await this.#running?.kill();
+    this.#running = undefined;
+  }
+}

@@ -1,0 +1,74 @@
+# Required: the image that you built from ops/Dockerfile and pushed, with its tag.
+image: ""
+imagePullSecrets: []
+
+# The number of node pods. See "Scaling" in ops/README.md before you change it.
+replicas: 3
+# How many pods found the cluster. Later pods join it. Fixed at installation, and the minimum for `replicas`.
+# Use 1 only for development: a sole founder that loses its volume serves as an empty cluster until a peer reaches it.
+founders: 3
+
+# Set one of these two. `tlsSecret` names a Secret of type kubernetes.io/tls, with which all pods serve HTTPS.
+# `plaintext` accepts tokens over plain HTTP, for a service mesh or a network that you trust.
+tlsSecret: ""
+plaintext: false
+
+# Names of Secrets whose key `secret` holds a cluster secret. Without `existingSecret`, the chart generates one.
+# Pods also accept `previousSecret`, for a rotation.
+existingSecret: ""
+previousSecret: ""
+
+# How long a pod that is cut off from the majority keeps serving tokens, including those revoked since.
+tokenLeaseMs: 10000
+# How long a terminating pod keeps serving, until Services no longer route to it.
+shutdownDelayMs: 5000
+# Must exceed `shutdownDelayMs` plus the drain, which takes up to 7 s by default.
+terminationGracePeriodSeconds: 30
+# Host names to accept besides those of the Services, such as that of an Ingress.
+allowedHosts: []
+clusterDomain: cluster.local
+# More variables from docs/configuration.md, for nodes and gateways. For example, MENDLOG_LOG_LEVEL: debug
+settings: {}
+
+# Fixed at installation. Use block storage or a local disk, not a network file system.
+storage:
+  size: 10Gi
+  # Empty: the default class.
+  className: ""
+
+resources:
+  requests: { cpu: 500m, memory: 512Mi }
+# Pods are spread over zones and machines. DoNotSchedule makes that a requirement, and needs the label on all machines.
+spread:
+  topology.kubernetes.io/zone: ScheduleAnyway
+  kubernetes.io/hostname: ScheduleAnyway
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}
+# On OpenShift, which assigns the IDs, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1000
+  runAsGroup: 1000
+  fsGroup: 1000
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: { type: RuntimeDefault }
+
+# Stateless front ends, for clients that cannot reach the node pods, such as those outside Kubernetes.
+gateway:
+  enabled: false
+  replicas: 2
+  serviceType: ClusterIP
+  resources:
+    requests: { cpu: 250m, memory: 256Mi }
+
+# Needs the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  # Required: the name of a Secret whose key `token` holds a token created with --observe.
+  tokenSecret: ""
+  interval: 15s
+  # The labels by which your Prometheus selects ServiceMonitors.
+  labels: {}
+  # With `tlsSecret`: more fields for the endpoint's tlsConfig, such as `ca`.
+  tlsConfig: {}

@@ -1,7 +1,8 @@
 /**
  * Takes a cluster from one node to three, six and four under a steady load, and checks every record:
- * `node bench/dist/membership.js [MEGABYTES] [CALLS_PER_SECOND] [CHECKOUT]`. With the checkout of an earlier release,
- * it begins with three nodes of that, and upgrades them one by one. It needs Linux to count the bytes received.
+ * `node bench/dist/membership.js [MEGABYTES] [CALLS_PER_SECOND] [COPY_MB_PER_SECOND] [CHECKOUT]`. A copy rate of 0
+ * is unlimited. With the checkout of an earlier release, it begins with three nodes of that, and upgrades them one by one.
+ * It needs Linux to count the bytes received.
  */
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -9,6 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, type Client, createClient, type MembershipOptions } from '@mendlog/client';
+import type { MembershipStatus } from '@mendlog/node';
 import { CheckedLoad } from './cluster/checked-load.js';
 import { ClusterNodes } from './cluster/cluster-nodes.js';
 import { seesItsPeers } from './cluster/gauges.js';
@@ -18,8 +20,8 @@ const VALUE_BYTES = 1000;
 const BATCH_RECORDS = 1000;
 const STEADY_MS = 10_000;
 
-const [megabytes = 500, perSecond = 500] = process.argv.slice(2, 4).map(Number);
-const checkout = process.argv[4];
+const [megabytes = 500, perSecond = 200, copyRate = 0] = process.argv.slice(2, 5).map(Number);
+const checkout = process.argv[5];
 const folder = mkdtempSync(join(tmpdir(), 'mendlog-bench-'));
 const over = new AbortController();
 const { signal } = over;
@@ -82,10 +84,16 @@ async function measure(
   load.takeP99Ms();
   await delay(STEADY_MS);
   const [usualMs, receivedBefore, startedMs] = [load.takeP99Ms(), receivedBy(nodes), performance.now()];
-  await client.cluster.change({ ...change, signal });
+  let jointMs: number | undefined;
+  const onProgress = ({ change }: MembershipStatus): void => {
+    if (change?.phase === 'joint') jointMs ??= performance.now();
+  };
+  await client.cluster.change({ ...change, bytesPerSecond: copyRate * 1e6 || undefined, onProgress, signal });
+  const secondsSince = (ms = performance.now()) => Math.round((performance.now() - ms) / 1000);
   return {
     change: JSON.stringify(change),
-    seconds: Math.round((performance.now() - startedMs) / 1000),
+    seconds: secondsSince(startedMs),
+    'joint, s': secondsSince(jointMs),
     'MB to copy': Math.round(bytes / 1e6),
     'received / to copy': ((receivedBy(nodes) - receivedBefore) / bytes).toFixed(2),
     'p99 before, ms': usualMs,

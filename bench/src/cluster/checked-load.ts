@@ -1,5 +1,5 @@
 /** Appends, overwrites and reads at a fixed rate, and checks the results. Each key has one call in flight at most. */
-import { type Client, textCodec } from '@mendlog/client';
+import { bytesCodec, type Client, textCodec } from '@mendlog/client';
 import { toMendlogError } from '@mendlog/core';
 import { atFixedRate } from './fixed-rate.js';
 
@@ -48,9 +48,10 @@ export class CheckedLoad {
     await this.#running;
     let missing = others;
     for (const name of this.#partitions)
-      for await (const { key, value } of this.#client.partition(name, { codec: textCodec }).scan()) {
+      for await (const { key, value: bytes } of this.#client.partition(name, { codec: bytesCodec }).scan()) {
         if (key !== undefined) continue;
-        if (!value?.startsWith(MARK)) missing--;
+        const value = Buffer.from(bytes?.subarray(0, 2 * MARK.length) ?? []).toString('latin1');
+        if (!value.startsWith(MARK)) missing--;
         else if (!this.#appended.delete(value)) this.#fault('a repeated or unacknowledged append');
       }
     for (const _ of this.#appended) this.#fault('a lost append');

@@ -53,4 +53,8 @@ export function addMembershipCommands(program: Command): void {
   clusterCommand(cluster, 'abort')
     .description('abort the change in progress, and return to the old members')
     .action((options) => exec(async (signal) => (await commands()).runAbort(options, signal)));
+
+  clusterCommand(cluster, 'proof')
+    .description('print the bearer token that stands for the cluster secret, for changes over REST and tRPC')
+    .action((options) => exec(async () => (await commands()).runProof(options)));
 }

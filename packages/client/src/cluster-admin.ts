@@ -63,6 +63,8 @@ export class ClusterAdmin {
   }
 
   async #send(options: MembershipOptions, dryRun: boolean): Promise<MembershipPlan> {
+    if ('dryRun' in options)
+      throw new MendlogError('BAD_REQUEST', 'dryRun is no option here: call plan() instead');
     checkNames('a membership change', options, OPTION_NAMES);
     const { signal, onProgress: _, ...change } = options;
     const input = { ...structuredClone(change), dryRun };

@@ -59,6 +59,7 @@ function addressesIn(layout: Layout | undefined): Set<string> {
 const REPLICA_SETS_CACHED_MAX = 65_536;
 const RETRY_MS = 50;
 const RETIRED_MS = 10_000;
+const OTHERS_MS = 500;
 const READ_ATTEMPTS_MAX = 3;
 /** The node did not execute the call, for a reason that other nodes may not share, such as a restart. */
 const ELSEWHERE: ReadonlySet<ErrorCode> = new Set(['UNREACHABLE', 'UNAVAILABLE', 'NO_VOTE', 'CLOSED']);
@@ -88,6 +89,8 @@ export class NodePool {
   readonly #retired = new Map<NodeConnection, Timer>();
   /** Connections on which the layout is being fetched, and whether another notice has arrived meanwhile. */
   readonly #refreshing = new Map<NodeConnection, boolean>();
+  /** The open connections whose node has announced an epoch. */
+  readonly #noticed = new WeakSet<NodeConnection>();
   #ready: Promise<void> | undefined;
   #closed = false;
 
@@ -162,7 +165,8 @@ export class NodePool {
   #pick(partition: string, allows: (connection: NodeConnection) => boolean): NodeConnection {
     if (this.#closed) throw new MendlogError('CLOSED', 'the client is closed');
     const replicas = this.#replicaSetOf(partition);
-    for (const connection of replicas) if (connection.isResponsive && allows(connection)) return connection;
+    for (const connection of replicas)
+      if (connection.isResponsive && this.#belongs(connection) && allows(connection)) return connection;
     // If every circuit is open, use a node anyway: its error is the best explanation.
     const best = this.#anyOpen(allows) ?? this.#anyOpen();
     if (best !== undefined) return best;
@@ -172,7 +176,7 @@ export class NodePool {
   /** A responsive node other than the last that rejected a call, preferably one that has not rejected it. */
   pickOther(partition: string, tried: readonly NodeConnection[]): NodeConnection | undefined {
     const others = [...this.#replicaSetOf(partition), ...this.#connections.values()].filter(
-      (connection) => connection.isResponsive && connection !== tried.at(-1),
+      (connection) => connection.isResponsive && this.#belongs(connection) && connection !== tried.at(-1),
     );
     return others.find((connection) => !tried.includes(connection)) ?? others[0];
   }
@@ -236,6 +240,14 @@ export class NodePool {
     const breaker = this.#breakers.get(connection);
     if (error === undefined) breaker?.succeeded();
     else breaker?.failed(error, this.runtime.now());
+    // A seed that was removed before this client learned the layout.
+    const address = error?.details.isRemoved === true ? addressOf(connection.url) : undefined;
+    if (address !== undefined && !addressesIn(this.#layout).has(address)) this.#retire(address);
+  }
+
+  /** A first node that has lost its disk and knows no peers runs as a cluster of its own, in epoch 0. */
+  #belongs(connection: NodeConnection): boolean {
+    return this.epoch === 0 || this.#noticed.has(connection);
   }
 
   readonly #allows = (connection: NodeConnection): boolean =>
@@ -258,7 +270,8 @@ export class NodePool {
     return rankedMembers(partition, nodes).flatMap((id) => {
       const url = urlOf.get(id) ?? '';
       const [connection, attempted] = [this.#connections.get(url), this.#attempts.get(url)];
-      return connection === undefined || attempted === undefined ? [] : [{ id, connection, attempted }];
+      if (connection === undefined || attempted === undefined) return [];
+      return connection.isOpen && !this.#belongs(connection) ? [] : [{ id, connection, attempted }];
     });
   }
 
@@ -287,7 +300,7 @@ export class NodePool {
   #anyOpen(isWanted = (_: NodeConnection) => true): NodeConnection | undefined {
     let silent: NodeConnection | undefined;
     for (const connection of this.#connections.values()) {
-      if (!connection.isOpen || !isWanted(connection)) continue;
+      if (!connection.isOpen || !this.#belongs(connection) || !isWanted(connection)) continue;
       if (connection.isResponsive) return connection;
       if (connection.isOpen) silent ??= connection;
     }
@@ -324,8 +337,14 @@ export class NodePool {
         otherKeys,
         connect,
         onOpen: resolve,
-        onClose: resolve,
-        onNotice: () => void this.#refresh(connection),
+        onClose: () => {
+          this.#noticed.delete(connection);
+          resolve();
+        },
+        onNotice: () => {
+          this.#noticed.add(connection);
+          void this.#refresh(connection);
+        },
       };
       const connection: NodeConnection = new Connection({ url: key, ...how }, this.#network);
       this.#connections.set(key, connection);
@@ -404,22 +423,42 @@ export class NodePool {
 
   async #learnLayout(): Promise<void> {
     const deadline = this.runtime.now() + this.#timeoutMs;
+    let refusal: MendlogError | undefined;
     for (;;) {
       if (this.#closed) throw new MendlogError('CLOSED', 'the client is closed');
       const leftMs = deadline - this.runtime.now();
       if (leftMs <= 0) {
-        throw this.#noneOpen('no node answered');
+        throw this.#noneOpen(`no node answered${refusal ? ` (${refusal.message})` : ''}`);
       }
       const open = await this.#firstOpen(leftMs);
       const layout = await open?.call.cluster.layout
         .query(undefined, { timeoutMs: leftMs })
-        .catch(() => undefined);
+        .catch((thrown: unknown) => {
+          if (isDraining(toMendlogError(thrown))) refusal = toMendlogError(thrown);
+        });
       if (layout !== undefined) {
+        const waitMs = Math.min(leftMs, OTHERS_MS);
+        if (layout.nodes.length === 1 && !layout.epoch) await this.#askOthers(open, waitMs);
         this.#follow(layout);
+        // A removed node serves nothing but the layout.
+        if (this.epoch > 0 && !addressesIn(this.#layout).has(open?.url ?? ''))
+          await this.#askOthers(open, waitMs);
         return;
       }
       await new Promise<void>((resolve) => this.runtime.setTimeout(resolve, Math.min(RETRY_MS, leftMs)));
     }
+  }
+
+  /** Waits for the other connections, and follows the latest epoch that they know of. */
+  async #askOthers(asked: NodeConnection | undefined, timeoutMs: number): Promise<void> {
+    const others = [...this.#connections.values()].filter((connection) => connection !== asked);
+    await Promise.allSettled(
+      others.map(async (connection) => {
+        await connection.waitUntilOpen(timeoutMs);
+        const layout = await connection.call.cluster.layout.query(undefined, { timeoutMs });
+        if (layout.epoch) this.#follow(layout);
+      }),
+    );
   }
 
   async #firstOpen(timeoutMs: number): Promise<NodeConnection | undefined> {

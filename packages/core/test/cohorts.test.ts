@@ -13,7 +13,7 @@ const write = (partition: string, needed = 2): PendingWrite => ({
   needed,
   isCarried: false,
   inRealTime: true,
-  order: 0,
+  order: 'real-time',
   firstCounter: 0,
   isRefused: false,
   end: () => {},

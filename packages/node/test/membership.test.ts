@@ -1,6 +1,9 @@
 // Real nodes are added, removed and replaced while the cluster serves.
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Client } from '@mendlog/client';
 import { createGateway } from '@mendlog/node';
+import { restoreBackup } from '@mendlog/node/backup';
 import { describe, expect, test } from 'vitest';
 import { eventually } from './eventually.js';
 import { GrowingCluster } from './growing-cluster.js';
@@ -97,6 +100,25 @@ describe('membership', { timeout: 180_000 }, () => {
     await expectFilled(client);
   });
 
+  test('a client drops a seed that was removed before it connected', async () => {
+    await using cluster = new GrowingCluster();
+    const owner = await cluster.form(['a', 'b']);
+    await owner.cluster.change({ remove: ['a'], replicationFactor: 1 });
+    const client = cluster.client('a');
+    await fill(client);
+    await cluster.stop('b');
+    // The error names the member that is down, at the latest from the second call on.
+    await eventually(
+      { for: 'the seed to be dropped' },
+      () =>
+        client
+          .partition('p0')
+          .get('key')
+          .catch(({ code }) => code),
+      (code) => code === 'UNREACHABLE',
+    );
+  });
+
   test('a throttled change refuses a second one, and is aborted', async () => {
     await using cluster = new GrowingCluster();
     await cluster.start('a');
@@ -158,8 +180,111 @@ describe('membership', { timeout: 180_000 }, () => {
       /it has a different cluster secret/,
     );
     await cluster.start('b', { secret });
+    const dryRun = { add: ['b'], dryRun: true };
+    await expect(cluster.client('a', { secret }).cluster.change(dryRun)).rejects.toThrow(/plan\(\)/);
     await expect(cluster.client('a').cluster.change({ add: ['b'] })).rejects.toThrow(/secret/);
     await cluster.client('a', { secret }).cluster.change({ add: ['b'] });
+  });
+});
+
+describe('membership after a disk loss', { timeout: 180_000 }, () => {
+  const secret = 'the secret of this cluster';
+  const wipe = (cluster: GrowingCluster, id: string) => rmSync(cluster.pathOf(id), { recursive: true });
+  const readinessOf = async (url: string) => (await (await fetch(`${url}/readyz`)).text()).trim();
+
+  test('the first node is restored from a backup of when it was alone, and serves nothing stale', async () => {
+    await using cluster = new GrowingCluster();
+    const first = await cluster.start('a');
+    await fill(cluster.client('a'), 'old');
+    await first.backup(cluster.pathOf('backup'));
+    for (const id of ['b', 'c']) await cluster.start(id);
+    await cluster.client('a').cluster.change({ add: ['b', 'c'] });
+    await fill(cluster.client('b'));
+    await cluster.stop('a');
+    wipe(cluster, 'a');
+    await restoreBackup({ from: cluster.pathOf('backup'), to: cluster.pathOf('a') });
+    const restored = await cluster.start('a');
+    expect((await restored.service.membership()).nodes).toHaveLength(3);
+    await allUp(cluster, 'b');
+    await expectFilled(cluster.client('a'));
+  });
+
+  test('the first node cannot guess the hash secret: it stops serving, and rejoins with join', async () => {
+    await using cluster = new GrowingCluster();
+    await cluster.start('a');
+    await cluster.stop('a');
+    const client = await cluster.form(['a', 'b', 'c'], { secret });
+    await fill(client);
+    await cluster.stop('a');
+    wipe(cluster, 'a');
+    const { url } = await cluster.start('a', { secret });
+    await expectFilled(client, 'QUORUM');
+    await eventually(
+      { for: 'a to learn of its cluster' },
+      () => readinessOf(url),
+      (text) => text.includes('cannot rejoin'),
+    );
+    expect((await fetch(`${url}/api/scan/p0`)).ok).toBe(false);
+    await cluster.stop('a');
+    wipe(cluster, 'a');
+    await cluster.start('a', { secret, join: cluster.node('b').url });
+    await allUp(cluster, 'b');
+    await expectFilled(client);
+  });
+
+  test('a client ignores a removed first node that runs as a new cluster', async () => {
+    await using cluster = new GrowingCluster();
+    const owner = await cluster.form(['a', 'b']);
+    await fill(owner);
+    await owner.cluster.change({ remove: ['a'], replicationFactor: 1 });
+    await cluster.stop('a');
+    wipe(cluster, 'a');
+    const { url } = await cluster.start('a');
+    await expectFilled(cluster.client('a', { nodes: [url, cluster.node('b').url] }));
+  });
+
+  test('a change is aborted although a member recovers and the joining node is lost', async () => {
+    await using cluster = new GrowingCluster();
+    const client = await cluster.form(['a', 'b']);
+    await fill(client, 'x'.repeat(100_000));
+    await cluster.start('c');
+    void client.cluster.change({ add: ['c'], bytesPerSecond: 1000 }).catch(() => {});
+    await eventually(
+      { for: 'the change' },
+      () => cluster.node('b').service.membership(),
+      ({ change }) => change !== undefined,
+    );
+    for (const id of ['c', 'b']) await cluster.stop(id);
+    wipe(cluster, 'b');
+    await cluster.start('b');
+    const abort = () => client.cluster.abort().catch(() => undefined);
+    await eventually({ for: 'the abort' }, abort, (status) => status?.lastChange?.outcome === 'aborted');
+    await fill(client);
+  });
+
+  test('an empty node that has guessed the hash secret does not keep the others from starting', async () => {
+    await using cluster = await TestCluster.start(3);
+    await cluster.withClient(fill);
+    await cluster.stopAll();
+    await cluster.startAll({ secret });
+    await cluster.stopAll();
+    cluster.wipe('n3');
+    for (const id of ['n3', 'n1', 'n2']) await cluster.startAll({ secret }, [id]);
+    await cluster.withClient((client) => expectFilled(client, 'QUORUM'));
+  });
+
+  test('a lost meta.json is rewritten after the first secret is gone', async () => {
+    await using cluster = new GrowingCluster();
+    await cluster.start('a', { secret: 'the first secret of this node' });
+    await fill(cluster.client('a'));
+    for (const options of [{ previousSecret: 'the first secret of this node' }, {}]) {
+      await cluster.stop('a');
+      await cluster.start('a', { secret, ...options });
+    }
+    await cluster.stop('a');
+    rmSync(join(cluster.pathOf('a'), 'meta.json'));
+    await cluster.start('a', { secret, recover: true });
+    await expectFilled(cluster.client('a', { secret }));
   });
 });
 

@@ -51,7 +51,9 @@ describe('secrets', { timeout: 180_000 }, () => {
         await allUp(cluster);
         await settings.put('step', `${pass} ${id}`);
       }
-    await expect(cluster.client('a', { secret: OLD, timeoutMs: 2000 }).tokens()).rejects.toThrow(/secret|token/);
+    await expect(cluster.client('a', { secret: OLD, timeoutMs: 2000 }).tokens()).rejects.toThrow(
+      /secret|token/,
+    );
 
     await cluster.node('b').backup(cluster.pathOf('after'));
     await verifyBackup(cluster.pathOf('after'), { kernel: loadKernel(), secret: Buffer.from(NEW) });

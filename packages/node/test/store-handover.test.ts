@@ -18,7 +18,7 @@ test.each(['reopen', 'crash'] as const)(
     await opened.store.apply([records, groupOf('kept', [frame(1)])], []);
     const { root } = opened.store.summary('orders') ?? {};
     await opened.store.trim('orders', 100);
-    await opened.store.fence('orders', 500);
+    await opened.store.fence('orders', 500, 0);
     await opened.store.handover?.discard('orders');
     await opened[restart]();
     const { store } = opened;

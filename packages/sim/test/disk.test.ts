@@ -12,6 +12,7 @@ const UNOBSERVED = {
   removing: () => () => {},
   discarded() {},
   adopted() {},
+  membershipStored() {},
   catalogStored() {},
   inSyncStored() {},
 };

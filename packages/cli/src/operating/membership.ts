@@ -1,11 +1,14 @@
 /** `mendlog cluster`: shows the members, and changes them while the cluster serves. */
 import type { Client, MembershipOptions } from '@mendlog/client';
-import { MendlogError } from '@mendlog/core';
+import { MendlogError, secretReadings } from '@mendlog/core';
 import type { MembershipPlan, MembershipStatus } from '@mendlog/node';
+import { ownerProof } from '@mendlog/node/config';
+import { readConfig } from '../config.js';
 import { typedAnswer } from '../confirm-prompt.js';
 import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
 import { bytesInWords, counted } from '../format-numbers.js';
 import { Progress } from '../progress.js';
+import { readSecret } from '../secret.js';
 import { printRows } from '../table.js';
 
 export interface ChangeCommandOptions extends ClusterOptions {
@@ -17,6 +20,9 @@ export interface ChangeCommandOptions extends ClusterOptions {
 
 type Change = Pick<MembershipOptions, 'add' | 'remove' | 'gone' | 'replicationFactor'>;
 type Node = MembershipStatus['nodes'][number];
+
+/** Joining nodes need a moment to connect, which is no problem to report. */
+const CONNECTING_MS = 2500;
 
 const COLUMNS = {
   node: ({ id }: Node) => id,
@@ -39,6 +45,18 @@ export async function runAbort(options: ClusterOptions, signal: AbortSignal): Pr
   printStatus(status, options);
   if (status.lastChange?.outcome === 'aborted') return 0;
   throw new MendlogError('NOT_FOUND', 'the change was committed before it could be aborted');
+}
+
+/** Throws BAD_CONFIG without a secret. */
+export function runProof({ secretFile, config }: ClusterOptions): number {
+  const secret = readSecret(readConfig({ secretFile }, config).secretFile);
+  if (secret === undefined)
+    throw new MendlogError(
+      'BAD_CONFIG',
+      'no cluster secret is given: pass --secret-file, or set MENDLOG_CLUSTER_SECRET',
+    );
+  process.stdout.write(`${ownerProof(secretReadings(secret).meant)}\n`);
+  return 0;
 }
 
 export async function runChange(
@@ -66,10 +84,15 @@ export async function runChange(
 async function changeShowingProgress(client: Client, request: MembershipOptions): Promise<MembershipStatus> {
   using progress = new Progress('MiB');
   let last = '';
+  let healthyMs = performance.now();
   const onProgress = ({ change, nodes }: MembershipStatus): void => {
     if (change === undefined) return;
     const { phase, bytes, copiedBytes } = change;
-    const text = [`phase: ${phase}`, ...nodes.flatMap(problemOf)].join('; ');
+    const problems = nodes.flatMap(problemOf);
+    if (problems.length === 0) healthyMs = performance.now();
+    const text = [`phase: ${phase}`, ...(performance.now() - healthyMs > CONNECTING_MS ? problems : [])].join(
+      '; ',
+    );
     if (text !== last) {
       progress.clear();
       say(last === '' ? `${text}; the change continues if this command is interrupted` : text);

@@ -49,7 +49,13 @@ export function planMove(
   const gone = (change.gone ?? []).filter((id) => factsOf(id) === undefined || factsOf(id)?.obstacle);
   const usable = (id: string): NodeFacts => {
     const node = factsOf(id);
-    if (node === undefined) throw add.includes(id) ? notWaiting(id) : isDown(id);
+    if (node === undefined)
+      throw add.includes(id)
+        ? notWaiting(
+            id,
+            facts.nodes.map((one) => one.id).filter((one) => !idsOf(roster).includes(one)),
+          )
+        : isDown(id);
     if (node.obstacle === undefined) return node;
     throw new MendlogError('UNAVAILABLE', `${id} ${node.obstacle}`, { details: { missing: [id] } });
   };
@@ -88,7 +94,8 @@ function checkSize(to: Roster, from: Roster, { replicationFactor }: MembershipCh
   if (length === 0) throw new MendlogError('TOO_FEW_NODES', 'the last node cannot be removed');
   if (length > MEMBERS_MAX)
     throw new MendlogError('BAD_REQUEST', `a cluster has at most ${MEMBERS_MAX} nodes`);
-  const wanted = replicationFactor ?? factorIn(from);
+  const wanted =
+    replicationFactor === from.replicationFactor ? factorIn(from) : (replicationFactor ?? factorIn(from));
   if (wanted > length)
     throw new MendlogError(
       'TOO_FEW_NODES',
@@ -146,17 +153,17 @@ function textOf({ members, replicationFactor }: Roster): string {
   return [replicationFactor, ...members.map(({ id, zone = '' }) => `${id} ${zone}`)].join('\n');
 }
 
-function notWaiting(id: string): MendlogError {
+function notWaiting(id: string, waiting: readonly string[]): MendlogError {
   return new MendlogError(
     'NOT_FOUND',
-    `${id} is not waiting to be added: start it with --join and the URL of a member`,
+    `${id} is not waiting to be added: start it with --join and the URL of a member${waiting.length === 0 ? '' : `; waiting: ${waiting.join(', ')}`}`,
   );
 }
 
 function isDown(id: string): MendlogError {
   return new MendlogError(
     'UNAVAILABLE',
-    `${id} cannot be reached: start it, or remove it as gone if it is lost for good`,
+    `${id} cannot be reached: start it, or if it is lost for good, replace it or remove it as gone (--gone)`,
     {
       details: { missing: [id] },
     },

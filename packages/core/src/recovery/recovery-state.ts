@@ -28,6 +28,8 @@ export interface RecoveryPorts {
   readonly wasEmpty: boolean;
   /** The node waits to be added to a cluster, so it must not found one. */
   readonly isWaiting?: boolean;
+  /** The store comes from a backup, which may be older than the other nodes of its cluster. */
+  readonly isRestored?: boolean;
   replicaSet(partition: string): readonly string[];
   isAlive(node: string): boolean;
   /** Saves the marker. Calls `kept` once it is flushed or `notKept` on failure, never synchronously. */
@@ -56,6 +58,8 @@ export interface OpenSession {
 
 /** Heartbeats for which a new cluster waits for all its nodes. After that a majority is enough. */
 const BEATS_FOR_ALL = 4;
+/** Heartbeats for which a restored single node waits to be called. Peers reconnect every four at most. */
+const BEATS_FOR_CALLERS = 8;
 
 export class RecoveryState {
   readonly #ports: RecoveryPorts;
@@ -304,7 +308,8 @@ export class RecoveryState {
   }
 
   #keep(known: VoteNote['known'], occasion: MarkerReason): void {
-    if (this.#isKeeping) return;
+    const { others, isRestored = false } = this.#ports;
+    if (this.#isKeeping || (isRestored && others.length === 0 && this.#beats < BEATS_FOR_CALLERS)) return;
     this.#isKeeping = true;
     this.#ports.keep({ storeId: this.#ports.storeId, known }, occasion);
   }

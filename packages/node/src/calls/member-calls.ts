@@ -6,7 +6,7 @@ const FORWARDED: ReadonlySet<string> = new Set(['peer.write', 'peer.partition', 
 
 /** Throws UNAVAILABLE. A removed node still tells clients where the cluster is, and peers that it has left. */
 export function expectServed(view: MembershipView, path: string): void {
-  if (view.standing === 'member' || MONITORING.has(path)) return;
+  if (view.isServing || MONITORING.has(path)) return;
   const isServed = path.startsWith('peer.')
     ? !FORWARDED.has(path)
     : path === 'cluster.layout' && view.standing === 'removed';

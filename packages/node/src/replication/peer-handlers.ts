@@ -6,7 +6,9 @@ import {
   encodeItems,
   encodePacked,
   type Listing,
+  type Membership,
   MendlogError,
+  messageOf,
   outlineOf,
   partitionSnapshots,
   replicaSummary,
@@ -26,7 +28,7 @@ import { treeView } from './merkle/compare.js';
 import { arrivalsOf, transfersFrom, trimmedKeysOf } from './moves/move-sources.js';
 import { fingerprintResponse } from './protocol/fingerprint-check.js';
 import type { Handlers } from './protocol/handler-types.js';
-import type { Acknowledgement } from './protocol/heartbeat.js';
+import type { Acknowledgement, HeartbeatRequest } from './protocol/heartbeat.js';
 import { lookUpKeys } from './protocol/key-lookup.js';
 import type { NodeHistory, NodeTotals } from './protocol/node-status.js';
 import { packOutcomes } from './protocol/packed-outcomes.js';
@@ -79,14 +81,23 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
     position: historyChecks?.position,
   });
   const roots = new RootPages(store);
+  /** Only a node of this cluster may bring an epoch. Throws BAD_CONFIG. */
+  const follow = (sender: HeartbeatRequest, state: Membership | undefined): void => {
+    try {
+      admission.expectCompatible(sender);
+      if (state === undefined || !view.isNews(state)) return;
+      if (historyChecks?.cluster.admit(sender, 'request') !== false) view.adopt(state);
+    } catch (thrown) {
+      admission.warnOnce(messageOf(thrown));
+      if (state !== undefined) view.refused(state);
+      throw thrown;
+    }
+  };
 
   const handlers: Handlers<typeof peer> = {
     async heartbeat({ from, store: sender, membership }) {
-      if (sender !== undefined) admission.expectCompatible(sender);
       const { epoch = 0, state, url } = membership ?? {};
-      // Only a node of this cluster may bring an epoch.
-      if (sender !== undefined && state !== undefined && view.isNews(state))
-        if (historyChecks?.cluster.admit(sender, 'request') !== false) view.adopt(state);
+      if (sender !== undefined) follow(sender, state);
       // A sender in another epoch may have been removed. It learns that from the response.
       const isPeer = () => epoch === view.epoch && view.standing === 'member';
       if (sender !== undefined && isPeer()) await admission.expectPeer(sender);

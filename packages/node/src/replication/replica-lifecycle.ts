@@ -20,6 +20,8 @@ export type Replica<Calls extends PeerCalls = PeerCalls> = ReplicationContext &
 const JOIN_TIMEOUT_MS = 1000;
 /** How long it then waits for a majority to be in sync. */
 const IN_SYNC_TIMEOUT_MS = 2000;
+/** A restored single node first gives the members of a later epoch time to call. */
+const ALONE_TIMEOUT_MS = 6000;
 
 /** Rejects with BAD_CONFIG if the node was removed, or its store was written under an incompatible layout. */
 export async function startReplica<Calls extends PeerCalls>(
@@ -35,10 +37,10 @@ export async function startReplica<Calls extends PeerCalls>(
 
 /** Fetches catalog, watermarks and tokens from live peers before serving. Rejects with BAD_CONFIG. */
 export async function syncMetadata(replica: Replica): Promise<void> {
-  const { runtime, catalog, peers, catalogSync, watermarkSync, tokenSync, corruptRecords } = replica;
+  const { catalog, peers, catalogSync, watermarkSync, tokenSync, corruptRecords } = replica;
   await catalog.applyFloors();
   await peers.firstContact();
-  await awaitAdmission(runtime, peers);
+  await awaitAdmission(replica);
   await Promise.all([
     catalogSync.settled(),
     watermarkSync.settled(),
@@ -48,7 +50,8 @@ export async function syncMetadata(replica: Replica): Promise<void> {
 }
 
 /** Announces the node and waits briefly for a majority, so the first write works. Rejects with BAD_CONFIG. */
-export async function joinCluster({ runtime, view, peers, recovery, announce, log }: Replica): Promise<void> {
+export async function joinCluster(replica: Replica): Promise<void> {
+  const { view, peers, recovery, announce, log } = replica;
   const majority = majorityOf(peers.voters.length);
   peers.announce();
   if (view.standing === 'waiting') {
@@ -57,8 +60,8 @@ export async function joinCluster({ runtime, view, peers, recovery, announce, lo
     return;
   }
   await peers.untilAlive(majority, JOIN_TIMEOUT_MS);
-  await awaitAdmission(runtime, peers);
-  await recovery.untilInSync(majority, IN_SYNC_TIMEOUT_MS);
+  await awaitAdmission(replica);
+  await recovery.untilInSync(majority, peers.nodeIds.length === 1 ? ALONE_TIMEOUT_MS : IN_SYNC_TIMEOUT_MS);
   const absent = peers.nodeIds.filter((nodeId) => !peers.isAlive(nodeId));
   if (absent.length > 0) log.info('some peers are not up yet', { absent });
 }

@@ -92,7 +92,10 @@ async function secretOfSeeds(
     const { opened, isRejected } = await secretOfPeers(seeds, readings);
     if (opened !== undefined || (isDevelopment && !isRejected)) return opened;
     if (isRejected || attempt >= SEED_ATTEMPTS) {
-      const why = isRejected ? 'it has a different cluster secret' : 'no node responds there';
+      const wrong = isDevelopment
+        ? 'it has a cluster secret, and this node was given none'
+        : 'it has a different cluster secret';
+      const why = isRejected ? wrong : 'no node responds there; give the URL of a current member';
       throw new MendlogError('BAD_CONFIG', `cannot join the cluster at ${seeds.join(', ')}: ${why}`);
     }
     await systemRuntime.pause(SEED_PAUSE_MS);

@@ -14,6 +14,7 @@ import {
   upgradeMeta,
 } from './data-dir/meta-file.js';
 import { OpenMeta } from './data-dir/open-meta.js';
+import { copySealedSecret } from './data-dir/stored-secret.js';
 import { legacyApplied } from './index/index-tables.js';
 import { markForRebuild } from './index/open-index.js';
 import { DiskWatch } from './lmdb/disk-watch.js';
@@ -73,6 +74,7 @@ export function openLog(options: LmdbStoreOptions, onOpened: (log: ArrivalLog) =
     flushNames(join(dataDir, 'log'));
     meta.update({ logId: log.id, secretCheck });
   }
+  copySealedSecret(dataDir, meta.current);
   if (options.recover === true) meta.renewStoreId();
   log.recover({
     setAside: join(dataDir, 'set-aside'),

@@ -32,7 +32,10 @@ export function membershipHandlers({
     });
   const expectOwner = ({ identity }: RequestCaller): void => {
     if (identity === OWNER || identity.isPeer || (!hasSecret && identity.grants === ALL_GRANTS)) return;
-    throw new MendlogError('FORBIDDEN', 'membership changes need the cluster secret, and no token');
+    throw new MendlogError(
+      'FORBIDDEN',
+      'membership changes need the cluster secret: this call has none, a wrong one, or a token',
+    );
   };
   return {
     status: (_, caller) =>

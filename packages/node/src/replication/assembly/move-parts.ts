@@ -89,6 +89,13 @@ export function startMoveParts(parts: ReplicationContext & ClusterParts & Repair
     announcer?.close();
     await announcements?.close();
   };
+  const warnWithoutSeeds = (): void => {
+    if (view.isServing && peers.nodeIds.length > 1 && parts.seeds.length === 0 && parts.nodes.size === 1)
+      log.warn(
+        'add --join with the URL of another member to the options of this node, to find the cluster after a disk loss',
+      );
+  };
+  warnWithoutSeeds();
   view.onChange(() => {
     const { epoch, move } = view.current;
     if (view.standing === 'removed')
@@ -99,6 +106,7 @@ export function startMoveParts(parts: ReplicationContext & ClusterParts & Repair
         phase: move?.phase ?? 'stable',
         nodes: peers.nodeIds,
       });
+    if (move === undefined) warnWithoutSeeds();
     // The worker reports a failure when it tries again.
     membershipLedger.flush().catch(() => {});
     void stopAnnouncing();

@@ -1,6 +1,6 @@
 /** Aborts startup if the peers reject this node, since it would serve different data than they do. */
 
-import { MendlogError, majorityOf } from '@mendlog/core';
+import { MendlogError, majorityOf, type Store } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Peers } from './failure-detector.js';
 
@@ -9,7 +9,15 @@ const DUPLICATE_GRACE_MS = 1500;
 const POLL_MS = 50;
 
 /** Rejects with the BAD_CONFIG error of a peer. */
-export async function awaitAdmission(runtime: Runtime, peers: Peers): Promise<void> {
+export async function awaitAdmission({
+  runtime,
+  peers,
+  store,
+}: {
+  runtime: Runtime;
+  peers: Peers;
+  store: Store;
+}): Promise<void> {
   const untilMs = runtime.now() + DUPLICATE_GRACE_MS;
   for (;;) {
     if (peers.view.standing === 'removed') throw removedError(peers.self);
@@ -18,6 +26,9 @@ export async function awaitAdmission(runtime: Runtime, peers: Peers): Promise<vo
     const accepting = peers.nodeIds.filter((nodeId) => peers.isAlive(nodeId)).length;
     // If nodes start together with different settings, the minority gives way.
     if (layoutErrors[0] !== undefined && layoutErrors.length >= accepting) throw layoutErrors[0];
+    // An empty node that started before its peers has had to guess the hash secret.
+    const secretError = refusals.find(({ details }) => details.refused === 'secret');
+    if (secretError !== undefined && accepting === 1 && store.voteNote() === undefined) throw secretError;
     // A minority must not block a restart. The node then runs, but forms no quorum with those peers.
     const clusterErrors = refusals.filter(({ details }) => details.refused === 'cluster');
     if (clusterErrors.length >= majorityOf(peers.nodeIds.length)) throw clusterErrors[0];
@@ -32,7 +43,7 @@ export function removedError(nodeId: string): MendlogError {
   return new MendlogError(
     'BAD_CONFIG',
     `${nodeId} is not a member of this cluster, or was removed from it; its data directory is untouched. To add the node, ` +
-      'start it with --join and an empty data directory, and run "mendlog cluster add"',
+      'start it with an empty data directory and --join instead of peers, and run "mendlog cluster add"',
     { details: { refused: 'removed' } },
   );
 }

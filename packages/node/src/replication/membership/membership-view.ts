@@ -39,6 +39,8 @@ export class MembershipView {
   readonly #admitted = new InFlight();
   /** Set by the failure detector, whose heartbeats fetch epochs. */
   fetch = (): void => {};
+  /** Why this node, which runs alone, cannot rejoin the cluster that counts it as a member. It then serves nobody. */
+  conflict: string | undefined;
 
   constructor(options: MembershipViewOptions) {
     const { nodes, replicationFactor, stored, joins = false } = options;
@@ -61,6 +63,10 @@ export class MembershipView {
 
   get standing(): Standing {
     return this.#standing;
+  }
+
+  get isServing(): boolean {
+    return this.#standing === 'member' && this.conflict === undefined;
   }
 
   get isJoint(): boolean {
@@ -91,6 +97,14 @@ export class MembershipView {
   isNews(membership: Membership): boolean {
     if (membership.epoch <= this.epoch || this.#standing === 'removed') return false;
     return this.#standing === 'member' || memberOf(membership, this.#options.self) !== undefined;
+  }
+
+  /** Call when an epoch cannot be adopted, because this node's store is at odds with the sender's. */
+  refused(membership: Membership): void {
+    const isAlone = this.epoch === 0 && this.#current.roster.members.length === 1;
+    if (isAlone && memberOf(membership, this.#options.self) !== undefined)
+      this.conflict =
+        'belongs to a larger cluster that it cannot rejoin with this data directory (see its log)';
   }
 
   /** The epoch must have been chosen, and in this cluster. */
@@ -169,14 +183,15 @@ export class MembershipView {
 
   /** Throws UNAVAILABLE, marked so that clients and gateways take the call to another node. */
   expectMember(): void {
-    if (this.#standing === 'member') return;
+    if (this.isServing) return;
     const state =
-      this.#standing === 'waiting' ? 'is waiting to be added to a cluster' : 'was removed from the cluster';
+      this.conflict ??
+      (this.#standing === 'waiting' ? 'is waiting to be added to a cluster' : 'was removed from the cluster');
     throw new MendlogError(
       'UNAVAILABLE',
       `${this.#options.self} ${state}: nothing was written; use a member`,
       {
-        details: { isDraining: true },
+        details: { isDraining: true, isRemoved: this.#standing === 'removed' },
       },
     );
   }

@@ -41,9 +41,9 @@ export class Admission {
     const { peers, secretCheck: own = secretCheck } = this.#options;
     if (secretCheck !== undefined && secretCheck !== own)
       throw this.#refusal(
-        'layout',
-        `the records of ${node} and ${peers.self} are keyed with different first secrets: empty the data directory of the ` +
-          'newer node, and start it while the other is up',
+        'secret',
+        `the records of ${node} and ${peers.self} are keyed with different first secrets: move the data directory of the ` +
+          'newer node aside, and start it while the other is up, with --join if it has no peers',
       );
     if (hasEpochs || peers.view.epoch === 0) return;
     throw this.#refusal(
@@ -79,7 +79,7 @@ export class Admission {
     const what = `${node} was started with ${layoutText(layout)}, and ${self} with ${layoutText(own)}`;
     if (change === 'unsafe')
       throw this.#refusal('layout', `${what}: they would look for records in different places`);
-    this.#warnOnce(`${what}: use the same settings on all nodes`);
+    this.warnOnce(`${what}: use the same settings on all nodes`);
   }
 
   async #expectOnlyOne(request: HeartbeatRequest): Promise<void> {
@@ -109,16 +109,16 @@ export class Admission {
   }
 
   #refusal(refused: RefusedFor, message: string): MendlogError {
-    this.#warnOnce(message);
+    this.warnOnce(message);
     return new MendlogError('BAD_CONFIG', message, { details: { refused } });
   }
 
-  #warnOnce(line: string): void {
+  warnOnce(line: string): void {
     if (this.#logged.has(line) || this.#logged.size >= LINES_MAX) return;
     this.#logged.add(line);
     this.#options.log.warn(line);
   }
 }
 
-/** Why a peer is rejected: it is not in the peer list, or has an incompatible layout or a duplicate ID. */
-export type RefusedFor = 'stranger' | 'layout' | 'twin';
+/** Why a peer is rejected: it is not in the peer list, or has an incompatible layout or secret, or a duplicate ID. */
+export type RefusedFor = 'stranger' | 'layout' | 'secret' | 'twin';

@@ -20,6 +20,7 @@ const PAUSE_MS_MAX = 100;
 export class CopyPacer {
   readonly #options: CopyPacerOptions;
   readonly #isClosed: () => boolean;
+  receivedBytes = 0;
   #epoch = 0;
   /** When the bytes received so far are paid for. */
   #freeAtMs = 0;
@@ -47,12 +48,14 @@ export class CopyPacer {
   #paced(fetch: Fetch): Fetch {
     const { runtime, view } = this.#options;
     return async (input, options) => {
-      for (this.#check(); runtime.now() < this.#freeAtMs; this.#check())
-        await runtime.pause(Math.min(PAUSE_MS_MAX, Math.ceil(this.#freeAtMs - runtime.now())));
+      this.#check();
       const startedMs = runtime.now();
       const response = await fetch(input, options);
+      this.receivedBytes += response.packed.length;
       const { bytesPerSecond = Number.POSITIVE_INFINITY } = view.current.move ?? {};
       this.#freeAtMs = Math.max(this.#freeAtMs, startedMs) + (1000 * response.packed.length) / bytesPerSecond;
+      for (; runtime.now() < this.#freeAtMs; this.#check())
+        await runtime.pause(Math.min(PAUSE_MS_MAX, Math.ceil(this.#freeAtMs - runtime.now())));
       return response;
     };
   }

@@ -30,8 +30,8 @@ export interface MoveCopierOptions extends Omit<ComparisonsOptions, 'sessionBegi
   readonly tokenSync: TokenSync;
 }
 
-/** Learning ends after a pass that was this short, so that little is left for the joint phase. */
-const SHORT_PASS_MS = 2000;
+/** Learning ends after a pass that brought this little, so that little is left for the joint phase. */
+const SMALL_PASS_BYTES = 16 * 2 ** 20;
 const PASSES_MAX = 5;
 const BATCH_PARTITIONS = 256;
 /** Each session resolves thousands of segments. */
@@ -59,13 +59,13 @@ export class MoveCopier {
 
   /** Rejects if a source fails or the epoch ends. */
   async learn(move: Move): Promise<void> {
-    const { runtime, catalogSync } = this.#options;
+    const { catalogSync } = this.#options;
     const sources = this.#begin(move);
     for (let pass = 0; pass < PASSES_MAX; pass++) {
-      const startedMs = runtime.now();
+      const bytesBefore = this.#pacer.receivedBytes;
       for (const source of sources) await catalogSync.fetch(source);
       for (const source of sources) await this.#copyFrom(source, false);
-      if (runtime.now() - startedMs < SHORT_PASS_MS) return;
+      if (this.#pacer.receivedBytes - bytesBefore < SMALL_PASS_BYTES) return;
     }
   }
 

@@ -31,7 +31,7 @@ export class MoveWorker {
   readonly #isClosed: () => boolean;
   /** The epoch and store for which the work is done. */
   #done = '';
-  #failure: { readonly message: string; readonly atMs: number } | undefined;
+  #failure: { readonly message: string; readonly count: number; readonly atMs: number } | undefined;
 
   constructor(options: MoveWorkerOptions, isClosed: () => boolean) {
     this.#options = options;
@@ -69,8 +69,10 @@ export class MoveWorker {
     } catch (thrown) {
       if (view.epoch !== current.epoch || this.#isClosed()) return;
       const { message } = toMendlogError(thrown);
-      if (message !== this.#failure?.message) log.warn('a membership change is held up', { error: thrown });
-      this.#failure = { message, atMs: runtime.now() };
+      // A joining node's first attempt often precedes its connections.
+      const count = message === this.#failure?.message ? this.#failure.count + 1 : 1;
+      if (count === 2) log.warn('a membership change is held up', { error: thrown });
+      this.#failure = { message, count, atMs: runtime.now() };
     }
   }
 

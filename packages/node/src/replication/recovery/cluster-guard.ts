@@ -108,8 +108,9 @@ export class ClusterGuard {
         ? clusterMismatch(peer.node, peers.self, relation)
         : clusterMismatch(peers.self, peer.node, relation);
     } else if (identity !== undefined) this.#persist(mergeIdentities(lineage.cluster ?? identity, identity));
-    if (peers.nodeIds.includes(peer.node)) this.#claims.set(peer.node, peer);
     if (peer.votes && peer.cluster?.isBlank !== true) lineage.markHasData();
+    if (!peers.nodeIds.includes(peer.node)) return true;
+    this.#claims.set(peer.node, peer);
     this.#noteFullRestore(peer.node);
     return true;
   }

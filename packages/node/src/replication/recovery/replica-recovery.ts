@@ -24,6 +24,7 @@ import type { Log } from '../../common/log.js';
 import type { Peers } from '../membership/failure-detector.js';
 import type { MembershipView } from '../membership/membership-view.js';
 import type { Placement } from '../membership/placement-cache.js';
+import type { Lineage } from '../ports/lineage.js';
 import type { RecoveryStatus } from '../protocol/node-status.js';
 import type { ClusterGuard } from './cluster-guard.js';
 
@@ -34,6 +35,7 @@ export interface ReplicaRecoveryOptions {
   readonly view: MembershipView;
   readonly placement: Placement;
   readonly log: Log;
+  readonly lineage?: Pick<Lineage, 'backupMs'> | undefined;
   /** Fetches a peer's catalog, which determines placement. */
   readonly fetchCatalog: (nodeId: string) => Promise<void>;
   /** Copies a peer's promises and accepted entries. */
@@ -103,15 +105,22 @@ export class ReplicaRecovery {
     this.#runtime.queueMicrotask(() => peers.beatAll());
   }
 
+  /** Until the joint phase, joining nodes are in no quorum. Waiting for one that is lost would block the abort. */
+  get #others(): string[] {
+    const { peers, view } = this.#options;
+    return (view.isJoint ? peers.nodeIds : peers.voters).filter((nodeId) => nodeId !== peers.self);
+  }
+
   #newState(): RecoveryState {
     const { store, peers, view, placement, cluster, log } = this.#options;
     const state: RecoveryState = new RecoveryState(
       {
         self: peers.self,
         storeId: store.storeId,
-        others: peers.nodeIds.filter((nodeId) => nodeId !== peers.self),
-        // Any recovery marker means that a cluster existed, which may have records that are not here.
+        others: this.#others,
         isWaiting: view.standing !== 'member',
+        isRestored: this.#options.lineage?.backupMs !== undefined && view.epoch === 0,
+        // Any recovery marker means that a cluster existed, which may have records that are not here.
         wasEmpty:
           view.epoch === 0 &&
           store.voteNote() === undefined &&
@@ -271,7 +280,7 @@ export class ReplicaRecovery {
   async #persistMarker(state: RecoveryState, marker: VoteNote, occasion: MarkerReason): Promise<void> {
     const { store, peers, cluster, inheritCatalog, inheritTokens } = this.#options;
     try {
-      const others = peers.nodeIds.filter((nodeId) => nodeId !== peers.self);
+      const others = this.#others;
       if (occasion === 'recovered')
         await Promise.all([...others.map(inheritCatalog), ...others.map(inheritTokens)]);
       // A state of an earlier epoch has not caught up with the current replicas.

@@ -1,9 +1,18 @@
 /** Finds the hash secret of a directory: the secret that its records are keyed with. */
 
+import { readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { type DigestKernel, MendlogError, type SecretReadings } from '@mendlog/core';
+import { z } from 'zod';
 import { secretCheckText } from '../../common/cluster-secret.js';
 import { unsealSecret } from '../../common/sealed-secret.js';
+import { checkedJson, parseCheckedJson } from './checked-json.js';
+import { writeDurably } from './durable-file.js';
 import { peekMeta, type StoreMeta } from './meta-file.js';
+
+/** Repeats two fields of meta.json, since the records cannot be opened without them. */
+const COPY_FILE = 'secret.json';
+const Copy = z.object({ secretCheck: z.string(), sealedSecret: z.array(z.string()).readonly() });
 
 export interface OpenedSecret {
   readonly hashSecret: Uint8Array;
@@ -17,7 +26,8 @@ export function openSecret(
   kernel: DigestKernel,
   candidates: readonly Uint8Array[],
 ): OpenedSecret | undefined {
-  const { secretCheck, sealedSecret } = metaOf(folder) ?? {};
+  const meta = metaOf(folder);
+  const { secretCheck, sealedSecret } = (meta?.secretCheck === undefined ? copyIn(folder) : meta) ?? {};
   if (secretCheck === undefined) return undefined;
   for (const by of candidates) {
     const hashSecret = sealedSecret === undefined ? by : unsealSecret(sealedSecret, by);
@@ -33,6 +43,21 @@ export function secretOfFolder(
   { kernel, secrets: { meant, earlier } }: { kernel: DigestKernel; secrets: SecretReadings },
 ): Uint8Array | undefined {
   return openSecret(folder, kernel, [meant, ...earlier])?.hashSecret;
+}
+
+export function copySealedSecret(folder: string, { secretCheck, sealedSecret }: StoreMeta): void {
+  const path = join(folder, COPY_FILE);
+  if (`${copyIn(folder)?.sealedSecret}` === `${sealedSecret}`) return;
+  if (sealedSecret === undefined) rmSync(path);
+  else writeDurably(path, checkedJson(COPY_FILE, { secretCheck, sealedSecret }));
+}
+
+function copyIn(folder: string): z.infer<typeof Copy> | undefined {
+  try {
+    return Copy.parse(parseCheckedJson(COPY_FILE, readFileSync(join(folder, COPY_FILE), 'utf8'), z.never()));
+  } catch {
+    return undefined;
+  }
 }
 
 function metaOf(folder: string): StoreMeta | undefined {

@@ -1,5 +1,5 @@
 // Makes the assembled package smaller and quicker to load, in place: bundles the modules of the node and of
-// the CLI, and shortens local and private names everywhere. Functions, classes and public methods keep their
+// the CLI, and drops indentation and shortens names everywhere. Functions, classes and public methods keep their
 // names, and the code keeps one statement per line, for stack traces.
 //
 // The other packages keep one file per module, so that an app's bundler can leave out what it does not use.
@@ -12,8 +12,8 @@ const root = path.dirname(import.meta.dirname.replaceAll('\\', '/'));
 const dist = `${root}/dist`;
 const bundled = ['node', 'cli'];
 const minify = {
-  compress: false,
-  mangle: { toplevel: false, keepNames: true },
+  compress: { target: 'node20', keepNames: { function: true, class: true }, sequences: false },
+  mangle: { toplevel: true, keepNames: true },
   codegen: { removeWhitespace: false },
 };
 
@@ -97,5 +97,6 @@ for (const [file, code] of files) {
   const { code: short, errors } = minifySync(file, code, minify);
   if (errors.length > 0) throw new Error(`${file}: ${errors[0].message}`);
   fs.mkdirSync(path.dirname(`${dist}/${file}`), { recursive: true });
-  fs.writeFileSync(`${dist}/${file}`, short);
+  // The sources are indented with spaces, so no tab is part of a template.
+  fs.writeFileSync(`${dist}/${file}`, short.replace(/^\t+/gm, ''));
 }

@@ -1,5 +1,5 @@
 // Removes from the assembled package the declarations of the core that no other package's declarations name.
-// The core is not an entry point, so an app cannot import them.
+// The core is not an entry point, so an app cannot import them. The other declarations lose their indentation.
 'use strict';
 
 const fs = require('node:fs');
@@ -32,7 +32,10 @@ function pruneTypes(dist) {
   for (const file of kept)
     for (const [, target] of read(file).matchAll(relativeImport))
       kept.add(path.join(path.dirname(file), `${target}.d.ts`));
-  for (const file of files) if (!kept.has(file)) fs.rmSync(path.join(dist, file));
+  for (const file of files)
+    if (!kept.has(file)) fs.rmSync(path.join(dist, file));
+    // Comments keep their indentation, which may be that of a sample.
+    else fs.writeFileSync(path.join(dist, file), read(file).replace(/^ +(?=[^ *])/gm, ''));
 }
 
 module.exports = { pruneTypes };

@@ -243,6 +243,25 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
     await expectFilled(cluster.client('a', { nodes: [url, cluster.node('b').url] }));
   });
 
+  test('two emptied former members form a cluster, which does not keep a member from starting', async () => {
+    await using cluster = new GrowingCluster();
+    const ports = await freePorts(3);
+    const peers = Object.fromEntries(['a', 'b', 'c'].map((id, i) => [id, `http://127.0.0.1:${ports[i]}`]));
+    const start = (id: string) =>
+      cluster.start(id, { peers, listen: peers[id]?.slice(7) ?? '', join: undefined });
+    await Promise.all(['a', 'b', 'c'].map(start));
+    await allUp(cluster, 'c');
+    await fill(cluster.client('c'));
+    await cluster.client('c').cluster.change({ remove: ['a', 'b'], replicationFactor: 1 });
+    for (const id of ['a', 'b', 'c']) await cluster.stop(id);
+    for (const id of ['a', 'b']) wipe(cluster, id);
+    await Promise.all(['a', 'b'].map(start));
+    const write = () => fill(cluster.client('a'), 'other').catch(() => undefined);
+    await eventually({ for: 'a new cluster' }, write, (written) => written !== undefined);
+    await start('c');
+    await expectFilled(cluster.client('c'));
+  });
+
   test('a change is aborted although a member recovers and the joining node is lost', async () => {
     await using cluster = new GrowingCluster();
     const client = await cluster.form(['a', 'b']);

@@ -89,7 +89,7 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
       if (historyChecks?.cluster.admit(sender, 'request') !== false) view.adopt(state);
     } catch (thrown) {
       admission.warnOnce(messageOf(thrown));
-      if (state !== undefined) view.refused(state);
+      if (state !== undefined) view.refused(sender.node, state);
       throw thrown;
     }
   };

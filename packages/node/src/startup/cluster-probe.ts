@@ -14,7 +14,8 @@ export async function expectSameCluster(
   key: ConnectionKey,
 ): Promise<void> {
   const meta = metaIfAny(dataDir);
-  if (meta?.cluster === undefined || meta.hasData !== true) return;
+  // After a change of members, the peer list names no majority. The node then checks its members on contact.
+  if (meta?.cluster === undefined || meta.hasData !== true || meta.hasEpochs === true) return;
   const own = {
     identity: meta.cluster,
     store: storeHash(meta.storeId),

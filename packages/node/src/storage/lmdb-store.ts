@@ -313,8 +313,10 @@ export class LmdbStore extends StoreReads implements Store {
     return this.#parts.log.side.membership();
   }
 
-  putMembership(note: MembershipNote): Promise<void> {
-    return this.#parts.log.side.putMembership(note);
+  async putMembership(note: MembershipNote): Promise<void> {
+    const { log, meta } = this.#parts;
+    await log.side.putMembership(note);
+    if (note.membership !== undefined && meta.current.hasEpochs !== true) meta.update({ hasEpochs: true });
   }
 
   catalog(): CatalogSlot[] {

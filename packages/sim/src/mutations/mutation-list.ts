@@ -886,7 +886,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'true',
     simulation: 'members',
     invariants: ['I1', 'I3', 'I4', 'I20'],
-    firstSeed: 7,
+    firstSeed: 14,
   },
   {
     name: 'only-joiners-copy',
@@ -897,7 +897,7 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'members',
     invariants: ['I1', 'I20'],
     needs: all(replicated, noLoss, healing('anti-entropy alone')),
-    firstSeed: 384,
+    firstSeed: 2146,
   },
   {
     name: 'old-epoch-served',
@@ -908,7 +908,7 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'members',
     invariants: ['I1', 'I3', 'I4', 'I20'],
     needs: replicated,
-    firstSeed: 16,
+    firstSeed: 58,
   },
   {
     name: 'copy-before-drain',
@@ -918,7 +918,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: '[]',
     simulation: 'members',
     invariants: ['I1', 'I3', 'I4', 'I20'],
-    firstSeed: 58,
+    firstSeed: 62,
   },
   {
     name: 'repairs-bypass-the-epoch',
@@ -929,7 +929,7 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'members',
     invariants: ['I3', 'I4', 'I20'],
     needs: replicated,
-    firstSeed: 16,
+    firstSeed: 58,
   },
   {
     name: 'joiners-found-a-cluster',
@@ -939,7 +939,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'isWaiting: false',
     simulation: 'members',
     invariants: ['I1', 'I16', 'I20'],
-    firstSeed: 12,
+    firstSeed: 13,
   },
   {
     name: 'purge-without-fence',
@@ -950,7 +950,7 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'members',
     invariants: ['I1', 'I13', 'I20'],
     needs: all(purges, noLoss, manyKeys),
-    firstSeed: 14,
+    firstSeed: 15,
   },
   {
     name: 'joiner-claims-watermark',
@@ -991,6 +991,6 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'wanted',
     simulation: 'members',
     invariants: ['I20'],
-    firstSeed: 80,
+    firstSeed: 152,
   },
 ];

@@ -28,6 +28,12 @@ export interface Latency {
 /** `a>b` drops all packets from a to b. `a=>b` drops those of the connections that a has opened to b. */
 export type Link = `${string}>${string}`;
 
+export interface SentMessage {
+  readonly connection: Link;
+  readonly role: 'client' | 'server';
+  readonly bytes: Uint8Array;
+}
+
 const NORMAL: Latency = { delayMsMax: 3, lateRate: 0, lateMsMax: 0 };
 const DELAY_MS_MIN = 0.05;
 const HANDSHAKE_TIMEOUT_MS = 2000;
@@ -36,6 +42,8 @@ const TRACED_CHARACTERS_MAX = 1200;
 export class Network {
   /** By host. */
   readonly listeners = new Map<string, Listener>();
+  /** Sees each message that is sent. */
+  tap: ((message: SentMessage) => void) | undefined;
   readonly #world: World;
   readonly #hostOfUrl: (url: string) => string;
   /** A link appears once for each fault that cuts it. */
@@ -121,7 +129,8 @@ export class Network {
     const socket = new SimSocket(this.#world, process, {
       delayMs: () => this.#delayMs(),
       isCut: () => this.#isCut(link, connection),
-      onMessage(bytes) {
+      onMessage: (bytes) => {
+        this.tap?.({ connection, role, bytes });
         if (trace.isOn) trace.note(process.host, `to ${to}: ${describeMessage(bytes, role)}`);
       },
     });

@@ -2,7 +2,7 @@
  * The epoch that this process is in, and the addresses of its members. Adopting an epoch is synchronous: when `adopt`
  * returns, every part has switched, and requests of other epochs are rejected.
  */
-import { type Membership, MendlogError, membersOf } from '@mendlog/core';
+import { type Membership, MendlogError, majorityOf, membersOf } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { InFlight } from '../../common/in-flight.js';
 import type { MembershipNote } from '../ports/node-metadata.js';
@@ -37,9 +37,10 @@ export class MembershipView {
   readonly #listeners = new Set<() => void>();
   readonly #addressListeners: ((nodeId: string) => void)[] = [];
   readonly #admitted = new InFlight();
+  #refused: readonly string[] = [];
   /** Set by the failure detector, whose heartbeats fetch epochs. */
   fetch = (): void => {};
-  /** Why this node, which runs alone, cannot rejoin the cluster that counts it as a member. It then serves nobody. */
+  /** Why this node cannot rejoin the cluster that counts it as a member. It then serves nobody. */
   conflict: string | undefined;
 
   constructor(options: MembershipViewOptions) {
@@ -99,10 +100,16 @@ export class MembershipView {
     return this.#standing === 'member' || memberOf(membership, this.#options.self) !== undefined;
   }
 
-  /** Call when an epoch cannot be adopted, because this node's store is at odds with the sender's. */
-  refused(membership: Membership): void {
-    const isAlone = this.epoch === 0 && this.#current.roster.members.length === 1;
-    if (isAlone && memberOf(membership, this.#options.self) !== undefined)
+  /**
+   * Call when a sender's epoch cannot be adopted, because their stores are at odds. A node that was started from its
+   * original options gives way if it is alone, or once a majority of that epoch has called.
+   */
+  refused(sender: string, membership: Membership): void {
+    if (this.epoch > 0 || [sender, this.#options.self].some((id) => memberOf(membership, id) === undefined))
+      return;
+    const { members } = membership.roster;
+    this.#refused = members.flatMap(({ id }) => (id === sender || this.#refused.includes(id) ? id : []));
+    if (this.#current.roster.members.length === 1 || this.#refused.length >= majorityOf(members.length))
       this.conflict =
         'belongs to a larger cluster that it cannot rejoin with this data directory (see its log)';
   }

@@ -37,6 +37,8 @@ const Meta = z.object({
   /** Set some time after the first write to any node: the cluster has data that it must not lose. */
   hasData: z.boolean().optional(),
   cluster: ClusterIdentityShape.optional(),
+  /** The log holds the members of the cluster, which replace the peer list. */
+  hasEpochs: z.boolean().optional(),
   /** The store has taken a new id in place, after a loss or a rollback. */
   isRenewed: z.boolean().optional(),
   /** The version origins of the processes that have run since recovery began. */

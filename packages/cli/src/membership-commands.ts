@@ -22,6 +22,10 @@ export function addMembershipCommands(program: Command): void {
 
   change('add <node...>', 'add nodes that were started with serve --join')
     .option('--factor <n>', 'also set the replication factor', factor)
+    .addHelpText(
+      'after',
+      examples('mendlog cluster add node4 --dry-run', 'mendlog cluster add node4 --rate 50M --yes'),
+    )
     .action((add, options) =>
       exec(async (signal) =>
         (await commands()).runChange({ add, replicationFactor: options.factor }, options, signal),
@@ -31,17 +35,17 @@ export function addMembershipCommands(program: Command): void {
   change('remove <node...>', 'move the data off nodes, and remove them')
     .option('--gone', 'do not wait for the nodes, which are down for good')
     .option('--factor <n>', 'also set the replication factor', factor)
+    .addHelpText('after', examples('mendlog cluster remove node4 --yes'))
     .action((nodes, options) => {
       const request = { [options.gone ? 'gone' : 'remove']: nodes, replicationFactor: options.factor };
       return exec(async (signal) => (await commands()).runChange(request, options, signal));
     });
 
-  change(
-    'replace <old> <new>',
-    'replace a node that is down for good by one started with serve --join',
-  ).action((old, fresh, options) =>
-    exec(async (signal) => (await commands()).runChange({ gone: [old], add: [fresh] }, options, signal)),
-  );
+  change('replace <old> <new>', 'replace a node that is down for good by one started with serve --join')
+    .addHelpText('after', examples('mendlog cluster replace node3 node5 --dry-run'))
+    .action((old, fresh, options) =>
+      exec(async (signal) => (await commands()).runChange({ gone: [old], add: [fresh] }, options, signal)),
+    );
 
   change('set-factor', 'set the replication factor of the partitions without their own')
     .argument('<n>', 'replicas per partition', factor)
@@ -52,9 +56,11 @@ export function addMembershipCommands(program: Command): void {
 
   clusterCommand(cluster, 'abort')
     .description('abort the change in progress, and return to the old members')
+    .addHelpText('after', examples('mendlog cluster abort || mendlog cluster status'))
     .action((options) => exec(async (signal) => (await commands()).runAbort(options, signal)));
 
   clusterCommand(cluster, 'proof')
     .description('print the bearer token that stands for the cluster secret, for changes over REST and tRPC')
+    .addHelpText('after', examples('mendlog cluster proof --secret-file secret'))
     .action((options) => exec(async () => (await commands()).runProof(options)));
 }

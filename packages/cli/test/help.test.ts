@@ -1,6 +1,7 @@
 // Runs every example in the CLI help, verbatim, against a real cluster.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createNode } from '@mendlog/node';
 import { Command } from 'commander';
 import { expect, test } from 'vitest';
 import { MAIN, startCommand } from '../../../tests/support/command.js';
@@ -37,6 +38,11 @@ test(
     await using nodes = new Nodes(folder.path, await freeBasePort());
     await nodes.start();
     writeFileSync(join(folder.path, 'app.log'), 'started\nended\n');
+    writeFileSync(join(folder.path, 'secret'), 'a secret for the examples of the help');
+    const waiting = (id: string) =>
+      createNode({ id, dataDir: join(folder.path, id), listen: '127.0.0.1:0', join: nodes.urls.node1 });
+    await using _node4 = await waiting('node4');
+    await using _node5 = await waiting('node5');
     const env = { MENDLOG_CLUSTER: nodes.urls.node2 };
     // Commands that follow a partition exit only on Ctrl-C.
     for (const example of examples.flat().filter((line) => !line.includes(' -f '))) {

@@ -132,12 +132,22 @@ describe('membership', { timeout: 180_000 }, () => {
       () => client.cluster.status(),
       ({ change }) => change !== undefined,
     );
+    await eventually(
+      { for: 'b to take part' },
+      () =>
+        cluster
+          .node('b')
+          .service.membership()
+          .catch(() => undefined),
+      (status) => status !== undefined,
+    );
     await expect(client.cluster.change({ replicationFactor: 1 })).rejects.toThrow(
       /another membership change/,
     );
     expect(await client.cluster.abort()).toMatchObject({ lastChange: { outcome: 'aborted' } });
     expect(await change).toMatchObject({ message: 'the membership change was aborted' });
     expect(await membersOf(client)).toEqual(['a']);
+    await expect(client.cluster.plan({ add: ['b'] })).rejects.toMatchObject({ code: 'NOT_FOUND' });
     await cluster.stop('b');
     await fill(client);
     await expect(client.cluster.abort()).rejects.toMatchObject({ code: 'NOT_FOUND' });

@@ -138,21 +138,29 @@ export class MembershipAdmin {
     }
   }
 
-  /** Rejects with UNAVAILABLE unless the node responds at the URL that it has announced. */
+  /** Rejects with UNAVAILABLE unless the node responds at its announced URL, and NOT_FOUND unless it still waits. */
   async #probe({ id, url, storeId }: NodeFacts): Promise<void> {
     const [key, ...otherKeys] = this.#options.keys;
     const connection = new Connection<PeerCalls>({ url, ...key, otherKeys }, this.#options);
+    let epoch = 0;
     try {
       await connection.waitUntilOpen(CALL_OPTIONS.timeoutMs);
       const heartbeat = await connection.call.peer.heartbeat.query({}, CALL_OPTIONS);
       if (heartbeat.storeId !== storeId)
         throw new Error(`that address leads to another node, ${heartbeat.node}`);
+      epoch = heartbeat.membership?.epoch ?? 0;
     } catch (cause) {
       const why = `${id} does not respond at ${url}; check its listen or advertise option`;
       throw new MendlogError('UNAVAILABLE', `${why} (${toMendlogError(cause).message})`, { cause });
     } finally {
       connection.close();
     }
+    // Its announcement is remembered for a while after an aborted change has removed it.
+    if (epoch > 0)
+      throw new MendlogError(
+        'NOT_FOUND',
+        `${id} no longer waits to be added: start it with an empty data directory`,
+      );
   }
 }
 

@@ -22,7 +22,12 @@ export function authorizationFor(url: string, { token, secret, isNamed }: Creden
   const isPlaintext = protocol === 'http:' && !isLoopback(hostname);
   if (token !== undefined) return isPlaintext && !isNamed ? undefined : `Bearer ${token}`;
   if (secret === undefined || isPlaintext) return undefined;
-  return `Bearer ${ownerProof(secretReadings(secret).meant)}`;
+  return `Bearer ${proofOf(secret)}`;
+}
+
+/** The bearer token that stands for a secret. */
+export function proofOf(secret: string | Uint8Array): string {
+  return ownerProof(secretReadings(secret).meant);
 }
 
 /** The error for a command without credentials on a cluster that requires a token. */

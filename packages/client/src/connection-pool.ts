@@ -434,7 +434,8 @@ export class NodePool {
       const layout = await open?.call.cluster.layout
         .query(undefined, { timeoutMs: leftMs })
         .catch((thrown: unknown) => {
-          if (isDraining(toMendlogError(thrown))) refusal = toMendlogError(thrown);
+          const error = toMendlogError(thrown);
+          if (isDraining(error)) refusal = error;
         });
       if (layout !== undefined) {
         const waitMs = Math.min(leftMs, OTHERS_MS);

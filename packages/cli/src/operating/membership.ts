@@ -1,11 +1,11 @@
 /** `mendlog cluster`: shows the members, and changes them while the cluster serves. */
 import type { Client, MembershipOptions } from '@mendlog/client';
-import { MendlogError, secretReadings } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
 import type { MembershipPlan, MembershipStatus } from '@mendlog/node';
-import { ownerProof } from '@mendlog/node/config';
 import { readConfig } from '../config.js';
 import { typedAnswer } from '../confirm-prompt.js';
 import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
+import { proofOf } from '../credentials.js';
 import { bytesInWords, counted } from '../format-numbers.js';
 import { Progress } from '../progress.js';
 import { readSecret } from '../secret.js';
@@ -55,7 +55,7 @@ export function runProof({ secretFile, config }: ClusterOptions): number {
       'BAD_CONFIG',
       'no cluster secret is given: pass --secret-file, or set MENDLOG_CLUSTER_SECRET',
     );
-  process.stdout.write(`${ownerProof(secretReadings(secret).meant)}\n`);
+  process.stdout.write(`${proofOf(secret)}\n`);
   return 0;
 }
 

@@ -47,15 +47,10 @@ export function planMove(
   const factsOf = (id: string) => facts.nodes.find((node) => node.id === id);
   // A node that is up after all is copied from, which loses nothing.
   const gone = (change.gone ?? []).filter((id) => factsOf(id) === undefined || factsOf(id)?.obstacle);
+  const waiting = facts.nodes.map(({ id }) => id).filter((id) => !idsOf(roster).includes(id));
   const usable = (id: string): NodeFacts => {
     const node = factsOf(id);
-    if (node === undefined)
-      throw add.includes(id)
-        ? notWaiting(
-            id,
-            facts.nodes.map((one) => one.id).filter((one) => !idsOf(roster).includes(one)),
-          )
-        : isDown(id);
+    if (node === undefined) throw add.includes(id) ? notWaiting(id, waiting) : isDown(id);
     if (node.obstacle === undefined) return node;
     throw new MendlogError('UNAVAILABLE', `${id} ${node.obstacle}`, { details: { missing: [id] } });
   };
@@ -65,7 +60,7 @@ export function planMove(
     .map(({ id, joined }): Member => ({ id, url: usable(id).url, zone: usable(id).zone, joined }));
   const to = { members, replicationFactor };
   if (textOf(to) === textOf(roster)) throw new MendlogError('BAD_REQUEST', 'this would change nothing');
-  checkSize(to, roster, change);
+  checkSize(to, roster);
   for (const { id } of members)
     checkLevel(`the default level of ${id}`, usable(id).consistency, factorIn(to));
   checkCopies('a partition', factorIn(roster), gone);
@@ -89,13 +84,13 @@ function checkNames(members: readonly string[], add: readonly string[], leaving:
 }
 
 /** Redundancy falls only if the operator asks for that. */
-function checkSize(to: Roster, from: Roster, { replicationFactor }: MembershipChange): void {
+function checkSize(to: Roster, from: Roster): void {
   const { length } = to.members;
   if (length === 0) throw new MendlogError('TOO_FEW_NODES', 'the last node cannot be removed');
   if (length > MEMBERS_MAX)
     throw new MendlogError('BAD_REQUEST', `a cluster has at most ${MEMBERS_MAX} nodes`);
-  const wanted =
-    replicationFactor === from.replicationFactor ? factorIn(from) : (replicationFactor ?? factorIn(from));
+  // An unchanged factor may exceed the number of nodes, as it did before.
+  const wanted = to.replicationFactor === from.replicationFactor ? factorIn(from) : to.replicationFactor;
   if (wanted > length)
     throw new MendlogError(
       'TOO_FEW_NODES',

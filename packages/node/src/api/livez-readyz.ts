@@ -28,7 +28,7 @@ export function readinessOf(
   if (phase !== 'running') return phase;
   if (peers.view.standing === 'waiting') return 'waiting to be added';
   if (peers.view.standing === 'removed') return 'removed from the cluster';
-  if (peers.view.conflict !== undefined) return 'cannot rejoin its cluster';
+  if (peers.view.cannotRejoin) return 'cannot rejoin its cluster';
   if (isAwaitingPeers) return 'starting';
   if (!isMajorityAlive(peers, peers.voters)) return 'no majority of nodes is reachable';
   return access.mode === 'open' || access.servesTokens ? 'ready' : 'tokens are not synced';

@@ -20,9 +20,9 @@ export class MembershipMonitor {
   readonly #cluster: Cluster;
   readonly #ledger: RecordLedger;
   readonly #epochs = new Map<number, string>();
-  /** Of the epochs that have ended. */
+  /** The voting members of each past epoch. */
   readonly #voters = new Map<number, readonly string[]>();
-  /** By epoch and ballot. */
+  /** The nodes that have accepted a value, by epoch and ballot. */
   readonly #acceptors = new Map<string, Set<string>>();
   #jointMs = 0;
 

@@ -27,6 +27,12 @@ export type Standing = 'member' | 'waiting' | 'removed';
 /** A new epoch normally reaches a node within a round trip. */
 const CATCH_UP_MS = 1000;
 const RETRIES_MAX = 4;
+/** Why a node of each standing refuses calls. A member does so only if it cannot rejoin. */
+const NOT_SERVING: Readonly<Record<Standing, string>> = {
+  member: 'belongs to a larger cluster that it cannot rejoin with this data directory (see its log)',
+  waiting: 'is waiting to be added to a cluster',
+  removed: 'was removed from the cluster',
+};
 
 export class MembershipView {
   readonly #options: MembershipViewOptions;
@@ -37,11 +43,11 @@ export class MembershipView {
   readonly #listeners = new Set<() => void>();
   readonly #addressListeners: ((nodeId: string) => void)[] = [];
   readonly #admitted = new InFlight();
+  /** The members of a later epoch whose heartbeats this node has refused. */
   #refused: readonly string[] = [];
+  #cannotRejoin = false;
   /** Set by the failure detector, whose heartbeats fetch epochs. */
   fetch = (): void => {};
-  /** Why this node cannot rejoin the cluster that counts it as a member. It then serves nobody. */
-  conflict: string | undefined;
 
   constructor(options: MembershipViewOptions) {
     const { nodes, replicationFactor, stored, joins = false } = options;
@@ -66,8 +72,13 @@ export class MembershipView {
     return this.#standing;
   }
 
+  /** A cluster counts this node as a member, and their stores are at odds. It then serves nobody. */
+  get cannotRejoin(): boolean {
+    return this.#cannotRejoin;
+  }
+
   get isServing(): boolean {
-    return this.#standing === 'member' && this.conflict === undefined;
+    return this.#standing === 'member' && !this.#cannotRejoin;
   }
 
   get isJoint(): boolean {
@@ -110,8 +121,7 @@ export class MembershipView {
     const { members } = membership.roster;
     this.#refused = members.flatMap(({ id }) => (id === sender || this.#refused.includes(id) ? id : []));
     if (this.#current.roster.members.length === 1 || this.#refused.length >= majorityOf(members.length))
-      this.conflict =
-        'belongs to a larger cluster that it cannot rejoin with this data directory (see its log)';
+      this.#cannotRejoin = true;
   }
 
   /** The epoch must have been chosen, and in this cluster. */
@@ -191,9 +201,7 @@ export class MembershipView {
   /** Throws UNAVAILABLE, marked so that clients and gateways take the call to another node. */
   expectMember(): void {
     if (this.isServing) return;
-    const state =
-      this.conflict ??
-      (this.#standing === 'waiting' ? 'is waiting to be added to a cluster' : 'was removed from the cluster');
+    const state = NOT_SERVING[this.#cannotRejoin ? 'member' : this.#standing];
     throw new MendlogError(
       'UNAVAILABLE',
       `${this.#options.self} ${state}: nothing was written; use a member`,

@@ -39,6 +39,7 @@ export class JsonSocketCalls {
   #through(gate: CallGate): CallGate {
     return {
       queries: gate.queries,
+      expectServed: gate.expectServed,
       enter: (path, bytes) => {
         if (this.#isDraining) throw drainingError();
         gate.enter(path, bytes);

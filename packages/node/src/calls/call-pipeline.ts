@@ -84,7 +84,10 @@ export function admit(ctx: CallContext, path: string, needs: Needs): void {
     throw thrown;
   }
   spend(bytes);
-  if (identity.expectServed !== undefined && needsLease(path, needs)) identity.expectServed();
+  if (identity.expectServed === undefined || !needsLease(path, needs)) return;
+  // A removed node has no lease either, but only its own error makes a client drop it.
+  ctx.gate.expectServed(path);
+  identity.expectServed();
 }
 
 /** A token can end, or lose its lease, while its call waits for its body or for a slot. */

@@ -32,12 +32,12 @@ const SMALL_INPUT_BYTES = 4096;
 const overloadedError = tooMany('calls');
 
 /** What a call passes before it is executed. */
-export type CallGate = Pick<AdmissionControl, 'enter' | 'holdInput' | 'leave' | 'queries'>;
+export type CallGate = Pick<AdmissionControl, 'expectServed' | 'enter' | 'holdInput' | 'leave' | 'queries'>;
 
 export class AdmissionControl {
   readonly queries = new QuerySlots();
+  readonly expectServed: (path: string) => void;
   readonly #isBusy: () => boolean;
-  readonly #expectServed: AdmissionControlOptions['expectServed'];
   readonly #callsMax: number;
   readonly #bytesMax: number;
   readonly #inputBytesMax: number;
@@ -50,7 +50,7 @@ export class AdmissionControl {
   constructor(options: AdmissionControlOptions) {
     const { isBusy, callsMax = LIMITS.nodeCallsMax, bytesMax = LIMITS.nodeCallBytesMax } = options;
     this.#isBusy = isBusy;
-    this.#expectServed = options.expectServed;
+    this.expectServed = options.expectServed ?? (() => {});
     this.#callsMax = callsMax;
     this.#bytesMax = bytesMax;
     this.#inputBytesMax = options.inputBytesMax ?? getHeapStatistics().heap_size_limit / 4;
@@ -67,7 +67,7 @@ export class AdmissionControl {
 
   /** Throws OVERLOADED. Otherwise, call `leave` with the same byte count when the call ends. */
   enter(path: string, bytes: number): void {
-    this.#expectServed?.(path);
+    this.expectServed(path);
     const kind = kindOf(path);
     if (kind !== undefined && !this.#hasCapacity(kind, bytes)) this.#refuse();
     this.#calls++;

@@ -41,8 +41,11 @@ export async function healthOf({
   clocks,
   ownTotals,
 }: HealthSources): Promise<ClusterHealth> {
+  const { view, voters } = peers;
+  // A node outside the cluster has no connections, and knows only of itself.
+  const nodeIds = view.standing === 'member' ? peers.nodeIds : [peers.self];
   const nodes = await Promise.all(
-    peers.nodeIds.map(async (id): Promise<NodeHealth> => {
+    nodeIds.map(async (id): Promise<NodeHealth> => {
       const url = peers.urlOf(id);
       if (!peers.isAlive(id)) return { id, url, status: 'DOWN' };
       const totals = id === peers.self && ownTotals !== undefined ? ownTotals() : await totalsOf(peers, id);
@@ -56,8 +59,7 @@ export async function healthOf({
     nodes.every(({ disk, isSilent, clockAheadMs, lostRecords, isIndexCorrupt }) =>
       [disk, isSilent, clockAheadMs, lostRecords, isIndexCorrupt].every((problem) => problem === undefined),
     );
-  const { view, voters } = peers;
-  if (view.standing !== 'member') return { status: 'DOWN', nodes };
+  if (!view.isServing) return { status: 'DOWN', nodes };
   // A joining node counts in no quorum before the joint phase.
   const counted = out.filter(({ id }) => view.isJoint || voters.includes(id)).length;
   const quorumEverywhere = counted <= placement.replicationFactor - majorityOf(placement.replicationFactor);

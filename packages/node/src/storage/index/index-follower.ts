@@ -13,6 +13,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { ArrivalLog } from '../log/arrival-log.js';
 import { ascendingRuns, type Run } from '../log/located-record.js';
 import type { PartitionState } from '../partition-state.js';
+import { isDiscarded } from '../partitions.js';
 import { Compaction } from '../removal/compaction.js';
 import type { ArrivedRun } from '../writes/prepare-batch.js';
 import type { ClaimChange } from './append-pages.js';
@@ -471,7 +472,10 @@ export class IndexFollower {
 
   async #cleanStep(state: PartitionState): Promise<void> {
     const { trimmedTo } = state;
-    const taking = (appends: readonly ClaimChange[]) => this.#keepTrimmed(state, appends);
+    // No retry can reach a discarded partition.
+    const taking = isDiscarded(state.name)
+      ? undefined
+      : (appends: readonly ClaimChange[]) => this.#keepTrimmed(state, appends);
     const limit = this.#stepOf(LIMITS.trimStepRecords);
     const { removed, after } = await this.#index.clean(state.id, { trimmedTo, limit, taking });
     state.removed(removed, after);

@@ -2,7 +2,9 @@
 import { compareVersions, formatVersion, type Version } from '@mendlog/core';
 import { isAppendKey, keyOfFrame } from '../bytes/key-text.js';
 import type { LocatedRecord } from '../log/located-record.js';
+import type { LogEntry } from '../log/log-entry.js';
 import type { IndexReader } from './index-reader.js';
+import type { PackedLog } from './packed-ranges.js';
 import type { IndexedClaim } from './table-keys.js';
 
 /** Keys scanned per page. */
@@ -14,10 +16,15 @@ export type FrameOf = (partitionId: number, record: LocatedRecord) => Uint8Array
 export class RecordKeys {
   readonly #index: Pick<IndexReader, 'holderFinder' | 'holders' | 'appendHolders'>;
   readonly #frameOf: FrameOf;
+  readonly #entryOf: PackedLog['entryOf'];
 
-  constructor(index: Pick<IndexReader, 'holderFinder' | 'holders' | 'appendHolders'>, frameOf: FrameOf) {
+  constructor(
+    index: Pick<IndexReader, 'holderFinder' | 'holders' | 'appendHolders'>,
+    { frameOf, entryOf }: { readonly frameOf: FrameOf; readonly entryOf: PackedLog['entryOf'] },
+  ) {
     this.#index = index;
     this.#frameOf = frameOf;
+    this.#entryOf = entryOf;
   }
 
   /** The key and attempt of a keyed record, or undefined if its frame is corrupt. */
@@ -30,9 +37,11 @@ export class RecordKeys {
   heldBy(partitionId: number, records: readonly LocatedRecord[]): [key: string, holder: IndexedClaim][] {
     const held: [string, IndexedClaim][] = [];
     const corrupt: Version[] = [];
+    const keyed = records.filter(({ hasKey }) => hasKey);
+    const keys = this.#keysOf(partitionId, keyed);
     const holderOf = this.#index.holderFinder(partitionId);
-    for (const record of records.filter(({ hasKey }) => hasKey)) {
-      const key = this.keyOf(partitionId, record)?.key;
+    for (const [i, record] of keyed.entries()) {
+      const key = keys[i];
       const holder = key === undefined ? undefined : holderOf(key);
       if (key === undefined) corrupt.push(record.version);
       else if (holder !== undefined && compareVersions(holder.version, record.version) === 0)
@@ -40,6 +49,19 @@ export class RecordKeys {
     }
     for (const { key, claim } of this.search(partitionId, corrupt).values()) held.push([key, claim]);
     return held;
+  }
+
+  /** Reads each entry once for a run of its records. It stays valid because nothing else is read meanwhile. */
+  #keysOf(partitionId: number, records: readonly LocatedRecord[]): (string | undefined)[] {
+    let entry: LogEntry | undefined;
+    return records.map((record, i) => {
+      if (record.arrival !== records[i - 1]?.arrival) entry = this.#entryOf(record.arrival, partitionId);
+      const place = entry?.placeOf(record.ordinal);
+      if (entry !== undefined && place !== undefined)
+        return this.keyOf(partitionId, { ...record, entry, place })?.key;
+      entry = undefined;
+      return this.keyOf(partitionId, record)?.key;
+    });
   }
 
   /** Scans a partition's keys for those held by these versions. The result is keyed by formatted version. */

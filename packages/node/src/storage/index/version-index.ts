@@ -72,7 +72,7 @@ export class VersionIndex extends IndexReader {
     const tables = new IndexTables(path, options);
     super(tables, packed);
     this.path = path;
-    this.#recordKeys = new RecordKeys(this, frameOf);
+    this.#recordKeys = new RecordKeys(this, { frameOf, entryOf: packed.entryOf });
     this.#changes = new ChangeWriter({ tables, index: this, recordKeys: this.#recordKeys, kernel, goneOf });
   }
 
@@ -170,11 +170,11 @@ export class VersionIndex extends IndexReader {
 
   /**
    * Removes up to `limit` of the oldest records at or below `trimmedTo`. If there were fewer, none remain and
-   * `cleanedTo` advances. The claims of their append keys are passed to `taking` first.
+   * `cleanedTo` advances. Their append keys are remembered and passed to `taking` first, if that is given.
    */
   async clean(
     partitionId: number,
-    { trimmedTo, limit, taking }: { trimmedTo: number; limit: number; taking: TrimmedKeys },
+    { trimmedTo, limit, taking }: { trimmedTo: number; limit: number; taking: TrimmedKeys | undefined },
   ): Promise<{ removed: readonly LocatedRecord[]; after: IndexedPartition }> {
     const removed = this.range(partitionId, {
       from: VERSION_LOWEST,

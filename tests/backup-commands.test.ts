@@ -310,6 +310,19 @@ describe('export', () => {
     );
   });
 
+  test('a backup from before a rotation is verified with the previous secret', async () => {
+    const [before, after] = ['the secret before the rotation', 'the secret after the rotation'];
+    await makeEmpty('rotated', 'node1', { MENDLOG_CLUSTER_SECRET: before });
+    const runWith = (env: Record<string, string>, ...args: string[]) =>
+      runMendlog(args, { cwd: folder.path, env: { MENDLOG_CLUSTER_SECRET: after, ...env } });
+    const previous = { MENDLOG_PREVIOUS_SECRET: before };
+    expect(await runWith(previous, 'backup', '--data', 'rotated', '--to', 'early')).toMatchObject({
+      status: 0,
+    });
+    expect(await runWith(previous, 'verify-backup', 'early')).toMatchObject({ status: 0 });
+    expectRefusal(await runWith({}, 'verify-backup', 'early'), /another cluster secret/);
+  });
+
   test('export: to standard output as -, to a pipe, and to a full disk, which is said', async () => {
     const args = ['export', '--data', 'data', '--partition', 'events', '--to'];
     const lines = readFileSync(at('made.json'), 'utf8');
@@ -418,8 +431,10 @@ describe('export', () => {
 });
 
 /** A data folder of a node that has stored nothing. */
-async function makeEmpty(name: string, nodeId: string): Promise<void> {
-  await using node = mendlog(['serve', '--id', nodeId, '--data', at(name), '--listen', '127.0.0.1:0']);
+async function makeEmpty(name: string, nodeId: string, env: Record<string, string> = {}): Promise<void> {
+  await using node = mendlog(['serve', '--id', nodeId, '--data', at(name), '--listen', '127.0.0.1:0'], {
+    env,
+  });
   await eventually(
     'the node to listen',
     () => node.stdout + node.stderr,

@@ -37,6 +37,18 @@ export function readSecrets(secretFile: string | undefined): SecretReadings {
   return clusterSecrets(readSecret(secretFile), '127.0.0.1');
 }
 
+/** Like readSecrets(), followed by those of the previous secret, for data that predates a rotation. */
+export function readSecretsOfData(config: {
+  readonly secretFile?: string | undefined;
+  readonly previousSecretFile?: string | undefined;
+}): SecretReadings {
+  const { meant, earlier } = readSecrets(config.secretFile);
+  const previous = readPreviousSecret(config.previousSecretFile);
+  if (previous === undefined) return { meant, earlier };
+  const before = clusterSecrets(previous, '127.0.0.1');
+  return { meant, earlier: [...earlier, before.meant, ...before.earlier] };
+}
+
 function secretOfEnvironment(variable: string): string | Uint8Array | undefined {
   const text = process.env[variable];
   return text?.includes(UNDECODED) ? (bytesOfVariable(variable) ?? text) : text;

@@ -4,7 +4,7 @@ import { loadKernel } from '@mendlog/merkle';
 import { dataDirOf } from '@mendlog/node/config';
 import { LmdbStore, type LmdbStoreOptions, readMeta, secretOfFolder } from '@mendlog/node/storage';
 import { readConfig } from './config.js';
-import { readSecrets } from './secret.js';
+import { readSecretsOfData } from './secret.js';
 
 export interface FolderOptions {
   readonly data?: string;
@@ -32,7 +32,7 @@ export function openStoppedNode(options: FolderOptions, onDamage = warn): Stoppe
 export function storeOptionsOf(options: FolderOptions, onDamage = warn): LmdbStoreOptions {
   const config = readConfig({ dataDir: options.data, secretFile: options.secretFile }, options.config);
   const dataDir = dataDirOf(config);
-  const secrets = readSecrets(config.secretFile);
+  const secrets = readSecretsOfData(config);
   const { nodeId } = readMeta(dataDir);
   const kernel = loadKernel();
   const secret = secretOfFolder(dataDir, { kernel, secrets }) ?? secrets.meant;

@@ -6,7 +6,7 @@ import { summaryOf } from './backup.js';
 import { readConfig } from './config.js';
 import { bytesInWords, percentOf } from './format-numbers.js';
 import { Narrator } from './message-printer.js';
-import { readSecrets } from './secret.js';
+import { readSecretsOfData } from './secret.js';
 
 export interface VerifyBackupOptions {
   readonly secretFile?: string;
@@ -19,7 +19,7 @@ export async function runVerifyBackup(
   signal: AbortSignal,
 ): Promise<number> {
   const config = readConfig({ secretFile: options.secretFile }, options.config);
-  const secrets = readSecrets(config.secretFile);
+  const secrets = readSecretsOfData(config);
   const kernel = loadKernel();
   const narrator = new Narrator(process.stderr);
   const manifest = await verifyBackup(folder, {

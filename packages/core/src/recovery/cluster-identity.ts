@@ -49,6 +49,8 @@ export function clusterRelation(own: ClusterClaim, peer: ClusterClaim): ClusterR
 }
 
 export function mergeIdentities(own: ClusterIdentity, peer: ClusterIdentity): ClusterIdentity {
+  // Every heartbeat comes here, in both directions.
+  if (isSameIdentity(own, peer)) return own;
   const undone = new Map<number, number>();
   for (const { fromMs, toMs } of [...own.undone, ...peer.undone])
     undone.set(fromMs, Math.max(toMs, undone.get(fromMs) ?? 0));
@@ -77,6 +79,7 @@ function isRelated(
   { identity: b, store: storeOfB }: ClusterClaim,
 ): boolean {
   if (a === undefined || b === undefined) return true;
+  if (a.founders.length > 0 && a.founders[0] === b.founders[0]) return true;
   const origins = [a.origin, b.origin];
   if (origins.includes('unknown') && !origins.includes('founded')) return true;
   const stores = new Set([...a.founders, storeOfA]);

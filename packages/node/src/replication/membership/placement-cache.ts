@@ -6,13 +6,20 @@ import { jointSet, type Membership, type ReplicaSet, type Roster, rankedMembers 
 
 const CACHED_MAX = 65_536;
 
+interface Placed {
+  readonly factor: number | undefined;
+  readonly from: readonly string[];
+  readonly to: readonly string[];
+  readonly replicas: ReplicaSet;
+}
+
 export class Placement {
   #roster: Roster;
   /** The roster that a move leads to. */
   #next: Roster | undefined;
   #isJoint = false;
   readonly #factorOf: (partition: string) => number | undefined;
-  readonly #cache = new Map<string, { readonly factor: number | undefined; readonly replicas: ReplicaSet }>();
+  readonly #cache = new Map<string, Placed>();
   /** Interned replica sets: many partitions share one, and callers can compare them by identity. */
   readonly #lists = new Map<string, ReplicaSet>();
 
@@ -46,26 +53,17 @@ export class Placement {
 
   /** The nodes that count toward the partition's quorums. */
   replicaSet(partition: string): ReplicaSet {
-    const factor = this.#factorOf(partition);
-    const cached = this.#cache.get(partition);
-    if (cached !== undefined && cached.factor === factor) return cached.replicas;
-    if (this.#cache.size >= CACHED_MAX) this.#clear();
-    const from = this.replicaSetWith(partition, factor);
-    const replicas = this.#intern(this.#isJoint ? jointSet(from, this.newReplicas(partition)) : from);
-    this.#cache.set(partition, { factor, replicas });
-    return replicas;
+    return this.#placed(partition).replicas;
   }
 
   /** The replicas before the current move, which hold every acknowledged record until it has ended. */
   oldReplicas(partition: string): readonly string[] {
-    return this.#isJoint
-      ? this.replicaSetWith(partition, this.#factorOf(partition))
-      : this.replicaSet(partition);
+    return this.#placed(partition).from;
   }
 
   /** The replicas after the current move. */
   newReplicas(partition: string): readonly string[] {
-    return replicasIn(this.#next ?? this.#roster, partition, this.#factorOf(partition));
+    return this.#placed(partition).to;
   }
 
   /**
@@ -96,6 +94,18 @@ export class Placement {
   isReplica(nodeId: string, partition: string, replicationFactor: number | undefined): boolean {
     const rosters = this.#isJoint ? [this.#roster, this.#next ?? this.#roster] : [this.#roster];
     return rosters.some((roster) => replicasIn(roster, partition, replicationFactor).includes(nodeId));
+  }
+
+  #placed(partition: string): Placed {
+    const factor = this.#factorOf(partition);
+    const cached = this.#cache.get(partition);
+    if (cached !== undefined && cached.factor === factor) return cached;
+    if (this.#cache.size >= CACHED_MAX) this.#clear();
+    const from = this.#intern(this.replicaSetWith(partition, factor));
+    const to = this.#next === undefined ? from : this.#intern(replicasIn(this.#next, partition, factor));
+    const placed = { factor, from, to, replicas: this.#isJoint ? this.#intern(jointSet(from, to)) : from };
+    this.#cache.set(partition, placed);
+    return placed;
   }
 
   #intern(list: ReplicaSet): ReplicaSet {

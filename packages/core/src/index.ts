@@ -252,6 +252,7 @@ export { afterBallot, type EpochBallots, highestBallots } from './membership/epo
 export {
   advanced,
   decidingRosters,
+  hasSamePlacement,
   idsOf,
   MEMBERS_MAX,
   type Member,

@@ -105,6 +105,11 @@ describe('a move', () => {
     expect(() => plan(cluster(3), change, up)).toThrow(reason);
   });
 
+  test('keeps a factor above the number of nodes, as long as no partition loses a replica', () => {
+    expect(plan(cluster(1), { add: ['b'] }).to.replicationFactor).toBe(3);
+    expect(() => plan(cluster(2), { remove: ['b'] })).toThrow(/factor of 2 needs more than the 1 remaining/);
+  });
+
   test('is refused if the only replica of some partitions is gone', () => {
     expect(() => plan(cluster(3, 1), { gone: ['c'] }, ['a', 'b'])).toThrow(/c may hold the only copies/);
   });

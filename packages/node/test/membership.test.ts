@@ -119,6 +119,28 @@ describe('membership', { timeout: 180_000 }, () => {
     );
   });
 
+  test('a removed node tells a token holder that it was removed, and not that its lease has lapsed', async () => {
+    await using cluster = new GrowingCluster();
+    const secret = 'the secret of this cluster';
+    const owner = await cluster.form(['a', 'b'], { secret, access: 'tokens', tokenLeaseMs: 500 });
+    const { token } = await owner.createToken('reader', { read: ['*'] });
+    await owner.cluster.change({ remove: ['a'], replicationFactor: 1 });
+    const { url } = cluster.node('a');
+    const headers = { authorization: `Bearer ${token}` };
+    const removedMs = performance.now();
+    const read = async () => {
+      const hasLapsed = performance.now() > removedMs + 1000;
+      return hasLapsed ? await (await fetch(`${url}/api/scan/p0`, { headers })).text() : '';
+    };
+    expect(await eventually({ for: 'the lease to lapse' }, read, (text) => text !== '')).toContain(
+      'a was removed from the cluster',
+    );
+    expect(await cluster.node('a').service.health()).toMatchObject({
+      status: 'DOWN',
+      nodes: [{ id: 'a' }],
+    });
+  });
+
   test('a throttled change refuses a second one, and is aborted', async () => {
     await using cluster = new GrowingCluster();
     await cluster.start('a');
@@ -217,6 +239,60 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
     expect((await restored.service.membership()).nodes).toHaveLength(3);
     await allUp(cluster, 'b');
     await expectFilled(cluster.client('a'));
+  });
+
+  test('backups from both sides of a change are refused, and those from one side restore everything', async () => {
+    await using cluster = new GrowingCluster();
+    const client = await cluster.form(['a', 'b', 'c'], { replicationFactor: 1 });
+    await fill(client);
+    await cluster.node('a').backup(cluster.pathOf('a-before'));
+    await client.cluster.change({ remove: ['c'] });
+    for (const id of ['a', 'b']) await cluster.node(id).backup(cluster.pathOf(`${id}-after`));
+    const restore = async (backups: Record<string, string>) => {
+      for (const [id, backup] of Object.entries(backups)) {
+        await cluster.stop(id);
+        wipe(cluster, id);
+        await restoreBackup({ from: cluster.pathOf(backup), to: cluster.pathOf(id) });
+      }
+      return await Promise.all(Object.keys(backups).map((id) => cluster.start(id)));
+    };
+    await cluster.stop('c');
+    await restore({ a: 'a-before', b: 'b-after' });
+    const { url } = cluster.node('a');
+    await eventually(
+      { for: 'the refusal' },
+      () => readinessOf(url),
+      (text) => text.includes('cannot rejoin'),
+    );
+    for (const name of PARTITIONS)
+      expect(await contentsOf(cluster.client('b'), name, 'ALL').catch(() => 'refused')).not.toEqual([]);
+    await restore({ a: 'a-after', b: 'b-after' });
+    await allUp(cluster, 'a');
+    await expectFilled(cluster.client('a'));
+  });
+
+  test('two emptied founders that have formed a cluster stop serving when the members call', async () => {
+    await using cluster = new GrowingCluster();
+    const ports = await freePorts(3);
+    const peers = Object.fromEntries(['a', 'b', 'c'].map((id, i) => [id, `http://127.0.0.1:${ports[i]}`]));
+    const start = (id: string) =>
+      cluster.start(id, { peers, listen: peers[id]?.slice(7) ?? '', join: undefined });
+    await Promise.all(['a', 'b', 'c'].map(start));
+    await allUp(cluster, 'c');
+    await fill(cluster.client('c'));
+    for (const id of ['d', 'e']) await cluster.start(id, { join: peers.c });
+    await cluster.client('c').cluster.change({ add: ['d', 'e'] });
+    for (const id of ['a', 'b', 'c', 'd', 'e']) await cluster.stop(id);
+    for (const id of ['a', 'b']) wipe(cluster, id);
+    const founders = await Promise.all(['a', 'b'].map(start));
+    const write = () => fill(cluster.client('a'), 'other').catch(() => undefined);
+    await eventually({ for: 'a new cluster' }, write, (written) => written !== undefined);
+    await Promise.all([start('c'), ...['d', 'e'].map((id) => cluster.start(id, { join: peers.c }))]);
+    await eventually(
+      { for: 'both to stop serving' },
+      () => Promise.all(founders.map(({ url }) => readinessOf(url))),
+      (texts) => texts.every((text) => text.includes('cannot rejoin')),
+    );
   });
 
   test('the first node cannot guess the hash secret: it stops serving, and rejoins with join', async () => {

@@ -66,6 +66,13 @@ export function membersOf({ roster, move }: Membership): Member[] {
   return [...roster.members, ...(move?.to.members ?? []).filter(({ id }) => !ids.includes(id))];
 }
 
+/** Whether every partition has the same replicas in both. */
+export function hasSamePlacement(a: Roster, b: Roster): boolean {
+  const textOf = ({ members, replicationFactor }: Roster): string =>
+    [replicationFactor, ...members.map(({ id, zone = '' }) => `${id} ${zone}`).sort()].join('\n');
+  return textOf(a) === textOf(b);
+}
+
 /** The nodes that must be ready for a move to proceed. */
 export function requiredFor(membership: Membership): string[] {
   return membersOf(membership).flatMap(({ id }) => (membership.move?.gone.includes(id) ? [] : id));

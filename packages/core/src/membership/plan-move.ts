@@ -3,7 +3,15 @@ import type { CatalogEntry } from '../catalog/catalog-entry.js';
 import { MendlogError } from '../error-codes.js';
 import { rankedMembers } from '../placement.js';
 import { type ConsistencyLevel, majorityOf, responsesNeeded } from '../quorum/consistency-levels.js';
-import { idsOf, MEMBERS_MAX, type Member, type Membership, type Move, type Roster } from './membership.js';
+import {
+  hasSamePlacement,
+  idsOf,
+  MEMBERS_MAX,
+  type Member,
+  type Membership,
+  type Move,
+  type Roster,
+} from './membership.js';
 
 export interface MembershipChange {
   /** Nodes that were started with `join`. */
@@ -59,7 +67,7 @@ export function planMove(
     .filter(({ id }) => !leaving.includes(id))
     .map(({ id, joined }): Member => ({ id, url: usable(id).url, zone: usable(id).zone, joined }));
   const to = { members, replicationFactor };
-  if (textOf(to) === textOf(roster)) throw new MendlogError('BAD_REQUEST', 'this would change nothing');
+  if (hasSamePlacement(to, roster)) throw new MendlogError('BAD_REQUEST', 'this would change nothing');
   checkSize(to, roster);
   for (const { id } of members)
     checkLevel(`the default level of ${id}`, usable(id).consistency, factorIn(to));
@@ -142,10 +150,6 @@ function checkLevel(what: string, level: ConsistencyLevel, replicas: number): vo
 
 function factorIn({ members, replicationFactor }: Roster): number {
   return Math.min(replicationFactor, members.length);
-}
-
-function textOf({ members, replicationFactor }: Roster): string {
-  return [replicationFactor, ...members.map(({ id, zone = '' }) => `${id} ${zone}`)].join('\n');
 }
 
 function notWaiting(id: string, waiting: readonly string[]): MendlogError {

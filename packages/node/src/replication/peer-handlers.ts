@@ -36,6 +36,7 @@ import { packPages } from './protocol/packed-pages.js';
 import { packSnapshots, storeSnapshots, unpackSnapshots } from './protocol/packed-snapshots.js';
 import type { peer } from './protocol/peer-procedures.js';
 import { serveRanges } from './protocol/range-server.js';
+import { expectRestorable } from './recovery/mixed-backups.js';
 import { heldChanges } from './replica/partition-updates.js';
 import { RootPages } from './replica/root-pages.js';
 import type { Replica } from './replica-lifecycle.js';
@@ -86,7 +87,9 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
     try {
       admission.expectCompatible(sender);
       if (state === undefined || !view.isNews(state)) return;
-      if (historyChecks?.cluster.admit(sender, 'request') !== false) view.adopt(state);
+      if (historyChecks?.cluster.admit(sender, 'request') === false) return;
+      expectRestorable(options, sender, state);
+      view.adopt(state);
     } catch (thrown) {
       admission.warnOnce(messageOf(thrown));
       if (state !== undefined) view.refused(sender.node, state);

@@ -14,6 +14,7 @@ import { Placement } from '../membership/placement-cache.js';
 import { LayoutRecorder } from '../membership/stored-node-list.js';
 import { MembershipLedger } from '../moves/membership-ledger.js';
 import { HistoryChecks } from '../recovery/history-checks.js';
+import { expectRestorable } from '../recovery/mixed-backups.js';
 import { ReplicaRecovery } from '../recovery/replica-recovery.js';
 import { AppendKeyBinding } from '../tokens/append-key-binding.js';
 import { TokenStore, tokenDiskOf } from '../tokens/token-store.js';
@@ -91,7 +92,10 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
       ...historyChecks?.fieldsFor(nodeId),
     }),
     admit: (heartbeat) => historyChecks?.onResponse(heartbeat),
-    admitEpoch: (heartbeat) => historyChecks?.cluster.admit(heartbeat, 'response'),
+    admitEpoch(heartbeat, membership) {
+      historyChecks?.cluster.admit(heartbeat, 'response');
+      expectRestorable({ self, view, lineage }, heartbeat, membership);
+    },
   });
   const shared = { ...context, view, peers, placement, catalog, incarnation, isInSync };
   const historyChecks: HistoryChecks | undefined =

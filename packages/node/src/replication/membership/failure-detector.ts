@@ -6,7 +6,7 @@
  * sender once it is listening, so a peer that is waiting to reconnect does so immediately.
  */
 
-import { idsOf, MendlogError, membersOf, toMendlogError } from '@mendlog/core';
+import { idsOf, type Membership, MendlogError, membersOf, toMendlogError } from '@mendlog/core';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
 import type { Timer } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
@@ -36,7 +36,7 @@ export interface PeersOptions extends NetworkPorts {
   /** Checks a response before its peer counts as alive. Throws to refuse the peer. */
   readonly admit?: (heartbeat: Heartbeat) => void;
   /** Checks that a response with a new epoch comes from this cluster. Throws to refuse the peer. */
-  readonly admitEpoch?: (heartbeat: Heartbeat) => void;
+  readonly admitEpoch?: (heartbeat: Heartbeat, membership: Membership) => void;
   readonly heartbeatMs?: number;
   readonly deadAfterMs?: number;
 }
@@ -375,7 +375,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     if (epoch < sentEpoch && peer.epoch === sentEpoch) peer.isDue = true;
     peer.epoch = epoch;
     if (state !== undefined && view.isNews(state)) {
-      this.#options.admitEpoch?.(heartbeat);
+      this.#options.admitEpoch?.(heartbeat, state);
       view.adopt(state);
       peer.isDue = true;
     }

@@ -29,7 +29,7 @@ const CATCH_UP_MS = 1000;
 const RETRIES_MAX = 4;
 /** Why a node of each standing refuses calls. A member does so only if it cannot rejoin. */
 const NOT_SERVING: Readonly<Record<Standing, string>> = {
-  member: 'belongs to a larger cluster that it cannot rejoin with this data directory (see its log)',
+  member: 'belongs to a cluster that it cannot rejoin with this data directory (see its log)',
   waiting: 'is waiting to be added to a cluster',
   removed: 'was removed from the cluster',
 };
@@ -121,7 +121,12 @@ export class MembershipView {
     const { members } = membership.roster;
     this.#refused = members.flatMap(({ id }) => (id === sender || this.#refused.includes(id) ? id : []));
     if (this.#current.roster.members.length === 1 || this.#refused.length >= majorityOf(members.length))
-      this.#cannotRejoin = true;
+      this.stopServing();
+  }
+
+  /** Until an epoch is adopted. */
+  stopServing(): void {
+    this.#cannotRejoin = true;
   }
 
   /** The epoch must have been chosen, and in this cluster. */
@@ -130,6 +135,7 @@ export class MembershipView {
     const before = this.#current;
     this.#standing = this.#isRemovedBy(membership) ? 'removed' : 'member';
     this.#current = membership;
+    this.#cannotRejoin = false;
     for (const id of this.#moved.keys())
       if (memberOf(membership, id)?.url !== memberOf(before, id)?.url) this.#moved.delete(id);
     for (const listener of [...this.#listeners]) listener();

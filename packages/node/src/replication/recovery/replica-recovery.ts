@@ -278,8 +278,9 @@ export class ReplicaRecovery {
   }
 
   async #persistMarker(state: RecoveryState, marker: VoteNote, occasion: MarkerReason): Promise<void> {
-    const { store, peers, cluster, inheritCatalog, inheritTokens } = this.#options;
+    const { store, peers, view, cluster, inheritCatalog, inheritTokens } = this.#options;
     try {
+      if (view.cannotRejoin) view.expectMember();
       const others = this.#others;
       if (occasion === 'recovered')
         await Promise.all([...others.map(inheritCatalog), ...others.map(inheritTokens)]);

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests that are too slow for every change: 200 store kills, 500 power cuts, 2,000 random store histories
-# checked against an oracle, 14,000 simulated clusters, three real nodes under five minutes of random faults,
+# checked against an oracle, 18,000 simulated clusters, three real nodes under five minutes of random faults,
 # the corruption and restore sweeps, one minute of each fuzz target, and the package under other frameworks
 # and runtimes. Takes about an hour. Requires Wine, a C compiler and the prerequisites of scripts/fuzz.sh.
 set -euo pipefail
@@ -16,7 +16,7 @@ MENDLOG_SWEEP_SEED=$RANDOM MENDLOG_SWEEP_ROUNDS=${MENDLOG_DAMAGED_STARTS:-500} n
 MENDLOG_SWEEP_SEED=$RANDOM MENDLOG_SWEEP_ROUNDS=${MENDLOG_RESTORE_ROUNDS:-20} node node_modules/vitest/vitest.mjs run restore-sweep
 seeds=${MENDLOG_SIM_SEEDS:-10000}
 node packages/sim/dist/main.js --seeds "$seeds"
-for simulation in partitions retention search; do
+for simulation in partitions retention search members; do
   node packages/sim/dist/main.js --simulation "$simulation" --seeds $(((seeds + 4) / 5))
 done
 # Uses a new seed each time, and prints it with the command to replay it.

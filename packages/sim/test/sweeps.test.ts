@@ -1,6 +1,7 @@
 // No invariant breaks in any simulation. A run could pass by doing nothing, so what was to be tested must have happened.
 import { describe, expect, test } from 'vitest';
 import { FAULT_KINDS } from '../src/faults/fault-kinds.js';
+import { runSeed } from '../src/run.js';
 import { HEALINGS } from '../src/scenario.js';
 import { runSeeds } from './run-seeds.js';
 
@@ -63,5 +64,12 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     for (const name of ['epoch: aborted', 'partition discarded', 'removed node refused', 'purge'])
       expect(perRun(name), name).toBeGreaterThan(0.1);
     expect(perRun(...of('ok')) / perRun(...of('ok'), ...of('fail'), ...of('unknown'))).toBeGreaterThan(0.6);
+  });
+
+  test.each([
+    [205, 'a revoked token is refused although a removed node has lost its lease'],
+    [3446, 'a job that outlasts a move sends no records to a former replica'],
+  ])('simulator: members seed %i: %s', async (seed) => {
+    expect((await runSeed(seed, { simulation: 'members' })).violations).toEqual([]);
   });
 });

@@ -19,7 +19,7 @@ import {
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
-import type { Peers } from '../membership/failure-detector.js';
+import type { PeerConnection, Peers } from '../membership/failure-detector.js';
 import type { Placement } from '../membership/placement-cache.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
 import type { CorruptRecords } from './corruption-repair.js';
@@ -67,26 +67,23 @@ export class Comparisons {
     });
   }
 
-  /** Rejects like runSession(). */
+  /** Rejects like runSession(). It stays in the epoch of `peer`. */
   async session(
     partition: string,
     peerId: string,
     { preview = false, isBrief = false, ignoresReplaced = false } = {},
+    peer = this.#options.peers.connectionTo(peerId),
   ): Promise<SessionReport> {
-    const { runtime, kernel, metrics, peers, purges, sessionBegins, store } = this.#options;
+    const { runtime, kernel, metrics, purges, sessionBegins, store } = this.#options;
     metrics.compared(1);
     const ended = sessionBegins();
-    const report = await runSession(
-      { runtime, kernel, store, purges, peer: peers.connectionTo(peerId) },
-      partition,
-      {
-        preview,
-        isBrief,
-        ignoresReplaced,
-      },
-    ).catch((thrown: unknown) => {
+    const report = await runSession({ runtime, kernel, store, purges, peer }, partition, {
+      preview,
+      isBrief,
+      ignoresReplaced,
+    }).catch((thrown: unknown) => {
       if (preview || !needsListing(thrown)) throw thrown;
-      return this.#copy(partition, peerId);
+      return this.#copy(partition, peer);
     });
     ended(partition, peerId, report);
     return report;
@@ -120,18 +117,22 @@ export class Comparisons {
     moved: (more: Partial<JobProgress>) => void,
   ): Promise<boolean> {
     const { peers, store } = this.#options;
+    const peer = peers.connectionTo(peerId);
     let fetched = 0;
     if (this.#exchangePeers.has(peerId))
-      await streamRanges({ store, peer: peers.connectionTo(peerId) }, partition, (records, bytes) => {
+      await streamRanges({ store, peer }, partition, (records, bytes) => {
         fetched += records;
         moved({ recordsCompared: records, recordsRepaired: records, bytesReceived: bytes });
         this.#checkOpen();
       }).catch((thrown: unknown) => {
         if (!needsListing(thrown)) throw thrown;
       });
-    const { missingHere, missingThere, ...report } = await this.session(partition, peerId, {
-      isBrief: reason === 'divergence',
-    });
+    const { missingHere, missingThere, ...report } = await this.session(
+      partition,
+      peerId,
+      { isBrief: reason === 'divergence' },
+      peer,
+    );
     moved({ ...report, recordsRepaired: missingHere + missingThere });
     return fetched + missingHere > 0 || (missingThere > 0 && !report.isWhole);
   }
@@ -166,9 +167,8 @@ export class Comparisons {
   }
 
   /** Fetches what a session cannot. If the replicas still differ, the peer is asked to do the same. */
-  async #copy(partition: string, peerId: string): Promise<SessionReport> {
-    const { store, peers, corruptRecords } = this.#options;
-    const peer = peers.connectionTo(peerId);
+  async #copy(partition: string, peer: PeerConnection): Promise<SessionReport> {
+    const { store, corruptRecords } = this.#options;
     const there = await peer.call.peer.root.query({ partition });
     const checkOpen = () => this.#checkOpen();
     const missingHere = await copyByListing({

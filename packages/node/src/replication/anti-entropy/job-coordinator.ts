@@ -71,6 +71,8 @@ const NO_PROGRESS: JobProgress = { recordsCompared: 0, recordsRepaired: 0, bytes
 
 type Writable<T> = { -readonly [Key in keyof T]: T[Key] };
 
+type PlacementCheck = (job: Job, nodeId: string) => boolean;
+
 export class AntiEntropy {
   readonly #runtime: Runtime;
   readonly #options: AntiEntropyOptions;
@@ -277,9 +279,13 @@ export class AntiEntropy {
     return pairs;
   }
 
-  /** Runs a session now, outside the queue. Rejects like runSession(), or with OVERLOADED while paused. */
+  /** Runs a session now, outside the queue. Rejects like runSession(), with FENCED, or with OVERLOADED while paused. */
   async compareNow(partition: string, peerId: string): Promise<boolean> {
     if (this.#paused) throw new MendlogError('OVERLOADED', 'anti-entropy is paused');
+    const { peers, placement } = this.#options;
+    const replicas = placement.replicaSet(partition);
+    if (peers.view.epoch > 0 && !(replicas.includes(peers.self) && replicas.includes(peerId)))
+      throw new MendlogError('FENCED', `${partition} has moved`);
     const { recordsCompared: _, ...report } = await this.#comparisons.session(partition, peerId);
     this.#options.metrics.repaired(report.missingHere + report.missingThere, {
       sent: report.bytesSent,
@@ -329,6 +335,14 @@ export class AntiEntropy {
     );
   }
 
+  /** Returns a check for a job that starts now. A move may end while it runs, and leave a node without the partition. */
+  #placementCheck(): PlacementCheck {
+    const { view } = this.#options.peers;
+    const { epoch } = view;
+    return (job, nodeId) =>
+      view.epoch === epoch || !job.left.includes(nodeId) || this.#leftOf(job).includes(nodeId);
+  }
+
   /** The replicas that this node compares a partition with. */
   #othersOf(partition: string): string[] {
     const { peers, placement } = this.#options;
@@ -375,9 +389,13 @@ export class AntiEntropy {
     const jobs = waiting.map((job) => jobStarted(job, this.#runtime.wallMs()));
     for (const job of jobs) this.#jobs.put(job);
     const nodes = new Set(jobs.flatMap(({ left }) => left).filter((nodeId) => peers.isAlive(nodeId)));
+    const isStillPlaced = this.#placementCheck();
     const compared = await compareTogether(jobs, {
       nodes,
-      exchange: (nodeId, partitions) => this.#comparisons.exchange(nodeId, partitions),
+      exchange: (nodeId, partitions) =>
+        jobs.every((job) => isStillPlaced(job, nodeId))
+          ? this.#comparisons.exchange(nodeId, partitions)
+          : Promise.resolve(undefined),
     });
     const ended: Job[] = [];
     const sum = { recordsRepaired: 0, sent: 0, received: 0 };
@@ -406,9 +424,10 @@ export class AntiEntropy {
     const startedMs = this.#runtime.now();
     const progress = { recordsCompared: 0, recordsRepaired: 0, bytesSent: 0, bytesReceived: 0 };
     const { log, metrics } = this.#options;
+    const isStillPlaced = this.#placementCheck();
     await this.#save(job);
     try {
-      const dead = await this.#reconcile(job, progress);
+      const dead = await this.#reconcile(job, progress, isStillPlaced);
       if (dead.length > 0 && job.reason === 'manual')
         throw new MendlogError('UNREACHABLE', `${dead.join(', ')} cannot be reached`);
       const ended =
@@ -439,7 +458,11 @@ export class AntiEntropy {
   }
 
   /** Compares with the live nodes and returns the dead ones. Updates `progress` even if it fails. */
-  async #reconcile(job: Job, progress: Writable<JobProgress>): Promise<string[]> {
+  async #reconcile(
+    job: Job,
+    progress: Writable<JobProgress>,
+    isStillPlaced: PlacementCheck,
+  ): Promise<string[]> {
     const { peers } = this.#options;
     const dead = job.left.filter((nodeId) => !peers.isAlive(nodeId));
     const alive = job.left.filter((nodeId) => !dead.includes(nodeId));
@@ -447,7 +470,7 @@ export class AntiEntropy {
     for (let visit = 0; visit < VISITS_MAX; visit++) {
       let needsVisit = false;
       for (const peerId of alive) {
-        if (failures.has(peerId)) continue;
+        if (failures.has(peerId) || !isStillPlaced(job, peerId)) continue;
         try {
           if (await this.#comparisons.reconcile(job, peerId, (more) => this.#moved(job, progress, more)))
             needsVisit = true;

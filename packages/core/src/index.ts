@@ -266,7 +266,7 @@ export {
   reverted,
   withMove,
 } from './membership/membership.js';
-export { type MembershipChange, type NodeFacts, planMove } from './membership/plan-move.js';
+export { blockingChange, type MembershipChange, type NodeFacts, planMove } from './membership/plan-move.js';
 export { nearestName } from './nearest-name.js';
 export {
   type ClusterLayout,

@@ -69,6 +69,7 @@ describe('simulator', { timeout: 1_200_000 }, () => {
   test.each([
     [205, 'a revoked token is refused although a removed node has lost its lease'],
     [3446, 'a job that outlasts a move sends no records to a former replica'],
+    [5496, 'a lost node is not removed while a partition change needs it'],
   ])('simulator: members seed %i: %s', async (seed) => {
     expect((await runSeed(seed, { simulation: 'members' })).violations).toEqual([]);
   });

@@ -1,5 +1,5 @@
 /** Turns an operator's request into a move, or refuses it with the reason before anything is copied. */
-import type { CatalogEntry } from '../catalog/catalog-entry.js';
+import type { CatalogEntry, ProposedEntry } from '../catalog/catalog-entry.js';
 import { MendlogError } from '../error-codes.js';
 import { rankedMembers } from '../placement.js';
 import { type ConsistencyLevel, majorityOf, responsesNeeded } from '../quorum/consistency-levels.js';
@@ -79,6 +79,26 @@ export function planMove(
       `without ${gone.join(', ')}, no majority is left to agree on a change`,
     );
   return { phase: 'learning', to, gone, stores: add.map((id) => usable(id).storeId), bytesPerSecond };
+}
+
+/**
+ * Why an interrupted partition change keeps a move from ending; undefined if none does. It may have been committed,
+ * so it has to be completed, which takes a majority of its replicas.
+ */
+export function blockingChange(
+  undecided: readonly ProposedEntry[],
+  gone: readonly string[],
+): string | undefined {
+  for (const { partition, lists = [] } of undecided)
+    for (const list of lists) {
+      const missing = list.filter((id) => gone.includes(id));
+      if (list.length - missing.length < majorityOf(list.length))
+        return (
+          `an interrupted change of partition ${partition} cannot be completed without ${missing.join(', ')}: ` +
+          'if that lasts, start the lost node, with an empty data directory if need be'
+        );
+    }
+  return undefined;
 }
 
 function checkNames(members: readonly string[], add: readonly string[], leaving: readonly string[]): void {

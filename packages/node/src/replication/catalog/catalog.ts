@@ -4,6 +4,7 @@
  */
 
 import {
+  blockingChange,
   type CatalogAcceptance,
   type CatalogBallots,
   type CatalogEntry,
@@ -98,6 +99,11 @@ export class Catalog {
 
   get undecided(): readonly string[] {
     return this.#state.undecided;
+  }
+
+  /** See blockingChange(). */
+  blockedWithout(gone: readonly string[]): string | undefined {
+    return blockingChange(this.#state.ballots('', Number.POSITIVE_INFINITY).accepted, gone);
   }
 
   /** The sum of the hashes of all entries, as one 24-byte digest row. */

@@ -4,6 +4,7 @@ import {
   encodeItems,
   LIMITS,
   type Membership,
+  MendlogError,
   PAGE_BYTES_MAX,
   type RecordKey,
   type Roster,
@@ -38,12 +39,14 @@ export async function trimmedKeysOf(
   });
 }
 
-/** What a move would copy of the partitions whose first remaining replica is this node. */
+/** What a move would copy of the partitions whose first remaining replica is this node. Throws UNAVAILABLE. */
 export function transfersFrom(
   { self, store, catalog }: { readonly self: string; readonly store: Store; readonly catalog: Catalog },
   { roster }: Membership,
   { to, gone }: { readonly to: Roster; readonly gone: readonly string[] },
 ): Transfer[] {
+  const blocked = catalog.blockedWithout(gone);
+  if (blocked !== undefined) throw new MendlogError('UNAVAILABLE', blocked, { details: { missing: gone } });
   const transfers: Transfer[] = [];
   for (const { partition, records, bytes } of store.partitions()) {
     const { replicationFactor: own } = catalog.optionsOf(partition);

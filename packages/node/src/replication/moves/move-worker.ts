@@ -49,7 +49,7 @@ export class MoveWorker {
     const error =
       current.move !== undefined && missing.length > 0
         ? `cannot reach ${missing.join(', ')}`
-        : this.#failure?.message;
+        : (this.#failure?.message ?? catalog.blockedWithout(current.move?.gone ?? []));
     const isSettled =
       current.move?.phase !== 'settling' || (catalog.undecided.length === 0 && !this.#hasStrays);
     const isReady = this.#done === this.#task && isSettled && error === undefined;

@@ -119,7 +119,12 @@ export class EarlierAttempts {
   ): void {
     const questions = appends.map(({ question }) => question);
     const levelOf = (partition: string) => (ofAll ? 'ALL' : this.#levelOf(request, partition));
+    const partitions = [...new Set(questions.map(({ partition }) => partition))];
+    const levels = (): string => JSON.stringify(partitions.map(levelOf));
+    const submitted = levels();
     this.#reads.submit({ questions, levelOf, repair, caller: request.caller }, (outcomes) => {
+      // The level stood for a number of replicas, and a membership change has altered what it means.
+      if (levels() !== submitted) return this.#query(request, appends, { repair, ofAll }, end);
       const unclear: RetriedAppend[] = [];
       for (const [i, append] of appends.entries()) {
         const found = this.#foundOf(outcomes[i] as KeyOutcome, append, request);

@@ -261,6 +261,7 @@ export {
   type Move,
   type MovePhase,
   membersOf,
+  needsLeavingVoters,
   type Roster,
   requiredFor,
   reverted,

@@ -6,6 +6,7 @@
  *                | ^-----------+-----------/       a node has failed: back to the old quorums
  *                \--> stable, with the old roster  aborted
  */
+import { majorityOf } from '../quorum/consistency-levels.js';
 
 export interface Member {
   readonly id: string;
@@ -81,6 +82,13 @@ export function requiredFor(membership: Membership): string[] {
 /** The rosters in each of which a decision about the whole cluster needs a majority. */
 export function decidingRosters({ roster, move }: Membership): Roster[] {
   return move?.phase === 'joint' ? [roster, move.to] : [roster];
+}
+
+/** Whether `after` commits the move of `before`, and the old members that remain are too few to decide that again. */
+export function needsLeavingVoters(before: Membership, after: Membership): boolean {
+  const voters = idsOf(before.roster);
+  const remaining = idsOf(after.roster).filter((id) => voters.includes(id));
+  return after.epoch === before.epoch + 1 && remaining.length < majorityOf(voters.length);
 }
 
 export function withMove(membership: Membership, move: Move): Membership {

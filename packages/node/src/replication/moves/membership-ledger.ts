@@ -5,6 +5,7 @@ import {
   highestBallots,
   type Membership,
   MendlogError,
+  needsLeavingVoters,
   type Version,
 } from '@mendlog/core';
 import type { MembershipView } from '../membership/membership-view.js';
@@ -48,10 +49,15 @@ export class MembershipLedger {
     return this.#serialized(() => this.#write({ sweptTo }));
   }
 
-  /** Resolves when the current epoch is flushed. */
+  /**
+   * Resolves when the current epoch is flushed. A removal is not, if the remaining members may need this node's vote:
+   * they can lose the outcome in a crash, and a node that knows of its removal does not start.
+   */
   flush(): Promise<void> {
     return this.#serialized(async () => {
-      const { epoch } = this.#options.view;
+      const { epoch, standing, current } = this.#options.view;
+      const { membership: stored } = this.#note;
+      if (standing === 'removed' && stored !== undefined && needsLeavingVoters(stored, current)) return;
       if (epoch > (this.#note.membership?.epoch ?? 0) || this.#hasNewAddress) await this.#write({});
     });
   }

@@ -32,6 +32,7 @@ export class MoveDriver {
   readonly #options: MoveDriverOptions;
   #undecidedSinceMs: number | undefined;
   #stalledSinceMs: number | undefined;
+  #warnedEpoch = 0;
 
   constructor(options: MoveDriverOptions) {
     this.#options = options;
@@ -74,7 +75,9 @@ export class MoveDriver {
     }
     this.#stalledSinceMs ??= askedMs;
     if (move.phase === 'learning' || runtime.now() < this.#stalledSinceMs + STALLED_MS) return undefined;
-    log.warn('a membership change returns to the old quorums until all nodes are back', { failed });
+    if (this.#warnedEpoch !== current.epoch)
+      log.warn('a membership change returns to the old quorums until all nodes are back', { failed });
+    this.#warnedEpoch = current.epoch;
     return reverted(current, move);
   }
 }

@@ -18,7 +18,7 @@ import { seesItsPeers } from './cluster/gauges.js';
 const PARTITIONS = Array.from({ length: 32 }, (_, i) => `p${i}`);
 const VALUE_BYTES = 1000;
 const BATCH_RECORDS = 1000;
-const STEADY_MS = 10_000;
+const STEADY_MS = 15_000;
 
 const [megabytes = 500, perSecond = 200, copyRate = 0] = process.argv.slice(2, 5).map(Number);
 const checkout = process.argv[5];
@@ -41,7 +41,6 @@ try {
   await fill(nodes.urls);
   if (checkout !== undefined) await upgrade(nodes);
   const load = new CheckedLoad(client, PARTITIONS, perSecond);
-  await delay(STEADY_MS);
   const changes: MembershipOptions[] = [
     ...(count === 1 ? [{ add: ['node2', 'node3'] }] : []),
     { add: ['node4', 'node5', 'node6'] },
@@ -81,6 +80,8 @@ async function measure(
 ) {
   for (const id of change.add ?? []) await nodes.join(id);
   const { bytes } = await client.cluster.plan(change);
+  // New processes and the previous change would inflate the usual latency.
+  await delay(STEADY_MS);
   load.takeP99Ms();
   await delay(STEADY_MS);
   const [usualMs, receivedBefore, startedMs] = [load.takeP99Ms(), receivedBy(nodes), performance.now()];

@@ -886,7 +886,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'true',
     simulation: 'members',
     invariants: ['I1', 'I3', 'I4', 'I20'],
-    firstSeed: 14,
+    firstSeed: 42,
   },
   {
     name: 'only-joiners-copy',
@@ -897,7 +897,7 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'members',
     invariants: ['I1', 'I20'],
     needs: all(replicated, noLoss, healing('anti-entropy alone')),
-    firstSeed: 2146,
+    firstSeed: 2812,
   },
   {
     name: 'old-epoch-served',

@@ -1,6 +1,7 @@
 // What a store does when a partition moves away from it or to it, also across a crash.
 import { appendKey, VERSION_LOWEST } from '@mendlog/core';
 import { expect, test } from 'vitest';
+import { eventually } from './eventually.js';
 import { counters, frame, frameOf, groupOf } from './records.js';
 import { TestStore } from './test-store.js';
 
@@ -29,6 +30,23 @@ test.each(['reopen', 'crash'] as const)(
     expect(opened.store.summary('orders')).toMatchObject({ records: 600, root });
   },
 );
+
+test('discarded partitions free their space in the background, while writes and trims go on', async () => {
+  await using opened = new TestStore();
+  const { store } = opened;
+  const names = ['first', 'second'];
+  const frames = counters(1, 1000).map((counter) => frame(counter, 'x'.repeat(500)));
+  for (const name of [...names, 'kept']) await store.apply([groupOf(name, frames)], []);
+  await store.cleaned();
+  const storedBytes = () => Object.values(store.storedBytes).reduce((sum, bytes) => sum + bytes);
+  const before = storedBytes();
+  for (const name of names) await store.handover?.discard(name);
+  await store.trim('kept', 10);
+  let head = frames.length;
+  const write = () => store.apply([groupOf('kept', [frame(++head)])], []).then(storedBytes);
+  await eventually({ for: 'the space to be freed' }, write, (bytes) => bytes < before / 2);
+  expect(store.summary('kept')).toMatchObject({ records: head - 10 });
+});
 
 test('a new replica does not call the keys absent that an old one has trimmed', async () => {
   await using old = new TestStore();

@@ -41,6 +41,10 @@ const CATCH_UP_RECORDS = 65_536;
 /** Shrinks trim steps when disk space is low: each changes fewer pages, and reuses those freed before. */
 const SHORT_SHARE = 1 / 8;
 
+/** Nobody waits for a discarded partition, so its steps are short, and each is followed by a longer pause. */
+const DISCARD_STEP_RECORDS = 250;
+const DISCARD_PAUSE_FACTOR = 4;
+
 interface Followed {
   readonly runs: readonly ArrivedRun[];
   readonly last: number;
@@ -199,10 +203,14 @@ export class IndexFollower {
     if (this.#isGathered || this.#isAwaited) this.#hurry();
   }
 
-  /** Removes a partition's trimmed records. Resolves after the first step, or if no step can run. */
+  /**
+   * Removes a partition's trimmed records. Resolves after the first step, or if no step can run. For a discarded
+   * partition it resolves at once.
+   */
   async clean(state: PartitionState): Promise<void> {
     if (state.cleanedTo >= state.trimmedTo || this.#stopped) return;
     this.#uncleaned.add(state);
+    if (isDiscarded(state.name)) return this.#work();
     const stepped = new Promise<void>((resolve) => this.#trimmers.push({ state, resolve }));
     this.#work();
     this.#hurry();
@@ -299,21 +307,41 @@ export class IndexFollower {
 
   async #steps(): Promise<void> {
     while (!this.#stopped && this.#hasWork()) {
+      await this.#discardMeanwhile();
+      if (this.#stopped) return;
       if (this.#queue.length > 0) {
-        await this.#gathered();
+        if (this.#leisurelyDiscard() === undefined) await this.#gathered();
         if (this.#stopped) return;
         await this.#indexStep();
         this.#mayBeCompactable = true;
       }
       const state = this.#cleanable();
-      if (state !== undefined) {
-        await this.#cleanStep(state);
+      if (state !== undefined && state !== this.#leisurelyDiscard()) {
+        await this.#cleanStep(state, LIMITS.trimStepRecords);
         this.#mayBeCompactable = true;
       }
       const task = this.#dueTask();
       if (task !== undefined) await this.#taskStep(task);
       if (this.#compactionIsDue()) this.#mayBeCompactable = await this.compaction.step();
     }
+  }
+
+  /** Frees the space of discarded partitions while records gather, with pauses that leave the CPU to requests. */
+  async #discardMeanwhile(): Promise<void> {
+    const untilMs = systemRuntime.now() + GATHER_MS;
+    for (let state = this.#leisurelyDiscard(); state !== undefined; state = this.#leisurelyDiscard()) {
+      const startedMs = systemRuntime.now();
+      await this.#cleanStep(state, DISCARD_STEP_RECORDS);
+      this.#mayBeCompactable = true;
+      if (this.#stopped || this.#isGathered || this.#isAwaited || systemRuntime.now() >= untilMs) return;
+      await this.#pause(Math.min(GATHER_MS, DISCARD_PAUSE_FACTOR * (systemRuntime.now() - startedMs)));
+    }
+  }
+
+  /** The next partition to clean, if it is a discarded one and nothing is urgent. */
+  #leisurelyDiscard(): PartitionState | undefined {
+    const state = this.#stopped || this.#isAwaited ? undefined : this.#cleanable();
+    return state !== undefined && isDiscarded(state.name) ? state : undefined;
   }
 
   /** Waits for more records while the batch is small and nobody is waiting: each step costs a commit. */
@@ -429,8 +457,13 @@ export class IndexFollower {
   #cleanable(): PartitionState | undefined {
     if (this.#uncleaned.size === 0) return undefined;
     const applied = this.#appliedTo();
-    for (const state of this.#uncleaned) if (state.cleanAfter <= applied) return state;
-    return undefined;
+    let discarded: PartitionState | undefined;
+    for (const state of this.#uncleaned) {
+      if (state.cleanAfter > applied) continue;
+      if (!isDiscarded(state.name)) return state;
+      discarded ??= state;
+    }
+    return discarded;
   }
 
   #dueTask(): Task | undefined {
@@ -470,13 +503,13 @@ export class IndexFollower {
     return this.#index.isShort ? Math.ceil(records * SHORT_SHARE) : records;
   }
 
-  async #cleanStep(state: PartitionState): Promise<void> {
+  async #cleanStep(state: PartitionState, records: number): Promise<void> {
     const { trimmedTo } = state;
     // No retry can reach a discarded partition.
     const taking = isDiscarded(state.name)
       ? undefined
       : (appends: readonly ClaimChange[]) => this.#keepTrimmed(state, appends);
-    const limit = this.#stepOf(LIMITS.trimStepRecords);
+    const limit = this.#stepOf(records);
     const { removed, after } = await this.#index.clean(state.id, { trimmedTo, limit, taking });
     state.removed(removed, after);
     if (state.cleanedTo >= state.trimmedTo) this.#uncleaned.delete(state);

@@ -273,13 +273,7 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
 
   test('two emptied founders that have formed a cluster stop serving when the members call', async () => {
     await using cluster = new GrowingCluster();
-    const ports = await freePorts(3);
-    const peers = Object.fromEntries(['a', 'b', 'c'].map((id, i) => [id, `http://127.0.0.1:${ports[i]}`]));
-    const start = (id: string) =>
-      cluster.start(id, { peers, listen: peers[id]?.slice(7) ?? '', join: undefined });
-    await Promise.all(['a', 'b', 'c'].map(start));
-    await allUp(cluster, 'c');
-    await fill(cluster.client('c'));
+    const { peers, start } = await startFounders(cluster);
     for (const id of ['d', 'e']) await cluster.start(id, { join: peers.c });
     await cluster.client('c').cluster.change({ add: ['d', 'e'] });
     for (const id of ['a', 'b', 'c', 'd', 'e']) await cluster.stop(id);
@@ -331,13 +325,7 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
 
   test('two emptied former members form a cluster, which does not keep a member from starting', async () => {
     await using cluster = new GrowingCluster();
-    const ports = await freePorts(3);
-    const peers = Object.fromEntries(['a', 'b', 'c'].map((id, i) => [id, `http://127.0.0.1:${ports[i]}`]));
-    const start = (id: string) =>
-      cluster.start(id, { peers, listen: peers[id]?.slice(7) ?? '', join: undefined });
-    await Promise.all(['a', 'b', 'c'].map(start));
-    await allUp(cluster, 'c');
-    await fill(cluster.client('c'));
+    const { start } = await startFounders(cluster);
     await cluster.client('c').cluster.change({ remove: ['a', 'b'], replicationFactor: 1 });
     for (const id of ['a', 'b', 'c']) await cluster.stop(id);
     for (const id of ['a', 'b']) wipe(cluster, id);
@@ -392,6 +380,18 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
     await expectFilled(cluster.client('a', { secret }));
   });
 });
+
+/** Starts and fills a cluster of the peers a, b and c. `start` restarts one of them. */
+async function startFounders(cluster: GrowingCluster) {
+  const ports = await freePorts(3);
+  const peers = Object.fromEntries(['a', 'b', 'c'].map((id, i) => [id, `http://127.0.0.1:${ports[i]}`]));
+  const start = (id: string) =>
+    cluster.start(id, { peers, listen: peers[id]?.slice(7) ?? '', join: undefined });
+  await Promise.all(['a', 'b', 'c'].map(start));
+  await allUp(cluster, 'c');
+  await fill(cluster.client('c'));
+  return { peers, start };
+}
 
 function allUp(cluster: GrowingCluster, id: string) {
   return eventually(

@@ -2,7 +2,12 @@
 import { describe, expect, test } from 'vitest';
 import { afterBallot, highestBallots } from '../src/membership/epoch-register.js';
 import { advanced, type Membership, reverted, withMove } from '../src/membership/membership.js';
-import { type MembershipChange, type NodeFacts, planMove } from '../src/membership/plan-move.js';
+import {
+  blockingChange,
+  type MembershipChange,
+  type NodeFacts,
+  planMove,
+} from '../src/membership/plan-move.js';
 import { preferenceList, rankedMembers } from '../src/placement.js';
 import { majorityOf } from '../src/quorum/consistency-levels.js';
 import { jointSet, quorumOf } from '../src/quorum/replica-set.js';
@@ -112,6 +117,16 @@ describe('a move', () => {
 
   test('is refused if the only replica of some partitions is gone', () => {
     expect(() => plan(cluster(3, 1), { gone: ['c'] }, ['a', 'b'])).toThrow(/c may hold the only copies/);
+  });
+
+  test('is blocked by an interrupted partition change that has no majority without the lost nodes', () => {
+    const version = { counter: 1, origin: '0000000000000001' };
+    const undecided = (...lists: string[][]) => [
+      { partition: 'orders', version, exists: true, options: {}, floor: 0, lists },
+    ];
+    expect(blockingChange(undecided(['a', 'b', 'c']), ['c'])).toBeUndefined();
+    expect(blockingChange(undecided(['a', 'b']), ['c'])).toBeUndefined();
+    expect(blockingChange(undecided(['a', 'b', 'c'], ['a', 'c']), ['c'])).toMatch(/orders .* without c:/);
   });
 });
 

@@ -1,8 +1,8 @@
 /**
  * Takes a cluster from one node to three, six and four under a steady load, and checks every record:
  * `node bench/dist/membership.js [MEGABYTES] [CALLS_PER_SECOND] [COPY_MB_PER_SECOND] [CHECKOUT]`. A copy rate of 0
- * is unlimited. With the checkout of an earlier release, it begins with three nodes of that, and upgrades them one by one.
- * It needs Linux to count the bytes received.
+ * sets none. With the checkout of an earlier release, it begins with three nodes of that, and upgrades them one by
+ * one. It needs Linux to count the bytes received.
  */
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -18,7 +18,8 @@ import { seesItsPeers } from './cluster/gauges.js';
 const PARTITIONS = Array.from({ length: 32 }, (_, i) => `p${i}`);
 const VALUE_BYTES = 1000;
 const BATCH_RECORDS = 1000;
-const STEADY_MS = 15_000;
+const CALMING_MS = 15_000;
+const USUAL_MS = 30_000;
 
 const [megabytes = 500, perSecond = 200, copyRate = 0] = process.argv.slice(2, 5).map(Number);
 const checkout = process.argv[5];
@@ -46,10 +47,8 @@ try {
     { add: ['node4', 'node5', 'node6'] },
     { remove: ['node1', 'node2'] },
   ];
-  const rows = [];
-  for (const change of changes) rows.push(await measure(change, { nodes, client, load }));
+  for (const change of changes) console.table([await measure(change, { nodes, client, load })]);
   for (const id of ['node1', 'node2']) await nodes.stop(id);
-  console.table(rows);
   const faults = await load.stop(megabytes * BATCH_RECORDS);
   console.log(faults.join('\n') || 'no failed call, no stale read, no lost or repeated record');
   if (faults.length > 0) process.exitCode = 1;
@@ -81,9 +80,9 @@ async function measure(
   for (const id of change.add ?? []) await nodes.join(id);
   const { bytes } = await client.cluster.plan(change);
   // New processes and the previous change would inflate the usual latency.
-  await delay(STEADY_MS);
+  await delay(CALMING_MS);
   load.takeP99Ms();
-  await delay(STEADY_MS);
+  await delay(USUAL_MS);
   const [usualMs, receivedBefore, startedMs] = [load.takeP99Ms(), receivedBy(nodes), performance.now()];
   let jointMs: number | undefined;
   const onProgress = ({ change }: MembershipStatus): void => {

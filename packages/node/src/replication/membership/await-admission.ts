@@ -42,7 +42,7 @@ export async function awaitAdmission({
 export function removedError(nodeId: string): MendlogError {
   return new MendlogError(
     'BAD_CONFIG',
-    `${nodeId} is not a member of this cluster, or was removed from it; its data directory is untouched. To add the node, ` +
+    `${nodeId} is not a member of this cluster, or was removed from it; its records are untouched. To add the node, ` +
       'start it with an empty data directory and --join instead of peers, and run "mendlog cluster add"',
     { details: { refused: 'removed' } },
   );

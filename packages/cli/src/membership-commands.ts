@@ -12,7 +12,11 @@ export function addMembershipCommands(program: Command): void {
     clusterCommand(cluster, nameAndArguments)
       .description(description)
       .option('--dry-run', 'only check the change, and print what it would copy')
-      .option('--rate <bytes>', 'bytes per second that each node may copy, such as 50M', byteCount)
+      .option(
+        '--rate <bytes>',
+        'bytes per second that each node copies, such as 50M (default: yield to requests)',
+        byteCount,
+      )
       .option('--yes', 'skip the confirmation prompt');
 
   clusterCommand(cluster, 'status', { isDefault: true })

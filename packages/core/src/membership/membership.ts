@@ -39,7 +39,7 @@ export interface Move {
   readonly stores: readonly string[];
   /** An estimate of what has to be copied. */
   readonly bytes: number;
-  /** The rate limit of each copying node. */
+  /** The rate limit of each copying node. Without it, copying yields to requests. */
   readonly bytesPerSecond?: number | undefined;
 }
 

@@ -20,7 +20,7 @@ export interface MembershipChange {
   /** Nodes to remove that may be down for good. Writes that only they acknowledged are lost. */
   readonly gone?: readonly string[] | undefined;
   readonly replicationFactor?: number | undefined;
-  /** Limits the rate at which each node copies. */
+  /** Limits the rate at which each node copies. Without it, copying yields to requests. */
   readonly bytesPerSecond?: number | undefined;
 }
 

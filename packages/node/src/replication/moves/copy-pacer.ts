@@ -1,5 +1,8 @@
-/** The connections of one copy: they stay in its epoch, and deliver records no faster than the move allows. */
-import { MendlogError } from '@mendlog/core';
+/**
+ * The connections of one copy. They stay in its epoch, and deliver records no faster than the move's rate. Without
+ * a rate, the copy yields to requests: it pauses in proportion to the time a page took, which grows with the load.
+ */
+import { MendlogError, type Move } from '@mendlog/core';
 import type { CallOptions } from '@mendlog/transport/calls';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { PeerConnection, Peers } from '../membership/failure-detector.js';
@@ -16,6 +19,21 @@ type Fetch = (input: never, options?: CallOptions) => Promise<{ readonly packed:
 const RECORD_CALLS = ['stretch', 'items', 'wholes', 'frames'] as const;
 /** Long waits are cut up, so that an abort or a shutdown is not held up. */
 const PAUSE_MS_MAX = 100;
+const YIELD_FACTOR = 6;
+/** On a slow link the time of a page says little about the load. */
+const YIELD_MS_MAX = 250;
+/** A smaller page costs no more than a request. */
+const YIELD_BYTES_MIN = 16 * 1024;
+
+/** How long after its request a page is paid for. The joint phase does not yield, since it should be short. */
+export function pageCostMs(
+  { bytes, tookMs }: { readonly bytes: number; readonly tookMs: number },
+  move: Pick<Move, 'phase' | 'bytesPerSecond'> | undefined,
+): number {
+  if (move?.bytesPerSecond !== undefined) return (1000 * bytes) / move.bytesPerSecond;
+  if (move?.phase !== 'learning' || bytes < YIELD_BYTES_MIN) return 0;
+  return tookMs + Math.min(YIELD_MS_MAX, YIELD_FACTOR * tookMs);
+}
 
 export class CopyPacer {
   readonly #options: CopyPacerOptions;
@@ -51,9 +69,9 @@ export class CopyPacer {
       this.#check();
       const startedMs = runtime.now();
       const response = await fetch(input, options);
-      this.receivedBytes += response.packed.length;
-      const { bytesPerSecond = Number.POSITIVE_INFINITY } = view.current.move ?? {};
-      this.#freeAtMs = Math.max(this.#freeAtMs, startedMs) + (1000 * response.packed.length) / bytesPerSecond;
+      const page = { bytes: response.packed.length, tookMs: runtime.now() - startedMs };
+      this.receivedBytes += page.bytes;
+      this.#freeAtMs = Math.max(this.#freeAtMs, startedMs) + pageCostMs(page, view.current.move);
       for (; runtime.now() < this.#freeAtMs; this.#check())
         await runtime.pause(Math.min(PAUSE_MS_MAX, Math.ceil(this.#freeAtMs - runtime.now())));
       return response;

@@ -80,6 +80,19 @@ function addReads(program: Command): void {
       exec(async (signal) => (await import('./records/read-get.js')).runGet(name, key, options, signal)),
     );
 
+  clusterCommand(program, 'keys <partition>')
+    .description('print the live keys with their values, in key order')
+    .option('--prefix <text>', 'only keys that begin with this text')
+    .option('--after <key>', 'begin after this key')
+    .option('--limit <n>', 'maximum number of keys', integerFrom(0, Number.MAX_SAFE_INTEGER))
+    .option('--raw', 'print only the values, unquoted')
+    .addOption(outputFormat())
+    .addOption(readLevel())
+    .addHelpText('after', examples('mendlog keys settings --prefix col'))
+    .action((name, options) =>
+      exec(async (signal) => (await import('./records/keys.js')).runKeys(name, options, signal)),
+    );
+
   clusterCommand(program, 'read <partition> <id>')
     .description('print one record, by its id or version')
     .option('--raw', 'print only the value, unquoted')

@@ -51,6 +51,16 @@ export interface ScanOptions extends CallOptions {
   readonly onUnreadable?: ((error: MendlogError) => void) | undefined;
 }
 
+export interface EntriesOptions extends CallOptions {
+  /** Lists only the keys that begin with this text. */
+  readonly prefix?: string | undefined;
+  /** Begins after this key. */
+  readonly after?: string | undefined;
+  readonly limit?: number | undefined;
+  /** Called for each record that the codec cannot decode, which is skipped. By default, throws MALFORMED. */
+  readonly onUnreadable?: ((error: MendlogError) => void) | undefined;
+}
+
 const CALL_OPTIONS = { consistency: true, signal: true } as const;
 const WRITE_OPTIONS = { ...CALL_OPTIONS, order: true } as const;
 
@@ -58,6 +68,7 @@ export const OPTION_NAMES = {
   append: namesOf<AppendOptions>({ ...WRITE_OPTIONS, idempotent: true, pipeline: true }),
   write: namesOf<WriteOptions>(WRITE_OPTIONS),
   read: namesOf<CallOptions>(CALL_OPTIONS),
+  entries: namesOf<EntriesOptions>({ ...CALL_OPTIONS, prefix: true, after: true, limit: true, onUnreadable: true }),
   scan: namesOf<ScanOptions>({
     ...CALL_OPTIONS,
     from: true,

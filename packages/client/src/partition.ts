@@ -29,6 +29,7 @@ import {
   type AppendOptions,
   type CallOptions,
   checkScan,
+  type EntriesOptions,
   OPTION_NAMES,
   type ScanOptions,
   type WriteOptions,
@@ -36,6 +37,7 @@ import {
 import { type Codec, encodePooled } from './codec.js';
 import type { NodeConnection, NodePool } from './connection-pool.js';
 import { snapshot } from './copy-options.js';
+import { entryPages } from './entry-pages.js';
 import { flattened } from './flatten-pages.js';
 import type { ReadBatcher } from './id-read-batcher.js';
 import type { GetBatcher } from './key-read-batcher.js';
@@ -54,6 +56,9 @@ import { scanPages } from './scan-pages.js';
 import type { SeenCounters } from './seen-counters.js';
 import { TAIL_OPTION_NAMES, type TailOptions, tailPages } from './tail-options.js';
 import type { WriteBatcher, WriteHow, WriteResult } from './write-batcher.js';
+
+/** A live key with its record. */
+export type Entry<T> = ReadRecord<T> & { readonly key: string };
 
 /** A record delivered by `tail()`. If `deleted` is true, it is the deletion of a key and has no value. */
 export type TailedRecord<T> = ((ReadRecord<T> & { readonly deleted?: never }) | DeletedKey) & {
@@ -246,9 +251,26 @@ export class Partition<T> {
     for await (const frames of pages) yield this.#recordsOf(frames, options);
   }
 
+  /**
+   * Iterates over the live keys and their records, in the order of the keys' UTF-8 bytes. A key that exists
+   * throughout appears exactly once, even if it is rewritten meanwhile. Throws like `get()`.
+   */
+  entries(options: EntriesOptions = {}): AsyncGenerator<Entry<T>, void, undefined> {
+    return flattened(this.#listed(snapshot(options)));
+  }
+
+  async *#listed(options: EntriesOptions): AsyncGenerator<Generator<Entry<T>, void, undefined>> {
+    checkNames('entries', options, OPTION_NAMES.entries);
+    const { prefix, after, limit, consistency = this.#options.consistency, signal } = options;
+    checkScan({ limit });
+    const query = { prefix, after, limit, consistency, signal };
+    for await (const frames of entryPages(this.#options.pool, this.name, query))
+      yield this.#recordsOf(frames, options) as Generator<Entry<T>, void, undefined>;
+  }
+
   *#recordsOf(
     frames: readonly Uint8Array[],
-    { onUnreadable }: ScanOptions,
+    { onUnreadable }: Pick<ScanOptions, 'onUnreadable'>,
   ): Generator<ReadRecord<T>, void, undefined> {
     for (const frame of frames) {
       const record = this.#reader.readOr(frame, onUnreadable);

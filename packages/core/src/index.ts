@@ -143,6 +143,7 @@ export {
 } from './clock/cluster-clock.js';
 export type { ClockReading } from './clock/trusted-time.js';
 export { compressionOf } from './compressed-file.js';
+export { type KeyPage, type KeyRange, keyRangeOf, mergeKeyPages } from './key-pages.js';
 export { type Caller, NO_DEADLINE, requestAbandoned } from './coordination/caller.js';
 export { Coordinator } from './coordination/coordinator.js';
 export { type HeadsRequest, NO_VOTE } from './coordination/counter-round.js';

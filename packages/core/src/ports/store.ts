@@ -9,6 +9,7 @@ import type { Job } from '../anti-entropy/job-states.js';
 import type { CatalogSlot } from '../catalog/catalog-entry.js';
 import type { IndexRange } from '../digest/layout.js';
 import type { HintState } from '../hints/hint-policy.js';
+import type { KeyRange } from '../key-pages.js';
 import type { KeyState } from '../protocol/key-claims.js';
 import type { Listing, VersionRange } from '../protocol/listing.js';
 import type { PackedGroup } from '../protocol/packed.js';
@@ -297,6 +298,11 @@ export interface Store {
    * forgotten the key, the version is VERSION_LOWEST.
    */
   keyStates(partition: string, keys: readonly RecordKey[]): KeyState[];
+  /**
+   * The first `limit` put keys of a range in bytewise order. They may include keys that are deleted, trimmed or
+   * not flushed yet. Without this method, keys cannot be listed and consumers cannot be used.
+   */
+  listKeys?(partition: string, range: KeyRange): RecordKey[];
   /**
    * The frames of a range, in its order, until `bytesMax` is exceeded. At least one, if any exists.
    * A page of compressed records may be truncated earlier.

@@ -12,6 +12,7 @@ import { packIndexedRows } from '../digest/indexed-rows.js';
 import { type DigestKernel, ROW_BYTES, TAG_BYTES } from '../digest/kernel.js';
 import { type IndexRange, joinedRanges, rowIndexOf, segmentCounters } from '../digest/layout.js';
 import { MendlogError } from '../error-codes.js';
+import { compareKeys, isInKeyRange, type KeyRange } from '../key-pages.js';
 import { checkCursor } from '../ports/arrival-cursor.js';
 import { ArrivalListeners } from '../ports/arrival-listeners.js';
 import type { RecordSource } from '../ports/record-source.js';
@@ -367,6 +368,14 @@ export class MemoryStore implements Store {
       const trimmed = held === undefined ? known?.trimmedAppends.holder(keyOf(key)) : undefined;
       return held ?? (trimmed && { ...trimmed, tag: NO_TAG }) ?? 'absent';
     });
+  }
+
+  listKeys(partition: string, range: KeyRange): RecordKey[] {
+    return [...(this.#disk.partitions.get(partition)?.records.values() ?? [])]
+      .flatMap(({ frame }) => frameKey(frame)?.key ?? [])
+      .filter((key) => isInKeyRange(key, range))
+      .sort(compareKeys)
+      .slice(0, range.limit);
   }
 
   readRange(partition: string, range: VersionRange, bytesMax: number): Page {

@@ -62,6 +62,13 @@ export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placem
       return { ...page, frames: decodeItems(packed) };
     },
 
+    async entries(partition, range, consistency, caller = LOCAL_CALLER) {
+      const { packed, next } = await nodes.forwardRead(partition, ({ batches }) =>
+        batches.entries.query({ partition, range, consistency }, forwardedFor(caller)),
+      );
+      return { frames: decodeItems(packed), next };
+    },
+
     tail({ partition }) {
       throw notReplica('a gateway', partition, placement.replicaSet(partition));
     },

@@ -29,7 +29,7 @@ import { arrivalsOf, transfersFrom, trimmedKeysOf } from './moves/move-sources.j
 import { fingerprintResponse } from './protocol/fingerprint-check.js';
 import type { Handlers } from './protocol/handler-types.js';
 import type { Acknowledgement, HeartbeatRequest } from './protocol/heartbeat.js';
-import { lookUpKeys } from './protocol/key-lookup.js';
+import { keysIn, lookUpKeys } from './protocol/key-lookup.js';
 import type { NodeHistory, NodeTotals } from './protocol/node-status.js';
 import { packOutcomes } from './protocol/packed-outcomes.js';
 import { packPages } from './protocol/packed-pages.js';
@@ -145,6 +145,10 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
       const isInSyncOn = (partition: string, group: number) =>
         recovery.isInSyncHere(partition, replicas?.[group]);
       return lookUpKeys({ store, isInSyncOn }, decodePacked(packed), withRecords);
+    },
+    listKeys({ partition, replicas, range }) {
+      recovery.expectInSync(partition, replicas);
+      return { keys: keysIn(store, partition, range) };
     },
     store: ({ packed, source, replicas }) =>
       source === undefined

@@ -65,6 +65,8 @@ export function authorizedRecords(
       await service.read(readable(partition), ids, level, caller),
     scan: async (partition, range, level, caller) =>
       await service.scan(readable(partition), range, level, caller),
+    entries: async (partition, range, level, caller) =>
+      await service.entries(readable(partition), range, level, caller),
     async *tail(query, signal) {
       const allowed = { ...query, partition: readable(query.partition) };
       const { expectServed = () => {} } = identity;

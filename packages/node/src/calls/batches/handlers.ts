@@ -49,6 +49,11 @@ export function batchHandlers(service: RecordService): Handlers<typeof batches> 
       return { packed: encodeItems(partition, frames), ...page };
     },
 
+    async entries({ partition, range, consistency }, caller) {
+      const { frames, next } = await service.entries(partition, range, consistency, caller);
+      return { packed: encodeItems(partition, frames), next };
+    },
+
     tail: (query, { signal, paced }) =>
       paced((from, closed) => tailItems(service, from, closed), query, signal),
     tailEnd: (query) => service.tailEnd(query),

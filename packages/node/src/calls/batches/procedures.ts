@@ -58,6 +58,20 @@ export const batches = {
     readonly repaired: boolean;
   }>(),
 
+  entries: query(
+    z.object({
+      partition: PartitionId,
+      range: z.object({
+        prefix: z.string(),
+        after: z.string().optional(),
+        limit: z.int().min(1).max(LIMITS.rangesMax),
+        since: z.object({ counter: Counter, timeMs: z.int() }).optional(),
+      }),
+      consistency: AnyLevel.optional(),
+    }),
+    'read',
+  ).returns<{ readonly packed: Uint8Array; readonly next?: string | undefined }>(),
+
   /** Streams pages of records as they arrive at this node. */
   tail: subscription(
     z.object({

@@ -112,6 +112,11 @@ export function recordHandlers(runtime: Runtime, service: RecordService): Record
       return { partitionId, ...record, repaired: outcome.repaired };
     },
 
+    async entries({ partitionId, consistency, ...range }, caller) {
+      const { frames, next } = await service.entries(partitionId, range, consistency, caller);
+      return { partitionId, records: frames.map(recordJson), next };
+    },
+
     async read(input, caller) {
       const { partitionId, consistency } = input;
       const of = { partition: partitionId, level: consistency };

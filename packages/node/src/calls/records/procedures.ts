@@ -152,6 +152,27 @@ export const records = {
     errors: WRITE_ERRORS,
   }),
 
+  entries: query({
+    at: 'GET /api/keys/:partitionId',
+    summary: 'List the live keys with their records, in key order',
+    needs: 'read',
+    input: z.strictObject({
+      partitionId: PartitionId,
+      prefix: z.string().max(LIMITS.keyBytesMax).default(''),
+      /** The listing begins after this key. */
+      after: Key.optional(),
+      limit: PageLimit.default(100),
+      consistency: Level.optional(),
+    }),
+    output: z.object({
+      partitionId: PartitionId,
+      records: z.array(RecordJson),
+      /** The `after` of the next page, absent on the last. A page may hold fewer records than the limit, or none. */
+      next: z.string().optional(),
+    }),
+    errors: ['TOO_FEW_NODES', 'READ_TIMEOUT'],
+  }),
+
   read: query({
     at: 'GET /api/read/:partitionId/:id',
     summary: 'Read a record by counter or version',

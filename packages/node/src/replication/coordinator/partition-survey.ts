@@ -2,6 +2,10 @@
 
 import {
   type ErrorCode,
+  type KeyPage,
+  type KeyRange,
+  mergeKeyPages,
+  type RecordKey,
   type Level,
   LIMITS,
   type Listing,
@@ -22,6 +26,7 @@ import {
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { PeerConnection, Peers } from '../membership/failure-detector.js';
 import type { Placement } from '../membership/placement-cache.js';
+import { keysIn } from '../protocol/key-lookup.js';
 import type { RequestedLevel } from '../protocol/record-service.js';
 import { LOCAL_CALLER, type RequestCaller, timeLeftMs } from '../protocol/request-caller.js';
 import type { ReplicaRecovery } from '../recovery/replica-recovery.js';
@@ -94,6 +99,26 @@ export class PartitionSurvey {
       needed: (replicas) => responsesNeeded(levelOf(partition, level), replicas),
       caller,
     });
+  }
+
+  /** The first put keys that any of as many replicas as the level requires knows. Rejects like timeRanges(). */
+  async keys(
+    partition: string,
+    range: KeyRange,
+    level: RequestedLevel,
+    caller: RequestCaller,
+  ): Promise<KeyPage> {
+    const { store, levelOf } = this.#options;
+    // An engine that cannot list keys must not pass for a slow replica.
+    if (store.listKeys === undefined) keysIn(store, partition, range);
+    const responses = await this.#collect<readonly RecordKey[]>(partition, {
+      here: () => keysIn(store, partition, range),
+      there: async ({ peer }, replicas, opts) =>
+        (await peer.listKeys.query({ partition, replicas, range }, opts)).keys,
+      needed: (replicas) => responsesNeeded(levelOf(partition, level), replicas),
+      caller,
+    });
+    return mergeKeyPages([...responses.values()], range.limit);
   }
 
   /** Whether any live replica has records (needs a quorum). Rejects with UNAVAILABLE or READ_TIMEOUT. */

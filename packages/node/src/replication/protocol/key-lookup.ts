@@ -2,7 +2,9 @@
 import {
   KEY_CLAIM_BYTES,
   type KeyQuery,
+  type KeyRange,
   type KeyResponses,
+  type RecordKey,
   type KeyState,
   LIMITS,
   MendlogError,
@@ -55,6 +57,12 @@ export function lookUpKeys(
     if (inSync[g] === true) at += ends.length;
   }
   return { states: Buffer.concat(states), trimmedTo, purgedTo, frames };
+}
+
+/** Throws BAD_REQUEST if the engine cannot list keys. */
+export function keysIn(store: Store, partition: string, range: KeyRange): RecordKey[] {
+  if (store.listKeys !== undefined) return store.listKeys(partition, range);
+  throw new MendlogError('BAD_REQUEST', 'the storage engine cannot list keys: it lacks listKeys()');
 }
 
 const NO_FRAME = new Uint8Array(0);

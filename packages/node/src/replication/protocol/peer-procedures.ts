@@ -176,6 +176,13 @@ const calls = {
   keys: query(
     z.object({ packed: Bytes, withRecords: z.boolean(), replicas: ReplicaCounts }),
   ).returns<PackedKeyResponses>(),
+  /** Corresponds to Store.listKeys(). Throws NO_VOTE. */
+  listKeys: query(
+    PartitionOnly.extend({
+      replicas: ReplicaCount,
+      range: z.object({ prefix: Bytes, after: Bytes.optional(), limit: z.int().min(1).max(LIMITS.rangesMax) }),
+    }),
+  ).returns<{ readonly keys: readonly RecordKey[] }>(),
   /** Writes are FENCED if the partition is placed elsewhere, or its placement is being decided. */
   store: mutation(RecordsToStore).returns<Acknowledgement>(),
   /** A fast-path write: like `store`, but stores nothing unless this replica knows only lower counters. */

@@ -31,6 +31,23 @@ interface TimeRange {
   readonly toMs?: number | undefined;
 }
 
+export interface EntriesRange {
+  readonly prefix: string;
+  /** Exclusive. */
+  readonly after?: string | undefined;
+  /** How many keys to examine, including deleted ones. */
+  readonly limit: number;
+  /** Keeps only the records above this counter or written after this time. */
+  readonly since?: { readonly counter: number; readonly timeMs: number } | undefined;
+}
+
+export interface EntriesPage {
+  /** The records of live keys, in the order of the keys' UTF-8 bytes. */
+  readonly frames: readonly Uint8Array[];
+  /** The `after` of the next page; absent on the last. */
+  readonly next?: string | undefined;
+}
+
 /** Defaults to the partition's level, then to that of the coordinating node. */
 export type RequestedLevel = Level | undefined;
 
@@ -68,6 +85,12 @@ export interface RecordService {
     level: RequestedLevel,
     caller?: RequestCaller,
   ): Promise<ReadOutcome>;
+  entries(
+    partition: string,
+    range: EntriesRange,
+    level: RequestedLevel,
+    caller?: RequestCaller,
+  ): Promise<EntriesPage>;
 
   /**
    * Yields pages of records in their order of arrival at this node, until the signal aborts. Throws

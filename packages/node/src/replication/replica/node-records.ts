@@ -10,6 +10,7 @@ import {
 } from '@mendlog/core';
 import type { Catalog } from '../catalog/catalog.js';
 import { coordinatorOf } from '../coordinator/choose-coordinator.js';
+import { listEntries } from '../coordinator/list-entries.js';
 import type { NodeCoordinator } from '../coordinator/node-coordinator.js';
 import type { PartitionSurvey } from '../coordinator/partition-survey.js';
 import type { RangeCoordinator } from '../coordinator/range-coordinator.js';
@@ -71,6 +72,9 @@ export function nodeRecords(options: NodeRecordsOptions): RecordService {
       if (outcome === undefined) throw new MendlogError('INTERNAL', 'a scan had no outcome');
       return { ...outcome, isKnown: outcome.isKnown || catalog.exists(partition) };
     },
+
+    entries: (partition, range, level, caller = LOCAL_CALLER) =>
+      listEntries(options, partition, { range, level, caller }),
 
     ...createTails(options),
   };

@@ -177,6 +177,12 @@ export class IndexReader {
     return [...found, ...this.tables.appends.after(partitionId, '', limit - found.length)];
   }
 
+  /** Up to `limit` put keys, from `first` on. */
+  putKeys(partitionId: number, first: string, limit: number): string[] {
+    const range = { start: keyKey(partitionId, first), end: partitionIdKey(partitionId + 1), limit };
+    return Array.from(this.tables.keys.getRange(range), ({ key }) => textOfKeyKey(key));
+  }
+
   /** The index of a level's first row at or above `least`, or undefined if there is none. */
   firstRow(partitionId: number, level: number, least: number): number | undefined {
     const partition = this.partition(partitionId);

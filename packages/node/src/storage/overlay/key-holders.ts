@@ -33,6 +33,11 @@ export class KeyHolders {
     return false;
   }
 
+  /** All put keys and some append keys, in any order. */
+  keys(): Iterable<string> {
+    return this.#holders.keys();
+  }
+
   /** Adds a record whose claim is above the current holder's. */
   put(key: string, { attempt, version, arrival }: KeyHolder): void {
     this.#holders.set(key, { attempt, version, arrival, before: this.#holders.get(key) });

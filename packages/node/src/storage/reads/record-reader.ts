@@ -9,6 +9,8 @@ import {
   type DigestKernel,
   type IndexRange,
   joinedRanges,
+  type KeyRange,
+  type RecordKey,
   LISTING_ENTRY_BYTES,
   type Listing,
   laterVersion,
@@ -42,6 +44,7 @@ import type { Arrivals } from '../overlay/overlay.js';
 import type { PartitionState } from '../partition-state.js';
 import type { FoundHolder } from '../writes/prepare-batch.js';
 import { CompressedReads } from './compressed-reads.js';
+import { listKeys } from './key-listing.js';
 import { PointReads, trimmedHolder } from './point-reads.js';
 
 interface ReaderOptions {
@@ -162,6 +165,10 @@ export class RecordReader {
     const { records, truncated } = this.#range(state, range);
     const last = truncated ? records.at(-1)?.version : undefined;
     return { arrivals: records.map(({ arrival }) => arrival), next: last && versionAfter(last) };
+  }
+
+  keys(state: PartitionState, range: KeyRange): RecordKey[] {
+    return listKeys(this.#index, state, range);
   }
 
   tombstones(state: PartitionState, range: VersionRange): TombstoneTotals {

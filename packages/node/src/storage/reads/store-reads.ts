@@ -5,6 +5,7 @@ import {
   type DigestKernel,
   type IndexRange,
   type KeyHoldings,
+  type KeyRange,
   type KeyState,
   LIMITS,
   type Listing,
@@ -52,6 +53,7 @@ type Reads = Pick<
   | 'readKeys'
   | 'keyHoldings'
   | 'keyStates'
+  | 'listKeys'
   | 'readRange'
   | 'scanRange'
   | 'compressedRanges'
@@ -128,6 +130,11 @@ export class StoreReads implements Reads {
 
   keyStates(partition: string, keys: readonly RecordKey[]): KeyState[] {
     return unpackKeyStates(this.keyHoldings([packItems(partition, keys)], 0).states, keys.length);
+  }
+
+  listKeys(partition: string, range: KeyRange): RecordKey[] {
+    const state = this.#states.getLogged(partition);
+    return state === undefined ? [] : this.#reader.keys(state, range);
   }
 
   readRange(partition: string, range: VersionRange, bytesMax: number): Page {

@@ -1,0 +1,43 @@
+/** Pages of a partition's put keys, in bytewise order. */
+import { PUT_NAMESPACE, putKey, type RecordKey } from './record-key.js';
+
+export interface KeyRange {
+  /** An encoded put key, or the namespace alone for all keys. */
+  readonly prefix: RecordKey;
+  /** Exclusive. */
+  readonly after?: RecordKey | undefined;
+  readonly limit: number;
+}
+
+export interface KeyPage {
+  readonly keys: readonly RecordKey[];
+  /** More keys may follow the last one. */
+  readonly hasMore: boolean;
+}
+
+/** Throws BAD_REQUEST if the prefix or `after` is not valid as a key. */
+export function keyRangeOf(given: { prefix: string; after?: string | undefined; limit: number }): KeyRange {
+  const { prefix, after, limit } = given;
+  return {
+    prefix: prefix === '' ? Uint8Array.of(PUT_NAMESPACE) : putKey(prefix),
+    after: after === undefined ? undefined : putKey(after),
+    limit,
+  };
+}
+
+export function compareKeys(a: RecordKey, b: RecordKey): number {
+  const shared = Math.min(a.length, b.length);
+  for (let i = 0; i < shared; i++) if (a[i] !== b[i]) return (a[i] as number) - (b[i] as number);
+  return a.length - b.length;
+}
+
+export function isInKeyRange(key: RecordKey, { prefix, after }: KeyRange): boolean {
+  return prefix.every((byte, i) => key[i] === byte) && (after === undefined || compareKeys(key, after) > 0);
+}
+
+/** The first `limit` keys of the union of several replicas' pages, each of which had that limit. */
+export function mergeKeyPages(pages: readonly (readonly RecordKey[])[], limit: number): KeyPage {
+  const sorted = pages.flat().sort(compareKeys);
+  const keys = sorted.filter((key, i) => i === 0 || compareKeys(key, sorted[i - 1] as RecordKey) !== 0);
+  return { keys: keys.slice(0, limit), hasMore: keys.length >= limit };
+}

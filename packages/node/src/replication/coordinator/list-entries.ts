@@ -1,0 +1,53 @@
+/**
+ * Lists live keys with their records: the replicas name the keys that they know, and a key read fetches those.
+ * A key that exists throughout is known to one replica of every read quorum, and has one place in the order.
+ */
+import {
+  frameCounter,
+  frameIsTombstone,
+  frameTimeMs,
+  keyRangeOf,
+  keyText,
+  MendlogError,
+  type RecordKey,
+} from '@mendlog/core';
+import { KEYS_BYTES_MAX } from '../protocol/packed-outcomes.js';
+import type { EntriesPage, EntriesRange, RequestedLevel } from '../protocol/record-service.js';
+import type { RequestCaller } from '../protocol/request-caller.js';
+import type { NodeCoordinator } from './node-coordinator.js';
+import type { PartitionSurvey } from './partition-survey.js';
+
+interface EntriesRequest {
+  readonly range: EntriesRange;
+  readonly level: RequestedLevel;
+  readonly caller: RequestCaller;
+}
+
+/** Rejects like a key read. */
+export async function listEntries(
+  { survey, coordinator }: { readonly survey: PartitionSurvey; readonly coordinator: NodeCoordinator },
+  partition: string,
+  { range, level, caller }: EntriesRequest,
+): Promise<EntriesPage> {
+  const { keys, hasMore } = await survey.keys(partition, keyRangeOf(range), level, caller);
+  if (keys.length === 0) return { frames: [] };
+  const queries = keys.map((key) => ({ partition, key }));
+  const outcomes = await coordinator.readKeys(queries, level, { caller, bytesMax: KEYS_BYTES_MAX });
+  const frames: Uint8Array[] = [];
+  let [read, bytes] = [0, 0];
+  for (const outcome of outcomes) {
+    if (bytes >= KEYS_BYTES_MAX || (!outcome.ok && outcome.error.code === 'TOO_LARGE' && read > 0)) break;
+    if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
+    read++;
+    if (outcome.frame === undefined || !isWanted(outcome.frame, range)) continue;
+    frames.push(outcome.frame);
+    bytes += outcome.frame.length;
+  }
+  if (read === keys.length && !hasMore) return { frames };
+  return { frames, next: keyText((keys[read - 1] as RecordKey).subarray(1)) };
+}
+
+function isWanted(frame: Uint8Array, { since }: EntriesRange): boolean {
+  if (frameIsTombstone(frame)) return false;
+  return since === undefined || frameCounter(frame) > since.counter || frameTimeMs(frame) > since.timeMs;
+}

@@ -71,6 +71,7 @@ const REPLICATION_LAYERS = [
   'merkle',
   'coordinator',
   'catalog',
+  'consumers',
   'search',
   'replica',
   'moves',

@@ -166,6 +166,7 @@ describe('dashboards', () => {
     await using client = createClient({ nodes: Object.values(nodes.urls) });
     const writer = new Writer(client, PARTITIONS, OUTSTANDING);
     const reading = reader(client);
+    await client.consumers.reset('app', 'billing', { to: 'start' });
     await breakAndMend(nodes, prometheus);
 
     for (const { templating } of dashboards) {

@@ -227,3 +227,40 @@ tests:
             exp_annotations:
               summary: Data on node1 has not been verified against all replicas for five minutes
               description: A replica is down, recovering or different, or anti-entropy is paused. Check health and the jobs.
+  - name: one consumer stalls and holds retention back, and one is far behind but moving
+    interval: 1m
+    input_series:
+      - series: mendlog_consumer_lag_records{node="node1", partition="orders", consumer="archive"}
+        values: 5+5x40
+      - series: mendlog_consumer_position{node="node1", partition="orders", consumer="archive"}
+        values: 100x40
+      - series: mendlog_consumer_lag_records{node="node1", partition="orders", consumer="billing"}
+        values: 2000000x40
+      - series: mendlog_consumer_position{node="node1", partition="orders", consumer="billing"}
+        values: 0+100x40
+      - series: mendlog_retention_held_partitions{node="node2"}
+        values: 1x40
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: MendlogConsumerStalled
+      - eval_time: 20m
+        alertname: MendlogConsumerStalled
+        exp_alerts:
+          - exp_labels: { partition: orders, consumer: archive, severity: warning }
+            exp_annotations:
+              summary: The consumer archive of orders is behind and makes no progress
+              description: Its process is stopped, its handler keeps failing, or its target is down. Remove it if it is unused.
+      - eval_time: 20m
+        alertname: MendlogConsumerLagging
+        exp_alerts:
+          - exp_labels: { partition: orders, consumer: billing, severity: warning }
+            exp_annotations:
+              summary: The consumer billing of orders is over a million records behind
+              description: Retention may remove records before it has handled them, unless the partition waits for it.
+      - eval_time: 31m
+        alertname: MendlogRetentionHeldBack
+        exp_alerts:
+          - exp_labels: { node: node2, severity: warning }
+            exp_annotations:
+              summary: Retention on node2 is waiting for a consumer
+              description: The partition grows until its consumer catches up and all replicas are up. Health names both.

@@ -157,3 +157,29 @@ groups:
         annotations:
           summary: "{{ $value }} records of {{ $labels.node }} are corrupt and have not been repaired"
           description: Check that the other replicas of their partitions are up.
+
+  - name: mendlog-consumers
+    rules:
+      - alert: MendlogConsumerStalled
+        expr: >-
+          max by (partition, consumer) (mendlog_consumer_lag_records) > 0
+          and max by (partition, consumer) (changes(mendlog_consumer_position[5m])) == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The consumer {{ $labels.consumer }} of {{ $labels.partition }} is behind and makes no progress
+          description: Its process is stopped, its handler keeps failing, or its target is down. Remove it if it is unused.
+      - alert: MendlogConsumerLagging
+        expr: max by (partition, consumer) (mendlog_consumer_lag_records) > 1000000
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: The consumer {{ $labels.consumer }} of {{ $labels.partition }} is over a million records behind
+          description: Retention may remove records before it has handled them, unless the partition waits for it.
+      - alert: MendlogRetentionHeldBack
+        expr: mendlog_retention_held_partitions > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: Retention on {{ $labels.node }} is waiting for a consumer
+          description: The partition grows until its consumer catches up and all replicas are up. Health names both.

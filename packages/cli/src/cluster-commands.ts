@@ -14,6 +14,7 @@ export function addClusterCommands(program: Command): void {
   addSearch(program);
   program.commandsGroup('Operate a running cluster:');
   addPartitions(program);
+  addConsumers(program);
   addTokens(program);
   addOperations(program);
   addMembershipCommands(program);
@@ -223,6 +224,31 @@ function addPartitions(program: Command): void {
     .action((name, options) => exec(async (signal) => (await commands()).runDrop(name, options, signal)));
 }
 
+function addConsumers(program: Command): void {
+  const consumers = program.command('consumers').description('list, reset and remove consumers');
+  const commands = async () => await import('./operating/consumers.js');
+
+  clusterCommand(consumers, 'list [partition]', { isDefault: true })
+    .description('list all consumers, or those of a partition, with their lag (default)')
+    .addHelpText('after', examples('mendlog consumers'))
+    .action((name, options) => exec(async (signal) => (await commands()).runList(name, options, signal)));
+
+  clusterCommand(consumers, 'reset <partition> <consumer>')
+    .description('move a consumer to the start or the end of its partition, or create it there')
+    .addOption(new Option('--to <place>', 'where it continues').choices(['start', 'end']).makeOptionMandatory())
+    .addHelpText('after', examples('mendlog consumers reset logs billing --to end'))
+    .action((partition, name, options) =>
+      exec(async (signal) => (await commands()).runReset([partition, name], options, signal)),
+    );
+
+  clusterCommand(consumers, 'remove <partition> <consumer>')
+    .description('forget a consumer that is not active')
+    .addHelpText('after', examples('mendlog consumers remove logs billing'))
+    .action((partition, name, options) =>
+      exec(async (signal) => (await commands()).runRemove([partition, name], options, signal)),
+    );
+}
+
 function addTokens(program: Command): void {
   const tokens = program.command('token').description('create, list and revoke tokens');
   const commands = async () => await import('./operating/tokens.js');
@@ -303,7 +329,8 @@ function withSettings(command: Command): Command {
     .addOption(new Option('--consistency <level>', 'default consistency level').choices(CONSISTENCY_LEVELS))
     .option('--max-age <duration>', 'delete records older than this, such as 12h or 90d', durationMs)
     .option('--max-records <n>', 'keep at most this many records', integerFrom(0, Number.MAX_SAFE_INTEGER))
-    .option('--max-bytes <bytes>', 'keep at most this much data, such as 500M or 10G', byteCount);
+    .option('--max-bytes <bytes>', 'keep at most this much data, such as 500M or 10G', byteCount)
+    .option('--wait-for <consumer>', 'delete only records that this consumer has handled');
 }
 
 function formatOption(): Option {

@@ -9,6 +9,7 @@ import type { CircuitEvent } from './circuit-breaker.js';
 import { ClusterAdmin } from './cluster-admin.js';
 import { type Codec, jsonCodec, type Schema } from './codec.js';
 import { type LocalNode, NodePool } from './connection-pool.js';
+import { ConsumerAdmin } from './consumers/consumer-admin.js';
 import { snapshot } from './copy-options.js';
 import { ReadBatcher } from './id-read-batcher.js';
 import { GetBatcher } from './key-read-batcher.js';
@@ -98,6 +99,8 @@ export interface Client extends AsyncDisposable {
    * nodes have stored the revocation so far.
    */
   revokeToken(id: string, options?: ChangeOptions): Promise<RevokedToken>;
+  /** Lists, resets and removes the consumers of `partition.consume()`. */
+  readonly consumers: ConsumerAdmin;
   /** Shows and changes the members of the cluster. */
   readonly cluster: ClusterAdmin;
   /** Resolves once every write called so far has settled, retries included. Never rejects. */
@@ -188,6 +191,7 @@ export function createClientOn(network: NetworkPorts, options: ClientOptions): C
     createToken,
     tokens,
     revokeToken,
+    consumers: new ConsumerAdmin(pool),
     cluster: new ClusterAdmin(pool),
     flush: () => pending.flush(),
     close,

@@ -152,6 +152,11 @@ export class NodePool {
     await this.#ready;
   }
 
+  /** Throws CLOSED. */
+  expectOpen(): void {
+    if (this.#closed) throw new MendlogError('CLOSED', 'the client is closed');
+  }
+
   /** Picks the connection for a partition's calls. Throws UNREACHABLE or CLOSED; nothing was sent. */
   pick(partition: string): NodeConnection {
     return this.#pick(partition, this.#allows);
@@ -163,7 +168,7 @@ export class NodePool {
   }
 
   #pick(partition: string, allows: (connection: NodeConnection) => boolean): NodeConnection {
-    if (this.#closed) throw new MendlogError('CLOSED', 'the client is closed');
+    this.expectOpen();
     const replicas = this.#replicaSetOf(partition);
     for (const connection of replicas)
       if (connection.isResponsive && this.#belongs(connection) && allows(connection)) return connection;
@@ -264,7 +269,7 @@ export class NodePool {
 
   /** All nodes, starting with the partition's replicas. Throws CLOSED. */
   nodesFor(partition: string): readonly PoolNode[] {
-    if (this.#closed) throw new MendlogError('CLOSED', 'the client is closed');
+    this.expectOpen();
     const { nodes = [] } = this.#layout ?? {};
     const urlOf = new Map(nodes.map(({ id, url }) => [id, addressOf(url)]));
     return rankedMembers(partition, nodes).flatMap((id) => {
@@ -425,7 +430,7 @@ export class NodePool {
     const deadline = this.runtime.now() + this.#timeoutMs;
     let refusal: MendlogError | undefined;
     for (;;) {
-      if (this.#closed) throw new MendlogError('CLOSED', 'the client is closed');
+      this.expectOpen();
       const leftMs = deadline - this.runtime.now();
       if (leftMs <= 0) {
         throw this.#noneOpen(`no node answered${refusal ? ` (${refusal.message})` : ''}`);

@@ -16,7 +16,10 @@ export { type Client, type ClientOptions, createClient, type ValueOptions } from
 export type { ClusterAdmin, MembershipOptions } from './cluster-admin.js';
 export { bytesCodec, type Codec, jsonCodec, type Schema, textCodec } from './codec.js';
 export type { LocalNode } from './connection-pool.js';
-export type { Entry, Partition, TailedRecord, WriteSettled } from './partition.js';
+export type { ConsumeHandler } from './consumers/batch-delivery.js';
+export type { ConsumeOptions } from './consumers/consume-options.js';
+export type { Consumer, ConsumerAdmin } from './consumers/consumer-admin.js';
+export type { ConsumedRecord, Entry, Partition, TailedRecord, WriteSettled } from './partition.js';
 export type {
   ChangeOptions,
   ConfigureOptions,

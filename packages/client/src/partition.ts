@@ -1,5 +1,6 @@
 /** The client's handle to a partition: append, put, get, delete, read, scan and tail, with typed values. */
 import {
+  checkConsumerName,
   checkPartitionName,
   type Draft,
   decodeFrame,
@@ -34,8 +35,11 @@ import {
   type ScanOptions,
   type WriteOptions,
 } from './call-options.js';
-import { type Codec, encodePooled } from './codec.js';
+import { bytesCodec, type Codec, encodePooled } from './codec.js';
 import type { NodeConnection, NodePool } from './connection-pool.js';
+import type { ConsumeHandler } from './consumers/batch-delivery.js';
+import { consume } from './consumers/consume.js';
+import { type ConsumeOptions, consumeSettings } from './consumers/consume-options.js';
 import { snapshot } from './copy-options.js';
 import { entryPages } from './entry-pages.js';
 import { flattened } from './flatten-pages.js';
@@ -60,8 +64,11 @@ import type { WriteBatcher, WriteHow, WriteResult } from './write-batcher.js';
 /** A live key with its record. */
 export type Entry<T> = ReadRecord<T> & { readonly key: string };
 
+/** A record delivered by `consume()`. If `deleted` is true, it is the deletion of a key and has no value. */
+export type ConsumedRecord<T> = (ReadRecord<T> & { readonly deleted?: never }) | DeletedKey;
+
 /** A record delivered by `tail()`. If `deleted` is true, it is the deletion of a key and has no value. */
-export type TailedRecord<T> = ((ReadRecord<T> & { readonly deleted?: never }) | DeletedKey) & {
+export type TailedRecord<T> = ConsumedRecord<T> & {
   /** Pass it to `tail({ from: cursor })` to resume after this record. Serializable as JSON. */
   readonly cursor: TailCursor;
 };
@@ -297,11 +304,32 @@ export class Partition<T> {
 
   *#tailedOf(page: Iterable<TailedFrame>, options: TailOptions): Generator<TailedRecord<T>, void, undefined> {
     for (const { frame, cursor } of page) {
-      const record = frameIsTombstone(frame)
-        ? deletedKey(frame)
-        : this.#reader.readOr(frame, options.onUnreadable);
+      const record = this.#arrived(frame, options.onUnreadable);
       if (record !== undefined) yield Object.assign(record, { cursor });
     }
+  }
+
+  #arrived(frame: Uint8Array, onUnreadable: TailOptions['onUnreadable']): ConsumedRecord<T> | undefined {
+    return frameIsTombstone(frame) ? deletedKey(frame) : this.#reader.readOr(frame, onUnreadable);
+  }
+
+  /**
+   * Calls the handler with batches of records, at least once each, from the start of the partition or from where
+   * the consumer of this name stopped. Its cursor is committed when the handler has returned, and a handler that
+   * throws is retried. Of several processes with one name, one is active.
+   *
+   * Waits out outages, and resolves after the signal aborts. Rejects with UNAUTHORIZED, FORBIDDEN, MALFORMED or
+   * CLOSED, or if it cannot commit the last batch.
+   */
+  async consume(name: string, handler: ConsumeHandler<ConsumedRecord<T>>, options: ConsumeOptions = {}): Promise<void> {
+    checkConsumerName(name);
+    if (typeof handler !== 'function')
+      throw new MendlogError('BAD_REQUEST', 'the second argument of consume() must be a function');
+    const settings = consumeSettings(this.name, name, options);
+    const decode = (frame: Uint8Array) => this.#arrived(frame, settings.onUnreadable);
+    const put = (partition: string, key: string, value: Uint8Array) =>
+      new Partition(partition, { ...this.#options, codec: bytesCodec }).put(key, value, { consistency: 'QUORUM' });
+    await consume({ pool: this.#options.pool, handler, decode, put }, settings);
   }
 
   /** Returns the partition's size, replicas and options, or undefined if it does not exist. */

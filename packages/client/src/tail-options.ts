@@ -49,11 +49,21 @@ export const TAIL_OPTION_NAMES = namesOf<TailOptions>({
 export async function* tailPages(
   partition: string,
   pool: NodePool,
-  { from = 'now', onGap = gapWarning(), ...options }: TailOptions,
+  options: TailOptions,
 ): AsyncGenerator<Iterable<TailedFrame>, void, undefined> {
+  const { from = 'now' } = options;
   if (from !== 'now' && from !== 'start') checkCursor(partition, from);
   await untilAborted(options.signal, () => pool.ready());
-  yield* new Tail(partition, nodesOf(pool, partition), { ...options, from, onGap }).pages();
+  yield* openTail(partition, pool, options).pages();
+}
+
+/** The pool must be ready. */
+export function openTail(
+  partition: string,
+  pool: NodePool,
+  { from = 'now', onGap = gapWarning(), ...options }: TailOptions,
+): Tail {
+  return new Tail(partition, nodesOf(pool, partition), { ...options, from, onGap });
 }
 
 function nodesOf(pool: NodePool, partition: string): TailNodes {

@@ -50,6 +50,11 @@ export function problemsOf({ status, nodes }: Health, replicas: Replicas | undef
         todo: 'Restore one replica from a backup, write the key again, or trim the partition.',
         isSevere: true,
       });
+    for (const { partitionId, consumer } of node.heldBack?.first ?? [])
+      problems.push({
+        what: `Retention of ${partitionId} is waiting for the consumer ${consumer}.`,
+        todo: 'Check that the consumer is running and that all replicas are up. Until then, the partition grows.',
+      });
     if (isIndexCorrupt)
       problems.push({
         what: `The index of ${id} is corrupt.`,

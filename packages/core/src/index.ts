@@ -144,6 +144,16 @@ export {
 export type { ClockReading } from './clock/trusted-time.js';
 export { compressionOf } from './compressed-file.js';
 export { type KeyPage, type KeyRange, keyRangeOf, mergeKeyPages } from './key-pages.js';
+export { CONSUMER_LEASE_MS, ConsumerLeases } from './consumers/consumer-leases.js';
+export {
+  CONSUMER_NAME_PATTERN,
+  CONSUMER_NAME_RULE,
+  CONSUMERS_PARTITION,
+  checkConsumerName,
+  deadLetterKey,
+} from './consumers/consumer-names.js';
+export { type Handled, handledRecords } from './consumers/handled-records.js';
+export { keyText } from './record-key.js';
 export { type Caller, NO_DEADLINE, requestAbandoned } from './coordination/caller.js';
 export { Coordinator } from './coordination/coordinator.js';
 export { type HeadsRequest, NO_VOTE } from './coordination/counter-round.js';

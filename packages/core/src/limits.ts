@@ -72,6 +72,9 @@ export const LIMITS = {
   carriedBytesMax: 256 * MIB,
   /** Partitions with explicit options. */
   catalogEntriesMax: 65_536,
+  /** Consumers per cluster, counting removed ones until their tombstones are purged, and per partition. */
+  consumersMax: 10_000,
+  partitionConsumersMax: 100,
   /** Valid tokens per cluster. */
   tokensMax: 4096,
   /** Valid tokens derived from one token, so that it cannot use up the cluster's limit. */

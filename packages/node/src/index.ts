@@ -2,6 +2,7 @@ export type { NodeHandler } from './api/mounted-handler.js';
 export { type ApiServer, type ApiServerOptions, createApiServer, type HttpTimeouts } from './api/server.js';
 export type { AppRouter, NodeCalls } from './calls/all-calls.js';
 export type { Health, Layout, Summary } from './calls/cluster/procedures.js';
+export type { ConsumerState } from './replication/protocol/consumer-messages.js';
 export type { HintStats } from './calls/hints/procedures.js';
 export type { Jobs, JobsQuery, Preview, Trigger } from './calls/jobs/procedures.js';
 export type { MembershipPlan, MembershipRequest, MembershipStatus } from './calls/membership/procedures.js';

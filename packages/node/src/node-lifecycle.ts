@@ -109,6 +109,7 @@ export async function startNode<Server extends NodeServer>(
     withoutVote: replica.recovery.withoutVote(),
     disk: disk.diskTrouble,
     lostRecords: replica.corruptRecords.lost,
+    heldBack: replica.retention.heldBack,
     isIndexCorrupt: disk.isIndexCorrupt || undefined,
     ...(isOpen ? { isOpen } : {}),
   });

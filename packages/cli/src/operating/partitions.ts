@@ -14,6 +14,7 @@ export interface SettingsCommandOptions extends ClusterOptions {
   readonly maxAge?: number;
   readonly maxRecords?: number;
   readonly maxBytes?: number;
+  readonly waitFor?: string;
 }
 
 export interface DropCommandOptions extends ClusterOptions {
@@ -106,10 +107,10 @@ export async function runDrop(
   return 0;
 }
 
-function settingsOf({ consistency, maxAge: maxAgeMs, maxRecords, maxBytes }: SettingsCommandOptions) {
+function settingsOf({ consistency, maxAge: maxAgeMs, maxRecords, maxBytes, waitFor }: SettingsCommandOptions) {
   const limits = { maxAgeMs, maxRecords, maxBytes };
   const isLimited = Object.values(limits).some((limit) => limit !== undefined);
-  return { consistency, ...(isLimited ? { retention: limits } : {}) };
+  return { consistency, ...(isLimited ? { retention: limits } : {}), ...(waitFor !== undefined && { waitFor }) };
 }
 
 /** Requires the user to type the partition name. Scripts must pass --yes instead. */
@@ -135,8 +136,8 @@ const TOTALS = {
 const DETAILS = {
   ...TOTALS,
   consistency: ({ consistency }: PartitionDetails) => consistency,
-  retention: ({ retention }: PartitionDetails) =>
-    Object.entries(retention ?? {})
+  retention: ({ retention, waitFor }: PartitionDetails) =>
+    Object.entries({ ...retention, ...(waitFor !== undefined && { waitFor }) })
       .map(([limit, value]) => `${limit}=${value}`)
       .join(','),
 };

@@ -40,6 +40,7 @@ function problems({
   isSilent,
   isOpen,
   lostRecords,
+  heldBack,
   isIndexCorrupt,
 }: NodeHealth): string[] {
   const clock = clockAheadMs < 0 ? `${-clockAheadMs} ms behind` : `${clockAheadMs} ms ahead`;
@@ -53,6 +54,7 @@ function problems({
       : [
           `no intact copy of ${counted(lostRecords.count, 'record')}: ${lostRecords.first.map(({ partitionId, version }) => `${partitionId} ${version}`).join(', ')}`,
         ]),
+    ...(heldBack?.first ?? []).map(({ partitionId, consumer }) => `retention of ${partitionId} waits for the consumer ${consumer}`),
     ...(isOpen ? ['asks nobody for a token'] : []),
     ...(withoutVote === undefined ? [] : [`catches up with ${counted(withoutVote.partitions, 'partition')}`]),
   ];

@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks';
 import { api, type Responses } from '../api.ts';
 import { useLive } from '../live.ts';
 import { Action, Card, Dialog, FailureNote } from '../parts/basics.tsx';
+import { Consumers } from '../parts/consumers.tsx';
 import { PartitionForm } from '../parts/partition-form.tsx';
 import { usePermissions } from '../permissions.ts';
 import { bytes, counted, duration, number } from '../words.ts';
@@ -46,6 +47,7 @@ export function PartitionPage({ name }: { name: string }) {
         <FailureNote failure={failure} />
         {value && <Properties details={value} />}
       </Card>
+      <Consumers partition={name} />
       {may.partition('read', name) ? (
         <Records key={name} partition={name} shownErrorCode={failure?.code} />
       ) : (
@@ -59,7 +61,7 @@ export function PartitionPage({ name }: { name: string }) {
 }
 
 function Properties({ details }: { details: Details }) {
-  const { records, bytes: size, primaries, consistency, retention = {}, trimmedTo } = details;
+  const { records, bytes: size, primaries, consistency, retention = {}, waitFor, trimmedTo } = details;
   const kept = [
     retention.maxAgeMs === undefined ? '' : duration(retention.maxAgeMs),
     retention.maxRecords === undefined ? '' : counted(retention.maxRecords, 'record'),
@@ -71,6 +73,7 @@ function Properties({ details }: { details: Details }) {
     ['Replicas', primaries.join(', ')],
     ['Consistency', consistency ?? 'cluster default'],
     ['Retention', kept.length === 0 ? 'unlimited' : kept.join(', ')],
+    ...(waitFor === undefined ? [] : [['Retention waits for', waitFor] as const]),
     ...(trimmedTo > 0 ? [['Trimmed up to', number(trimmedTo)] as const] : []),
   ];
   return (

@@ -27,6 +27,7 @@ export function PartitionForm({ details, onClose }: { details?: Details; onClose
       partitionId: name,
       ...(level === '' ? {} : { consistency: level }),
       ...(isLimited ? { retention: limits } : {}),
+      ...(details?.waitFor === undefined ? {} : { waitFor: details.waitFor }),
     };
     const { create, configure } = api().partitions;
     await (details === undefined ? create : configure).mutate(options);

@@ -67,6 +67,11 @@ export class TombstonePurge {
     this.#settledHead = options.settledHead;
   }
 
+  /** The replicas are fenced and identical up to the counter of the current `purge` step. */
+  get isProven(): boolean {
+    return this.#isProven;
+  }
+
   start(): PurgeStep {
     return { need: 'states' };
   }

@@ -21,6 +21,8 @@ export interface PartitionOptions {
   /** The default for calls that specify no level. */
   readonly consistency?: ConsistencyLevel | undefined;
   readonly retention?: Retention | undefined;
+  /** The name of a consumer. Retention and tombstone purges remove only what it has handled. */
+  readonly waitFor?: string | undefined;
 }
 
 export interface CatalogEntry {
@@ -74,8 +76,9 @@ export function haveSameContent(a: CatalogEntry, b: CatalogEntry): boolean {
 
 /** An entry's canonical text, which nodes hash to compare their catalogs. */
 export function catalogEntryText({ partition, version, exists, options, floor }: CatalogEntry): string {
-  const { replicationFactor, consistency, retention } = options;
-  const kept = [retention?.maxAgeMs, retention?.maxRecords, retention?.maxBytes];
+  const { replicationFactor, consistency, retention, waitFor } = options;
+  // Without `waitFor`, the text is the same as in earlier releases.
+  const kept = [retention?.maxAgeMs, retention?.maxRecords, retention?.maxBytes, ...(waitFor ? [waitFor] : [])];
   return [partition, formatVersion(version), exists, floor, replicationFactor, consistency, ...kept]
     .map((field) => field ?? '')
     .join(' ');

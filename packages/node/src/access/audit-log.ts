@@ -8,6 +8,8 @@ const AUDITED: ReadonlySet<string> = new Set([
   'partitions.configure',
   'partitions.trim',
   'partitions.drop',
+  'consumers.reset',
+  'consumers.remove',
   'tokens.create',
   'tokens.revoke',
   'membership.change',

@@ -5,6 +5,7 @@ import { peer } from '../replication/protocol/peer-procedures.js';
 import { batches } from './batches/procedures.js';
 import { t } from './call-pipeline.js';
 import { cluster } from './cluster/procedures.js';
+import { consumers, leases } from './consumers/procedures.js';
 import { hints } from './hints/procedures.js';
 import { antiEntropy } from './jobs/procedures.js';
 import { membership } from './membership/procedures.js';
@@ -20,6 +21,7 @@ export const jsonCalls: JsonCalls = {
   records,
   search,
   partitions,
+  consumers,
   cluster,
   membership,
   merkle,
@@ -34,6 +36,7 @@ type JsonCalls = {
   readonly records: typeof records;
   readonly search: typeof search;
   readonly partitions: typeof partitions;
+  readonly consumers: typeof consumers;
   readonly cluster: typeof cluster;
   readonly membership: typeof membership;
   readonly merkle: typeof merkle;
@@ -44,9 +47,10 @@ type JsonCalls = {
 };
 
 /** Calls on a binary connection: the JSON calls, plus record batches and node-to-node calls. */
-export const binaryCalls: JsonCalls & { readonly batches: typeof batches; readonly peer: typeof peer } = {
+export const binaryCalls: JsonCalls & { readonly batches: typeof batches; readonly leases: typeof leases; readonly peer: typeof peer } = {
   ...jsonCalls,
   batches,
+  leases,
   peer,
 };
 

@@ -8,6 +8,7 @@ import type { Replica } from '../replication/replica-lifecycle.js';
 import type { NodeCalls } from './all-calls.js';
 import { batchHandlers } from './batches/handlers.js';
 import { clusterOnNode } from './cluster/handlers.js';
+import { consumersOnNode } from './consumers/handlers.js';
 import type { NodeHandlers } from './handler-table.js';
 import { hintsOnNode } from './hints/handlers.js';
 import { jobsOnNode } from './jobs/handlers.js';
@@ -37,6 +38,7 @@ export function nodeHandlers(
     batches: batchHandlers(records),
     search: searchOnNode({ ...replica, listHere: partitions.list }),
     partitions,
+    ...consumersOnNode(replica),
     cluster: clusterOnNode({
       ...replica,
       metrics,

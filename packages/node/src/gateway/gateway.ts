@@ -18,6 +18,7 @@ import { authorizedHandlers } from '../calls/authorization/authorized-handlers.j
 import { batchHandlers } from '../calls/batches/handlers.js';
 import { clusterOnGateway } from '../calls/cluster/handlers.js';
 import { Nodes } from '../calls/cluster-nodes.js';
+import { consumersOnGateway } from '../calls/consumers/handlers.js';
 import { hintsOnGateway } from '../calls/hints/handlers.js';
 import { jobsOnGateway } from '../calls/jobs/handlers.js';
 import { membershipHandlers } from '../calls/membership/handlers.js';
@@ -139,6 +140,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     records: recordHandlers(runtime, records),
     batches: batchHandlers(records),
     partitions: partitionsOnGateway(clusterNodes),
+    ...consumersOnGateway(clusterNodes),
     cluster: clusterOnGateway(clusterNodes, { runtime, placement, clocks }),
     membership: membershipHandlers({ peers, hasSecret: options.secret !== undefined }),
     search: searchOnGateway(clusterNodes),

@@ -3,6 +3,7 @@
  * group, read or job, never per record.
  */
 
+import { registerConsumerGauges } from './consumer-gauges.js';
 import { CONSISTENCY_LEVELS, WRITE_LEVELS } from '@mendlog/core';
 import { Counter, collectDefaultMetrics, Histogram, Registry } from 'prom-client';
 import {
@@ -134,6 +135,7 @@ export class Metrics implements ReplicationMetrics {
   /** Call once. The sources are read on each scrape. */
   observe(sources: MetricSources): void {
     registerStateGauges(this.#registry, sources);
+    registerConsumerGauges(this.#registry, sources.consumers);
   }
 
   /** Records one write request. */

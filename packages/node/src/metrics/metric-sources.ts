@@ -5,6 +5,7 @@ import type { DiskTrouble } from '../common/disk-trouble.js';
 import type { AdmissionControl } from '../overload/admission-control.js';
 import type { NodeTotals } from '../replication/protocol/node-status.js';
 import type { Replica } from '../replication/replica-lifecycle.js';
+import { coordinatedConsumers } from './consumer-gauges.js';
 import type { MetricSources } from './state-gauges.js';
 
 interface NodeState {
@@ -49,6 +50,8 @@ export function metricSourcesOf(replica: Replica, { totals, disk, gate, faults }
     oldestPendingJobMs: () => antiEntropy.oldestPendingMs(),
     unverifiedMs: () => detector?.unverifiedMs ?? 0,
     cachedTrees: () => trees.cachedTrees,
+    heldPartitions: () => replica.retention.heldBack?.count ?? 0,
+    consumers: () => coordinatedConsumers(replica),
     scrub: () => scrubber.counts,
     connectionFaults: () => faults.counts,
     clock: () => ({ aheadMs: clocks.aheadMs(self), behindMs: clocks.behindMs }),

@@ -6,6 +6,7 @@
 import { Counter, Gauge, type Registry } from 'prom-client';
 import { DISK_TROUBLES, type DiskTrouble } from '../common/disk-trouble.js';
 import type { HintSummary } from '../replication/hints/hint-counts.js';
+import type { ConsumerState } from '../replication/protocol/consumer-messages.js';
 import type { RecoveryStatus } from '../replication/protocol/node-status.js';
 import type { ScrubCounts } from '../replication/scrub/scrubber.js';
 
@@ -32,6 +33,10 @@ export interface MetricSources {
   oldestPendingJobMs(): number;
   unverifiedMs(): number;
   cachedTrees(): number;
+  /** Partitions in which retention is waiting for a consumer. */
+  heldPartitions(): number;
+  /** Empty unless this node coordinates the consumers. Never rejects. */
+  consumers(): Promise<readonly ConsumerState[]>;
   scrub(): ScrubCounts;
   /** Connections closed because of a fault since startup, by reason. */
   connectionFaults(): ReadonlyMap<string, number>;
@@ -179,6 +184,9 @@ export function registerStateGauges(registry: Registry, sources: MetricSources):
     'mendlog_sure_time_behind_seconds',
     'How far trusted time, which retention uses, lags the clock of this node',
     () => sources.clock().behindMs / 1000,
+  );
+  gauge('mendlog_retention_held_partitions', 'Partitions in which retention is waiting for a consumer', () =>
+    sources.heldPartitions(),
   );
   gaugeBy('peer', 'mendlog_peer_up', '1 while a peer is alive', () =>
     sources.peers().map(({ id, alive }) => [id, alive ? 1 : 0]),

@@ -13,6 +13,8 @@ const EXEMPT: ReadonlySet<string> = new Set([
   'records.read',
   'batches.get',
   'batches.tailEnd',
+  // It is forwarded, and must not hold a slot on two nodes.
+  'consumers.list',
   // A search can take minutes, so searches have slots of their own.
   'search.records',
   'search.count',

@@ -5,6 +5,7 @@ import {
   decodePacked,
   encodeItems,
   encodePacked,
+  handledRecords,
   type Listing,
   type Membership,
   MendlogError,
@@ -123,6 +124,7 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
         layout,
         exchanges: true,
         hasSafeRecovery: true,
+        hasConsumers: true,
         hasFingerprints: fingerprints !== undefined,
         hintsFor: hints.targets,
         ...((view.epoch > 0 || view.standing !== 'member') && {
@@ -168,6 +170,11 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
     }),
     purge: async ({ partition, counter }) => void (await purges.raise(partition, counter)),
     purgeDigest: (request) => purgeDigest(store, kernel, request),
+
+    handled(request, caller) {
+      recovery.expectInSync(request.partition, undefined);
+      return runCooperatively(runtime, handledRecords(store, request), caller);
+    },
 
     async list({ ranges: requested, asVote, replicas, withFrames }) {
       const listings: Listing[] = [];

@@ -43,6 +43,12 @@ export async function downgradeStore(options: LmdbStoreOptions): Promise<void> {
         'BAD_CONFIG',
         `the secret of ${dataDir} was added or rotated, which earlier releases cannot follow; use export and import`,
       );
+    const waiting = log.side.catalog().find(({ options, accepted }) => options.waitFor ?? accepted?.options.waitFor);
+    if (waiting !== undefined)
+      throw new MendlogError(
+        'BAD_CONFIG',
+        `the partition ${waiting.partition} waits for a consumer, which earlier releases ignore; configure it without waitFor first`,
+      );
     const packs = checkPacks(log, dataDir);
     // The earlier release rebuilds the index. Removing it first frees disk space for the conversion.
     rmSync(join(dataDir, 'index', log.id), { recursive: true, force: true });

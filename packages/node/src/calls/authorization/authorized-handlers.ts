@@ -6,6 +6,7 @@ import { abandonmentOf, RequestCaller } from '../../replication/protocol/request
 import { batchHandlers } from '../batches/handlers.js';
 import type { GatewayHandlers } from '../handler-table.js';
 import { recordHandlers } from '../records/handlers.js';
+import { authorizedConsumers } from './authorized-consumers.js';
 import { authorizedPartitions } from './authorized-partitions.js';
 import { authorizedRecords, type RecordParts } from './authorized-records.js';
 import { authorizedSearch } from './authorized-search.js';
@@ -42,6 +43,7 @@ export function authorizedHandlers<All extends GatewayHandlers>(
     batches: batchHandlers(allowed),
     search: authorizedSearch(identity, handlers.search),
     partitions: authorizedPartitions(identity, partitions),
+    ...authorizedConsumers(identity, handlers),
     cluster: {
       ...cluster,
       // Load balancers call this without a token, so node and partition details require `observe`.

@@ -1,7 +1,9 @@
 /** The record service for a token: applies its partition prefix and enforces its grants. */
 import {
   allowsPartition,
+  CONSUMERS_PARTITION,
   checkPartitionName,
+  MendlogError,
   type ErrorShape,
   frameAppendKeyAt,
   frameHasKey,
@@ -44,9 +46,8 @@ export function authorizedRecords(
         groups,
         (group) => {
           checkDrafts(identity, group);
-          return identity.prefix === ''
-            ? group
-            : { ...group, partition: fullName(identity, group.partition) };
+          const partition = fullName(identity, group.partition);
+          return partition === group.partition ? group : { ...group, partition };
         },
         (allowed) => {
           // The later batches of a body, and retries, can begin long after their call.
@@ -101,10 +102,11 @@ async function authorizeEach<Item, Outcome>(
   return outcomes;
 }
 
-/** Returns the partition name with the token's prefix. Throws BAD_REQUEST if it is too long. */
+/** Returns the partition name with the token's prefix. Throws BAD_REQUEST if it is too long, or FORBIDDEN. */
 export function fullName({ prefix }: Identity, partition: string): string {
   const name = prefix + partition;
   if (prefix !== '') checkPartitionName(name);
+  if (name === CONSUMERS_PARTITION) throw new MendlogError('FORBIDDEN', `${name} is internal: tokens cannot use it`);
   return name;
 }
 

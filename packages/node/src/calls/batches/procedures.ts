@@ -4,6 +4,7 @@ import { LIMITS, type Version } from '@mendlog/core';
 import type { TailEnd, TailItem } from '@mendlog/transport/tail';
 import { z } from 'zod';
 import { mutation, query, subscription } from '../../replication/protocol/binary-call.js';
+import { ArrivalShape } from '../../replication/protocol/consumer-messages.js';
 import type { PackedKeyOutcomes, PackedOutcomes } from '../../replication/protocol/packed-outcomes.js';
 import {
   AnyLevel,
@@ -16,13 +17,8 @@ import {
   VersionShape,
 } from '../../replication/protocol/schemas.js';
 
-const CursorShape = z.object({
-  storeId: z.string().min(1).max(100),
-  arrival: Counter,
-  ordinal: z.int().min(0).max(0xffff),
-});
 /** If omitted, starts at the first arrival. */
-const after = CursorShape.optional();
+const after = ArrivalShape.optional();
 
 export const batches = {
   /** Permissions are checked per record, since a batch can mix operations. */

@@ -36,6 +36,13 @@ const HealthReport = z.object({
           first: z.array(z.object({ partitionId: PartitionId, version: z.string() })),
         })
         .optional(),
+      /** Partitions that keep expired records because their consumer has not handled them, and the first few. */
+      heldBack: z
+        .object({
+          count: z.int(),
+          first: z.array(z.object({ partitionId: PartitionId, consumer: z.string() })),
+        })
+        .optional(),
       /** The index is corrupt. A restart rebuilds it. */
       isIndexCorrupt: z.literal(true).optional(),
       /** Present if other machines have full access to the node without a token. */

@@ -1,6 +1,6 @@
 /** Handlers for partition calls. A node uses its catalog; a gateway forwards to the nodes. */
 
-import { mergePartitions, type Store } from '@mendlog/core';
+import { CONSUMERS_PARTITION, mergePartitions, type Store } from '@mendlog/core';
 import type { Catalog } from '../../replication/catalog/catalog.js';
 import type { PartitionChanges } from '../../replication/catalog/partition-changes.js';
 import { partitionTotals } from '../../replication/catalog/partition-totals.js';
@@ -38,6 +38,7 @@ export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partiti
     list({ cursor = '', limit }) {
       const names = new Set(catalog.existing().map(({ partition }) => partition));
       for (const { partition } of heldPartitions(store)) names.add(partition);
+      names.delete(CONSUMERS_PARTITION);
       const left = [...names].filter((name) => name > cursor).sort();
       const page = left.slice(0, limit).map((partition) => partitionTotals(parts, partition));
       const last = page.at(-1);

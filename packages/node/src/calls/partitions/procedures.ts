@@ -3,6 +3,7 @@
 import type { ErrorCode } from '@mendlog/core';
 import { z } from 'zod';
 import {
+  ConsumerName,
   Counter,
   Level,
   NodeId,
@@ -42,6 +43,7 @@ const Details = PartitionTotals.extend({
   /** Absent if the partition uses the coordinator's default. */
   consistency: Level.optional(),
   retention: RetentionShape.optional(),
+  waitFor: ConsumerName.optional(),
 });
 
 export const partitions = {

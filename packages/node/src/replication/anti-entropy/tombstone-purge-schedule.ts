@@ -39,10 +39,14 @@ export interface TombstonePurgerOptions {
   readonly ended: (outcome: PurgeOutcome | 'failed') => void;
 }
 
+/** Resolves to how far into these counters tombstones may be removed. */
+type PurgeLimit = (partition: string, counters: { from: number; to: number }) => Promise<number>;
+
 export class TombstonePurger {
   readonly #options: TombstonePurgerOptions;
   readonly #task: PeriodicTask;
   readonly #heads: SettledHeads;
+  #limit: PurgeLimit = async (_, { to }) => to;
 
   constructor(options: TombstonePurgerOptions) {
     this.#options = options;
@@ -52,6 +56,18 @@ export class TombstonePurger {
 
   async close(): Promise<void> {
     await this.#task.close();
+  }
+
+  limitWith(limit: PurgeLimit): void {
+    this.#limit = limit;
+  }
+
+  /** Fences all replicas at the counter, and resolves to whether they are identical up to it. Purges nothing new. */
+  async prove(partition: string, counter: number): Promise<boolean> {
+    const { peers, placement } = this.#options;
+    const areAllUp = placement.replicaSet(partition).every((nodeId) => peers.isAlive(nodeId));
+    if (!areAllUp || peers.view.current.move !== undefined) return false;
+    return (await this.#run(partition, counter, async () => false)) !== 'unproven';
   }
 
   async #runPass(): Promise<void> {
@@ -79,24 +95,39 @@ export class TombstonePurger {
   }
 
   async #round(partition: string, settledHead: number): Promise<void> {
-    const { peers, placement, log, ended } = this.#options;
-    const replicas = placement.replicaSet(partition);
-    const purge = new TombstonePurge({ self: peers.self, primaries: replicas, settledHead });
+    const { store, log, ended } = this.#options;
+    const mayPurge = async (to: number) => {
+      const from = Math.max(store.purgedTo(partition), store.trimmedTo(partition)) + 1;
+      return (await this.#limit(partition, { from, to })) >= to;
+    };
     try {
-      const { epoch } = peers.view;
-      let step = purge.start();
-      while (step.need !== 'nothing') {
-        const next = step;
-        step = await peers.view.within(epoch, () => this.#perform(partition, purge, next));
-      }
-      ended(step.outcome);
-      if (step.outcome === 'unproven')
-        log.info('tombstone purge postponed: the replicas still differ', { partition });
+      const outcome = await this.#run(partition, settledHead, mayPurge);
+      ended(outcome);
+      if (outcome === 'unproven') log.info('tombstone purge postponed: the replicas still differ', { partition });
     } catch (thrown) {
       ended('failed');
       const { code, message } = toMendlogError(thrown);
       log.warn('tombstones could not be purged', { partition, code, error: message });
     }
+  }
+
+  /** `mayPurge` is asked once the replicas are proven identical up to a counter. */
+  async #run(
+    partition: string,
+    settledHead: number,
+    mayPurge: (counter: number) => Promise<boolean>,
+  ): Promise<PurgeOutcome> {
+    const { peers, placement } = this.#options;
+    const replicas = placement.replicaSet(partition);
+    const purge = new TombstonePurge({ self: peers.self, primaries: replicas, settledHead });
+    const { epoch } = peers.view;
+    let step = purge.start();
+    while (step.need !== 'nothing') {
+      const next = step;
+      if (next.need === 'purge' && purge.isProven && !(await mayPurge(next.counter))) return 'idle';
+      step = await peers.view.within(epoch, () => this.#perform(partition, purge, next));
+    }
+    return step.outcome;
   }
 
   async #perform(

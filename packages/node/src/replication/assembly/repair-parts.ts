@@ -26,6 +26,7 @@ export interface RepairParts {
   readonly watermarkSync: WatermarkSync;
   readonly corruptRecords: CorruptRecords;
   readonly purges: PurgeAdoption;
+  readonly purger: TombstonePurger;
   readonly antiEntropy: AntiEntropy;
   readonly hints: HintedHandoff;
   readonly scrubber: Scrubber;
@@ -117,6 +118,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     watermarkSync,
     corruptRecords,
     purges,
+    purger,
     antiEntropy,
     hints,
     scrubber,

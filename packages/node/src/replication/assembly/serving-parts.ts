@@ -6,6 +6,8 @@ import { CatalogProposer } from '../catalog/catalog-proposer.js';
 import { CatalogSettler } from '../catalog/catalog-settler.js';
 import { PartitionChanges } from '../catalog/partition-changes.js';
 import { RetentionWorker } from '../catalog/retention-worker.js';
+import { ConsumerHold } from '../consumers/consumer-hold.js';
+import { ConsumerRegistry } from '../consumers/consumer-registry.js';
 import { NodeCoordinator } from '../coordinator/node-coordinator.js';
 import { RangeCoordinator } from '../coordinator/range-coordinator.js';
 import type { RecordService } from '../protocol/record-service.js';
@@ -20,6 +22,8 @@ export interface ServingParts {
   readonly coordinator: NodeCoordinator;
   readonly changes: PartitionChanges;
   readonly records: RecordService;
+  readonly consumers: ConsumerRegistry;
+  readonly retention: RetentionWorker;
   readonly replicaFilter: ReplicaFilter;
   readonly searches: SearchCoordinator;
   closeCatalogTasks(): Promise<unknown>;
@@ -56,28 +60,33 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
       });
     }
   });
+  const records = nodeRecords({ ...parts, coordinator, ranges });
+  const consumers = new ConsumerRegistry({ ...parts, records });
+  const hold = new ConsumerHold({ ...parts, stored: consumers.stored });
+  parts.purger.limitWith((partition, counters) => hold.handledTo(partition, counters));
   const changes = new PartitionChanges({
     ...parts,
+    unsupporting: () => hold.unsupporting,
     entries,
     reportHead: (partition) => coordinator.reportHeads([partition])[0] ?? NO_VOTE,
   });
-  const tasks = [
-    new CatalogSettler({ ...parts, changes }),
-    new CatalogCleaner(parts),
-    new RetentionWorker({
-      ...parts,
-      changes,
-      intervalMs: parts.retentionIntervalMs,
-      compare: (partition, nodeId) => antiEntropy.compareNow(partition, nodeId),
-    }),
-  ];
+  const tasks = [new CatalogSettler({ ...parts, changes }), new CatalogCleaner(parts)];
+  const retention = new RetentionWorker({
+    ...parts,
+    changes,
+    intervalMs: parts.retentionIntervalMs,
+    compare: (partition, nodeId) => antiEntropy.compareNow(partition, nodeId),
+    trimLimit: (partition) => hold.trimLimit(partition),
+  });
   const replicaFilter = new ReplicaFilter(parts);
   return {
     replicaFilter,
     searches: new SearchCoordinator({ ...parts, ranges, replicaFilter }),
     coordinator,
     changes,
-    records: nodeRecords({ ...parts, coordinator, ranges }),
-    closeCatalogTasks: () => Promise.all(tasks.map((task) => task.close())),
+    records,
+    consumers,
+    retention,
+    closeCatalogTasks: () => Promise.all([...tasks, retention].map((task) => task.close())),
   };
 }

@@ -39,6 +39,8 @@ export interface PartitionChangesOptions {
   /** The highest counter that this node knows of, or NO_VOTE. */
   readonly reportHead: (partition: string) => number;
   readonly entries: CatalogProposer;
+  /** The nodes that might ignore the option `waitFor`. */
+  readonly unsupporting: () => readonly string[];
 }
 
 export class PartitionChanges {
@@ -66,6 +68,7 @@ export class PartitionChanges {
   /** Rejects with PARTITION_EXISTS if the partition was already created or has records. */
   async create(partition: string, options: PartitionOptions): Promise<PartitionDetails> {
     checkPartitionOptions(options, this.#cluster());
+    this.#expectSupport(options);
     return await this.#mutex.run(partition, async () => {
       await this.#options.entries.change(partition, async (before) => {
         if (await this.isKnown(partition))
@@ -79,6 +82,7 @@ export class PartitionChanges {
 
   /** Replaces all settings: an omitted one reverts to the cluster's default. */
   async configure(partition: string, settings: PartitionSettings): Promise<PartitionDetails> {
+    this.#expectSupport(settings);
     return await this.#mutex.run(partition, async () => {
       await this.#expectKnown(partition);
       await this.#options.entries.change(partition, async (before) => {
@@ -178,6 +182,13 @@ export class PartitionChanges {
     return catalog.forgottenTo === 0 ? 0 : await this.#head(partition, placement.replicaSet(partition));
   }
 
+  #expectSupport({ waitFor }: PartitionSettings): void {
+    const missing = waitFor === undefined ? [] : this.#options.unsupporting();
+    if (missing.length === 0) return;
+    const why = `waitFor needs every node to run this release, which is not known of ${missing.join(', ')}: start or upgrade them`;
+    throw new MendlogError('UNAVAILABLE', why, { details: { missing } });
+  }
+
   #cluster(): { nodes: number; replicationFactor: number } {
     const { peers, placement } = this.#options;
     const { roster, move } = peers.view.current;
@@ -228,9 +239,9 @@ export class PartitionChanges {
   }
 
   #details(partition: string): PartitionDetails {
-    const { consistency, retention } = this.#options.catalog.optionsOf(partition);
+    const { consistency, retention, waitFor } = this.#options.catalog.optionsOf(partition);
     const totals = partitionTotals(this.#options, partition);
-    return { ...totals, replicationFactor: totals.primaries.length, consistency, retention };
+    return { ...totals, replicationFactor: totals.primaries.length, consistency, retention, ...(waitFor !== undefined && { waitFor }) };
   }
 
   /** Runs `act` for each live node, and returns the nodes for which it succeeded. */

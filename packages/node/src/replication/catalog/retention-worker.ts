@@ -18,9 +18,13 @@ import type { Clocks } from '../membership/clock-skew.js';
 import type { Peers } from '../membership/failure-detector.js';
 import type { Placement } from '../membership/placement-cache.js';
 import type { ReplicationObserver } from '../ports/observer.js';
+import type { HeldBack } from '../protocol/node-status.js';
 import type { ReplicaRecovery } from '../recovery/replica-recovery.js';
 import type { Catalog } from './catalog.js';
 import type { PartitionChanges } from './partition-changes.js';
+
+/** Resolves to how far a partition may be trimmed, up to the given counter. */
+export type TrimLimit = (counter: number) => Promise<number>;
 
 export interface RetentionWorkerOptions {
   readonly runtime: Runtime;
@@ -33,6 +37,8 @@ export interface RetentionWorkerOptions {
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;
   /** Syncs a partition with a peer. Resolves to true if this node has all that the peer had at the start. */
   readonly compare: (partition: string, nodeId: string) => Promise<boolean>;
+  /** Returns the limit for one pass over a partition that waits for a consumer. */
+  readonly trimLimit: (partition: string) => TrimLimit;
   readonly log: Log;
   readonly observer?: ReplicationObserver | undefined;
   readonly intervalMs: number;
@@ -40,10 +46,13 @@ export interface RetentionWorkerOptions {
 
 /** Any remaining cleanup continues in the background, and is checked in the next pass. */
 const TRIM_STEPS_MAX = 16;
+const HELD_NAMED_MAX = 5;
 
 export class RetentionWorker {
   readonly #options: RetentionWorkerOptions;
   readonly #task: PeriodicTask;
+  /** The partitions that kept expired records for their consumer in the last pass. */
+  #held: HeldBack['first'] = [];
 
   constructor(options: RetentionWorkerOptions) {
     this.#options = options;
@@ -54,20 +63,28 @@ export class RetentionWorker {
     await this.#task.close();
   }
 
+  get heldBack(): HeldBack | undefined {
+    const held = this.#held;
+    return held.length === 0 ? undefined : { count: held.length, first: held.slice(0, HELD_NAMED_MAX) };
+  }
+
   async #trimAll(): Promise<void> {
     const { catalog, log, peers, placement } = this.#options;
+    const held: HeldBack['first'] = [];
     for (const { partition, options } of catalog.existing()) {
       const leader = peers.firstAlive(placement.oldReplicas(partition));
       if (options.retention === undefined || leader !== peers.self) continue;
-      try {
-        await this.#trim(partition);
-      } catch (thrown) {
+      const isDone = await this.#trim(partition).catch((thrown: unknown) => {
         log.warn('retention could not trim', { partition, error: toMendlogError(thrown).message });
-      }
+        return false;
+      });
+      if (!isDone && options.waitFor !== undefined) held.push({ partitionId: partition, consumer: options.waitFor });
     }
+    this.#held = held;
   }
 
-  async #trim(partition: string): Promise<void> {
+  /** Resolves to false if it has kept expired records for the partition's consumer. */
+  async #trim(partition: string): Promise<boolean> {
     const { store, catalog, clocks, peers, placement, recovery } = this.#options;
     const pass = new RetentionPass({
       self: peers.self,
@@ -81,22 +98,31 @@ export class RetentionWorker {
       nowMs: () => clocks.sureMs(),
     });
     const onTrim = this.#options.observer?.retentionPass(partition);
+    const { changes, trimLimit } = this.#options;
+    const { waitFor } = catalog.optionsOf(partition);
+    const limit = waitFor === undefined ? undefined : trimLimit(partition);
     let step = pass.start();
     while (step.need !== 'nothing' && !this.#task.isClosed) {
       if (step.need === 'trim') {
-        await this.#options.changes.expectCurrentOptions(partition);
-        onTrim?.(step.counter);
-      }
-      step = await this.#perform(partition, pass, step);
+        const counter = limit === undefined ? step.counter : await limit(step.counter);
+        if (counter < step.counter && counter <= store.trimmedTo(partition)) return false;
+        await changes.expectCurrentOptions(partition);
+        if (catalog.optionsOf(partition).waitFor !== waitFor) break;
+        onTrim?.(counter);
+        await changes.trimReplicas(partition, counter);
+        if (counter < step.counter) return false;
+        step = pass.trimmed();
+      } else step = await this.#perform(partition, pass, step);
     }
+    return true;
   }
 
   async #perform(
     partition: string,
     pass: RetentionPass,
-    step: Exclude<RetentionStep, { need: 'nothing' }>,
+    step: Exclude<RetentionStep, { need: 'nothing' | 'trim' }>,
   ): Promise<RetentionStep> {
-    const { store, changes } = this.#options;
+    const { store } = this.#options;
     switch (step.need) {
       case 'cleaned':
         await this.#clean(partition);
@@ -105,9 +131,6 @@ export class RetentionWorker {
         return pass.synced(await this.#syncWith(partition, step.nodes));
       case 'tombstones':
         return pass.counted(await runCooperatively(this.#options.runtime, countTombstones(store, partition)));
-      case 'trim':
-        await changes.trimReplicas(partition, step.counter);
-        return pass.trimmed();
     }
   }
 

@@ -62,6 +62,8 @@ export interface Heartbeat extends HandshakeResponse, HistoryFields {
   readonly hasSafeRecovery?: true;
   /** The responder runs the divergence detector and supports `verify`. */
   readonly hasFingerprints?: boolean;
+  /** The responder supports `listKeys`, `handled` and the partition option `waitFor`. */
+  readonly hasConsumers?: true;
   /** The nodes for which the responder has pending hints. */
   readonly hintsFor?: readonly string[];
   /** Missing in epoch 0, except from a node that waits to be added. */

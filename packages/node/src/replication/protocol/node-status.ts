@@ -17,6 +17,12 @@ export interface LostRecords {
   readonly first: { readonly partitionId: string; readonly version: string }[];
 }
 
+/** The partitions in which retention is waiting for a consumer. */
+export interface HeldBack {
+  readonly count: number;
+  readonly first: { readonly partitionId: string; readonly consumer: string }[];
+}
+
 export interface NodeTotals {
   readonly partitions: number;
   readonly records: number;
@@ -25,6 +31,7 @@ export interface NodeTotals {
   /** Why its disk refuses writes. */
   readonly disk?: DiskTrouble | undefined;
   readonly lostRecords?: LostRecords | undefined;
+  readonly heldBack?: HeldBack | undefined;
   /** A restart rebuilds the index. */
   readonly isIndexCorrupt?: true | undefined;
   /** The node is reachable from other machines, and requires no token from them. */

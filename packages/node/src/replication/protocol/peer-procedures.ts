@@ -10,6 +10,7 @@ import {
   type EpochBallots,
   type FilterResponse,
   type FramesResponse,
+  type Handled,
   type ItemsResponse,
   JOB_REASONS,
   LIMITS,
@@ -30,6 +31,7 @@ import { z } from 'zod';
 import { ClusterIdentityShape } from '../../common/cluster-identity-schema.js';
 import { mutation, query } from './binary-call.js';
 import type { CatalogResponse } from './catalog-messages.js';
+import { ArrivalShape } from './consumer-messages.js';
 import { FINGERPRINT_BYTES, type FingerprintResponse } from './fingerprint-check.js';
 import type { Acknowledgement, Heartbeat } from './heartbeat.js';
 import type { PackedKeyResponses } from './key-lookup.js';
@@ -202,6 +204,9 @@ const calls = {
   purge: mutation(PartitionAndCounter).returns<void>(),
   /** A digest of this replica's records up to `upTo`. Without it, only the fence and the purge watermark. */
   purgeDigest: query(z.object({ partition: PartitionId, upTo: Counter.optional() })).returns<PurgeDigest>(),
+
+  /** How far a consumer at this place has handled the records of some counters. Throws NO_VOTE. */
+  handled: query(PartitionOnly.extend({ place: ArrivalShape, from: Counter, to: Counter })).returns<Handled>(),
 
   list: query(
     z.object({

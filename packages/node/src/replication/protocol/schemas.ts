@@ -1,6 +1,8 @@
 /** Schemas shared by several groups of RPCs. */
 import {
   CONSISTENCY_LEVELS,
+  CONSUMER_NAME_PATTERN,
+  CONSUMER_NAME_RULE,
   LIMITS,
   ORIGIN_PATTERN,
   PARTITION_NAME_PATTERN,
@@ -19,6 +21,10 @@ export const PartitionId = z
     'a partition name must have 1 to 200 of the characters A-Z a-z 0-9 . _ - and cannot be . or ..',
   )
   .meta({ examples: ['partition-1'] });
+export const ConsumerName = z
+  .string()
+  .regex(CONSUMER_NAME_PATTERN, CONSUMER_NAME_RULE)
+  .meta({ examples: ['billing'] });
 export const PartitionInput = z.strictObject({ partitionId: PartitionId });
 export const Level = z.enum(CONSISTENCY_LEVELS);
 export const WriteLevel = z.enum(WRITE_LEVELS);
@@ -88,4 +94,9 @@ export const RetentionShape = z
   .meta({ minProperties: 1 });
 
 /** Omitted settings use the cluster's default. */
-export const partitionSettings = { consistency: Level.optional(), retention: RetentionShape.optional() };
+export const partitionSettings = {
+  consistency: Level.optional(),
+  retention: RetentionShape.optional(),
+  /** Retention and purges remove only what this consumer has handled. */
+  waitFor: ConsumerName.optional(),
+};

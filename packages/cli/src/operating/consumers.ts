@@ -1,0 +1,41 @@
+/** `mendlog consumers`: lists, resets and removes consumers. */
+import type { Consumer } from '@mendlog/client';
+import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
+import { printRows } from '../table.js';
+
+type Named = readonly [partition: string, name: string];
+
+const COLUMNS = {
+  partition: ({ partition }: Consumer) => partition,
+  consumer: ({ name }: Consumer) => name,
+  state: ({ isActive }: Consumer) => (isActive ? 'active' : 'stopped'),
+  position: ({ position }: Consumer) => position,
+  lag: ({ lag }: Consumer) => lag,
+};
+
+export async function runList(
+  partition: string | undefined,
+  options: ClusterOptions,
+  signal: AbortSignal,
+): Promise<number> {
+  await using cluster = await runningCluster(options, signal);
+  printRows(await cluster.client.consumers.list({ partition, signal }), COLUMNS, options);
+  return 0;
+}
+
+export async function runReset(
+  [partition, name]: Named,
+  options: ClusterOptions & { readonly to: 'start' | 'end' },
+  signal: AbortSignal,
+): Promise<number> {
+  await using cluster = await runningCluster(options, signal);
+  printRows([await cluster.client.consumers.reset(partition, name, { to: options.to, signal })], COLUMNS, options);
+  return 0;
+}
+
+export async function runRemove([partition, name]: Named, options: ClusterOptions, signal: AbortSignal): Promise<number> {
+  await using cluster = await runningCluster(options, signal);
+  await cluster.client.consumers.remove(partition, name, { signal });
+  process.stderr.write(`consumer ${name} of ${partition} removed\n`);
+  return 0;
+}

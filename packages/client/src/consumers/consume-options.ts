@@ -1,0 +1,87 @@
+/** The options of `partition.consume()`. */
+import { checkPartitionName, MendlogError } from '@mendlog/core';
+import { checkSignal } from '@mendlog/transport/abort-signals';
+import type { TailGap } from '@mendlog/transport/tail';
+import { checkNames, namesOf } from '../option-names.js';
+
+export interface ConsumeOptions {
+  /** Stops the consumer: it waits for the handler, commits, and lets another process take over. */
+  readonly signal?: AbortSignal | undefined;
+  /** Records per batch, up to 100,000. Defaults to 1,000. */
+  readonly batchRecordsMax?: number | undefined;
+  /** The size at which a batch ends, up to 256 MiB. Defaults to 1 MiB. */
+  readonly batchBytesMax?: number | undefined;
+  /** How long a batch waits for more records after its first. Defaults to 0. */
+  readonly batchWaitMs?: number | undefined;
+  /**
+   * How often a batch is tried. After that, `consume` rejects with the handler's error, unless there is a
+   * `deadLetter` partition. Defaults to 5 with one, and to Infinity without.
+   */
+  readonly attemptsMax?: number | undefined;
+  /**
+   * The partition for records that cannot be decoded, or that the handler rejects even on their own. Each is put
+   * there unchanged, under the key `PARTITION/CONSUMER/VERSION`, followed by `/KEY` if it has one.
+   */
+  readonly deadLetter?: string | undefined;
+  /** Called with each error that the consumer retries or sets aside. By default, Node.js prints a warning. */
+  readonly onError?: ((error: unknown) => void) | undefined;
+  /** Called when a trim or purge has removed records that were not handled. By default, Node.js prints a warning. */
+  readonly onGap?: ((gap: TailGap) => void) | undefined;
+  /** Called for each record that the codec cannot decode, which is skipped. By default, rejects with MALFORMED. */
+  readonly onUnreadable?: ((error: MendlogError) => void) | undefined;
+  /** Called when this process begins and ceases to be the one that consumes. */
+  readonly onActive?: ((isActive: boolean) => void) | undefined;
+}
+
+export interface ConsumeSettings extends ConsumeOptions {
+  readonly partition: string;
+  readonly consumer: string;
+  readonly batchRecordsMax: number;
+  readonly batchBytesMax: number;
+  readonly batchWaitMs: number;
+  readonly attemptsMax: number;
+  readonly onError: (error: unknown) => void;
+}
+
+const OPTION_NAMES = namesOf<ConsumeOptions>({
+  signal: true,
+  batchRecordsMax: true,
+  batchBytesMax: true,
+  batchWaitMs: true,
+  attemptsMax: true,
+  deadLetter: true,
+  onError: true,
+  onGap: true,
+  onUnreadable: true,
+  onActive: true,
+});
+
+const MIB = 1024 * 1024;
+const DAY_MS = 24 * 3600 * 1000;
+
+/** Applies the defaults. Throws BAD_REQUEST. */
+export function consumeSettings(partition: string, consumer: string, options: ConsumeOptions): ConsumeSettings {
+  checkNames('consume', options, OPTION_NAMES);
+  const { deadLetter, signal } = options;
+  checkSignal(signal);
+  if (deadLetter !== undefined) checkPartitionName(deadLetter);
+  if (deadLetter === partition)
+    throw new MendlogError('BAD_REQUEST', `deadLetter is ${partition}: expected another partition`);
+  const {
+    batchRecordsMax = 1000,
+    batchBytesMax = MIB,
+    batchWaitMs = 0,
+    attemptsMax = deadLetter === undefined ? Number.POSITIVE_INFINITY : 5,
+    onError = (error) => process.emitWarning(`consumer ${consumer} of ${partition}: ${error}`, { code: 'MENDLOG_CONSUMER' }),
+  } = options;
+  checkRange('batchRecordsMax', batchRecordsMax, [1, 100_000]);
+  checkRange('batchBytesMax', batchBytesMax, [1, 256 * MIB]);
+  checkRange('batchWaitMs', batchWaitMs, [0, DAY_MS]);
+  checkRange('attemptsMax', attemptsMax, [1, Number.POSITIVE_INFINITY]);
+  return { ...options, partition, consumer, batchRecordsMax, batchBytesMax, batchWaitMs, attemptsMax, onError };
+}
+
+function checkRange(name: keyof ConsumeOptions, value: number, [least, most]: readonly [number, number]): void {
+  if (typeof value === 'number' && value >= least && value <= most) return;
+  throw new MendlogError('BAD_REQUEST', `${name} is ${String(value)}: expected a number from ${least} to ${most}`);
+}

@@ -1,0 +1,65 @@
+/** Lists, resets and removes consumers. */
+import { CONSUMERS_PARTITION } from '@mendlog/core';
+import type { ConsumerState } from '@mendlog/node';
+import { untilAborted } from '@mendlog/transport/abort-signals';
+import type { NodePool } from '../connection-pool.js';
+import type { ChangeOptions } from '../partition-options.js';
+
+export interface Consumer {
+  readonly partition: string;
+  readonly name: string;
+  /** A process is consuming. */
+  readonly isActive: boolean;
+  /** The highest counter that it has handled. */
+  readonly position: number;
+  /** An upper bound of the records above that. Absent while no replica responds. */
+  readonly lag?: number | undefined;
+}
+
+export class ConsumerAdmin {
+  readonly #pool: NodePool;
+
+  /** Use `client.consumers`. */
+  constructor(pool: NodePool) {
+    this.#pool = pool;
+  }
+
+  /** All consumers, or those of one partition. */
+  async list({ partition, signal }: { readonly partition?: string | undefined } & ChangeOptions = {}): Promise<Consumer[]> {
+    const all: Consumer[] = [];
+    let cursor: string | undefined;
+    do {
+      const input = { partitionId: partition, cursor, limit: 1000 };
+      const page = await untilAborted(signal, () =>
+        this.#pool.read(CONSUMERS_PARTITION, ({ call }) => call.consumers.list.query(input, { signal }), signal),
+      );
+      all.push(...page.consumers.map(consumerOf));
+      cursor = page.next;
+    } while (cursor !== undefined);
+    return all;
+  }
+
+  /** Moves a consumer to the start or the end of its partition, or creates it there. An active one follows. */
+  reset(
+    partition: string,
+    name: string,
+    { to, signal }: { readonly to: 'start' | 'end' } & ChangeOptions,
+  ): Promise<Consumer> {
+    const input = { partitionId: partition, name, to };
+    return untilAborted(signal, async () =>
+      consumerOf(await this.#pool.request(CONSUMERS_PARTITION, ({ call }) => call.consumers.reset.mutate(input, { signal }))),
+    );
+  }
+
+  /** Forgets a consumer. Rejects with NOT_FOUND, or with BAD_REQUEST while it is active. */
+  async remove(partition: string, name: string, { signal }: ChangeOptions = {}): Promise<void> {
+    const input = { partitionId: partition, name };
+    await untilAborted(signal, () =>
+      this.#pool.request(CONSUMERS_PARTITION, ({ call }) => call.consumers.remove.mutate(input, { signal })),
+    );
+  }
+}
+
+function consumerOf({ partitionId, ...rest }: ConsumerState): Consumer {
+  return { partition: partitionId, ...rest };
+}

@@ -1,0 +1,38 @@
+/** The consumers of a partition, with their lag. It shows nothing if there are none. */
+import { api } from '../api.ts';
+import { useLive } from '../live.ts';
+import { number } from '../words.ts';
+import { Card, FailureNote } from './basics.tsx';
+
+export function Consumers({ partition }: { partition: string }) {
+  const list = () => api().consumers.list.query({ partitionId: partition, limit: 1000 });
+  const { value, failure } = useLive(list, 5000, partition);
+  if (value === undefined || value.consumers.length === 0) return null;
+  return (
+    <Card title="Consumers">
+      <FailureNote failure={failure} />
+      <div class="wide">
+        <table>
+          <thead>
+            <tr>
+              <th scope="col">Name</th>
+              <th scope="col">State</th>
+              <th scope="col" class="number">
+                Lag
+              </th>
+            </tr>
+          </thead>
+          <tbody>
+            {value.consumers.map(({ name, isActive, lag }) => (
+              <tr key={name}>
+                <th scope="row">{name}</th>
+                <td>{isActive ? 'active' : 'stopped'}</td>
+                <td class="number">{lag === undefined ? 'unknown' : number(lag)}</td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </Card>
+  );
+}

@@ -1,0 +1,48 @@
+/**
+ * Decides when the process that owns a consumer has been silent for long enough to be replaced.
+ *
+ * The owner is stored in the cluster, but its renewals are not: only the coordinator knows of them. A
+ * coordinator that has not been watching gives the stored owner a full lease. Two coordinators may disagree
+ * and make two processes overlap, which repeats records and skips none.
+ */
+import { LIMITS } from '../limits.js';
+
+export const CONSUMER_LEASE_MS = 3000;
+
+interface Lease {
+  /** The version of the stored progress. A new one shows that its owner is alive. */
+  readonly version: string;
+  readonly sinceMs: number;
+  readonly watchedMs: number;
+}
+
+export class ConsumerLeases {
+  readonly #watched = new Map<string, Lease>();
+  readonly #renewedMs = new Map<string, number>();
+
+  /** The owner has called. */
+  renew(consumer: string, nowMs: number): void {
+    this.#watched.delete(consumer);
+    setBounded(this.#renewedMs, consumer, nowMs);
+  }
+
+  /** Another process asks whether it may take over from the owner that stored this version. */
+  hasExpired(consumer: string, version: string, nowMs: number): boolean {
+    const known = this.#watched.get(consumer);
+    const isKnown = known?.version === version && nowMs - known.watchedMs < CONSUMER_LEASE_MS;
+    const sinceMs = isKnown ? known.sinceMs : nowMs;
+    setBounded(this.#watched, consumer, { version, sinceMs, watchedMs: nowMs });
+    return nowMs - sinceMs >= CONSUMER_LEASE_MS;
+  }
+
+  isRenewed(consumer: string, nowMs: number): boolean {
+    return nowMs - (this.#renewedMs.get(consumer) ?? Number.NEGATIVE_INFINITY) < CONSUMER_LEASE_MS;
+  }
+}
+
+function setBounded<Value>(map: Map<string, Value>, key: string, value: Value): void {
+  map.delete(key);
+  map.set(key, value);
+  const [oldest] = map.keys();
+  if (map.size > LIMITS.consumersMax && oldest !== undefined) map.delete(oldest);
+}

@@ -1,0 +1,28 @@
+/** Consumer names, and the keys under which the cluster stores consumers. */
+import { MendlogError } from '../error-codes.js';
+
+/** It is replicated like any partition, but is not listed, and tokens cannot reach it. */
+export const CONSUMERS_PARTITION = '__mendlog.consumers';
+
+/** Excludes `.` and `..`, which a URL cannot address. */
+export const CONSUMER_NAME_PATTERN = /^(?!\.{1,2}$)[A-Za-z0-9._-]{1,100}$/;
+export const CONSUMER_NAME_RULE =
+  'a consumer name must have 1 to 100 of the characters A-Z a-z 0-9 . _ - and cannot be . or ..';
+
+/** Throws BAD_REQUEST. */
+export function checkConsumerName(name: string): void {
+  if (typeof name !== 'string' || !CONSUMER_NAME_PATTERN.test(name))
+    throw new MendlogError('BAD_REQUEST', CONSUMER_NAME_RULE);
+}
+
+/** Leaves space for the names and the version, even at four bytes per character. */
+const KEY_CHARACTERS_MAX = 160;
+
+/** The key under which a record is set aside. Setting it aside again replaces it. */
+export function deadLetterKey(
+  { partition, consumer }: { readonly partition: string; readonly consumer: string },
+  { version, key }: { readonly version: string; readonly key?: string | undefined },
+): string {
+  const own = key === undefined ? [] : [[...key].slice(0, KEY_CHARACTERS_MAX).join('')];
+  return [partition, consumer, version, ...own].join('/');
+}

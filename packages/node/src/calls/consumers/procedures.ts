@@ -1,0 +1,80 @@
+/** Calls that list and administer consumers, and the one by which a process consumes. */
+
+import type { TailCursor } from '@mendlog/transport/tail';
+import { z } from 'zod';
+import { mutation as binaryMutation } from '../../replication/protocol/binary-call.js';
+import { TailCursorShape } from '../../replication/protocol/consumer-messages.js';
+import { ConsumerName, Counter, PageLimit, PartitionId } from '../../replication/protocol/schemas.js';
+import { mutation, query } from '../json-call.js';
+import { WRITE_ERRORS } from '../records/procedures.js';
+
+const Named = z.strictObject({ partitionId: PartitionId, name: ConsumerName });
+
+const Consumer = z.object({
+  partitionId: PartitionId,
+  name: ConsumerName,
+  /** A process is consuming. */
+  isActive: z.boolean(),
+  /** The highest counter that it has handled. */
+  position: Counter,
+  /** An upper bound of the records above it. Absent while no replica responds. */
+  lag: Counter.optional(),
+});
+
+const Id = z.string().min(1).max(100);
+
+export const consumers = {
+  list: query({
+    at: 'GET /api/consumers',
+    summary: 'List consumers with their lag',
+    needs: 'token',
+    input: z.strictObject({
+      /** Lists only the consumers of this partition. */
+      partitionId: PartitionId.optional(),
+      limit: PageLimit.default(100),
+      cursor: z.string().regex(/^[!-~]{1,500}$/).optional(),
+    }),
+    /** A page may hold fewer consumers than the limit, or none. */
+    output: z.object({ consumers: z.array(Consumer), next: z.string().optional() }),
+    errors: ['READ_TIMEOUT'],
+  }),
+
+  reset: mutation({
+    at: 'PUT /api/consumers/:partitionId/:name',
+    summary: 'Move a consumer to the start or the end of its partition, or create it there',
+    needs: 'administer',
+    input: Named.extend({ to: z.enum(['start', 'end']) }),
+    output: Consumer,
+    errors: ['READ_TIMEOUT', 'TOO_LARGE', ...WRITE_ERRORS],
+  }),
+
+  remove: mutation({
+    at: 'DELETE /api/consumers/:partitionId/:name',
+    summary: 'Remove a consumer that is not active',
+    needs: 'administer',
+    input: Named,
+    output: z.object(Named.shape),
+    errors: ['NOT_FOUND', 'READ_TIMEOUT', ...WRITE_ERRORS],
+  }),
+};
+
+/** What the owner of a consumer needs to consume. */
+export interface Lease {
+  readonly generation: string;
+  readonly cursor?: TailCursor | undefined;
+  readonly position: number;
+}
+
+export const leases = {
+  /** Acquires or renews a consumer's lease, and commits its cursor. Without a `lease`, another process has it. */
+  renew: binaryMutation(
+    z.object({
+      ...Named.shape,
+      owner: Id,
+      generation: Id.optional(),
+      commit: z.object({ cursor: TailCursorShape, position: Counter }).optional(),
+      release: z.boolean().optional(),
+    }),
+    'read',
+  ).returns<{ readonly lease?: Lease | undefined }>(),
+};

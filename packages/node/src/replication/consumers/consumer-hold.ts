@@ -1,0 +1,95 @@
+/**
+ * Keeps retention and purges from removing what a partition's `waitFor` consumer has not handled.
+ *
+ * Once all replicas are fenced at a counter and identical up to it, each holds every record up to there that was
+ * or will be acknowledged. So it is enough to ask the replica that serves the consumer whether all of those
+ * arrived before the consumer's committed place.
+ */
+import { handledRecords, type Store } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { runCooperatively } from '../../common/run-cooperatively.js';
+import type { TombstonePurger } from '../anti-entropy/tombstone-purge-schedule.js';
+import type { Catalog } from '../catalog/catalog.js';
+import type { TrimLimit } from '../catalog/retention-worker.js';
+import type { Peers } from '../membership/failure-detector.js';
+import type { Placement } from '../membership/placement-cache.js';
+import type { ReplicaRecovery } from '../recovery/replica-recovery.js';
+import { type ConsumerStore, consumerId } from './consumer-store.js';
+
+export interface ConsumerHoldOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly peers: Peers;
+  readonly placement: Placement;
+  readonly catalog: Catalog;
+  readonly recovery: Pick<ReplicaRecovery, 'expectInSync'>;
+  readonly purger: Pick<TombstonePurger, 'prove'>;
+  readonly stored: ConsumerStore;
+}
+
+/** The counters below the head that writes in flight may have. */
+const IN_FLIGHT_MAX = 10_000;
+
+export class ConsumerHold {
+  readonly #options: ConsumerHoldOptions;
+  /** The nodes whose release knows `waitFor`. */
+  readonly #supporting = new Set<string>();
+
+  constructor(options: ConsumerHoldOptions) {
+    this.#options = options;
+    options.peers.onHeartbeat((nodeId, { hasConsumers }) => {
+      if (hasConsumers === true) this.#supporting.add(nodeId);
+      else this.#supporting.delete(nodeId);
+    });
+  }
+
+  /** The nodes that might trim without waiting, since they are not known to run this release. */
+  get unsupporting(): string[] {
+    const { nodeIds, self } = this.#options.peers;
+    return nodeIds.filter((nodeId) => nodeId !== self && !this.#supporting.has(nodeId));
+  }
+
+  /** The limit for one retention pass. */
+  trimLimit(partition: string): TrimLimit {
+    const { store, catalog, peers, purger } = this.#options;
+    let proven = { to: 0, epoch: -1 };
+    return async (counter) => {
+      if (catalog.optionsOf(partition).waitFor === undefined) return counter;
+      const from = store.trimmedTo(partition) + 1;
+      const { epoch } = peers.view;
+      if (counter > proven.to || epoch !== proven.epoch) {
+        // Halfway to the head, so that one proof serves many pages and fences no write in flight.
+        const to = counter + Math.floor(Math.max(0, store.head(partition) - counter - IN_FLIGHT_MAX) / 2);
+        if (!(await purger.prove(partition, to))) return from - 1;
+        proven = { to, epoch };
+      }
+      return await this.handledTo(partition, { from, to: counter });
+    };
+  }
+
+  /**
+   * How far into these counters the consumer has handled every record. The replicas must be proven identical up to
+   * `to`. Rejects like a read.
+   */
+  async handledTo(partition: string, { from, to }: { from: number; to: number }): Promise<number> {
+    const { runtime, store, peers, placement, catalog, recovery, stored } = this.#options;
+    const { waitFor } = catalog.optionsOf(partition);
+    if (waitFor === undefined) return to;
+    const { epoch } = peers.view;
+    const [consumer] = await stored.read([consumerId(partition, waitFor)]);
+    let handled = { to: from - 1, mayContinue: true };
+    if (consumer?.cursor === undefined) return handled.to;
+    const { node, storeId, arrival, ordinal } = consumer.cursor;
+    if (!placement.replicaSet(partition).includes(node)) return handled.to;
+    while (handled.mayContinue && handled.to < to) {
+      const request = { partition, place: { storeId, arrival, ordinal }, from: handled.to + 1, to };
+      if (node === peers.self) recovery.expectInSync(partition, undefined);
+      handled = await (node === peers.self
+        ? runCooperatively(runtime, handledRecords(store, request))
+        : peers.connectionTo(node).call.peer.handled.query(request));
+      await runtime.nextIteration();
+      peers.view.expect(epoch);
+    }
+    return catalog.optionsOf(partition).waitFor === waitFor ? handled.to : from - 1;
+  }
+}

@@ -1,0 +1,161 @@
+/**
+ * Serves consumers: their leases, commits, resets and listing. The coordinator of the consumers' partition does
+ * this, one call at a time per consumer.
+ */
+import { CONSUMERS_PARTITION, ConsumerLeases, LIMITS, MendlogError } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { Tail, type TailCursor } from '@mendlog/transport/tail';
+import { KeyedMutex } from '../../common/keyed-mutex.js';
+import type { ConsumerState } from '../protocol/consumer-messages.js';
+import type { RecordService } from '../protocol/record-service.js';
+import type { RequestCaller } from '../protocol/request-caller.js';
+import { ConsumerStore, consumerId, type Progress, type StoredConsumer } from './consumer-store.js';
+import { type HeadSources, partitionHeads } from './partition-heads.js';
+
+export interface ConsumerRegistryOptions extends HeadSources {
+  readonly runtime: Runtime;
+  readonly records: RecordService;
+}
+
+interface Named {
+  readonly partitionId: string;
+  readonly name: string;
+}
+
+export interface Renewal extends Named {
+  readonly owner: string;
+  /** The generation under which the caller is consuming. Absent if it asks to become the owner. */
+  readonly generation?: string | undefined;
+  readonly commit?: { readonly cursor: TailCursor; readonly position: number } | undefined;
+  readonly release?: boolean | undefined;
+}
+
+interface ListRequest {
+  /** Of `PARTITION/NAME`. */
+  readonly prefix: string;
+  readonly after?: string | undefined;
+  readonly limit: number;
+}
+
+/** Each consumer takes two of the keys that one read may ask for. */
+const PAGE_CONSUMERS_MAX = LIMITS.rangesMax / 2;
+const END_PATIENCE_MS = 2000;
+
+export class ConsumerRegistry {
+  readonly stored: ConsumerStore;
+  readonly #options: ConsumerRegistryOptions;
+  readonly #leases = new ConsumerLeases();
+  readonly #mutex = new KeyedMutex();
+
+  constructor(options: ConsumerRegistryOptions) {
+    this.#options = options;
+    this.stored = new ConsumerStore(options.records);
+  }
+
+  /** Resolves to the consumer's progress if the caller is its owner. Creates the consumer if necessary. */
+  renew(renewal: Renewal, caller: RequestCaller): Promise<Progress | undefined> {
+    const { owner, generation, commit, release } = renewal;
+    return this.#with(renewal, caller, async (id, found) => {
+      const isOwner = found?.owner === owner;
+      if (generation !== undefined && (!isOwner || found?.generation !== generation)) return undefined;
+      const { runtime } = this.#options;
+      if (!isOwner && found?.owner !== undefined && !this.#leases.hasExpired(id, found.version, runtime.now()))
+        return undefined;
+      const before = found ?? (await this.#create(renewal, { position: 0 }, caller));
+      const after = { ...before, ...commit, owner: release === true ? undefined : owner };
+      if (commit !== undefined || after.owner !== before.owner)
+        await this.stored.write('progress', id, after, caller);
+      this.#leases.renew(id, runtime.now());
+      return after;
+    });
+  }
+
+  /** Moves a consumer, or creates it there. A process that is consuming follows at its next renewal. */
+  async reset(named: Named, to: 'start' | 'end', caller: RequestCaller): Promise<ConsumerState> {
+    const cursor = to === 'end' ? await this.#end(named.partitionId, caller) : undefined;
+    const start = { cursor, position: cursor?.seenTo ?? 0 };
+    const progress = await this.#with(named, caller, (id, found) =>
+      found === undefined ? this.#create(named, start, caller) : this.#start(id, start, caller),
+    );
+    const [state] = await this.#states([[consumerId(named.partitionId, named.name), progress]], caller);
+    return state as ConsumerState;
+  }
+
+  /** Rejects with NOT_FOUND, or with BAD_REQUEST while a process is consuming. */
+  remove(named: Named, caller: RequestCaller): Promise<void> {
+    const { partitionId, name } = named;
+    return this.#with(named, caller, async (id, found) => {
+      if (found === undefined) throw new MendlogError('NOT_FOUND', `the partition has no consumer ${name}`);
+      if (this.#isActive(id, found))
+        throw new MendlogError('BAD_REQUEST', `the consumer ${name} is active: stop its processes first`, {
+          details: { isActive: true },
+        });
+      await this.stored.delete(consumerId(partitionId, name), caller);
+    });
+  }
+
+  /** A page of consumers, in order of `PARTITION/NAME`. */
+  async list(
+    request: ListRequest,
+    caller: RequestCaller,
+  ): Promise<{ readonly consumers: ConsumerState[]; readonly next: string | undefined }> {
+    const limit = Math.min(request.limit, PAGE_CONSUMERS_MAX);
+    const { ids, next } = await this.stored.ids({ ...request, limit }, caller);
+    const all = ids.length === 0 ? [] : await this.stored.read(ids, caller);
+    const found = all.flatMap((one, i) => (one === undefined ? [] : [[ids[i] as string, one] as const]));
+    return { consumers: await this.#states(found, caller), next };
+  }
+
+  async #states(found: readonly (readonly [string, Progress])[], caller: RequestCaller): Promise<ConsumerState[]> {
+    const named = found.map(([id, progress]) => {
+      const [partitionId = '', name = ''] = id.split('/');
+      return { partitionId, name, isActive: this.#isActive(id, progress), position: progress.position };
+    });
+    const partitions = [...new Set(named.map(({ partitionId }) => partitionId))];
+    const heads = await partitionHeads(this.#options, partitions, caller);
+    return named.map((state) => {
+      const known = heads.get(state.partitionId);
+      return { ...state, lag: known && Math.max(0, known.head - Math.max(state.position, known.trimmedTo)) };
+    });
+  }
+
+  #isActive(id: string, { owner }: Progress): boolean {
+    return owner !== undefined && this.#leases.isRenewed(id, this.#options.runtime.now());
+  }
+
+  #with<Result>(
+    { partitionId, name }: Named,
+    caller: RequestCaller,
+    work: (id: string, found: StoredConsumer | undefined) => Promise<Result>,
+  ): Promise<Result> {
+    const id = consumerId(partitionId, name);
+    return this.#mutex.run(id, async () => await work(id, (await this.stored.read([id], caller))[0]));
+  }
+
+  /** Rejects with TOO_LARGE if there are too many consumers. */
+  async #create(named: Named, start: Omit<Progress, 'generation'>, caller: RequestCaller): Promise<Progress> {
+    const { consumersMax, partitionConsumersMax } = LIMITS;
+    const prefix = consumerId(named.partitionId, '');
+    const { ids } = await this.stored.ids({ prefix, limit: LIMITS.rangesMax }, caller);
+    const { records = 0 } = this.#options.store.summary(CONSUMERS_PARTITION) ?? {};
+    if (ids.length >= partitionConsumersMax || records >= 2 * consumersMax)
+      throw new MendlogError(
+        'TOO_LARGE',
+        `a partition can have ${partitionConsumersMax} consumers, and a cluster ${consumersMax}: remove those that are unused`,
+      );
+    return await this.#start(prefix + named.name, start, caller);
+  }
+
+  async #start(id: string, start: Omit<Progress, 'generation'>, caller: RequestCaller): Promise<Progress> {
+    const progress = { ...start, generation: this.#options.runtime.randomUUID() };
+    await this.stored.write('consumer', id, progress, caller);
+    return progress;
+  }
+
+  async #end(partition: string, { signal }: RequestCaller): Promise<TailCursor | undefined> {
+    const settings = { from: 'now', patienceMs: END_PATIENCE_MS, signal, onGap() {} } as const;
+    const tail = new Tail(partition, this.#options.records.tailNodes(partition), settings);
+    for await (const _ of tail.pages()) break;
+    return tail.cursor && { ...tail.cursor, partition: undefined };
+  }
+}

@@ -1,0 +1,106 @@
+/**
+ * Stores consumers as keys of an internal partition, at QUORUM:
+ *
+ *   consumer/PARTITION/NAME   where it starts, and a random generation; written at creation and by a reset
+ *   progress/PARTITION/NAME   its owner and cursor; written by commits
+ *
+ * Progress counts only under its own generation, so a commit that races with a reset cannot undo it.
+ */
+import {
+  CONSUMERS_PARTITION,
+  encodeDraft,
+  formatVersion,
+  frameIsTombstone,
+  MendlogError,
+  packItems,
+  putKey,
+  readFrame,
+} from '@mendlog/core';
+import type { TailCursor } from '@mendlog/transport/tail';
+import { asBuffer } from '../../common/as-buffer.js';
+import type { RecordService } from '../protocol/record-service.js';
+import type { RequestCaller } from '../protocol/request-caller.js';
+
+export interface Progress {
+  readonly generation: string;
+  /** Absent at the start of the partition. */
+  readonly cursor?: TailCursor | undefined;
+  readonly position: number;
+  /** The process that is consuming, unless it has died. */
+  readonly owner?: string | undefined;
+}
+
+export interface StoredConsumer extends Progress {
+  /** Changes with each write. */
+  readonly version: string;
+}
+
+const KINDS = ['consumer', 'progress'] as const;
+type Kind = (typeof KINDS)[number];
+
+/** `PARTITION/NAME`. */
+export function consumerId(partition: string, name: string): string {
+  return `${partition}/${name}`;
+}
+
+export class ConsumerStore {
+  readonly #records: RecordService;
+
+  constructor(records: RecordService) {
+    this.#records = records;
+  }
+
+  /** Rejects like a key read. */
+  async read(ids: readonly string[], caller?: RequestCaller): Promise<(StoredConsumer | undefined)[]> {
+    const queries = ids.flatMap((id) =>
+      KINDS.map((kind) => ({ partition: CONSUMERS_PARTITION, key: putKey(`${kind}/${id}`) })),
+    );
+    const stored = (await this.#records.readKeys(queries, 'QUORUM', caller)).map((outcome) => {
+      if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
+      return parsed(outcome.frame);
+    });
+    return ids.map((_, i) => {
+      const [start, progress] = [stored[2 * i], stored[2 * i + 1]];
+      return start !== undefined && progress?.generation === start.generation ? progress : start;
+    });
+  }
+
+  /** A page of the IDs that begin with the prefix, in order. */
+  async ids(
+    { prefix, after, limit }: { prefix: string; after?: string | undefined; limit: number },
+    caller?: RequestCaller,
+  ): Promise<{ readonly ids: string[]; readonly next: string | undefined }> {
+    const start = 'consumer/';
+    const range = { prefix: start + prefix, after: after && start + after, limit };
+    const { frames, next } = await this.#records.entries(CONSUMERS_PARTITION, range, 'QUORUM', caller);
+    const ids = frames.map((frame) => (readFrame(frame).key ?? '').slice(start.length));
+    return { ids, next: next?.slice(start.length) };
+  }
+
+  /** Rejects like a put. */
+  async write(kind: Kind, id: string, progress: Progress, caller?: RequestCaller): Promise<void> {
+    const { generation, cursor, position, owner } = progress;
+    const value = Buffer.from(JSON.stringify({ generation, cursor, position, owner }));
+    await this.#write([encodeDraft({ key: `${kind}/${id}`, value })], caller);
+  }
+
+  async delete(id: string, caller?: RequestCaller): Promise<void> {
+    const value = new Uint8Array(0);
+    await this.#write(
+      KINDS.map((kind) => encodeDraft({ key: `${kind}/${id}`, tombstone: true, value })),
+      caller,
+    );
+  }
+
+  async #write(drafts: readonly Uint8Array[], caller: RequestCaller | undefined): Promise<void> {
+    const groups = [packItems(CONSUMERS_PARTITION, drafts)];
+    const [outcome] = await this.#records.write(groups, { level: 'QUORUM' }, caller);
+    if (outcome?.ok === false) throw MendlogError.fromShape(outcome.error);
+  }
+}
+
+function parsed(frame: Uint8Array | undefined): StoredConsumer | undefined {
+  if (frame === undefined || frameIsTombstone(frame)) return undefined;
+  const { value, version } = readFrame(frame);
+  return { ...JSON.parse(asBuffer(value).toString()), version: formatVersion(version) };
+}

@@ -1,0 +1,33 @@
+/** What consumers and nodes send each other. */
+import { z } from 'zod';
+import { Counter, NodeId } from './schemas.js';
+
+export const ArrivalShape = z.object({
+  storeId: z.string().min(1).max(100),
+  arrival: Counter,
+  ordinal: z.int().min(0).max(0xffff),
+});
+
+const Place = ArrivalShape.extend({ node: NodeId });
+const PLACES_MAX = 1000;
+
+/** Omits the cursor's partition, whose name depends on the caller's prefix. */
+export const TailCursorShape = Place.extend({
+  lowWater: Counter,
+  lowWaterMs: z.int().optional(),
+  seenTo: Counter.optional(),
+  trimmedTo: Counter.optional(),
+  purgedTo: Counter.optional(),
+  others: z.array(Place).max(PLACES_MAX).readonly(),
+});
+
+export interface ConsumerState {
+  readonly partitionId: string;
+  readonly name: string;
+  /** A process is consuming. */
+  readonly isActive: boolean;
+  /** The highest counter that it has handled. */
+  readonly position: number;
+  /** An upper bound of the records above it. Absent while no replica responds. */
+  readonly lag?: number | undefined;
+}

@@ -4,6 +4,7 @@
 //   core <- transport <- client <- cli         (client -> node: types only)
 //   core <- console, browser                   (both -> node: types only)
 //   node, client <- embedded
+//   core, node, client <- transfer <- cli
 //   core, merkle, transport, node, client <- sim
 //   core, transport, node, client <- testing
 //   core, node, client, sim, testing <- chaos
@@ -90,7 +91,8 @@ module.exports = {
     mayImport('sim', ['core', 'merkle', 'transport', 'node', 'client', 'node:*']),
     mayImport('node', ['core', 'merkle', 'transport', 'npm', 'node:*']),
     mayImport('client', ['core', 'transport', 'node', 'npm', 'node:*']),
-    mayImport('cli', ['core', 'merkle', 'node', 'client', 'npm', 'node:*']),
+    mayImport('transfer', ['core', 'node', 'client', 'npm', 'node:*']),
+    mayImport('cli', ['core', 'merkle', 'node', 'client', 'transfer', 'npm', 'node:*']),
     mayImport('embedded', ['node', 'client']),
     mayImport('browser', ['core', 'node']),
     mayImport('console', ['core', 'node', 'npm']),

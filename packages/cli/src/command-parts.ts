@@ -10,14 +10,17 @@ export function clusterCommand(
   nameAndArguments: string,
   how: { isDefault?: boolean } = {},
 ): Command {
-  return program
-    .command(nameAndArguments, how)
+  return withCluster(program.command(nameAndArguments, how)).option('--json', 'print one JSON object per line');
+}
+
+/** Adds the options that find a running cluster. */
+export function withCluster(command: Command): Command {
+  return command
     .option(
       '--cluster <url>',
       'node or gateway URLs (default: MENDLOG_CLUSTER, then the peers setting, then the local cluster)',
       listed,
     )
-    .option('--json', 'print one JSON object per line')
     .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
     .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)');
 }

@@ -1,25 +1,36 @@
 /** `mendlog export`: writes a partition as JSON Lines to stdout or a file. */
 import { exportPartition } from '@mendlog/node/backup';
+import { exportFromCluster } from '@mendlog/transfer';
+import { TRANSFER_CLIENT } from './cluster-backup.js';
+import { type ClusterOptions, runningCluster } from './connect-cluster.js';
 import { counted } from './format-numbers.js';
 import { Narrator } from './message-printer.js';
 import { writingTo } from './output.js';
 import { type FolderOptions, openStoppedNode } from './stopped-node.js';
 
-export interface ExportCommandOptions extends FolderOptions {
+export interface ExportCommandOptions extends FolderOptions, Pick<ClusterOptions, 'cluster'> {
   readonly partition: string;
   readonly to?: string;
 }
 
+type Lines = (onProgress: (records: number) => void) => AsyncIterable<string>;
+
 export async function runExport(options: ExportCommandOptions, signal: AbortSignal): Promise<number> {
-  const { partition, to } = options;
+  const { partition } = options;
+  if (options.cluster !== undefined) {
+    await using cluster = await runningCluster(options, signal, TRANSFER_CLIENT);
+    return await writeAll((onProgress) => exportFromCluster(cluster.client, partition, { signal, onProgress }), options, signal);
+  }
   await using node = openStoppedNode(options);
+  return await writeAll((onProgress) => exportPartition(node.store, partition, { onProgress }), options, signal);
+}
+
+async function writeAll(linesOf: Lines, { partition, to }: ExportCommandOptions, signal: AbortSignal): Promise<number> {
   const narrator = new Narrator(process.stderr);
   let records = 0;
-  const lines = exportPartition(node.store, partition, {
-    onProgress: (count) => {
-      records = count;
-      narrator.progress(`${counted(count, 'record')} of ${partition}`);
-    },
+  const lines = linesOf((count) => {
+    records = count;
+    narrator.progress(`${counted(count, 'record')} of ${partition}`);
   });
   await writingTo(to, signal, async (write) => {
     for await (const chunk of lines) {

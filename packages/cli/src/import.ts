@@ -1,15 +1,18 @@
-/** `mendlog import`: imports an exported partition into a stopped node. */
+/** `mendlog import`: imports an exported partition into a stopped node or a running cluster. */
 import { once } from 'node:events';
-import { createReadStream } from 'node:fs';
+import { createReadStream, statSync } from 'node:fs';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
 import { type ImportResult, importPartition } from '@mendlog/node/backup';
+import { importArchive, importIntoCluster } from '@mendlog/transfer';
+import { TRANSFER_CLIENT } from './cluster-backup.js';
+import { type ClusterOptions, runningCluster } from './connect-cluster.js';
 import { whyUnreadable } from './file-errors.js';
 import { counted } from './format-numbers.js';
 import { Narrator } from './message-printer.js';
 import { type FolderOptions, openStoppedNode } from './stopped-node.js';
 
-export interface ImportCommandOptions extends FolderOptions {
+export interface ImportCommandOptions extends FolderOptions, Pick<ClusterOptions, 'cluster'> {
   readonly partition?: string;
   readonly into?: string;
   readonly overwrite?: boolean;
@@ -20,18 +23,28 @@ export async function runImport(
   options: ImportCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  const input = path === undefined || path === '-' ? process.stdin : await opened(path);
-  await using node = openStoppedNode(options);
   const narrator = new Narrator(process.stderr);
-  const result = await importPartition(node.store, addAbortSignal(signal, input), {
-    partition: options.partition,
-    into: options.into,
-    overwrite: options.overwrite,
-    onProgress: (count) => narrator.progress(`${counted(count, 'record')} read`),
-  });
+  const { partition, into, overwrite } = options;
+  const how = { partition, into, overwrite, onProgress: (count: number) => narrator.progress(`${counted(count, 'record')} read`) };
+  const input = async () => addAbortSignal(signal, path === undefined || path === '-' ? process.stdin : await opened(path));
+  let result: ImportResult;
+  if (options.cluster === undefined) {
+    const chunks = await input();
+    await using node = openStoppedNode(options);
+    result = await importPartition(node.store, chunks, how);
+  } else {
+    await using cluster = await runningCluster(options, signal, TRANSFER_CLIENT);
+    result = await (path !== undefined && isArchive(path)
+      ? importArchive(cluster.client, { ...how, from: path, signal })
+      : importIntoCluster(cluster.client, await input(), { ...how, signal }));
+  }
   narrator.clear();
   process.stdout.write(`${inWords(result)}\n`);
   return 0;
+}
+
+function isArchive(path: string): boolean {
+  return path.startsWith('s3://') || statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
 function inWords(result: ImportResult): string {

@@ -11,6 +11,7 @@ import { addClusterCommands } from './cluster-commands.js';
 import { addCompletion } from './completion.js';
 import { keptByNpm } from './npm-flags.js';
 import { run } from './run-command.js';
+import { addTransferCommands } from './transfer-commands.js';
 
 const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
 
@@ -73,15 +74,6 @@ program
   );
 
 program
-  .command('backup')
-  .description('back up a stopped node')
-  .option('--data <dir>', 'data directory of the node')
-  .requiredOption('--to <dir>', 'backup directory (must be empty or not exist)')
-  .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
-  .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
-  .action((options) => run(async (signal) => await (await import('./backup.js')).runBackup(options, signal)));
-
-program
   .command('check')
   .description('check the data of a stopped node for corruption')
   .option('--data <dir>', 'data directory of the node')
@@ -98,46 +90,7 @@ program
   .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
   .action((options) => run(async () => await (await import('./downgrade.js')).runDowngrade(options)));
 
-program
-  .command('verify-backup <dir>')
-  .description('read a whole backup and verify it against its manifest')
-  .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
-  .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
-  .action((dir, options) =>
-    run(async (signal) => await (await import('./verify-backup.js')).runVerifyBackup(dir, options, signal)),
-  );
-
-program
-  .command('restore <dir>')
-  .description('restore a backup into a new data directory')
-  .requiredOption('--to <dir>', 'data directory to create (must be empty or not exist)')
-  .option('--id <node>', 'id of the restored node (default: the node that was backed up)')
-  .action((dir, options) =>
-    run(async (signal) => await (await import('./restore.js')).runRestore(dir, options, signal)),
-  );
-
-program
-  .command('export')
-  .description('export a partition from a stopped node as JSON Lines')
-  .option('--data <dir>', 'data directory of the node')
-  .requiredOption('--partition <name>', 'partition to export')
-  .option('--to <file>', 'file to create (default: - for stdout)')
-  .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
-  .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
-  .action((options) => run(async (signal) => await (await import('./export.js')).runExport(options, signal)));
-
-program
-  .command('import [file]')
-  .description('import a partition into a stopped node from a file or stdin (-)')
-  .option('--data <dir>', 'data directory of the node')
-  .option('--partition <name>', 'fail unless the export is of this partition')
-  .option('--into <name>', 'import under another partition name')
-  .option('--overwrite', 'overwrite existing keys with the exported values')
-  .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
-  .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
-  .action((file, options) =>
-    run(async (signal) => await (await import('./import.js')).runImport(file, options, signal)),
-  );
+addTransferCommands(program);
 
 withLocalCluster(
   program

@@ -118,6 +118,7 @@ const CLIENT_OPTION_NAMES = namesOf<ClientOptions>({
   onCircuit: true,
 });
 const VALUE_OPTION_NAMES = new Set(['codec', 'schema']);
+const POOL = Symbol('pool');
 const TIMEOUT_MS_DEFAULT = 5000;
 /** 100 years: stands in for Infinity in deadline arithmetic. */
 const TIMEOUT_MS_MAX = 100 * 365 * 24 * 3600 * 1000;
@@ -182,7 +183,7 @@ export function createClientOn(network: NetworkPorts, options: ClientOptions): C
   const tokens = (options: ChangeOptions = {}) => tokenChanges.list(options);
   const revokeToken = (id: string, options: ChangeOptions = {}) => tokenChanges.revoke(id, options);
   const close = () => pending.close(timeoutMs, () => pool.close());
-  return {
+  const client: Client = {
     partition,
     partitions,
     search: (names, query, options) => searches.search(names, query, options),
@@ -197,6 +198,14 @@ export function createClientOn(network: NetworkPorts, options: ClientOptions): C
     close,
     [Symbol.asyncDispose]: close,
   };
+  return Object.assign(client, { [POOL]: pool });
+}
+
+/** The connections of a client, or of a copy of one. Throws BAD_REQUEST for any other value. */
+export function poolOf(client: Client): NodePool {
+  const pool: unknown = Reflect.get(Object(client), POOL);
+  if (pool instanceof NodePool) return pool;
+  throw new MendlogError('BAD_REQUEST', 'the first argument must be a client from createClient()');
 }
 
 /**

@@ -8,19 +8,17 @@ interface EntryQuery extends CallOptions {
   readonly prefix?: string | undefined;
   readonly after?: string | undefined;
   readonly limit?: number | undefined;
-  /** Only records above this counter, or written after this time. */
-  readonly since?: { readonly counter: number; readonly timeMs: number } | undefined;
 }
 
 export async function* entryPages(
   pool: NodePool,
   partition: string,
-  { prefix = '', after, limit = Number.POSITIVE_INFINITY, since, consistency, signal }: EntryQuery,
+  { prefix = '', after, limit = Number.POSITIVE_INFINITY, consistency, signal }: EntryQuery,
 ): AsyncGenerator<Uint8Array[], void, undefined> {
   let [cursor, left] = [after, limit];
   // Deleted keys count toward the limit of a page, so pages grow while more keys are needed.
   for (let wanted = limit; left > 0; wanted *= 8) {
-    const range = { prefix, after: cursor, limit: Math.min(wanted, LIMITS.rangesMax), since };
+    const range = { prefix, after: cursor, limit: Math.min(wanted, LIMITS.rangesMax) };
     const send = ({ call }: NodeConnection) =>
       call.batches.entries.query({ partition, range, consistency }, { signal });
     const { packed, next } = await untilAborted(signal, () => pool.read(partition, send, signal));

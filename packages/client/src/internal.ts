@@ -1,2 +1,4 @@
-/** For the simulator. Not a public API. */
-export { createClientOn } from './client.js';
+/** For the simulator and for @mendlog/transfer. Not a public API. */
+export { createClientOn, poolOf } from './client.js';
+export type { NodePool } from './connection-pool.js';
+export { checkNames, namesOf } from './option-names.js';

@@ -153,6 +153,7 @@ export {
   deadLetterKey,
 } from './consumers/consumer-names.js';
 export { type Handled, handledRecords } from './consumers/handled-records.js';
+export { ImportConflicts } from './import-conflict.js';
 export { keyText } from './record-key.js';
 export { type Caller, NO_DEADLINE, requestAbandoned } from './coordination/caller.js';
 export { Coordinator } from './coordination/coordinator.js';

@@ -1,14 +1,7 @@
-/**
- * Resolves conflicts between imported and current key values.
- *
- * Versions are only comparable within one history. An export from another cluster, or from before the data
- * was reset, may have higher counters without being newer. So a higher version wins only if the export knows
- * the writer of the current value (this or an earlier line has the same origin), or if the record has a later
- * timestamp. Otherwise the current value is kept.
- */
+/** Applies ImportConflicts to the values in a store. */
 import { randomBytes } from 'node:crypto';
 import {
-  compareVersions,
+  ImportConflicts,
   decodeFrame,
   encodeFrame,
   type KeyState,
@@ -19,9 +12,6 @@ import {
   type Store,
   type Version,
 } from '@mendlog/core';
-
-/** Each node restart creates a new writer. Writers beyond this limit are treated as unknown. */
-const WRITERS_MAX = 65_536;
 
 export interface PresentValuesOptions {
   /** Exported values replace all current ones. */
@@ -36,20 +26,17 @@ export class PresentValues {
   readonly #store: Store;
   readonly #partition: string;
   readonly #options: PresentValuesOptions;
-  readonly #writers = new Set<string>();
+  readonly conflicts: ImportConflicts;
   /** A fresh origin for rewritten values, so that no version is issued twice. */
   readonly #origin = originFromBits(randomBytes(8).readBigUInt64BE());
   #head: number;
-  /** Keys that kept a current value different from the exported one. */
-  kept = 0;
-  /** Keys whose value was replaced. */
-  replaced = 0;
 
   constructor(store: Store, partition: string, options: PresentValuesOptions) {
     this.#store = store;
     this.#partition = partition;
     this.#options = options;
     this.#head = options.head;
+    this.conflicts = new ImportConflicts(options.overwrite);
   }
 
   /** Returns the frames to store. Throws BAD_REQUEST if this store alone cannot resolve a conflict. */
@@ -61,7 +48,7 @@ export class PresentValues {
     let keyIndex = 0;
     return frames.flatMap((frame, i) => {
       const record = records[i] as LogRecord;
-      if (this.#writers.size < WRITERS_MAX) this.#writers.add(record.version.origin);
+      this.conflicts.saw(record);
       if (record.key === undefined) return [frame];
       return this.#frameToStore(frame, record, states[keyIndex++]) ?? [];
     });
@@ -73,26 +60,11 @@ export class PresentValues {
       this.#checkOthers(record);
       return frame;
     }
-    const order = compareVersions(record.version, holder);
-    if (order === 0) return undefined;
-    const present = this.#present(holder);
-    const isSame =
-      present !== undefined &&
-      present.tombstone === record.tombstone &&
-      Buffer.compare(present.value, record.value) === 0;
-    if (this.#options.overwrite && !isSame) {
-      this.replaced++;
-      return this.#rewritten(record);
-    }
-    const isLater =
-      this.#writers.has(holder.origin) || record.timeMs > (present?.timeMs ?? Number.POSITIVE_INFINITY);
-    if (order > 0 && isLater) {
-      this.#checkOthers(record);
-      if (!isSame) this.replaced++;
-      return frame;
-    }
-    if (!isSame) this.kept++;
-    return undefined;
+    const action = this.conflicts.resolve(record, holder, this.#present(holder));
+    if (action === 'skip') return undefined;
+    if (action === 'rewrite') return this.#rewritten(record);
+    this.#checkOthers(record);
+    return frame;
   }
 
   #present(holder: Version): LogRecord | undefined {

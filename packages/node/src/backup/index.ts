@@ -1,6 +1,7 @@
 export type { BackupOptions, BackupProgress } from '../storage/backup/create-backup.js';
 export type { BackedUpFile, BackedUpPartition, BackupManifest } from '../storage/backup/manifest.js';
 export { type ExportOptions, exportPartition } from './export-partition.js';
-export { type ImportOptions, type ImportResult, importPartition } from './import-partition.js';
+export type { ImportOptions, ImportResult } from './import-lines.js';
+export { importPartition } from './import-partition.js';
 export { type Restored, type RestoreOptions, restoreBackup } from './restore-backup.js';
 export { type VerifyOptions, type VerifyProgress, verifyBackup } from './verify-backup.js';

@@ -15,6 +15,7 @@ import { processes } from './processes/procedures.js';
 import { records } from './records/procedures.js';
 import { search } from './search/procedures.js';
 import { tokens } from './tokens/procedures.js';
+import { transfer } from './transfer/procedures.js';
 
 /** JSON calls, available over HTTP and WebSocket. The REST routes are derived from them. */
 export const jsonCalls: JsonCalls = {
@@ -47,10 +48,11 @@ type JsonCalls = {
 };
 
 /** Calls on a binary connection: the JSON calls, plus record batches and node-to-node calls. */
-export const binaryCalls: JsonCalls & { readonly batches: typeof batches; readonly leases: typeof leases; readonly peer: typeof peer } = {
+export const binaryCalls: JsonCalls & { readonly batches: typeof batches; readonly leases: typeof leases; readonly transfer: typeof transfer; readonly peer: typeof peer } = {
   ...jsonCalls,
   batches,
   leases,
+  transfer,
   peer,
 };
 

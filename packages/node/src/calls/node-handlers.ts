@@ -19,6 +19,7 @@ import { processHandlers } from './processes/handlers.js';
 import { recordHandlers } from './records/handlers.js';
 import { searchOnNode } from './search/node-handlers.js';
 import { tokenHandlers } from './tokens/handlers.js';
+import { transferOnNode } from './transfer/handlers.js';
 
 interface NodeState {
   readonly metrics: Metrics;
@@ -51,6 +52,7 @@ export function nodeHandlers(
     hints: hintsOnNode(replica),
     antiEntropy: jobsOnNode(antiEntropy),
     tokens: tokenHandlers(replica),
+    transfer: transferOnNode(replica),
     processes: processHandlers(),
     peer: peerHandlers({ ...replica, totals, history }),
   };

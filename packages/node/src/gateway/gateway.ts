@@ -28,6 +28,7 @@ import { processHandlers, type Supervisor } from '../calls/processes/handlers.js
 import { recordHandlers } from '../calls/records/handlers.js';
 import { searchOnGateway } from '../calls/search/gateway-handlers.js';
 import { tokenHandlers } from '../calls/tokens/handlers.js';
+import { transferOnGateway } from '../calls/transfer/handlers.js';
 import {
   clusterSecrets,
   connectionKey,
@@ -148,6 +149,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     hints: hintsOnGateway(clusterNodes),
     antiEntropy: jobsOnGateway(clusterNodes),
     tokens: tokenHandlers({ runtime, peers, tokens, tokenSync }),
+    transfer: transferOnGateway(clusterNodes),
     processes: processHandlers(options.supervisor),
   };
   let closing: Promise<void> | undefined;

@@ -10,6 +10,7 @@ import { authorizedConsumers } from './authorized-consumers.js';
 import { authorizedPartitions } from './authorized-partitions.js';
 import { authorizedRecords, type RecordParts } from './authorized-records.js';
 import { authorizedSearch } from './authorized-search.js';
+import { authorizedTransfer } from './authorized-transfer.js';
 import { whileServed } from './while-served.js';
 
 export function authorizedHandlers<All extends GatewayHandlers>(
@@ -44,6 +45,7 @@ export function authorizedHandlers<All extends GatewayHandlers>(
     search: authorizedSearch(identity, handlers.search),
     partitions: authorizedPartitions(identity, partitions),
     ...authorizedConsumers(identity, handlers),
+    transfer: authorizedTransfer(identity, handlers.transfer),
     cluster: {
       ...cluster,
       // Load balancers call this without a token, so node and partition details require `observe`.

@@ -147,9 +147,14 @@ export class PartitionChanges {
     return this.#options.catalog.exists(partition) || (await this.#options.survey.isKnown(partition));
   }
 
-  /** Rejects with OVERLOADED if this node missed a change of the options, for example while isolated. */
+  /** False if this node missed a change of the options, for example while isolated. */
+  hasCurrentOptions(partition: string): Promise<boolean> {
+    return this.#options.entries.isCurrent(partition);
+  }
+
+  /** Rejects with OVERLOADED if they are not current. */
   async expectCurrentOptions(partition: string): Promise<void> {
-    if (!(await this.#options.entries.isCurrent(partition)))
+    if (!(await this.hasCurrentOptions(partition)))
       throw new MendlogError('OVERLOADED', `the options of ${partition} have changed: nothing was trimmed`);
   }
 

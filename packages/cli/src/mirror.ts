@@ -1,0 +1,53 @@
+/** `mendlog mirror`: copies partitions to Kafka or S3 until it is stopped. */
+import { MendlogError } from '@mendlog/core';
+import { type KafkaOptions, mirror } from '@mendlog/transfer';
+import { listed } from './arguments.js';
+import { type ClusterOptions, runningCluster } from './connect-cluster.js';
+import { counted } from './format-numbers.js';
+import { Narrator } from './message-printer.js';
+import { safeText } from './terminal-text.js';
+
+export interface MirrorCommandOptions extends ClusterOptions {
+  readonly to: string;
+  readonly name?: string;
+  readonly batchWait?: number;
+  readonly deadLetter?: string;
+  readonly tls?: boolean;
+  readonly sasl?: NonNullable<KafkaOptions['sasl']>['mechanism'];
+}
+
+/** All partitions fail together when the target is down. */
+const REPEAT_MS = 10_000;
+
+export async function runMirror(patterns: string, options: MirrorCommandOptions, signal: AbortSignal): Promise<number> {
+  const { to, name, batchWait: batchWaitMs, deadLetter } = options;
+  const kafka = { tls: options.tls, sasl: saslOf(options) };
+  await using cluster = await runningCluster(options, signal);
+  const narrator = new Narrator(process.stderr);
+  let last = { text: '', atMs: 0 };
+  const warn = (text: string): void => {
+    if (text === last.text && performance.now() - last.atMs < REPEAT_MS) return;
+    last = { text, atMs: performance.now() };
+    narrator.say(`warning: ${safeText(text)}`);
+  };
+  let total = 0;
+  await mirror(cluster.client, listed(patterns), {
+    ...{ to, name, batchWaitMs, deadLetter, kafka, signal },
+    onError: ({ message }) => warn(message),
+    onGap: (gap) => warn(`a ${gap.cause} of ${gap.partition} may have removed records ${gap.from} to ${gap.to} before they were mirrored`),
+    onWritten({ records }) {
+      total += records;
+      narrator.progress(`${counted(total, 'record')} mirrored`);
+    },
+  });
+  narrator.say(`${counted(total, 'record')} mirrored`);
+  return 0;
+}
+
+/** The credentials come from the environment, since other users can read a command line. */
+function saslOf({ sasl: mechanism }: MirrorCommandOptions): KafkaOptions['sasl'] {
+  if (mechanism === undefined) return undefined;
+  const { KAFKA_USERNAME: username, KAFKA_PASSWORD: password } = process.env;
+  if (username && password) return { mechanism, username, password };
+  throw new MendlogError('BAD_CONFIG', '--sasl needs the variables KAFKA_USERNAME and KAFKA_PASSWORD');
+}

@@ -1,0 +1,120 @@
+/** Defines the commands that move data out of and into Mendlog. With `--cluster`, they use a running cluster. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Command, Option } from 'commander';
+import { durationMs, listed } from './arguments.js';
+import { exec, withCluster } from './command-parts.js';
+import { run } from './run-command.js';
+
+const SECRET_FILE = ['--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)'] as const;
+const CONFIG = ['--config <file>', 'configuration file (default: mendlog.json, if it exists)'] as const;
+const BACKUP = ['--backup <id>', 'which backup of a cluster to use (default: the latest)'] as const;
+
+/** MENDLOG_CLUSTER and the configuration do not count, so that scripts for stopped nodes keep working. */
+function clusterOption(...conflicts: string[]): Option {
+  return new Option('--cluster <url>', 'use the running cluster at these URLs').argParser(listed).conflicts(conflicts);
+}
+
+export function addTransferCommands(program: Command): void {
+  const online = async () => await import('./cluster-backup.js');
+
+  program
+    .command('backup')
+    .description('back up a running cluster (--cluster) or a stopped node')
+    .option('--data <dir>', 'data directory of the node')
+    .addOption(clusterOption('data'))
+    .requiredOption('--to <dir>', 'backup directory (for a node: empty or missing), or s3://bucket/prefix')
+    .option(...SECRET_FILE)
+    .option(...CONFIG)
+    .action((options, command: Command) => {
+      if (options.cluster !== undefined) return exec(async (signal) => (await online()).runClusterBackup(options, signal));
+      if (isS3(options.to)) command.error('a backup to S3 needs --cluster');
+      return run(async (signal) => await (await import('./backup.js')).runBackup(options, signal));
+    });
+
+  program
+    .command('verify-backup <dir>')
+    .description('read a whole backup, in a directory or S3, and verify it against its manifest')
+    .option(...BACKUP)
+    .option(...SECRET_FILE)
+    .option(...CONFIG)
+    .action((dir, options) =>
+      run(async (signal) =>
+        isClusterBackup(dir) || options.backup !== undefined
+          ? await (await online()).runVerifyClusterBackup(dir, options, signal)
+          : await (await import('./verify-backup.js')).runVerifyBackup(dir, options, signal),
+      ),
+    );
+
+  program
+    .command('restore <dir>')
+    .description('restore a backup into an empty cluster (--cluster) or a new data directory')
+    .option('--to <dir>', 'data directory to create (must be empty or not exist)')
+    .option('--id <node>', 'id of the restored node (default: the node that was backed up)')
+    .addOption(clusterOption('to', 'id'))
+    .addOption(new Option(...BACKUP).conflicts('to'))
+    .option(...SECRET_FILE)
+    .option(...CONFIG)
+    .action((dir, options, command: Command) => {
+      if (options.cluster !== undefined) return exec(async (signal) => (await online()).runClusterRestore(dir, options, signal));
+      if (isClusterBackup(dir)) command.error('a backup of a cluster is restored with --cluster <url>');
+      if (options.to === undefined) command.error("required option '--to <dir>' not specified");
+      return run(async (signal) => await (await import('./restore.js')).runRestore(dir, options, signal));
+    });
+
+  program
+    .command('export')
+    .description('export a partition of a running cluster (--cluster) or a stopped node as JSON Lines')
+    .option('--data <dir>', 'data directory of the node')
+    .addOption(clusterOption('data'))
+    .requiredOption('--partition <name>', 'partition to export')
+    .option('--to <file>', 'file to create (default: - for stdout)')
+    .option(...SECRET_FILE)
+    .option(...CONFIG)
+    .action((options) =>
+      (options.cluster ? exec : run)(async (signal) => await (await import('./export.js')).runExport(options, signal)),
+    );
+
+  program
+    .command('import [file]')
+    .description('import a partition into a running cluster (--cluster) or a stopped node from a file or stdin (-)')
+    .option('--data <dir>', 'data directory of the node')
+    .addOption(clusterOption('data'))
+    .option('--partition <name>', 'fail unless the export is of this partition')
+    .option('--into <name>', 'import under another partition name')
+    .option('--overwrite', 'overwrite existing keys with the exported values')
+    .option(...SECRET_FILE)
+    .option(...CONFIG)
+    .addHelpText('after', '\nWith --cluster, the file can be the folder of a mirrored day: s3://bucket/partition=api/date=2026-11-24')
+    .action((file, options, command: Command) => {
+      if (options.cluster === undefined && isS3(file ?? '')) command.error('an import from S3 needs --cluster');
+      return (options.cluster ? exec : run)(async (signal) => await (await import('./import.js')).runImport(file, options, signal));
+    });
+
+  withCluster(program.command('mirror'))
+    .description('copy partitions to Kafka or S3, and keep following them')
+    .argument('<partitions>', "comma-separated names or prefixes, such as 'api*'")
+    .requiredOption('--to <url>', 'kafka://host:9092/topic or s3://bucket/prefix')
+    .option('--name <consumer>', 'name under which it stores its position (default: derived from --to)')
+    .option('--batch-wait <duration>', 'how long a batch waits for more records (default for S3: 30s)', durationMs)
+    .option('--dead-letter <partition>', 'where to set aside records that the target can never accept')
+    .option('--tls', 'connect to Kafka over TLS')
+    .addOption(
+      new Option('--sasl <mechanism>', 'log in to Kafka with KAFKA_USERNAME and KAFKA_PASSWORD').choices([
+        'PLAIN',
+        'SCRAM-SHA-256',
+        'SCRAM-SHA-512',
+      ]),
+    )
+    .action((names, options) => exec(async (signal) => (await import('./mirror.js')).runMirror(names, options, signal)));
+}
+
+function isS3(location: string): boolean {
+  return location.startsWith('s3://');
+}
+
+/** A node's backup has a manifest of its own, unless it is incomplete. */
+function isClusterBackup(location: string): boolean {
+  const has = (name: string) => existsSync(join(location, name));
+  return isS3(location) || (!has('manifest.json') && (has('backups') || has('chunks')));
+}

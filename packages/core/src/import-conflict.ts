@@ -1,0 +1,53 @@
+/**
+ * Resolves a conflict between an imported and a current key value.
+ *
+ * Versions are only comparable within one history. An export from another cluster, or from before the data
+ * was reset, may have higher counters without being newer. So a higher version wins only if the export knows
+ * the writer of the current value (this or an earlier line has the same origin), or if the record has a later
+ * timestamp. Otherwise the current value is kept.
+ */
+import type { LogRecord } from './record.js';
+import { compareVersions, type Version } from './version.js';
+
+/** Each node restart creates a new writer. Writers beyond this limit are treated as unknown. */
+const WRITERS_MAX = 65_536;
+
+export class ImportConflicts {
+  readonly #overwrite: boolean;
+  readonly #writers = new Set<string>();
+  /** Keys that kept a current value different from the imported one. */
+  kept = 0;
+  /** Keys whose value was replaced. */
+  replaced = 0;
+
+  /** With `overwrite`, imported values replace all current ones. */
+  constructor(overwrite: boolean) {
+    this.#overwrite = overwrite;
+  }
+
+  /** Call it for every imported record, in order. */
+  saw({ version }: LogRecord): void {
+    if (this.#writers.size < WRITERS_MAX) this.#writers.add(version.origin);
+  }
+
+  /**
+   * Decides whether to store the record as it is, to write its value under a new version, or neither. `present` is
+   * the record of `holder`, unless that is corrupt.
+   */
+  resolve(record: LogRecord, holder: Version, present: LogRecord | undefined): 'store' | 'rewrite' | 'skip' {
+    const order = compareVersions(record.version, holder);
+    if (order === 0) return 'skip';
+    const isSame =
+      present !== undefined &&
+      present.tombstone === record.tombstone &&
+      present.value.length === record.value.length &&
+      present.value.every((byte, i) => byte === record.value[i]);
+    const isLater =
+      this.#writers.has(holder.origin) || record.timeMs > (present?.timeMs ?? Number.POSITIVE_INFINITY);
+    const action = this.#overwrite && !isSame ? 'rewrite' : order > 0 && isLater ? 'store' : 'skip';
+    if (isSame) return action;
+    if (action === 'skip') this.kept++;
+    else this.replaced++;
+    return action;
+  }
+}

@@ -1,0 +1,148 @@
+/** Reads an exported partition, and hands its records to a target in batches. */
+import { checkPartitionName, LIMITS, MendlogError } from '@mendlog/core';
+import { type Chunks, exportedText } from './decode-export.js';
+import { readHeader, readLine } from './export-format.js';
+import { malformed, type NumberedLine, numberedLines } from './line-splitter.js';
+
+export interface ImportOptions {
+  /** The partition that the export must contain. */
+  readonly partition?: string | undefined;
+  /** The partition to store them in. Defaults to the one that was exported. */
+  readonly into?: string | undefined;
+  /** Overwrites keys with their exported values. By default, values unknown to the export are kept. */
+  readonly overwrite?: boolean | undefined;
+  readonly onProgress?: ((records: number) => void) | undefined;
+}
+
+export interface ImportResult {
+  readonly partition: string;
+  /** Records read. */
+  readonly records: number;
+  /** Records that did not exist before. */
+  readonly added: number;
+  /** Keys that kept a current value different from the exported one. */
+  readonly kept: number;
+  /** Keys whose current value was replaced by the exported one. */
+  readonly replaced: number;
+  /** The store's trim watermark if records at or below it were skipped; otherwise 0. */
+  readonly trimmedTo: number;
+  /** The store's fence if records at or below it were skipped; otherwise 0. */
+  readonly fencedTo: number;
+}
+
+export interface ImportTarget {
+  /** Resolves once the records that need storing are flushed. */
+  store(frames: readonly Uint8Array[]): Promise<void>;
+  outcome(): Omit<ImportResult, 'partition' | 'records'>;
+}
+
+/** Collects records until they fill a batch. */
+class ImportBatch {
+  readonly partition: string;
+  readonly target: ImportTarget;
+  #frames: Uint8Array[] = [];
+  #bytes = 0;
+  /** Records added so far, including the current batch. */
+  records = 0;
+  /** Records in flushed batches. */
+  applied = 0;
+
+  constructor(partition: string, target: ImportTarget) {
+    this.partition = partition;
+    this.target = target;
+  }
+
+  /** Returns true if the batch is full. */
+  add(frame: Uint8Array): boolean {
+    this.#frames.push(frame);
+    this.#bytes += frame.length;
+    this.records++;
+    return this.#frames.length >= LIMITS.batchRecordsMax || this.#bytes >= LIMITS.batchBytesTarget;
+  }
+
+  async apply(): Promise<void> {
+    await this.target.store(this.#frames);
+    this.applied = this.records;
+    this.#frames = [];
+    this.#bytes = 0;
+  }
+}
+
+/** `open` is given the target partition and the export's head. Rejects like importPartition(). */
+export async function importLines(
+  chunks: Chunks,
+  open: (partition: string, head: number) => ImportTarget,
+  { partition: expected, into, onProgress }: ImportOptions,
+): Promise<ImportResult> {
+  if (into !== undefined) checkPartitionName(into);
+  let batch: ImportBatch | undefined;
+  let end: { readonly records: number; readonly number: number } | undefined;
+  let last = 0;
+  try {
+    for await (const line of numberedLines(exportedText(chunks))) {
+      if (line.text.trim() === '') continue;
+      last = line.number;
+      if (end !== undefined)
+        throw malformed(line.number, `unexpected content after the end marker on line ${end.number}`);
+      if (batch === undefined) {
+        const { partition: exported, head } = read(line, readHeader);
+        checkPartition(exported, expected);
+        const partition = into ?? exported;
+        batch = new ImportBatch(partition, open(partition, head));
+        continue;
+      }
+      const content = read(line, readLine);
+      if ('records' in content) {
+        if (content.records !== batch.records)
+          throw malformed(
+            line.number,
+            `the end marker counts ${content.records} records, but the export has ${batch.records}`,
+          );
+        end = { records: content.records, number: line.number };
+      } else if (batch.add(content.frame)) {
+        await batch.apply();
+        onProgress?.(batch.records);
+      }
+    }
+    if (batch === undefined) throw malformed(1, 'the export is empty; expected a partition header');
+    await batch.apply();
+    if (end === undefined)
+      throw malformed(
+        last + 1,
+        `the end marker is missing: the export is truncated after ${batch.records} records`,
+      );
+  } catch (cause) {
+    throw batch === undefined ? cause : unfinished(cause, batch.applied);
+  }
+  onProgress?.(batch.records);
+  return { partition: batch.partition, records: batch.records, ...batch.target.outcome() };
+}
+
+function unfinished(cause: unknown, applied: number): unknown {
+  if (!(cause instanceof MendlogError)) return cause;
+  const stored =
+    applied === 0
+      ? 'nothing was imported'
+      : `the first ${applied} records were imported; fix the problem and run the same import again to resume`;
+  return new MendlogError(cause.code, `${cause.message}; ${stored}`, {
+    details: { ...cause.details, imported: applied },
+    cause,
+  });
+}
+
+function checkPartition(partition: string, expected: string | undefined): void {
+  if (expected === undefined || partition === expected) return;
+  throw new MendlogError('BAD_REQUEST', `the export contains partition ${partition}, not ${expected}`);
+}
+
+/** Adds the line number to parse errors. A record with two keys throws a TypeError. */
+function read<Content>({ number, text }: NumberedLine, of: (text: string) => Content): Content {
+  try {
+    return of(text);
+  } catch (cause) {
+    if (cause instanceof MendlogError && cause.code === 'FORMAT_UNKNOWN') throw cause;
+    if (cause instanceof MendlogError || cause instanceof TypeError)
+      throw malformed(number, cause.message, cause);
+    throw cause;
+  }
+}

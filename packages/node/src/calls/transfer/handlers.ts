@@ -1,0 +1,90 @@
+/** Handlers for the calls of backups and restores. A gateway forwards them. */
+
+import { createHash } from 'node:crypto';
+import { allRows, compareOutlines, decodeItems, type Level, MendlogError, rowIndexOf } from '@mendlog/core';
+import { loadFrames } from '../../replication/coordinator/load-frames.js';
+import type { Handlers } from '../../replication/protocol/handler-types.js';
+import { forwardedFor, type RequestCaller } from '../../replication/protocol/request-caller.js';
+import type { Replica } from '../../replication/replica-lifecycle.js';
+import { addToken } from '../../replication/tokens/create-revoke.js';
+import type { Nodes } from '../cluster-nodes.js';
+import type { Segment, transfer } from './procedures.js';
+
+/** Segments examined per call. */
+const WINDOW_SEGMENTS = 1024;
+/** How far the timestamps of two coordinators may be apart before health reports it. */
+const SKEW_MS_MAX = 5000;
+
+export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
+  const { survey, catalog, changes, clocks, tokens, tokenSync, writeTimeoutMs } = replica;
+  const outlines = async (
+    { partition, consistency }: { partition: string; consistency: Level },
+    rows: { level: number; range: { from: number; to: number } },
+    caller: RequestCaller,
+  ) => [...(await survey.outlines({ partition, ...rows }, consistency, caller)).values()];
+
+  return {
+    async describe(input, caller) {
+      const { partition } = input;
+      const settledMs = Math.floor(clocks.stampMs()) - writeTimeoutMs - SKEW_MS_MAX;
+      const found = await outlines(input, { level: 1, range: allRows(1) }, caller);
+      const [digest, ...others] = found.map(({ rows }) => createHash('sha256').update(rows).digest('hex'));
+      if (!(await changes.hasCurrentOptions(partition)))
+        throw new MendlogError('UNAVAILABLE', `this node has missed a change of the options of ${partition}`);
+      return {
+        options: catalog.exists(partition) ? catalog.optionsOf(partition) : undefined,
+        head: Math.max(...found.map(({ head }) => head)),
+        trimmedTo: Math.max(...found.map(({ trimmedTo }) => trimmedTo)),
+        settledMs,
+        digest: others.every((other) => other === digest) ? digest : undefined,
+      };
+    },
+
+    async segments(input, caller) {
+      const rowsFrom = async (counter: number, level: number, count: number): Promise<Segment[]> => {
+        const from = rowIndexOf(counter, level);
+        const range = { from, to: Math.min(from + count - 1, allRows(level).to) };
+        return compareOutlines(await outlines(input, { level, range }, caller), level)
+          .map(({ counters, digest }) => ({ ...counters, digest }))
+          .sort((a, b) => a.from - b.from);
+      };
+      // Counters can jump, so an empty window is followed by a look at the level above.
+      for (let from = input.from; ; ) {
+        const segments = await rowsFrom(from, 0, WINDOW_SEGMENTS);
+        if (segments.length > 0) return { segments };
+        const start = from;
+        const next = (await rowsFrom(from, 1, Number.POSITIVE_INFINITY)).find((row) => row.from > start);
+        if (next === undefined) return { segments };
+        from = next.from;
+      }
+    },
+
+    async load({ partition, packed, trimTo = 0 }) {
+      if (trimTo > 0) await changes.trimReplicas(partition, trimTo);
+      return await loadFrames({ ...replica, placedWrites: catalog.writes }, partition, decodeItems(packed));
+    },
+
+    async tokens({ after }) {
+      if (!(await tokenSync.refresh())) throw new MendlogError('UNAVAILABLE', 'too few nodes are up to list the tokens');
+      const valid = tokens.entries.filter((token) => token.id > after && tokens.stateOf(token) === 'valid');
+      return { tokens: tokens.page(valid.map(({ id }) => id).sort()).tokens };
+    },
+
+    async loadTokens({ tokens: given }) {
+      for (const token of given) await addToken(replica, token);
+    },
+  };
+}
+
+export function transferOnGateway(nodes: Nodes): Handlers<typeof transfer> {
+  return {
+    describe: (input, caller) =>
+      nodes.forwardRead(input.partition, (call) => call.transfer.describe.query(input, forwardedFor(caller))),
+    segments: (input, caller) =>
+      nodes.forwardRead(input.partition, (call) => call.transfer.segments.query(input, forwardedFor(caller))),
+    load: (input, caller) =>
+      nodes.forward(input.partition, (call) => call.transfer.load.mutate(input, forwardedFor(caller))),
+    tokens: (input) => nodes.forwardRead('', (call) => call.transfer.tokens.query(input)),
+    loadTokens: (input) => nodes.forward('', (call) => call.transfer.loadTokens.mutate(input)),
+  };
+}

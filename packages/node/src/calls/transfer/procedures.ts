@@ -1,0 +1,47 @@
+/** The calls behind backups, restores, exports and imports of a running cluster. */
+
+import { LIMITS, type PartitionOptions, type TokenEntry } from '@mendlog/core';
+import { z } from 'zod';
+import { mutation, query } from '../../replication/protocol/binary-call.js';
+import { Bytes, Counter, Level, PartitionId } from '../../replication/protocol/schemas.js';
+import { TokenEntryShape } from '../../replication/protocol/token-schemas.js';
+
+const AtLevel = z.object({ partition: PartitionId, consistency: Level });
+
+export interface Described {
+  /** Absent if a write created the partition. */
+  readonly options?: PartitionOptions | undefined;
+  readonly head: number;
+  readonly trimmedTo: number;
+  /** Every write with an earlier timestamp has been acknowledged or has timed out. */
+  readonly settledMs: number;
+  /** Identifies all of its records. Absent if the replicas differ. */
+  readonly digest?: string | undefined;
+}
+
+export interface Segment {
+  /** Its counters that are not trimmed, both included. */
+  readonly from: number;
+  readonly to: number;
+  /** Absent if the replicas differ, or if it is partly trimmed. */
+  readonly digest?: Uint8Array | undefined;
+}
+
+export interface Loaded {
+  readonly added: number;
+  /** The watermarks, if they have kept records out; otherwise 0. */
+  readonly trimmedTo: number;
+  readonly fencedTo: number;
+}
+
+export const transfer = {
+  describe: query(AtLevel, 'read').returns<Described>(),
+  /** The next segments that hold records, from that of a counter on. There are none after the last. */
+  segments: query(AtLevel.extend({ from: Counter }), 'read').returns<{ readonly segments: readonly Segment[] }>(),
+
+  /** Stores frames under their own versions on a majority. These three need the cluster secret, if there is one. */
+  load: mutation(z.object({ partition: PartitionId, packed: Bytes, trimTo: Counter.optional() }), 'token').returns<Loaded>(),
+  /** A page of the valid tokens in order of ID, with their hashes. */
+  tokens: query(z.object({ after: z.string().max(100) }), 'token').returns<{ readonly tokens: readonly TokenEntry[] }>(),
+  loadTokens: mutation(z.object({ tokens: z.array(TokenEntryShape).max(LIMITS.tokensMax) }), 'token').returns<void>(),
+};

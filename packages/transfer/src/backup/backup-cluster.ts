@@ -1,0 +1,113 @@
+/** Backs up a running cluster: one copy of each record, with the partitions' options, the tokens and the consumers. */
+import { randomBytes } from 'node:crypto';
+import type { Client, PartitionTotals } from '@mendlog/client';
+import { CONSUMERS_PARTITION, MendlogError, type TokenEntry } from '@mendlog/core';
+import { ClusterCalls } from '../cluster/cluster-calls.js';
+import { PartitionSource } from '../cluster/partition-source.js';
+import { inParallel } from '../in-parallel.js';
+import type { ObjectStore } from '../stores/object-store.js';
+import { openStore } from '../stores/open-store.js';
+import { backupPartition } from './backup-partition.js';
+import { CHUNKS, type Chunk, ChunkWriter } from './chunks.js';
+import {
+  type BackedUpPartition,
+  type BackupSummary,
+  backupIds,
+  type ClusterBackupLocation,
+  FORMAT,
+  nextId,
+  readManifest,
+  summaryOf,
+  writeManifest,
+} from './manifest.js';
+
+export interface ClusterBackupOptions extends Omit<ClusterBackupLocation, 'from' | 'id'> {
+  /** A directory or `s3://bucket/prefix`. Earlier backups there are kept, and what they hold is not sent again. */
+  readonly to: string;
+}
+
+export interface ClusterBackup extends BackupSummary {
+  readonly sentBytes: number;
+}
+
+const PARALLEL_PARTITIONS = 3;
+
+/**
+ * The backup holds everything that was acknowledged before the call. It needs a majority of each partition's replicas,
+ * and the cluster secret if there is one. Rejects with UNAVAILABLE, FORBIDDEN, BAD_CONFIG or DISK_FULL; calling it
+ * again resumes.
+ */
+export async function backupCluster(client: Client, options: ClusterBackupOptions): Promise<ClusterBackup> {
+  const { to, s3, signal, onProgress } = options;
+  const calls = new ClusterCalls(client, signal);
+  using store = await openStore(to, s3);
+  const madeAt = new Date().toISOString();
+  const lastId = (await backupIds(store, signal)).at(-1);
+  const writer = new ChunkWriter(store, await store.list(CHUNKS, signal), signal);
+  const warnings: string[] = [];
+  const previous = await previousPartitions(store, lastId, { warnings, signal });
+
+  const tokens = await validTokens(calls);
+  // Before the records, so that no cursor is ahead of them.
+  const consumers = await writer.write(new PartitionSource(calls, CONSUMERS_PARTITION).keys(), () => {});
+  const listed = await calls.retried(() => allPartitions(client, calls));
+  const progress = { records: 0, recordsInAll: listed.reduce((sum, { records }) => sum + records, 0) };
+  const onChunk = ({ records }: Chunk): void => {
+    progress.records += records;
+    onProgress?.({ ...progress });
+  };
+  const partitions: BackedUpPartition[] = [];
+  let degraded = 0;
+  await inParallel(listed, PARALLEL_PARTITIONS, async (totals) => {
+    const source = new PartitionSource(calls, totals.name);
+    const ranges = previous.get(totals.name)?.ranges ?? [];
+    partitions.push(await backupPartition(totals, { source, writer, previous: ranges, onChunk }));
+    if (source.isDegraded) degraded++;
+  });
+  if (degraded > 0)
+    warnings.push(`a replica of ${degraded} partitions was unavailable: writes at ONE that only it holds are not included`);
+
+  partitions.sort((a, b) => (a.name < b.name ? -1 : 1));
+  const id = nextId(lastId, madeAt, randomBytes(2).toString('hex'));
+  const manifest = { format: FORMAT, id, madeAt, warnings, partitions, consumers, tokens };
+  const manifestBytes = await writeManifest(store, manifest, signal);
+  return { ...summaryOf(manifest), sentBytes: writer.sentBytes + manifestBytes };
+}
+
+/** A corrupt manifest must not prevent the next backup. */
+async function previousPartitions(
+  store: ObjectStore,
+  id: string | undefined,
+  { warnings, signal }: { readonly warnings: string[]; readonly signal: AbortSignal | undefined },
+): Promise<Map<string, BackedUpPartition>> {
+  try {
+    const partitions = id === undefined ? [] : (await readManifest(store, { id, signal })).partitions;
+    return new Map(partitions.map((partition) => [partition.name, partition]));
+  } catch (thrown) {
+    if (!(thrown instanceof MendlogError) || thrown.code !== 'BACKUP_INVALID') throw thrown;
+    warnings.push(`the previous backup was not used: ${thrown.message}`);
+    return new Map();
+  }
+}
+
+async function validTokens(calls: ClusterCalls): Promise<TokenEntry[]> {
+  const all: TokenEntry[] = [];
+  for (;;) {
+    const { tokens } = await calls.call('', (call) => call.transfer.tokens.query({ after: all.at(-1)?.id ?? '' }));
+    if (tokens.length === 0) return all;
+    all.push(...tokens);
+  }
+}
+
+/** Each partition is listed by some node only if the listing has reached a majority of its replicas. */
+export async function allPartitions(client: Client, calls: ClusterCalls): Promise<PartitionTotals[]> {
+  const expectQuorums = async (): Promise<void> => {
+    const { status } = await calls.once('', (call) => call.cluster.health.query(undefined));
+    if (status === 'DOWN') throw new MendlogError('UNAVAILABLE', 'too few nodes are up and in sync to list all partitions');
+  };
+  await expectQuorums();
+  const all: PartitionTotals[] = [];
+  for await (const partition of client.partitions({ signal: calls.signal })) all.push(partition);
+  await expectQuorums();
+  return all;
+}

@@ -1,0 +1,74 @@
+/**
+ * Backs up one partition as ranges of whole segments. A range of the previous backup is kept if the digests of its
+ * segments are unchanged. The segment at the head is a range of its own, since it is the one that grows.
+ */
+import type { PartitionTotals } from '@mendlog/client';
+import { DIGEST_LAYOUT } from '@mendlog/core';
+import type { Segment } from '@mendlog/node';
+import type { PartitionSource } from '../cluster/partition-source.js';
+import { CHUNK_BYTES, type Chunk, type ChunkWriter, sha256Of } from './chunks.js';
+import type { BackedUpPartition, BackedUpRange } from './manifest.js';
+
+export interface PartitionBackupParts {
+  readonly source: PartitionSource;
+  readonly writer: ChunkWriter;
+  /** The ranges of the previous backup. */
+  readonly previous: readonly BackedUpRange[];
+  readonly onChunk: (chunk: Chunk) => void;
+}
+
+/** A quarter of what a node lists at once. */
+const RANGE_SEGMENTS_MAX = 256;
+
+export async function backupPartition(
+  { name, records, bytes }: PartitionTotals,
+  { source, writer, previous, onChunk }: PartitionBackupParts,
+): Promise<BackedUpPartition> {
+  const start = await source.describe();
+  const { head, trimmedTo, options } = start;
+  const segmentBytes = (DIGEST_LAYOUT.segmentSize * bytes) / Math.max(records, 1);
+  const segmentsMax = Math.min(Math.max(Math.floor(CHUNK_BYTES / segmentBytes), 1), RANGE_SEGMENTS_MAX);
+  const earlier = new Map(previous.map((range) => [range.from, range]));
+  const ranges: BackedUpRange[] = [];
+  let segments: readonly Segment[] = [];
+  let isFresh = false;
+  for (let from = trimmedTo + 1; from <= head; ) {
+    if (segments.length === 0) [segments, isFresh] = [await source.segments(from), true];
+    const [first] = segments;
+    if (first === undefined || first.from > head) break;
+    const old = earlier.get(first.from);
+    let range = old !== undefined && old.chunks.every((chunk) => writer.has(chunk)) && isUnchanged(old, segments) ? old : undefined;
+    if (range !== undefined) range.chunks.forEach(onChunk);
+    else if (old !== undefined && !isFresh && (segments.at(-1)?.to ?? 0) < old.to) {
+      // The listing ends within the old range.
+      segments = [];
+      continue;
+    } else {
+      const isBoundary = (segment: Segment, i: number) =>
+        i > 0 && (i >= segmentsMax || segment.to >= head || earlier.has(segment.from) || !segment.digest !== !first.digest ||
+          segment.to - first.from >= RANGE_SEGMENTS_MAX * DIGEST_LAYOUT.segmentSize);
+      const end = segments.findIndex(isBoundary);
+      const counters = { from: first.from, to: (segments.at(end < 0 ? -1 : end - 1) as Segment).to };
+      const read = { ...counters, digest: digestOf(counters, segments), chunks: await writer.write(source.pages(counters), onChunk) };
+      // The digests after a read also have to be newer than it: a key may have moved from this range to a later one.
+      segments = await source.segments(counters.from);
+      range = isUnchanged(read, segments) ? read : { ...read, digest: undefined };
+    }
+    ranges.push(range);
+    from = range.to + 1;
+    const rest = from;
+    [segments, isFresh] = [segments.filter((segment) => segment.from >= rest), false];
+  }
+  return { name, options, trimmedTo, ranges, rewritten: await writer.write(source.rewrittenKeys(start), onChunk) };
+}
+
+function isUnchanged(range: BackedUpRange, segments: readonly Segment[]): boolean {
+  return range.digest !== undefined && range.digest === digestOf(range, segments);
+}
+
+/** Undefined if any segment of the range has no digest. */
+function digestOf({ from, to }: Pick<BackedUpRange, 'from' | 'to'>, segments: readonly Segment[]): string | undefined {
+  const within = segments.filter((segment) => segment.from >= from && segment.to <= to);
+  const digests = within.flatMap(({ digest }) => digest ?? []);
+  return digests.length === within.length ? sha256Of(Buffer.concat(digests)) : undefined;
+}

@@ -1,0 +1,122 @@
+/**
+ * The manifest of a cluster backup: `backups/ID`, gzipped, with a line of JSON followed by a line with its SHA-256.
+ * It is written last, so a backup exists only once it is complete. IDs sort in the order of the backups.
+ */
+import { promisify } from 'node:util';
+import { gunzip, gzip } from 'node:zlib';
+import { MendlogError, type PartitionOptions, type TokenEntry } from '@mendlog/core';
+import { OBJECT_BYTES_MAX, type ObjectStore } from '../stores/object-store.js';
+import type { S3Options } from '../stores/s3-store.js';
+import { type Chunk, sha256Of } from './chunks.js';
+
+export interface ClusterBackupLocation {
+  /** A directory or `s3://bucket/prefix`. */
+  readonly from: string;
+  /** Which of its backups to use. Defaults to the latest. */
+  readonly id?: string | undefined;
+  readonly s3?: S3Options | undefined;
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress?: ((progress: TransferProgress) => void) | undefined;
+}
+
+export interface TransferProgress {
+  readonly records: number;
+  /** For a backup, an estimate. */
+  readonly recordsInAll: number;
+}
+
+export interface BackupSummary {
+  readonly id: string;
+  /** When it began. */
+  readonly madeAt: string;
+  readonly partitions: number;
+  readonly records: number;
+  /** The size of its chunks, including those that it shares with other backups. */
+  readonly bytes: number;
+  readonly warnings: readonly string[];
+}
+
+export interface BackedUpRange {
+  /** Counters, both included. */
+  readonly from: number;
+  readonly to: number;
+  /** Of its segments' digests. Absent if the replicas differed, or the range changed while it was read. */
+  readonly digest?: string | undefined;
+  readonly chunks: readonly Chunk[];
+}
+
+export interface BackedUpPartition {
+  readonly name: string;
+  readonly options?: PartitionOptions | undefined;
+  readonly trimmedTo: number;
+  readonly ranges: readonly BackedUpRange[];
+  /** The keys that were written during the backup. */
+  readonly rewritten: readonly Chunk[];
+}
+
+export interface Manifest {
+  readonly format: number;
+  readonly id: string;
+  readonly madeAt: string;
+  readonly warnings: readonly string[];
+  readonly partitions: readonly BackedUpPartition[];
+  readonly consumers: readonly Chunk[];
+  readonly tokens: readonly TokenEntry[];
+}
+
+export const FORMAT = 1;
+const BACKUPS = 'backups/';
+const ID = /^\d{6}-\d{8}T\d{6}Z-[0-9a-f]{4}$/;
+
+/** The IDs of the complete backups, oldest first. */
+export async function backupIds(store: ObjectStore, signal: AbortSignal | undefined): Promise<string[]> {
+  const names = [...(await store.list(BACKUPS, signal)).keys()];
+  return names.map((name) => name.slice(BACKUPS.length)).filter((id) => ID.test(id)).sort();
+}
+
+/** The suffix keeps two backups that begin in the same second apart. */
+export function nextId(lastId: string | undefined, madeAt: string, suffix: string): string {
+  const number = String(Number.parseInt(lastId ?? '0', 10) + 1).padStart(6, '0');
+  return `${number}-${madeAt.replace(/[-:]|\.\d+/g, '')}-${suffix}`;
+}
+
+/** Resolves to the bytes written. Rejects with TOO_LARGE if it could not be read again. */
+export async function writeManifest(store: ObjectStore, manifest: Manifest, signal: AbortSignal | undefined): Promise<number> {
+  const text = JSON.stringify(manifest);
+  if (Buffer.byteLength(text) > OBJECT_BYTES_MAX - 100)
+    throw new MendlogError('TOO_LARGE', `the manifest would have more than ${OBJECT_BYTES_MAX} bytes`);
+  const packed = await promisify(gzip)(`${text}\n${sha256Of(text)}\n`);
+  await store.put(BACKUPS + manifest.id, packed, signal);
+  return packed.length;
+}
+
+/** Rejects with BACKUP_INVALID, or FORMAT_UNKNOWN for a newer format. */
+export async function readManifest(
+  store: ObjectStore,
+  { id: given, signal }: Pick<ClusterBackupLocation, 'id' | 'signal'>,
+): Promise<Manifest> {
+  const ids = await backupIds(store, signal);
+  const id = given ?? ids.at(-1);
+  const packed = id !== undefined && ids.includes(id) ? await store.get(BACKUPS + id, signal) : undefined;
+  if (packed === undefined) {
+    const what = ids.length === 0 ? 'no complete backup of a cluster' : `no backup ${id}; its latest is ${ids.at(-1)}`;
+    throw new MendlogError('BACKUP_INVALID', `${store.location} has ${what}`);
+  }
+  const plain = await promisify(gunzip)(packed, { maxOutputLength: OBJECT_BYTES_MAX }).catch(() => '');
+  const [text = '', checksum] = plain.toString().split('\n');
+  if (checksum !== sha256Of(text)) throw new MendlogError('BACKUP_INVALID', `${BACKUPS}${id} in ${store.location} is corrupt`);
+  const manifest: Manifest = JSON.parse(text);
+  if (manifest.format === FORMAT) return manifest;
+  throw new MendlogError('FORMAT_UNKNOWN', `the backup has format ${manifest.format}, but this version of Mendlog supports format ${FORMAT}`);
+}
+
+export function chunksOf({ ranges, rewritten }: BackedUpPartition): Chunk[] {
+  return [...ranges.flatMap(({ chunks }) => chunks), ...rewritten];
+}
+
+export function summaryOf({ id, madeAt, warnings, partitions }: Manifest): BackupSummary {
+  const chunks = partitions.flatMap(chunksOf);
+  const records = chunks.reduce((sum, chunk) => sum + chunk.records, 0);
+  const bytes = chunks.reduce((sum, chunk) => sum + chunk.bytes, 0);
+  return { id, madeAt, partitions: partitions.length, records, bytes, warnings };
+}

@@ -1,0 +1,159 @@
+/**
+ * Restores a backup into an empty cluster of any size.
+ *
+ *   marker --> per partition: create, trim, records, options --> consumers --> tokens --> marker removed
+ *
+ * Every step is safe to repeat. The marker names the backup, so an interrupted restore can be run again although the
+ * cluster is no longer empty.
+ */
+import { bytesCodec, type Client, textCodec } from '@mendlog/client';
+import {
+  CONSUMERS_PARTITION,
+  checkPartitionOptions,
+  encodeItems,
+  MendlogError,
+  type PartitionOptions,
+  readFrame,
+} from '@mendlog/core';
+import { ClusterCalls } from '../cluster/cluster-calls.js';
+import { loadFrames } from '../cluster/load-frames.js';
+import { inParallel } from '../in-parallel.js';
+import type { ObjectStore } from '../stores/object-store.js';
+import { openStore } from '../stores/open-store.js';
+import { allPartitions } from './backup-cluster.js';
+import { CHUNKS, readChunk } from './chunks.js';
+import {
+  type BackedUpPartition,
+  type BackupSummary,
+  type ClusterBackupLocation,
+  chunksOf,
+  type Manifest,
+  readManifest,
+  summaryOf,
+} from './manifest.js';
+
+export type ClusterRestoreOptions = ClusterBackupLocation;
+
+const MARKER = 'restore';
+const PARALLEL_PARTITIONS = 3;
+const PARALLEL_PUTS = 64;
+const QUORUM = { consistency: 'QUORUM' } as const;
+
+/**
+ * Records keep their versions and times. Needs the cluster secret, if there is one. Rejects with PARTITION_EXISTS if the
+ * cluster has data, and with BACKUP_INVALID. After any other error, calling it again resumes.
+ */
+export async function restoreCluster(client: Client, options: ClusterRestoreOptions): Promise<BackupSummary> {
+  using store = await openStore(options.from, options.s3);
+  const manifest = await readManifest(store, options);
+  return await new Restore(client, store, options).run(manifest);
+}
+
+class Restore {
+  readonly #client: Client;
+  readonly #calls: ClusterCalls;
+  readonly #store: ObjectStore;
+  readonly #options: ClusterRestoreOptions;
+  readonly #warnings: string[] = [];
+
+  constructor(client: Client, store: ObjectStore, options: ClusterRestoreOptions) {
+    this.#client = client;
+    this.#calls = new ClusterCalls(client, options.signal);
+    this.#store = store;
+    this.#options = options;
+  }
+
+  async run(manifest: Manifest): Promise<BackupSummary> {
+    const calls = this.#calls;
+    const summary = summaryOf(manifest);
+    const internal = this.#client.partition(CONSUMERS_PARTITION, { codec: textCodec });
+    // First, since its error says that a token is not enough.
+    await calls.call('', (call) => call.transfer.loadTokens.mutate({ tokens: [] }));
+    await this.#expectChunks(manifest);
+    const marker = await calls.retried(() => internal.get(MARKER, QUORUM));
+    if (marker?.value !== manifest.id) await this.#expectEmpty(marker?.value);
+    await calls.retried(() => internal.put(MARKER, manifest.id, QUORUM));
+
+    const { nodes, replicationFactor } = await calls.call('', (call) => call.cluster.layout.query(undefined));
+    const cluster = { nodes: nodes.length, replicationFactor: Math.min(replicationFactor, nodes.length) };
+    let records = 0;
+    await inParallel(manifest.partitions, PARALLEL_PARTITIONS, (partition) =>
+      this.#restore(partition, this.#fitted(partition, cluster), (more) => {
+        records += more;
+        this.#options.onProgress?.({ records, recordsInAll: summary.records });
+      }),
+    );
+    await this.#restoreConsumers(manifest);
+    for (const token of manifest.tokens) await calls.call('', (call) => call.transfer.loadTokens.mutate({ tokens: [token] }));
+    if (manifest.tokens.length > 0)
+      this.#warnings.push('tokens that were revoked after the backup are valid again: check mendlog token');
+    await calls.retried(() => internal.delete(MARKER, QUORUM));
+    return { ...summary, warnings: [...summary.warnings, ...this.#warnings] };
+  }
+
+  async #expectChunks({ partitions, consumers }: Manifest): Promise<void> {
+    const stored = await this.#store.list(CHUNKS, this.#options.signal);
+    for (const chunk of [...consumers, ...partitions.flatMap(chunksOf)])
+      if (stored.get(CHUNKS + chunk.sha256) !== chunk.bytes) await readChunk(this.#store, chunk, this.#options.signal);
+  }
+
+  async #expectEmpty(unfinished: string | undefined): Promise<void> {
+    const [first] = await this.#calls.retried(() => allPartitions(this.#client, this.#calls));
+    if (first === undefined) return;
+    const remedy = unfinished === undefined ? 'restore into an empty one' : `finish the restore of the backup ${unfinished}`;
+    throw new MendlogError('PARTITION_EXISTS', `the cluster has data, such as the partition ${first.name}: ${remedy}`);
+  }
+
+  /** A smaller cluster may be unable to provide a partition's replicas or consistency level. */
+  #fitted({ name, options }: BackedUpPartition, cluster: { nodes: number; replicationFactor: number }): PartitionOptions | undefined {
+    if (options === undefined) return undefined;
+    let fitted = options;
+    if ((options.replicationFactor ?? 0) > cluster.nodes) {
+      fitted = { ...fitted, replicationFactor: cluster.nodes };
+      this.#warnings.push(`${name} has ${cluster.nodes} replicas instead of ${options.replicationFactor}`);
+    }
+    try {
+      checkPartitionOptions(fitted, cluster);
+      return fitted;
+    } catch {
+      this.#warnings.push(`${name} has the consistency level ALL instead of ${options.consistency}`);
+      return { ...fitted, consistency: 'ALL' };
+    }
+  }
+
+  async #restore(backedUp: BackedUpPartition, options: PartitionOptions | undefined, onLoaded: (records: number) => void): Promise<void> {
+    const calls = this.#calls;
+    const { name: partition, trimmedTo } = backedUp;
+    const { replicationFactor, ...settings } = options ?? {};
+    if (options !== undefined)
+      await calls.retried(() =>
+        this.#client.createPartition(partition, { replicationFactor }).catch((thrown: unknown) => {
+          if (!(thrown instanceof MendlogError) || thrown.code !== 'PARTITION_EXISTS') throw thrown;
+        }),
+      );
+    const trim = { partition, packed: encodeItems(partition, []), trimTo: trimmedTo };
+    if (trimmedTo > 0) await calls.call(partition, (call) => call.transfer.load.mutate(trim));
+    // An earlier attempt may have turned retention on, which has then trimmed what this one would load.
+    const { options: current } = await calls.call(partition, (call) => call.transfer.describe.query({ partition, ...QUORUM }));
+    for (const chunk of chunksOf(backedUp)) {
+      if (current?.retention === undefined) {
+        const loaded = await loadFrames(calls, partition, await readChunk(this.#store, chunk, this.#options.signal));
+        if (loaded.trimmedTo > trimmedTo || loaded.fencedTo > 0)
+          throw new MendlogError('PARTITION_EXISTS', `this cluster has used the counters of ${partition} before: restore into a new one`);
+      }
+      onLoaded(chunk.records);
+    }
+    if (options !== undefined) await calls.retried(() => this.#client.partition(partition).configure(settings));
+  }
+
+  /** After the records, since a cursor passes over older records that arrive before it has caught up. */
+  async #restoreConsumers({ consumers }: Manifest): Promise<void> {
+    const internal = this.#client.partition(CONSUMERS_PARTITION, { codec: bytesCodec });
+    for (const chunk of consumers) {
+      const records = (await readChunk(this.#store, chunk, this.#options.signal)).map(readFrame);
+      await inParallel(records, PARALLEL_PUTS, async ({ key = MARKER, value }) => {
+        if (key !== MARKER) await this.#calls.retried(() => internal.put(key, value, QUORUM));
+      });
+    }
+  }
+}

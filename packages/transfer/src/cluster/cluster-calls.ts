@@ -1,0 +1,44 @@
+/** Makes the calls of a long transfer, which has to outlast the restart of a node. They must be safe to repeat. */
+import type { Client } from '@mendlog/client';
+import { type NodePool, poolOf } from '@mendlog/client/internal';
+import { type Backoff, backoffMs, toMendlogError } from '@mendlog/core';
+import type { NodeCalls } from '@mendlog/node';
+
+const BACKOFF: Backoff = { firstMs: 100, maxMs: 2000 };
+/** About seven seconds of pauses. */
+const ATTEMPTS_MAX = 9;
+
+export class ClusterCalls {
+  readonly pool: NodePool;
+  readonly signal: AbortSignal | undefined;
+
+  constructor(client: Client, signal: AbortSignal | undefined) {
+    this.pool = poolOf(client);
+    this.signal = signal;
+  }
+
+  /** Calls a node of the partition. */
+  call<Result>(partition: string, send: (call: NodeCalls) => Promise<Result>): Promise<Result> {
+    return this.retried(() => this.once(partition, send));
+  }
+
+  once<Result>(partition: string, send: (call: NodeCalls) => Promise<Result>): Promise<Result> {
+    return this.pool.read(partition, ({ call }) => send(call), this.signal);
+  }
+
+  async retried<Result>(attempt: () => Promise<Result>): Promise<Result> {
+    const { runtime } = this.pool;
+    for (let attempts = 1; ; attempts++) {
+      this.signal?.throwIfAborted();
+      try {
+        return await attempt();
+      } catch (thrown) {
+        const { code, retryable } = toMendlogError(thrown);
+        const isTransient = retryable || code === 'CONNECTION_LOST' || code === 'WRITE_TIMEOUT';
+        if (!isTransient || attempts >= ATTEMPTS_MAX) throw thrown;
+        this.pool.expectOpen();
+      }
+      await runtime.pause(backoffMs(BACKOFF, attempts, runtime.random()), this.signal);
+    }
+  }
+}

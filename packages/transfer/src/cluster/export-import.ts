@@ -1,0 +1,49 @@
+/** Exports from and imports into a running cluster, in the same format as for a stopped node. */
+import type { Client } from '@mendlog/client';
+import { checkPartitionName, MendlogError } from '@mendlog/core';
+import {
+  type Chunks,
+  endLine,
+  headerLine,
+  type ImportOptions,
+  type ImportResult,
+  importLines,
+  recordLine,
+} from '@mendlog/node/formats';
+import { ClusterCalls } from './cluster-calls.js';
+import { ClusterTarget } from './cluster-target.js';
+import { PartitionSource } from './partition-source.js';
+
+interface Cancellable {
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * Yields chunks of complete lines, with everything that was acknowledged before the call. A key that is written
+ * meanwhile may appear twice; its higher version is the current one. Throws NOT_FOUND.
+ */
+export async function* exportFromCluster(
+  client: Client,
+  partition: string,
+  { signal, onProgress }: Cancellable & Pick<ImportOptions, 'onProgress'> = {},
+): AsyncGenerator<string> {
+  checkPartitionName(partition);
+  const source = new PartitionSource(new ClusterCalls(client, signal), partition);
+  const start = await source.describe();
+  const { head, trimmedTo, options } = start;
+  if (options === undefined && head <= trimmedTo) throw new MendlogError('NOT_FOUND', `there is no partition ${partition}`);
+  yield headerLine({ partition, head, trimmedTo });
+  let records = 0;
+  for (const pages of [source.pages({ from: trimmedTo + 1, to: head }), source.rewrittenKeys(start)])
+    for await (const frames of pages) {
+      records += frames.length;
+      if (frames.length > 0) yield frames.map(recordLine).join('');
+      onProgress?.(records);
+    }
+  yield endLine(records);
+}
+
+/** Records keep their versions, so it is safe to repeat. Needs the cluster secret. Rejects like `importPartition()`. */
+export function importIntoCluster(client: Client, chunks: Chunks, options: ImportOptions & Cancellable = {}): Promise<ImportResult> {
+  return importLines(chunks, (partition) => new ClusterTarget(client, partition, options), options);
+}

@@ -1,0 +1,78 @@
+/**
+ * Reads a partition of a running cluster, with everything that was acknowledged before it began.
+ *
+ * Records are read by counter, up to the head at the start. A key that is rewritten meanwhile may have left its old
+ * place before it is read, so the keys that were written since the start are read afterwards, by key.
+ */
+import { decodeItems, type IndexRange, LIMITS, rangeOfCounters, toMendlogError, type Version } from '@mendlog/core';
+import type { Described, NodeCalls, Segment } from '@mendlog/node';
+import type { ClusterCalls } from './cluster-calls.js';
+
+type Level = 'ALL' | 'QUORUM';
+
+export class PartitionSource {
+  readonly #calls: ClusterCalls;
+  readonly #partition: string;
+  /** A write at ONE may be on any replica, so all are read while they are available. */
+  #level: Level = 'ALL';
+
+  constructor(calls: ClusterCalls, partition: string) {
+    this.#calls = calls;
+    this.#partition = partition;
+  }
+
+  /** Some records were read from only a majority of the replicas. */
+  get isDegraded(): boolean {
+    return this.#level !== 'ALL';
+  }
+
+  describe(): Promise<Described> {
+    return this.#read((call, input) => call.transfer.describe.query(input));
+  }
+
+  async segments(from: number): Promise<readonly Segment[]> {
+    return (await this.#read((call, input) => call.transfer.segments.query({ ...input, from }))).segments;
+  }
+
+  /** Pages of frames in version order, including tombstones. */
+  async *pages(counters: IndexRange): AsyncGenerator<Uint8Array[], void, undefined> {
+    const all = rangeOfCounters(counters);
+    let from: Version | undefined = counters.from <= counters.to ? all.from : undefined;
+    while (from !== undefined) {
+      const range = { ...all, from };
+      const page = await this.#read((call, input) => call.batches.scan.query({ ...input, range }));
+      yield decodeItems(page.packed);
+      from = page.next;
+    }
+  }
+
+  /** The live keys that may have been rewritten since `start` was described. Call it after reading the pages. */
+  async *rewrittenKeys(start: Described): AsyncGenerator<Uint8Array[], void, undefined> {
+    if (start.digest !== undefined && start.digest === (await this.describe()).digest) return;
+    yield* this.keys({ counter: start.head, timeMs: start.settledMs });
+  }
+
+  /** Pages of the live keys' frames: all, or those above a counter or after a time. */
+  async *keys(since?: { counter: number; timeMs: number }): AsyncGenerator<Uint8Array[], void, undefined> {
+    let after: string | undefined;
+    do {
+      const range = { prefix: '', after, limit: LIMITS.rangesMax, since };
+      const page = await this.#read((call, input) => call.batches.entries.query({ ...input, range }));
+      yield decodeItems(page.packed);
+      after = page.next;
+    } while (after !== undefined);
+  }
+
+  #read<Result>(send: (call: NodeCalls, input: { partition: string; consistency: Level }) => Promise<Result>): Promise<Result> {
+    const partition = this.#partition;
+    const attempt = () => this.#calls.once(partition, (call) => send(call, { partition, consistency: this.#level }));
+    return this.#calls.retried(() =>
+      attempt().catch((thrown: unknown) => {
+        const { code } = toMendlogError(thrown);
+        if (this.isDegraded || (code !== 'UNAVAILABLE' && code !== 'READ_TIMEOUT')) throw thrown;
+        this.#level = 'QUORUM';
+        return attempt();
+      }),
+    );
+  }
+}

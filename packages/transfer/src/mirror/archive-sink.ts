@@ -1,0 +1,50 @@
+/** Writes each batch as one file per day. A file is named by its content, so a retry replaces it with itself. */
+import { createHash } from 'node:crypto';
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
+import type { ObjectStore } from '../stores/object-store.js';
+import { ARCHIVE_SUFFIX, archiveLine } from './archive-format.js';
+import type { Sink, SinkRecord } from './sink.js';
+
+const DAY_MS = 24 * 3600 * 1000;
+/** Records are encoded in pieces of this many, so that their lines need not all be in memory twice. */
+const PIECE_RECORDS = 500;
+
+export class ArchiveSink implements Sink {
+  readonly batchWaitMs = 30_000;
+  readonly #store: ObjectStore;
+  /** One batch at a time is held uncompressed. */
+  #lastEncoding: Promise<unknown> = Promise.resolve();
+
+  constructor(store: ObjectStore) {
+    this.#store = store;
+  }
+
+  async write(partition: string, records: readonly SinkRecord[], signal: AbortSignal): Promise<number> {
+    const byDay = new Map<number, SinkRecord[]>();
+    for (const record of records) {
+      const day = Math.floor(record.timeMs / DAY_MS);
+      if (byDay.get(day)?.push(record) === undefined) byDay.set(day, [record]);
+    }
+    for (const [day, own] of byDay) {
+      const encoding = this.#lastEncoding.then(() => encoded(own));
+      this.#lastEncoding = encoding.catch(() => undefined);
+      const bytes = await encoding;
+      const date = new Date(day * DAY_MS).toISOString().slice(0, 10);
+      const name = `${String(own[0]?.id).padStart(16, '0')}-${createHash('sha256').update(bytes).digest('hex').slice(0, 24)}`;
+      await this.#store.put(`partition=${partition}/date=${date}/${name}${ARCHIVE_SUFFIX}`, bytes, signal);
+    }
+    return records.length;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#store[Symbol.dispose]();
+  }
+}
+
+function encoded(records: readonly SinkRecord[]): Promise<Buffer> {
+  const pieces: Buffer[] = [];
+  for (let at = 0; at < records.length; at += PIECE_RECORDS)
+    pieces.push(Buffer.from(records.slice(at, at + PIECE_RECORDS).map(archiveLine).join('')));
+  return promisify(gzip)(Buffer.concat(pieces), { level: 3, chunkSize: 256 * 1024 });
+}

@@ -1,0 +1,79 @@
+/** An object store in a directory. Its files are private, since a backup holds all data. */
+import { randomUUID } from 'node:crypto';
+import { mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import { codeOf, MendlogError, messageOf } from '@mendlog/core';
+import { OBJECT_BYTES_MAX, type ObjectStore } from './object-store.js';
+
+const PARTIAL = '.partial';
+
+export class DirectoryStore implements ObjectStore {
+  readonly location: string;
+
+  constructor(path: string) {
+    this.location = path;
+  }
+
+  async put(name: string, bytes: Uint8Array, signal?: AbortSignal): Promise<void> {
+    signal?.throwIfAborted();
+    const path = resolve(this.location, name);
+    const partial = `${path}.${randomUUID()}${PARTIAL}`;
+    try {
+      const created = await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+      const file = await open(partial, 'wx', 0o600);
+      await file
+        .writeFile(bytes)
+        .then(() => file.sync())
+        .finally(() => file.close());
+      await rename(partial, path);
+      let folder = path;
+      do {
+        folder = dirname(folder);
+        await flushFolder(folder);
+      } while (created !== undefined && folder.length >= created.length);
+    } catch (cause) {
+      await rm(partial, { force: true }).catch(() => undefined);
+      throw this.#failure(`write ${name}`, cause);
+    }
+  }
+
+  async get(name: string, signal?: AbortSignal): Promise<Uint8Array | undefined> {
+    signal?.throwIfAborted();
+    const path = join(this.location, name);
+    try {
+      if ((await stat(path)).size <= OBJECT_BYTES_MAX) return await readFile(path);
+    } catch (cause) {
+      if (codeOf(cause) === 'ENOENT') return undefined;
+      throw this.#failure(`read ${name}`, cause);
+    }
+    throw new MendlogError('TOO_LARGE', `${path} has more than ${OBJECT_BYTES_MAX} bytes`);
+  }
+
+  async list(folder: string): Promise<Map<string, number>> {
+    const found = new Map<string, number>();
+    const path = join(this.location, folder);
+    try {
+      for (const name of await readdir(path, { recursive: true })) {
+        const stats = name.endsWith(PARTIAL) ? undefined : await stat(join(path, name));
+        if (stats?.isFile()) found.set(folder + name.replaceAll('\\', '/'), stats.size);
+      }
+    } catch (cause) {
+      if (codeOf(cause) !== 'ENOENT' || found.size > 0) throw this.#failure('list the files', cause);
+    }
+    return found;
+  }
+
+  [Symbol.dispose](): void {}
+
+  #failure(action: string, cause: unknown): MendlogError {
+    const code = ['ENOSPC', 'EDQUOT'].includes(String(codeOf(cause))) ? 'DISK_FULL' : 'BAD_CONFIG';
+    return new MendlogError(code, `cannot ${action} in ${this.location}: ${messageOf(cause)}`, { cause });
+  }
+}
+
+async function flushFolder(path: string): Promise<void> {
+  // Windows cannot open a directory, and needs no flush of one.
+  if (process.platform === 'win32') return;
+  const folder = await open(path, 'r');
+  await folder.sync().finally(() => folder.close());
+}

@@ -1,0 +1,12 @@
+import { MendlogError } from '@mendlog/core';
+import { DirectoryStore } from './directory-store.js';
+import type { ObjectStore } from './object-store.js';
+import { type S3Options, S3Store } from './s3-store.js';
+
+/** Opens `s3://bucket/prefix` or a directory. Rejects with BAD_CONFIG. */
+export async function openStore(location: string, s3: S3Options | undefined): Promise<ObjectStore> {
+  if (typeof location === 'string' && location.startsWith('s3://')) return await S3Store.open(location, s3);
+  if (typeof location === 'string' && location !== '' && !/^[a-z][a-z0-9+]+:\/\//i.test(location))
+    return new DirectoryStore(location);
+  throw new MendlogError('BAD_CONFIG', 'the location must be a directory or s3://bucket/prefix');
+}

@@ -1,0 +1,104 @@
+/** An object store in S3 or a compatible service. The SDK finds the credentials, the region and the endpoint. */
+import type * as Sdk from '@aws-sdk/client-s3';
+import { codeOf, MendlogError, messageOf } from '@mendlog/core';
+import { optionalPackage } from '../optional-package.js';
+import { OBJECT_BYTES_MAX, type ObjectStore } from './object-store.js';
+
+/** Overrides the standard AWS environment variables and files. */
+export interface S3Options {
+  readonly endpoint?: string;
+  readonly region?: string;
+  readonly credentials?: { readonly accessKeyId: string; readonly secretAccessKey: string; readonly sessionToken?: string };
+  /** Defaults to true with an endpoint of your own. */
+  readonly forcePathStyle?: boolean;
+}
+
+const LOCATION = /^s3:\/\/([A-Za-z0-9][A-Za-z0-9._-]{1,254})(?:\/(.*))?$/;
+/** Without these, the SDK waits forever for a server that has gone silent. */
+const TIMEOUTS = { connectionTimeout: 5000, socketTimeout: 30_000 };
+
+export class S3Store implements ObjectStore {
+  readonly location: string;
+  readonly #sdk: typeof Sdk;
+  readonly #client: Sdk.S3Client;
+  readonly #bucket: string;
+  readonly #prefix: string;
+
+  /** Rejects with BAD_CONFIG. It makes no request. */
+  static async open(location: string, options: S3Options = {}): Promise<S3Store> {
+    if (!LOCATION.test(location)) throw new MendlogError('BAD_CONFIG', 'an S3 location must be s3://bucket/prefix');
+    return new S3Store(location, await optionalPackage('@aws-sdk/client-s3', '3'), options);
+  }
+
+  private constructor(location: string, sdk: typeof Sdk, options: S3Options) {
+    const [, bucket = '', path = ''] = LOCATION.exec(location) ?? [];
+    const { AWS_ENDPOINT_URL, AWS_ENDPOINT_URL_S3, AWS_REGION, AWS_PROFILE } = process.env;
+    const isCompatible = Boolean(options.endpoint ?? (AWS_ENDPOINT_URL_S3 || AWS_ENDPOINT_URL));
+    this.location = location;
+    this.#sdk = sdk;
+    this.#bucket = bucket;
+    this.#prefix = path.replace(/\/*$/, '/').replace(/^\/+/, '');
+    this.#client = new sdk.S3Client({
+      requestHandler: TIMEOUTS,
+      forcePathStyle: isCompatible,
+      // Most compatible services have no regions, but requests are signed with one.
+      ...(isCompatible && !AWS_REGION && !AWS_PROFILE && { region: 'us-east-1' }),
+      ...options,
+    });
+  }
+
+  put(name: string, bytes: Uint8Array, signal?: AbortSignal): Promise<void> {
+    return this.#request(`write ${name}`, signal, async (how) => {
+      await this.#client.send(new this.#sdk.PutObjectCommand({ ...this.#placeOf(name), Body: bytes }), how);
+    });
+  }
+
+  get(name: string, signal?: AbortSignal): Promise<Uint8Array | undefined> {
+    return this.#request(`read ${name}`, signal, async (how) => {
+      try {
+        const { Body, ContentLength = 0 } = await this.#client.send(new this.#sdk.GetObjectCommand(this.#placeOf(name)), how);
+        if (ContentLength <= OBJECT_BYTES_MAX) return await Body?.transformToByteArray();
+      } catch (thrown) {
+        if (thrown instanceof this.#sdk.NoSuchKey) return undefined;
+        throw thrown;
+      }
+      throw new MendlogError('TOO_LARGE', `${name} in ${this.location} has more than ${OBJECT_BYTES_MAX} bytes`);
+    });
+  }
+
+  list(folder: string, signal?: AbortSignal): Promise<Map<string, number>> {
+    return this.#request('list the objects', signal, async (how) => {
+      const found = new Map<string, number>();
+      const input = { Bucket: this.#bucket, Prefix: this.#prefix + folder };
+      for await (const { Contents = [] } of this.#sdk.paginateListObjectsV2({ client: this.#client }, input, how))
+        for (const { Key = '', Size = 0 } of Contents) found.set(Key.slice(this.#prefix.length), Size);
+      return found;
+    });
+  }
+
+  [Symbol.dispose](): void {
+    this.#client.destroy();
+  }
+
+  #placeOf(name: string): { Bucket: string; Key: string } {
+    return { Bucket: this.#bucket, Key: this.#prefix + name };
+  }
+
+  /** The SDK makes three attempts. Rejects with BAD_CONFIG if the request was refused, or else UNREACHABLE. */
+  async #request<Result>(
+    action: string,
+    signal: AbortSignal | undefined,
+    send: (how: { abortSignal?: AbortSignal }) => Promise<Result>,
+  ): Promise<Result> {
+    try {
+      return await send(signal === undefined ? {} : { abortSignal: signal });
+    } catch (cause) {
+      signal?.throwIfAborted();
+      if (cause instanceof MendlogError) throw cause;
+      const isResponse = cause instanceof this.#sdk.S3ServiceException;
+      const why = isResponse ? `${cause.name}: ${cause.message}` : messageOf(cause) || String(codeOf(cause));
+      const isRefused = isResponse ? (cause.$metadata.httpStatusCode ?? 0) < 500 : /credentials|region/i.test(why);
+      throw new MendlogError(isRefused ? 'BAD_CONFIG' : 'UNREACHABLE', `cannot ${action} in ${this.location}: ${why}`, { cause });
+    }
+  }
+}

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Tests that are too slow for every change: 200 store kills, 500 power cuts, 2,000 random store histories
-# checked against an oracle, 18,000 simulated clusters, three real nodes under five minutes of random faults,
+# checked against an oracle, 20,000 simulated clusters, three real nodes under five minutes of random faults,
 # the corruption and restore sweeps, one minute of each fuzz target, and the package under other frameworks
-# and runtimes. Takes about an hour. Requires Wine, a C compiler and the prerequisites of scripts/fuzz.sh.
+# and runtimes. Takes about an hour. Requires Wine, a C compiler, Maven, SeaweedFS and the prerequisites of scripts/fuzz.sh.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -16,10 +16,11 @@ MENDLOG_SWEEP_SEED=$RANDOM MENDLOG_SWEEP_ROUNDS=${MENDLOG_DAMAGED_STARTS:-500} n
 MENDLOG_SWEEP_SEED=$RANDOM MENDLOG_SWEEP_ROUNDS=${MENDLOG_RESTORE_ROUNDS:-20} node node_modules/vitest/vitest.mjs run restore-sweep
 seeds=${MENDLOG_SIM_SEEDS:-10000}
 node packages/sim/dist/main.js --seeds "$seeds"
-for simulation in partitions retention search members; do
+for simulation in partitions retention search members consumers; do
   node packages/sim/dist/main.js --simulation "$simulation" --seeds $(((seeds + 4) / 5))
 done
 # Uses a new seed each time, and prints it with the command to replay it.
 node scripts/bootstrap.cjs chaos --seconds "${MENDLOG_CHAOS_SECONDS:-300}"
+MENDLOG_MIRROR_KILLS=${MENDLOG_MIRROR_KILLS:-100} MENDLOG_MIRROR_SEED=$((RANDOM + 1)) node node_modules/vitest/vitest.mjs run --config tests-ci/vitest.config.ts tests-ci/mirror.test.ts -t kills
 node node_modules/vitest/vitest.mjs run --config tests-ci/vitest.long.config.ts
 scripts/fuzz.sh 60

@@ -27,6 +27,7 @@ import {
   type Scenario,
   type Simulation,
 } from './scenario.js';
+import { ConsumersWorkload } from './workloads/consumers.js';
 import { MembersWorkload } from './workloads/members.js';
 import { PartitionsWorkload } from './workloads/partitions.js';
 import { Recorder } from './workloads/recorder.js';
@@ -162,6 +163,7 @@ function workloadsOf(context: WorkloadContext): Workload[] {
   return [
     ...Array.from({ length: clients }, (_, i) => new Kind(i + 1, context)),
     ...(simulation === 'retention' ? [retentionWorkload(context)] : []),
+    ...(simulation === 'consumers' ? [new ConsumersWorkload(context)] : []),
     ...(simulation === 'search' ? [1, 2].map((i) => new SearchWorkload(clients + i, context)) : []),
     ...(node.access === 'tokens' ? [new TokensWorkload(context)] : []),
     ...(members === undefined ? [] : [1, 2].map((i) => new MembersWorkload(i, members, context))),

@@ -23,7 +23,7 @@ export type PartitionKind =
 /** How replicas get what they lack. With hints alone, no fault may lose a hint. */
 export const HEALINGS = ['hints and anti-entropy', 'hints alone', 'anti-entropy alone'] as const;
 
-export const SIMULATIONS = ['records', 'partitions', 'retention', 'search', 'members'] as const;
+export const SIMULATIONS = ['records', 'partitions', 'retention', 'search', 'members', 'consumers'] as const;
 export type Simulation = (typeof SIMULATIONS)[number];
 
 /** The bounds within which operators change the members, so that the other faults stay survivable. */
@@ -210,6 +210,18 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       faults: random.between(0, 6),
       blocked: [],
       wrongClocks: [],
+      epilogue: 'no epilogue',
+    };
+  },
+
+  consumers(random) {
+    const base = random.chance(0.25) ? SCENARIOS.members(random) : recordsScenario(random, HEALINGS[0], 'held-1');
+    return {
+      ...base,
+      simulation: 'consumers',
+      node: { ...base.node, readRepair: 'blocking', retention: { intervalMs: random.of([80, 400]) } },
+      partitions: ['held-1'],
+      areHintsSafe: false,
       epilogue: 'no epilogue',
     };
   },

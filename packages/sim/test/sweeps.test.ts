@@ -66,6 +66,13 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     expect(perRun(...of('ok')) / perRun(...of('ok'), ...of('fail'), ...of('unknown'))).toBeGreaterThan(0.6);
   });
 
+  test('simulator: a consumer handles every record, and retention waits for it (SPEC I8 I12 I16 I21)', async () => {
+    const perRun = await runSeeds('consumers', 20);
+    expect(perRun('batch consumed')).toBeGreaterThan(10);
+    expect(perRun('retention trim')).toBeGreaterThan(1);
+    expect(perRun('keys listed')).toBeGreaterThan(2);
+  });
+
   test('simulator: a lost node is not removed while a partition change needs it', async () => {
     expect((await runSeed(5496, { simulation: 'members' })).violations).toEqual([]);
   });

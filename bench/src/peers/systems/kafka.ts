@@ -19,6 +19,20 @@ interface Kafka {
   Producer: new (options: object) => { send(request: { messages: object[] }): Promise<unknown> };
 }
 
+/** Writes the configuration file of a broker and formats its storage. Resolves to the Java arguments that start it. */
+export async function formattedBroker(file: string, properties: readonly string[]): Promise<string[]> {
+  const java = ['-cp', inKit('kafka', 'jars/*'), '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn'];
+  const shared = [
+    'process.roles=broker,controller',
+    'controller.listener.names=CONTROLLER',
+    'log.flush.interval.messages=1',
+    'auto.create.topics.enable=false',
+  ];
+  writeFileSync(file, [...shared, ...properties].join('\n'));
+  await promisify(execFile)('java', [...java, 'kafka.tools.StorageTool', 'format', '-t', CLUSTER_ID, '-c', file]);
+  return [...java, 'kafka.Kafka', file];
+}
+
 export const kafka: System = {
   id: 'kafka',
   name: 'Kafka',
@@ -34,31 +48,15 @@ export const kafka: System = {
   async start({ folder, partitions, processes }) {
     const addresses = (await freePorts(6)).map((port) => `${HOST}:${port}`);
     const [brokers, controllers] = [addresses.slice(0, 3), addresses.slice(3)];
-    const java = ['-cp', inKit('kafka', 'jars/*'), '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn'];
     for (const [i, broker] of brokers.entries()) {
-      const file = join(folder, `${i}.properties`);
-      const properties = [
+      const javaArguments = await formattedBroker(join(folder, `${i}.properties`), [
         `node.id=${i}`,
-        'process.roles=broker,controller',
         `listeners=PLAINTEXT://${broker},CONTROLLER://${controllers[i]}`,
-        'controller.listener.names=CONTROLLER',
         `controller.quorum.voters=${controllers.map((address, n) => `${n}@${address}`).join(',')}`,
         `log.dirs=${join(folder, String(i))}`,
-        'log.flush.interval.messages=1',
         'min.insync.replicas=2',
-        'auto.create.topics.enable=false',
-      ];
-      writeFileSync(file, properties.join('\n'));
-      await promisify(execFile)('java', [
-        ...java,
-        'kafka.tools.StorageTool',
-        'format',
-        '-t',
-        CLUSTER_ID,
-        '-c',
-        file,
       ]);
-      processes.start('java', [...JVM, ...java, 'kafka.Kafka', file]);
+      processes.start('java', [...JVM, ...javaArguments]);
     }
     const { Admin } = fromNpm<Kafka>('@platformatic/kafka');
     await processes.until(() => {

@@ -1,7 +1,7 @@
 /** Handlers for the calls of backups and restores. A gateway forwards them. */
 
 import { createHash } from 'node:crypto';
-import { allRows, compareOutlines, decodeItems, type Level, MendlogError, rowIndexOf } from '@mendlog/core';
+import { allRows, CLOCKS_APART_MS, compareOutlines, decodeItems, type Level, MendlogError, rowIndexOf } from '@mendlog/core';
 import { loadFrames } from '../../replication/coordinator/load-frames.js';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import { forwardedFor, type RequestCaller } from '../../replication/protocol/request-caller.js';
@@ -12,8 +12,6 @@ import type { Segment, transfer } from './procedures.js';
 
 /** Segments examined per call. */
 const WINDOW_SEGMENTS = 1024;
-/** How far the timestamps of two coordinators may be apart before health reports it. */
-const SKEW_MS_MAX = 5000;
 
 export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
   const { survey, catalog, changes, clocks, tokens, tokenSync, writeTimeoutMs } = replica;
@@ -26,7 +24,7 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
   return {
     async describe(input, caller) {
       const { partition } = input;
-      const settledMs = Math.floor(clocks.stampMs()) - writeTimeoutMs - SKEW_MS_MAX;
+      const settledMs = Math.floor(clocks.stampMs()) - writeTimeoutMs - CLOCKS_APART_MS;
       const found = await outlines(input, { level: 1, range: allRows(1) }, caller);
       const [digest, ...others] = found.map(({ rows }) => createHash('sha256').update(rows).digest('hex'));
       if (!(await changes.hasCurrentOptions(partition)))

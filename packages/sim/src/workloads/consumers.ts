@@ -1,0 +1,127 @@
+/**
+ * Two processes that share a consumer, while retention and purges wait for it. They stop, crash and fail at random.
+ *
+ * I21: every acknowledged record that nothing has replaced is handled, and so is every deletion. A key that exists
+ * throughout a listing appears in it exactly once.
+ */
+import { type Client, textCodec } from '@mendlog/client';
+import { formatVersion, toMendlogError } from '@mendlog/core';
+import { compareClaims } from '../invariants/record-ledger.js';
+import type { Workload, WorkloadContext } from './workload.js';
+
+const PARTITION = 'held-1';
+const NAME = 'archive';
+const LISTED = 'listed';
+const KEYS = ['a', 'b', 'c', 'd'];
+
+interface Process {
+  readonly client: Client;
+  readonly stop: AbortController;
+}
+
+export class ConsumersWorkload implements Workload {
+  readonly #context: WorkloadContext;
+  readonly #operator: Client;
+  readonly #handled = new Set<string>();
+  readonly #processes = new Map<number, Process>();
+  /** The keys of LISTED whose put was acknowledged. */
+  readonly #existing = new Set<string>();
+  /** When the partition began to wait. Tombstones from before then may have been purged. */
+  #heldSinceMs = Number.POSITIVE_INFINITY;
+
+  constructor(context: WorkloadContext) {
+    this.#context = context;
+    this.#operator = context.cluster.connect('operator');
+  }
+
+  async step(): Promise<void> {
+    const { random, scheduler } = this.#context.cluster.world;
+    if (this.#heldSinceMs === Number.POSITIVE_INFINITY) await this.#configure();
+    if (random.chance(0.5)) this.#restart(random.between(1, 2));
+    await Promise.all([this.#put(), this.#list(), this.#put(), scheduler.sleep(random.below(800))]);
+  }
+
+  async read(): Promise<boolean> {
+    const { world } = this.#context.cluster;
+    this.#restart(1);
+    await world.eventually('I21', () => {
+      const missing = this.#missing();
+      return missing.length === 0 ? undefined : `a consumer has not handled ${missing.slice(0, 5)}`;
+    });
+    return true;
+  }
+
+  async close(): Promise<void> {
+    for (const { stop } of this.#processes.values()) stop.abort();
+    await this.#operator.close();
+  }
+
+  async #configure(): Promise<void> {
+    const { recorder, cluster } = this.#context;
+    const options = { retention: { maxRecords: cluster.world.random.of([0, 2, 8]) }, waitFor: NAME };
+    const { outcome } = await recorder.attempt('change', () => this.#operator.partition(PARTITION).configure(options));
+    if (outcome === 'ok') this.#heldSinceMs = cluster.world.scheduler.nowMs;
+  }
+
+  #missing(): string[] {
+    return this.#context.monitors.ledger
+      .all(PARTITION)
+      .filter(({ acknowledgedMs, requestedMs, isTombstone }) =>
+        isTombstone && requestedMs <= this.#heldSinceMs ? false : acknowledgedMs < Number.POSITIVE_INFINITY,
+      )
+      .filter((record) => record.rivals.every((rival) => compareClaims(rival, record) <= 0))
+      .map(({ version }) => formatVersion(version))
+      .filter((version) => !this.#handled.has(version));
+  }
+
+  #restart(number: number): void {
+    const { cluster } = this.#context;
+    const { world } = cluster;
+    const before = this.#processes.get(number);
+    // A client that is closed first can neither commit nor release, like a process that has crashed.
+    const isCrash = world.random.chance(0.3);
+    if (isCrash) void before?.client.close();
+    before?.stop.abort();
+    const client = before === undefined || isCrash ? cluster.connect(`consumer${number}`) : before.client;
+    const stop = new AbortController();
+    this.#processes.set(number, { client, stop });
+    const handle = async (records: readonly { readonly version: string }[]): Promise<void> => {
+      await world.scheduler.sleep(world.random.of([0, 5, 5, 100]));
+      if (world.random.chance(0.1)) throw new Error('the handler fails');
+      for (const { version } of records) this.#handled.add(version);
+      world.count('batch consumed');
+      world.trace.note('consumer', `${number} handles ${PARTITION} ${records.map(({ version }) => version)}`);
+    };
+    const options = { batchRecordsMax: world.random.of([3, 20, 1000]), signal: stop.signal, onError() {}, onGap() {} };
+    client
+      .partition(PARTITION, { codec: textCodec })
+      .consume(NAME, handle, options)
+      .catch((thrown: unknown) => {
+        if (!stop.signal.aborted) world.violated('I21', `a consumer ends: ${toMendlogError(thrown).message}`, PARTITION);
+      });
+  }
+
+  async #put(): Promise<void> {
+    const { recorder, cluster } = this.#context;
+    const key = cluster.world.random.of(KEYS);
+    const { outcome } = await recorder.attempt('change', () => this.#operator.partition(LISTED).put(key, 0));
+    if (outcome === 'ok') this.#existing.add(key);
+  }
+
+  async #list(): Promise<void> {
+    const { recorder, cluster } = this.#context;
+    const existing = [...this.#existing];
+    const listed: string[] = [];
+    const { outcome } = await recorder.attempt('scan', async () => {
+      // Pages of two keys.
+      for (let count = -1; count < listed.length; ) {
+        count = listed.length;
+        for await (const { key } of this.#operator.partition(LISTED).entries({ after: listed.at(-1), limit: 2 })) listed.push(key);
+      }
+    });
+    if (outcome !== 'ok') return;
+    cluster.world.count('keys listed');
+    if (listed.join() !== [...new Set([...existing, ...listed])].sort().join())
+      cluster.world.violated('I21', `the keys ${existing} are listed as ${listed}`, LISTED);
+  }
+}

@@ -1,0 +1,232 @@
+// Consumers and key listings on real nodes.
+import { createClient, textCodec } from '@mendlog/client';
+import { startCluster } from '@mendlog/testing';
+import { expect, test } from 'vitest';
+import { eventually } from '../../../tests/support/eventually.js';
+
+const numbers = (from: number, to: number) => Array.from({ length: to - from }, (_, i) => from + i);
+const until = (what: string, holds: () => boolean | Promise<boolean>) => eventually(what, holds, Boolean);
+
+/** Starts a consumer that collects values. */
+function collect(partition, name: string, options = {}, handle = (_records) => {}) {
+  const stopping = new AbortController();
+  const values: unknown[] = [];
+  const errors: unknown[] = [];
+  const state = { isActive: false };
+  const ended = partition.consume(
+    name,
+    async (records) => {
+      await handle(records);
+      values.push(...records.map(({ value, deleted }) => (deleted ? 'deleted' : value)));
+    },
+    {
+      signal: stopping.signal,
+      onError: (error) => errors.push(error),
+      onActive: (isActive) => Object.assign(state, { isActive }),
+      ...options,
+    },
+  );
+  ended.catch(() => {});
+  const stop = () => {
+    stopping.abort();
+    return ended;
+  };
+  return { values, errors, state, ended, stop, until: (count: number) => until(`${count} records`, () => values.length >= count) };
+}
+
+test('entries: each key appears once and in order, while it is rewritten and a replica is behind', async () => {
+  await using cluster = await startCluster();
+  const accounts = cluster.client.partition('accounts');
+  const keys = numbers(0, 2100).map((i) => `user${i}`);
+  await accounts.putMany([['use', 0], ['v', 0], ['user\u{1F600}', 0], ['user\uFFFD', 0], ['usergone', 0]]);
+  await accounts.append('no key');
+  await cluster.kill('node1');
+  await accounts.putMany(keys.map((key) => [key, 0]));
+  await accounts.delete('usergone');
+  await cluster.restart('node1');
+  await cluster.kill('node2');
+  const listed: string[] = [];
+  const puts: Promise<unknown>[] = [];
+  for await (const { key } of accounts.entries({ prefix: 'user' })) {
+    listed.push(key);
+    puts.push(accounts.put(key, 1), accounts.put(keys[listed.length % keys.length], 2));
+  }
+  await Promise.all(puts);
+  expect(listed).toEqual([...keys.sort(), 'user\uFFFD', 'user\u{1F600}']);
+
+  const page = await (await fetch(`${cluster.urls[0]}/api/keys/accounts?after=use&limit=2`)).json();
+  expect(page).toMatchObject({ records: [{ key: 'user0' }, { key: 'user1' }], next: 'user1' });
+  await expect(accounts.entries({ consistency: 'ALL' }).next()).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+});
+
+test('entries: large values span pages, and a limit passes over deleted and trimmed keys', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const files = cluster.client.partition('files', { codec: textCodec });
+  const { id } = await files.put('a', 'trimmed');
+  await Promise.all(numbers(10, 40).map((i) => files.delete(`b${i}`)));
+  for (const i of numbers(10, 20)) await files.put(`c${i}`, 'x'.repeat(900_000));
+  await files.trim(id);
+  const keysOf = async (options) => {
+    const keys: string[] = [];
+    for await (const { key } of files.entries(options)) keys.push(key);
+    return keys;
+  };
+  expect(await keysOf({})).toEqual(numbers(10, 20).map((i) => `c${i}`));
+  expect(await keysOf({ limit: 2 })).toEqual(['c10', 'c11']);
+  expect(await keysOf({ prefix: 'c11', after: 'a' })).toEqual(['c11']);
+  await expect(keysOf({ prefix: 'x'.repeat(1025) })).rejects.toMatchObject({ code: 'BAD_REQUEST' });
+});
+
+test('consume: nothing repeats after a clean stop, and lag, reset and removal work', async () => {
+  await using cluster = await startCluster();
+  const { client } = cluster;
+  const orders = client.partition('orders');
+  await orders.appendMany(numbers(0, 50));
+  let batches = 0;
+  const first = collect(orders, 'billing', { batchRecordsMax: 7 }, () => {
+    if (++batches === 3) void first.stop();
+  });
+  await first.ended;
+  expect(first.values).toEqual(numbers(0, 21));
+  expect(await client.consumers.list()).toEqual([
+    { partition: 'orders', name: 'billing', isActive: false, position: 21, lag: 29 },
+  ]);
+  const metrics = await Promise.all(cluster.urls.map(async (url) => (await fetch(`${url}/metrics`)).text()));
+  expect(metrics.join('').match(/^mendlog_consumer_lag_records\{.*$/gm)).toEqual([
+    expect.stringMatching(/partition="orders",consumer="billing".* 29$/),
+  ]);
+
+  await orders.delete('key');
+  const second = collect(orders, 'billing');
+  await second.until(30);
+  expect(second.values).toEqual([...numbers(21, 50), 'deleted']);
+  await expect(client.consumers.remove('orders', 'billing')).rejects.toThrow('is active');
+  await client.consumers.reset('orders', 'billing', { to: 'start' });
+  await second.until(81);
+  await second.stop();
+
+  await orders.append('skipped');
+  expect(await client.consumers.reset('orders', 'billing', { to: 'end' })).toMatchObject({ lag: 0 });
+  await orders.append('next');
+  const third = collect(orders, 'billing');
+  await third.until(1);
+  await third.stop();
+  expect(third.values).toEqual(['next']);
+
+  await client.consumers.remove('orders', 'billing');
+  expect(await client.consumers.list()).toEqual([]);
+  await expect(client.consumers.remove('orders', 'billing')).rejects.toMatchObject({ code: 'NOT_FOUND' });
+  for await (const { name } of client.partitions()) expect(name).toBe('orders');
+});
+
+test('consume: one process is active, and another takes over after its crash and that of a node', async () => {
+  await using cluster = await startCluster();
+  const orders = cluster.client.partition('orders');
+  const doomed = createClient({ nodes: cluster.urls });
+  const active = collect(doomed.partition('orders'), 'billing');
+  await until('the first to be active', () => active.state.isActive);
+  const standby = collect(orders, 'billing');
+  await orders.appendMany(numbers(0, 10));
+  await until('the commit', async () => (await cluster.client.consumers.list())[0]?.position === 10);
+  expect(standby.state.isActive).toBe(false);
+
+  await doomed.close();
+  await expect(active.ended).rejects.toMatchObject({ code: 'CLOSED' });
+  await orders.appendMany(numbers(10, 20));
+  await standby.until(10);
+  expect(standby.values).toEqual(numbers(10, 20));
+
+  await cluster.kill((await orders.details())?.primaries[0] ?? '');
+  await orders.append('last');
+  await until('the last record', () => standby.values.includes('last'));
+  await standby.stop();
+});
+
+test('consume: a handler is retried, and only the records that keep failing become dead letters', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const { client } = cluster;
+  const orders = client.partition('orders');
+  await orders.appendMany([1, 'poison', 3]);
+  await client.partition('orders', { codec: textCodec }).put('k', 'not JSON');
+  const refuse = (records) => {
+    if (records.some(({ value }) => value === 'poison')) throw new Error('refused');
+  };
+
+  await expect(collect(orders, 'strict').ended).rejects.toMatchObject({ code: 'MALFORMED' });
+  const limited = collect(orders, 'limited', { attemptsMax: 2, onUnreadable() {} }, refuse);
+  await expect(limited.ended).rejects.toThrow('refused');
+  expect(limited.errors).toHaveLength(2);
+
+  const lenient = collect(orders, 'lenient', { attemptsMax: 2, deadLetter: 'dead' }, refuse);
+  await until('the commit', async () => (await client.consumers.list())[0]?.lag === 0);
+  await lenient.stop();
+  expect(lenient.values).toEqual([1, 3]);
+  const dead: string[] = [];
+  for await (const { key, value } of client.partition('dead', { codec: textCodec }).entries())
+    dead.push(`${key.replace(/-\w{13}/, '')} ${value}`);
+  expect(dead).toEqual(['orders/lenient/2 "poison"', 'orders/lenient/4/k not JSON']);
+  expect(await client.consumers.list()).toMatchObject([{ lag: 0 }, { name: 'limited', lag: 4 }, { lag: 4 }]);
+
+  for (const [name, options] of [['a/b', {}], ['ok', { deadLetter: 'orders' }], ['ok', { batchRecordsMax: 0 }]] as const)
+    await expect(orders.consume(name, () => {}, options)).rejects.toMatchObject({ code: 'BAD_REQUEST' });
+  await Promise.all(numbers(3, 100).map((i) => client.consumers.reset('orders', `c${i}`, { to: 'start' })));
+  await expect(collect(orders, 'one-more').ended).rejects.toMatchObject({ code: 'TOO_LARGE' });
+});
+
+test('consumers: a tenant sees and moves only its own, and cannot reach where they are stored', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const owner = cluster.client;
+  const as = async (grants) => createClient({ nodes: cluster.urls, token: (await owner.createToken('t', grants)).token });
+  await using tenant = await as({ prefix: 't1.', read: ['orders'] });
+  await using anyName = await as({ read: ['*'], put: ['*'] });
+  for (const name of ['a', 't1.orders', 't1.secret', 't2.orders']) {
+    await owner.partition(name).append(name);
+    await owner.consumers.reset(name, 'other', { to: 'start' });
+  }
+  for (const expected of [['t1.orders'], ['again']]) {
+    const consumer = collect(tenant.partition('orders'), 'billing');
+    await consumer.until(1);
+    await consumer.stop();
+    expect(consumer.values).toEqual(expected);
+    await owner.partition('t1.orders').append('again');
+  }
+  expect(await tenant.consumers.list()).toMatchObject([
+    { partition: 'orders', name: 'billing' },
+    { partition: 'orders', name: 'other' },
+  ]);
+  for (const refused of [
+    () => collect(tenant.partition('secret'), 'billing').ended,
+    () => tenant.consumers.list({ partition: 'secret' }),
+    () => tenant.consumers.reset('orders', 'billing', { to: 'end' }),
+    () => tenant.consumers.remove('orders', 'billing'),
+    () => anyName.partition('__mendlog.consumers').put('x', 1),
+    () => anyName.partition('__mendlog.consumers').entries().next(),
+  ])
+    await expect(refused()).rejects.toMatchObject({ code: 'FORBIDDEN' });
+});
+
+test('waitFor: retention stops at what the consumer has handled, and health says so', async () => {
+  await using cluster = await startCluster({ retention: { intervalMs: 50 } });
+  const { client } = cluster;
+  const logs = client.partition('logs');
+  await client.createPartition('logs', { retention: { maxRecords: 5 }, waitFor: 'archive' });
+  await logs.appendMany(numbers(0, 3000));
+  const heldBack = async () =>
+    (await (await fetch(`${cluster.urls[0]}/api/health`)).json()).nodes.flatMap((node) => node.heldBack?.first ?? []);
+  const trimmedTo = async () => (await logs.details())?.trimmedTo;
+  await until('the warning', async () => (await heldBack()).length > 0);
+  expect(await heldBack()).toEqual([{ partitionId: 'logs', consumer: 'archive' }]);
+  expect(await logs.details()).toMatchObject({ trimmedTo: 0, waitFor: 'archive' });
+
+  const gaps: unknown[] = [];
+  const first = collect(logs, 'archive', { batchRecordsMax: 600, onGap: (gap) => gaps.push(gap) }, () => void first.stop());
+  await first.ended;
+  await until('a trim up to the cursor', async () => (await trimmedTo()) === first.values.length);
+
+  const second = collect(logs, 'archive', { onGap: (gap) => gaps.push(gap) });
+  await until('the whole trim', async () => (await trimmedTo()) === 2995);
+  await until('the end of the warning', async () => (await heldBack()).length === 0);
+  await second.stop();
+  expect([...first.values, ...second.values]).toEqual(numbers(0, 3000));
+  expect(gaps).toEqual([]);
+});

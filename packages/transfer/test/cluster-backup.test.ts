@@ -1,0 +1,131 @@
+// Backups, restores, exports and imports of running clusters, in a directory. tests-ci has the same on S3.
+import { randomBytes } from 'node:crypto';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { bytesCodec, type Client, createClient } from '@mendlog/client';
+import { startCluster } from '@mendlog/testing';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
+import { backupCluster, exportFromCluster, importIntoCluster, mirror, restoreCluster, verifyClusterBackup } from '../src/index.js';
+import { optionalPackage } from '../src/optional-package.js';
+
+async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
+  const found: Item[] = [];
+  for await (const item of items) found.push(item);
+  return found;
+}
+
+const exported = async (client: Client, name: string) => (await all(exportFromCluster(client, name))).join('');
+const fill = (client: Client, name: string, count: number) =>
+  client.partition(name, { codec: bytesCodec }).appendMany(Array.from({ length: count }, () => randomBytes(200)));
+
+test('backup: with a node down, it restores records, options, tokens and consumers into a smaller cluster', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await startCluster();
+  const { client } = cluster;
+  const settings = { consistency: 'TWO', retention: { maxRecords: 1e6 }, waitFor: 'billing' } as const;
+  await client.createPartition('orders', { replicationFactor: 3, ...settings });
+  await client.createPartition('empty');
+  await fill(client, 'orders', 1000);
+  await client.partition('orders').trim(300);
+  await client.partition('keys').putMany([['a', 1], ['b', 2]]);
+  await client.partition('keys').delete('a');
+  await client.consumers.reset('keys', 'billing', { to: 'end' });
+  const { token } = await client.createToken('reader', { read: ['keys'] });
+  await client.revokeToken((await client.createToken('revoked', { read: ['*'] })).id);
+  await cluster.kill('node2');
+  await client.partition('keys').put('c', 3);
+
+  const backup = await backupCluster(client, { to: folder.path });
+  expect(backup).toMatchObject({ partitions: 3, records: 703, warnings: [expect.stringContaining('unavailable')] });
+  expect(await verifyClusterBackup({ from: folder.path })).toMatchObject({ id: backup.id, records: 703 });
+  await expect(restoreCluster(client, { from: folder.path })).rejects.toMatchObject({ code: 'PARTITION_EXISTS' });
+
+  await using target = await startCluster({ nodes: 1 });
+  const stopping = new AbortController();
+  const interrupted = { from: folder.path, signal: stopping.signal, onProgress: () => stopping.abort() };
+  await expect(restoreCluster(target.client, interrupted)).rejects.toThrow('aborted');
+  const { warnings } = await restoreCluster(target.client, { from: folder.path });
+  expect(warnings.join()).toContain('orders has 1 replicas instead of 3');
+  await expect(restoreCluster(target.client, { from: folder.path })).rejects.toMatchObject({ code: 'PARTITION_EXISTS' });
+  for (const name of ['orders', 'keys', 'empty']) expect(await exported(target.client, name)).toBe(await exported(client, name));
+  expect(await target.client.partition('orders').details()).toMatchObject({ ...settings, consistency: 'ALL', trimmedTo: 300 });
+  expect((await target.client.tokens()).map(({ name }) => name)).toEqual(['reader']);
+
+  await using reader = createClient({ nodes: target.urls, token });
+  const consumed = new AbortController();
+  const keys: unknown[] = [];
+  const handle = (records) => {
+    keys.push(...records.map(({ key }) => key));
+    if (keys.includes('c')) consumed.abort();
+  };
+  await reader.partition('keys').consume('billing', handle, { signal: consumed.signal });
+  expect(keys).toEqual(['c']);
+  await expect(backupCluster(reader, { to: folder.path })).rejects.toMatchObject({ code: 'FORBIDDEN' });
+  await expect(importIntoCluster(reader, [await exported(reader, 'keys')], { into: 'keys', overwrite: true })).resolves.toMatchObject({ added: 0 });
+  await expect(importIntoCluster(reader, [await exported(client, 'orders')], { into: 'keys' })).rejects.toMatchObject({ code: 'FORBIDDEN' });
+});
+
+test('backup: a later one sends what changed, and neither an interruption nor corruption is inherited', async () => {
+  using folder = temporaryFolder();
+  const to = folder.path;
+  await using cluster = await startCluster({ nodes: 1 });
+  const { client } = cluster;
+  await fill(client, 'logs', 40_000);
+  const first = await backupCluster(client, { to });
+  await fill(client, 'logs', 400);
+  const stopping = new AbortController();
+  await expect(backupCluster(client, { to, signal: stopping.signal, onProgress: () => stopping.abort() })).rejects.toThrow('aborted');
+  expect(await verifyClusterBackup({ from: to })).toMatchObject({ id: first.id, records: 40_000 });
+  const second = await backupCluster(client, { to });
+  expect(second.records).toBe(40_400);
+  expect(second.sentBytes / first.sentBytes).toBeLessThan(0.03);
+  expect(await verifyClusterBackup({ from: to, id: first.id })).toMatchObject({ records: 40_000 });
+
+  const damage = (file: string) => {
+    const bytes = readFileSync(file);
+    bytes[bytes.length >> 1] ^= 1;
+    writeFileSync(file, bytes);
+  };
+  const chunks = readdirSync(join(to, 'chunks')).map((name) => join(to, 'chunks', name));
+  const [largest] = chunks.sort((a, b) => readFileSync(b).length - readFileSync(a).length);
+  damage(largest);
+  await expect(verifyClusterBackup({ from: to })).rejects.toThrow(/chunks\/\w+ in .* is corrupt/);
+  rmSync(largest);
+  await expect(restoreCluster(client, { from: to })).rejects.toThrow('is missing');
+  const third = await backupCluster(client, { to });
+  expect(await verifyClusterBackup({ from: to, id: first.id })).toMatchObject({ records: 40_000 });
+  damage(join(to, 'backups', third.id));
+  await expect(verifyClusterBackup({ from: to })).rejects.toMatchObject({ code: 'BACKUP_INVALID' });
+  expect(await backupCluster(client, { to })).toMatchObject({ records: 40_400, warnings: [expect.stringContaining('corrupt')] });
+});
+
+test('export: a key that is rewritten ahead of the reader is not lost, and an import keeps newer values', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const { client } = cluster;
+  const source = client.partition('source');
+  await source.appendMany(Array.from({ length: 5000 }, (_, i) => i));
+  await source.putMany([['moving', 'old'], ['still', 'exported']]);
+  const lines: string[] = [];
+  for await (const chunk of exportFromCluster(client, 'source')) {
+    if (lines.push(chunk) === 2) await source.put('moving', 'new');
+  }
+  const copy = client.partition('copy');
+  expect(await importIntoCluster(client, lines, { into: 'copy' })).toMatchObject({ added: 5002 });
+  expect(await all(copy.scan())).toEqual(await all(source.scan()));
+
+  await copy.put('still', 'changed');
+  expect(await importIntoCluster(client, lines, { into: 'copy' })).toMatchObject({ added: 0, replaced: 0 });
+  expect(await copy.get('still')).toMatchObject({ value: 'changed' });
+  await importIntoCluster(client, lines, { into: 'copy', overwrite: true });
+  expect(await copy.get('still')).toMatchObject({ value: 'exported' });
+  await expect(exported(client, 'missing')).rejects.toMatchObject({ code: 'NOT_FOUND' });
+});
+
+test('mirror: a bad target or pattern is refused at once, and a missing package names its install command', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  for (const to of ['http://127.0.0.1:1/topic', 'kafka://127.0.0.1/topic', 'kafka://user:secret@127.0.0.1:1/topic', 's3://'])
+    await expect(mirror(cluster.client, 'api*', { to })).rejects.toMatchObject({ code: 'BAD_CONFIG', message: expect.not.stringContaining('secret') });
+  await expect(mirror(cluster.client, 'a*b', { to: 'kafka://127.0.0.1:1/topic' })).rejects.toMatchObject({ code: 'BAD_REQUEST' });
+  await expect(optionalPackage('not-installed', '1')).rejects.toThrow('run: npm install not-installed@1');
+});

@@ -1,0 +1,227 @@
+// Mirrors and backups against a real Kafka broker and a real S3 server, both on loopback.
+//
+// MENDLOG_MIRROR_KILLS sets the number of kills, and MENDLOG_MIRROR_SEED replays their order.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { bytesCodec, type Client, createClient, textCodec } from '@mendlog/client';
+import { startCluster } from '@mendlog/testing';
+import { type MirrorOptions, mirror } from '@mendlog/transfer';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { KAFKA_LOGIN, type KafkaBroker, startKafka } from '../bench/src/targets/kafka-broker.js';
+import { BUCKET, type S3Server, startS3 } from '../bench/src/targets/s3-server.js';
+import { mendlog, runMendlog, startCommand } from '../tests/support/command.js';
+import { eventually } from '../tests/support/eventually.js';
+import { NODE_IDS, Nodes } from '../tests/support/nodes.js';
+import { freeBasePort } from '../tests/support/ports.js';
+import { temporaryFolder } from '../tests/support/temporary-folder.js';
+import { inArchive, inTopic } from './support/targets.js';
+
+const folder = temporaryFolder();
+let kafka: KafkaBroker;
+let s3: S3Server;
+
+beforeAll(async () => {
+  s3 = await startS3(folder.path);
+  kafka = await startKafka(folder.path);
+}, 900_000);
+
+afterAll(async () => {
+  await Promise.all([kafka?.server.kill(), s3?.server.kill()]);
+  folder[Symbol.dispose]();
+});
+
+const caughtUp = (client: Client, consumers: number) =>
+  eventually(
+    `${consumers} consumers to catch up`,
+    () => client.consumers.list(),
+    (all) => all.length === consumers && all.every(({ lag }) => lag === 0),
+  );
+
+function startMirror(client: Client, partitions: string, options: MirrorOptions) {
+  const stopping = new AbortController();
+  const errors: string[] = [];
+  const ended = mirror(client, partitions, { signal: stopping.signal, onError: ({ message }) => errors.push(message), ...options });
+  return {
+    errors,
+    reported: (text: string) => eventually(`the error ${text}`, () => errors, (all) => all.some((one) => one.includes(text))),
+    async [Symbol.asyncDispose]() {
+      stopping.abort();
+      await ended;
+    },
+  };
+}
+
+test('Kafka: keys, tombstones and headers arrive over TLS and SASL, also from later partitions', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const { client } = cluster;
+  const first = client.partition('api1', { codec: textCodec });
+  const written = [await first.append('line'), await first.put('colour', 'red'), await first.delete('shape')];
+  await client.partition('other').append('not mirrored');
+  const to = `kafka://${kafka.secureAddress}/secure`;
+  {
+    const tls = { ca: readFileSync(kafka.certificateFile) };
+    await using refused = startMirror(client, 'api*', { to, kafka: { tls, sasl: { ...KAFKA_LOGIN, password: 'wrong' } } });
+    await refused.reported('uthentication failed');
+  }
+  const env = { NODE_EXTRA_CA_CERTS: kafka.certificateFile, KAFKA_USERNAME: KAFKA_LOGIN.username, KAFKA_PASSWORD: KAFKA_LOGIN.password };
+  await using command = mendlog(['mirror', 'api*', '--to', to, '--tls', '--sasl', 'PLAIN', '--cluster', cluster.urls[0]], { env });
+  await eventually('a message about the topic', () => command.stderr, (said) => said.includes('Unknown topic secure'));
+  await kafka.createTopic('secure');
+  const later = await client.partition('api2', { codec: textCodec }).append('later');
+  await caughtUp(client, 2);
+  command.kill('SIGTERM');
+  expect(await command.ended).toMatchObject({ status: 0, stderr: expect.stringContaining('4 records mirrored') });
+  expect((await inTopic(kafka, 'secure')).sort((a, b) => (a.partition + a.version < b.partition + b.version ? -1 : 1))).toEqual([
+    { partition: 'api1', version: written[0].version, key: undefined, value: 'line' },
+    { partition: 'api1', version: written[1].version, key: 'colour', value: 'red' },
+    { partition: 'api1', version: written[2].version, key: 'shape', value: undefined },
+    { partition: 'api2', version: later.version, key: undefined, value: 'later' },
+  ]);
+});
+
+test('Kafka: a record that is too large is reported by version, and waits unless it can be set aside', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const { client } = cluster;
+  await kafka.createTopic('small', { 'max.message.bytes': '2000' });
+  const api = client.partition('api', { codec: textCodec });
+  await api.append('before');
+  const { version } = await api.append('x'.repeat(5000));
+  await api.appendMany(Array.from({ length: 50 }, () => 'after'));
+  const to = `kafka://${kafka.address}/small`;
+  {
+    await using waiting = startMirror(client, 'api', { to });
+    await eventually('three attempts', () => waiting.errors, ({ length }) => length >= 3);
+    expect(waiting.errors[0]).toContain(`refuses record ${version} of api`);
+    expect(await inTopic(kafka, 'small')).toMatchObject([{ value: 'before' }]);
+    expect(await client.consumers.list()).toMatchObject([{ lag: 52 }]);
+  }
+  await using lenient = startMirror(client, '*', { to, deadLetter: 'dead' });
+  await caughtUp(client, 1);
+  await lenient.reported('set aside in dead');
+  expect(new Set((await inTopic(kafka, 'small')).map((one) => one.version)).size).toBe(51);
+  expect((await client.partition('dead', { codec: textCodec }).entries().next()).value).toMatchObject({
+    key: expect.stringContaining(version),
+    value: 'x'.repeat(5000),
+  });
+});
+
+test('S3: more partitions than slots are archived, ClickHouse queries the files, and a day loads back', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const { client } = cluster;
+  for (let i = 0; i < 20; i++) await client.partition(`api${i}`).appendMany([{ level: 30 }, { level: 50, i }]);
+  const api = client.partition('api0', { codec: bytesCodec });
+  await api.put('logo', Uint8Array.of(0xff, 0));
+  await api.delete('gone');
+  const to = `s3://${BUCKET}/archive`;
+  {
+    const credentials = { ...s3.options.credentials, secretAccessKey: 'wrong' };
+    await using refused = startMirror(client, 'api0', { to, batchWaitMs: 0, s3: { ...s3.options, credentials } });
+    await refused.reported('SignatureDoesNotMatch');
+  }
+  {
+    await using running = startMirror(client, 'api*', { to, s3: s3.options });
+    await caughtUp(client, 20);
+    expect(running.errors).toEqual([]);
+  }
+  expect(await inArchive(s3, 'archive')).toHaveLength(42);
+
+  const [, query = ''] = /```sql\n([^`]+)```/.exec(readFileSync(join(import.meta.dirname, '../docs/consumers.md'), 'utf8')) ?? [];
+  const sql = query.replace('https://logs.s3.amazonaws.com', `${s3.options.endpoint}/${BUCKET}`);
+  const program = 'import chdb, sys; print(chdb.query(sys.argv[1], "CSV"), end="")';
+  await using clickhouse = startCommand('python3', ['-c', program, sql], { env: s3.env, cwd: folder.path });
+  const { stdout, stderr } = await clickhouse.ended;
+  expect(stdout.trimEnd().split('\n'), stderr).toHaveLength(20);
+  expect(stdout).toMatch(/^"api0",1$/m);
+
+  const { timeMs = 0 } = (await api.read(1)) ?? {};
+  const day = `${to}/partition=api0/date=${new Date(timeMs).toISOString().slice(0, 10)}`;
+  const load = (from: string) => runMendlog(['import', from, '--into', 'back', '--cluster', cluster.urls[0]], { env: s3.env });
+  expect((await load(day)).stdout).toMatch(/of back read, [1-4] of them new/);
+  await load(`${to}/partition=api0`);
+  const scanned = async (name: string) => (await (await fetch(`${cluster.urls[0]}/api/scan/${name}`)).json()).records;
+  expect(await scanned('back')).toEqual(await scanned('api0'));
+  expect(await load(to)).toMatchObject({ status: 1, stderr: expect.stringContaining('one partition or day') });
+});
+
+test('S3: a cluster is backed up, verified and restored by the commands', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  await using target = await startCluster();
+  await cluster.client.partition('settings').put('colour', 'green');
+  const location = `s3://${BUCKET}/backups of today`;
+  const run = (...args: string[]) => runMendlog(args, { env: s3.env });
+  expect(await run('verify-backup', location)).toMatchObject({ status: 1, stderr: expect.stringContaining('no complete backup') });
+  expect(await run('backup', '--to', 's3://missing/x', '--cluster', cluster.urls[0])).toMatchObject({ status: 1 });
+  expect(await run('backup', '--to', location, '--cluster', cluster.urls[0])).toMatchObject({ status: 0 });
+  expect((await run('verify-backup', location)).stdout).toContain('(1 record in 1 partition');
+  expect(await run('restore', location, '--cluster', target.urls[1])).toMatchObject({ status: 0 });
+  expect(await target.client.partition('settings').get('colour', { consistency: 'ALL' })).toMatchObject({ value: 'green' });
+});
+
+const kills = Number(process.env.MENDLOG_MIRROR_KILLS ?? 10);
+const seed = Number(process.env.MENDLOG_MIRROR_SEED ?? 1);
+
+test(`every acknowledged record arrives through ${kills} kills, retention and a membership change (MENDLOG_MIRROR_SEED=${seed})`, {
+  timeout: 300_000 + kills * 30_000,
+}, async () => {
+  using data = temporaryFolder();
+  const basePort = await freeBasePort();
+  await using nodes = new Nodes(data.path, basePort, () => ({ MENDLOG_RETENTION_INTERVAL_MS: '1000' }));
+  await nodes.start();
+  const urls = Object.values(nodes.urls);
+  await using client = createClient({ nodes: urls });
+  await kafka.createTopic('kills');
+  const targets = { kafka: `kafka://${kafka.address}/kills`, s3: `s3://${BUCKET}/kills` };
+  const names = ['kafka', 's3'] as const;
+  for (const name of names) await client.createPartition(`${name}-held`, { retention: { maxRecords: 50 }, waitFor: name });
+  const start = (name: (typeof names)[number]) =>
+    mendlog(['mirror', `${name}*,shared`, '--to', targets[name], '--name', name, '--batch-wait', '500ms', '--cluster', urls.join()], { env: s3.env });
+  const mirrors = { kafka: start('kafka'), s3: start('s3') };
+  await using _mirrors = { [Symbol.asyncDispose]: async () => void (await Promise.all(names.map((name) => mirrors[name][Symbol.asyncDispose]()))) };
+
+  const acknowledged: string[] = [];
+  let isWriting = true;
+  const writers = ['kafka-held', 's3-held', 'shared'].map(async (name) => {
+    const partition = client.partition(name, { codec: textCodec });
+    for (let i = 0; isWriting; i++) {
+      const values = [0, 1, 2, 3].map((n) => `${name} ${i}.${n}`);
+      const outcomes = await partition.appendMany(values);
+      acknowledged.push(...values.filter((_, n) => outcomes[n].ok));
+      await delay(50);
+    }
+  });
+  const restartMirror = async (name: (typeof names)[number]) => {
+    await mirrors[name][Symbol.asyncDispose]();
+    mirrors[name] = start(name);
+  };
+  const faults = [
+    ...NODE_IDS.map((id) => () => nodes.kill([id]).then(() => nodes.startAlone(id))),
+    ...names.map((name) => () => restartMirror(name)),
+    ...[kafka, s3].map(({ server }) => () => server.kill().then(() => server.start())),
+  ];
+  const place = ['--id', 'node4', '--data', join(data.path, 'node4'), '--listen', `127.0.0.1:${basePort + 4}`];
+  await using _added = mendlog(['serve', ...place, '--join', urls.join(), '--stop-with-stdin']);
+  let state = seed;
+  let round: typeof faults = [];
+  for (let kill = 0; kill < kills; kill++) {
+    // Each fault once per round, in an order from the seed.
+    if (round.length === 0) round = [...faults];
+    state = (state * 48_271) % 2_147_483_647;
+    await round.splice(state % round.length, 1)[0]();
+    const before = acknowledged.length;
+    await eventually('more writes', () => acknowledged.length, (count) => count > before + 300);
+    if (kill === kills >> 1) await eventually('node4 to be added', () => client.cluster.change({ add: ['node4'] }), Boolean);
+  }
+  isWriting = false;
+  await Promise.all(writers);
+  await caughtUp(client, 4);
+
+  for (const name of names) {
+    await eventually('retention', () => client.partition(`${name}-held`).details(), (details) => details?.records === 50);
+    const found = await (name === 'kafka' ? inTopic(kafka, 'kills') : inArchive(s3, 'kills'));
+    const values = new Set(found.map(({ value }) => value));
+    const owed = acknowledged.filter((value) => value.startsWith(name) || value.startsWith('shared'));
+    expect(owed.filter((value) => !values.has(value)), name).toEqual([]);
+    console.log(`${name}: ${owed.length} acknowledged, ${found.length - values.size} repeats`);
+  }
+});

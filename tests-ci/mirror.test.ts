@@ -41,10 +41,19 @@ const caughtUp = (client: Client, consumers: number) =>
 function startMirror(client: Client, partitions: string, options: MirrorOptions) {
   const stopping = new AbortController();
   const errors: string[] = [];
-  const ended = mirror(client, partitions, { signal: stopping.signal, onError: ({ message }) => errors.push(message), ...options });
+  const ended = mirror(client, partitions, {
+    signal: stopping.signal,
+    onError: ({ message }) => errors.push(message),
+    ...options,
+  });
   return {
     errors,
-    reported: (text: string) => eventually(`the error ${text}`, () => errors, (all) => all.some((one) => one.includes(text))),
+    reported: (text: string) =>
+      eventually(
+        `the error ${text}`,
+        () => errors,
+        (all) => all.some((one) => one.includes(text)),
+      ),
     async [Symbol.asyncDispose]() {
       stopping.abort();
       await ended;
@@ -61,18 +70,39 @@ test('Kafka: keys, tombstones and headers arrive over TLS and SASL, also from la
   const to = `kafka://${kafka.secureAddress}/secure`;
   {
     const tls = { ca: readFileSync(kafka.certificateFile) };
-    await using refused = startMirror(client, 'api*', { to, kafka: { tls, sasl: { ...KAFKA_LOGIN, password: 'wrong' } } });
+    await using refused = startMirror(client, 'api*', {
+      to,
+      kafka: { tls, sasl: { ...KAFKA_LOGIN, password: 'wrong' } },
+    });
     await refused.reported('uthentication failed');
   }
-  const env = { NODE_EXTRA_CA_CERTS: kafka.certificateFile, KAFKA_USERNAME: KAFKA_LOGIN.username, KAFKA_PASSWORD: KAFKA_LOGIN.password };
-  await using command = mendlog(['mirror', 'api*', '--to', to, '--tls', '--sasl', 'PLAIN', '--cluster', cluster.urls[0]], { env });
-  await eventually('a message about the topic', () => command.stderr, (said) => said.includes('Unknown topic secure'));
+  const env = {
+    NODE_EXTRA_CA_CERTS: kafka.certificateFile,
+    KAFKA_USERNAME: KAFKA_LOGIN.username,
+    KAFKA_PASSWORD: KAFKA_LOGIN.password,
+  };
+  await using command = mendlog(
+    ['mirror', 'api*', '--to', to, '--tls', '--sasl', 'PLAIN', '--cluster', cluster.urls[0]],
+    { env },
+  );
+  await eventually(
+    'a message about the topic',
+    () => command.stderr,
+    (said) => said.includes('Unknown topic secure'),
+  );
   await kafka.createTopic('secure');
   const later = await client.partition('api2', { codec: textCodec }).append('later');
   await caughtUp(client, 2);
   command.kill('SIGTERM');
-  expect(await command.ended).toMatchObject({ status: 0, stderr: expect.stringContaining('4 records mirrored') });
-  expect((await inTopic(kafka, 'secure')).sort((a, b) => (a.partition + a.version < b.partition + b.version ? -1 : 1))).toEqual([
+  expect(await command.ended).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining('4 records mirrored'),
+  });
+  expect(
+    (await inTopic(kafka, 'secure')).sort((a, b) =>
+      a.partition + a.version < b.partition + b.version ? -1 : 1,
+    ),
+  ).toEqual([
     { partition: 'api1', version: written[0].version, key: undefined, value: 'line' },
     { partition: 'api1', version: written[1].version, key: 'colour', value: 'red' },
     { partition: 'api1', version: written[2].version, key: 'shape', value: undefined },
@@ -91,7 +121,11 @@ test('Kafka: a record that is too large is reported by version, and waits unless
   const to = `kafka://${kafka.address}/small`;
   {
     await using waiting = startMirror(client, 'api', { to });
-    await eventually('three attempts', () => waiting.errors, ({ length }) => length >= 3);
+    await eventually(
+      'three attempts',
+      () => waiting.errors,
+      ({ length }) => length >= 3,
+    );
     expect(waiting.errors[0]).toContain(`refuses record ${version} of api`);
     expect(await inTopic(kafka, 'small')).toMatchObject([{ value: 'before' }]);
     expect(await client.consumers.list()).toMatchObject([{ lag: 52 }]);
@@ -109,14 +143,19 @@ test('Kafka: a record that is too large is reported by version, and waits unless
 test('S3: more partitions than slots are archived, ClickHouse queries the files, and a day loads back', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const { client } = cluster;
-  for (let i = 0; i < 20; i++) await client.partition(`api${i}`).appendMany([{ level: 30 }, { level: 50, i }]);
+  for (let i = 0; i < 20; i++)
+    await client.partition(`api${i}`).appendMany([{ level: 30 }, { level: 50, i }]);
   const api = client.partition('api0', { codec: bytesCodec });
   await api.put('logo', Uint8Array.of(0xff, 0));
   await api.delete('gone');
   const to = `s3://${BUCKET}/archive`;
   {
     const credentials = { ...s3.options.credentials, secretAccessKey: 'wrong' };
-    await using refused = startMirror(client, 'api0', { to, batchWaitMs: 0, s3: { ...s3.options, credentials } });
+    await using refused = startMirror(client, 'api0', {
+      to,
+      batchWaitMs: 0,
+      s3: { ...s3.options, credentials },
+    });
     await refused.reported('SignatureDoesNotMatch');
   }
   {
@@ -126,7 +165,8 @@ test('S3: more partitions than slots are archived, ClickHouse queries the files,
   }
   expect(await inArchive(s3, 'archive')).toHaveLength(42);
 
-  const [, query = ''] = /```sql\n([^`]+)```/.exec(readFileSync(join(import.meta.dirname, '../docs/consumers.md'), 'utf8')) ?? [];
+  const [, query = ''] =
+    /```sql\n([^`]+)```/.exec(readFileSync(join(import.meta.dirname, '../docs/consumers.md'), 'utf8')) ?? [];
   const sql = query.replace('https://logs.s3.amazonaws.com', `${s3.options.endpoint}/${BUCKET}`);
   const program = 'import chdb, sys; print(chdb.query(sys.argv[1], "CSV"), end="")';
   await using clickhouse = startCommand('python3', ['-c', program, sql], { env: s3.env, cwd: folder.path });
@@ -136,12 +176,17 @@ test('S3: more partitions than slots are archived, ClickHouse queries the files,
 
   const { timeMs = 0 } = (await api.read(1)) ?? {};
   const day = `${to}/partition=api0/date=${new Date(timeMs).toISOString().slice(0, 10)}`;
-  const load = (from: string) => runMendlog(['import', from, '--into', 'back', '--cluster', cluster.urls[0]], { env: s3.env });
+  const load = (from: string) =>
+    runMendlog(['import', from, '--into', 'back', '--cluster', cluster.urls[0]], { env: s3.env });
   expect((await load(day)).stdout).toMatch(/of back read, [1-4] of them new/);
   await load(`${to}/partition=api0`);
-  const scanned = async (name: string) => (await (await fetch(`${cluster.urls[0]}/api/scan/${name}`)).json()).records;
+  const scanned = async (name: string) =>
+    (await (await fetch(`${cluster.urls[0]}/api/scan/${name}`)).json()).records;
   expect(await scanned('back')).toEqual(await scanned('api0'));
-  expect(await load(to)).toMatchObject({ status: 1, stderr: expect.stringContaining('one partition or day') });
+  expect(await load(to)).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('one partition or day'),
+  });
 });
 
 test('S3: a cluster is backed up, verified and restored by the commands', async () => {
@@ -150,12 +195,19 @@ test('S3: a cluster is backed up, verified and restored by the commands', async 
   await cluster.client.partition('settings').put('colour', 'green');
   const location = `s3://${BUCKET}/backups of today`;
   const run = (...args: string[]) => runMendlog(args, { env: s3.env });
-  expect(await run('verify-backup', location)).toMatchObject({ status: 1, stderr: expect.stringContaining('no complete backup') });
-  expect(await run('backup', '--to', 's3://missing/x', '--cluster', cluster.urls[0])).toMatchObject({ status: 1 });
+  expect(await run('verify-backup', location)).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('no complete backup'),
+  });
+  expect(await run('backup', '--to', 's3://missing/x', '--cluster', cluster.urls[0])).toMatchObject({
+    status: 1,
+  });
   expect(await run('backup', '--to', location, '--cluster', cluster.urls[0])).toMatchObject({ status: 0 });
   expect((await run('verify-backup', location)).stdout).toContain('(1 record in 1 partition');
   expect(await run('restore', location, '--cluster', target.urls[1])).toMatchObject({ status: 0 });
-  expect(await target.client.partition('settings').get('colour', { consistency: 'ALL' })).toMatchObject({ value: 'green' });
+  expect(await target.client.partition('settings').get('colour', { consistency: 'ALL' })).toMatchObject({
+    value: 'green',
+  });
 });
 
 const kills = Number(process.env.MENDLOG_MIRROR_KILLS ?? 10);
@@ -173,11 +225,29 @@ test(`every acknowledged record arrives through ${kills} kills, retention and a 
   await kafka.createTopic('kills');
   const targets = { kafka: `kafka://${kafka.address}/kills`, s3: `s3://${BUCKET}/kills` };
   const names = ['kafka', 's3'] as const;
-  for (const name of names) await client.createPartition(`${name}-held`, { retention: { maxRecords: 50 }, waitFor: name });
+  for (const name of names)
+    await client.createPartition(`${name}-held`, { retention: { maxRecords: 50 }, waitFor: name });
   const start = (name: (typeof names)[number]) =>
-    mendlog(['mirror', `${name}*,shared`, '--to', targets[name], '--name', name, '--batch-wait', '500ms', '--cluster', urls.join()], { env: s3.env });
+    mendlog(
+      [
+        'mirror',
+        `${name}*,shared`,
+        '--to',
+        targets[name],
+        '--name',
+        name,
+        '--batch-wait',
+        '500ms',
+        '--cluster',
+        urls.join(),
+      ],
+      { env: s3.env },
+    );
   const mirrors = { kafka: start('kafka'), s3: start('s3') };
-  await using _mirrors = { [Symbol.asyncDispose]: async () => void (await Promise.all(names.map((name) => mirrors[name][Symbol.asyncDispose]()))) };
+  await using _mirrors = {
+    [Symbol.asyncDispose]: async () =>
+      void (await Promise.all(names.map((name) => mirrors[name][Symbol.asyncDispose]()))),
+  };
 
   const acknowledged: string[] = [];
   let isWriting = true;
@@ -197,9 +267,20 @@ test(`every acknowledged record arrives through ${kills} kills, retention and a 
   const faults = [
     ...NODE_IDS.map((id) => () => nodes.kill([id]).then(() => nodes.startAlone(id))),
     ...names.map((name) => () => restartMirror(name)),
-    ...[kafka, s3].map(({ server }) => () => server.kill().then(() => server.start())),
+    ...[kafka, s3].map(
+      ({ server }) =>
+        () =>
+          server.kill().then(() => server.start()),
+    ),
   ];
-  const place = ['--id', 'node4', '--data', join(data.path, 'node4'), '--listen', `127.0.0.1:${basePort + 4}`];
+  const place = [
+    '--id',
+    'node4',
+    '--data',
+    join(data.path, 'node4'),
+    '--listen',
+    `127.0.0.1:${basePort + 4}`,
+  ];
   await using _added = mendlog(['serve', ...place, '--join', urls.join(), '--stop-with-stdin']);
   let state = seed;
   let round: typeof faults = [];
@@ -209,19 +290,31 @@ test(`every acknowledged record arrives through ${kills} kills, retention and a 
     state = (state * 48_271) % 2_147_483_647;
     await round.splice(state % round.length, 1)[0]();
     const before = acknowledged.length;
-    await eventually('more writes', () => acknowledged.length, (count) => count > before + 300);
-    if (kill === kills >> 1) await eventually('node4 to be added', () => client.cluster.change({ add: ['node4'] }), Boolean);
+    await eventually(
+      'more writes',
+      () => acknowledged.length,
+      (count) => count > before + 300,
+    );
+    if (kill === kills >> 1)
+      await eventually('node4 to be added', () => client.cluster.change({ add: ['node4'] }), Boolean);
   }
   isWriting = false;
   await Promise.all(writers);
   await caughtUp(client, 4);
 
   for (const name of names) {
-    await eventually('retention', () => client.partition(`${name}-held`).details(), (details) => details?.records === 50);
+    await eventually(
+      'retention',
+      () => client.partition(`${name}-held`).details(),
+      (details) => details?.records === 50,
+    );
     const found = await (name === 'kafka' ? inTopic(kafka, 'kills') : inArchive(s3, 'kills'));
     const values = new Set(found.map(({ value }) => value));
     const owed = acknowledged.filter((value) => value.startsWith(name) || value.startsWith('shared'));
-    expect(owed.filter((value) => !values.has(value)), name).toEqual([]);
+    expect(
+      owed.filter((value) => !values.has(value)),
+      name,
+    ).toEqual([]);
     console.log(`${name}: ${owed.length} acknowledged, ${found.length - values.size} repeats`);
   }
 });

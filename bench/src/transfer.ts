@@ -24,7 +24,12 @@ const over = new AbortController();
 const { signal } = over;
 
 try {
-  await using nodes = await ClusterNodes.start({ folder, profiles: undefined, signal, onLost: (why) => over.abort(why) });
+  await using nodes = await ClusterNodes.start({
+    folder,
+    profiles: undefined,
+    signal,
+    onLost: (why) => over.abort(why),
+  });
   await using client = createClient({ nodes: nodes.urls, timeoutMs: 60_000 });
   await using kafka = await startKafka(folder);
   await using s3 = await startS3(folder);
@@ -34,19 +39,32 @@ try {
   for (const to of [`kafka://${kafka.address}/logs`, `s3://${BUCKET}/archive`]) {
     const { rate, peakMb } = await drain(client, ['--to', to, '--cluster', nodes.urls.join()], s3.env);
     const ratio = (rate / appendRate).toFixed(2);
-    rows.push({ target: to.split(':')[0], 'appends/s': appendRate, 'records/s': rate, ratio, 'peak RSS, MB': peakMb });
+    rows.push({
+      target: to.split(':')[0],
+      'appends/s': appendRate,
+      'records/s': rate,
+      ratio,
+      'peak RSS, MB': peakMb,
+    });
   }
   console.table(rows);
 
   const backUp = async () => {
     const startedMs = performance.now();
-    const { sentBytes } = await backupCluster(client, { to: `s3://${BUCKET}/backup`, s3: s3.options, signal });
+    const { sentBytes } = await backupCluster(client, {
+      to: `s3://${BUCKET}/backup`,
+      s3: s3.options,
+      signal,
+    });
     return { sentBytes, seconds: ((performance.now() - startedMs) / 1000).toFixed(1) };
   };
   const first = await backUp();
   await append(client, records / 100);
   const second = await backUp();
-  console.table({ first, 'after 1% more': { ...second, share: (second.sentBytes / first.sentBytes).toFixed(4) } });
+  console.table({
+    first,
+    'after 1% more': { ...second, share: (second.sentBytes / first.sentBytes).toFixed(4) },
+  });
 } finally {
   over.abort();
   rmSync(folder, { recursive: true });
@@ -61,7 +79,12 @@ async function append(client: Client, count: number): Promise<number> {
   const write = async (): Promise<void> => {
     for (let i = sent++; i < count; i = sent++) {
       const at = (i * 61) % (noise.length - 64);
-      const line = { level: 30, time: Date.now(), reqId: noise.slice(at, at + 32), msg: 'request completed'.padEnd(170, '.') };
+      const line = {
+        level: 30,
+        time: Date.now(),
+        reqId: noise.slice(at, at + 32),
+        msg: 'request completed'.padEnd(170, '.'),
+      };
       await logs[i % partitions]?.append(line);
     }
   };
@@ -73,19 +96,27 @@ async function append(client: Client, count: number): Promise<number> {
 async function drain(client: Client, args: readonly string[], env: Readonly<Record<string, string>>) {
   const name = randomBytes(4).toString('hex');
   const startedMs = performance.now();
-  const child = spawn(process.execPath, [COMMAND, 'mirror', 'api*', '--name', name, '--batch-wait', '200ms', ...args], {
-    env: { ...process.env, ...env },
-    stdio: ['ignore', 'inherit', 'ignore'],
-  });
+  const child = spawn(
+    process.execPath,
+    [COMMAND, 'mirror', 'api*', '--name', name, '--batch-wait', '200ms', ...args],
+    {
+      env: { ...process.env, ...env },
+      stdio: ['ignore', 'inherit', 'ignore'],
+    },
+  );
   const exited = once(child, 'exit');
   try {
-    const drained = async () => (await client.consumers.list()).filter((one) => one.name === name && one.lag === 0).length;
+    const drained = async () =>
+      (await client.consumers.list()).filter((one) => one.name === name && one.lag === 0).length;
     while ((await drained()) < partitions) {
       if (child.exitCode !== null) throw new Error(`mendlog mirror has exited with status ${child.exitCode}`);
       await delay(200, undefined, { signal });
     }
     const [, peakKb] = /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8')) ?? [];
-    return { rate: Math.round((1000 * records) / (performance.now() - startedMs)), peakMb: Math.round(Number(peakKb) / 1024) };
+    return {
+      rate: Math.round((1000 * records) / (performance.now() - startedMs)),
+      peakMb: Math.round(Number(peakKb) / 1024),
+    };
   } finally {
     child.kill();
     await exited;

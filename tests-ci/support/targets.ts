@@ -14,16 +14,30 @@ export interface Mirrored {
 }
 
 export async function inTopic({ address }: KafkaBroker, topic: string): Promise<Mirrored[]> {
-  const consumer = new Consumer({ clientId: 'test', groupId: `test-${Math.random()}`, bootstrapBrokers: [address] });
+  const consumer = new Consumer({
+    clientId: 'test',
+    groupId: `test-${Math.random()}`,
+    bootstrapBrokers: [address],
+  });
   try {
     const ends = (await consumer.listOffsets({ topics: [topic] })).get(topic) ?? [];
     const count = Number(ends.reduce((sum, end) => sum + end, 0n));
     const found: Mirrored[] = [];
     if (count === 0) return found;
-    for await (const message of await consumer.consume({ topics: [topic], mode: 'earliest', autocommit: false, maxWaitTime: 100 })) {
+    for await (const message of await consumer.consume({
+      topics: [topic],
+      mode: 'earliest',
+      autocommit: false,
+      maxWaitTime: 100,
+    })) {
       const headers = Object.fromEntries([...message.headers].map((header) => header.map(String)));
       const [key, value] = [message.key?.toString(), message.value?.toString()];
-      found.push({ partition: headers['mendlog-partition'], version: headers['mendlog-version'], key, value });
+      found.push({
+        partition: headers['mendlog-partition'],
+        version: headers['mendlog-version'],
+        key,
+        value,
+      });
       if (found.length >= count) break;
     }
     return found;
@@ -35,11 +49,17 @@ export async function inTopic({ address }: KafkaBroker, topic: string): Promise<
 export async function inArchive({ options }: S3Server, prefix: string): Promise<Mirrored[]> {
   const client = new S3Client({ ...options, forcePathStyle: true });
   const found: Mirrored[] = [];
-  for await (const { Contents = [] } of paginateListObjectsV2({ client }, { Bucket: BUCKET, Prefix: `${prefix}/` }))
+  for await (const { Contents = [] } of paginateListObjectsV2(
+    { client },
+    { Bucket: BUCKET, Prefix: `${prefix}/` },
+  ))
     for (const { Key = '' } of Contents) {
       const { Body } = await client.send(new GetObjectCommand({ Bucket: BUCKET, Key }));
       const [, partition = ''] = /\/partition=([^/]+)\/date=\d{4}-\d\d-\d\d\//.exec(Key) ?? [];
-      for (const line of gunzipSync((await Body?.transformToByteArray()) ?? '').toString().trimEnd().split('\n')) {
+      for (const line of gunzipSync((await Body?.transformToByteArray()) ?? '')
+        .toString()
+        .trimEnd()
+        .split('\n')) {
         const { version, key, message } = JSON.parse(line);
         found.push({ partition, version, key, value: message });
       }

@@ -21,10 +21,17 @@ export interface KafkaBroker extends AsyncDisposable {
 export async function startKafka(folder: string): Promise<KafkaBroker> {
   install('kafka');
   const [port, securePort, controllerPort] = await freePorts(3);
-  const [address, secureAddress, controller] = [`127.0.0.1:${port}`, `localhost:${securePort}`, `127.0.0.1:${controllerPort}`];
+  const [address, secureAddress, controller] = [
+    `127.0.0.1:${port}`,
+    `localhost:${securePort}`,
+    `127.0.0.1:${controllerPort}`,
+  ];
   const [certificateFile, keyFile] = [join(folder, 'kafka-cert.pem'), join(folder, 'kafka-key.pem')];
-  const request = 'req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=localhost -addext subjectAltName=DNS:localhost';
-  execFileSync('openssl', [...request.split(' '), '-keyout', keyFile, '-out', certificateFile], { stdio: 'pipe' });
+  const request =
+    'req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=localhost -addext subjectAltName=DNS:localhost';
+  execFileSync('openssl', [...request.split(' '), '-keyout', keyFile, '-out', certificateFile], {
+    stdio: 'pipe',
+  });
   writeFileSync(keyFile, readFileSync(certificateFile), { flag: 'a' });
   const { username, password } = KAFKA_LOGIN;
   const javaArguments = await formattedBroker(join(folder, 'kafka.properties'), [

@@ -10,7 +10,11 @@ const credentials = { accessKeyId: 'test-key', secretAccessKey: 'test-secret' };
 
 export interface S3Server extends AsyncDisposable {
   readonly server: ServerProcess;
-  readonly options: { readonly endpoint: string; readonly region: string; readonly credentials: typeof credentials };
+  readonly options: {
+    readonly endpoint: string;
+    readonly region: string;
+    readonly credentials: typeof credentials;
+  };
   /** The same for a child process, which then looks for credentials nowhere else. */
   readonly env: Readonly<Record<string, string>>;
 }
@@ -28,13 +32,23 @@ export async function startS3(folder: string): Promise<S3Server> {
   ]);
   const options = { endpoint: `http://127.0.0.1:${ports[0]}`, region: 'us-east-1', credentials };
   const command = [
-    ...['weed', 'server', '-s3', `-dir=${dir}`, `-s3.config=${config}`, '-ip=127.0.0.1', '-ip.bind=127.0.0.1'],
+    ...[
+      'weed',
+      'server',
+      '-s3',
+      `-dir=${dir}`,
+      `-s3.config=${config}`,
+      '-ip=127.0.0.1',
+      '-ip.bind=127.0.0.1',
+    ],
     ...['-master.telemetry=false', '-master.volumeSizeLimitMB=256', '-volume.max=32', ...listeners],
   ];
   const server = new ServerProcess(command, async () => {
     const client = new S3Client({ ...options, forcePathStyle: true, maxAttempts: 1 });
     await client.send(new CreateBucketCommand({ Bucket: BUCKET })).catch(() => undefined);
-    await client.send(new PutObjectCommand({ Bucket: BUCKET, Key: 'ready', Body: 'ready' })).finally(() => client.destroy());
+    await client
+      .send(new PutObjectCommand({ Bucket: BUCKET, Key: 'ready', Body: 'ready' }))
+      .finally(() => client.destroy());
   });
   await server.start();
   const env = {

@@ -1,5 +1,11 @@
 /** `mendlog backup --cluster` and `mendlog restore --cluster`, and `mendlog verify-backup` of their backups. */
-import { type BackupSummary, backupCluster, restoreCluster, type TransferProgress, verifyClusterBackup } from '@mendlog/transfer';
+import {
+  type BackupSummary,
+  backupCluster,
+  restoreCluster,
+  type TransferProgress,
+  verifyClusterBackup,
+} from '@mendlog/transfer';
 import { type ClusterOptions, runningCluster } from './connect-cluster.js';
 import { bytesInWords, counted, percentOf } from './format-numbers.js';
 import { Narrator } from './message-printer.js';
@@ -11,21 +17,36 @@ interface BackupChoice {
 /** A page of a backup may take a while on a busy cluster. */
 export const TRANSFER_CLIENT = { timeoutMs: 30_000 };
 
-export async function runClusterBackup(options: ClusterOptions & { readonly to: string }, signal: AbortSignal): Promise<number> {
+export async function runClusterBackup(
+  options: ClusterOptions & { readonly to: string },
+  signal: AbortSignal,
+): Promise<number> {
   await using cluster = await runningCluster(options, signal, TRANSFER_CLIENT);
-  const backup = await shown((onProgress) => backupCluster(cluster.client, { to: options.to, signal, onProgress }));
+  const backup = await shown((onProgress) =>
+    backupCluster(cluster.client, { to: options.to, signal, onProgress }),
+  );
   process.stdout.write(`${inWords(backup)} in ${options.to}; ${bytesInWords(backup.sentBytes)} sent\n`);
   return 0;
 }
 
-export async function runClusterRestore(from: string, options: ClusterOptions & BackupChoice, signal: AbortSignal): Promise<number> {
+export async function runClusterRestore(
+  from: string,
+  options: ClusterOptions & BackupChoice,
+  signal: AbortSignal,
+): Promise<number> {
   await using cluster = await runningCluster(options, signal, TRANSFER_CLIENT);
-  const backup = await shown((onProgress) => restoreCluster(cluster.client, { from, id: options.backup, signal, onProgress }));
+  const backup = await shown((onProgress) =>
+    restoreCluster(cluster.client, { from, id: options.backup, signal, onProgress }),
+  );
   process.stdout.write(`restored the ${inWords(backup)}, made ${backup.madeAt}\n`);
   return 0;
 }
 
-export async function runVerifyClusterBackup(from: string, { backup: id }: BackupChoice, signal: AbortSignal): Promise<number> {
+export async function runVerifyClusterBackup(
+  from: string,
+  { backup: id }: BackupChoice,
+  signal: AbortSignal,
+): Promise<number> {
   const backup = await shown((onProgress) => verifyClusterBackup({ from, id, signal, onProgress }));
   process.stdout.write(`the ${inWords(backup)} is intact, made ${backup.madeAt}\n`);
   return 0;

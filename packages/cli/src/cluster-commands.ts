@@ -235,7 +235,9 @@ function addConsumers(program: Command): void {
 
   clusterCommand(consumers, 'reset <partition> <consumer>')
     .description('move a consumer to the start or the end of its partition, or create it there')
-    .addOption(new Option('--to <place>', 'where it continues').choices(['start', 'end']).makeOptionMandatory())
+    .addOption(
+      new Option('--to <place>', 'where it continues').choices(['start', 'end']).makeOptionMandatory(),
+    )
     .addHelpText('after', examples('mendlog consumers reset logs billing --to end'))
     .action((partition, name, options) =>
       exec(async (signal) => (await commands()).runReset([partition, name], options, signal)),

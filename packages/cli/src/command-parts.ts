@@ -10,7 +10,10 @@ export function clusterCommand(
   nameAndArguments: string,
   how: { isDefault?: boolean } = {},
 ): Command {
-  return withCluster(program.command(nameAndArguments, how)).option('--json', 'print one JSON object per line');
+  return withCluster(program.command(nameAndArguments, how)).option(
+    '--json',
+    'print one JSON object per line',
+  );
 }
 
 /** Adds the options that find a running cluster. */

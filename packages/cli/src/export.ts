@@ -19,13 +19,25 @@ export async function runExport(options: ExportCommandOptions, signal: AbortSign
   const { partition } = options;
   if (options.cluster !== undefined) {
     await using cluster = await runningCluster(options, signal, TRANSFER_CLIENT);
-    return await writeAll((onProgress) => exportFromCluster(cluster.client, partition, { signal, onProgress }), options, signal);
+    return await writeAll(
+      (onProgress) => exportFromCluster(cluster.client, partition, { signal, onProgress }),
+      options,
+      signal,
+    );
   }
   await using node = openStoppedNode(options);
-  return await writeAll((onProgress) => exportPartition(node.store, partition, { onProgress }), options, signal);
+  return await writeAll(
+    (onProgress) => exportPartition(node.store, partition, { onProgress }),
+    options,
+    signal,
+  );
 }
 
-async function writeAll(linesOf: Lines, { partition, to }: ExportCommandOptions, signal: AbortSignal): Promise<number> {
+async function writeAll(
+  linesOf: Lines,
+  { partition, to }: ExportCommandOptions,
+  signal: AbortSignal,
+): Promise<number> {
   const narrator = new Narrator(process.stderr);
   let records = 0;
   const lines = linesOf((count) => {

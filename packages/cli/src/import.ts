@@ -25,8 +25,14 @@ export async function runImport(
 ): Promise<number> {
   const narrator = new Narrator(process.stderr);
   const { partition, into, overwrite } = options;
-  const how = { partition, into, overwrite, onProgress: (count: number) => narrator.progress(`${counted(count, 'record')} read`) };
-  const input = async () => addAbortSignal(signal, path === undefined || path === '-' ? process.stdin : await opened(path));
+  const how = {
+    partition,
+    into,
+    overwrite,
+    onProgress: (count: number) => narrator.progress(`${counted(count, 'record')} read`),
+  };
+  const input = async () =>
+    addAbortSignal(signal, path === undefined || path === '-' ? process.stdin : await opened(path));
   let result: ImportResult;
   if (options.cluster === undefined) {
     const chunks = await input();

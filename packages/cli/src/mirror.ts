@@ -19,7 +19,11 @@ export interface MirrorCommandOptions extends ClusterOptions {
 /** All partitions fail together when the target is down. */
 const REPEAT_MS = 10_000;
 
-export async function runMirror(patterns: string, options: MirrorCommandOptions, signal: AbortSignal): Promise<number> {
+export async function runMirror(
+  patterns: string,
+  options: MirrorCommandOptions,
+  signal: AbortSignal,
+): Promise<number> {
   const { to, name, batchWait: batchWaitMs, deadLetter } = options;
   const kafka = { tls: options.tls, sasl: saslOf(options) };
   await using cluster = await runningCluster(options, signal);
@@ -34,7 +38,10 @@ export async function runMirror(patterns: string, options: MirrorCommandOptions,
   await mirror(cluster.client, listed(patterns), {
     ...{ to, name, batchWaitMs, deadLetter, kafka, signal },
     onError: ({ message }) => warn(message),
-    onGap: (gap) => warn(`a ${gap.cause} of ${gap.partition} may have removed records ${gap.from} to ${gap.to} before they were mirrored`),
+    onGap: (gap) =>
+      warn(
+        `a ${gap.cause} of ${gap.partition} may have removed records ${gap.from} to ${gap.to} before they were mirrored`,
+      ),
     onWritten({ records }) {
       total += records;
       narrator.progress(`${counted(total, 'record')} mirrored`);

@@ -6,13 +6,18 @@ import { durationMs, listed } from './arguments.js';
 import { exec, withCluster } from './command-parts.js';
 import { run } from './run-command.js';
 
-const SECRET_FILE = ['--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)'] as const;
+const SECRET_FILE = [
+  '--secret-file <file>',
+  'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)',
+] as const;
 const CONFIG = ['--config <file>', 'configuration file (default: mendlog.json, if it exists)'] as const;
 const BACKUP = ['--backup <id>', 'which backup of a cluster to use (default: the latest)'] as const;
 
 /** MENDLOG_CLUSTER and the configuration do not count, so that scripts for stopped nodes keep working. */
 function clusterOption(...conflicts: string[]): Option {
-  return new Option('--cluster <url>', 'use the running cluster at these URLs').argParser(listed).conflicts(conflicts);
+  return new Option('--cluster <url>', 'use the running cluster at these URLs')
+    .argParser(listed)
+    .conflicts(conflicts);
 }
 
 export function addTransferCommands(program: Command): void {
@@ -27,7 +32,8 @@ export function addTransferCommands(program: Command): void {
     .option(...SECRET_FILE)
     .option(...CONFIG)
     .action((options, command: Command) => {
-      if (options.cluster !== undefined) return exec(async (signal) => (await online()).runClusterBackup(options, signal));
+      if (options.cluster !== undefined)
+        return exec(async (signal) => (await online()).runClusterBackup(options, signal));
       if (isS3(options.to)) command.error('a backup to S3 needs --cluster');
       return run(async (signal) => await (await import('./backup.js')).runBackup(options, signal));
     });
@@ -56,7 +62,8 @@ export function addTransferCommands(program: Command): void {
     .option(...SECRET_FILE)
     .option(...CONFIG)
     .action((dir, options, command: Command) => {
-      if (options.cluster !== undefined) return exec(async (signal) => (await online()).runClusterRestore(dir, options, signal));
+      if (options.cluster !== undefined)
+        return exec(async (signal) => (await online()).runClusterRestore(dir, options, signal));
       if (isClusterBackup(dir)) command.error('a backup of a cluster is restored with --cluster <url>');
       if (options.to === undefined) command.error("required option '--to <dir>' not specified");
       return run(async (signal) => await (await import('./restore.js')).runRestore(dir, options, signal));
@@ -72,12 +79,16 @@ export function addTransferCommands(program: Command): void {
     .option(...SECRET_FILE)
     .option(...CONFIG)
     .action((options) =>
-      (options.cluster ? exec : run)(async (signal) => await (await import('./export.js')).runExport(options, signal)),
+      (options.cluster ? exec : run)(
+        async (signal) => await (await import('./export.js')).runExport(options, signal),
+      ),
     );
 
   program
     .command('import [file]')
-    .description('import a partition into a running cluster (--cluster) or a stopped node from a file or stdin (-)')
+    .description(
+      'import a partition into a running cluster (--cluster) or a stopped node from a file or stdin (-)',
+    )
     .option('--data <dir>', 'data directory of the node')
     .addOption(clusterOption('data'))
     .option('--partition <name>', 'fail unless the export is of this partition')
@@ -85,10 +96,16 @@ export function addTransferCommands(program: Command): void {
     .option('--overwrite', 'overwrite existing keys with the exported values')
     .option(...SECRET_FILE)
     .option(...CONFIG)
-    .addHelpText('after', '\nWith --cluster, the file can be the folder of a mirrored day: s3://bucket/partition=api/date=2026-11-24')
+    .addHelpText(
+      'after',
+      '\nWith --cluster, the file can be the folder of a mirrored day: s3://bucket/partition=api/date=2026-11-24',
+    )
     .action((file, options, command: Command) => {
-      if (options.cluster === undefined && isS3(file ?? '')) command.error('an import from S3 needs --cluster');
-      return (options.cluster ? exec : run)(async (signal) => await (await import('./import.js')).runImport(file, options, signal));
+      if (options.cluster === undefined && isS3(file ?? ''))
+        command.error('an import from S3 needs --cluster');
+      return (options.cluster ? exec : run)(
+        async (signal) => await (await import('./import.js')).runImport(file, options, signal),
+      );
     });
 
   withCluster(program.command('mirror'))
@@ -96,7 +113,11 @@ export function addTransferCommands(program: Command): void {
     .argument('<partitions>', "comma-separated names or prefixes, such as 'api*'")
     .requiredOption('--to <url>', 'kafka://host:9092/topic or s3://bucket/prefix')
     .option('--name <consumer>', 'name under which it stores its position (default: derived from --to)')
-    .option('--batch-wait <duration>', 'how long a batch waits for more records (default for S3: 30s)', durationMs)
+    .option(
+      '--batch-wait <duration>',
+      'how long a batch waits for more records (default for S3: 30s)',
+      durationMs,
+    )
     .option('--dead-letter <partition>', 'where to set aside records that the target can never accept')
     .option('--tls', 'connect to Kafka over TLS')
     .addOption(
@@ -106,7 +127,9 @@ export function addTransferCommands(program: Command): void {
         'SCRAM-SHA-512',
       ]),
     )
-    .action((names, options) => exec(async (signal) => (await import('./mirror.js')).runMirror(names, options, signal)));
+    .action((names, options) =>
+      exec(async (signal) => (await import('./mirror.js')).runMirror(names, options, signal)),
+    );
 }
 
 function isS3(location: string): boolean {

@@ -68,7 +68,13 @@ export const OPTION_NAMES = {
   append: namesOf<AppendOptions>({ ...WRITE_OPTIONS, idempotent: true, pipeline: true }),
   write: namesOf<WriteOptions>(WRITE_OPTIONS),
   read: namesOf<CallOptions>(CALL_OPTIONS),
-  entries: namesOf<EntriesOptions>({ ...CALL_OPTIONS, prefix: true, after: true, limit: true, onUnreadable: true }),
+  entries: namesOf<EntriesOptions>({
+    ...CALL_OPTIONS,
+    prefix: true,
+    after: true,
+    limit: true,
+    onUnreadable: true,
+  }),
   scan: namesOf<ScanOptions>({
     ...CALL_OPTIONS,
     from: true,

@@ -10,7 +10,13 @@ export {
   type WriteOrder,
 } from '@mendlog/core';
 export type { TailCursor, TailGap, TailPlace } from '@mendlog/transport/tail';
-export type { AppendOptions, CallOptions, EntriesOptions, ScanOptions, WriteOptions } from './call-options.js';
+export type {
+  AppendOptions,
+  CallOptions,
+  EntriesOptions,
+  ScanOptions,
+  WriteOptions,
+} from './call-options.js';
 export type { CircuitEvent, CircuitState } from './circuit-breaker.js';
 export { type Client, type ClientOptions, createClient, type ValueOptions } from './client.js';
 export type { ClusterAdmin, MembershipOptions } from './cluster-admin.js';

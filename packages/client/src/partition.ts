@@ -321,14 +321,20 @@ export class Partition<T> {
    * Waits out outages, and resolves after the signal aborts. Rejects with UNAUTHORIZED, FORBIDDEN, MALFORMED or
    * CLOSED, or if it cannot commit the last batch.
    */
-  async consume(name: string, handler: ConsumeHandler<ConsumedRecord<T>>, options: ConsumeOptions = {}): Promise<void> {
+  async consume(
+    name: string,
+    handler: ConsumeHandler<ConsumedRecord<T>>,
+    options: ConsumeOptions = {},
+  ): Promise<void> {
     checkConsumerName(name);
     if (typeof handler !== 'function')
       throw new MendlogError('BAD_REQUEST', 'the second argument of consume() must be a function');
     const settings = consumeSettings(this.name, name, options);
     const decode = (frame: Uint8Array) => this.#arrived(frame, settings.onUnreadable);
     const put = (partition: string, key: string, value: Uint8Array) =>
-      new Partition(partition, { ...this.#options, codec: bytesCodec }).put(key, value, { consistency: 'QUORUM' });
+      new Partition(partition, { ...this.#options, codec: bytesCodec }).put(key, value, {
+        consistency: 'QUORUM',
+      });
     await consume({ pool: this.#options.pool, handler, decode, put }, settings);
   }
 

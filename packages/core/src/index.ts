@@ -143,7 +143,6 @@ export {
 } from './clock/cluster-clock.js';
 export type { ClockReading } from './clock/trusted-time.js';
 export { compressionOf } from './compressed-file.js';
-export { type KeyPage, type KeyRange, keyRangeOf, mergeKeyPages } from './key-pages.js';
 export { CONSUMER_LEASE_MS, ConsumerLeases } from './consumers/consumer-leases.js';
 export {
   CONSUMER_NAME_PATTERN,
@@ -153,8 +152,6 @@ export {
   deadLetterKey,
 } from './consumers/consumer-names.js';
 export { type Handled, handledRecords } from './consumers/handled-records.js';
-export { ImportConflicts } from './import-conflict.js';
-export { keyText } from './record-key.js';
 export { type Caller, NO_DEADLINE, requestAbandoned } from './coordination/caller.js';
 export { Coordinator } from './coordination/coordinator.js';
 export { type HeadsRequest, NO_VOTE } from './coordination/counter-round.js';
@@ -257,6 +254,8 @@ export {
   hintWithout,
 } from './hints/hinted-records.js';
 export { planReplay } from './hints/replay-plan.js';
+export { ImportConflicts } from './import-conflict.js';
+export { type KeyPage, type KeyRange, keyRangeOf, mergeKeyPages } from './key-pages.js';
 export { LatencyHistogram, type LatencySummary } from './latency-histogram.js';
 export { LIMITS } from './limits.js';
 export { LruCache } from './lru-cache.js';
@@ -421,6 +420,7 @@ export {
   appendKey,
   compareClaims,
   type KeyClaim,
+  keyText,
   putKey,
   type RecordKey,
 } from './record-key.js';

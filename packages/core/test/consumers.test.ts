@@ -8,7 +8,8 @@ import { oracleKernel } from './oracle-kernel.js';
 
 test('leases: an owner expires only after a whole lease of silence under watch', () => {
   const leases = new ConsumerLeases();
-  const asks = (version: string, ...timesMs: number[]) => timesMs.map((ms) => leases.hasExpired('p/c', version, ms));
+  const asks = (version: string, ...timesMs: number[]) =>
+    timesMs.map((ms) => leases.hasExpired('p/c', version, ms));
   expect(asks('1', 0, 2000, 2999)).toEqual([false, false, false]);
   leases.renew('p/c', 2999);
   expect(asks('1', 3000, 5000)).toEqual([false, false]);
@@ -28,7 +29,15 @@ test('dead letters: the longest names and keys give a valid key', () => {
 test('handled records: one that arrived after the cursor stops the count below its counter', async () => {
   const store = new MemoryStore({ storeId: 's', kernel: oracleKernel, tagKeyOf: () => new Uint8Array(32) });
   const arrive = (...counters: number[]) =>
-    store.apply([packItems('p', counters.map((counter) => keyedFrame(version(counter), '', {})))], []);
+    store.apply(
+      [
+        packItems(
+          'p',
+          counters.map((counter) => keyedFrame(version(counter), '', {})),
+        ),
+      ],
+      [],
+    );
   await arrive(1, 2, 4, 5);
   const place = store.arrivalEnd();
   const handled = (from: number, storeId = 's') =>

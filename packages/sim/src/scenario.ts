@@ -215,7 +215,9 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
   },
 
   consumers(random) {
-    const base = random.chance(0.25) ? SCENARIOS.members(random) : recordsScenario(random, HEALINGS[0], 'held-1');
+    const base = random.chance(0.25)
+      ? SCENARIOS.members(random)
+      : recordsScenario(random, HEALINGS[0], 'held-1');
     return {
       ...base,
       simulation: 'consumers',

@@ -31,14 +31,27 @@ function collect(partition, name: string, options = {}, handle = (_records) => {
     stopping.abort();
     return ended;
   };
-  return { values, errors, state, ended, stop, until: (count: number) => until(`${count} records`, () => values.length >= count) };
+  return {
+    values,
+    errors,
+    state,
+    ended,
+    stop,
+    until: (count: number) => until(`${count} records`, () => values.length >= count),
+  };
 }
 
 test('entries: each key appears once and in order, while it is rewritten and a replica is behind', async () => {
   await using cluster = await startCluster();
   const accounts = cluster.client.partition('accounts');
   const keys = numbers(0, 2100).map((i) => `user${i}`);
-  await accounts.putMany([['use', 0], ['v', 0], ['user\u{1F600}', 0], ['user\uFFFD', 0], ['usergone', 0]]);
+  await accounts.putMany([
+    ['use', 0],
+    ['v', 0],
+    ['user\u{1F600}', 0],
+    ['user\uFFFD', 0],
+    ['usergone', 0],
+  ]);
   await accounts.append('no key');
   await cluster.kill('node1');
   await accounts.putMany(keys.map((key) => [key, 0]));
@@ -56,7 +69,9 @@ test('entries: each key appears once and in order, while it is rewritten and a r
 
   const page = await (await fetch(`${cluster.urls[0]}/api/keys/accounts?after=use&limit=2`)).json();
   expect(page).toMatchObject({ records: [{ key: 'user0' }, { key: 'user1' }], next: 'user1' });
-  await expect(accounts.entries({ consistency: 'ALL' }).next()).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+  await expect(accounts.entries({ consistency: 'ALL' }).next()).rejects.toMatchObject({
+    code: 'UNAVAILABLE',
+  });
 });
 
 test('entries: large values span pages, and a limit passes over deleted and trimmed keys', async () => {
@@ -167,7 +182,11 @@ test('consume: a handler is retried, and only the records that keep failing beco
   expect(dead).toEqual(['orders/lenient/2 "poison"', 'orders/lenient/4/k not JSON']);
   expect(await client.consumers.list()).toMatchObject([{ lag: 0 }, { name: 'limited', lag: 4 }, { lag: 4 }]);
 
-  for (const [name, options] of [['a/b', {}], ['ok', { deadLetter: 'orders' }], ['ok', { batchRecordsMax: 0 }]] as const)
+  for (const [name, options] of [
+    ['a/b', {}],
+    ['ok', { deadLetter: 'orders' }],
+    ['ok', { batchRecordsMax: 0 }],
+  ] as const)
     await expect(orders.consume(name, () => {}, options)).rejects.toMatchObject({ code: 'BAD_REQUEST' });
   await Promise.all(numbers(3, 100).map((i) => client.consumers.reset('orders', `c${i}`, { to: 'start' })));
   await expect(collect(orders, 'one-more').ended).rejects.toMatchObject({ code: 'TOO_LARGE' });
@@ -176,7 +195,8 @@ test('consume: a handler is retried, and only the records that keep failing beco
 test('consumers: a tenant sees and moves only its own, and cannot reach where they are stored', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const owner = cluster.client;
-  const as = async (grants) => createClient({ nodes: cluster.urls, token: (await owner.createToken('t', grants)).token });
+  const as = async (grants) =>
+    createClient({ nodes: cluster.urls, token: (await owner.createToken('t', grants)).token });
   await using tenant = await as({ prefix: 't1.', read: ['orders'] });
   await using anyName = await as({ read: ['*'], put: ['*'] });
   for (const name of ['a', 't1.orders', 't1.secret', 't2.orders']) {
@@ -212,14 +232,21 @@ test('waitFor: retention stops at what the consumer has handled, and health says
   await client.createPartition('logs', { retention: { maxRecords: 5 }, waitFor: 'archive' });
   await logs.appendMany(numbers(0, 3000));
   const heldBack = async () =>
-    (await (await fetch(`${cluster.urls[0]}/api/health`)).json()).nodes.flatMap((node) => node.heldBack?.first ?? []);
+    (await (await fetch(`${cluster.urls[0]}/api/health`)).json()).nodes.flatMap(
+      (node) => node.heldBack?.first ?? [],
+    );
   const trimmedTo = async () => (await logs.details())?.trimmedTo;
   await until('the warning', async () => (await heldBack()).length > 0);
   expect(await heldBack()).toEqual([{ partitionId: 'logs', consumer: 'archive' }]);
   expect(await logs.details()).toMatchObject({ trimmedTo: 0, waitFor: 'archive' });
 
   const gaps: unknown[] = [];
-  const first = collect(logs, 'archive', { batchRecordsMax: 600, onGap: (gap) => gaps.push(gap) }, () => void first.stop());
+  const first = collect(
+    logs,
+    'archive',
+    { batchRecordsMax: 600, onGap: (gap) => gaps.push(gap) },
+    () => void first.stop(),
+  );
   await first.ended;
   await until('a trim up to the cursor', async () => (await trimmedTo()) === first.values.length);
 

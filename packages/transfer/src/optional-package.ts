@@ -7,6 +7,8 @@ export async function optionalPackage<Module>(name: string, range: string): Prom
     return await import(name);
   } catch (cause) {
     if (codeOf(cause) !== 'ERR_MODULE_NOT_FOUND' || !messageOf(cause).includes(name)) throw cause;
-    throw new MendlogError('BAD_CONFIG', `${name} is not installed; run: npm install ${name}@${range}`, { cause });
+    throw new MendlogError('BAD_CONFIG', `${name} is not installed; run: npm install ${name}@${range}`, {
+      cause,
+    });
   }
 }

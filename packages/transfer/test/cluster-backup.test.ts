@@ -6,7 +6,14 @@ import { bytesCodec, type Client, createClient } from '@mendlog/client';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
-import { backupCluster, exportFromCluster, importIntoCluster, mirror, restoreCluster, verifyClusterBackup } from '../src/index.js';
+import {
+  backupCluster,
+  exportFromCluster,
+  importIntoCluster,
+  mirror,
+  restoreCluster,
+  verifyClusterBackup,
+} from '../src/index.js';
 import { optionalPackage } from '../src/optional-package.js';
 
 async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
@@ -15,9 +22,12 @@ async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
   return found;
 }
 
-const exported = async (client: Client, name: string) => (await all(exportFromCluster(client, name))).join('');
+const exported = async (client: Client, name: string) =>
+  (await all(exportFromCluster(client, name))).join('');
 const fill = (client: Client, name: string, count: number) =>
-  client.partition(name, { codec: bytesCodec }).appendMany(Array.from({ length: count }, () => randomBytes(200)));
+  client
+    .partition(name, { codec: bytesCodec })
+    .appendMany(Array.from({ length: count }, () => randomBytes(200)));
 
 test('backup: with a node down, it restores records, options, tokens and consumers into a smaller cluster', async () => {
   using folder = temporaryFolder();
@@ -28,7 +38,10 @@ test('backup: with a node down, it restores records, options, tokens and consume
   await client.createPartition('empty');
   await fill(client, 'orders', 1000);
   await client.partition('orders').trim(300);
-  await client.partition('keys').putMany([['a', 1], ['b', 2]]);
+  await client.partition('keys').putMany([
+    ['a', 1],
+    ['b', 2],
+  ]);
   await client.partition('keys').delete('a');
   await client.consumers.reset('keys', 'billing', { to: 'end' });
   const { token } = await client.createToken('reader', { read: ['keys'] });
@@ -37,9 +50,15 @@ test('backup: with a node down, it restores records, options, tokens and consume
   await client.partition('keys').put('c', 3);
 
   const backup = await backupCluster(client, { to: folder.path });
-  expect(backup).toMatchObject({ partitions: 3, records: 703, warnings: [expect.stringContaining('unavailable')] });
+  expect(backup).toMatchObject({
+    partitions: 3,
+    records: 703,
+    warnings: [expect.stringContaining('unavailable')],
+  });
   expect(await verifyClusterBackup({ from: folder.path })).toMatchObject({ id: backup.id, records: 703 });
-  await expect(restoreCluster(client, { from: folder.path })).rejects.toMatchObject({ code: 'PARTITION_EXISTS' });
+  await expect(restoreCluster(client, { from: folder.path })).rejects.toMatchObject({
+    code: 'PARTITION_EXISTS',
+  });
 
   await using target = await startCluster({ nodes: 1 });
   const stopping = new AbortController();
@@ -47,9 +66,16 @@ test('backup: with a node down, it restores records, options, tokens and consume
   await expect(restoreCluster(target.client, interrupted)).rejects.toThrow('aborted');
   const { warnings } = await restoreCluster(target.client, { from: folder.path });
   expect(warnings.join()).toContain('orders has 1 replicas instead of 3');
-  await expect(restoreCluster(target.client, { from: folder.path })).rejects.toMatchObject({ code: 'PARTITION_EXISTS' });
-  for (const name of ['orders', 'keys', 'empty']) expect(await exported(target.client, name)).toBe(await exported(client, name));
-  expect(await target.client.partition('orders').details()).toMatchObject({ ...settings, consistency: 'ALL', trimmedTo: 300 });
+  await expect(restoreCluster(target.client, { from: folder.path })).rejects.toMatchObject({
+    code: 'PARTITION_EXISTS',
+  });
+  for (const name of ['orders', 'keys', 'empty'])
+    expect(await exported(target.client, name)).toBe(await exported(client, name));
+  expect(await target.client.partition('orders').details()).toMatchObject({
+    ...settings,
+    consistency: 'ALL',
+    trimmedTo: 300,
+  });
   expect((await target.client.tokens()).map(({ name }) => name)).toEqual(['reader']);
 
   await using reader = createClient({ nodes: target.urls, token });
@@ -62,8 +88,12 @@ test('backup: with a node down, it restores records, options, tokens and consume
   await reader.partition('keys').consume('billing', handle, { signal: consumed.signal });
   expect(keys).toEqual(['c']);
   await expect(backupCluster(reader, { to: folder.path })).rejects.toMatchObject({ code: 'FORBIDDEN' });
-  await expect(importIntoCluster(reader, [await exported(reader, 'keys')], { into: 'keys', overwrite: true })).resolves.toMatchObject({ added: 0 });
-  await expect(importIntoCluster(reader, [await exported(client, 'orders')], { into: 'keys' })).rejects.toMatchObject({ code: 'FORBIDDEN' });
+  await expect(
+    importIntoCluster(reader, [await exported(reader, 'keys')], { into: 'keys', overwrite: true }),
+  ).resolves.toMatchObject({ added: 0 });
+  await expect(
+    importIntoCluster(reader, [await exported(client, 'orders')], { into: 'keys' }),
+  ).rejects.toMatchObject({ code: 'FORBIDDEN' });
 });
 
 test('backup: a later one sends what changed, and neither an interruption nor corruption is inherited', async () => {
@@ -75,7 +105,9 @@ test('backup: a later one sends what changed, and neither an interruption nor co
   const first = await backupCluster(client, { to });
   await fill(client, 'logs', 400);
   const stopping = new AbortController();
-  await expect(backupCluster(client, { to, signal: stopping.signal, onProgress: () => stopping.abort() })).rejects.toThrow('aborted');
+  await expect(
+    backupCluster(client, { to, signal: stopping.signal, onProgress: () => stopping.abort() }),
+  ).rejects.toThrow('aborted');
   expect(await verifyClusterBackup({ from: to })).toMatchObject({ id: first.id, records: 40_000 });
   const second = await backupCluster(client, { to });
   expect(second.records).toBe(40_400);
@@ -97,7 +129,10 @@ test('backup: a later one sends what changed, and neither an interruption nor co
   expect(await verifyClusterBackup({ from: to, id: first.id })).toMatchObject({ records: 40_000 });
   damage(join(to, 'backups', third.id));
   await expect(verifyClusterBackup({ from: to })).rejects.toMatchObject({ code: 'BACKUP_INVALID' });
-  expect(await backupCluster(client, { to })).toMatchObject({ records: 40_400, warnings: [expect.stringContaining('corrupt')] });
+  expect(await backupCluster(client, { to })).toMatchObject({
+    records: 40_400,
+    warnings: [expect.stringContaining('corrupt')],
+  });
 });
 
 test('export: a key that is rewritten ahead of the reader is not lost, and an import keeps newer values', async () => {
@@ -105,7 +140,10 @@ test('export: a key that is rewritten ahead of the reader is not lost, and an im
   const { client } = cluster;
   const source = client.partition('source');
   await source.appendMany(Array.from({ length: 5000 }, (_, i) => i));
-  await source.putMany([['moving', 'old'], ['still', 'exported']]);
+  await source.putMany([
+    ['moving', 'old'],
+    ['still', 'exported'],
+  ]);
   const lines: string[] = [];
   for await (const chunk of exportFromCluster(client, 'source')) {
     if (lines.push(chunk) === 2) await source.put('moving', 'new');
@@ -124,8 +162,18 @@ test('export: a key that is rewritten ahead of the reader is not lost, and an im
 
 test('mirror: a bad target or pattern is refused at once, and a missing package names its install command', async () => {
   await using cluster = await startCluster({ nodes: 1 });
-  for (const to of ['http://127.0.0.1:1/topic', 'kafka://127.0.0.1/topic', 'kafka://user:secret@127.0.0.1:1/topic', 's3://'])
-    await expect(mirror(cluster.client, 'api*', { to })).rejects.toMatchObject({ code: 'BAD_CONFIG', message: expect.not.stringContaining('secret') });
-  await expect(mirror(cluster.client, 'a*b', { to: 'kafka://127.0.0.1:1/topic' })).rejects.toMatchObject({ code: 'BAD_REQUEST' });
+  for (const to of [
+    'http://127.0.0.1:1/topic',
+    'kafka://127.0.0.1/topic',
+    'kafka://user:secret@127.0.0.1:1/topic',
+    's3://',
+  ])
+    await expect(mirror(cluster.client, 'api*', { to })).rejects.toMatchObject({
+      code: 'BAD_CONFIG',
+      message: expect.not.stringContaining('secret'),
+    });
+  await expect(mirror(cluster.client, 'a*b', { to: 'kafka://127.0.0.1:1/topic' })).rejects.toMatchObject({
+    code: 'BAD_REQUEST',
+  });
   await expect(optionalPackage('not-installed', '1')).rejects.toThrow('run: npm install not-installed@1');
 });

@@ -29,7 +29,15 @@ export async function formattedBroker(file: string, properties: readonly string[
     'auto.create.topics.enable=false',
   ];
   writeFileSync(file, [...shared, ...properties].join('\n'));
-  await promisify(execFile)('java', [...java, 'kafka.tools.StorageTool', 'format', '-t', CLUSTER_ID, '-c', file]);
+  await promisify(execFile)('java', [
+    ...java,
+    'kafka.tools.StorageTool',
+    'format',
+    '-t',
+    CLUSTER_ID,
+    '-c',
+    file,
+  ]);
   return [...java, 'kafka.Kafka', file];
 }
 

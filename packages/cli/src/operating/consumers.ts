@@ -29,11 +29,19 @@ export async function runReset(
   signal: AbortSignal,
 ): Promise<number> {
   await using cluster = await runningCluster(options, signal);
-  printRows([await cluster.client.consumers.reset(partition, name, { to: options.to, signal })], COLUMNS, options);
+  printRows(
+    [await cluster.client.consumers.reset(partition, name, { to: options.to, signal })],
+    COLUMNS,
+    options,
+  );
   return 0;
 }
 
-export async function runRemove([partition, name]: Named, options: ClusterOptions, signal: AbortSignal): Promise<number> {
+export async function runRemove(
+  [partition, name]: Named,
+  options: ClusterOptions,
+  signal: AbortSignal,
+): Promise<number> {
   await using cluster = await runningCluster(options, signal);
   await cluster.client.consumers.remove(partition, name, { signal });
   process.stderr.write(`consumer ${name} of ${partition} removed\n`);

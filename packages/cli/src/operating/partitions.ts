@@ -107,10 +107,20 @@ export async function runDrop(
   return 0;
 }
 
-function settingsOf({ consistency, maxAge: maxAgeMs, maxRecords, maxBytes, waitFor }: SettingsCommandOptions) {
+function settingsOf({
+  consistency,
+  maxAge: maxAgeMs,
+  maxRecords,
+  maxBytes,
+  waitFor,
+}: SettingsCommandOptions) {
   const limits = { maxAgeMs, maxRecords, maxBytes };
   const isLimited = Object.values(limits).some((limit) => limit !== undefined);
-  return { consistency, ...(isLimited ? { retention: limits } : {}), ...(waitFor !== undefined && { waitFor }) };
+  return {
+    consistency,
+    ...(isLimited ? { retention: limits } : {}),
+    ...(waitFor !== undefined && { waitFor }),
+  };
 }
 
 /** Requires the user to type the partition name. Scripts must pass --yes instead. */

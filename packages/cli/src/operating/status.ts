@@ -54,7 +54,9 @@ function problems({
       : [
           `no intact copy of ${counted(lostRecords.count, 'record')}: ${lostRecords.first.map(({ partitionId, version }) => `${partitionId} ${version}`).join(', ')}`,
         ]),
-    ...(heldBack?.first ?? []).map(({ partitionId, consumer }) => `retention of ${partitionId} waits for the consumer ${consumer}`),
+    ...(heldBack?.first ?? []).map(
+      ({ partitionId, consumer }) => `retention of ${partitionId} waits for the consumer ${consumer}`,
+    ),
     ...(isOpen ? ['asks nobody for a token'] : []),
     ...(withoutVote === undefined ? [] : [`catches up with ${counted(withoutVote.partitions, 'partition')}`]),
   ];

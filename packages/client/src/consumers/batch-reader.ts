@@ -51,7 +51,8 @@ export class BatchReader {
       frames.push(frame);
       bytes += frame.length;
       highestCounter = Math.max(highestCounter, frameCounter(frame));
-      if (frames.length >= batchRecordsMax || bytes >= batchBytesMax) return { frames, cursor, highestCounter };
+      if (frames.length >= batchRecordsMax || bytes >= batchBytesMax)
+        return { frames, cursor, highestCounter };
     }
     return { frames, cursor: this.#tail.cursor, highestCounter };
   }

@@ -60,7 +60,11 @@ const MIB = 1024 * 1024;
 const DAY_MS = 24 * 3600 * 1000;
 
 /** Applies the defaults. Throws BAD_REQUEST. */
-export function consumeSettings(partition: string, consumer: string, options: ConsumeOptions): ConsumeSettings {
+export function consumeSettings(
+  partition: string,
+  consumer: string,
+  options: ConsumeOptions,
+): ConsumeSettings {
   checkNames('consume', options, OPTION_NAMES);
   const { deadLetter, signal } = options;
   checkSignal(signal);
@@ -72,16 +76,33 @@ export function consumeSettings(partition: string, consumer: string, options: Co
     batchBytesMax = MIB,
     batchWaitMs = 0,
     attemptsMax = deadLetter === undefined ? Number.POSITIVE_INFINITY : 5,
-    onError = (error) => process.emitWarning(`consumer ${consumer} of ${partition}: ${error}`, { code: 'MENDLOG_CONSUMER' }),
+    onError = (error) =>
+      process.emitWarning(`consumer ${consumer} of ${partition}: ${error}`, { code: 'MENDLOG_CONSUMER' }),
   } = options;
   checkRange('batchRecordsMax', batchRecordsMax, [1, 100_000]);
   checkRange('batchBytesMax', batchBytesMax, [1, 256 * MIB]);
   checkRange('batchWaitMs', batchWaitMs, [0, DAY_MS]);
   checkRange('attemptsMax', attemptsMax, [1, Number.POSITIVE_INFINITY]);
-  return { ...options, partition, consumer, batchRecordsMax, batchBytesMax, batchWaitMs, attemptsMax, onError };
+  return {
+    ...options,
+    partition,
+    consumer,
+    batchRecordsMax,
+    batchBytesMax,
+    batchWaitMs,
+    attemptsMax,
+    onError,
+  };
 }
 
-function checkRange(name: keyof ConsumeOptions, value: number, [least, most]: readonly [number, number]): void {
+function checkRange(
+  name: keyof ConsumeOptions,
+  value: number,
+  [least, most]: readonly [number, number],
+): void {
   if (typeof value === 'number' && value >= least && value <= most) return;
-  throw new MendlogError('BAD_REQUEST', `${name} is ${String(value)}: expected a number from ${least} to ${most}`);
+  throw new MendlogError(
+    'BAD_REQUEST',
+    `${name} is ${String(value)}: expected a number from ${least} to ${most}`,
+  );
 }

@@ -59,9 +59,17 @@ class ActiveConsumer {
     const { partition, onGap, onActive } = settings;
     using ended = this.#ended;
     const from = this.#term.cursor ?? 'start';
-    const tail = openTail(partition, pool, { from, onGap, signal: ended.signal, patienceMs: Number.POSITIVE_INFINITY });
+    const tail = openTail(partition, pool, {
+      from,
+      onGap,
+      signal: ended.signal,
+      patienceMs: Number.POSITIVE_INFINITY,
+    });
     const batches = new BatchReader(pool.runtime, tail, settings);
-    await Promise.all([this.#untilEnded(() => this.#handleAll(batches)), this.#untilEnded(() => this.#renewAll())]);
+    await Promise.all([
+      this.#untilEnded(() => this.#handleAll(batches)),
+      this.#untilEnded(() => this.#renewAll()),
+    ]);
     await batches.close();
     const releasing = lease.release(this.#term, this.#uncommitted).finally(() => onActive?.(false));
     if (this.#failure === undefined) return await releasing;

@@ -25,13 +25,20 @@ export class ConsumerAdmin {
   }
 
   /** All consumers, or those of one partition. */
-  async list({ partition, signal }: { readonly partition?: string | undefined } & ChangeOptions = {}): Promise<Consumer[]> {
+  async list({
+    partition,
+    signal,
+  }: { readonly partition?: string | undefined } & ChangeOptions = {}): Promise<Consumer[]> {
     const all: Consumer[] = [];
     let cursor: string | undefined;
     do {
       const input = { partitionId: partition, cursor, limit: 1000 };
       const page = await untilAborted(signal, () =>
-        this.#pool.read(CONSUMERS_PARTITION, ({ call }) => call.consumers.list.query(input, { signal }), signal),
+        this.#pool.read(
+          CONSUMERS_PARTITION,
+          ({ call }) => call.consumers.list.query(input, { signal }),
+          signal,
+        ),
       );
       all.push(...page.consumers.map(consumerOf));
       cursor = page.next;
@@ -47,7 +54,11 @@ export class ConsumerAdmin {
   ): Promise<Consumer> {
     const input = { partitionId: partition, name, to };
     return untilAborted(signal, async () =>
-      consumerOf(await this.#pool.request(CONSUMERS_PARTITION, ({ call }) => call.consumers.reset.mutate(input, { signal }))),
+      consumerOf(
+        await this.#pool.request(CONSUMERS_PARTITION, ({ call }) =>
+          call.consumers.reset.mutate(input, { signal }),
+        ),
+      ),
     );
   }
 

@@ -78,7 +78,12 @@ export function haveSameContent(a: CatalogEntry, b: CatalogEntry): boolean {
 export function catalogEntryText({ partition, version, exists, options, floor }: CatalogEntry): string {
   const { replicationFactor, consistency, retention, waitFor } = options;
   // Without `waitFor`, the text is the same as in earlier releases.
-  const kept = [retention?.maxAgeMs, retention?.maxRecords, retention?.maxBytes, ...(waitFor ? [waitFor] : [])];
+  const kept = [
+    retention?.maxAgeMs,
+    retention?.maxRecords,
+    retention?.maxBytes,
+    ...(waitFor ? [waitFor] : []),
+  ];
   return [partition, formatVersion(version), exists, floor, replicationFactor, consistency, ...kept]
     .map((field) => field ?? '')
     .join(' ');

@@ -47,13 +47,21 @@ export function* handledRecords(store: Reads, request: HandledRequest): Generato
 /** The lowest counter of the range that arrived after the place, or `from` if that cannot be determined. */
 function* lowestUnhandled(store: Reads, request: HandledRequest): Generator<void, number> {
   const { partition, from } = request;
-  const located = store.arrivalsOf?.(partition, { ...rangeOfCounters(request), limit: LIMITS.batchRecordsMax });
+  const located = store.arrivalsOf?.(partition, {
+    ...rangeOfCounters(request),
+    limit: LIMITS.batchRecordsMax,
+  });
   if (located?.next !== undefined) return from;
   const known = located && [...new Set(located.arrivals)].sort((a, b) => a - b);
   let [after, lowest] = [request.place, Number.POSITIVE_INFINITY];
   for (let pages = 0; pages < TAIL_PAGES_MAX; pages++) {
     const arrivals = known?.filter((arrival) => arrival >= after.arrival);
-    const page = store.tail({ ...PAGE, after, partitions: new Set([partition]), ...(arrivals && { arrivals }) });
+    const page = store.tail({
+      ...PAGE,
+      after,
+      partitions: new Set([partition]),
+      ...(arrivals && { arrivals }),
+    });
     for (const { frame } of page.records)
       if (frameCounter(frame) >= from) lowest = Math.min(lowest, frameCounter(frame));
     if (page.atEnd || lowest === from) return lowest;

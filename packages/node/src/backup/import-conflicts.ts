@@ -1,9 +1,9 @@
 /** Applies ImportConflicts to the values in a store. */
 import { randomBytes } from 'node:crypto';
 import {
-  ImportConflicts,
   decodeFrame,
   encodeFrame,
+  ImportConflicts,
   type KeyState,
   type LogRecord,
   MendlogError,

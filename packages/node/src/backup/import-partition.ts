@@ -22,7 +22,11 @@ export function importPartition(
 ): Promise<ImportResult> {
   const open = (partition: string, head: number): ImportTarget => {
     const nodes = store.layout?.()?.nodes ?? [];
-    const values = new PresentValues(store, partition, { overwrite: options.overwrite ?? false, head, nodes });
+    const values = new PresentValues(store, partition, {
+      overwrite: options.overwrite ?? false,
+      head,
+      nodes,
+    });
     const totals = { added: 0, trimmedTo: 0, fencedTo: 0 };
     return {
       async store(given) {

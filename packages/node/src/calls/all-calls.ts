@@ -48,7 +48,12 @@ type JsonCalls = {
 };
 
 /** Calls on a binary connection: the JSON calls, plus record batches and node-to-node calls. */
-export const binaryCalls: JsonCalls & { readonly batches: typeof batches; readonly leases: typeof leases; readonly transfer: typeof transfer; readonly peer: typeof peer } = {
+export const binaryCalls: JsonCalls & {
+  readonly batches: typeof batches;
+  readonly leases: typeof leases;
+  readonly transfer: typeof transfer;
+  readonly peer: typeof peer;
+} = {
   ...jsonCalls,
   batches,
   leases,

@@ -9,11 +9,18 @@ const SCRAPE_MS_MAX = 2000;
 
 const GAUGES: readonly (readonly [string, string, (consumer: ConsumerState) => number | undefined])[] = [
   ['mendlog_consumer_lag_records', 'Records that a consumer has yet to handle, at most', ({ lag }) => lag],
-  ['mendlog_consumer_position', 'The highest counter that a consumer has handled', ({ position }) => position],
+  [
+    'mendlog_consumer_position',
+    'The highest counter that a consumer has handled',
+    ({ position }) => position,
+  ],
   ['mendlog_consumer_active', '1 while a process is consuming', ({ isActive }) => Number(isActive)],
 ];
 
-export function registerConsumerGauges(registry: Registry, list: () => Promise<readonly ConsumerState[]>): void {
+export function registerConsumerGauges(
+  registry: Registry,
+  list: () => Promise<readonly ConsumerState[]>,
+): void {
   // The gauges of one scrape share a listing.
   let listing: Promise<readonly ConsumerState[]> | undefined;
   const listed = () => {
@@ -33,7 +40,8 @@ export function registerConsumerGauges(registry: Registry, list: () => Promise<r
         this.reset();
         for (const consumer of consumers) {
           const sample = sampleOf(consumer);
-          if (sample !== undefined) this.set({ partition: consumer.partitionId, consumer: consumer.name }, sample);
+          if (sample !== undefined)
+            this.set({ partition: consumer.partitionId, consumer: consumer.name }, sample);
         }
       },
     });

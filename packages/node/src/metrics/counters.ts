@@ -3,7 +3,6 @@
  * group, read or job, never per record.
  */
 
-import { registerConsumerGauges } from './consumer-gauges.js';
 import { CONSISTENCY_LEVELS, WRITE_LEVELS } from '@mendlog/core';
 import { Counter, collectDefaultMetrics, Histogram, Registry } from 'prom-client';
 import {
@@ -16,6 +15,7 @@ import {
   WRITE_OUTCOMES,
 } from '../replication/ports/metrics.js';
 import type { History } from '../replication/protocol/node-status.js';
+import { registerConsumerGauges } from './consumer-gauges.js';
 import { RecentHistory } from './history.js';
 import { type MetricSources, registerStateGauges } from './state-gauges.js';
 

@@ -43,7 +43,9 @@ export async function downgradeStore(options: LmdbStoreOptions): Promise<void> {
         'BAD_CONFIG',
         `the secret of ${dataDir} was added or rotated, which earlier releases cannot follow; use export and import`,
       );
-    const waiting = log.side.catalog().find(({ options, accepted }) => options.waitFor ?? accepted?.options.waitFor);
+    const waiting = log.side
+      .catalog()
+      .find(({ options, accepted }) => options.waitFor ?? accepted?.options.waitFor);
     if (waiting !== undefined)
       throw new MendlogError(
         'BAD_CONFIG',

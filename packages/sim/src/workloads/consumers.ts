@@ -59,7 +59,9 @@ export class ConsumersWorkload implements Workload {
   async #configure(): Promise<void> {
     const { recorder, cluster } = this.#context;
     const options = { retention: { maxRecords: cluster.world.random.of([0, 2, 8]) }, waitFor: NAME };
-    const { outcome } = await recorder.attempt('change', () => this.#operator.partition(PARTITION).configure(options));
+    const { outcome } = await recorder.attempt('change', () =>
+      this.#operator.partition(PARTITION).configure(options),
+    );
     if (outcome === 'ok') this.#heldSinceMs = cluster.world.scheduler.nowMs;
   }
 
@@ -92,12 +94,18 @@ export class ConsumersWorkload implements Workload {
       world.count('batch consumed');
       world.trace.note('consumer', `${number} handles ${PARTITION} ${records.map(({ version }) => version)}`);
     };
-    const options = { batchRecordsMax: world.random.of([3, 20, 1000]), signal: stop.signal, onError() {}, onGap() {} };
+    const options = {
+      batchRecordsMax: world.random.of([3, 20, 1000]),
+      signal: stop.signal,
+      onError() {},
+      onGap() {},
+    };
     client
       .partition(PARTITION, { codec: textCodec })
       .consume(NAME, handle, options)
       .catch((thrown: unknown) => {
-        if (!stop.signal.aborted) world.violated('I21', `a consumer ends: ${toMendlogError(thrown).message}`, PARTITION);
+        if (!stop.signal.aborted)
+          world.violated('I21', `a consumer ends: ${toMendlogError(thrown).message}`, PARTITION);
       });
   }
 
@@ -116,7 +124,10 @@ export class ConsumersWorkload implements Workload {
       // Pages of two keys.
       for (let count = -1; count < listed.length; ) {
         count = listed.length;
-        for await (const { key } of this.#operator.partition(LISTED).entries({ after: listed.at(-1), limit: 2 })) listed.push(key);
+        for await (const { key } of this.#operator
+          .partition(LISTED)
+          .entries({ after: listed.at(-1), limit: 2 }))
+          listed.push(key);
       }
     });
     if (outcome !== 'ok') return;

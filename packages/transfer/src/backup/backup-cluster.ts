@@ -65,7 +65,9 @@ export async function backupCluster(client: Client, options: ClusterBackupOption
     if (source.isDegraded) degraded++;
   });
   if (degraded > 0)
-    warnings.push(`a replica of ${degraded} partitions was unavailable: writes at ONE that only it holds are not included`);
+    warnings.push(
+      `a replica of ${degraded} partitions was unavailable: writes at ONE that only it holds are not included`,
+    );
 
   partitions.sort((a, b) => (a.name < b.name ? -1 : 1));
   const id = nextId(lastId, madeAt, randomBytes(2).toString('hex'));
@@ -93,7 +95,9 @@ async function previousPartitions(
 async function validTokens(calls: ClusterCalls): Promise<TokenEntry[]> {
   const all: TokenEntry[] = [];
   for (;;) {
-    const { tokens } = await calls.call('', (call) => call.transfer.tokens.query({ after: all.at(-1)?.id ?? '' }));
+    const { tokens } = await calls.call('', (call) =>
+      call.transfer.tokens.query({ after: all.at(-1)?.id ?? '' }),
+    );
     if (tokens.length === 0) return all;
     all.push(...tokens);
   }
@@ -103,7 +107,8 @@ async function validTokens(calls: ClusterCalls): Promise<TokenEntry[]> {
 export async function allPartitions(client: Client, calls: ClusterCalls): Promise<PartitionTotals[]> {
   const expectQuorums = async (): Promise<void> => {
     const { status } = await calls.once('', (call) => call.cluster.health.query(undefined));
-    if (status === 'DOWN') throw new MendlogError('UNAVAILABLE', 'too few nodes are up and in sync to list all partitions');
+    if (status === 'DOWN')
+      throw new MendlogError('UNAVAILABLE', 'too few nodes are up and in sync to list all partitions');
   };
   await expectQuorums();
   const all: PartitionTotals[] = [];

@@ -37,7 +37,8 @@ export async function backupPartition(
     const [first] = segments;
     if (first === undefined || first.from > head) break;
     const old = earlier.get(first.from);
-    let range = old !== undefined && old.chunks.every((chunk) => writer.has(chunk)) && isUnchanged(old, segments) ? old : undefined;
+    let range =
+      old?.chunks.every((chunk) => writer.has(chunk)) && isUnchanged(old, segments) ? old : undefined;
     if (range !== undefined) range.chunks.forEach(onChunk);
     else if (old !== undefined && !isFresh && (segments.at(-1)?.to ?? 0) < old.to) {
       // The listing ends within the old range.
@@ -45,11 +46,19 @@ export async function backupPartition(
       continue;
     } else {
       const isBoundary = (segment: Segment, i: number) =>
-        i > 0 && (i >= segmentsMax || segment.to >= head || earlier.has(segment.from) || !segment.digest !== !first.digest ||
+        i > 0 &&
+        (i >= segmentsMax ||
+          segment.to >= head ||
+          earlier.has(segment.from) ||
+          !segment.digest !== !first.digest ||
           segment.to - first.from >= RANGE_SEGMENTS_MAX * DIGEST_LAYOUT.segmentSize);
       const end = segments.findIndex(isBoundary);
       const counters = { from: first.from, to: (segments.at(end < 0 ? -1 : end - 1) as Segment).to };
-      const read = { ...counters, digest: digestOf(counters, segments), chunks: await writer.write(source.pages(counters), onChunk) };
+      const read = {
+        ...counters,
+        digest: digestOf(counters, segments),
+        chunks: await writer.write(source.pages(counters), onChunk),
+      };
       // The digests after a read also have to be newer than it: a key may have moved from this range to a later one.
       segments = await source.segments(counters.from);
       range = isUnchanged(read, segments) ? read : { ...read, digest: undefined };
@@ -59,7 +68,13 @@ export async function backupPartition(
     const rest = from;
     [segments, isFresh] = [segments.filter((segment) => segment.from >= rest), false];
   }
-  return { name, options, trimmedTo, ranges, rewritten: await writer.write(source.rewrittenKeys(start), onChunk) };
+  return {
+    name,
+    options,
+    trimmedTo,
+    ranges,
+    rewritten: await writer.write(source.rewrittenKeys(start), onChunk),
+  };
 }
 
 function isUnchanged(range: BackedUpRange, segments: readonly Segment[]): boolean {
@@ -67,7 +82,10 @@ function isUnchanged(range: BackedUpRange, segments: readonly Segment[]): boolea
 }
 
 /** Undefined if any segment of the range has no digest. */
-function digestOf({ from, to }: Pick<BackedUpRange, 'from' | 'to'>, segments: readonly Segment[]): string | undefined {
+function digestOf(
+  { from, to }: Pick<BackedUpRange, 'from' | 'to'>,
+  segments: readonly Segment[],
+): string | undefined {
   const within = segments.filter((segment) => segment.from >= from && segment.to <= to);
   const digests = within.flatMap(({ digest }) => digest ?? []);
   return digests.length === within.length ? sha256Of(Buffer.concat(digests)) : undefined;

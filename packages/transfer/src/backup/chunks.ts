@@ -43,7 +43,10 @@ export class ChunkWriter {
     return this.#stored.get(CHUNKS + sha256) === bytes;
   }
 
-  async write(pages: AsyncIterable<readonly Uint8Array[]>, onWritten: (chunk: Chunk) => void): Promise<Chunk[]> {
+  async write(
+    pages: AsyncIterable<readonly Uint8Array[]>,
+    onWritten: (chunk: Chunk) => void,
+  ): Promise<Chunk[]> {
     const chunks: Chunk[] = [];
     let [frames, bytes]: [Uint8Array[], number] = [[], 0];
     const flush = async (): Promise<void> => {
@@ -81,12 +84,17 @@ export class ChunkWriter {
 }
 
 /** Rejects with BACKUP_INVALID if the chunk is missing or corrupt. */
-export async function readChunk(store: ObjectStore, chunk: Chunk, signal: AbortSignal | undefined): Promise<Uint8Array[]> {
+export async function readChunk(
+  store: ObjectStore,
+  chunk: Chunk,
+  signal: AbortSignal | undefined,
+): Promise<Uint8Array[]> {
   const name = CHUNKS + chunk.sha256;
   const invalid = (why: string) => new MendlogError('BACKUP_INVALID', `${name} in ${store.location} ${why}`);
   const packed = await store.get(name, signal);
   if (packed === undefined) throw invalid('is missing');
-  if (sha256Of(packed) !== chunk.sha256) throw invalid('is corrupt; delete it, and the next backup writes it again');
+  if (sha256Of(packed) !== chunk.sha256)
+    throw invalid('is corrupt; delete it, and the next backup writes it again');
   const frames: Uint8Array[] = [];
   try {
     const plain = await promisify(gunzip)(packed, { maxOutputLength: EXPANDED_BYTES_MAX });
@@ -100,6 +108,7 @@ export async function readChunk(store: ObjectStore, chunk: Chunk, signal: AbortS
   } catch (cause) {
     throw invalid(`cannot be decoded: ${messageOf(cause)}`);
   }
-  if (frames.length !== chunk.records) throw invalid(`has ${frames.length} records instead of ${chunk.records}`);
+  if (frames.length !== chunk.records)
+    throw invalid(`has ${frames.length} records instead of ${chunk.records}`);
   return frames;
 }

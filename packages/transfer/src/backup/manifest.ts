@@ -71,7 +71,10 @@ const ID = /^\d{6}-\d{8}T\d{6}Z-[0-9a-f]{4}$/;
 /** The IDs of the complete backups, oldest first. */
 export async function backupIds(store: ObjectStore, signal: AbortSignal | undefined): Promise<string[]> {
   const names = [...(await store.list(BACKUPS, signal)).keys()];
-  return names.map((name) => name.slice(BACKUPS.length)).filter((id) => ID.test(id)).sort();
+  return names
+    .map((name) => name.slice(BACKUPS.length))
+    .filter((id) => ID.test(id))
+    .sort();
 }
 
 /** The suffix keeps two backups that begin in the same second apart. */
@@ -81,7 +84,11 @@ export function nextId(lastId: string | undefined, madeAt: string, suffix: strin
 }
 
 /** Resolves to the bytes written. Rejects with TOO_LARGE if it could not be read again. */
-export async function writeManifest(store: ObjectStore, manifest: Manifest, signal: AbortSignal | undefined): Promise<number> {
+export async function writeManifest(
+  store: ObjectStore,
+  manifest: Manifest,
+  signal: AbortSignal | undefined,
+): Promise<number> {
   const text = JSON.stringify(manifest);
   if (Buffer.byteLength(text) > OBJECT_BYTES_MAX - 100)
     throw new MendlogError('TOO_LARGE', `the manifest would have more than ${OBJECT_BYTES_MAX} bytes`);
@@ -99,15 +106,20 @@ export async function readManifest(
   const id = given ?? ids.at(-1);
   const packed = id !== undefined && ids.includes(id) ? await store.get(BACKUPS + id, signal) : undefined;
   if (packed === undefined) {
-    const what = ids.length === 0 ? 'no complete backup of a cluster' : `no backup ${id}; its latest is ${ids.at(-1)}`;
+    const what =
+      ids.length === 0 ? 'no complete backup of a cluster' : `no backup ${id}; its latest is ${ids.at(-1)}`;
     throw new MendlogError('BACKUP_INVALID', `${store.location} has ${what}`);
   }
   const plain = await promisify(gunzip)(packed, { maxOutputLength: OBJECT_BYTES_MAX }).catch(() => '');
   const [text = '', checksum] = plain.toString().split('\n');
-  if (checksum !== sha256Of(text)) throw new MendlogError('BACKUP_INVALID', `${BACKUPS}${id} in ${store.location} is corrupt`);
+  if (checksum !== sha256Of(text))
+    throw new MendlogError('BACKUP_INVALID', `${BACKUPS}${id} in ${store.location} is corrupt`);
   const manifest: Manifest = JSON.parse(text);
   if (manifest.format === FORMAT) return manifest;
-  throw new MendlogError('FORMAT_UNKNOWN', `the backup has format ${manifest.format}, but this version of Mendlog supports format ${FORMAT}`);
+  throw new MendlogError(
+    'FORMAT_UNKNOWN',
+    `the backup has format ${manifest.format}, but this version of Mendlog supports format ${FORMAT}`,
+  );
 }
 
 export function chunksOf({ ranges, rewritten }: BackedUpPartition): Chunk[] {

@@ -84,7 +84,8 @@ class Restore {
       }),
     );
     await this.#restoreConsumers(manifest);
-    for (const token of manifest.tokens) await calls.call('', (call) => call.transfer.loadTokens.mutate({ tokens: [token] }));
+    for (const token of manifest.tokens)
+      await calls.call('', (call) => call.transfer.loadTokens.mutate({ tokens: [token] }));
     if (manifest.tokens.length > 0)
       this.#warnings.push('tokens that were revoked after the backup are valid again: check mendlog token');
     await calls.retried(() => internal.delete(MARKER, QUORUM));
@@ -94,18 +95,28 @@ class Restore {
   async #expectChunks({ partitions, consumers }: Manifest): Promise<void> {
     const stored = await this.#store.list(CHUNKS, this.#options.signal);
     for (const chunk of [...consumers, ...partitions.flatMap(chunksOf)])
-      if (stored.get(CHUNKS + chunk.sha256) !== chunk.bytes) await readChunk(this.#store, chunk, this.#options.signal);
+      if (stored.get(CHUNKS + chunk.sha256) !== chunk.bytes)
+        await readChunk(this.#store, chunk, this.#options.signal);
   }
 
   async #expectEmpty(unfinished: string | undefined): Promise<void> {
     const [first] = await this.#calls.retried(() => allPartitions(this.#client, this.#calls));
     if (first === undefined) return;
-    const remedy = unfinished === undefined ? 'restore into an empty one' : `finish the restore of the backup ${unfinished}`;
-    throw new MendlogError('PARTITION_EXISTS', `the cluster has data, such as the partition ${first.name}: ${remedy}`);
+    const remedy =
+      unfinished === undefined
+        ? 'restore into an empty one'
+        : `finish the restore of the backup ${unfinished}`;
+    throw new MendlogError(
+      'PARTITION_EXISTS',
+      `the cluster has data, such as the partition ${first.name}: ${remedy}`,
+    );
   }
 
   /** A smaller cluster may be unable to provide a partition's replicas or consistency level. */
-  #fitted({ name, options }: BackedUpPartition, cluster: { nodes: number; replicationFactor: number }): PartitionOptions | undefined {
+  #fitted(
+    { name, options }: BackedUpPartition,
+    cluster: { nodes: number; replicationFactor: number },
+  ): PartitionOptions | undefined {
     if (options === undefined) return undefined;
     let fitted = options;
     if ((options.replicationFactor ?? 0) > cluster.nodes) {
@@ -121,7 +132,11 @@ class Restore {
     }
   }
 
-  async #restore(backedUp: BackedUpPartition, options: PartitionOptions | undefined, onLoaded: (records: number) => void): Promise<void> {
+  async #restore(
+    backedUp: BackedUpPartition,
+    options: PartitionOptions | undefined,
+    onLoaded: (records: number) => void,
+  ): Promise<void> {
     const calls = this.#calls;
     const { name: partition, trimmedTo } = backedUp;
     const { replicationFactor, ...settings } = options ?? {};
@@ -134,16 +149,26 @@ class Restore {
     const trim = { partition, packed: encodeItems(partition, []), trimTo: trimmedTo };
     if (trimmedTo > 0) await calls.call(partition, (call) => call.transfer.load.mutate(trim));
     // An earlier attempt may have turned retention on, which has then trimmed what this one would load.
-    const { options: current } = await calls.call(partition, (call) => call.transfer.describe.query({ partition, ...QUORUM }));
+    const { options: current } = await calls.call(partition, (call) =>
+      call.transfer.describe.query({ partition, ...QUORUM }),
+    );
     for (const chunk of chunksOf(backedUp)) {
       if (current?.retention === undefined) {
-        const loaded = await loadFrames(calls, partition, await readChunk(this.#store, chunk, this.#options.signal));
+        const loaded = await loadFrames(
+          calls,
+          partition,
+          await readChunk(this.#store, chunk, this.#options.signal),
+        );
         if (loaded.trimmedTo > trimmedTo || loaded.fencedTo > 0)
-          throw new MendlogError('PARTITION_EXISTS', `this cluster has used the counters of ${partition} before: restore into a new one`);
+          throw new MendlogError(
+            'PARTITION_EXISTS',
+            `this cluster has used the counters of ${partition} before: restore into a new one`,
+          );
       }
       onLoaded(chunk.records);
     }
-    if (options !== undefined) await calls.retried(() => this.#client.partition(partition).configure(settings));
+    if (options !== undefined)
+      await calls.retried(() => this.#client.partition(partition).configure(settings));
   }
 
   /** After the records, since a cursor passes over older records that arrive before it has caught up. */

@@ -2,7 +2,13 @@
 import { inParallel } from '../in-parallel.js';
 import { openStore } from '../stores/open-store.js';
 import { readChunk } from './chunks.js';
-import { type BackupSummary, type ClusterBackupLocation, chunksOf, readManifest, summaryOf } from './manifest.js';
+import {
+  type BackupSummary,
+  type ClusterBackupLocation,
+  chunksOf,
+  readManifest,
+  summaryOf,
+} from './manifest.js';
 
 const PARALLEL_CHUNKS = 3;
 

@@ -24,7 +24,10 @@ export class ClusterTarget implements ImportTarget {
   constructor(
     client: Client,
     partition: string,
-    { overwrite = false, signal }: { readonly overwrite?: boolean | undefined; readonly signal?: AbortSignal | undefined },
+    {
+      overwrite = false,
+      signal,
+    }: { readonly overwrite?: boolean | undefined; readonly signal?: AbortSignal | undefined },
   ) {
     this.#calls = new ClusterCalls(client, signal);
     this.#partition = client.partition(partition, { codec: bytesCodec });
@@ -56,7 +59,9 @@ export class ClusterTarget implements ImportTarget {
     const loaded = await loadFrames(this.#calls, this.#partition.name, stored);
     const how = { consistency: 'QUORUM' } as const;
     const write = ([key, { tombstone, value }]: [string, LogRecord]) =>
-      this.#calls.retried(() => (tombstone ? this.#partition.delete(key, how) : this.#partition.put(key, value, how)));
+      this.#calls.retried(() =>
+        tombstone ? this.#partition.delete(key, how) : this.#partition.put(key, value, how),
+      );
     await Promise.all([...rewrites].map(write));
     this.#loaded = sumOfLoads(this.#loaded, { ...loaded, added: loaded.added + rewrites.size });
   }
@@ -66,7 +71,10 @@ export class ClusterTarget implements ImportTarget {
     const { name } = this.#partition;
     const present = new Map<string, LogRecord>();
     for (let left = keys; left.length > 0; ) {
-      const input = { packed: encodePacked([packItems(name, left.map(putKey))]), consistency: 'QUORUM' } as const;
+      const input = {
+        packed: encodePacked([packItems(name, left.map(putKey))]),
+        consistency: 'QUORUM',
+      } as const;
       const { frames, failed } = await this.#calls.call(name, async (call) => {
         const response = await call.batches.get.query(input);
         // Keys that did not fit in the response are asked for again.

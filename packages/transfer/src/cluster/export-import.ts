@@ -31,7 +31,8 @@ export async function* exportFromCluster(
   const source = new PartitionSource(new ClusterCalls(client, signal), partition);
   const start = await source.describe();
   const { head, trimmedTo, options } = start;
-  if (options === undefined && head <= trimmedTo) throw new MendlogError('NOT_FOUND', `there is no partition ${partition}`);
+  if (options === undefined && head <= trimmedTo)
+    throw new MendlogError('NOT_FOUND', `there is no partition ${partition}`);
   yield headerLine({ partition, head, trimmedTo });
   let records = 0;
   for (const pages of [source.pages({ from: trimmedTo + 1, to: head }), source.rewrittenKeys(start)])
@@ -44,6 +45,10 @@ export async function* exportFromCluster(
 }
 
 /** Records keep their versions, so it is safe to repeat. Needs the cluster secret. Rejects like `importPartition()`. */
-export function importIntoCluster(client: Client, chunks: Chunks, options: ImportOptions & Cancellable = {}): Promise<ImportResult> {
+export function importIntoCluster(
+  client: Client,
+  chunks: Chunks,
+  options: ImportOptions & Cancellable = {},
+): Promise<ImportResult> {
   return importLines(chunks, (partition) => new ClusterTarget(client, partition, options), options);
 }

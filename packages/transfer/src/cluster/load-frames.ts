@@ -5,7 +5,11 @@ import type { ClusterCalls } from './cluster-calls.js';
 
 const REQUEST_BYTES = 1024 * 1024;
 
-export async function loadFrames(calls: ClusterCalls, partition: string, frames: readonly Uint8Array[]): Promise<Loaded> {
+export async function loadFrames(
+  calls: ClusterCalls,
+  partition: string,
+  frames: readonly Uint8Array[],
+): Promise<Loaded> {
   let total: Loaded = { added: 0, trimmedTo: 0, fencedTo: 0 };
   for (const batch of batchesOf(frames, LIMITS.batchRecordsMax)) {
     const input = { partition, packed: encodeItems(partition, batch) };

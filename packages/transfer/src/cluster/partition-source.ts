@@ -4,7 +4,14 @@
  * Records are read by counter, up to the head at the start. A key that is rewritten meanwhile may have left its old
  * place before it is read, so the keys that were written since the start are read afterwards, by key.
  */
-import { decodeItems, type IndexRange, LIMITS, rangeOfCounters, toMendlogError, type Version } from '@mendlog/core';
+import {
+  decodeItems,
+  type IndexRange,
+  LIMITS,
+  rangeOfCounters,
+  toMendlogError,
+  type Version,
+} from '@mendlog/core';
 import type { Described, NodeCalls, Segment } from '@mendlog/node';
 import type { ClusterCalls } from './cluster-calls.js';
 
@@ -63,9 +70,12 @@ export class PartitionSource {
     } while (after !== undefined);
   }
 
-  #read<Result>(send: (call: NodeCalls, input: { partition: string; consistency: Level }) => Promise<Result>): Promise<Result> {
+  #read<Result>(
+    send: (call: NodeCalls, input: { partition: string; consistency: Level }) => Promise<Result>,
+  ): Promise<Result> {
     const partition = this.#partition;
-    const attempt = () => this.#calls.once(partition, (call) => send(call, { partition, consistency: this.#level }));
+    const attempt = () =>
+      this.#calls.once(partition, (call) => send(call, { partition, consistency: this.#level }));
     return this.#calls.retried(() =>
       attempt().catch((thrown: unknown) => {
         const { code } = toMendlogError(thrown);

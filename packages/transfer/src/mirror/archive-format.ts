@@ -25,7 +25,12 @@ export function frameOfLine(line: string): Uint8Array {
   const { version, timeMs, key, deleted, message, messageBase64 } = JSON.parse(line);
   const { counter, origin } = parseRecordId(String(version));
   const text = deleted === true ? '' : (message ?? messageBase64);
-  if (origin === undefined || !Number.isSafeInteger(timeMs) || typeof text !== 'string' || typeof (key ?? '') !== 'string')
+  if (
+    origin === undefined ||
+    !Number.isSafeInteger(timeMs) ||
+    typeof text !== 'string' ||
+    typeof (key ?? '') !== 'string'
+  )
     throw new MendlogError('MALFORMED', 'expected a version, timeMs, and message, messageBase64 or deleted');
   const frame = encodeFrame({
     version: { counter, origin },

@@ -45,6 +45,13 @@ export class ArchiveSink implements Sink {
 function encoded(records: readonly SinkRecord[]): Promise<Buffer> {
   const pieces: Buffer[] = [];
   for (let at = 0; at < records.length; at += PIECE_RECORDS)
-    pieces.push(Buffer.from(records.slice(at, at + PIECE_RECORDS).map(archiveLine).join('')));
+    pieces.push(
+      Buffer.from(
+        records
+          .slice(at, at + PIECE_RECORDS)
+          .map(archiveLine)
+          .join(''),
+      ),
+    );
   return promisify(gzip)(Buffer.concat(pieces), { level: 3, chunkSize: 256 * 1024 });
 }

@@ -25,11 +25,16 @@ export async function importArchive(client: Client, options: ArchiveImportOption
   const { from, into, s3, signal, onProgress } = options;
   if (into !== undefined) checkPartitionName(into);
   using store = await openStore(from, s3);
-  const names = [...(await store.list('', signal)).keys()].filter((name) => name.endsWith(ARCHIVE_SUFFIX)).sort();
+  const names = [...(await store.list('', signal)).keys()]
+    .filter((name) => name.endsWith(ARCHIVE_SUFFIX))
+    .sort();
   const [source, ...others] = new Set(names.map((name) => partitionOfPath(`${from}/${name}`)));
   if (source === undefined) throw new MendlogError('NOT_FOUND', `${from} has no files of an archive`);
   if (others.length > 0 || source !== (options.partition ?? source))
-    throw new MendlogError('BAD_REQUEST', `${from} has files of ${source}: name the folder of one partition or day`);
+    throw new MendlogError(
+      'BAD_REQUEST',
+      `${from} has files of ${source}: name the folder of one partition or day`,
+    );
   const target = new ClusterTarget(client, into ?? source, options);
   let records = 0;
   for (const name of names) {
@@ -41,7 +46,11 @@ export async function importArchive(client: Client, options: ArchiveImportOption
   return { partition: into ?? source, records, ...target.outcome() };
 }
 
-async function framesIn(store: ObjectStore, name: string, signal: AbortSignal | undefined): Promise<Uint8Array[]> {
+async function framesIn(
+  store: ObjectStore,
+  name: string,
+  signal: AbortSignal | undefined,
+): Promise<Uint8Array[]> {
   const bytes = (await store.get(name, signal)) ?? new Uint8Array(0);
   const frames: Uint8Array[] = [];
   try {

@@ -10,7 +10,11 @@ export interface KafkaOptions {
   /** `true` trusts the machine's CAs and those in NODE_EXTRA_CA_CERTS. */
   readonly tls?: boolean | ConnectionOptions | undefined;
   readonly sasl?:
-    | { readonly mechanism: 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512'; readonly username: string; readonly password: string }
+    | {
+        readonly mechanism: 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
+        readonly username: string;
+        readonly password: string;
+      }
     | undefined;
 }
 
@@ -74,7 +78,8 @@ export class KafkaSink implements Sink {
 
   /** Halves a request that the broker refuses, until it is accepted or has only the offending record. */
   async #write(partition: string, records: readonly SinkRecord[], signal: AbortSignal): Promise<number> {
-    const bytesOf = ({ key = '', value }: SinkRecord) => MESSAGE_BYTES + partition.length + key.length + (value?.length ?? 0);
+    const bytesOf = ({ key = '', value }: SinkRecord) =>
+      MESSAGE_BYTES + partition.length + key.length + (value?.length ?? 0);
     for (let bytesMax = this.#requestBytes; ; ) {
       signal.throwIfAborted();
       let [count, bytes] = [0, 0];
@@ -95,14 +100,18 @@ export class KafkaSink implements Sink {
         const causes = causesOf(cause);
         const refusal = causes.find((one) => REFUSALS.includes(String(Reflect.get(one, 'apiId'))));
         const why = [...new Set(causes.map(messageOf))].join(' ');
-        if (refusal === undefined) throw new MendlogError('UNREACHABLE', `cannot write to ${this.#location}: ${why}`, { cause });
+        if (refusal === undefined)
+          throw new MendlogError('UNREACHABLE', `cannot write to ${this.#location}: ${why}`, { cause });
         if (count === 1) throw neverAccepted(partition, records[0] as SinkRecord, refusal.message);
         bytesMax = bytes / 2;
       }
     }
   }
 
-  #messagesOf(partition: string, records: readonly SinkRecord[]): Kafka.MessageToProduce<Buffer, Buffer, Buffer, Buffer>[] {
+  #messagesOf(
+    partition: string,
+    records: readonly SinkRecord[],
+  ): Kafka.MessageToProduce<Buffer, Buffer, Buffer, Buffer>[] {
     const topic = this.#topic;
     const name = Buffer.from(partition);
     // Records without a key stay together, and so in order.

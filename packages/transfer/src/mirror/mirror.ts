@@ -35,7 +35,9 @@ export interface MirrorOptions {
   /** Called when a trim or purge has removed records that were not mirrored. By default, Node.js prints a warning. */
   readonly onGap?: ((gap: TailGap) => void) | undefined;
   /** Called when the target has acknowledged records. */
-  readonly onWritten?: ((written: { readonly partition: string; readonly records: number }) => void) | undefined;
+  readonly onWritten?:
+    | ((written: { readonly partition: string; readonly records: number }) => void)
+    | undefined;
 }
 
 const OPTION_NAMES = namesOf<MirrorOptions>({
@@ -61,11 +63,21 @@ const SHARED_WAIT_MS_MAX = 200;
  * `prefix*` patterns. It waits out outages of the cluster and the target, and rejects only with BAD_CONFIG,
  * BAD_REQUEST, UNAUTHORIZED, FORBIDDEN, TOO_LARGE or CLOSED, or if it cannot commit when it stops.
  */
-export async function mirror(client: Client, partitions: string | readonly string[], options: MirrorOptions): Promise<void> {
+export async function mirror(
+  client: Client,
+  partitions: string | readonly string[],
+  options: MirrorOptions,
+): Promise<void> {
   checkNames('mirror', options, OPTION_NAMES);
   const patterns = [partitions].flat();
-  if (patterns.length === 0 || !patterns.every((pattern) => typeof pattern === 'string' && isPartitionPattern(pattern)))
-    throw new MendlogError('BAD_REQUEST', 'expected partition names, or prefixes followed by *, such as api*');
+  if (
+    patterns.length === 0 ||
+    !patterns.every((pattern) => typeof pattern === 'string' && isPartitionPattern(pattern))
+  )
+    throw new MendlogError(
+      'BAD_REQUEST',
+      'expected partition names, or prefixes followed by *, such as api*',
+    );
   if (options.deadLetter !== undefined) checkPartitionName(options.deadLetter);
   await using sink = await openSink(options);
   await new Mirror(client, sink, options).run(patterns);
@@ -86,7 +98,8 @@ class Mirror {
   readonly #failures: unknown[] = [];
 
   constructor(client: Client, sink: Sink, options: MirrorOptions) {
-    const { to, name = `${to.split(':')[0]}-${createHash('sha256').update(to).digest('hex').slice(0, 8)}` } = options;
+    const { to, name = `${to.split(':')[0]}-${createHash('sha256').update(to).digest('hex').slice(0, 8)}` } =
+      options;
     checkConsumerName(name);
     this.#client = client;
     this.#sink = sink;
@@ -134,7 +147,8 @@ class Mirror {
     let batch: { readonly first: SinkRecord | undefined; done: number } = { first: undefined, done: 0 };
     const handle = async (records: readonly SinkRecord[], signal: AbortSignal): Promise<void> => {
       if (batch.first !== records[0]) batch = { first: records[0], done: 0 };
-      while (batch.done < records.length) batch.done += await this.#write(partition, records.slice(batch.done), signal);
+      while (batch.done < records.length)
+        batch.done += await this.#write(partition, records.slice(batch.done), signal);
       batch = { first: undefined, done: 0 };
     };
     return this.#client

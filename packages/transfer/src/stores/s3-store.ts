@@ -8,7 +8,11 @@ import { OBJECT_BYTES_MAX, type ObjectStore } from './object-store.js';
 export interface S3Options {
   readonly endpoint?: string;
   readonly region?: string;
-  readonly credentials?: { readonly accessKeyId: string; readonly secretAccessKey: string; readonly sessionToken?: string };
+  readonly credentials?: {
+    readonly accessKeyId: string;
+    readonly secretAccessKey: string;
+    readonly sessionToken?: string;
+  };
   /** Defaults to true with an endpoint of your own. */
   readonly forcePathStyle?: boolean;
 }
@@ -26,7 +30,8 @@ export class S3Store implements ObjectStore {
 
   /** Rejects with BAD_CONFIG. It makes no request. */
   static async open(location: string, options: S3Options = {}): Promise<S3Store> {
-    if (!LOCATION.test(location)) throw new MendlogError('BAD_CONFIG', 'an S3 location must be s3://bucket/prefix');
+    if (!LOCATION.test(location))
+      throw new MendlogError('BAD_CONFIG', 'an S3 location must be s3://bucket/prefix');
     return new S3Store(location, await optionalPackage('@aws-sdk/client-s3', '3'), options);
   }
 
@@ -56,13 +61,19 @@ export class S3Store implements ObjectStore {
   get(name: string, signal?: AbortSignal): Promise<Uint8Array | undefined> {
     return this.#request(`read ${name}`, signal, async (how) => {
       try {
-        const { Body, ContentLength = 0 } = await this.#client.send(new this.#sdk.GetObjectCommand(this.#placeOf(name)), how);
+        const { Body, ContentLength = 0 } = await this.#client.send(
+          new this.#sdk.GetObjectCommand(this.#placeOf(name)),
+          how,
+        );
         if (ContentLength <= OBJECT_BYTES_MAX) return await Body?.transformToByteArray();
       } catch (thrown) {
         if (thrown instanceof this.#sdk.NoSuchKey) return undefined;
         throw thrown;
       }
-      throw new MendlogError('TOO_LARGE', `${name} in ${this.location} has more than ${OBJECT_BYTES_MAX} bytes`);
+      throw new MendlogError(
+        'TOO_LARGE',
+        `${name} in ${this.location} has more than ${OBJECT_BYTES_MAX} bytes`,
+      );
     });
   }
 
@@ -70,7 +81,11 @@ export class S3Store implements ObjectStore {
     return this.#request('list the objects', signal, async (how) => {
       const found = new Map<string, number>();
       const input = { Bucket: this.#bucket, Prefix: this.#prefix + folder };
-      for await (const { Contents = [] } of this.#sdk.paginateListObjectsV2({ client: this.#client }, input, how))
+      for await (const { Contents = [] } of this.#sdk.paginateListObjectsV2(
+        { client: this.#client },
+        input,
+        how,
+      ))
         for (const { Key = '', Size = 0 } of Contents) found.set(Key.slice(this.#prefix.length), Size);
       return found;
     });
@@ -97,8 +112,14 @@ export class S3Store implements ObjectStore {
       if (cause instanceof MendlogError) throw cause;
       const isResponse = cause instanceof this.#sdk.S3ServiceException;
       const why = isResponse ? `${cause.name}: ${cause.message}` : messageOf(cause) || String(codeOf(cause));
-      const isRefused = isResponse ? (cause.$metadata.httpStatusCode ?? 0) < 500 : /credentials|region/i.test(why);
-      throw new MendlogError(isRefused ? 'BAD_CONFIG' : 'UNREACHABLE', `cannot ${action} in ${this.location}: ${why}`, { cause });
+      const isRefused = isResponse
+        ? (cause.$metadata.httpStatusCode ?? 0) < 500
+        : /credentials|region/i.test(why);
+      throw new MendlogError(
+        isRefused ? 'BAD_CONFIG' : 'UNREACHABLE',
+        `cannot ${action} in ${this.location}: ${why}`,
+        { cause },
+      );
     }
   }
 }

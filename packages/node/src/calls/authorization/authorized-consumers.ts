@@ -10,7 +10,10 @@ interface OfPartition {
   readonly partitionId: string;
 }
 
-export function authorizedConsumers(identity: Identity, { consumers, leases }: ConsumerHandlers): ConsumerHandlers {
+export function authorizedConsumers(
+  identity: Identity,
+  { consumers, leases }: ConsumerHandlers,
+): ConsumerHandlers {
   const { grants, prefix } = identity;
   const sees = (partition: string) => allowsCluster(grants, 'observe') || seesPartition(grants, partition);
   const withoutPrefix = <Named extends OfPartition>(named: Named): Named => ({
@@ -42,8 +45,10 @@ export function authorizedConsumers(identity: Identity, { consumers, leases }: C
         const last = visible.length > limit ? visible[limit - 1] : undefined;
         return { consumers: visible.slice(0, limit), next: last && `${last.partitionId}/${last.name}` };
       },
-      reset: async (input, caller) => withoutPrefix(await consumers.reset(allowed('administer', input), caller)),
-      remove: async (input, caller) => withoutPrefix(await consumers.remove(allowed('administer', input), caller)),
+      reset: async (input, caller) =>
+        withoutPrefix(await consumers.reset(allowed('administer', input), caller)),
+      remove: async (input, caller) =>
+        withoutPrefix(await consumers.remove(allowed('administer', input), caller)),
     },
     leases: { renew: async (input, caller) => await leases.renew(allowed('read', input), caller) },
   };

@@ -3,11 +3,11 @@ import {
   allowsPartition,
   CONSUMERS_PARTITION,
   checkPartitionName,
-  MendlogError,
   type ErrorShape,
   frameAppendKeyAt,
   frameHasKey,
   frameIsTombstone,
+  MendlogError,
   type PackedGroup,
   toMendlogError,
 } from '@mendlog/core';
@@ -106,7 +106,8 @@ async function authorizeEach<Item, Outcome>(
 export function fullName({ prefix }: Identity, partition: string): string {
   const name = prefix + partition;
   if (prefix !== '') checkPartitionName(name);
-  if (name === CONSUMERS_PARTITION) throw new MendlogError('FORBIDDEN', `${name} is internal: tokens cannot use it`);
+  if (name === CONSUMERS_PARTITION)
+    throw new MendlogError('FORBIDDEN', `${name} is internal: tokens cannot use it`);
   return name;
 }
 

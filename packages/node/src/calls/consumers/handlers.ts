@@ -41,8 +41,10 @@ export function consumersOnNode(replica: Replica<NodeCalls>): ConsumerHandlers {
   const coordinator = () => coordinatorOf(replica, CONSUMERS_PARTITION);
   const there = forwarded((send) => send(peers.connectionTo(coordinator()).call));
   /** A call that was forwarded once is not forwarded again. */
-  const routed = <Result>(caller: RequestCaller, run: (handlers: ConsumerHandlers) => Result | Promise<Result>) =>
-    rerouted(async () => await run(caller.identity.isPeer || coordinator() === peers.self ? here : there));
+  const routed = <Result>(
+    caller: RequestCaller,
+    run: (handlers: ConsumerHandlers) => Result | Promise<Result>,
+  ) => rerouted(async () => await run(caller.identity.isPeer || coordinator() === peers.self ? here : there));
   return {
     consumers: {
       list: (input, caller) => routed(caller, (to) => to.consumers.list(input, caller)),
@@ -64,6 +66,8 @@ function forwarded(forward: Forward): ConsumerHandlers {
       reset: (input, caller) => forward((call) => call.consumers.reset.mutate(input, forwardedFor(caller))),
       remove: (input, caller) => forward((call) => call.consumers.remove.mutate(input, forwardedFor(caller))),
     },
-    leases: { renew: (input, caller) => forward((call) => call.leases.renew.mutate(input, forwardedFor(caller))) },
+    leases: {
+      renew: (input, caller) => forward((call) => call.leases.renew.mutate(input, forwardedFor(caller))),
+    },
   };
 }

@@ -32,7 +32,10 @@ export const consumers = {
       /** Lists only the consumers of this partition. */
       partitionId: PartitionId.optional(),
       limit: PageLimit.default(100),
-      cursor: z.string().regex(/^[!-~]{1,500}$/).optional(),
+      cursor: z
+        .string()
+        .regex(/^[!-~]{1,500}$/)
+        .optional(),
     }),
     /** A page may hold fewer consumers than the limit, or none. */
     output: z.object({ consumers: z.array(Consumer), next: z.string().optional() }),

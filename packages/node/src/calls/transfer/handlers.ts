@@ -1,7 +1,15 @@
 /** Handlers for the calls of backups and restores. A gateway forwards them. */
 
 import { createHash } from 'node:crypto';
-import { allRows, CLOCKS_APART_MS, compareOutlines, decodeItems, type Level, MendlogError, rowIndexOf } from '@mendlog/core';
+import {
+  allRows,
+  CLOCKS_APART_MS,
+  compareOutlines,
+  decodeItems,
+  type Level,
+  MendlogError,
+  rowIndexOf,
+} from '@mendlog/core';
 import { loadFrames } from '../../replication/coordinator/load-frames.js';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import { forwardedFor, type RequestCaller } from '../../replication/protocol/request-caller.js';
@@ -63,7 +71,8 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
     },
 
     async tokens({ after }) {
-      if (!(await tokenSync.refresh())) throw new MendlogError('UNAVAILABLE', 'too few nodes are up to list the tokens');
+      if (!(await tokenSync.refresh()))
+        throw new MendlogError('UNAVAILABLE', 'too few nodes are up to list the tokens');
       const valid = tokens.entries.filter((token) => token.id > after && tokens.stateOf(token) === 'valid');
       return { tokens: tokens.page(valid.map(({ id }) => id).sort()).tokens };
     },

@@ -37,11 +37,21 @@ export interface Loaded {
 export const transfer = {
   describe: query(AtLevel, 'read').returns<Described>(),
   /** The next segments that hold records, from that of a counter on. There are none after the last. */
-  segments: query(AtLevel.extend({ from: Counter }), 'read').returns<{ readonly segments: readonly Segment[] }>(),
+  segments: query(AtLevel.extend({ from: Counter }), 'read').returns<{
+    readonly segments: readonly Segment[];
+  }>(),
 
   /** Stores frames under their own versions on a majority. These three need the cluster secret, if there is one. */
-  load: mutation(z.object({ partition: PartitionId, packed: Bytes, trimTo: Counter.optional() }), 'token').returns<Loaded>(),
+  load: mutation(
+    z.object({ partition: PartitionId, packed: Bytes, trimTo: Counter.optional() }),
+    'token',
+  ).returns<Loaded>(),
   /** A page of the valid tokens in order of ID, with their hashes. */
-  tokens: query(z.object({ after: z.string().max(100) }), 'token').returns<{ readonly tokens: readonly TokenEntry[] }>(),
-  loadTokens: mutation(z.object({ tokens: z.array(TokenEntryShape).max(LIMITS.tokensMax) }), 'token').returns<void>(),
+  tokens: query(z.object({ after: z.string().max(100) }), 'token').returns<{
+    readonly tokens: readonly TokenEntry[];
+  }>(),
+  loadTokens: mutation(
+    z.object({ tokens: z.array(TokenEntryShape).max(LIMITS.tokensMax) }),
+    'token',
+  ).returns<void>(),
 };

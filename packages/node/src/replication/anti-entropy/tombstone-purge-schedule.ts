@@ -103,7 +103,8 @@ export class TombstonePurger {
     try {
       const outcome = await this.#run(partition, settledHead, mayPurge);
       ended(outcome);
-      if (outcome === 'unproven') log.info('tombstone purge postponed: the replicas still differ', { partition });
+      if (outcome === 'unproven')
+        log.info('tombstone purge postponed: the replicas still differ', { partition });
     } catch (thrown) {
       ended('failed');
       const { code, message } = toMendlogError(thrown);

@@ -246,7 +246,13 @@ export class PartitionChanges {
   #details(partition: string): PartitionDetails {
     const { consistency, retention, waitFor } = this.#options.catalog.optionsOf(partition);
     const totals = partitionTotals(this.#options, partition);
-    return { ...totals, replicationFactor: totals.primaries.length, consistency, retention, ...(waitFor !== undefined && { waitFor }) };
+    return {
+      ...totals,
+      replicationFactor: totals.primaries.length,
+      consistency,
+      retention,
+      ...(waitFor !== undefined && { waitFor }),
+    };
   }
 
   /** Runs `act` for each live node, and returns the nodes for which it succeeded. */

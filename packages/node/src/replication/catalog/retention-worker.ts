@@ -78,7 +78,8 @@ export class RetentionWorker {
         log.warn('retention could not trim', { partition, error: toMendlogError(thrown).message });
         return false;
       });
-      if (!isDone && options.waitFor !== undefined) held.push({ partitionId: partition, consumer: options.waitFor });
+      if (!isDone && options.waitFor !== undefined)
+        held.push({ partitionId: partition, consumer: options.waitFor });
     }
     this.#held = held;
   }

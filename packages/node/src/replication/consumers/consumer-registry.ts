@@ -59,7 +59,11 @@ export class ConsumerRegistry {
       const isOwner = found?.owner === owner;
       if (generation !== undefined && (!isOwner || found?.generation !== generation)) return undefined;
       const { runtime } = this.#options;
-      if (!isOwner && found?.owner !== undefined && !this.#leases.hasExpired(id, found.version, runtime.now()))
+      if (
+        !isOwner &&
+        found?.owner !== undefined &&
+        !this.#leases.hasExpired(id, found.version, runtime.now())
+      )
         return undefined;
       const before = found ?? (await this.#create(renewal, { position: 0 }, caller));
       const after = { ...before, ...commit, owner: release === true ? undefined : owner };
@@ -106,7 +110,10 @@ export class ConsumerRegistry {
     return { consumers: await this.#states(found, caller), next };
   }
 
-  async #states(found: readonly (readonly [string, Progress])[], caller: RequestCaller): Promise<ConsumerState[]> {
+  async #states(
+    found: readonly (readonly [string, Progress])[],
+    caller: RequestCaller,
+  ): Promise<ConsumerState[]> {
     const named = found.map(([id, progress]) => {
       const [partitionId = '', name = ''] = id.split('/');
       return { partitionId, name, isActive: this.#isActive(id, progress), position: progress.position };

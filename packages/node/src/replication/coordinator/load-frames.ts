@@ -2,7 +2,15 @@
  * Stores records that already have versions, from a backup or an export. They obey trims and fences like any write.
  * A replica that misses them gets them by anti-entropy.
  */
-import { type ApplyResult, encodePacked, MendlogError, majorityOf, packItems, type PackedGroup, type Store } from '@mendlog/core';
+import {
+  type ApplyResult,
+  encodePacked,
+  MendlogError,
+  majorityOf,
+  type PackedGroup,
+  packItems,
+  type Store,
+} from '@mendlog/core';
 import type { Peers } from '../membership/failure-detector.js';
 import type { Placement } from '../membership/placement-cache.js';
 
@@ -24,11 +32,15 @@ export function loadFrames(
     const peer = node === peers.self ? undefined : peers.connectionTo(node).call.peer;
     const result = await (peer === undefined
       ? peers.view.within(epoch, () => placedWrites.apply(groups, []))
-      : peer.store.mutate({ packed: encodePacked(groups), replicas: [placement.replicasCounted(partition)] }));
+      : peer.store.mutate({
+          packed: encodePacked(groups),
+          replicas: [placement.replicasCounted(partition)],
+        }));
     const [refusal] = result.fenced;
     if (refusal === undefined) return result;
     // A replica that disagrees on the placement reports a fence that it does not have.
-    const { fencedTo = 0 } = (peer === undefined ? store.summary(partition) : await peer.purgeDigest.query({ partition })) ?? {};
+    const { fencedTo = 0 } =
+      (peer === undefined ? store.summary(partition) : await peer.purgeDigest.query({ partition })) ?? {};
     if (fencedTo >= refusal.fencedTo) return result;
     throw new MendlogError('UNAVAILABLE', `the replicas of ${partition} are still being decided`);
   };
@@ -36,7 +48,8 @@ export function loadFrames(
     const replicas = placement.replicaSet(partition);
     const live = replicas.filter((node) => peers.isAlive(node));
     const needed = majorityOf(replicas);
-    if (live.length < needed) throw new MendlogError('UNAVAILABLE', `too few replicas of ${partition} are up`);
+    if (live.length < needed)
+      throw new MendlogError('UNAVAILABLE', `too few replicas of ${partition} are up`);
     const outcomes = await Promise.allSettled(live.map((node) => storeAt(node, epoch)));
     const results = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []));
     if (results.length < needed) throw outcomes.find((outcome) => outcome.status === 'rejected')?.reason;

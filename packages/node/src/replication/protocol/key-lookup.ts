@@ -4,12 +4,12 @@ import {
   type KeyQuery,
   type KeyRange,
   type KeyResponses,
-  type RecordKey,
   type KeyState,
   LIMITS,
   MendlogError,
   type PackedGroup,
   packKeyStates,
+  type RecordKey,
   type Store,
   unpackKeyStates,
 } from '@mendlog/core';

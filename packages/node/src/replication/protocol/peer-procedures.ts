@@ -182,7 +182,11 @@ const calls = {
   listKeys: query(
     PartitionOnly.extend({
       replicas: ReplicaCount,
-      range: z.object({ prefix: Bytes, after: Bytes.optional(), limit: z.int().min(1).max(LIMITS.rangesMax) }),
+      range: z.object({
+        prefix: Bytes,
+        after: Bytes.optional(),
+        limit: z.int().min(1).max(LIMITS.rangesMax),
+      }),
     }),
   ).returns<{ readonly keys: readonly RecordKey[] }>(),
   /** Writes are FENCED if the partition is placed elsewhere, or its placement is being decided. */
@@ -206,7 +210,9 @@ const calls = {
   purgeDigest: query(z.object({ partition: PartitionId, upTo: Counter.optional() })).returns<PurgeDigest>(),
 
   /** How far a consumer at this place has handled the records of some counters. Throws NO_VOTE. */
-  handled: query(PartitionOnly.extend({ place: ArrivalShape, from: Counter, to: Counter })).returns<Handled>(),
+  handled: query(
+    PartitionOnly.extend({ place: ArrivalShape, from: Counter, to: Counter }),
+  ).returns<Handled>(),
 
   list: query(
     z.object({

@@ -9,7 +9,7 @@ export function listKeys(index: IndexReader, state: PartitionState, range: KeyRa
   const prefix = textOfKey(range.prefix, 0, range.prefix.length);
   // The zero byte makes the least key above `after`.
   const above = range.after === undefined ? '' : `${textOfKey(range.after, 0, range.after.length)}\0`;
-  const first = above > prefix ? above : prefix;
+  const [, first = ''] = [above, prefix].sort();
   const indexed = index.putKeys(state.id, first, limit);
   const last = indexed.length < limit ? undefined : indexed.at(-1);
   const keys = new Set(indexed);

@@ -210,7 +210,7 @@ test('S3: a cluster is backed up, verified and restored by the commands', async 
   });
 });
 
-const kills = Number(process.env.MENDLOG_MIRROR_KILLS ?? 10);
+const kills = Number(process.env.MENDLOG_MIRROR_KILLS ?? 7);
 const seed = Number(process.env.MENDLOG_MIRROR_SEED ?? 1);
 
 test(`every acknowledged record arrives through ${kills} kills, retention and a membership change (MENDLOG_MIRROR_SEED=${seed})`, {

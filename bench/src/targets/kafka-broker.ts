@@ -39,6 +39,7 @@ export async function startKafka(folder: string): Promise<KafkaBroker> {
     `listeners=PLAINTEXT://${address},SASL_SSL://${secureAddress},CONTROLLER://${controller}`,
     `controller.quorum.voters=0@${controller}`,
     `log.dirs=${join(folder, 'kafka')}`,
+    'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_SSL:SASL_SSL,CONTROLLER:PLAINTEXT',
     'offsets.topic.replication.factor=1',
     'group.initial.rebalance.delay.ms=0',
     // After a kill, it has to wait until its previous registration has expired.

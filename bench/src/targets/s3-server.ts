@@ -41,7 +41,13 @@ export async function startS3(folder: string): Promise<S3Server> {
       '-ip=127.0.0.1',
       '-ip.bind=127.0.0.1',
     ],
-    ...['-master.telemetry=false', '-master.volumeSizeLimitMB=256', '-volume.max=32', ...listeners],
+    ...[
+      '-master.telemetry=false',
+      '-s3.port.iceberg=0',
+      '-master.volumeSizeLimitMB=256',
+      '-volume.max=32',
+      ...listeners,
+    ],
   ];
   const server = new ServerProcess(command, async () => {
     const client = new S3Client({ ...options, forcePathStyle: true, maxAttempts: 1 });

@@ -222,6 +222,8 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       ...base,
       simulation: 'consumers',
       node: { ...base.node, readRepair: 'blocking', retention: { intervalMs: random.of([80, 400]) } },
+      // A cursor is larger than the smallest write queues.
+      limits: { ...base.limits, writeQueueBytesMax: 4000 },
       partitions: ['held-1'],
       areHintsSafe: false,
       epilogue: 'no epilogue',

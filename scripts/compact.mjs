@@ -1,8 +1,6 @@
-// Makes the assembled package smaller and quicker to load, in place: bundles the modules of the node, the CLI and
-// the transfer package, and drops indentation and shortens names everywhere. Functions, classes and public methods keep their
+// Makes the assembled package smaller and quicker to load, in place: bundles the modules of each larger package,
+// and drops indentation and shortens names everywhere. Functions, classes and public methods keep their
 // names, and the code keeps one statement per line, for stack traces.
-//
-// The other packages keep one file per module, so that an app's bundler can leave out what it does not use.
 import fs from 'node:fs';
 import { posix as path } from 'node:path';
 import { rolldown } from 'rolldown';
@@ -10,7 +8,7 @@ import { minifySync } from 'rolldown/utils';
 
 const root = path.dirname(import.meta.dirname.replaceAll('\\', '/'));
 const dist = `${root}/dist`;
-const bundled = ['node', 'cli', 'transfer'];
+const bundled = ['node', 'cli', 'transfer', 'client', 'transport', 'testing', 'core'];
 const minify = {
   compress: { target: 'node20', keepNames: { function: true, class: true }, sequences: false },
   mangle: { toplevel: true, keepNames: true },

@@ -8,6 +8,9 @@ const path = require('node:path').posix;
 const CORE_INDEX = 'core/index.d.ts';
 const namesFromCore = /\{([^}]*)\} from '[./]*core\/index\.js'|import\("[./]*core\/index\.js"\)\.(\w+)/g;
 const relativeImport = /(?:\bfrom |\bimport |\bimport\()['"](\.[^'"\n]+)\.js['"]/g;
+/** Declarations that public types depend on, but whose members an app never uses. They lose their comments. */
+const internal =
+  /^(transport\/[^/]+$|core\/(anti-entropy|coordination|recovery)\/|node\/replication\/(?!ports\/|protocol\/(record-service|partition-details)))/;
 
 function pruneTypes(dist) {
   const read = (file) => fs.readFileSync(path.join(dist, file), 'utf8');
@@ -34,8 +37,11 @@ function pruneTypes(dist) {
       kept.add(path.join(path.dirname(file), `${target}.d.ts`));
   for (const file of files)
     if (!kept.has(file)) fs.rmSync(path.join(dist, file));
-    // Comments keep their indentation, which may be that of a sample.
-    else fs.writeFileSync(path.join(dist, file), read(file).replace(/^ +(?=[^ *])/gm, ''));
+    else {
+      const text = internal.test(file) ? read(file).replace(/^ *\/\*\*[\s\S]*?\*\/\n/gm, '') : read(file);
+      // Comments keep their indentation, which may be that of a sample.
+      fs.writeFileSync(path.join(dist, file), text.replace(/^ +(?=[^ *])/gm, ''));
+    }
 }
 
 module.exports = { pruneTypes };

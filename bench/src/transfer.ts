@@ -106,8 +106,10 @@ async function drain(client: Client, args: readonly string[], env: Readonly<Reco
   );
   const exited = once(child, 'exit');
   try {
+    // A listing may time out while the cores are saturated.
     const drained = async () =>
-      (await client.consumers.list()).filter((one) => one.name === name && one.lag === 0).length;
+      (await client.consumers.list().catch(() => [])).filter((one) => one.name === name && one.lag === 0)
+        .length;
     while ((await drained()) < partitions) {
       if (child.exitCode !== null) throw new Error(`mendlog mirror has exited with status ${child.exitCode}`);
       await delay(200, undefined, { signal });

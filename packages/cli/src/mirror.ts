@@ -1,4 +1,5 @@
 /** `mendlog mirror`: copies partitions to Kafka or S3 until it is stopped. */
+import { setFlagsFromString } from 'node:v8';
 import { MendlogError } from '@mendlog/core';
 import { type KafkaOptions, mirror } from '@mendlog/transfer';
 import { listed } from './arguments.js';
@@ -25,6 +26,9 @@ export async function runMirror(
   signal: AbortSignal,
 ): Promise<number> {
   const { to, name, batchWait: batchWaitMs, deadLetter } = options;
+  // On a large machine, V8 would let garbage grow to several times the batches in memory.
+  setFlagsFromString('--optimize-for-size');
+  setFlagsFromString('--heap-growing-percent=30');
   const kafka = { tls: options.tls, sasl: saslOf(options) };
   await using cluster = await runningCluster(options, signal);
   const narrator = new Narrator(process.stderr);

@@ -11,7 +11,7 @@ const DAY_MS = 24 * 3600 * 1000;
 const PIECE_RECORDS = 500;
 
 export class ArchiveSink implements Sink {
-  readonly batchWaitMs = 30_000;
+  readonly batch = { batchRecordsMax: 5000, batchBytesMax: 2 * 1024 * 1024, batchWaitMs: 30_000 };
   readonly #store: ObjectStore;
   /** One batch at a time is held uncompressed. */
   #lastEncoding: Promise<unknown> = Promise.resolve();

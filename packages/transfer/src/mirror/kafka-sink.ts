@@ -31,7 +31,7 @@ const RETRIES = { retries: 2, retryDelay: 200, timeout: 15_000, requestTimeout: 
 const [PARTITION_HEADER, VERSION_HEADER] = [Buffer.from('mendlog-partition'), Buffer.from('mendlog-version')];
 
 export class KafkaSink implements Sink {
-  readonly batchWaitMs = 0;
+  readonly batch = { batchRecordsMax: 1000, batchBytesMax: REQUEST_BYTES / 2, batchWaitMs: 0 };
   readonly #location: string;
   readonly #topic: string;
   readonly #connect: () => Producer;

@@ -54,7 +54,6 @@ const OPTION_NAMES = namesOf<MirrorOptions>({
 });
 
 const DISCOVERY_MS = 2000;
-const BATCH = { batchRecordsMax: 8000, batchBytesMax: 2 * 1024 * 1024 };
 /** Well below the time after which an idle partition loses its slot. */
 const SHARED_WAIT_MS_MAX = 200;
 
@@ -142,7 +141,7 @@ class Mirror {
   }
 
   #follow(partition: string, slot: Slot): Promise<void> {
-    const { batchWaitMs = this.#sink.batchWaitMs, onGap } = this.#options;
+    const { batchWaitMs = this.#sink.batch.batchWaitMs, onGap } = this.#options;
     /** A retry of the batch that begins with `first` resumes where the last attempt failed. */
     let batch: { readonly first: SinkRecord | undefined; done: number } = { first: undefined, done: 0 };
     const handle = async (records: readonly SinkRecord[], signal: AbortSignal): Promise<void> => {
@@ -154,7 +153,7 @@ class Mirror {
     return this.#client
       .partition(partition, { codec: bytesCodec })
       .consume(this.#name, (records, { signal }) => slot.busy(() => handle(records, signal)), {
-        ...BATCH,
+        ...this.#sink.batch,
         batchWaitMs: slot.isShared ? Math.min(batchWaitMs, SHARED_WAIT_MS_MAX) : batchWaitMs,
         signal: slot.signal,
         onError: this.#report,

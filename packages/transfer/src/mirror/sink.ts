@@ -5,8 +5,12 @@ import { MendlogError } from '@mendlog/core';
 export type SinkRecord = ConsumedRecord<Uint8Array>;
 
 export interface Sink extends AsyncDisposable {
-  /** How long a batch waits for more records by default. */
-  readonly batchWaitMs: number;
+  /** The batches that suit it. */
+  readonly batch: {
+    readonly batchRecordsMax: number;
+    readonly batchBytesMax: number;
+    readonly batchWaitMs: number;
+  };
   /**
    * Writes the first records durably, at least one, and resolves to how many. Rejects with the error of
    * neverAccepted() if the target refuses the first one itself.

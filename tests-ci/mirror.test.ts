@@ -82,7 +82,7 @@ test('Kafka: keys, tombstones and headers arrive over TLS and SASL, also from la
     KAFKA_PASSWORD: KAFKA_LOGIN.password,
   };
   await using command = mendlog(
-    ['mirror', 'api*', '--to', to, '--tls', '--sasl', 'PLAIN', '--cluster', cluster.urls[0]],
+    ['mirror', 'api*', '--to', to, '--tls', '--sasl', 'PLAIN', '--cluster', cluster.urls.join()],
     { env },
   );
   await eventually(
@@ -103,9 +103,9 @@ test('Kafka: keys, tombstones and headers arrive over TLS and SASL, also from la
       a.partition + a.version < b.partition + b.version ? -1 : 1,
     ),
   ).toEqual([
-    { partition: 'api1', version: written[0].version, key: undefined, value: 'line' },
-    { partition: 'api1', version: written[1].version, key: 'colour', value: 'red' },
-    { partition: 'api1', version: written[2].version, key: 'shape', value: undefined },
+    { partition: 'api1', version: written[0]?.version, key: undefined, value: 'line' },
+    { partition: 'api1', version: written[1]?.version, key: 'colour', value: 'red' },
+    { partition: 'api1', version: written[2]?.version, key: 'shape', value: undefined },
     { partition: 'api2', version: later.version, key: undefined, value: 'later' },
   ]);
 });
@@ -177,11 +177,11 @@ test('S3: more partitions than slots are archived, ClickHouse queries the files,
   const { timeMs = 0 } = (await api.read(1)) ?? {};
   const day = `${to}/partition=api0/date=${new Date(timeMs).toISOString().slice(0, 10)}`;
   const load = (from: string) =>
-    runMendlog(['import', from, '--into', 'back', '--cluster', cluster.urls[0]], { env: s3.env });
+    runMendlog(['import', from, '--into', 'back', '--cluster', cluster.urls.join()], { env: s3.env });
   expect((await load(day)).stdout).toMatch(/of back read, [1-4] of them new/);
   await load(`${to}/partition=api0`);
   const scanned = async (name: string) =>
-    (await (await fetch(`${cluster.urls[0]}/api/scan/${name}`)).json()).records;
+    (await (await fetch(`${cluster.urls.join()}/api/scan/${name}`)).json()).records;
   expect(await scanned('back')).toEqual(await scanned('api0'));
   expect(await load(to)).toMatchObject({
     status: 1,
@@ -199,12 +199,14 @@ test('S3: a cluster is backed up, verified and restored by the commands', async 
     status: 1,
     stderr: expect.stringContaining('no complete backup'),
   });
-  expect(await run('backup', '--to', 's3://missing/x', '--cluster', cluster.urls[0])).toMatchObject({
+  expect(await run('backup', '--to', 's3://missing/x', '--cluster', cluster.urls.join())).toMatchObject({
     status: 1,
   });
-  expect(await run('backup', '--to', location, '--cluster', cluster.urls[0])).toMatchObject({ status: 0 });
+  expect(await run('backup', '--to', location, '--cluster', cluster.urls.join())).toMatchObject({
+    status: 0,
+  });
   expect((await run('verify-backup', location)).stdout).toContain('(1 record in 1 partition');
-  expect(await run('restore', location, '--cluster', target.urls[1])).toMatchObject({ status: 0 });
+  expect(await run('restore', location, '--cluster', target.urls.join())).toMatchObject({ status: 0 });
   expect(await target.client.partition('settings').get('colour', { consistency: 'ALL' })).toMatchObject({
     value: 'green',
   });
@@ -256,7 +258,7 @@ test(`every acknowledged record arrives through ${kills} kills, retention and a 
     for (let i = 0; isWriting; i++) {
       const values = [0, 1, 2, 3].map((n) => `${name} ${i}.${n}`);
       const outcomes = await partition.appendMany(values);
-      acknowledged.push(...values.filter((_, n) => outcomes[n].ok));
+      acknowledged.push(...values.filter((_, n) => outcomes[n]?.ok));
       await delay(50);
     }
   });
@@ -288,7 +290,7 @@ test(`every acknowledged record arrives through ${kills} kills, retention and a 
     // Each fault once per round, in an order from the seed.
     if (round.length === 0) round = [...faults];
     state = (state * 48_271) % 2_147_483_647;
-    await round.splice(state % round.length, 1)[0]();
+    await round.splice(state % round.length, 1)[0]?.();
     const before = acknowledged.length;
     await eventually(
       'more writes',

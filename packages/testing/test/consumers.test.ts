@@ -1,5 +1,15 @@
 // Consumers and key listings on real nodes.
-import { createClient, textCodec } from '@mendlog/client';
+import {
+  type ConsumedRecord,
+  type ConsumeOptions,
+  type CreateTokenOptions,
+  createClient,
+  type EntriesOptions,
+  type Partition,
+  type TailGap,
+  textCodec,
+} from '@mendlog/client';
+import type { Health } from '@mendlog/node';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
 import { eventually } from '../../../tests/support/eventually.js';
@@ -8,7 +18,12 @@ const numbers = (from: number, to: number) => Array.from({ length: to - from }, 
 const until = (what: string, holds: () => boolean | Promise<boolean>) => eventually(what, holds, Boolean);
 
 /** Starts a consumer that collects values. */
-function collect(partition, name: string, options = {}, handle = (_records) => {}) {
+function collect(
+  partition: Partition<unknown>,
+  name: string,
+  options: ConsumeOptions = {},
+  handle = (_: ConsumedRecord<unknown>[]) => {},
+) {
   const stopping = new AbortController();
   const values: unknown[] = [];
   const errors: unknown[] = [];
@@ -62,7 +77,7 @@ test('entries: each key appears once and in order, while it is rewritten and a r
   const puts: Promise<unknown>[] = [];
   for await (const { key } of accounts.entries({ prefix: 'user' })) {
     listed.push(key);
-    puts.push(accounts.put(key, 1), accounts.put(keys[listed.length % keys.length], 2));
+    puts.push(accounts.put(key, 1), accounts.put(keys[listed.length % keys.length] ?? '', 2));
   }
   await Promise.all(puts);
   expect(listed).toEqual([...keys.sort(), 'user\uFFFD', 'user\u{1F600}']);
@@ -81,7 +96,7 @@ test('entries: large values span pages, and a limit passes over deleted and trim
   await Promise.all(numbers(10, 40).map((i) => files.delete(`b${i}`)));
   for (const i of numbers(10, 20)) await files.put(`c${i}`, 'x'.repeat(900_000));
   await files.trim(id);
-  const keysOf = async (options) => {
+  const keysOf = async (options: EntriesOptions) => {
     const keys: string[] = [];
     for await (const { key } of files.entries(options)) keys.push(key);
     return keys;
@@ -163,7 +178,7 @@ test('consume: a handler is retried, and only the records that keep failing beco
   const orders = client.partition('orders');
   await orders.appendMany([1, 'poison', 3]);
   await client.partition('orders', { codec: textCodec }).put('k', 'not JSON');
-  const refuse = (records) => {
+  const refuse = (records: ConsumedRecord<unknown>[]) => {
     if (records.some(({ value }) => value === 'poison')) throw new Error('refused');
   };
 
@@ -195,7 +210,7 @@ test('consume: a handler is retried, and only the records that keep failing beco
 test('consumers: a tenant sees and moves only its own, and cannot reach where they are stored', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const owner = cluster.client;
-  const as = async (grants) =>
+  const as = async (grants: CreateTokenOptions) =>
     createClient({ nodes: cluster.urls, token: (await owner.createToken('t', grants)).token });
   await using tenant = await as({ prefix: 't1.', read: ['orders'] });
   await using anyName = await as({ read: ['*'], put: ['*'] });
@@ -233,14 +248,14 @@ test('waitFor: retention stops at what the consumer has handled, and health says
   await logs.appendMany(numbers(0, 3000));
   const heldBack = async () =>
     (await (await fetch(`${cluster.urls[0]}/api/health`)).json()).nodes.flatMap(
-      (node) => node.heldBack?.first ?? [],
+      (node: Health['nodes'][number]) => node.heldBack?.first ?? [],
     );
   const trimmedTo = async () => (await logs.details())?.trimmedTo;
   await until('the warning', async () => (await heldBack()).length > 0);
   expect(await heldBack()).toEqual([{ partitionId: 'logs', consumer: 'archive' }]);
   expect(await logs.details()).toMatchObject({ trimmedTo: 0, waitFor: 'archive' });
 
-  const gaps: unknown[] = [];
+  const gaps: TailGap[] = [];
   const first = collect(
     logs,
     'archive',

@@ -81,7 +81,7 @@ test('backup: with a node down, it restores records, options, tokens and consume
   await using reader = createClient({ nodes: target.urls, token });
   const consumed = new AbortController();
   const keys: unknown[] = [];
-  const handle = (records) => {
+  const handle = (records: { key?: string }[]) => {
     keys.push(...records.map(({ key }) => key));
     if (keys.includes('c')) consumed.abort();
   };
@@ -116,11 +116,12 @@ test('backup: a later one sends what changed, and neither an interruption nor co
 
   const damage = (file: string) => {
     const bytes = readFileSync(file);
-    bytes[bytes.length >> 1] ^= 1;
+    const middle = bytes.length >> 1;
+    bytes[middle] = bytes.readUInt8(middle) ^ 1;
     writeFileSync(file, bytes);
   };
   const chunks = readdirSync(join(to, 'chunks')).map((name) => join(to, 'chunks', name));
-  const [largest] = chunks.sort((a, b) => readFileSync(b).length - readFileSync(a).length);
+  const [largest = ''] = chunks.sort((a, b) => readFileSync(b).length - readFileSync(a).length);
   damage(largest);
   await expect(verifyClusterBackup({ from: to })).rejects.toThrow(/chunks\/\w+ in .* is corrupt/);
   rmSync(largest);

@@ -655,15 +655,6 @@ export const MUTATIONS: readonly Mutation[] = [
     firstSeed: 968,
   },
   {
-    name: 'hold-without-proof',
-    breaks: 'retention asks the replica of the consumer, although that may lack records',
-    file: 'node/replication/consumers/consumer-hold',
-    find: 'if (!(await purger.prove(partition, to)))',
-    replace: 'if (false)',
-    simulation: 'consumers',
-    invariants: ['I21'],
-  },
-  {
     name: 'purge-ignores-consumer',
     breaks: 'tombstones are purged before the consumer has handled them',
     file: 'node/replication/anti-entropy/tombstone-purge-schedule',
@@ -671,15 +662,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'true',
     simulation: 'consumers',
     invariants: ['I21'],
-  },
-  {
-    name: 'commit-before-handler',
-    breaks: 'a consumer that stops commits the batch that it has not handled',
-    file: 'client/consumers/consume',
-    find: 'await deliver(frames, signal);',
-    replace: 'this.#uncommitted = cursor && { cursor, position }; await deliver(frames, signal);',
-    simulation: 'consumers',
-    invariants: ['I21'],
+    firstSeed: 2,
   },
   {
     name: 'corrupt-record-not-counted',

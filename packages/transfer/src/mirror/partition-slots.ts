@@ -2,7 +2,7 @@
  * Bounds how many partitions a mirror follows at once, since each holds a batch and a tail's window in memory. If
  * there are more, they rotate: one gives up its slot when it is idle or has had it for a while.
  */
-export const SLOTS = 16;
+const SLOTS = 16;
 const IDLE_MS = 1000;
 const SLICE_MS = 10_000;
 const CHECK_MS = 200;

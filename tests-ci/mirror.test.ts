@@ -1,6 +1,6 @@
 // Mirrors and backups against a real Kafka broker and a real S3 server, both on loopback.
 //
-// MENDLOG_MIRROR_KILLS sets the number of kills, and MENDLOG_MIRROR_SEED replays their order.
+// MENDLOG_MIRROR_KILLS sets the number of kills (`npm run test:long` makes 100), and MENDLOG_MIRROR_SEED replays their order.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -212,7 +212,7 @@ test('S3: a cluster is backed up, verified and restored by the commands', async 
   });
 });
 
-const kills = Number(process.env.MENDLOG_MIRROR_KILLS ?? 7);
+const kills = Number(process.env.MENDLOG_MIRROR_KILLS ?? 3);
 const seed = Number(process.env.MENDLOG_MIRROR_SEED ?? 1);
 
 test(`every acknowledged record arrives through ${kills} kills, retention and a membership change (MENDLOG_MIRROR_SEED=${seed})`, {

@@ -25,6 +25,7 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'records.get': ['read'],
   'records.read': ['read'],
   'records.scan': ['read'],
+  'records.entries': ['read'],
   'records.tail': ['read'],
   'search.records': ['read'],
   'search.count': ['read'],
@@ -32,6 +33,7 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'batches.get': ['read'],
   'batches.read': ['read'],
   'batches.scan': ['read'],
+  'batches.entries': ['read'],
   'batches.tail': ['read'],
   'batches.tailEnd': ['read'],
   'partitions.list': ['any'],
@@ -40,6 +42,15 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'partitions.configure': ['administer'],
   'partitions.trim': ['administer'],
   'partitions.drop': ['administer'],
+  'consumers.list': ['any'],
+  'consumers.reset': ['administer'],
+  'consumers.remove': ['administer'],
+  'leases.renew': ['read'],
+  'transfer.describe': ['read'],
+  'transfer.segments': ['read'],
+  'transfer.load': [],
+  'transfer.tokens': [],
+  'transfer.loadTokens': [],
   'cluster.layout': ['any'],
   'cluster.health': ['any', 'nobody'],
   'cluster.summary': ['observe', 'operate'],
@@ -91,6 +102,16 @@ const inputOf = (partitionId: string): Readonly<Record<string, object>> => ({
   'batches.read': { partition: partitionId, ids: ['1'] },
   'batches.scan': { partition: partitionId, range },
   'batches.tailEnd': { partition: partitionId },
+  'records.entries': { partitionId },
+  'batches.entries': { partition: partitionId, range: { prefix: '', limit: 1 } },
+  'consumers.reset': { partitionId, name: 'c', to: 'start' },
+  'consumers.remove': { partitionId, name: 'c' },
+  'leases.renew': { partitionId, name: 'c', owner: 'o', release: true },
+  'transfer.describe': { partition: partitionId, consistency: 'ONE' },
+  'transfer.segments': { partition: partitionId, consistency: 'ONE', from: 1 },
+  'transfer.load': { partition: partitionId, packed: encodePacked([]) },
+  'transfer.tokens': { after: '' },
+  'transfer.loadTokens': { tokens: [] },
   'partitions.get': { partitionId },
   'partitions.create': { partitionId },
   'partitions.configure': { partitionId },
@@ -199,7 +220,9 @@ describe('access', () => {
           for (const [call, input] of Object.entries(inputOf(partition))) {
             const [subject = '', name = ''] = call.split('.');
             const asked = Reflect.get(Reflect.get(connection.call, subject), name);
-            const isQuery = /\.(get|read|scan|tailEnd|records|count)$/.test(call);
+            const isQuery = /\.(get|read|scan|tailEnd|records|count|entries|describe|segments|tokens)$/.test(
+              call,
+            );
             const outcome = await codeOf(() => (isQuery ? asked.query(input) : asked.mutate(input)));
             const isAllowed = partition === 'mine' && ALLOWED[call]?.includes(operation);
             const got = outcome === 'FORBIDDEN' ? 'refused' : 'taken';

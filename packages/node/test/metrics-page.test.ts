@@ -49,6 +49,14 @@ function rowsOfPage(text: string): Row[] {
   });
 }
 
+/** These exist only with a consumer, which needs a quorum. */
+async function consumerSamples(): Promise<string> {
+  using folder = temporaryFolder();
+  await using node = await createNode({ dataDir: folder.path, listen: '127.0.0.1:0' });
+  await fetch(`${node.url}/api/consumers/orders/billing`, { method: 'PUT', body: '{"to":"start"}' });
+  return (await node.service.metrics()).match(/^mendlog_consumer_.*\n/gm)?.join('') ?? '';
+}
+
 test('metrics page: it has a row for each metric of a node', async () => {
   using folder = temporaryFolder();
   await using node = await createNode({
@@ -57,7 +65,9 @@ test('metrics page: it has a row for each metric of a node', async () => {
     listen: '127.0.0.1:0',
     peers: { n2: 'http://127.0.0.1:1', n3: 'http://127.0.0.1:2' },
   });
-  const rows = rowsOfScrape(await node.service.metrics()).sort((a, b) => (a.name < b.name ? -1 : 1));
+  const rows = rowsOfScrape((await node.service.metrics()) + (await consumerSamples())).sort((a, b) =>
+    a.name < b.name ? -1 : 1,
+  );
   if (process.env.MENDLOG_UPDATE_DOCS !== undefined) {
     const lines = rows.map(
       ({ name, type, labels, help }) => `| \`${name}\` | ${type} | ${labels} | ${help} |\n`,

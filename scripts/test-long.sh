@@ -14,6 +14,7 @@ MENDLOG_COMPRESSION_RUNS=${MENDLOG_COMPRESSION_RUNS:-40} BLOCK_SEED=$RANDOM BLOC
 MENDLOG_POWER_CUTS=${MENDLOG_POWER_CUTS:-500} node node_modules/vitest/vitest.mjs run --config tests-ci/vitest.config.ts tests-ci/power-cut.test.ts
 MENDLOG_SWEEP_SEED=$RANDOM MENDLOG_SWEEP_ROUNDS=${MENDLOG_DAMAGED_STARTS:-500} node node_modules/vitest/vitest.mjs run corruption-sweep
 MENDLOG_SWEEP_SEED=$RANDOM MENDLOG_SWEEP_ROUNDS=${MENDLOG_RESTORE_ROUNDS:-20} node node_modules/vitest/vitest.mjs run restore-sweep
+MENDLOG_MUTATIONS=all node node_modules/vitest/vitest.mjs run packages/sim/test/mutations.test.ts
 seeds=${MENDLOG_SIM_SEEDS:-10000}
 node packages/sim/dist/main.js --seeds "$seeds"
 for simulation in partitions retention search members consumers; do

@@ -1,19 +1,13 @@
 /** Paginates a listing of keys. */
 import { decodeItems, LIMITS } from '@mendlog/core';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { CallOptions } from './call-options.js';
+import type { EntriesOptions } from './call-options.js';
 import type { NodeConnection, NodePool } from './connection-pool.js';
-
-interface EntryQuery extends CallOptions {
-  readonly prefix?: string | undefined;
-  readonly after?: string | undefined;
-  readonly limit?: number | undefined;
-}
 
 export async function* entryPages(
   pool: NodePool,
   partition: string,
-  { prefix = '', after, limit = Number.POSITIVE_INFINITY, consistency, signal }: EntryQuery,
+  { prefix = '', after, limit = Number.POSITIVE_INFINITY, consistency, signal }: EntriesOptions,
 ): AsyncGenerator<Uint8Array[], void, undefined> {
   let [cursor, left] = [after, limit];
   // Deleted keys count toward the limit of a page, so pages grow while more keys are needed.

@@ -6,6 +6,7 @@
  * the writer of the current value (this or an earlier line has the same origin), or if the record has a later
  * timestamp. Otherwise the current value is kept.
  */
+import { equalBytes } from './digest/oracle-bytes.js';
 import type { LogRecord } from './record.js';
 import { compareVersions, type Version } from './version.js';
 
@@ -40,8 +41,7 @@ export class ImportConflicts {
     const isSame =
       present !== undefined &&
       present.tombstone === record.tombstone &&
-      present.value.length === record.value.length &&
-      present.value.every((byte, i) => byte === record.value[i]);
+      equalBytes(present.value, record.value);
     const isLater =
       this.#writers.has(holder.origin) || record.timeMs > (present?.timeMs ?? Number.POSITIVE_INFINITY);
     const action = this.#overwrite && !isSame ? 'rewrite' : order > 0 && isLater ? 'store' : 'skip';

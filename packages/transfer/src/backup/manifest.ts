@@ -40,7 +40,7 @@ export interface BackedUpRange {
   /** Counters, both included. */
   readonly from: number;
   readonly to: number;
-  /** Of its segments' digests. Absent if the replicas differed, or the range changed while it was read. */
+  /** The SHA-256 of the segments' digests. Absent if the replicas differed or the range changed during the read. */
   readonly digest?: string | undefined;
   readonly chunks: readonly Chunk[];
 }

@@ -1,7 +1,7 @@
 /** Writes each batch as one file per day. A file is named by its content, so a retry replaces it with itself. */
-import { createHash } from 'node:crypto';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
+import { sha256Of } from '../backup/chunks.js';
 import type { ObjectStore } from '../stores/object-store.js';
 import { ARCHIVE_SUFFIX, archiveLine } from './archive-format.js';
 import type { Sink, SinkRecord } from './sink.js';
@@ -31,7 +31,7 @@ export class ArchiveSink implements Sink {
       this.#lastEncoding = encoding.catch(() => undefined);
       const bytes = await encoding;
       const date = new Date(day * DAY_MS).toISOString().slice(0, 10);
-      const name = `${String(own[0]?.id).padStart(16, '0')}-${createHash('sha256').update(bytes).digest('hex').slice(0, 24)}`;
+      const name = `${String(own[0]?.id).padStart(16, '0')}-${sha256Of(bytes).slice(0, 24)}`;
       await this.#store.put(`partition=${partition}/date=${date}/${name}${ARCHIVE_SUFFIX}`, bytes, signal);
     }
     return records.length;

@@ -1,5 +1,4 @@
 /** Mirrors partitions to Kafka or S3. Each partition has a consumer of the mirror's name, which writes to the sink. */
-import { createHash } from 'node:crypto';
 import { bytesCodec, type Client, type TailGap } from '@mendlog/client';
 import { checkNames, namesOf, poolOf } from '@mendlog/client/internal';
 import {
@@ -11,6 +10,7 @@ import {
   MendlogError,
   toMendlogError,
 } from '@mendlog/core';
+import { sha256Of } from '../backup/chunks.js';
 import { type S3Options, S3Store } from '../stores/s3-store.js';
 import { ArchiveSink } from './archive-sink.js';
 import { type KafkaOptions, KafkaSink } from './kafka-sink.js';
@@ -97,8 +97,7 @@ class Mirror {
   readonly #failures: unknown[] = [];
 
   constructor(client: Client, sink: Sink, options: MirrorOptions) {
-    const { to, name = `${to.split(':')[0]}-${createHash('sha256').update(to).digest('hex').slice(0, 8)}` } =
-      options;
+    const { to, name = `${to.split(':')[0]}-${sha256Of(to).slice(0, 8)}` } = options;
     checkConsumerName(name);
     this.#client = client;
     this.#sink = sink;

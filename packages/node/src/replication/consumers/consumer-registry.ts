@@ -31,7 +31,7 @@ export interface Renewal extends Named {
 }
 
 interface ListRequest {
-  /** Of `PARTITION/NAME`. */
+  /** Lists only the consumers whose ID, `PARTITION/NAME`, begins with this text. */
   readonly prefix: string;
   readonly after?: string | undefined;
   readonly limit: number;
@@ -87,14 +87,14 @@ export class ConsumerRegistry {
 
   /** Rejects with NOT_FOUND, or with BAD_REQUEST while a process is consuming. */
   remove(named: Named, caller: RequestCaller): Promise<void> {
-    const { partitionId, name } = named;
+    const { name } = named;
     return this.#with(named, caller, async (id, found) => {
       if (found === undefined) throw new MendlogError('NOT_FOUND', `the partition has no consumer ${name}`);
       if (this.#isActive(id, found))
         throw new MendlogError('BAD_REQUEST', `the consumer ${name} is active: stop its processes first`, {
           details: { isActive: true },
         });
-      await this.stored.delete(consumerId(partitionId, name), caller);
+      await this.stored.delete(id, caller);
     });
   }
 

@@ -4,9 +4,10 @@
  * I21: every acknowledged record that nothing has replaced is handled, and so is every deletion. A key that exists
  * throughout a listing appears in it exactly once.
  */
-import { type Client, textCodec } from '@mendlog/client';
+import { type Client, type ConsumeHandler, textCodec } from '@mendlog/client';
 import { formatVersion, toMendlogError } from '@mendlog/core';
 import { compareClaims } from '../invariants/record-ledger.js';
+import { losesData } from '../scenario.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
 const PARTITION = 'held-1';
@@ -28,6 +29,7 @@ export class ConsumersWorkload implements Workload {
   readonly #existing = new Set<string>();
   /** When the partition began to wait. Tombstones from before then may have been purged. */
   #heldSinceMs = Number.POSITIVE_INFINITY;
+  #appended = 0;
 
   constructor(context: WorkloadContext) {
     this.#context = context;
@@ -38,7 +40,8 @@ export class ConsumersWorkload implements Workload {
     const { random, scheduler } = this.#context.cluster.world;
     if (this.#heldSinceMs === Number.POSITIVE_INFINITY) await this.#configure();
     if (random.chance(0.5)) this.#restart(random.between(1, 2));
-    await Promise.all([this.#put(), this.#list(), this.#put(), scheduler.sleep(random.below(800))]);
+    const pause = scheduler.sleep(random.below(800));
+    await Promise.all([this.#put(), this.#list(), this.#put(), this.#appendAtOne(), pause]);
   }
 
   async read(): Promise<boolean> {
@@ -87,9 +90,9 @@ export class ConsumersWorkload implements Workload {
     const client = before === undefined || isCrash ? cluster.connect(`consumer${number}`) : before.client;
     const stop = new AbortController();
     this.#processes.set(number, { client, stop });
-    const handle = async (records: readonly { readonly version: string }[]): Promise<void> => {
-      await world.scheduler.sleep(world.random.of([0, 5, 5, 100]));
-      if (world.random.chance(0.1)) throw new Error('the handler fails');
+    const handle: ConsumeHandler<{ readonly version: string }> = async (records, { signal }) => {
+      await world.scheduler.sleep(world.random.of([0, 5, 5, 100, 600]));
+      if (world.random.chance(signal.aborted ? 0.7 : 0.1)) throw new Error('the handler fails');
       for (const { version } of records) this.#handled.add(version);
       world.count('batch consumed');
       world.trace.note('consumer', `${number} handles ${PARTITION} ${records.map(({ version }) => version)}`);
@@ -107,6 +110,17 @@ export class ConsumersWorkload implements Workload {
         if (!stop.signal.aborted)
           world.violated('I21', `a consumer ends: ${toMendlogError(thrown).message}`, PARTITION);
       });
+  }
+
+  /** Such a record may be on only one replica, and not on the consumer's. It would be lost with that disk. */
+  async #appendAtOne(): Promise<void> {
+    const { recorder, cluster } = this.#context;
+    if (losesData(cluster.scenario)) return;
+    const value = `one.${++this.#appended}`;
+    const partition = this.#operator.partition(PARTITION, { codec: textCodec });
+    await recorder.record({ client: 0, op: 'append', partition: PARTITION, key: null, value }, () =>
+      partition.append(value, { consistency: 'ONE' }),
+    );
   }
 
   async #put(): Promise<void> {

@@ -17,12 +17,12 @@ export class LruCache<Key, Value> {
   }
 
   set(key: Key, value: Value, size: number): void {
-    this.#delete(key);
+    this.delete(key);
     this.#entries.set(key, { value, size });
     this.#size += size;
     for (const oldest of this.#entries.keys()) {
       if (this.#size <= this.#sizeMax) break;
-      this.#delete(oldest);
+      this.delete(oldest);
     }
   }
 
@@ -31,7 +31,7 @@ export class LruCache<Key, Value> {
     this.#size = 0;
   }
 
-  #delete(key: Key): void {
+  delete(key: Key): void {
     this.#size -= this.#entries.get(key)?.size ?? 0;
     this.#entries.delete(key);
   }

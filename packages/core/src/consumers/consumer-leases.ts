@@ -6,6 +6,7 @@
  * and make two processes overlap, which repeats records and skips none.
  */
 import { LIMITS } from '../limits.js';
+import { LruCache } from '../lru-cache.js';
 
 export const CONSUMER_LEASE_MS = 3000;
 
@@ -17,13 +18,13 @@ interface Lease {
 }
 
 export class ConsumerLeases {
-  readonly #watched = new Map<string, Lease>();
-  readonly #renewedMs = new Map<string, number>();
+  readonly #watched = new LruCache<string, Lease>(LIMITS.consumersMax);
+  readonly #renewedMs = new LruCache<string, number>(LIMITS.consumersMax);
 
   /** The owner has called. */
   renew(consumer: string, nowMs: number): void {
     this.#watched.delete(consumer);
-    setBounded(this.#renewedMs, consumer, nowMs);
+    this.#renewedMs.set(consumer, nowMs, 1);
   }
 
   /** Another process asks whether it may take over from the owner that stored this version. */
@@ -31,18 +32,11 @@ export class ConsumerLeases {
     const known = this.#watched.get(consumer);
     const isKnown = known?.version === version && nowMs - known.watchedMs < CONSUMER_LEASE_MS;
     const sinceMs = isKnown ? known.sinceMs : nowMs;
-    setBounded(this.#watched, consumer, { version, sinceMs, watchedMs: nowMs });
+    this.#watched.set(consumer, { version, sinceMs, watchedMs: nowMs }, 1);
     return nowMs - sinceMs >= CONSUMER_LEASE_MS;
   }
 
   isRenewed(consumer: string, nowMs: number): boolean {
     return nowMs - (this.#renewedMs.get(consumer) ?? Number.NEGATIVE_INFINITY) < CONSUMER_LEASE_MS;
   }
-}
-
-function setBounded<Value>(map: Map<string, Value>, key: string, value: Value): void {
-  map.delete(key);
-  map.set(key, value);
-  const [oldest] = map.keys();
-  if (map.size > LIMITS.consumersMax && oldest !== undefined) map.delete(oldest);
 }

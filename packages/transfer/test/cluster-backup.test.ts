@@ -1,10 +1,11 @@
 // Backups, restores, exports and imports of running clusters, in a directory. tests-ci has the same on S3.
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesCodec, type Client, createClient } from '@mendlog/client';
 import { startCluster } from '@mendlog/testing';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import {
   backupCluster,
@@ -134,6 +135,25 @@ test('backup: a later one sends what changed, and neither an interruption nor co
     records: 40_400,
     warnings: [expect.stringContaining('corrupt')],
   });
+});
+
+test('backup: it works on a file system that cannot flush directories, but not on one that cannot flush files', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await startCluster({ nodes: 1 });
+  await fill(cluster.client, 'logs', 10);
+  await using handle = await open(import.meta.filename);
+  let flushesFiles = true;
+  using _sync = vi.spyOn(Object.getPrototypeOf(handle), 'sync').mockImplementation(async function (
+    this: typeof handle,
+  ) {
+    if (!flushesFiles || (await this.stat()).isDirectory())
+      throw Object.assign(new Error('EINVAL'), { code: 'EINVAL' });
+  });
+  const to = join(folder.path, 'new/backups');
+  await backupCluster(cluster.client, { to });
+  expect(await verifyClusterBackup({ from: to })).toMatchObject({ records: 10 });
+  flushesFiles = false;
+  await expect(backupCluster(cluster.client, { to })).rejects.toThrow('EINVAL');
 });
 
 test('export: a key that is rewritten ahead of the reader is not lost, and an import keeps newer values', async () => {

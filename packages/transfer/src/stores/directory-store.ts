@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { codeOf, MendlogError, messageOf } from '@mendlog/core';
+import { flushToDisk } from '@mendlog/node/formats';
 import { OBJECT_BYTES_MAX, type ObjectStore } from './object-store.js';
 
 const PARTIAL = '.partial';
@@ -29,7 +30,7 @@ export class DirectoryStore implements ObjectStore {
       let folder = path;
       do {
         folder = dirname(folder);
-        await flushFolder(folder);
+        await flushToDisk(folder);
       } while (created !== undefined && folder.length >= created.length);
     } catch (cause) {
       await rm(partial, { force: true }).catch(() => undefined);
@@ -69,11 +70,4 @@ export class DirectoryStore implements ObjectStore {
     const code = ['ENOSPC', 'EDQUOT'].includes(String(codeOf(cause))) ? 'DISK_FULL' : 'BAD_CONFIG';
     return new MendlogError(code, `cannot ${action} in ${this.location}: ${messageOf(cause)}`, { cause });
   }
-}
-
-async function flushFolder(path: string): Promise<void> {
-  // Windows cannot open a directory, and needs no flush of one.
-  if (process.platform === 'win32') return;
-  const folder = await open(path, 'r');
-  await folder.sync().finally(() => folder.close());
 }

@@ -90,8 +90,7 @@ export function flushFolder(path: string): void {
   try {
     fsyncSync(folder);
   } catch (cause) {
-    // Some file systems return EINVAL because they cannot flush directories.
-    if (codeOf(cause) !== 'EINVAL') throw cause;
+    if (!isUnsupported(cause)) throw cause;
   } finally {
     closeSync(folder);
   }
@@ -103,7 +102,14 @@ export async function flushToDisk(path: string): Promise<void> {
   const file = await open(path, isWindows() ? 'r+' : 'r');
   try {
     await file.sync();
+  } catch (cause) {
+    if (!isUnsupported(cause) || !(await file.stat()).isDirectory()) throw cause;
   } finally {
     await file.close();
   }
+}
+
+/** Some file systems, such as network shares, cannot flush directories. */
+function isUnsupported(cause: unknown): boolean {
+  return codeOf(cause) === 'EINVAL';
 }

@@ -7,11 +7,28 @@
  * timestamp. Otherwise the current value is kept.
  */
 import { equalBytes } from './digest/oracle-bytes.js';
+import { MendlogError } from './error-codes.js';
 import type { LogRecord } from './record.js';
-import { compareVersions, type Version } from './version.js';
+import { compareVersions, formatVersion, type Version } from './version.js';
 
 /** Each node restart creates a new writer. Writers beyond this limit are treated as unknown. */
 const WRITERS_MAX = 65_536;
+
+/**
+ * Versions are unique only within a partition, and a store keeps just one record per version. Throws BAD_REQUEST unless
+ * the imported record is the one that the target holds under its version.
+ */
+export function expectSameRecord(partition: string, imported: LogRecord, held: LogRecord): void {
+  if (imported.key === held.key && hasSameValue(imported, held)) return;
+  throw new MendlogError(
+    'BAD_REQUEST',
+    `${partition} has a different record with the version ${formatVersion(held.version)}, so the two partitions cannot be merged: import into a new one`,
+  );
+}
+
+function hasSameValue(a: LogRecord, b: LogRecord): boolean {
+  return a.tombstone === b.tombstone && equalBytes(a.value, b.value);
+}
 
 export class ImportConflicts {
   readonly #overwrite: boolean;
@@ -38,10 +55,7 @@ export class ImportConflicts {
   resolve(record: LogRecord, holder: Version, present: LogRecord | undefined): 'store' | 'rewrite' | 'skip' {
     const order = compareVersions(record.version, holder);
     if (order === 0) return 'skip';
-    const isSame =
-      present !== undefined &&
-      present.tombstone === record.tombstone &&
-      equalBytes(present.value, record.value);
+    const isSame = present !== undefined && hasSameValue(present, record);
     const isLater =
       this.#writers.has(holder.origin) || record.timeMs > (present?.timeMs ?? Number.POSITIVE_INFINITY);
     const action = this.#overwrite && !isSame ? 'rewrite' : order > 0 && isLater ? 'store' : 'skip';

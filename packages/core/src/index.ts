@@ -254,7 +254,7 @@ export {
   hintWithout,
 } from './hints/hinted-records.js';
 export { planReplay } from './hints/replay-plan.js';
-export { ImportConflicts } from './import-conflict.js';
+export { expectSameRecord, ImportConflicts } from './import-conflict.js';
 export { type KeyPage, type KeyRange, keyRangeOf, mergeKeyPages } from './key-pages.js';
 export { LatencyHistogram, type LatencySummary } from './latency-histogram.js';
 export { LIMITS } from './limits.js';

@@ -425,7 +425,8 @@ describe('import', () => {
     const waiting: (() => void)[] = [];
     let applied = 0;
     await using opened = newStore('memory');
-    const slow: Pick<Store, 'apply'> = {
+    const slow: Pick<Store, 'apply' | 'head'> = {
+      head: (partition) => opened.store.head(partition),
       apply: async (groups, hints) => {
         applied++;
         await new Promise<void>((resolve) => waiting.push(resolve));

@@ -64,6 +64,18 @@ async function exportOf(...written: readonly Written[]): Promise<string> {
 }
 
 describe('import', () => {
+  test.each([
+    ['another key', { ...TODAY, key: 'milk' }],
+    ['another value', { ...TODAY, value: '4 euro' }],
+  ])('import: a different record with the same version is refused (%s)', async (_, other) => {
+    const text = await exportOf(other);
+    await using prices = await Prices.of(TODAY);
+    await expect(importPartition(prices.store, [text], { overwrite: true })).rejects.toThrow(
+      'prices has a different record with the version',
+    );
+    expect([prices.value('bread'), prices.value('milk')]).toEqual([TODAY.value, undefined]);
+  });
+
   test.each<[what: string, exported: readonly Written[], present: readonly Written[], stays: string]>([
     ['another cluster, higher counters', [LAST_YEAR], [TODAY], '3 euro, of today'],
     ['deleted today', [LAST_YEAR], [{ key: 'bread', counter: 1, by: 2 }], 'deleted'],

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import {
   decodeFrame,
   encodeFrame,
+  expectSameRecord,
   ImportConflicts,
   type KeyState,
   type LogRecord,
@@ -39,11 +40,16 @@ export class PresentValues {
     this.conflicts = new ImportConflicts(options.overwrite);
   }
 
-  /** Returns the frames to store. Throws BAD_REQUEST if this store alone cannot resolve a conflict. */
+  /** Returns the frames to store. Throws BAD_REQUEST if a version is taken, or this store alone cannot resolve a conflict. */
   framesToStore(frames: readonly Uint8Array[]): Uint8Array[] {
     const records = frames.map(decodeFrame);
     const keys = records.flatMap(({ key }) => (key === undefined ? [] : [putKey(key)]));
     const states = keys.length === 0 ? [] : this.#store.keyStates(this.#partition, keys);
+    const storedHead = this.#store.head(this.#partition);
+    for (const record of records) {
+      const held = record.version.counter <= storedHead ? this.#present(record.version) : undefined;
+      if (held !== undefined) expectSameRecord(this.#partition, record, held);
+    }
     for (const { version } of records) this.#head = Math.max(this.#head, version.counter);
     let keyIndex = 0;
     return frames.flatMap((frame, i) => {

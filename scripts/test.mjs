@@ -112,6 +112,7 @@ const longTests = [
   'packages/testing/test/consumers.test.ts',
   'packages/testing/test/tail-failover.test.ts',
   'packages/transfer/test/cluster-backup.test.ts',
+  'packages/transfer/test/concurrent-changes.test.ts',
   'packages/transport/test/connection-faults.test.ts',
   'tests/any-level.test.ts',
   'tests/backup-commands.test.ts',

@@ -231,6 +231,16 @@ describe('backup', () => {
 const EXPORTED = expect.stringMatching(/^( *\d+ records of events\n)*30000 records of events exported\n$/);
 
 describe('export', () => {
+  test('export: a mistake leaves no file, and names the option for a running cluster', async () => {
+    const exporting = ['export', '--partition', 'missing', '--to'];
+    expectRefusal(await run(...exporting, 'none.json', '--data', 'data'), /missing/);
+    expectRefusal(await run(...exporting, 'none.json'), /for a running cluster, give --cluster/);
+    expect(existsSync(at('none.json'))).toBe(false);
+    expect((await run(...exporting, 's3://logs/e.json', '--data', 'data')).stderr).toContain(
+      'for S3, use mirror or backup',
+    );
+  });
+
   test(
     'export: to a file and to standard output, and imported into another node',
     async () => {

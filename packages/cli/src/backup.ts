@@ -2,14 +2,14 @@
 import type { BackupManifest } from '@mendlog/node/backup';
 import { bytesInWords, counted, percentOf } from './format-numbers.js';
 import { Narrator } from './message-printer.js';
-import { type FolderOptions, openStoppedNode } from './stopped-node.js';
+import { type FolderOptions, openInsteadOfCluster } from './stopped-node.js';
 
 export interface BackupCommandOptions extends FolderOptions {
   readonly to: string;
 }
 
 export async function runBackup(options: BackupCommandOptions, signal: AbortSignal): Promise<number> {
-  await using node = openStoppedNode(options);
+  await using node = openInsteadOfCluster(options);
   const narrator = new Narrator(process.stderr);
   const manifest = await node.store.backup(options.to, {
     signal,

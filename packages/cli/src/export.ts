@@ -6,26 +6,30 @@ import { type ClusterOptions, runningCluster } from './connect-cluster.js';
 import { counted } from './format-numbers.js';
 import { Narrator } from './message-printer.js';
 import { writingTo } from './output.js';
-import { type FolderOptions, openStoppedNode } from './stopped-node.js';
+import { type FolderOptions, openInsteadOfCluster } from './stopped-node.js';
 
 export interface ExportCommandOptions extends FolderOptions, Pick<ClusterOptions, 'cluster'> {
   readonly partition: string;
   readonly to?: string;
 }
 
-type Lines = (onProgress: (records: number) => void) => AsyncIterable<string>;
+type Lines = (
+  onProgress: (records: number) => void,
+  onWarning: (warning: string) => void,
+) => AsyncIterable<string>;
 
 export async function runExport(options: ExportCommandOptions, signal: AbortSignal): Promise<number> {
   const { partition } = options;
   if (options.cluster !== undefined) {
     await using cluster = await runningCluster(options, signal, TRANSFER_CLIENT);
     return await writeAll(
-      (onProgress) => exportFromCluster(cluster.client, partition, { signal, onProgress }),
+      (onProgress, onWarning) =>
+        exportFromCluster(cluster.client, partition, { signal, onProgress, onWarning }),
       options,
       signal,
     );
   }
-  await using node = openStoppedNode(options);
+  await using node = openInsteadOfCluster(options);
   return await writeAll(
     (onProgress) => exportPartition(node.store, partition, { onProgress }),
     options,
@@ -40,10 +44,13 @@ async function writeAll(
 ): Promise<number> {
   const narrator = new Narrator(process.stderr);
   let records = 0;
-  const lines = linesOf((count) => {
-    records = count;
-    narrator.progress(`${counted(count, 'record')} of ${partition}`);
-  });
+  const lines = linesOf(
+    (count) => {
+      records = count;
+      narrator.progress(`${counted(count, 'record')} of ${partition}`);
+    },
+    (warning) => narrator.say(`warning: ${warning}`),
+  );
   await writingTo(to, signal, async (write) => {
     for await (const chunk of lines) {
       signal.throwIfAborted();

@@ -10,7 +10,7 @@ import { type ClusterOptions, runningCluster } from './connect-cluster.js';
 import { whyUnreadable } from './file-errors.js';
 import { counted } from './format-numbers.js';
 import { Narrator } from './message-printer.js';
-import { type FolderOptions, openStoppedNode } from './stopped-node.js';
+import { type FolderOptions, openInsteadOfCluster } from './stopped-node.js';
 
 export interface ImportCommandOptions extends FolderOptions, Pick<ClusterOptions, 'cluster'> {
   readonly partition?: string;
@@ -36,7 +36,7 @@ export async function runImport(
   let result: ImportResult;
   if (options.cluster === undefined) {
     const chunks = await input();
-    await using node = openStoppedNode(options);
+    await using node = openInsteadOfCluster(options);
     result = await importPartition(node.store, chunks, how);
   } else {
     await using cluster = await runningCluster(options, signal, TRANSFER_CLIENT);

@@ -1,6 +1,7 @@
 /** `mendlog mirror`: copies partitions to Kafka or S3 until it is stopped. */
 import { setFlagsFromString } from 'node:v8';
-import { MendlogError } from '@mendlog/core';
+import type { Client } from '@mendlog/client';
+import { allowsPartition, MendlogError } from '@mendlog/core';
 import { type KafkaOptions, mirror } from '@mendlog/transfer';
 import { listed } from './arguments.js';
 import { type ClusterOptions, runningCluster } from './connect-cluster.js';
@@ -41,6 +42,14 @@ export async function runMirror(
   let total = 0;
   await mirror(cluster.client, listed(patterns), {
     ...{ to, name, batchWaitMs, deadLetter, kafka, signal },
+    onStart(started) {
+      narrator.say(`mirroring ${patterns} to ${safeText(to)}, as the consumer ${started.name}`);
+      // The mirror itself reports a cluster that does not respond.
+      unmatched(cluster.client, listed(patterns), signal).then(
+        (missing) => missing.length > 0 && warn(`no partition matches ${missing.join(', ')} yet`),
+        () => {},
+      );
+    },
     onError: ({ message }) => warn(message),
     onGap: (gap) =>
       warn(
@@ -53,6 +62,17 @@ export async function runMirror(
   });
   narrator.say(`${counted(total, 'record')} mirrored`);
   return 0;
+}
+
+async function unmatched(
+  client: Client,
+  patterns: readonly string[],
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  let left = patterns;
+  for await (const { name } of client.partitions({ signal }))
+    left = left.filter((pattern) => !allowsPartition({ read: [pattern] }, 'read', name));
+  return left;
 }
 
 /** The credentials come from the environment, since other users can read a command line. */

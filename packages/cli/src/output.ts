@@ -8,7 +8,7 @@ type Write = (chunk: string) => Promise<void>;
 
 /**
  * Never overwrites a file, and flushes it at the end. If a write fails, the file is removed. If `work` fails,
- * the partial output is kept.
+ * the partial output is kept, unless it is empty.
  */
 export async function writingTo(
   path: string | undefined,
@@ -33,6 +33,9 @@ export async function writingTo(
     await work((chunk) => unlessFull(file.writeFile(chunk)));
     // A pipe cannot be flushed.
     if (!isSpecial) await unlessFull(file.sync());
+  } catch (thrown) {
+    if (!isSpecial && (await file.stat()).size === 0) await rm(path, { force: true });
+    throw thrown;
   } finally {
     await file.close();
   }

@@ -1,5 +1,5 @@
 /** Opens the store of a stopped node, for offline commands. */
-import { messageOf } from '@mendlog/core';
+import { MendlogError, messageOf } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { dataDirOf } from '@mendlog/node/config';
 import { LmdbStore, type LmdbStoreOptions, readMeta, secretOfFolder } from '@mendlog/node/storage';
@@ -27,6 +27,16 @@ export function openStoppedNode(options: FolderOptions, onDamage = warn): Stoppe
       `${storeOptions.dataDir} was converted from store format ${format}; run mendlog downgrade before an earlier release opens it`,
     );
   return { nodeId: storeOptions.nodeId, store, [Symbol.asyncDispose]: () => store.close() };
+}
+
+/** For a command that can use a running cluster instead. Throws like openStoppedNode(). */
+export function openInsteadOfCluster(options: FolderOptions): StoppedNode {
+  if (readConfig({ dataDir: options.data }, options.config).dataDir !== undefined)
+    return openStoppedNode(options);
+  throw new MendlogError(
+    'BAD_CONFIG',
+    'dataDir is not set: give --data, MENDLOG_DATA_DIR, or dataDir in mendlog.json; for a running cluster, give --cluster <url>',
+  );
 }
 
 export function storeOptionsOf(options: FolderOptions, onDamage = warn): LmdbStoreOptions {

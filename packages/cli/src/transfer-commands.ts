@@ -78,11 +78,13 @@ export function addTransferCommands(program: Command): void {
     .option('--to <file>', 'file to create (default: - for stdout)')
     .option(...SECRET_FILE)
     .option(...CONFIG)
-    .action((options) =>
-      (options.cluster ? exec : run)(
+    .action((options, command: Command) => {
+      if (isS3(options.to ?? ''))
+        command.error('an export is written to a file or stdout: for S3, use mirror or backup');
+      return (options.cluster ? exec : run)(
         async (signal) => await (await import('./export.js')).runExport(options, signal),
-      ),
-    );
+      );
+    });
 
   program
     .command('import [file]')
@@ -132,8 +134,9 @@ export function addTransferCommands(program: Command): void {
     );
 }
 
+/** Also with a mistyped address, which must not pass for a directory. */
 function isS3(location: string): boolean {
-  return location.startsWith('s3://');
+  return /^s3:/i.test(location);
 }
 
 /** A node's backup has a manifest of its own, unless it is incomplete. */

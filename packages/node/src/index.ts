@@ -11,7 +11,7 @@ export type { Processes } from './calls/processes/procedures.js';
 export type { TailEvent } from './calls/records/tail-events.js';
 export type { SearchCounts, SearchPage } from './calls/search/procedures.js';
 export type { NewTokenInput, TokenFacts } from './calls/tokens/procedures.js';
-export type { Described, Loaded, Segment } from './calls/transfer/procedures.js';
+export type { Described, Loaded, Segment, Segments } from './calls/transfer/procedures.js';
 export { clusterSecret, DEVELOPMENT_SECRET, peerToken } from './common/cluster-secret.js';
 export { type Log, silentLog } from './common/log.js';
 export { parseListen } from './common/parse-listen.js';

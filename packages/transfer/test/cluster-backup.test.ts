@@ -1,9 +1,8 @@
 // Backups, restores, exports and imports of running clusters, in a directory. tests-ci has the same on S3.
-import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bytesCodec, type Client, createClient } from '@mendlog/client';
+import { createClient } from '@mendlog/client';
 import { startCluster } from '@mendlog/testing';
 import { expect, test, vi } from 'vitest';
 import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
@@ -16,19 +15,7 @@ import {
   verifyClusterBackup,
 } from '../src/index.js';
 import { optionalPackage } from '../src/optional-package.js';
-
-async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
-  const found: Item[] = [];
-  for await (const item of items) found.push(item);
-  return found;
-}
-
-const exported = async (client: Client, name: string) =>
-  (await all(exportFromCluster(client, name))).join('');
-const fill = (client: Client, name: string, count: number) =>
-  client
-    .partition(name, { codec: bytesCodec })
-    .appendMany(Array.from({ length: count }, () => randomBytes(200)));
+import { all, exported, fill } from './records.js';
 
 test('backup: with a node down, it restores records, options, tokens and consumers into a smaller cluster', async () => {
   using folder = temporaryFolder();
@@ -113,7 +100,7 @@ test('backup: a later one sends what changed, and neither an interruption nor co
   const second = await backupCluster(client, { to });
   expect(second.records).toBe(40_400);
   expect(second.sentBytes / first.sentBytes).toBeLessThan(0.03);
-  expect(await verifyClusterBackup({ from: to, id: first.id })).toMatchObject({ records: 40_000 });
+  expect(await verifyClusterBackup({ from: to, id: '1' })).toMatchObject({ id: first.id, records: 40_000 });
 
   const damage = (file: string) => {
     const bytes = readFileSync(file);
@@ -154,6 +141,15 @@ test('backup: it works on a file system that cannot flush directories, but not o
   expect(await verifyClusterBackup({ from: to })).toMatchObject({ records: 10 });
   flushesFiles = false;
   await expect(backupCluster(cluster.client, { to })).rejects.toThrow('EINVAL');
+});
+
+test('backup: a mistyped address or the directory of a node is refused', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await startCluster({ nodes: 1 });
+  for (const to of ['s3:/logs/typo', 's3:logs', 'gs://logs'])
+    await expect(backupCluster(cluster.client, { to })).rejects.toThrow('a directory or s3://bucket/prefix');
+  writeFileSync(join(folder.path, 'meta.json'), '{}');
+  await expect(backupCluster(cluster.client, { to: folder.path })).rejects.toThrow('the data of a node');
 });
 
 test('export: a key that is rewritten ahead of the reader is not lost, and an import keeps newer values', async () => {

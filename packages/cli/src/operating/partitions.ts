@@ -147,7 +147,8 @@ const DETAILS = {
   ...TOTALS,
   consistency: ({ consistency }: PartitionDetails) => consistency,
   retention: ({ retention, waitFor }: PartitionDetails) =>
-    Object.entries({ ...retention, ...(waitFor !== undefined && { waitFor }) })
+    Object.entries({ ...retention, waitFor })
+      .filter(([, value]) => value !== undefined)
       .map(([limit, value]) => `${limit}=${value}`)
       .join(','),
 };

@@ -41,6 +41,8 @@ export async function backupCluster(client: Client, options: ClusterBackupOption
   const { to, s3, signal, onProgress } = options;
   const calls = new ClusterCalls(client, signal);
   using store = await openStore(to, s3);
+  if ((await store.get('meta.json', signal)) !== undefined)
+    throw new MendlogError('BAD_CONFIG', `${to} holds the data of a node: back up to a directory of its own`);
   const madeAt = new Date().toISOString();
   const lastId = (await backupIds(store, signal)).at(-1);
   const writer = new ChunkWriter(store, await store.list(CHUNKS, signal), signal);
@@ -56,12 +58,13 @@ export async function backupCluster(client: Client, options: ClusterBackupOption
     progress.records += records;
     onProgress?.({ ...progress });
   };
+  const onWarning = (warning: string): void => void warnings.push(warning);
   const partitions: BackedUpPartition[] = [];
   let degraded = 0;
   await inParallel(listed, PARALLEL_PARTITIONS, async (totals) => {
     const source = new PartitionSource(calls, totals.name);
     const ranges = previous.get(totals.name)?.ranges ?? [];
-    partitions.push(await backupPartition(totals, { source, writer, previous: ranges, onChunk }));
+    partitions.push(await backupPartition(totals, { source, writer, previous: ranges, onChunk, onWarning }));
     if (source.isDegraded) degraded++;
   });
   if (degraded > 0)

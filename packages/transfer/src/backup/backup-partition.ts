@@ -15,6 +15,7 @@ export interface PartitionBackupParts {
   /** The ranges of the previous backup. */
   readonly previous: readonly BackedUpRange[];
   readonly onChunk: (chunk: Chunk) => void;
+  readonly onWarning: (warning: string) => void;
 }
 
 /** A quarter of what a node lists at once. */
@@ -22,10 +23,17 @@ const RANGE_SEGMENTS_MAX = 256;
 
 export async function backupPartition(
   { name, records, bytes }: PartitionTotals,
-  { source, writer, previous, onChunk }: PartitionBackupParts,
+  { source, writer, previous, onChunk, onWarning }: PartitionBackupParts,
 ): Promise<BackedUpPartition> {
   const start = await source.describe();
-  const { head, trimmedTo, options } = start;
+  const { head, options } = start;
+  let { trimmedTo } = start;
+  // A trim that overtakes the read would leave a hole, so the backup takes over its watermark.
+  const segmentsFrom = async (from: number): Promise<readonly Segment[]> => {
+    const listed = await source.segments(from);
+    if (listed.trimmedTo >= from) trimmedTo = Math.max(trimmedTo, listed.trimmedTo);
+    return listed.segments;
+  };
   const segmentBytes = (DIGEST_LAYOUT.segmentSize * bytes) / Math.max(records, 1);
   const segmentsMax = Math.min(Math.max(Math.floor(CHUNK_BYTES / segmentBytes), 1), RANGE_SEGMENTS_MAX);
   const earlier = new Map(previous.map((range) => [range.from, range]));
@@ -33,7 +41,7 @@ export async function backupPartition(
   let segments: readonly Segment[] = [];
   let isFresh = false;
   for (let from = trimmedTo + 1; from <= head; ) {
-    if (segments.length === 0) [segments, isFresh] = [await source.segments(from), true];
+    if (segments.length === 0) [segments, isFresh] = [await segmentsFrom(from), true];
     const [first] = segments;
     if (first === undefined || first.from > head) break;
     const old = earlier.get(first.from);
@@ -60,7 +68,7 @@ export async function backupPartition(
         chunks: await writer.write(source.pages(counters), onChunk),
       };
       // The digests after a read also have to be newer than it: a key may have moved from this range to a later one.
-      segments = await source.segments(counters.from);
+      segments = await segmentsFrom(counters.from);
       range = isUnchanged(read, segments) ? read : { ...read, digest: undefined };
     }
     ranges.push(range);
@@ -68,11 +76,13 @@ export async function backupPartition(
     const rest = from;
     [segments, isFresh] = [segments.filter((segment) => segment.from >= rest), false];
   }
+  if (trimmedTo > start.trimmedTo)
+    onWarning(`${name} was trimmed during the backup, which lacks its records up to ${trimmedTo}`);
   return {
     name,
     options,
     trimmedTo,
-    ranges,
+    ranges: ranges.filter(({ to }) => to > trimmedTo),
     rewritten: await writer.write(source.rewrittenKeys(start), onChunk),
   };
 }

@@ -12,7 +12,7 @@ import { type Chunk, sha256Of } from './chunks.js';
 export interface ClusterBackupLocation {
   /** A directory or `s3://bucket/prefix`. */
   readonly from: string;
-  /** Which of its backups to use. Defaults to the latest. */
+  /** Which of its backups to use: an ID, or the number that it begins with. Defaults to the latest. */
   readonly id?: string | undefined;
   readonly s3?: S3Options | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -103,7 +103,10 @@ export async function readManifest(
   { id: given, signal }: Pick<ClusterBackupLocation, 'id' | 'signal'>,
 ): Promise<Manifest> {
   const ids = await backupIds(store, signal);
-  const id = given ?? ids.at(-1);
+  const id =
+    given === undefined
+      ? ids.at(-1)
+      : (ids.findLast((one) => Number.parseInt(one, 10) === Number(given)) ?? given);
   const packed = id !== undefined && ids.includes(id) ? await store.get(BACKUPS + id, signal) : undefined;
   if (packed === undefined) {
     const what =

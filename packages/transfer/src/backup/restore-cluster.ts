@@ -11,12 +11,14 @@ import {
   CONSUMERS_PARTITION,
   checkPartitionOptions,
   encodeItems,
+  frameCounter,
   MendlogError,
   type PartitionOptions,
   readFrame,
 } from '@mendlog/core';
 import { ClusterCalls } from '../cluster/cluster-calls.js';
 import { loadFrames } from '../cluster/load-frames.js';
+import { PartitionSource } from '../cluster/partition-source.js';
 import { inParallel } from '../in-parallel.js';
 import type { ObjectStore } from '../stores/object-store.js';
 import { openStore } from '../stores/open-store.js';
@@ -71,7 +73,12 @@ class Restore {
     await calls.call('', (call) => call.transfer.loadTokens.mutate({ tokens: [] }));
     await this.#expectChunks(manifest);
     const marker = await calls.retried(() => internal.get(MARKER, QUORUM));
-    if (marker?.value !== manifest.id) await this.#expectEmpty(marker?.value);
+    if (marker?.value !== manifest.id) {
+      await this.#expectEmpty(marker?.value);
+      await inParallel(manifest.partitions, PARALLEL_PARTITIONS, (partition) =>
+        this.#expectUnused(partition),
+      );
+    }
     await calls.retried(() => internal.put(MARKER, manifest.id, QUORUM));
 
     const { nodes, replicationFactor } = await calls.call('', (call) => call.cluster.layout.query(undefined));
@@ -112,6 +119,12 @@ class Restore {
     );
   }
 
+  /** A partition that was dropped keeps its trim watermark, which would hide restored records. */
+  async #expectUnused({ name, trimmedTo }: BackedUpPartition): Promise<void> {
+    const current = await new PartitionSource(this.#calls, name).describe();
+    if (Math.max(current.head, current.trimmedTo) > trimmedTo) throw usedBefore(name);
+  }
+
   /** A smaller cluster may be unable to provide a partition's replicas or consistency level. */
   #fitted(
     { name, options }: BackedUpPartition,
@@ -140,11 +153,14 @@ class Restore {
     const calls = this.#calls;
     const { name: partition, trimmedTo } = backedUp;
     const { replicationFactor, ...settings } = options ?? {};
+    // With `waitFor` from the start, so that no purge removes a delete before its consumer is restored.
     if (options !== undefined)
       await calls.retried(() =>
-        this.#client.createPartition(partition, { replicationFactor }).catch((thrown: unknown) => {
-          if (!(thrown instanceof MendlogError) || thrown.code !== 'PARTITION_EXISTS') throw thrown;
-        }),
+        this.#client
+          .createPartition(partition, { replicationFactor, waitFor: settings.waitFor })
+          .catch((thrown: unknown) => {
+            if (!(thrown instanceof MendlogError) || thrown.code !== 'PARTITION_EXISTS') throw thrown;
+          }),
       );
     const trim = { partition, packed: encodeItems(partition, []), trimTo: trimmedTo };
     if (trimmedTo > 0) await calls.call(partition, (call) => call.transfer.load.mutate(trim));
@@ -154,21 +170,32 @@ class Restore {
     );
     for (const chunk of chunksOf(backedUp)) {
       if (current?.retention === undefined) {
-        const loaded = await loadFrames(
-          calls,
-          partition,
-          await readChunk(this.#store, chunk, this.#options.signal),
-        );
-        if (loaded.trimmedTo > trimmedTo || loaded.fencedTo > 0)
-          throw new MendlogError(
-            'PARTITION_EXISTS',
-            `this cluster has used the counters of ${partition} before: restore into a new one`,
+        const frames = await readChunk(this.#store, chunk, this.#options.signal);
+        const loaded = await loadFrames(calls, partition, frames);
+        if (loaded.trimmedTo > trimmedTo) throw usedBefore(partition);
+        // A purge fences what is loaded so far. Ranges ascend, so only the rewritten keys can come too late for it.
+        if (backedUp.rewritten.includes(chunk))
+          await this.#putAgain(
+            partition,
+            frames.filter((frame) => frameCounter(frame) <= loaded.fencedTo),
           );
       }
       onLoaded(chunk.records);
     }
     if (options !== undefined)
       await calls.retried(() => this.#client.partition(partition).configure(settings));
+  }
+
+  /** Writes those of these keys that lack their value under a new version. */
+  async #putAgain(name: string, frames: readonly Uint8Array[]): Promise<void> {
+    const partition = this.#client.partition(name, { codec: bytesCodec });
+    await inParallel(frames.map(readFrame), PARALLEL_PUTS, ({ key = '', value }) =>
+      this.#calls.retried(async () => {
+        const held = await partition.get(key, QUORUM);
+        if (held === undefined || Buffer.compare(held.value, value) !== 0)
+          await partition.put(key, value, QUORUM);
+      }),
+    );
   }
 
   /** After the records, since a cursor passes over older records that arrive before it has caught up. */
@@ -181,4 +208,11 @@ class Restore {
       });
     }
   }
+}
+
+function usedBefore(partition: string): MendlogError {
+  return new MendlogError(
+    'PARTITION_EXISTS',
+    `this cluster has used the counters of ${partition} before: restore into a new one`,
+  );
 }

@@ -3,6 +3,7 @@ import { bytesCodec, type Client, type Partition } from '@mendlog/client';
 import {
   decodeFrame,
   encodePacked,
+  expectSameRecord,
   ImportConflicts,
   LIMITS,
   type LogRecord,
@@ -14,10 +15,12 @@ import type { Loaded } from '@mendlog/node';
 import type { ImportTarget } from '@mendlog/node/formats';
 import { ClusterCalls } from './cluster-calls.js';
 import { batchesOf, loadFrames, sumOfLoads } from './load-frames.js';
+import { PartitionSource } from './partition-source.js';
 
 export class ClusterTarget implements ImportTarget {
   readonly #calls: ClusterCalls;
   readonly #partition: Partition<Uint8Array>;
+  readonly #held: PartitionSource;
   readonly #conflicts: ImportConflicts;
   #loaded: Loaded = { added: 0, trimmedTo: 0, fencedTo: 0 };
 
@@ -31,6 +34,7 @@ export class ClusterTarget implements ImportTarget {
   ) {
     this.#calls = new ClusterCalls(client, signal);
     this.#partition = client.partition(partition, { codec: bytesCodec });
+    this.#held = new PartitionSource(this.#calls, partition);
     this.#conflicts = new ImportConflicts(overwrite);
   }
 
@@ -44,6 +48,7 @@ export class ClusterTarget implements ImportTarget {
 
   async #store(frames: readonly Uint8Array[]): Promise<void> {
     const records = frames.map(decodeFrame);
+    await this.#expectVersionsFree(records);
     const present = await this.#present([...new Set(records.flatMap(({ key }) => key ?? []))]);
     const rewrites = new Map<string, LogRecord>();
     const stored = frames.filter((_, i) => {
@@ -64,6 +69,15 @@ export class ClusterTarget implements ImportTarget {
       );
     await Promise.all([...rewrites].map(write));
     this.#loaded = sumOfLoads(this.#loaded, { ...loaded, added: loaded.added + rewrites.size });
+  }
+
+  async #expectVersionsFree(records: readonly LogRecord[]): Promise<void> {
+    const { head } = await this.#held.describe();
+    const candidates = records.filter(({ version }) => version.counter <= head);
+    const held = await this.#held.frames(candidates.map(({ version }) => version));
+    for (const [i, frame] of held.entries())
+      if (frame !== undefined)
+        expectSameRecord(this.#partition.name, candidates[i] as LogRecord, decodeFrame(frame));
   }
 
   /** The current records of these keys, including tombstones. */

@@ -18,6 +18,11 @@ interface Cancellable {
   readonly signal?: AbortSignal | undefined;
 }
 
+export interface ClusterExportOptions extends Cancellable, Pick<ImportOptions, 'onProgress'> {
+  /** Called if a trim may have removed records before they were read. By default, Node.js prints a warning. */
+  readonly onWarning?: ((warning: string) => void) | undefined;
+}
+
 /**
  * Yields chunks of complete lines, with everything that was acknowledged before the call. A key that is written
  * meanwhile may appear twice; its higher version is the current one. Throws NOT_FOUND.
@@ -25,7 +30,7 @@ interface Cancellable {
 export async function* exportFromCluster(
   client: Client,
   partition: string,
-  { signal, onProgress }: Cancellable & Pick<ImportOptions, 'onProgress'> = {},
+  { signal, onProgress, onWarning = (warning) => process.emitWarning(warning) }: ClusterExportOptions = {},
 ): AsyncGenerator<string> {
   checkPartitionName(partition);
   const source = new PartitionSource(new ClusterCalls(client, signal), partition);
@@ -41,6 +46,9 @@ export async function* exportFromCluster(
       if (frames.length > 0) yield frames.map(recordLine).join('');
       onProgress?.(records);
     }
+  const end = await source.describe();
+  if (end.trimmedTo > trimmedTo)
+    onWarning(`${partition} was trimmed during the export, which may lack records up to ${end.trimmedTo}`);
   yield endLine(records);
 }
 

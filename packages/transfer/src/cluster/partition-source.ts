@@ -6,13 +6,14 @@
  */
 import {
   decodeItems,
+  formatVersion,
   type IndexRange,
   LIMITS,
   rangeOfCounters,
   toMendlogError,
   type Version,
 } from '@mendlog/core';
-import type { Described, NodeCalls, Segment } from '@mendlog/node';
+import type { Described, NodeCalls, Segments } from '@mendlog/node';
 import type { ClusterCalls } from './cluster-calls.js';
 
 type Level = 'ALL' | 'QUORUM';
@@ -37,8 +38,16 @@ export class PartitionSource {
     return this.#read((call, input) => call.transfer.describe.query(input));
   }
 
-  async segments(from: number): Promise<readonly Segment[]> {
-    return (await this.#read((call, input) => call.transfer.segments.query({ ...input, from }))).segments;
+  segments(from: number): Promise<Segments> {
+    return this.#read((call, input) => call.transfer.segments.query({ ...input, from }));
+  }
+
+  /** The frame of each version, if there is one. */
+  async frames(versions: readonly Version[]): Promise<(Uint8Array | undefined)[]> {
+    if (versions.length === 0) return [];
+    const ids = versions.map(formatVersion);
+    const { records } = await this.#read((call, input) => call.batches.read.query({ ...input, ids }));
+    return records.map(({ frames }) => frames[0]);
   }
 
   /** Pages of frames in version order, including tombstones. */

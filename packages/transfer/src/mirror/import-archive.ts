@@ -29,11 +29,15 @@ export async function importArchive(client: Client, options: ArchiveImportOption
     .filter((name) => name.endsWith(ARCHIVE_SUFFIX))
     .sort();
   const [source, ...others] = new Set(names.map((name) => partitionOfPath(`${from}/${name}`)));
-  if (source === undefined) throw new MendlogError('NOT_FOUND', `${from} has no files of an archive`);
+  if (source === undefined)
+    throw new MendlogError(
+      'NOT_FOUND',
+      `${from} has no files that a mirror wrote (a backup is loaded with restore)`,
+    );
   if (others.length > 0 || source !== (options.partition ?? source))
     throw new MendlogError(
       'BAD_REQUEST',
-      `${from} has files of ${source}: name the folder of one partition or day`,
+      `name the folder of one partition or day, which ends in partition=${options.partition ?? source} or date=YYYY-MM-DD: ${from} has files of ${[source, ...others].slice(0, 3).join(', ')}`,
     );
   const target = new ClusterTarget(client, into ?? source, options);
   let records = 0;

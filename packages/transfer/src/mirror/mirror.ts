@@ -34,6 +34,8 @@ export interface MirrorOptions {
   readonly onError?: ((error: MendlogError) => void) | undefined;
   /** Called when a trim or purge has removed records that were not mirrored. By default, Node.js prints a warning. */
   readonly onGap?: ((gap: TailGap) => void) | undefined;
+  /** Called once the options are checked, with the name of the consumers. */
+  readonly onStart?: ((started: { readonly name: string }) => void) | undefined;
   /** Called when the target has acknowledged records. */
   readonly onWritten?:
     | ((written: { readonly partition: string; readonly records: number }) => void)
@@ -50,6 +52,7 @@ const OPTION_NAMES = namesOf<MirrorOptions>({
   signal: true,
   onError: true,
   onGap: true,
+  onStart: true,
   onWritten: true,
 });
 
@@ -112,6 +115,7 @@ class Mirror {
     const slots = new PartitionSlots((partition, slot) => this.#follow(partition, slot).catch(this.#fail));
     given?.addEventListener('abort', () => this.#ended.abort(), { signal });
     signal.addEventListener('abort', () => void slots.stop());
+    this.#options.onStart?.({ name: this.#name });
     let wasFailing = false;
     while (!signal.aborted && given?.aborted !== true) {
       try {

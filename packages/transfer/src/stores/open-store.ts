@@ -3,10 +3,13 @@ import { DirectoryStore } from './directory-store.js';
 import type { ObjectStore } from './object-store.js';
 import { type S3Options, S3Store } from './s3-store.js';
 
+/** A mistyped address, such as `s3:/bucket`, must not pass for a directory. */
+const ADDRESS = /^(s3:|[a-z][a-z0-9+]+:\/)/i;
+
 /** Opens `s3://bucket/prefix` or a directory. Rejects with BAD_CONFIG. */
 export async function openStore(location: string, s3: S3Options | undefined): Promise<ObjectStore> {
   if (typeof location === 'string' && location.startsWith('s3://')) return await S3Store.open(location, s3);
-  if (typeof location === 'string' && location !== '' && !/^[a-z][a-z0-9+]+:\/\//i.test(location))
+  if (typeof location === 'string' && location !== '' && !ADDRESS.test(location))
     return new DirectoryStore(location);
   throw new MendlogError('BAD_CONFIG', 'the location must be a directory or s3://bucket/prefix');
 }

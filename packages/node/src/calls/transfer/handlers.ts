@@ -47,20 +47,23 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
     },
 
     async segments(input, caller) {
+      let trimmedTo = 0;
       const rowsFrom = async (counter: number, level: number, count: number): Promise<Segment[]> => {
         const from = rowIndexOf(counter, level);
         const range = { from, to: Math.min(from + count - 1, allRows(level).to) };
-        return compareOutlines(await outlines(input, { level, range }, caller), level)
+        const found = await outlines(input, { level, range }, caller);
+        trimmedTo = Math.max(trimmedTo, ...found.map((outline) => outline.trimmedTo));
+        return compareOutlines(found, level)
           .map(({ counters, digest }) => ({ ...counters, digest }))
           .sort((a, b) => a.from - b.from);
       };
       // Counters can jump, so an empty window is followed by a look at the level above.
       for (let from = input.from; ; ) {
         const segments = await rowsFrom(from, 0, WINDOW_SEGMENTS);
-        if (segments.length > 0) return { segments };
+        if (segments.length > 0) return { segments, trimmedTo };
         const start = from;
         const next = (await rowsFrom(from, 1, Number.POSITIVE_INFINITY)).find((row) => row.from > start);
-        if (next === undefined) return { segments };
+        if (next === undefined) return { segments, trimmedTo };
         from = next.from;
       }
     },

@@ -34,12 +34,16 @@ export interface Loaded {
   readonly fencedTo: number;
 }
 
+export interface Segments {
+  readonly segments: readonly Segment[];
+  /** The highest trim watermark that the replicas had when they listed them. */
+  readonly trimmedTo: number;
+}
+
 export const transfer = {
   describe: query(AtLevel, 'read').returns<Described>(),
   /** The next segments that hold records, from that of a counter on. There are none after the last. */
-  segments: query(AtLevel.extend({ from: Counter }), 'read').returns<{
-    readonly segments: readonly Segment[];
-  }>(),
+  segments: query(AtLevel.extend({ from: Counter }), 'read').returns<Segments>(),
 
   /** Stores frames under their own versions on a majority. These three need the cluster secret, if there is one. */
   load: mutation(

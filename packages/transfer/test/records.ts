@@ -1,0 +1,24 @@
+import { randomBytes } from 'node:crypto';
+import { bytesCodec, type Client } from '@mendlog/client';
+import { expect } from 'vitest';
+import { exportFromCluster } from '../src/index.js';
+
+export async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
+  const found: Item[] = [];
+  for await (const item of items) found.push(item);
+  return found;
+}
+
+export const exported = async (client: Client, name: string) =>
+  (await all(exportFromCluster(client, name))).join('');
+
+/** In small batches, so that no append waits for long on a busy machine. */
+export async function fill(client: Client, name: string, count: number): Promise<void> {
+  const partition = client.partition(name, { codec: bytesCodec });
+  for (let left = count; left > 0; left -= 1000) {
+    const outcomes = await partition.appendMany(
+      Array.from({ length: Math.min(left, 1000) }, () => randomBytes(200)),
+    );
+    expect(outcomes.find(({ ok }) => !ok)).toBeUndefined();
+  }
+}

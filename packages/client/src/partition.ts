@@ -267,6 +267,8 @@ export class Partition<T> {
   }
 
   async *#listed(options: EntriesOptions): AsyncGenerator<Generator<Entry<T>, void, undefined>> {
+    if (typeof options !== 'object')
+      throw new MendlogError('BAD_REQUEST', 'entries takes options, such as { prefix }');
     checkNames('entries', options, OPTION_NAMES.entries);
     const { prefix, after, limit, consistency = this.#options.consistency, signal } = options;
     checkScan({ limit });

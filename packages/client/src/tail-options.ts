@@ -61,7 +61,7 @@ export async function* tailPages(
 export function openTail(
   partition: string,
   pool: NodePool,
-  { from = 'now', onGap = gapWarning(), ...options }: TailOptions,
+  { from = 'now', onGap = gapWarning(), ...options }: TailOptions & { readonly hasWaited?: boolean },
 ): Tail {
   return new Tail(partition, nodesOf(pool, partition), { ...options, from, onGap });
 }

@@ -107,6 +107,12 @@ test('entries: large values span pages, and a limit passes over deleted and trim
   await expect(keysOf({ prefix: 'x'.repeat(1025) })).rejects.toMatchObject({ code: 'BAD_REQUEST' });
 });
 
+test('entries: a prefix in place of the options is refused', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const entries = cluster.client.partition('settings').entries('ui.' as EntriesOptions);
+  await expect(entries.next()).rejects.toThrow('such as { prefix }');
+});
+
 test('consume: nothing repeats after a clean stop, and lag, reset and removal work', async () => {
   await using cluster = await startCluster();
   const { client } = cluster;

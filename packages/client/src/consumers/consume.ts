@@ -13,7 +13,7 @@ import { openTail } from '../tail-options.js';
 import { BatchDelivery, type DeliveryParts } from './batch-delivery.js';
 import { BatchReader } from './batch-reader.js';
 import type { ConsumeSettings } from './consume-options.js';
-import { ConsumerLease, type Progress, type Term } from './consumer-lease.js';
+import { type AcquiredTerm, ConsumerLease, type Progress } from './consumer-lease.js';
 
 const RENEW_MS = 1000;
 /** After records, the cursor's places in the other replicas take a moment to follow. */
@@ -42,13 +42,13 @@ export async function consume<Item>(parts: DeliveryParts<Item>, settings: Consum
 
 class ActiveConsumer {
   readonly #running: Running;
-  readonly #term: Term;
+  readonly #term: AcquiredTerm;
   /** Aborts when the consumer stops, the term is over, or a renewal has failed for good. */
   readonly #ended: LinkedAbort;
   #uncommitted: Progress | undefined;
   #failure: { readonly thrown: unknown } | undefined;
 
-  constructor(running: Running, term: Term) {
+  constructor(running: Running, term: AcquiredTerm) {
     this.#running = running;
     this.#term = term;
     this.#ended = new LinkedAbort(running.settings.signal);
@@ -61,6 +61,7 @@ class ActiveConsumer {
     const from = this.#term.cursor ?? 'start';
     const tail = openTail(partition, pool, {
       from,
+      hasWaited: this.#term.hasWaited,
       onGap,
       signal: ended.signal,
       patienceMs: Number.POSITIVE_INFINITY,

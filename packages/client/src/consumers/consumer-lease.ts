@@ -17,6 +17,11 @@ export interface Term {
   readonly position: number;
 }
 
+export interface AcquiredTerm extends Term {
+  /** This process was a standby, or could not reach the cluster. */
+  readonly hasWaited: boolean;
+}
+
 interface Renewal {
   readonly generation?: string;
   readonly commit?: Progress | undefined;
@@ -49,10 +54,10 @@ export class ConsumerLease {
   }
 
   /** Waits until no other process is active. Resolves to undefined if the signal aborts first. */
-  async acquire(signal: AbortSignal | undefined): Promise<Term | undefined> {
-    while (signal?.aborted !== true) {
+  async acquire(signal: AbortSignal | undefined): Promise<AcquiredTerm | undefined> {
+    for (let hasWaited = false; signal?.aborted !== true; hasWaited = true) {
       const term = await this.#send({}).catch((thrown: unknown) => this.#failed(thrown));
-      if (term !== undefined) return term;
+      if (term !== undefined) return { ...term, hasWaited };
       await this.#pool.runtime.pause(STANDBY_POLL_MS, signal);
     }
     return undefined;

@@ -25,6 +25,8 @@ import { isTransient, TailReplicas } from './tail-replicas.js';
 export interface TailSettings {
   readonly from: 'now' | 'start' | TailCursor;
   readonly patienceMs?: number | undefined;
+  /** The caller has waited already, so a replica that is down at the start is left at once. */
+  readonly hasWaited?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onBegin?: (() => void) | undefined;
   readonly onGap: (gap: TailGap) => void;
@@ -75,9 +77,11 @@ export class Tail {
 
   /** The caller must consume each page fully before requesting the next. The first is empty. */
   async *pages(): Pages {
-    const { from, signal } = this.#options;
+    const { from, hasWaited, signal } = this.#options;
     await untilAborted(signal, () => this.#replicas.discover());
     if (from === 'now') await this.#beginNow();
+    const serving = this.#serving();
+    if (hasWaited && !(serving?.isOpen() && serving.isResponsive())) this.#places.serve(undefined);
     yield [];
     for (;;) {
       signal?.throwIfAborted();
@@ -102,10 +106,14 @@ export class Tail {
     }
   }
 
+  #serving(): TailNode | undefined {
+    return this.#replicas.known.find(({ id }) => id === this.#places.serving);
+  }
+
   /** Prefers the serving replica, and picks no other until it has been failing for FAILOVER_MS. */
   #choose(): TailNode | undefined {
     const { known } = this.#replicas;
-    const serving = known.find(({ id }) => id === this.#places.serving);
+    const serving = this.#serving();
     if (serving !== undefined && this.#outageMs() < FAILOVER_MS)
       return serving.isOpen() ? serving : undefined;
     const open = known.filter((node) => node.isOpen());

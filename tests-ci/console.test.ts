@@ -106,6 +106,31 @@ test(
 );
 
 test(
+  'console: a partition shows its consumers, and their lag as it changes',
+  async () => {
+    await using client = createClient({ nodes: [url], token: devToken });
+    const invoices = client.partition('invoices');
+    await client.createPartition('invoices', { retention: { maxRecords: 10_000 }, waitFor: 'billing' });
+    await client.consumers.reset('invoices', 'billing', { to: 'start' });
+    await invoices.appendMany(Array.from({ length: 1200 }, (_, i) => i));
+    await using page = await openPage(browser, `${url}/#/partitions`);
+    await signIn(page);
+    await page.getByRole('link', { name: 'invoices' }).click();
+    await page.getByText('Retention waits for').waitFor();
+    await page.getByRole('row', { name: 'billing stopped 1,200' }).waitFor();
+    await expectAccessible(page);
+
+    const stop = new AbortController();
+    const consuming = invoices.consume('billing', () => {}, { signal: stop.signal });
+    await page.getByRole('row', { name: 'billing active 0' }).waitFor();
+    stop.abort();
+    await consuming;
+    await invoices.drop();
+  },
+  TIMEOUT_MS,
+);
+
+test(
   'console: everything is accessible, in light and dark, and fits 400 pixels',
   async () => {
     const sizes: BrowserContextOptions[] = [

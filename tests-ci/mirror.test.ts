@@ -8,7 +8,12 @@ import { bytesCodec, type Client, createClient, textCodec } from '@mendlog/clien
 import { startCluster } from '@mendlog/testing';
 import { type MirrorOptions, mirror } from '@mendlog/transfer';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { KAFKA_LOGIN, type KafkaBroker, startKafka } from '../bench/src/targets/kafka-broker.js';
+import {
+  KAFKA_LOGIN,
+  type KafkaBroker,
+  SCRAM_MECHANISMS,
+  startKafka,
+} from '../bench/src/targets/kafka-broker.js';
 import { BUCKET, type S3Server, startS3 } from '../bench/src/targets/s3-server.js';
 import { mendlog, runMendlog, startCommand } from '../tests/support/command.js';
 import { eventually } from '../tests/support/eventually.js';
@@ -82,17 +87,20 @@ test('Kafka: keys, tombstones and headers arrive over TLS and SASL, also from la
     KAFKA_PASSWORD: KAFKA_LOGIN.password,
   };
   await using command = mendlog(
-    ['mirror', 'api*', '--to', to, '--tls', '--sasl', 'PLAIN', '--cluster', cluster.urls.join()],
+    ['mirror', 'api*,later', '--to', to, '--tls', '--sasl', 'PLAIN', '--cluster', cluster.urls.join()],
     { env },
   );
   await eventually(
     'a message about the topic',
     () => command.stderr,
-    (said) => said.includes('Unknown topic secure'),
+    (said) =>
+      [/as the consumer kafka-\w{8}/, /no partition matches later yet/, /Unknown topic secure/].every(
+        (text) => text.test(said),
+      ),
   );
   await kafka.createTopic('secure');
   const later = await client.partition('api2', { codec: textCodec }).append('later');
-  await caughtUp(client, 2);
+  await caughtUp(client, 3);
   command.kill('SIGTERM');
   expect(await command.ended).toMatchObject({
     status: 0,
@@ -108,6 +116,27 @@ test('Kafka: keys, tombstones and headers arrive over TLS and SASL, also from la
     { partition: 'api1', version: written[2]?.version, key: 'shape', value: undefined },
     { partition: 'api2', version: later.version, key: undefined, value: 'later' },
   ]);
+});
+
+test.for(SCRAM_MECHANISMS)('Kafka: %s accepts only the right password', async (mechanism) => {
+  await using cluster = await startCluster({ nodes: 1 });
+  await cluster.client.partition('api', { codec: textCodec }).append('line');
+  await kafka.createTopic(mechanism);
+  const login = (password: string) =>
+    startMirror(cluster.client, 'api', {
+      to: `kafka://${kafka.secureAddress}/${mechanism}`,
+      kafka: {
+        tls: { ca: readFileSync(kafka.certificateFile) },
+        sasl: { ...KAFKA_LOGIN, mechanism, password },
+      },
+    });
+  {
+    await using refused = login('wrong');
+    await refused.reported('uthentication failed');
+  }
+  await using _accepted = login(KAFKA_LOGIN.password);
+  await caughtUp(cluster.client, 1);
+  expect(await inTopic(kafka, mechanism)).toMatchObject([{ value: 'line' }]);
 });
 
 test('Kafka: a record that is too large is reported by version, and waits unless it can be set aside', async () => {

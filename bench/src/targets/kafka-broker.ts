@@ -10,6 +10,8 @@ import { ServerProcess } from './server-process.js';
 
 export const KAFKA_LOGIN = { mechanism: 'PLAIN', username: 'tester', password: 'test-password' } as const;
 
+export const SCRAM_MECHANISMS = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
+
 export interface KafkaBroker extends AsyncDisposable {
   readonly server: ServerProcess;
   readonly address: string;
@@ -34,7 +36,7 @@ export async function startKafka(folder: string): Promise<KafkaBroker> {
   });
   writeFileSync(keyFile, readFileSync(certificateFile), { flag: 'a' });
   const { username, password } = KAFKA_LOGIN;
-  const javaArguments = await formattedBroker(join(folder, 'kafka.properties'), [
+  const properties = [
     'node.id=0',
     `listeners=PLAINTEXT://${address},SASL_SSL://${secureAddress},CONTROLLER://${controller}`,
     `controller.quorum.voters=0@${controller}`,
@@ -47,9 +49,18 @@ export async function startKafka(folder: string): Promise<KafkaBroker> {
     'broker.heartbeat.interval.ms=500',
     'ssl.keystore.type=PEM',
     `ssl.keystore.location=${keyFile}`,
-    'sasl.enabled.mechanisms=PLAIN',
+    `sasl.enabled.mechanisms=PLAIN,${SCRAM_MECHANISMS.join()}`,
     `listener.name.sasl_ssl.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_${username}="${password}";`,
+    ...SCRAM_MECHANISMS.map(
+      (name) =>
+        `listener.name.sasl_ssl.${name.toLowerCase()}.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;`,
+    ),
+  ];
+  const users = SCRAM_MECHANISMS.flatMap((name) => [
+    '--add-scram',
+    `${name}=[name=${username},password=${password}]`,
   ]);
+  const javaArguments = await formattedBroker(join(folder, 'kafka.properties'), properties, users);
   const asAdmin = async (call: (admin: Admin) => Promise<unknown>): Promise<void> => {
     const admin = new Admin({ clientId: 'admin', bootstrapBrokers: [address], retries: 0 });
     await call(admin).finally(() => admin.close());

@@ -20,7 +20,11 @@ interface Kafka {
 }
 
 /** Writes the configuration file of a broker and formats its storage. Resolves to the Java arguments that start it. */
-export async function formattedBroker(file: string, properties: readonly string[]): Promise<string[]> {
+export async function formattedBroker(
+  file: string,
+  properties: readonly string[],
+  formatArguments: readonly string[] = [],
+): Promise<string[]> {
   const java = ['-cp', inKit('kafka', 'jars/*'), '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn'];
   const shared = [
     'process.roles=broker,controller',
@@ -37,6 +41,7 @@ export async function formattedBroker(file: string, properties: readonly string[
     CLUSTER_ID,
     '-c',
     file,
+    ...formatArguments,
   ]);
   return [...java, 'kafka.Kafka', file];
 }

@@ -10,6 +10,7 @@ import {
   type TailedFrame,
   type TailGap,
   type TailNodes,
+  type TailSettings,
   tailCallsOf,
 } from '@mendlog/transport/tail';
 import type { NodePool } from './connection-pool.js';
@@ -61,7 +62,11 @@ export async function* tailPages(
 export function openTail(
   partition: string,
   pool: NodePool,
-  { from = 'now', onGap = gapWarning(), ...options }: TailOptions & { readonly hasWaited?: boolean },
+  {
+    from = 'now',
+    onGap = gapWarning(),
+    ...options
+  }: TailOptions & Pick<TailSettings, 'hasWaited' | 'ignoresLowWater'>,
 ): Tail {
   return new Tail(partition, nodesOf(pool, partition), { ...options, from, onGap });
 }

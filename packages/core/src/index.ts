@@ -150,6 +150,7 @@ export {
   CONSUMERS_PARTITION,
   checkConsumerName,
   deadLetterKey,
+  importedUntilKey,
 } from './consumers/consumer-names.js';
 export { type Handled, handledRecords } from './consumers/handled-records.js';
 export { type Caller, NO_DEADLINE, requestAbandoned } from './coordination/caller.js';

@@ -58,10 +58,11 @@ class ActiveConsumer {
     const { pool, settings, lease } = this.#running;
     const { partition, onGap, onActive } = settings;
     using ended = this.#ended;
-    const from = this.#term.cursor ?? 'start';
+    const { cursor: from = 'start', hasWaited, ignoresLowWater } = this.#term;
     const tail = openTail(partition, pool, {
       from,
-      hasWaited: this.#term.hasWaited,
+      hasWaited,
+      ignoresLowWater,
       onGap,
       signal: ended.signal,
       patienceMs: Number.POSITIVE_INFINITY,
@@ -99,6 +100,8 @@ class ActiveConsumer {
         await deliver(frames, signal);
         handledMs = pool.runtime.now();
       }
+      // A restored cluster may be using counters again.
+      if (cursor !== undefined && (cursor.seenTo ?? 0) < (committed?.seenTo ?? 0)) position = 0;
       position = Math.max(position, highestCounter, cursor?.seenTo ?? 0);
       const nowMs = pool.runtime.now();
       const isDue = nowMs - handledMs < FOLLOW_UP_MS || nowMs - committedMs >= IDLE_COMMIT_MS;

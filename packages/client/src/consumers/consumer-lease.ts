@@ -15,6 +15,7 @@ export interface Term {
   readonly generation: string;
   readonly cursor?: TailCursor | undefined;
   readonly position: number;
+  readonly ignoresLowWater: boolean;
 }
 
 export interface AcquiredTerm extends Term {

@@ -4,6 +4,11 @@ import { MendlogError } from '../error-codes.js';
 /** It is replicated like any partition, but is not listed, and tokens cannot reach it. */
 export const CONSUMERS_PARTITION = '__mendlog.consumers';
 
+/** Its value is a time in milliseconds, until which an import may have added records below the partition's head. */
+export function importedUntilKey(partition: string): string {
+  return `imported/${partition}`;
+}
+
 /** Excludes `.` and `..`, which a URL cannot address. */
 export const CONSUMER_NAME_PATTERN = /^(?!\.{1,2}$)[A-Za-z0-9._-]{1,100}$/;
 export const CONSUMER_NAME_RULE =

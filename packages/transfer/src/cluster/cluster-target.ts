@@ -1,10 +1,13 @@
 /** A partition of a running cluster as the target of an import. Keys follow the same rules as in a stopped node. */
-import { bytesCodec, type Client, type Partition } from '@mendlog/client';
+import { bytesCodec, type Client, jsonCodec, type Partition } from '@mendlog/client';
 import {
+  CONSUMERS_PARTITION,
   decodeFrame,
   encodePacked,
   expectSameRecord,
+  frameCounter,
   ImportConflicts,
+  importedUntilKey,
   LIMITS,
   type LogRecord,
   MendlogError,
@@ -17,11 +20,16 @@ import { ClusterCalls } from './cluster-calls.js';
 import { batchesOf, loadFrames, sumOfLoads } from './load-frames.js';
 import { PartitionSource } from './partition-source.js';
 
+/** No batch takes longer to store, with all its retries. */
+const BATCH_MS_MAX = 300_000;
+
 export class ClusterTarget implements ImportTarget {
   readonly #calls: ClusterCalls;
   readonly #partition: Partition<Uint8Array>;
+  readonly #internal: Partition<unknown>;
   readonly #held: PartitionSource;
   readonly #conflicts: ImportConflicts;
+  #toldUntilMs = 0;
   #loaded: Loaded = { added: 0, trimmedTo: 0, fencedTo: 0 };
 
   constructor(
@@ -34,6 +42,7 @@ export class ClusterTarget implements ImportTarget {
   ) {
     this.#calls = new ClusterCalls(client, signal);
     this.#partition = client.partition(partition, { codec: bytesCodec });
+    this.#internal = client.partition(CONSUMERS_PARTITION, { codec: jsonCodec() });
     this.#held = new PartitionSource(this.#calls, partition);
     this.#conflicts = new ImportConflicts(overwrite);
   }
@@ -48,7 +57,8 @@ export class ClusterTarget implements ImportTarget {
 
   async #store(frames: readonly Uint8Array[]): Promise<void> {
     const records = frames.map(decodeFrame);
-    await this.#expectVersionsFree(records);
+    const { head, settledMs } = await this.#held.describe();
+    await this.#expectVersionsFree(records.filter(({ version }) => version.counter <= head));
     const present = await this.#present([...new Set(records.flatMap(({ key }) => key ?? []))]);
     const rewrites = new Map<string, LogRecord>();
     const stored = frames.filter((_, i) => {
@@ -61,6 +71,7 @@ export class ClusterTarget implements ImportTarget {
       else rewrites.delete(key);
       return action === 'store';
     });
+    if (stored.some((frame) => frameCounter(frame) <= head)) await this.#tellConsumers(settledMs);
     const loaded = await loadFrames(this.#calls, this.#partition.name, stored);
     const how = { consistency: 'QUORUM' } as const;
     const write = ([key, { tombstone, value }]: [string, LogRecord]) =>
@@ -71,13 +82,20 @@ export class ClusterTarget implements ImportTarget {
     this.#loaded = sumOfLoads(this.#loaded, { ...loaded, added: loaded.added + rewrites.size });
   }
 
+  /** A consumer that has lost its place would otherwise take these records for ones that it has handled. */
+  async #tellConsumers(nowMs: number): Promise<void> {
+    if (nowMs + BATCH_MS_MAX <= this.#toldUntilMs) return;
+    const untilMs = nowMs + 2 * BATCH_MS_MAX;
+    const key = importedUntilKey(this.#partition.name);
+    await this.#calls.retried(() => this.#internal.put(key, untilMs, { consistency: 'QUORUM' }));
+    this.#toldUntilMs = untilMs;
+  }
+
   async #expectVersionsFree(records: readonly LogRecord[]): Promise<void> {
-    const { head } = await this.#held.describe();
-    const candidates = records.filter(({ version }) => version.counter <= head);
-    const held = await this.#held.frames(candidates.map(({ version }) => version));
+    const held = await this.#held.frames(records.map(({ version }) => version));
     for (const [i, frame] of held.entries())
       if (frame !== undefined)
-        expectSameRecord(this.#partition.name, candidates[i] as LogRecord, decodeFrame(frame));
+        expectSameRecord(this.#partition.name, records[i] as LogRecord, decodeFrame(frame));
   }
 
   /** The current records of these keys, including tombstones. */

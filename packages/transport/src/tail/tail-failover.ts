@@ -27,6 +27,8 @@ export interface TailSettings {
   readonly patienceMs?: number | undefined;
   /** The caller has waited already, so a replica that is down at the start is left at once. */
   readonly hasWaited?: boolean | undefined;
+  /** A store in which the tail has no place is read from its start. */
+  readonly ignoresLowWater?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onBegin?: (() => void) | undefined;
   readonly onGap: (gap: TailGap) => void;
@@ -165,7 +167,7 @@ export class Tail {
     const after = this.#places.of(id);
     const { counter, timeMs } = this.#places.lowWater;
     const above = { fromVersion: { counter: counter + 1, origin: ORIGIN_LOWEST }, fromTimeMs: timeMs };
-    const from = after === undefined && counter > 0 ? above : { after };
+    const from = after === undefined && counter > 0 && !this.#options.ignoresLowWater ? above : { after };
     return { partition: this.#partition, withProgress: true, ...from };
   }
 

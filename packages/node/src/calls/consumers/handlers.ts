@@ -34,7 +34,9 @@ export function consumersOnNode(replica: Replica<NodeCalls>): ConsumerHandlers {
         const progress = await registry.renew(renewal, caller);
         if (progress === undefined) return {};
         const { generation, cursor, position } = progress;
-        return { lease: { generation, cursor, position } };
+        const ignoresLowWater =
+          renewal.generation === undefined && (await registry.ignoresLowWater(renewal, progress, caller));
+        return { lease: { generation, cursor, position, ignoresLowWater } };
       },
     },
   };

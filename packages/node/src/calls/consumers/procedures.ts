@@ -66,6 +66,8 @@ export interface Lease {
   readonly generation: string;
   readonly cursor?: TailCursor | undefined;
   readonly position: number;
+  /** In a store where the cursor has no place, the consumer begins at the start. Set only when it acquires the lease. */
+  readonly ignoresLowWater: boolean;
 }
 
 export const leases = {

@@ -6,6 +6,7 @@ import { CONSUMERS_PARTITION, ConsumerLeases, LIMITS, MendlogError } from '@mend
 import type { Runtime } from '@mendlog/transport/runtime';
 import { Tail, type TailCursor } from '@mendlog/transport/tail';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
+import type { Catalog } from '../catalog/catalog.js';
 import type { ConsumerState } from '../protocol/consumer-messages.js';
 import type { RecordService } from '../protocol/record-service.js';
 import type { RequestCaller } from '../protocol/request-caller.js';
@@ -15,6 +16,7 @@ import { type HeadSources, partitionHeads } from './partition-heads.js';
 export interface ConsumerRegistryOptions extends HeadSources {
   readonly runtime: Runtime;
   readonly records: RecordService;
+  readonly catalog: Pick<Catalog, 'optionsOf'>;
 }
 
 interface Named {
@@ -72,6 +74,22 @@ export class ConsumerRegistry {
       this.#leases.renew(id, runtime.now());
       return after;
     });
+  }
+
+  /**
+   * Whether the consumer has to read a store from its start if it has no place there. A cursor's low-water mark passes
+   * over records that arrived late with an old counter and time, from an import or a write at ANY.
+   */
+  async ignoresLowWater(
+    { partitionId, name }: Named,
+    { cursor }: Progress,
+    caller: RequestCaller,
+  ): Promise<boolean> {
+    if (this.#options.catalog.optionsOf(partitionId).waitFor === name) return true;
+    return (
+      cursor !== undefined &&
+      (await this.stored.importedUntilMs(partitionId, caller)) > (cursor.lowWaterMs ?? 0)
+    );
   }
 
   /** Moves a consumer, or creates it there. A process that is consuming follows at its next renewal. */

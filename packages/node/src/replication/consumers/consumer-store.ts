@@ -3,6 +3,7 @@
  *
  *   consumer/PARTITION/NAME   where it starts, and a random generation; written at creation and by a reset
  *   progress/PARTITION/NAME   its owner and cursor; written by commits
+ *   imported/PARTITION        until when an import may have added old records; written by imports
  *
  * Progress counts only under its own generation, so a commit that races with a reset cannot undo it.
  */
@@ -11,6 +12,7 @@ import {
   encodeDraft,
   formatVersion,
   frameIsTombstone,
+  importedUntilKey,
   MendlogError,
   packItems,
   putKey,
@@ -63,6 +65,14 @@ export class ConsumerStore {
       const [start, progress] = [stored[2 * i], stored[2 * i + 1]];
       return start !== undefined && progress?.generation === start.generation ? progress : start;
     });
+  }
+
+  /** Resolves to 0 if no import has added records below the head. Rejects like a key read. */
+  async importedUntilMs(partition: string, caller?: RequestCaller): Promise<number> {
+    const query = { partition: CONSUMERS_PARTITION, key: putKey(importedUntilKey(partition)) };
+    const [outcome] = await this.#records.readKeys([query], 'QUORUM', caller);
+    if (outcome?.ok === false) throw MendlogError.fromShape(outcome.error);
+    return outcome?.frame === undefined ? 0 : Number(asBuffer(readFrame(outcome.frame).value).toString());
   }
 
   /** A page of the IDs that begin with the prefix, in order. */

@@ -663,7 +663,7 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'consumers',
     invariants: ['I12', 'I21'],
     needs: faults('partition'),
-    firstSeed: 2550,
+    firstSeed: 5770,
   },
   {
     name: 'commit-before-handler',
@@ -673,7 +673,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'this.#uncommitted = cursor && { cursor, position }; await deliver(frames, signal);',
     simulation: 'consumers',
     invariants: ['I21'],
-    firstSeed: 3,
+    firstSeed: 5,
   },
   {
     name: 'purge-ignores-consumer',
@@ -683,7 +683,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'true',
     simulation: 'consumers',
     invariants: ['I21'],
-    firstSeed: 3,
+    firstSeed: 18,
   },
   {
     name: 'corrupt-record-not-counted',

@@ -91,7 +91,7 @@ export class ConsumersWorkload implements Workload {
     const stop = new AbortController();
     this.#processes.set(number, { client, stop });
     const handle: ConsumeHandler<{ readonly version: string }> = async (records, { signal }) => {
-      await world.scheduler.sleep(world.random.of([0, 5, 5, 100, 600]));
+      await world.scheduler.sleep(world.random.of([0, 0, 0, 5, 5, 5, 5, 5, 100, 600]));
       if (world.random.chance(signal.aborted ? 0.7 : 0.1)) throw new Error('the handler fails');
       for (const { version } of records) this.#handled.add(version);
       world.count('batch consumed');

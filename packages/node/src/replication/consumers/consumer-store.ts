@@ -54,13 +54,8 @@ export class ConsumerStore {
 
   /** Rejects like a key read. */
   async read(ids: readonly string[], caller?: RequestCaller): Promise<(StoredConsumer | undefined)[]> {
-    const queries = ids.flatMap((id) =>
-      KINDS.map((kind) => ({ partition: CONSUMERS_PARTITION, key: putKey(`${kind}/${id}`) })),
-    );
-    const stored = (await this.#records.readKeys(queries, 'QUORUM', caller)).map((outcome) => {
-      if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
-      return parsed(outcome.frame);
-    });
+    const keys = ids.flatMap((id) => KINDS.map((kind) => `${kind}/${id}`));
+    const stored = (await this.#frames(keys, caller)).map(parsed);
     return ids.map((_, i) => {
       const [start, progress] = [stored[2 * i], stored[2 * i + 1]];
       return start !== undefined && progress?.generation === start.generation ? progress : start;
@@ -69,10 +64,8 @@ export class ConsumerStore {
 
   /** Resolves to 0 if no import has added records below the head. Rejects like a key read. */
   async importedUntilMs(partition: string, caller?: RequestCaller): Promise<number> {
-    const query = { partition: CONSUMERS_PARTITION, key: putKey(importedUntilKey(partition)) };
-    const [outcome] = await this.#records.readKeys([query], 'QUORUM', caller);
-    if (outcome?.ok === false) throw MendlogError.fromShape(outcome.error);
-    return outcome?.frame === undefined ? 0 : Number(asBuffer(readFrame(outcome.frame).value).toString());
+    const [frame] = await this.#frames([importedUntilKey(partition)], caller);
+    return frame === undefined ? 0 : Number(asBuffer(readFrame(frame).value).toString());
   }
 
   /** A page of the IDs that begin with the prefix, in order. */
@@ -100,6 +93,17 @@ export class ConsumerStore {
       KINDS.map((kind) => encodeDraft({ key: `${kind}/${id}`, tombstone: true, value })),
       caller,
     );
+  }
+
+  async #frames(
+    keys: readonly string[],
+    caller: RequestCaller | undefined,
+  ): Promise<(Uint8Array | undefined)[]> {
+    const queries = keys.map((key) => ({ partition: CONSUMERS_PARTITION, key: putKey(key) }));
+    return (await this.#records.readKeys(queries, 'QUORUM', caller)).map((outcome) => {
+      if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
+      return outcome.frame;
+    });
   }
 
   async #write(drafts: readonly Uint8Array[], caller: RequestCaller | undefined): Promise<void> {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { startCluster } from '@mendlog/testing';
 import { expect, test, vi } from 'vitest';
+import { eventually } from '../../../tests/support/eventually.js';
 import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import {
   backupCluster,
@@ -16,6 +17,33 @@ import {
 } from '../src/index.js';
 import { optionalPackage } from '../src/optional-package.js';
 import { all, exported, fill } from './records.js';
+
+test.each(['node1', 'node2', 'node3'])('backup: it holds what %s has missed while isolated', async (id) => {
+  using folder = temporaryFolder();
+  await using cluster = await startCluster();
+  const { client } = cluster;
+  const revoked = await client.createToken('revoked', { read: ['*'] });
+  await cluster.isolate(id);
+  await using writer = createClient({
+    nodes: cluster.nodes.filter((node) => node.id !== id).map(({ url }) => url),
+  });
+  await writer.partition('orders').append('tea');
+  await eventually(
+    'a token is created',
+    () => writer.createToken('reader', { read: ['orders'] }).catch(() => undefined),
+    Boolean,
+  );
+  await eventually(
+    'a token is revoked',
+    () => writer.revokeToken(revoked.id).catch(() => undefined),
+    Boolean,
+  );
+
+  await backupCluster(client, { to: folder.path });
+  await using target = await startCluster({ nodes: 1 });
+  expect(await restoreCluster(target.client, { from: folder.path })).toMatchObject({ records: 1 });
+  expect((await target.client.tokens()).map(({ name }) => name)).toEqual(['reader']);
+});
 
 test('backup: with a node down, it restores records, options, tokens and consumers into a smaller cluster', async () => {
   using folder = temporaryFolder();

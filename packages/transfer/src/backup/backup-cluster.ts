@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Client, PartitionTotals } from '@mendlog/client';
 import { CONSUMERS_PARTITION, MendlogError, type TokenEntry } from '@mendlog/core';
+import type { NodeCalls } from '@mendlog/node';
 import { ClusterCalls } from '../cluster/cluster-calls.js';
 import { PartitionSource } from '../cluster/partition-source.js';
 import { inParallel } from '../in-parallel.js';
@@ -108,14 +109,16 @@ async function validTokens(calls: ClusterCalls): Promise<TokenEntry[]> {
 
 /** Each partition is listed by some node only if the listing has reached a majority of its replicas. */
 export async function allPartitions(client: Client, calls: ClusterCalls): Promise<PartitionTotals[]> {
-  const expectQuorums = async (): Promise<void> => {
-    const { status } = await calls.once('', (call) => call.cluster.health.query(undefined));
-    if (status === 'DOWN')
-      throw new MendlogError('UNAVAILABLE', 'too few nodes are up and in sync to list all partitions');
-  };
-  await expectQuorums();
+  await calls.once('', expectQuorums);
   const all: PartitionTotals[] = [];
   for await (const partition of client.partitions({ signal: calls.signal })) all.push(partition);
-  await expectQuorums();
+  await calls.once('', expectQuorums);
   return all;
+}
+
+/** Rejects with UNAVAILABLE, upon which the call moves on to a node that is not cut off, if there is one. */
+async function expectQuorums(call: NodeCalls): Promise<void> {
+  const { status } = await call.cluster.health.query(undefined);
+  if (status === 'DOWN')
+    throw new MendlogError('UNAVAILABLE', 'too few nodes are up and in sync to list all partitions');
 }

@@ -1,6 +1,7 @@
 /** Helpers for abort signals. */
 import { setMaxListeners } from 'node:events';
 import { MendlogError } from '@mendlog/core';
+import type { Runtime } from './runtime.js';
 
 /** Throws BAD_REQUEST. Avoids `instanceof`, which would reject a signal from another realm. */
 export function checkSignal(signal: AbortSignal | undefined): void {
@@ -55,5 +56,22 @@ export class LinkedAbort extends AbortController implements Disposable {
 
   [Symbol.dispose](): void {
     this.#parent?.removeEventListener('abort', this.#follow);
+  }
+}
+
+const SILENCE_CHECK_MS = 250;
+
+/** Aborts a call when its node falls silent, however long the timeout is. A slow node still answers pings. */
+export async function untilSilent<Result>(
+  runtime: Runtime,
+  isResponsive: () => boolean,
+  call: (signal: AbortSignal) => Promise<Result>,
+): Promise<Result> {
+  const silent = new AbortController();
+  const check = runtime.setInterval(() => isResponsive() || silent.abort(), SILENCE_CHECK_MS);
+  try {
+    return await call(silent.signal);
+  } finally {
+    runtime.clearInterval(check);
   }
 }

@@ -1,5 +1,6 @@
 /** A process's claim to a consumer: acquires and renews the lease, and commits cursors under it. */
 import { type Backoff, backoffMs, CONSUMERS_PARTITION, type ErrorCode, toMendlogError } from '@mendlog/core';
+import { untilSilent } from '@mendlog/transport/abort-signals';
 import type { TailCursor } from '@mendlog/transport/tail';
 import type { NodePool } from '../connection-pool.js';
 import type { ConsumeSettings } from './consume-options.js';
@@ -97,8 +98,12 @@ export class ConsumerLease {
   async #send(renewal: Renewal): Promise<Term | undefined> {
     const { partition, consumer } = this.#settings;
     const input = { partitionId: partition, name: consumer, owner: this.#owner, ...renewal };
-    const { lease } = await this.#pool.read(CONSUMERS_PARTITION, ({ call }) =>
-      call.leases.renew.mutate(input, { timeoutMs: CALL_TIMEOUT_MS }),
+    const { lease } = await this.#pool.read(CONSUMERS_PARTITION, (connection) =>
+      untilSilent(
+        this.#pool.runtime,
+        () => connection.isResponsive,
+        (signal) => connection.call.leases.renew.mutate(input, { timeoutMs: CALL_TIMEOUT_MS, signal }),
+      ),
     );
     this.#isFailing = false;
     return lease && { ...lease, cursor: lease.cursor && { ...lease.cursor, partition } };

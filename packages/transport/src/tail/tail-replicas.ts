@@ -1,9 +1,8 @@
 /** A tail's view of the replica set: its members, which are reachable, and where their arrivals end. */
 import { type MendlogError, toMendlogError } from '@mendlog/core';
+import { untilSilent } from '../abort-signals.js';
 import type { TailEnd, TailEndQuery } from './tail-messages.js';
 import type { TailNode, TailNodes } from './tail-nodes.js';
-
-const SILENCE_CHECK_MS = 250;
 
 export class TailReplicas {
   readonly #nodes: TailNodes;
@@ -51,18 +50,14 @@ export class TailReplicas {
     return ends;
   }
 
-  /** Gives up on a silent node, however long the client's timeout is. A slow one still answers pings. */
   async end(node: TailNode, query: Omit<TailEndQuery, 'partition'> = {}): Promise<TailEnd> {
-    const { runtime } = this.#nodes;
-    const silent = new AbortController();
-    const check = runtime.setInterval(() => node.isResponsive() || silent.abort(), SILENCE_CHECK_MS);
-    try {
-      const end = await node.end({ partition: this.#partition, ...query }, silent.signal);
-      this.#replicaIds = end.primaries;
-      return end;
-    } finally {
-      runtime.clearInterval(check);
-    }
+    const end = await untilSilent(
+      this.#nodes.runtime,
+      () => node.isResponsive(),
+      (signal) => node.end({ partition: this.#partition, ...query }, signal),
+    );
+    this.#replicaIds = end.primaries;
+    return end;
   }
 
   async #endIfAny(node: TailNode): Promise<TailEnd | undefined> {

@@ -28,8 +28,9 @@ export async function runMirror(
 ): Promise<number> {
   const { to, name, batchWait: batchWaitMs, deadLetter } = options;
   // On a large machine, V8 would let garbage grow to several times the batches in memory.
-  setFlagsFromString('--optimize-for-size');
   setFlagsFromString('--heap-growing-percent=30');
+  // The archive's batches are larger. The Kafka client makes so many short-lived buffers that this would halve its rate.
+  if (to.startsWith('s3://')) setFlagsFromString('--optimize-for-size');
   const kafka = { tls: options.tls, sasl: saslOf(options) };
   await using cluster = await runningCluster(options, signal);
   const narrator = new Narrator(process.stderr);

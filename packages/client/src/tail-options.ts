@@ -65,20 +65,21 @@ export function openTail(
   {
     from = 'now',
     onGap = gapWarning(),
+    windowBytes,
     ...options
-  }: TailOptions & Pick<TailSettings, 'hasWaited' | 'ignoresLowWater'>,
+  }: TailOptions & Pick<TailSettings, 'hasWaited' | 'ignoresLowWater'> & { readonly windowBytes?: number },
 ): Tail {
-  return new Tail(partition, nodesOf(pool, partition), { ...options, from, onGap });
+  return new Tail(partition, nodesOf(pool, partition, windowBytes), { ...options, from, onGap });
 }
 
-function nodesOf(pool: NodePool, partition: string): TailNodes {
+function nodesOf(pool: NodePool, partition: string, windowBytes: number | undefined): TailNodes {
   const current = (): TailNodes['all'] =>
     pool.nodesFor(partition).map(({ id, attempted, connection }) => ({
       id,
       attempted,
       isOpen: () => connection.isOpen,
       isResponsive: () => connection.isResponsive,
-      ...tailCallsOf(() => connection.call.batches),
+      ...tailCallsOf(() => connection.call.batches, windowBytes),
     }));
   let { layout } = pool;
   let all = current();

@@ -8,7 +8,7 @@ import { CreditWindow } from './flow-control.js';
 
 export interface ItemsOptions {
   /** By default, and at most, LIMITS.subscriptionBytesMax. */
-  readonly windowBytes?: number;
+  readonly windowBytes?: number | undefined;
   /** Aborts the wait for an item. The iterator then throws the signal's reason. */
   readonly signal?: AbortSignal;
 }

@@ -20,6 +20,8 @@ const RENEW_MS = 1000;
 const FOLLOW_UP_MS = 3000;
 /** An idle cursor moves with the writes to other partitions, including its own commits. */
 const IDLE_COMMIT_MS = 60_000;
+/** The node sends half a batch ahead, and at least two pages. */
+const WINDOW_BYTES_MIN = 256 * 1024;
 
 interface Running {
   readonly pool: NodePool;
@@ -64,6 +66,7 @@ class ActiveConsumer {
       hasWaited,
       ignoresLowWater,
       onGap,
+      windowBytes: Math.max(WINDOW_BYTES_MIN, settings.batchBytesMax / 2),
       signal: ended.signal,
       patienceMs: Number.POSITIVE_INFINITY,
     });

@@ -1,19 +1,20 @@
 /** Writes each batch as one file per day. A file is named by its content, so a retry replaces it with itself. */
-import { promisify } from 'node:util';
-import { gzip } from 'node:zlib';
+import { buffer } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import { createGzip } from 'node:zlib';
 import { sha256Of } from '../backup/chunks.js';
 import type { ObjectStore } from '../stores/object-store.js';
 import { ARCHIVE_SUFFIX, archiveLine } from './archive-format.js';
 import type { Sink, SinkRecord } from './sink.js';
 
 const DAY_MS = 24 * 3600 * 1000;
-/** Records are encoded in pieces of this many, so that their lines need not all be in memory twice. */
-const PIECE_RECORDS = 500;
+/** Records are encoded in pieces of this many, so that their lines need not all be in memory at once. */
+const PIECE_RECORDS = 150;
 
 export class ArchiveSink implements Sink {
-  readonly batch = { batchRecordsMax: 5000, batchBytesMax: 2 * 1024 * 1024, batchWaitMs: 30_000 };
+  readonly batch = { batchRecordsMax: 2500, batchBytesMax: 1024 * 1024, batchWaitMs: 30_000 };
   readonly #store: ObjectStore;
-  /** One batch at a time is held uncompressed. */
+  /** One batch at a time is compressed. */
   #lastEncoding: Promise<unknown> = Promise.resolve();
 
   constructor(store: ObjectStore) {
@@ -43,15 +44,13 @@ export class ArchiveSink implements Sink {
 }
 
 function encoded(records: readonly SinkRecord[]): Promise<Buffer> {
-  const pieces: Buffer[] = [];
+  return pipeline(piecesOf(records), createGzip({ level: 3 }), buffer);
+}
+
+function* piecesOf(records: readonly SinkRecord[]): Generator<string> {
   for (let at = 0; at < records.length; at += PIECE_RECORDS)
-    pieces.push(
-      Buffer.from(
-        records
-          .slice(at, at + PIECE_RECORDS)
-          .map(archiveLine)
-          .join(''),
-      ),
-    );
-  return promisify(gzip)(Buffer.concat(pieces), { level: 3, chunkSize: 256 * 1024 });
+    yield records
+      .slice(at, at + PIECE_RECORDS)
+      .map(archiveLine)
+      .join('');
 }

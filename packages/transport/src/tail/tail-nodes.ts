@@ -28,10 +28,11 @@ export interface TailCalls {
   readonly tailEnd: Query<TailEndQuery, TailEnd>;
 }
 
-/** `calls` throws if the node cannot be reached. */
-export function tailCallsOf(calls: () => TailCalls): Pick<TailNode, 'end' | 'pages'> {
+/** `calls` throws if the node cannot be reached. `windowBytes` bounds how far the node sends ahead. */
+export function tailCallsOf(calls: () => TailCalls, windowBytes?: number): Pick<TailNode, 'end' | 'pages'> {
   return {
     end: (query, signal) => calls().tailEnd.query(query, { signal }),
-    pages: (query, signal) => itemsOf<TailItem>((how) => calls().tail.subscribe(query, how), { signal }),
+    pages: (query, signal) =>
+      itemsOf<TailItem>((how) => calls().tail.subscribe(query, how), { signal, windowBytes }),
   };
 }

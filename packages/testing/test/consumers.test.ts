@@ -155,6 +155,31 @@ test('consume: nothing repeats after a clean stop, and lag, reset and removal wo
   for await (const { name } of client.partitions()) expect(name).toBe('orders');
 });
 
+test('reset: the end is that of the partition, not of a replica that is behind', async () => {
+  await using cluster = await startCluster({ reconciliation: { intervalMs: 0 } });
+  const { client } = cluster;
+  const orders = client.partition('orders');
+  await orders.append('first', { consistency: 'ALL' });
+  // At least one of the two does not serve the reset.
+  for (const { id, url } of cluster.nodes.slice(1)) {
+    const post = async (path: string, body = {}) =>
+      await (await fetch(`${url}/api/${path}`, { method: 'POST', body: JSON.stringify(body) })).json();
+    await post('coordinator/pause');
+    await cluster.isolate(id);
+    await post('write', { partitionId: 'orders', message: '"skipped"', consistency: 'ONE' });
+    expect(await post('hints/drop', { fraction: 1 })).toHaveProperty('dropped');
+    await cluster.rejoin(id);
+    await client.consumers.reset('orders', 'billing', { to: 'end' });
+    await post('coordinator/resume');
+    await cluster.untilHealed();
+    await orders.append('next');
+    const consumer = collect(orders, 'billing');
+    await until('the next record', () => consumer.values.includes('next'));
+    await consumer.stop();
+    expect(consumer.values).toEqual(['next']);
+  }
+});
+
 test('consume: one process is active, and another takes over after its crash and that of a node', async () => {
   await using cluster = await startCluster();
   const orders = cluster.client.partition('orders');

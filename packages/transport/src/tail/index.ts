@@ -1,5 +1,6 @@
 /** Follows a partition across its replicas. The client and the tRPC subscription share it. */
 
+export { endCursor } from './end-cursor.js';
 export { checkCursor, type TailCursor, type TailPlace } from './tail-cursor.js';
 export { Tail, type TailedFrame, type TailSettings } from './tail-failover.js';
 export type { TailGap } from './tail-gaps.js';

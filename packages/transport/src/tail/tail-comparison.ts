@@ -95,7 +95,7 @@ export class ReplicaComparison {
 }
 
 /** Whether `own` holds, or has held, every record of `other`. */
-function contains(own: TailEnd, other: TailEnd): boolean {
+export function contains(own: TailEnd, other: TailEnd): boolean {
   const fingerprint = other.status?.fingerprint;
   if (fingerprint !== undefined && own.status?.passed.includes(fingerprint)) return true;
   return Buffer.compare(own.root, other.root) === 0;

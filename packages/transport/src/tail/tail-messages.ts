@@ -56,6 +56,6 @@ interface ReplicaStatus {
   readonly isIntact: boolean;
   /** The timestamp that it would give a write now. */
   readonly timeMs: number;
-  /** Every write that it gave an earlier timestamp has been acknowledged or has timed out. */
-  readonly settledMs: number;
+  /** Every write with an earlier timestamp has reached a replica or has timed out. Missing if that is unknown. */
+  readonly settledMs?: number | undefined;
 }

@@ -4,6 +4,8 @@ import { untilSilent } from '../abort-signals.js';
 import type { TailEnd, TailEndQuery } from './tail-messages.js';
 import type { TailNode, TailNodes } from './tail-nodes.js';
 
+type EndQuery = Omit<TailEndQuery, 'partition'>;
+
 export class TailReplicas {
   readonly #nodes: TailNodes;
   readonly #partition: string;
@@ -39,18 +41,18 @@ export class TailReplicas {
   }
 
   /** Queries every replica's end, omitting those that fail. Rejects if an error is permanent. */
-  async ends(): Promise<Map<string, TailEnd>> {
+  async ends(query?: EndQuery): Promise<Map<string, TailEnd>> {
     const ends = new Map<string, TailEnd>();
     await Promise.all(
       this.known.map(async (node) => {
-        const end = await this.#endIfAny(node);
+        const end = await this.#endIfAny(node, query);
         if (end !== undefined) ends.set(node.id, end);
       }),
     );
     return ends;
   }
 
-  async end(node: TailNode, query: Omit<TailEndQuery, 'partition'> = {}): Promise<TailEnd> {
+  async end(node: TailNode, query: EndQuery = {}): Promise<TailEnd> {
     const end = await untilSilent(
       this.#nodes.runtime,
       () => node.isResponsive(),
@@ -60,9 +62,9 @@ export class TailReplicas {
     return end;
   }
 
-  async #endIfAny(node: TailNode): Promise<TailEnd | undefined> {
+  async #endIfAny(node: TailNode, query?: EndQuery): Promise<TailEnd | undefined> {
     try {
-      return await this.end(node);
+      return await this.end(node, query);
     } catch (thrown) {
       const error = toMendlogError(thrown);
       if (!this.learnFrom(error) && error.code === 'FORBIDDEN') throw error;

@@ -4,7 +4,7 @@
  */
 import { CONSUMERS_PARTITION, ConsumerLeases, LIMITS, MendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { Tail, type TailCursor } from '@mendlog/transport/tail';
+import { endCursor, type TailCursor } from '@mendlog/transport/tail';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
 import type { Catalog } from '../catalog/catalog.js';
 import type { ConsumerState } from '../protocol/consumer-messages.js';
@@ -41,7 +41,6 @@ interface ListRequest {
 
 /** Each consumer takes two of the keys that one read may ask for. */
 const PAGE_CONSUMERS_MAX = LIMITS.rangesMax / 2;
-const END_PATIENCE_MS = 2000;
 
 export class ConsumerRegistry {
   readonly stored: ConsumerStore;
@@ -78,7 +77,7 @@ export class ConsumerRegistry {
 
   /**
    * Whether the consumer has to read a store from its start if it has no place there. A cursor's low-water mark passes
-   * over records that arrived late with an old counter and time, from an import or a write at ANY.
+   * over imported records with an old counter and time. Retention does not rely on that mark at all.
    */
   async ignoresLowWater(
     { partitionId, name }: Named,
@@ -94,12 +93,16 @@ export class ConsumerRegistry {
 
   /** Moves a consumer, or creates it there. A process that is consuming follows at its next renewal. */
   async reset(named: Named, to: 'start' | 'end', caller: RequestCaller): Promise<ConsumerState> {
-    const cursor = to === 'end' ? await this.#end(named.partitionId, caller) : undefined;
-    const start = { cursor, position: cursor?.seenTo ?? 0 };
+    const { partitionId } = named;
+    const end =
+      to === 'end'
+        ? await endCursor(partitionId, this.#options.records.tailNodes(partitionId), caller.signal)
+        : undefined;
+    const start = { cursor: end && { ...end, partition: undefined }, position: end?.seenTo ?? 0 };
     const progress = await this.#with(named, caller, (id, found) =>
       found === undefined ? this.#create(named, start, caller) : this.#start(id, start, caller),
     );
-    const [state] = await this.#states([[consumerId(named.partitionId, named.name), progress]], caller);
+    const [state] = await this.#states([[consumerId(partitionId, named.name), progress]], caller);
     return state as ConsumerState;
   }
 
@@ -175,12 +178,5 @@ export class ConsumerRegistry {
     const progress = { ...start, generation: this.#options.runtime.randomUUID() };
     await this.stored.write('consumer', id, progress, caller);
     return progress;
-  }
-
-  async #end(partition: string, { signal }: RequestCaller): Promise<TailCursor | undefined> {
-    const settings = { from: 'now', patienceMs: END_PATIENCE_MS, signal, onGap() {} } as const;
-    const tail = new Tail(partition, this.#options.records.tailNodes(partition), settings);
-    for await (const _ of tail.pages()) break;
-    return tail.cursor && { ...tail.cursor, partition: undefined };
   }
 }

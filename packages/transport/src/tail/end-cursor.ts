@@ -1,0 +1,47 @@
+/**
+ * Finds the cursor after everything that has been acknowledged. The end of a replica that is behind will not do: the
+ * records that it lacks arrive after it.
+ */
+import { MendlogError } from '@mendlog/core';
+import { contains } from './tail-comparison.js';
+import { type TailCursor, TailPlaces } from './tail-cursor.js';
+import type { TailEnd } from './tail-messages.js';
+import type { TailNodes } from './tail-nodes.js';
+import { TailReplicas } from './tail-replicas.js';
+
+/** Longer than it takes to detect and repair a difference. */
+const PATIENCE_MS = 4000;
+const POLL_MS = 50;
+
+/** Rejects with UNAVAILABLE unless some replica soon has the records of all that responded. */
+export async function endCursor(
+  partition: string,
+  nodes: TailNodes,
+  signal: AbortSignal | undefined,
+): Promise<TailCursor> {
+  const { runtime } = nodes;
+  const replicas = new TailReplicas(nodes, partition);
+  const untilMs = runtime.now() + PATIENCE_MS;
+  await replicas.discover();
+  // Each round is compared with the one before, since a replica need not pass through every state of another.
+  let before = await replicas.ends();
+  do {
+    signal?.throwIfAborted();
+    const fingerprints = [...before.values()].flatMap(({ status }) => status?.fingerprint ?? []);
+    const ends = await replicas.ends({ fingerprints });
+    const places = TailPlaces.fromEnds(partition, ends, replicas.known.length);
+    for (const [node, end] of ends) if (isBehind(node, end, before)) places.forget(node);
+    places.serve(undefined);
+    if (places.cursor !== undefined) return places.cursor;
+    before = ends;
+    await runtime.pause(POLL_MS, signal);
+  } while (runtime.now() < untilMs);
+  throw new MendlogError(
+    'UNAVAILABLE',
+    `the replicas of ${partition} are down or do not agree on its end yet`,
+  );
+}
+
+function isBehind(node: string, own: TailEnd, before: ReadonlyMap<string, TailEnd>): boolean {
+  return before.size === 0 || [...before].some(([other, end]) => other !== node && !contains(own, end));
+}

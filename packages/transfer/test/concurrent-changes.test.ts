@@ -1,23 +1,15 @@
 // Backups, restores, exports and imports that meet a trim, a purge or other records.
 import { randomBytes } from 'node:crypto';
-import { open } from 'node:fs/promises';
 import { bytesCodec, type Client, type TailGap, textCodec } from '@mendlog/client';
 import { encodeFrame, originFromBits } from '@mendlog/core';
-import { endLine, headerLine, recordLine } from '@mendlog/node/formats';
 import { startCluster } from '@mendlog/testing';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { eventually } from '../../../tests/support/eventually.js';
 import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { ClusterCalls } from '../src/cluster/cluster-calls.js';
 import { loadFrames } from '../src/cluster/load-frames.js';
 import { backupCluster, exportFromCluster, importIntoCluster, restoreCluster } from '../src/index.js';
-import { all, exported, fill } from './records.js';
-
-/** Runs in place of each flush of a backup's files. */
-async function onFlush(change: () => Promise<unknown>) {
-  await using handle = await open(import.meta.filename);
-  return vi.spyOn(Object.getPrototypeOf(handle), 'sync').mockImplementation(change);
-}
+import { all, exported, fill, onFlush } from './records.js';
 
 /** The counter up to which a partition refuses new records. It asks with the delete of an unknown key. */
 async function fenceOf(client: Client, partition: string): Promise<number> {
@@ -148,56 +140,4 @@ test('import: it never replaces a different record that has the same version', a
     ).rejects.toThrow(/new has a different record with the version 1-.*nothing was imported/);
   expect(await importIntoCluster(client, [before])).toMatchObject({ records: 50, added: 0 });
   expect(await exported(client, 'new')).toBe(before);
-});
-
-/** Consumes until the condition holds, and resolves to the values. */
-async function consumed(client: Client, isDone: (values: unknown[]) => boolean) {
-  const stop = new AbortController();
-  const values: unknown[] = [];
-  const collect = (records: { value?: unknown }[]) => values.push(...records.map(({ value }) => value));
-  const ended = client.partition('orders').consume('billing', collect, { signal: stop.signal, onGap() {} });
-  await eventually('the consumer', () => isDone(values), Boolean).finally(() => stop.abort());
-  await ended;
-  return values;
-}
-
-test.for(['an import', 'waitFor'] as const)(
-  'restore: a consumer gets old records that arrived after it stopped (%s)',
-  async (reason) => {
-    using folder = temporaryFolder();
-    await using cluster = await startCluster({ nodes: 1 });
-    const { client } = cluster;
-    if (reason === 'waitFor') await client.createPartition('orders', { waitFor: 'billing' });
-    await client.partition('orders').appendMany(['first', 'second']);
-    await client.consumers.reset('orders', 'billing', { to: 'end' });
-    const version = { counter: 1, origin: originFromBits(1n) };
-    const late = encodeFrame({ version, timeMs: 1, value: Buffer.from('"late"') });
-    const lines = [headerLine({ partition: 'orders', head: 1, trimmedTo: 0 }), recordLine(late), endLine(1)];
-    // Loading it directly leaves no trace, like the hint of a write at ANY.
-    await (reason === 'waitFor'
-      ? loadFrames(new ClusterCalls(client, undefined), 'orders', [late])
-      : importIntoCluster(client, lines));
-    await backupCluster(client, { to: folder.path });
-
-    await using target = await startCluster({ nodes: 1 });
-    await restoreCluster(target.client, { from: folder.path });
-    await target.client.partition('orders').append('last');
-    expect(await consumed(target.client, (values) => values.includes('last'))).toContain('late');
-  },
-);
-
-test('restore: the position of a consumer follows counters that are used again', async () => {
-  using folder = temporaryFolder();
-  await using cluster = await startCluster({ nodes: 1 });
-  await fill(cluster.client, 'orders', 300);
-  await cluster.client.consumers.reset('orders', 'billing', { to: 'end' });
-  await cluster.client.partition('orders').drop();
-  await backupCluster(cluster.client, { to: folder.path });
-
-  await using target = await startCluster({ nodes: 1 });
-  await restoreCluster(target.client, { from: folder.path });
-  await target.client.partition('orders').append('first');
-  await consumed(target.client, (values) => values.includes('first'));
-  await target.client.partition('orders').append('second');
-  expect(await target.client.consumers.list()).toMatchObject([{ position: 1, lag: 1 }]);
 });

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
+import { open } from 'node:fs/promises';
 import { bytesCodec, type Client } from '@mendlog/client';
-import { expect } from 'vitest';
+import { expect, vi } from 'vitest';
 import { exportFromCluster } from '../src/index.js';
 
 export async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
@@ -21,4 +22,10 @@ export async function fill(client: Client, name: string, count: number): Promise
     );
     expect(outcomes.find(({ ok }) => !ok)).toBeUndefined();
   }
+}
+
+/** Runs in place of each flush of a backup's files. */
+export async function onFlush(change: () => Promise<unknown>) {
+  await using handle = await open(import.meta.filename);
+  return vi.spyOn(Object.getPrototypeOf(handle), 'sync').mockImplementation(change);
 }

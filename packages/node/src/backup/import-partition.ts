@@ -7,6 +7,7 @@ import { type ImportOptions, type ImportResult, type ImportTarget, importLines }
 /** If the store has a layout, the import checks for other nodes, which may hold newer key values. */
 export interface ImportingStore extends Store {
   layout?(): KnownLayout | undefined;
+  readonly lineage?: { noteImport(partition: string): void };
 }
 
 /**
@@ -28,6 +29,7 @@ export function importPartition(
       nodes,
     });
     const totals = { added: 0, trimmedTo: 0, fencedTo: 0 };
+    store.lineage?.noteImport(partition);
     return {
       async store(given) {
         const frames = values.framesToStore(given);

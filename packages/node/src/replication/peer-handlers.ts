@@ -127,6 +127,7 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
         hasConsumers: true,
         hasFingerprints: fingerprints !== undefined,
         hintsFor: hints.targets,
+        ...(hints.hasPayloads && { hasPayloads: true }),
         ...((view.epoch > 0 || view.standing !== 'member') && {
           membership: epochResponseTo(peers, membership),
         }),

@@ -78,7 +78,7 @@ export async function stopReplica(replica: Replica): Promise<void> {
   const { recovery, catalogSync, tokenSync, watermarkSync, layoutRecorder, clocks, peers, historyChecks } =
     replica;
   await Promise.all([recovery.close(), replica.closeMoves()]);
-  await Promise.all([replica.closeRepair(), replica.closeCatalogTasks()]);
+  await Promise.all([replica.closeRepair(), replica.closeTasks()]);
   await Promise.all([
     catalogSync.settled(),
     tokenSync.settled(),

@@ -116,6 +116,20 @@ export class StoreLineage implements Lineage {
     this.#note({ restoredFrom: undefined, recoveryOrigins: undefined });
   }
 
+  get importedInto(): readonly string[] {
+    return this.#parts.meta.current.importedInto ?? [];
+  }
+
+  /** Flushed on return. */
+  noteImport(partition: string): void {
+    this.#parts.meta.update({ importedInto: [...new Set([...this.importedInto, partition])] });
+  }
+
+  forgetImport(partition: string): void {
+    const left = this.importedInto.filter((other) => other !== partition);
+    this.#note({ importedInto: left.length > 0 ? left : undefined });
+  }
+
   close(): void {
     if (this.hasData) this.markHasData();
   }

@@ -1,7 +1,7 @@
 /** Backs up a running cluster: one copy of each record, with the partitions' options, the tokens and the consumers. */
 import { randomBytes } from 'node:crypto';
 import type { Client, PartitionTotals } from '@mendlog/client';
-import { CONSUMERS_PARTITION, MendlogError, type TokenEntry } from '@mendlog/core';
+import { CONSUMERS_PARTITION, importedUntilKey, MendlogError, type TokenEntry } from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
 import { ClusterCalls } from '../cluster/cluster-calls.js';
 import { PartitionSource } from '../cluster/partition-source.js';
@@ -52,7 +52,8 @@ export async function backupCluster(client: Client, options: ClusterBackupOption
 
   const tokens = await validTokens(calls);
   // Before the records, so that no cursor is ahead of them.
-  const consumers = await writer.write(new PartitionSource(calls, CONSUMERS_PARTITION).keys(), () => {});
+  const internal = new PartitionSource(calls, CONSUMERS_PARTITION);
+  const cursors = await writer.write(internal.keys(), () => {});
   const listed = await calls.retried(() => allPartitions(client, calls));
   const progress = { records: 0, recordsInAll: listed.reduce((sum, { records }) => sum + records, 0) };
   const onChunk = ({ records }: Chunk): void => {
@@ -68,6 +69,9 @@ export async function backupCluster(client: Client, options: ClusterBackupOption
     partitions.push(await backupPartition(totals, { source, writer, previous: ranges, onChunk, onWarning }));
     if (source.isDegraded) degraded++;
   });
+  // Again after the records, which may include those of an import that has begun since.
+  const imports = await writer.write(internal.keys({ prefix: importedUntilKey('') }), () => {});
+  const consumers = [...cursors, ...imports];
   if (degraded > 0)
     warnings.push(
       `a replica of ${degraded} partitions was unavailable: writes at ONE that only it holds are not included`,

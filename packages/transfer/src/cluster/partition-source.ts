@@ -18,6 +18,12 @@ import type { ClusterCalls } from './cluster-calls.js';
 
 type Level = 'ALL' | 'QUORUM';
 
+interface KeyFilter {
+  readonly prefix?: string;
+  /** Only the keys that were written above this counter or after this time. */
+  readonly since?: { readonly counter: number; readonly timeMs: number };
+}
+
 export class PartitionSource {
   readonly #calls: ClusterCalls;
   readonly #partition: string;
@@ -65,14 +71,14 @@ export class PartitionSource {
   /** The live keys that may have been rewritten since `start` was described. Call it after reading the pages. */
   async *rewrittenKeys(start: Described): AsyncGenerator<Uint8Array[], void, undefined> {
     if (start.digest !== undefined && start.digest === (await this.describe()).digest) return;
-    yield* this.keys({ counter: start.head, timeMs: start.settledMs });
+    yield* this.keys({ since: { counter: start.head, timeMs: start.settledMs } });
   }
 
-  /** Pages of the live keys' frames: all, or those above a counter or after a time. */
-  async *keys(since?: { counter: number; timeMs: number }): AsyncGenerator<Uint8Array[], void, undefined> {
+  /** Pages of the live keys' frames. */
+  async *keys({ prefix = '', since }: KeyFilter = {}): AsyncGenerator<Uint8Array[], void, undefined> {
     let after: string | undefined;
     do {
-      const range = { prefix: '', after, limit: LIMITS.rangesMax, since };
+      const range = { prefix, after, limit: LIMITS.rangesMax, since };
       const page = await this.#read((call, input) => call.batches.entries.query({ ...input, range }));
       yield decodeItems(page.packed);
       after = page.next;

@@ -8,6 +8,7 @@ import { PartitionChanges } from '../catalog/partition-changes.js';
 import { RetentionWorker } from '../catalog/retention-worker.js';
 import { ConsumerHold } from '../consumers/consumer-hold.js';
 import { ConsumerRegistry } from '../consumers/consumer-registry.js';
+import { ImportNotices } from '../consumers/import-notices.js';
 import { NodeCoordinator } from '../coordinator/node-coordinator.js';
 import { RangeCoordinator } from '../coordinator/range-coordinator.js';
 import type { RecordService } from '../protocol/record-service.js';
@@ -26,7 +27,7 @@ export interface ServingParts {
   readonly retention: RetentionWorker;
   readonly replicaFilter: ReplicaFilter;
   readonly searches: SearchCoordinator;
-  closeCatalogTasks(): Promise<unknown>;
+  closeTasks(): Promise<unknown>;
 }
 
 export function startServingParts(parts: ReplicationContext & ClusterParts & RepairParts): ServingParts {
@@ -70,7 +71,11 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
     entries,
     reportHead: (partition) => coordinator.reportHeads([partition])[0] ?? NO_VOTE,
   });
-  const tasks = [new CatalogSettler({ ...parts, changes }), new CatalogCleaner(parts)];
+  const tasks = [
+    new CatalogSettler({ ...parts, changes }),
+    new CatalogCleaner(parts),
+    new ImportNotices({ ...parts, stored: consumers.stored }),
+  ];
   const retention = new RetentionWorker({
     ...parts,
     changes,
@@ -87,6 +92,6 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
     records,
     consumers,
     retention,
-    closeCatalogTasks: () => Promise.all([...tasks, retention].map((task) => task.close())),
+    closeTasks: () => Promise.all([...tasks, retention].map((task) => task.close())),
   };
 }

@@ -68,6 +68,14 @@ export class ConsumerStore {
     return frame === undefined ? 0 : Number(asBuffer(readFrame(frame).value).toString());
   }
 
+  /** Does nothing if the partition has no consumer. Rejects like a put. */
+  async noteImport(partition: string, untilMs: number): Promise<void> {
+    const { ids } = await this.ids({ prefix: consumerId(partition, ''), limit: 1 });
+    if (ids.length === 0 || (await this.importedUntilMs(partition)) >= untilMs) return;
+    const value = Buffer.from(String(untilMs));
+    await this.#write([encodeDraft({ key: importedUntilKey(partition), value })], undefined);
+  }
+
   /** A page of the IDs that begin with the prefix, in order. */
   async ids(
     { prefix, after, limit }: { prefix: string; after?: string | undefined; limit: number },

@@ -23,6 +23,9 @@ export interface Lineage {
   readonly recoveryOrigins: readonly string[];
   addRecoveryOrigin(origin: string): void;
   endRecovery(): void;
+  /** The partitions that were imported into while the node was stopped, until their consumers have been told. */
+  readonly importedInto?: readonly string[];
+  forgetImport?(partition: string): void;
   seenPositions(): SeenPositions | undefined;
   /** Does not advance the position, or two idle nodes would advance each other's for ever. */
   putSeenPositions(seen: SeenPositions): Promise<void>;

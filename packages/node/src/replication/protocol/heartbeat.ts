@@ -66,6 +66,8 @@ export interface Heartbeat extends HandshakeResponse, HistoryFields {
   readonly hasConsumers?: true;
   /** The nodes for which the responder has pending hints. */
   readonly hintsFor?: readonly string[];
+  /** Some of those hints hold writes at ANY, which no replica may have yet. */
+  readonly hasPayloads?: true;
   /** Missing in epoch 0, except from a node that waits to be added. */
   readonly membership?: EpochResponse | undefined;
   /** The hash secret, encrypted under each accepted secret. Missing while the two are the same. */

@@ -9,6 +9,7 @@ import {
   type StoreIntegrity,
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { HandoffLag, type HandoffLagOptions } from '../hints/handoff-lag.js';
 import type { Clocks } from '../membership/clock-skew.js';
 import type { Peers } from '../membership/failure-detector.js';
 import { isMajorityAlive } from '../membership/live-majority.js';
@@ -17,7 +18,7 @@ import type { RecordService } from '../protocol/record-service.js';
 import { tailNodesOf } from './tail-nodes.js';
 import { tailPages } from './tail-pages.js';
 
-export interface TailsOptions {
+export interface TailsOptions extends HandoffLagOptions {
   readonly runtime: Runtime;
   readonly store: Store;
   readonly integrity: StoreIntegrity;
@@ -34,6 +35,7 @@ const NOTHING = new Uint8Array(ROW_BYTES);
 export function createTails(options: TailsOptions): Pick<RecordService, 'tail' | 'tailEnd' | 'tailNodes'> {
   const { runtime, store, integrity, placement, peers, recovery, clocks, writeTimeoutMs } = options;
   const source = store.changeTracking?.fingerprints ?? options.fingerprints;
+  const handoff = new HandoffLag(options);
 
   const replicaSetOf = (partition: string): readonly string[] => {
     const primaries = placement.oldReplicas(partition);
@@ -63,6 +65,7 @@ export function createTails(options: TailsOptions): Pick<RecordService, 'tail' |
       const fingerprint = source?.current(partition);
       const unknown = source?.unknown(fingerprints.filter((one) => one !== fingerprint));
       const timeMs = clocks.stampMs();
+      const lagMs = handoff.currentMs();
       return {
         primaries,
         end: store.arrivalEnd(),
@@ -75,7 +78,7 @@ export function createTails(options: TailsOptions): Pick<RecordService, 'tail' |
           isCurrent: recovery.isInSyncHere(partition) && isMajorityAlive(peers, primaries),
           isIntact: !integrity.damaged().some((found) => found.partition === partition),
           timeMs,
-          settledMs: timeMs - writeTimeoutMs,
+          settledMs: lagMs === undefined ? undefined : timeMs - lagMs - writeTimeoutMs,
         },
       };
     },

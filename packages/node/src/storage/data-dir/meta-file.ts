@@ -43,6 +43,8 @@ const Meta = z.object({
   isRenewed: z.boolean().optional(),
   /** The version origins of the processes that have run since recovery began. */
   recoveryOrigins: z.array(z.string()).optional(),
+  /** See Lineage. */
+  importedInto: z.array(z.string()).optional(),
   /** The backup that this store was restored from. */
   restoredFrom: z.object({ storeId: z.string(), madeAtMs: z.number() }).optional(),
 });

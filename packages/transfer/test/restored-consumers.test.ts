@@ -1,0 +1,137 @@
+// Consumers that resume in stores which their cursors do not know.
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { type Client, createClient } from '@mendlog/client';
+import { encodeFrame, originFromBits } from '@mendlog/core';
+import { createNode } from '@mendlog/node';
+import { endLine, headerLine, recordLine } from '@mendlog/node/formats';
+import { readMeta } from '@mendlog/node/storage';
+import { startCluster, type TestNode } from '@mendlog/testing';
+import { expect, test } from 'vitest';
+import { eventually } from '../../../tests/support/eventually.js';
+import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
+import { ClusterCalls } from '../src/cluster/cluster-calls.js';
+import { loadFrames } from '../src/cluster/load-frames.js';
+import { backupCluster, importIntoCluster, restoreCluster } from '../src/index.js';
+import { all, fill, onFlush } from './records.js';
+
+/** Consumes until the condition holds, and resolves to the values. */
+async function consumed(client: Client, isDone: (values: unknown[]) => boolean | Promise<boolean>) {
+  const stop = new AbortController();
+  const values: unknown[] = [];
+  const collect = (records: { value?: unknown }[]) => values.push(...records.map(({ value }) => value));
+  const ended = client.partition('orders').consume('billing', collect, { signal: stop.signal, onGap() {} });
+  await eventually('the consumer', () => isDone(values), Boolean).finally(() => stop.abort());
+  await ended;
+  return values;
+}
+
+/** The values that the consumer gets after the backup is restored. */
+async function consumedAfterRestore(from: string) {
+  await using target = await startCluster({ nodes: 1 });
+  await restoreCluster(target.client, { from });
+  await target.client.partition('orders').append('last');
+  return await consumed(target.client, (values) => values.includes('last'));
+}
+
+async function stopAtEnd(client: Client) {
+  await client.partition('orders').appendMany(['first', 'second']);
+  await client.consumers.reset('orders', 'billing', { to: 'end' });
+}
+
+const CLI = join(import.meta.dirname, '../../cli/dist/main.js');
+const LATE = encodeFrame({
+  version: { counter: 1, origin: originFromBits(1n) },
+  timeMs: 1,
+  value: Buffer.from('"late"'),
+});
+const EXPORT = [headerLine({ partition: 'orders', head: 1, trimmedTo: 0 }), recordLine(LATE), endLine(1)];
+
+test.for(['an import', 'an import during the backup', 'waitFor'] as const)(
+  'restore: a consumer gets old records that arrived after it stopped (%s)',
+  async (reason) => {
+    using folder = temporaryFolder();
+    await using cluster = await startCluster({ nodes: 1 });
+    const { client } = cluster;
+    if (reason === 'waitFor') await client.createPartition('orders', { waitFor: 'billing' });
+    await stopAtEnd(client);
+    // Loading it directly leaves no trace.
+    if (reason === 'waitFor') await loadFrames(new ClusterCalls(client, undefined), 'orders', [LATE]);
+    if (reason === 'an import') await importIntoCluster(client, EXPORT);
+    // The first file of a backup holds the consumers.
+    let importing: Promise<unknown> | undefined;
+    using _sync = await onFlush(async () => {
+      if (reason === 'an import during the backup') importing ??= importIntoCluster(client, EXPORT);
+      await importing;
+    });
+    await backupCluster(client, { to: folder.path });
+    expect(await consumedAfterRestore(folder.path)).toContain('late');
+  },
+);
+
+test('restore: a consumer gets old records that were imported into a stopped node', async () => {
+  using folder = temporaryFolder();
+  const [dataDir, to] = [join(folder.path, 'data'), join(folder.path, 'backup')];
+  {
+    await using node = await createNode({ id: 'node1', dataDir });
+    await using client = createClient({ nodes: [node] });
+    await stopAtEnd(client);
+  }
+  execFileSync(process.execPath, [CLI, 'import', '-', '--data', dataDir], { input: EXPORT.join('') });
+
+  await using node = await createNode({ id: 'node1', dataDir });
+  await eventually('the notice', () => readMeta(dataDir).importedInto === undefined, Boolean);
+  await using client = createClient({ nodes: [node] });
+  await backupCluster(client, { to });
+  expect(await consumedAfterRestore(to)).toContain('late');
+});
+
+test('restore: a consumer gets a write at ANY that was handed off after it stopped', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await startCluster();
+  const { client } = cluster;
+  await client.createPartition('orders', { replicationFactor: 1 });
+  const orders = client.partition('orders');
+  const [replica = ''] = (await orders.details())?.primaries ?? [];
+  const holder = cluster.nodes.find(({ id }) => id !== replica) as TestNode;
+  await cluster.kill(replica);
+  const hinted = await fetch(`${holder.url}/api/write`, {
+    method: 'POST',
+    body: JSON.stringify({ partitionId: 'orders', message: '"late"', consistency: 'ANY' }),
+  });
+  expect(await hinted.json()).toMatchObject({ acks: 0 });
+  await cluster.kill(holder.id);
+  await cluster.restart(replica);
+  // Until its timestamp is well over a write timeout old.
+  const oldMs = Date.now() + 3000;
+  const before = await consumed(client, async (values) => {
+    await orders.append(Date.now());
+    return Number(values.at(-1)) > oldMs;
+  });
+  expect(before).not.toContain('late');
+
+  await cluster.restart(holder.id);
+  await eventually(
+    'the handoff',
+    () => all(orders.scan()),
+    (records) => records.some(({ value }) => value === 'late'),
+  );
+  await backupCluster(client, { to: folder.path });
+  expect(await consumedAfterRestore(folder.path)).toContain('late');
+});
+
+test('restore: the position of a consumer follows counters that are used again', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await startCluster({ nodes: 1 });
+  await fill(cluster.client, 'orders', 300);
+  await cluster.client.consumers.reset('orders', 'billing', { to: 'end' });
+  await cluster.client.partition('orders').drop();
+  await backupCluster(cluster.client, { to: folder.path });
+
+  await using target = await startCluster({ nodes: 1 });
+  await restoreCluster(target.client, { from: folder.path });
+  await target.client.partition('orders').append('first');
+  await consumed(target.client, (values) => values.includes('first'));
+  await target.client.partition('orders').append('second');
+  expect(await target.client.consumers.list()).toMatchObject([{ position: 1, lag: 1 }]);
+});

@@ -10,6 +10,7 @@ test('leases: an owner expires only after a whole lease of silence under watch',
   const leases = new ConsumerLeases();
   const asks = (version: string, ...timesMs: number[]) =>
     timesMs.map((ms) => leases.hasExpired('p/c', version, ms));
+  leases.renew('p/c', 0);
   expect(asks('1', 0, 2000, 2999)).toEqual([false, false, false]);
   leases.renew('p/c', 2999);
   expect(asks('1', 3000, 5000)).toEqual([false, false]);
@@ -18,6 +19,11 @@ test('leases: an owner expires only after a whole lease of silence under watch',
   // Meanwhile the owner may have renewed elsewhere.
   expect(asks('2', 20_000)).toEqual([false]);
   expect([1, CONSUMER_LEASE_MS].map((ms) => leases.isRenewed('p/c', 2999 + ms))).toEqual([true, false]);
+});
+
+test('leases: a new coordinator waits two seconds for the owner', () => {
+  const leases = new ConsumerLeases();
+  expect([0, 1999, 2000].map((ms) => leases.hasExpired('p/c', '1', ms))).toEqual([false, false, true]);
 });
 
 test('dead letters: the longest names and keys give a valid key', () => {

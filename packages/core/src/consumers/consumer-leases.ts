@@ -2,13 +2,15 @@
  * Decides when the process that owns a consumer has been silent for long enough to be replaced.
  *
  * The owner is stored in the cluster, but its renewals are not: only the coordinator knows of them. A
- * coordinator that has not been watching gives the stored owner a full lease. Two coordinators may disagree
+ * coordinator that has not been watching gives the stored owner a new lease. Two coordinators may disagree
  * and make two processes overlap, which repeats records and skips none.
  */
 import { LIMITS } from '../limits.js';
 import { LruCache } from '../lru-cache.js';
 
 export const CONSUMER_LEASE_MS = 3000;
+/** For an owner that has never called this coordinator, since the failure of the previous one has taken time too. */
+const FIRST_LEASE_MS = 2000;
 
 interface Lease {
   /** The version of the stored progress. A new one shows that its owner is alive. */
@@ -33,7 +35,9 @@ export class ConsumerLeases {
     const isKnown = known?.version === version && nowMs - known.watchedMs < CONSUMER_LEASE_MS;
     const sinceMs = isKnown ? known.sinceMs : nowMs;
     this.#watched.set(consumer, { version, sinceMs, watchedMs: nowMs }, 1);
-    return nowMs - sinceMs >= CONSUMER_LEASE_MS;
+    return (
+      nowMs - sinceMs >= (this.#renewedMs.get(consumer) === undefined ? FIRST_LEASE_MS : CONSUMER_LEASE_MS)
+    );
   }
 
   isRenewed(consumer: string, nowMs: number): boolean {

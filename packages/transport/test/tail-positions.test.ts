@@ -80,6 +80,16 @@ describe('tail positions', () => {
     expect(covered.get('b')?.head).toBe(last);
   });
 
+  test('a backlog that does not grow has one checkpoint, which holds no buffer of a response', () => {
+    const comparison = new ReplicaComparison('a');
+    const received = () => ({ ...endOf('B', 5), root: Buffer.alloc(65_536, 5).subarray(0, 1) });
+    for (let i = 0; i < 10; i++) round(comparison, received(), endOf('A', 5));
+    round(comparison, endOf('B', 6), endOf('A', 5));
+    expect(comparison.checkpoints).toBe(1);
+    const b = round(comparison, endOf('B', 6), endOf('A', 5), { reached: 5 }).covered.get('b');
+    expect([b?.head, b?.root.buffer.byteLength]).toEqual([5, 1]);
+  });
+
   test('a replica is ahead after two seconds with a counter that the serving one lacks', () => {
     const comparison = new ReplicaComparison('a');
     const aheadAt = (nowMs: number, b: number, a: number) =>

@@ -35,7 +35,7 @@ interface Checkpoint {
 /** How long the serving replica may lack a counter that another has. */
 const LAG_MS_MAX = 2000;
 /** Checkpoints queue up behind a slow consumer. Beyond this many, every second one is dropped. */
-export const CHECKPOINTS_MAX = 1024;
+export const CHECKPOINTS_MAX = 512;
 
 export class ReplicaComparison {
   readonly #serving: string;
@@ -82,10 +82,15 @@ export class ReplicaComparison {
     return { covered: this.#take(({ at }) => own.isAllSeen || hasReached(place, at)), ahead };
   }
 
-  #add(checkpoint: Checkpoint): void {
+  #add({ at, ends }: Checkpoint): void {
+    // Checkpoints at one place take effect together, so they are kept as one.
+    const same = hasReached(this.#checkpoints.at(-1)?.at, at) ? this.#checkpoints.pop() : undefined;
+    const all = new Map(same?.ends);
+    // A root is a view, which would keep the whole buffer of its response alive.
+    for (const [node, end] of ends) all.set(node, { ...end, root: new Uint8Array(end.root) });
     if (this.#checkpoints.length >= CHECKPOINTS_MAX)
       this.#checkpoints = this.#checkpoints.filter((_, i) => i % 2 === 1);
-    this.#checkpoints.push(checkpoint);
+    this.#checkpoints.push({ at: same?.at ?? at, ends: all });
   }
 
   #take(isReached: (checkpoint: Checkpoint) => boolean): Map<string, TailEnd> {

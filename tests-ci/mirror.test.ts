@@ -218,6 +218,52 @@ test('S3: more partitions than slots are archived, ClickHouse queries the files,
   });
 });
 
+test('S3: partitions that take turns outlast a crashed mirror, an isolated node and a dead one', async () => {
+  await using cluster = await startCluster();
+  const { client } = cluster;
+  // So many that a round takes longer than a lease.
+  const partitions = Array.from({ length: 80 }, (_, i) => client.partition(`api${i}`));
+  const appendAll = (value: string) => Promise.all(partitions.map((partition) => partition.append(value)));
+  const options = { to: `s3://${BUCKET}/turns`, name: 'turns', s3: s3.options };
+  {
+    await using crashing = createClient({ nodes: cluster.urls });
+    await new Promise((onActive) =>
+      crashing
+        .partition('api0')
+        .consume('turns', () => {}, { onActive })
+        .catch(() => {}),
+    );
+  }
+  await appendAll('after a crash');
+  await using _running = startMirror(client, 'api*', options);
+  await caughtUp(client, 80);
+  await cluster.isolate('node1');
+  await appendAll('with an isolated node');
+  await caughtUp(client, 80);
+  await cluster.rejoin('node1');
+  await cluster.untilHealed();
+  await cluster.kill('node2');
+  await appendAll('with a dead node');
+  await caughtUp(client, 80);
+  const archived = await inArchive(s3, 'turns');
+  expect(new Set(archived.map(({ partition, value }) => `${partition} ${value}`)).size).toBe(240);
+});
+
+test('Kafka: a partition that takes turns commits the records before one that is too large', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const { client } = cluster;
+  await kafka.createTopic('turns', { 'max.message.bytes': '2000' });
+  await client.partition('api0').appendMany([1, 2, 'x'.repeat(5000)]);
+  for (let i = 1; i < 20; i++) await client.partition(`api${i}`).append(i);
+  await using _running = startMirror(client, 'api*', { to: `kafka://${kafka.address}/turns` });
+  await eventually(
+    'a lag of only the refused record',
+    () => client.consumers.list(),
+    (all) => all.length === 20 && all.every(({ partition, lag }) => lag === (partition === 'api0' ? 1 : 0)),
+  );
+  expect(new Set((await inTopic(kafka, 'turns')).map((one) => one.partition + one.version)).size).toBe(21);
+});
+
 test('S3: a cluster is backed up, verified and restored by the commands', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   await using target = await startCluster();

@@ -67,7 +67,8 @@ export function openTail(
     onGap = gapWarning(),
     windowBytes,
     ...options
-  }: TailOptions & Pick<TailSettings, 'hasWaited' | 'ignoresLowWater'> & { readonly windowBytes?: number },
+  }: TailOptions &
+    Pick<TailSettings, 'hasWaited' | 'ignoresLowWater' | 'onCaughtUp'> & { readonly windowBytes?: number },
 ): Tail {
   return new Tail(partition, nodesOf(pool, partition, windowBytes), { ...options, from, onGap });
 }

@@ -155,6 +155,31 @@ test('consume: nothing repeats after a clean stop, and lag, reset and removal wo
   for await (const { name } of client.partitions()) expect(name).toBe('orders');
 });
 
+test('consume: onCaughtUp follows the commit of the backlog, also if the last replica is isolated or dead', async () => {
+  await using cluster = await startCluster();
+  const orders = cluster.client.partition('orders');
+  const drain = async () => {
+    const options = { batchRecordsMax: 7, batchWaitMs: 3_600_000 };
+    const consumer = collect(orders, 'billing', { ...options, onCaughtUp: () => void consumer.stop() });
+    await consumer.ended;
+    return consumer.values;
+  };
+  expect(await drain()).toEqual([]);
+  await orders.appendMany(numbers(0, 20), { consistency: 'ALL' });
+  expect(await drain()).toEqual(numbers(0, 20));
+  expect(await drain()).toEqual([]);
+
+  const [first = '', second = ''] = (await orders.details())?.primaries ?? [];
+  await cluster.isolate(first);
+  await orders.append('isolated');
+  expect(await drain()).toContain('isolated');
+  await cluster.rejoin(first);
+  await cluster.untilHealed();
+  await cluster.kill(second);
+  await orders.append('dead');
+  expect(await drain()).toContain('dead');
+});
+
 test('reset: the end is that of the partition, not of a replica that is behind', async () => {
   await using cluster = await startCluster({ reconciliation: { intervalMs: 0 } });
   const { client } = cluster;

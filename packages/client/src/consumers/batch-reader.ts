@@ -10,6 +10,8 @@ export interface Batch {
   /** Resumes after this batch. Undefined while the tail has no place. */
   readonly cursor: TailCursor | undefined;
   readonly highestCounter: number;
+  /** It is the first batch to end after `flush()`. */
+  readonly isFlushed: boolean;
 }
 
 type Limits = Pick<ConsumeSettings, 'batchRecordsMax' | 'batchBytesMax' | 'batchWaitMs'>;
@@ -23,6 +25,7 @@ export class BatchReader {
   readonly #limits: Limits;
   #page: Iterator<TailedFrame> | undefined;
   #isFetching = false;
+  #isFlushing = false;
   #failure: { readonly thrown: unknown } | undefined;
   #wake = (): void => {};
 
@@ -40,7 +43,12 @@ export class BatchReader {
     const frames: Uint8Array[] = [];
     let [bytes, highestCounter] = [0, 0];
     let untilMs = this.#runtime.now() + IDLE_MS;
-    while (this.#page !== undefined || (await this.#fetch(untilMs))) {
+    const endAt = (cursor: TailCursor | undefined): Batch => {
+      const isFlushed = this.#isFlushing;
+      this.#isFlushing = false;
+      return { frames, cursor, highestCounter, isFlushed };
+    };
+    while (this.#page !== undefined || (!this.#isFlushing && (await this.#fetch(untilMs)))) {
       const next = this.#page?.next();
       if (next === undefined || next.done === true) {
         this.#page = undefined;
@@ -51,10 +59,15 @@ export class BatchReader {
       frames.push(frame);
       bytes += frame.length;
       highestCounter = Math.max(highestCounter, frameCounter(frame));
-      if (frames.length >= batchRecordsMax || bytes >= batchBytesMax)
-        return { frames, cursor, highestCounter };
+      if (frames.length >= batchRecordsMax || bytes >= batchBytesMax) return endAt(cursor);
     }
-    return { frames, cursor: this.#tail.cursor, highestCounter };
+    return endAt(this.#tail.cursor);
+  }
+
+  /** Ends the current or next batch without waiting for more records. */
+  flush(): void {
+    this.#isFlushing = true;
+    this.#wake();
   }
 
   /** Call it after the tail's signal has aborted. */

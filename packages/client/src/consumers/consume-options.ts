@@ -31,6 +31,11 @@ export interface ConsumeOptions {
   readonly onUnreadable?: ((error: MendlogError) => void) | undefined;
   /** Called when this process begins and ceases to be the one that consumes. */
   readonly onActive?: ((isActive: boolean) => void) | undefined;
+  /**
+   * Called when this process has handled and committed what a majority of the replicas held when it became active,
+   * and again after a failover. The last batch of that backlog does not wait for `batchWaitMs`.
+   */
+  readonly onCaughtUp?: (() => void) | undefined;
 }
 
 export interface ConsumeSettings extends ConsumeOptions {
@@ -54,6 +59,7 @@ const OPTION_NAMES = namesOf<ConsumeOptions>({
   onGap: true,
   onUnreadable: true,
   onActive: true,
+  onCaughtUp: true,
 });
 
 const MIB = 1024 * 1024;

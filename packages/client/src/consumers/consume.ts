@@ -58,7 +58,7 @@ class ActiveConsumer {
 
   async run(): Promise<void> {
     const { pool, settings, lease } = this.#running;
-    const { partition, onGap, onActive } = settings;
+    const { partition, onGap, onActive, onCaughtUp } = settings;
     using ended = this.#ended;
     const { cursor: from = 'start', hasWaited, ignoresLowWater } = this.#term;
     const tail = openTail(partition, pool, {
@@ -66,6 +66,7 @@ class ActiveConsumer {
       hasWaited,
       ignoresLowWater,
       onGap,
+      onCaughtUp: onCaughtUp && ((): void => batches.flush()),
       windowBytes: Math.max(WINDOW_BYTES_MIN, settings.batchBytesMax / 2),
       signal: ended.signal,
       patienceMs: Number.POSITIVE_INFINITY,
@@ -98,7 +99,7 @@ class ActiveConsumer {
     let [handledMs, committedMs] = [Number.NEGATIVE_INFINITY, pool.runtime.now()];
     settings.onActive?.(true);
     while (!signal.aborted) {
-      const { frames, cursor, highestCounter } = await batches.next();
+      const { frames, cursor, highestCounter, isFlushed } = await batches.next();
       if (frames.length > 0) {
         await deliver(frames, signal);
         handledMs = pool.runtime.now();
@@ -107,12 +108,13 @@ class ActiveConsumer {
       if (cursor !== undefined && (cursor.seenTo ?? 0) < (committed?.seenTo ?? 0)) position = 0;
       position = Math.max(position, highestCounter, cursor?.seenTo ?? 0);
       const nowMs = pool.runtime.now();
-      const isDue = nowMs - handledMs < FOLLOW_UP_MS || nowMs - committedMs >= IDLE_COMMIT_MS;
+      const isDue = isFlushed || nowMs - handledMs < FOLLOW_UP_MS || nowMs - committedMs >= IDLE_COMMIT_MS;
       if (cursor === undefined || !(isDue || outlineOf(cursor) !== outlineOf(committed))) continue;
       this.#uncommitted = { cursor, position };
       if (!(await lease.renew(this.#term, this.#uncommitted, signal))) return;
       this.#uncommitted = undefined;
       [committed, committedMs] = [cursor, nowMs];
+      if (isFlushed) settings.onCaughtUp?.();
     }
   }
 

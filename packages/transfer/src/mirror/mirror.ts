@@ -57,8 +57,8 @@ const OPTION_NAMES = namesOf<MirrorOptions>({
 });
 
 const DISCOVERY_MS = 2000;
-/** Well below the time after which an idle partition loses its slot. */
-const SHARED_WAIT_MS_MAX = 200;
+/** Well below the time for which a partition that has not caught up keeps its slot. */
+const SHARED_WAIT_MS_MAX = 3000;
 
 /**
  * Copies every record of the matching partitions, including later ones, at least once. `partitions` are names or
@@ -98,6 +98,11 @@ class Mirror {
   readonly #name: string;
   readonly #ended = new AbortController();
   readonly #failures: unknown[] = [];
+  /**
+   * For each partition that lost its slot in the middle of a batch, how many records the target had accepted. These
+   * form its next batch, so that they are committed instead of being sent again with every slot.
+   */
+  readonly #accepted = new Map<string, number>();
 
   constructor(client: Client, sink: Sink, options: MirrorOptions) {
     const { to, name = `${to.split(':')[0]}-${sha256Of(to).slice(0, 8)}` } = options;
@@ -119,7 +124,7 @@ class Mirror {
     let wasFailing = false;
     while (!signal.aborted && given?.aborted !== true) {
       try {
-        slots.add((await this.#matching(patterns)).filter((name) => name !== deadLetter));
+        slots.follow((await this.#matching(patterns)).filter((name) => name !== deadLetter));
         wasFailing = false;
       } catch (thrown) {
         if (signal.aborted) break;
@@ -143,8 +148,10 @@ class Mirror {
     return names;
   }
 
-  #follow(partition: string, slot: Slot): Promise<void> {
+  async #follow(partition: string, slot: Slot): Promise<void> {
     const { batchWaitMs = this.#sink.batch.batchWaitMs, onGap } = this.#options;
+    const accepted = this.#accepted.get(partition);
+    this.#accepted.delete(partition);
     /** A retry of the batch that begins with `first` resumes where the last attempt failed. */
     let batch: { readonly first: SinkRecord | undefined; done: number } = { first: undefined, done: 0 };
     const handle = async (records: readonly SinkRecord[], signal: AbortSignal): Promise<void> => {
@@ -152,16 +159,20 @@ class Mirror {
       while (batch.done < records.length)
         batch.done += await this.#write(partition, records.slice(batch.done), signal);
       batch = { first: undefined, done: 0 };
+      if (accepted !== undefined) slot.release();
     };
-    return this.#client
+    await this.#client
       .partition(partition, { codec: bytesCodec })
       .consume(this.#name, (records, { signal }) => slot.busy(() => handle(records, signal)), {
         ...this.#sink.batch,
+        ...(accepted !== undefined && { batchRecordsMax: accepted }),
         batchWaitMs: slot.isShared ? Math.min(batchWaitMs, SHARED_WAIT_MS_MAX) : batchWaitMs,
         signal: slot.signal,
         onError: this.#report,
         onGap,
+        onCaughtUp: slot.done,
       });
+    if (batch.done > 0) this.#accepted.set(partition, batch.done);
   }
 
   /** Resolves to how many of the first records are written or set aside. */

@@ -31,6 +31,8 @@ export interface TailSettings {
   readonly ignoresLowWater?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onBegin?: (() => void) | undefined;
+  /** Called when the tail has delivered what a majority of the replicas held at its start, or at its last failover. */
+  readonly onCaughtUp?: (() => void) | undefined;
   readonly onGap: (gap: TailGap) => void;
 }
 
@@ -141,6 +143,7 @@ export class Tail {
         places,
         serving: node,
         onResponse: () => this.#working(),
+        onCaughtUp: this.#options.onCaughtUp,
         onFailure: (failure) => lost.abort(failure),
         onBehind(other) {
           better = other;

@@ -15,6 +15,8 @@ export interface TailProbesOptions {
   readonly onFailure: (error: MendlogError) => void;
   /** Another replica would serve better. */
   readonly onBehind: (node: TailNode) => void;
+  /** Called once the tail has delivered what a majority of the replicas held. Until then, the rounds are fast. */
+  readonly onCaughtUp: (() => void) | undefined;
 }
 
 /** A failover repeats the records of about three rounds. */
@@ -27,6 +29,7 @@ export class TailProbes implements Disposable {
   readonly #comparison: ReplicaComparison;
   readonly #inFlight = new Set<string>();
   readonly #timer: Timer;
+  #onCaughtUp: TailProbesOptions['onCaughtUp'];
   #ticks = 0;
   #fastUntilMs = 0;
   #slowUntilMs = 0;
@@ -35,6 +38,7 @@ export class TailProbes implements Disposable {
 
   constructor(options: TailProbesOptions) {
     this.#options = options;
+    this.#onCaughtUp = options.onCaughtUp;
     this.#comparison = new ReplicaComparison(options.serving.id);
     this.#timer = options.runtime.setInterval(() => this.#tick(), ROUND_MS);
     this.#timer.unref();
@@ -53,7 +57,8 @@ export class TailProbes implements Disposable {
   #tick(): void {
     const { runtime, replicas, serving } = this.#options;
     const nowMs = runtime.now();
-    const isFast = nowMs < this.#fastUntilMs && nowMs >= this.#slowUntilMs;
+    const isFast =
+      (nowMs < this.#fastUntilMs || this.#onCaughtUp !== undefined) && nowMs >= this.#slowUntilMs;
     if (this.#ticks++ % (SLOW_ROUND_MS / ROUND_MS) !== 0 && !isFast) return;
     for (const node of [serving, ...replicas.known.filter(({ id }) => id !== serving.id)]) {
       if (this.#inFlight.has(node.id)) continue;
@@ -81,8 +86,12 @@ export class TailProbes implements Disposable {
     onResponse();
     const { covered, ahead } = this.#comparison.answer(question, own, runtime.now());
     if (covered.size > 0) places.covered(covered, own.primaries);
-    const isMajority = covered.size >= majorityOf(own.primaries.length);
-    places.gaps.compared(isMajority ? lowWaterOf([...covered.values()], own.primaries.length) : undefined);
+    const [ends, majority] = [[...covered.values()], majorityOf(own.primaries.length)];
+    places.gaps.compared(ends.length >= majority ? lowWaterOf(ends, own.primaries.length) : undefined);
+    if (ends.filter(({ status }) => status?.isCurrent).length >= majority) {
+      this.#onCaughtUp?.();
+      this.#onCaughtUp = undefined;
+    }
     const better = replicas.known.find((node) => ahead.includes(node.id) && node.isResponsive());
     if (better !== undefined) onBehind(better);
   }

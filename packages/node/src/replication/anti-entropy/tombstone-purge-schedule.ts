@@ -67,7 +67,7 @@ export class TombstonePurger {
     const { peers, placement } = this.#options;
     const areAllUp = placement.replicaSet(partition).every((nodeId) => peers.isAlive(nodeId));
     if (!areAllUp || peers.view.current.move !== undefined) return false;
-    return (await this.#run(partition, counter, async () => false)) !== 'unproven';
+    return (await this.#run(partition, counter, async () => 0)) !== 'unproven';
   }
 
   async #runPass(): Promise<void> {
@@ -96,12 +96,12 @@ export class TombstonePurger {
 
   async #round(partition: string, settledHead: number): Promise<void> {
     const { store, log, ended } = this.#options;
-    const mayPurge = async (to: number) => {
+    const limit = (to: number) => {
       const from = Math.max(store.purgedTo(partition), store.trimmedTo(partition)) + 1;
-      return (await this.#limit(partition, { from, to })) >= to;
+      return this.#limit(partition, { from, to });
     };
     try {
-      const outcome = await this.#run(partition, settledHead, mayPurge);
+      const outcome = await this.#run(partition, settledHead, limit);
       ended(outcome);
       if (outcome === 'unproven')
         log.info('tombstone purge postponed: the replicas still differ', { partition });
@@ -112,20 +112,24 @@ export class TombstonePurger {
     }
   }
 
-  /** `mayPurge` is asked once the replicas are proven identical up to a counter. */
+  /** Once the replicas are proven identical up to a counter, `limit` says how much of that to purge. */
   async #run(
     partition: string,
     settledHead: number,
-    mayPurge: (counter: number) => Promise<boolean>,
+    limit: (counter: number) => Promise<number>,
   ): Promise<PurgeOutcome> {
-    const { peers, placement } = this.#options;
+    const { store, peers, placement } = this.#options;
     const replicas = placement.replicaSet(partition);
     const purge = new TombstonePurge({ self: peers.self, primaries: replicas, settledHead });
     const { epoch } = peers.view;
     let step = purge.start();
     while (step.need !== 'nothing') {
+      if (step.need === 'purge' && purge.isProven) {
+        const counter: number = Math.min(step.counter, await limit(step.counter));
+        if (counter < step.counter && counter <= store.purgedTo(partition)) return 'idle';
+        step = { ...step, counter };
+      }
       const next = step;
-      if (next.need === 'purge' && purge.isProven && !(await mayPurge(next.counter))) return 'idle';
       step = await peers.view.within(epoch, () => this.#perform(partition, purge, next));
     }
     return step.outcome;

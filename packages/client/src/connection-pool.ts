@@ -197,24 +197,20 @@ export class NodePool {
     return mayWorkElsewhere(error) ? this.pickOther(partition, tried) : undefined;
   }
 
-  /** Sends a request to the partition's node, and to another if that one is shutting down. */
-  request<Result>(partition: string, send: (connection: NodeConnection) => Promise<Result>): Promise<Result> {
-    return this.#send(partition, send, isDraining);
-  }
-
   /** Like `request()`, for a request without effects, which is repeated after other failures too. */
   read<Result>(
     partition: string,
     send: (connection: NodeConnection) => Promise<Result>,
     signal?: AbortSignal,
   ): Promise<Result> {
-    return this.#send(partition, send, () => signal?.aborted !== true);
+    return this.request(partition, send, () => signal?.aborted !== true);
   }
 
-  async #send<Result>(
+  /** Sends a request to the partition's node. By default, it tries another only if that one is shutting down. */
+  async request<Result>(
     partition: string,
     send: (connection: NodeConnection) => Promise<Result>,
-    mayRepeat: (error: MendlogError) => boolean,
+    mayRepeat: (error: MendlogError) => boolean = isDraining,
   ): Promise<Result> {
     await this.ready();
     const tried: NodeConnection[] = [];

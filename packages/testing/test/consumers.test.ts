@@ -205,6 +205,25 @@ test('reset: the end is that of the partition, not of a replica that is behind',
   }
 });
 
+test('reset: it passes over an isolated node, and needs a majority of the replicas', async () => {
+  await using cluster = await startCluster();
+  const { client } = cluster;
+  await client.createPartition('orders', { replicationFactor: 2 });
+  for (const { id } of cluster.nodes) {
+    await cluster.isolate(id);
+    // A new client has no open circuit breakers.
+    await using fresh = createClient({ nodes: cluster.urls });
+    await fresh.consumers.reset('orders', 'billing', { to: 'start' });
+    await fresh.consumers.remove('orders', 'billing');
+    await cluster.rejoin(id);
+  }
+  await cluster.kill((await client.partition('orders').details())?.primaries[0] ?? '');
+  await using fresh = createClient({ nodes: cluster.urls });
+  await expect(fresh.consumers.reset('orders', 'billing', { to: 'end' })).rejects.toMatchObject({
+    code: 'UNAVAILABLE',
+  });
+});
+
 test('consume: one process is active, and another takes over after its crash and that of a node', async () => {
   await using cluster = await startCluster();
   const orders = cluster.client.partition('orders');
@@ -294,6 +313,21 @@ test('consumers: a tenant sees and moves only its own, and cannot reach where th
     () => anyName.partition('__mendlog.consumers').entries().next(),
   ])
     await expect(refused()).rejects.toMatchObject({ code: 'FORBIDDEN' });
+});
+
+test('waitFor: a purge goes as far as a consumer that is behind', async () => {
+  await using cluster = await startCluster({ nodes: 1, tombstones: { purgeIntervalMs: 100 } });
+  const keys = cluster.client.partition('keys');
+  await cluster.client.createPartition('keys', { waitFor: 'archive' });
+  await Promise.all(numbers(0, 10).map((i) => keys.delete(`k${i}`)));
+  const consumer = collect(keys, 'archive', { batchRecordsMax: 4 }, () => void consumer.stop());
+  await consumer.ended;
+  const left = await eventually(
+    'a purge',
+    () => keys.details(),
+    (details) => Number(details?.records) <= 10 - consumer.values.length,
+  );
+  expect(left?.records).toBe(10 - consumer.values.length);
 });
 
 test('waitFor: retention stops at what the consumer has handled, and health says so', async () => {

@@ -1,5 +1,5 @@
 /** Lists, resets and removes consumers. */
-import { CONSUMERS_PARTITION } from '@mendlog/core';
+import { CONSUMERS_PARTITION, isDraining, type MendlogError } from '@mendlog/core';
 import type { ConsumerState } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connection-pool.js';
@@ -55,8 +55,10 @@ export class ConsumerAdmin {
     const input = { partitionId: partition, name, to };
     return untilAborted(signal, async () =>
       consumerOf(
-        await this.#pool.request(CONSUMERS_PARTITION, ({ call }) =>
-          call.consumers.reset.mutate(input, { signal }),
+        await this.#pool.request(
+          CONSUMERS_PARTITION,
+          ({ call }) => call.consumers.reset.mutate(input, { signal }),
+          isUnavailable,
         ),
       ),
     );
@@ -66,9 +68,18 @@ export class ConsumerAdmin {
   async remove(partition: string, name: string, { signal }: ChangeOptions = {}): Promise<void> {
     const input = { partitionId: partition, name };
     await untilAborted(signal, () =>
-      this.#pool.request(CONSUMERS_PARTITION, ({ call }) => call.consumers.remove.mutate(input, { signal })),
+      this.#pool.request(
+        CONSUMERS_PARTITION,
+        ({ call }) => call.consumers.remove.mutate(input, { signal }),
+        isUnavailable,
+      ),
     );
   }
+}
+
+/** The node is shutting down or cut off, and has changed nothing. */
+function isUnavailable(error: MendlogError): boolean {
+  return isDraining(error) || error.code === 'UNAVAILABLE';
 }
 
 function consumerOf({ partitionId, ...rest }: ConsumerState): Consumer {

@@ -2,7 +2,7 @@
  * Finds the cursor after everything that has been acknowledged. The end of a replica that is behind will not do: the
  * records that it lacks arrive after it.
  */
-import { MendlogError } from '@mendlog/core';
+import { MendlogError, majorityOf } from '@mendlog/core';
 import { contains } from './tail-comparison.js';
 import { type TailCursor, TailPlaces } from './tail-cursor.js';
 import type { TailEnd } from './tail-messages.js';
@@ -13,7 +13,7 @@ import { TailReplicas } from './tail-replicas.js';
 const PATIENCE_MS = 4000;
 const POLL_MS = 50;
 
-/** Rejects with UNAVAILABLE unless some replica soon has the records of all that responded. */
+/** Rejects with UNAVAILABLE unless a majority responds, and one of them soon has the records of the others. */
 export async function endCursor(
   partition: string,
   nodes: TailNodes,
@@ -32,7 +32,9 @@ export async function endCursor(
     const places = TailPlaces.fromEnds(partition, ends, replicas.known.length);
     for (const [node, end] of ends) if (isBehind(node, end, before)) places.forget(node);
     places.serve(undefined);
-    if (places.cursor !== undefined) return places.cursor;
+    const inSync = [...before.values()].filter(({ status }) => status?.isCurrent);
+    if (places.cursor !== undefined && inSync.length >= majorityOf(replicas.known.length))
+      return places.cursor;
     before = ends;
     await runtime.pause(POLL_MS, signal);
   } while (runtime.now() < untilMs);
@@ -43,5 +45,5 @@ export async function endCursor(
 }
 
 function isBehind(node: string, own: TailEnd, before: ReadonlyMap<string, TailEnd>): boolean {
-  return before.size === 0 || [...before].some(([other, end]) => other !== node && !contains(own, end));
+  return [...before].some(([other, end]) => other !== node && !contains(own, end));
 }

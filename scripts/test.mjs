@@ -113,6 +113,7 @@ const longTests = [
   'packages/testing/test/tail-failover.test.ts',
   'packages/transfer/test/cluster-backup.test.ts',
   'packages/transfer/test/concurrent-changes.test.ts',
+  'packages/transfer/test/restored-consumers.test.ts',
   'packages/transport/test/connection-faults.test.ts',
   'tests/any-level.test.ts',
   'tests/backup-commands.test.ts',

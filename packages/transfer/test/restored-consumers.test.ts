@@ -120,6 +120,70 @@ test('restore: a consumer gets a write at ANY that was handed off after it stopp
   expect(await consumedAfterRestore(folder.path)).toContain('late');
 });
 
+test('an active consumer gets old records that were imported before its replica was removed', async () => {
+  await using cluster = await startCluster({ nodes: 2, replicationFactor: 1 });
+  const { client } = cluster;
+  const orders = client.partition('orders');
+  await stopAtEnd(client);
+  // More than a node sends ahead.
+  await orders.appendMany(Array.from({ length: 100 }, () => 'x'.repeat(20_000)));
+  const stop = new AbortController();
+  const values: unknown[] = [];
+  await orders.consume(
+    'billing',
+    async (records) => {
+      if (values.length === 0) {
+        await importIntoCluster(client, EXPORT);
+        await cluster.removeNode((await orders.details())?.primaries[0] ?? '');
+        await orders.append('last');
+      }
+      values.push(...records.map(({ value }) => String(value).slice(0, 4)));
+    },
+    {
+      batchBytesMax: 100_000,
+      signal: stop.signal,
+      onError() {},
+      onCaughtUp: () => values.includes('last') && stop.abort(),
+    },
+  );
+  expect(values).toContain('late');
+});
+
+test('restore: a consumer gets old records that are imported into a partition that had been dropped', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await startCluster({ nodes: 1 });
+  await stopAtEnd(cluster.client);
+  await cluster.client.partition('orders').drop();
+  await backupCluster(cluster.client, { to: folder.path });
+
+  await using target = await startCluster({ nodes: 1 });
+  await restoreCluster(target.client, { from: folder.path });
+  await importIntoCluster(target.client, EXPORT);
+  await target.client.partition('orders').append('last');
+  expect(await consumed(target.client, (values) => values.includes('last'))).toEqual(['late', 'last']);
+});
+
+test('restore: it warns of a consumer that a purge had overtaken', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await startCluster({ nodes: 1, tombstones: { purgeIntervalMs: 100 } });
+  const { client } = cluster;
+  const orders = client.partition('orders');
+  await stopAtEnd(client);
+  await orders.delete('key');
+  await client.consumers.reset('orders', 'current', { to: 'end' });
+  await eventually(
+    'the purge',
+    () => orders.details(),
+    (details) => details?.records === 2,
+  );
+  await backupCluster(client, { to: folder.path });
+
+  await using target = await startCluster({ nodes: 1 });
+  expect((await restoreCluster(target.client, { from: folder.path })).warnings).toEqual([
+    'the consumer billing of orders may miss deletes that were purged before the backup',
+  ]);
+});
+
 test('restore: the position of a consumer follows counters that are used again', async () => {
   using folder = temporaryFolder();
   await using cluster = await startCluster({ nodes: 1 });
@@ -131,6 +195,7 @@ test('restore: the position of a consumer follows counters that are used again',
   await using target = await startCluster({ nodes: 1 });
   await restoreCluster(target.client, { from: folder.path });
   await target.client.partition('orders').append('first');
+  expect(await target.client.consumers.list()).toMatchObject([{ position: 0, lag: 1 }]);
   await consumed(target.client, (values) => values.includes('first'));
   await target.client.partition('orders').append('second');
   expect(await target.client.consumers.list()).toMatchObject([{ position: 1, lag: 1 }]);

@@ -10,6 +10,7 @@ export interface Batch {
   /** Resumes after this batch. Undefined while the tail has no place. */
   readonly cursor: TailCursor | undefined;
   readonly highestCounter: number;
+  readonly hasUsedLowWater: boolean;
   /** It is the first batch to end after `flush()`. */
   readonly isFlushed: boolean;
 }
@@ -46,7 +47,7 @@ export class BatchReader {
     const endAt = (cursor: TailCursor | undefined): Batch => {
       const isFlushed = this.#isFlushing;
       this.#isFlushing = false;
-      return { frames, cursor, highestCounter, isFlushed };
+      return { frames, cursor, highestCounter, hasUsedLowWater: this.#tail.hasUsedLowWater, isFlushed };
     };
     while (this.#page !== undefined || (!this.#isFlushing && (await this.#fetch(untilMs)))) {
       const next = this.#page?.next();

@@ -99,7 +99,7 @@ class ActiveConsumer {
     let [handledMs, committedMs] = [Number.NEGATIVE_INFINITY, pool.runtime.now()];
     settings.onActive?.(true);
     while (!signal.aborted) {
-      const { frames, cursor, highestCounter, isFlushed } = await batches.next();
+      const { frames, cursor, highestCounter, hasUsedLowWater, isFlushed } = await batches.next();
       if (frames.length > 0) {
         await deliver(frames, signal);
         handledMs = pool.runtime.now();
@@ -110,7 +110,7 @@ class ActiveConsumer {
       const nowMs = pool.runtime.now();
       const isDue = isFlushed || nowMs - handledMs < FOLLOW_UP_MS || nowMs - committedMs >= IDLE_COMMIT_MS;
       if (cursor === undefined || !(isDue || outlineOf(cursor) !== outlineOf(committed))) continue;
-      this.#uncommitted = { cursor, position };
+      this.#uncommitted = { cursor, position, hasUsedLowWater };
       if (!(await lease.renew(this.#term, this.#uncommitted, signal))) return;
       this.#uncommitted = undefined;
       [committed, committedMs] = [cursor, nowMs];

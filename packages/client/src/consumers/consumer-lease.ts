@@ -9,6 +9,8 @@ export interface Progress {
   readonly cursor: TailCursor;
   /** The highest counter that was handled. */
   readonly position: number;
+  /** The cursor relies on the low-water mark, so the node refuses it if an import has made that unsafe. */
+  readonly hasUsedLowWater: boolean;
 }
 
 /** The time for which a process is the active one. */

@@ -4,7 +4,7 @@ import { MendlogError } from '../error-codes.js';
 /** It is replicated like any partition, but is not listed, and tokens cannot reach it. */
 export const CONSUMERS_PARTITION = '__mendlog.consumers';
 
-/** Its value is a time in milliseconds, until which an import may have added records below the partition's head. */
+/** Its value is a time in milliseconds, until which an import may have added old records to the partition. */
 export function importedUntilKey(partition: string): string {
   return `imported/${partition}`;
 }

@@ -17,6 +17,7 @@ export interface Outline {
   readonly rows: Uint8Array;
   readonly head: number;
   readonly trimmedTo: number;
+  readonly purgedTo?: number | undefined;
 }
 
 export interface OutlineRow {
@@ -28,11 +29,16 @@ export interface OutlineRow {
 }
 
 export function outlineOf(
-  store: Pick<Store, 'rows' | 'head' | 'trimmedTo'>,
+  store: Pick<Store, 'rows' | 'head' | 'trimmedTo' | 'purgedTo'>,
   { partition, level, range }: OutlineRequest,
 ): Outline {
   const rows = store.rows(partition, level, [range]);
-  return { rows, head: store.head(partition), trimmedTo: store.trimmedTo(partition) };
+  return {
+    rows,
+    head: store.head(partition),
+    trimmedTo: store.trimmedTo(partition),
+    purgedTo: store.purgedTo(partition),
+  };
 }
 
 /** The rows of which any replica holds untrimmed records. */

@@ -82,6 +82,7 @@ export async function backupPartition(
     name,
     options,
     trimmedTo,
+    purgedTo: (await source.describe()).purgedTo,
     ranges: ranges.filter(({ to }) => to > trimmedTo),
     rewritten: await writer.write(source.rewrittenKeys(start), onChunk),
   };

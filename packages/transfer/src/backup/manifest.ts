@@ -49,6 +49,8 @@ export interface BackedUpPartition {
   readonly name: string;
   readonly options?: PartitionOptions | undefined;
   readonly trimmedTo: number;
+  /** The purge watermark after the records were read. */
+  readonly purgedTo?: number | undefined;
   readonly ranges: readonly BackedUpRange[];
   /** The keys that were written during the backup. */
   readonly rewritten: readonly Chunk[];

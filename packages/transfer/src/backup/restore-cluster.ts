@@ -33,6 +33,7 @@ import {
   readManifest,
   summaryOf,
 } from './manifest.js';
+import { restoreConsumers } from './restore-consumers.js';
 
 export type ClusterRestoreOptions = ClusterBackupLocation;
 
@@ -69,8 +70,7 @@ class Restore {
     const calls = this.#calls;
     const summary = summaryOf(manifest);
     const internal = this.#client.partition(CONSUMERS_PARTITION, { codec: textCodec });
-    // First, since its error says that a token is not enough.
-    await calls.call('', (call) => call.transfer.loadTokens.mutate({ tokens: [] }));
+    await calls.expectSecret();
     await this.#expectChunks(manifest);
     const marker = await calls.retried(() => internal.get(MARKER, QUORUM));
     if (marker?.value !== manifest.id) {
@@ -90,7 +90,9 @@ class Restore {
         this.#options.onProgress?.({ records, recordsInAll: summary.records });
       }),
     );
-    await this.#restoreConsumers(manifest);
+    this.#warnings.push(
+      ...(await restoreConsumers(manifest, { client: this.#client, calls, store: this.#store })),
+    );
     for (const token of manifest.tokens)
       await calls.call('', (call) => call.transfer.loadTokens.mutate({ tokens: [token] }));
     if (manifest.tokens.length > 0)
@@ -196,17 +198,6 @@ class Restore {
           await partition.put(key, value, QUORUM);
       }),
     );
-  }
-
-  /** After the records, since a cursor passes over older records that arrive before it has caught up. */
-  async #restoreConsumers({ consumers }: Manifest): Promise<void> {
-    const internal = this.#client.partition(CONSUMERS_PARTITION, { codec: bytesCodec });
-    for (const chunk of consumers) {
-      const records = (await readChunk(this.#store, chunk, this.#options.signal)).map(readFrame);
-      await inParallel(records, PARALLEL_PUTS, async ({ key = MARKER, value }) => {
-        if (key !== MARKER) await this.#calls.retried(() => internal.put(key, value, QUORUM));
-      });
-    }
   }
 }
 

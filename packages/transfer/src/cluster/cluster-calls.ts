@@ -22,6 +22,11 @@ export class ClusterCalls {
     return this.retried(() => this.once(partition, send));
   }
 
+  /** Rejects with FORBIDDEN, and says why, if the client has only a token. Changes nothing. */
+  expectSecret(): Promise<void> {
+    return this.call('', (call) => call.transfer.loadTokens.mutate({ tokens: [] }));
+  }
+
   once<Result>(partition: string, send: (call: NodeCalls) => Promise<Result>): Promise<Result> {
     return this.pool.read(partition, ({ call }) => send(call), this.signal);
   }

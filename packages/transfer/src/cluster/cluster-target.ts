@@ -5,7 +5,6 @@ import {
   decodeFrame,
   encodePacked,
   expectSameRecord,
-  frameCounter,
   ImportConflicts,
   importedUntilKey,
   LIMITS,
@@ -71,7 +70,7 @@ export class ClusterTarget implements ImportTarget {
       else rewrites.delete(key);
       return action === 'store';
     });
-    if (stored.some((frame) => frameCounter(frame) <= head)) await this.#tellConsumers(settledMs);
+    if (stored.length > 0) await this.#tellConsumers(settledMs);
     const loaded = await loadFrames(this.#calls, this.#partition.name, stored);
     const how = { consistency: 'QUORUM' } as const;
     const write = ([key, { tombstone, value }]: [string, LogRecord]) =>
@@ -85,6 +84,7 @@ export class ClusterTarget implements ImportTarget {
   /** A consumer that has lost its place would otherwise take these records for ones that it has handled. */
   async #tellConsumers(nowMs: number): Promise<void> {
     if (nowMs + BATCH_MS_MAX <= this.#toldUntilMs) return;
+    await this.#calls.expectSecret();
     const untilMs = nowMs + 2 * BATCH_MS_MAX;
     const key = importedUntilKey(this.#partition.name);
     await this.#calls.retried(() => this.#internal.put(key, untilMs, { consistency: 'QUORUM' }));

@@ -59,6 +59,7 @@ export class Tail {
   readonly #replaced = new Set<string>();
   /** A node has rejected the tail's place, and none has sent a page since. */
   #hasLostPlace = false;
+  #hasUsedLowWater = false;
   #places: TailPlaces;
   #outageSinceMs: number | undefined;
   #failures = 0;
@@ -77,6 +78,11 @@ export class Tail {
   /** Between two pages, the cursor that resumes after the first. */
   get cursor(): TailCursor | undefined {
     return this.#places.cursor;
+  }
+
+  /** It has passed over records by their counter and time, in a store where it had no place. */
+  get hasUsedLowWater(): boolean {
+    return this.#hasUsedLowWater;
   }
 
   /** The caller must consume each page fully before requesting the next. The first is empty. */
@@ -171,6 +177,7 @@ export class Tail {
     const { counter, timeMs } = this.#places.lowWater;
     const above = { fromVersion: { counter: counter + 1, origin: ORIGIN_LOWEST }, fromTimeMs: timeMs };
     const from = after === undefined && counter > 0 && !this.#options.ignoresLowWater ? above : { after };
+    this.#hasUsedLowWater ||= from === above;
     return { partition: this.#partition, withProgress: true, ...from };
   }
 

@@ -71,13 +71,15 @@ export interface Lease {
 }
 
 export const leases = {
-  /** Acquires or renews a consumer's lease, and commits its cursor. Without a `lease`, another process has it. */
+  /** Acquires or renews a consumer's lease, and commits its cursor. Without a `lease`, the caller has to acquire it again. */
   renew: binaryMutation(
     z.object({
       ...Named.shape,
       owner: Id,
       generation: Id.optional(),
-      commit: z.object({ cursor: TailCursorShape, position: Counter }).optional(),
+      commit: z
+        .object({ cursor: TailCursorShape, position: Counter, hasUsedLowWater: z.boolean().optional() })
+        .optional(),
       release: z.boolean().optional(),
     }),
     'read',

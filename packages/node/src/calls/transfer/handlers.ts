@@ -41,6 +41,7 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
         options: catalog.exists(partition) ? catalog.optionsOf(partition) : undefined,
         head: Math.max(...found.map(({ head }) => head)),
         trimmedTo: Math.max(...found.map(({ trimmedTo }) => trimmedTo)),
+        purgedTo: Math.max(...found.map(({ purgedTo = 0 }) => purgedTo)),
         settledMs,
         digest: others.every((other) => other === digest) ? digest : undefined,
       };

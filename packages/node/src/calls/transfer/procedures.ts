@@ -13,6 +13,7 @@ export interface Described {
   readonly options?: PartitionOptions | undefined;
   readonly head: number;
   readonly trimmedTo: number;
+  readonly purgedTo: number;
   /** Every write with an earlier timestamp has been acknowledged or has timed out. */
   readonly settledMs: number;
   /** Identifies all of its records. Absent if the replicas differ. */

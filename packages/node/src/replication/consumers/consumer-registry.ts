@@ -24,11 +24,17 @@ interface Named {
   readonly name: string;
 }
 
+interface Commit {
+  readonly cursor: TailCursor;
+  readonly position: number;
+  readonly hasUsedLowWater?: boolean | undefined;
+}
+
 export interface Renewal extends Named {
   readonly owner: string;
   /** The generation under which the caller is consuming. Absent if it asks to become the owner. */
   readonly generation?: string | undefined;
-  readonly commit?: { readonly cursor: TailCursor; readonly position: number } | undefined;
+  readonly commit?: Commit | undefined;
   readonly release?: boolean | undefined;
 }
 
@@ -67,6 +73,8 @@ export class ConsumerRegistry {
       )
         return undefined;
       const before = found ?? (await this.#create(renewal, { position: 0 }, caller));
+      // An import gives notice before it stores anything, so a cursor that has passed over its records ends here.
+      if (commit?.hasUsedLowWater && (await this.ignoresLowWater(renewal, before, caller))) return undefined;
       const after = { ...before, ...commit, owner: release === true ? undefined : owner };
       if (commit !== undefined || after.owner !== before.owner)
         await this.stored.write('progress', id, after, caller);
@@ -85,10 +93,7 @@ export class ConsumerRegistry {
     caller: RequestCaller,
   ): Promise<boolean> {
     if (this.#options.catalog.optionsOf(partitionId).waitFor === name) return true;
-    return (
-      cursor !== undefined &&
-      (await this.stored.importedUntilMs(partitionId, caller)) > (cursor.lowWaterMs ?? 0)
-    );
+    return (await this.stored.importedUntilMs(partitionId, caller)) > (cursor?.lowWaterMs ?? 0);
   }
 
   /** Moves a consumer, or creates it there. A process that is consuming follows at its next renewal. */

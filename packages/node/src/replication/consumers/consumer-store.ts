@@ -62,7 +62,7 @@ export class ConsumerStore {
     });
   }
 
-  /** Resolves to 0 if no import has added records below the head. Rejects like a key read. */
+  /** Resolves to 0 if nothing was imported. Rejects like a key read. */
   async importedUntilMs(partition: string, caller?: RequestCaller): Promise<number> {
     const [frame] = await this.#frames([importedUntilKey(partition)], caller);
     return frame === undefined ? 0 : Number(asBuffer(readFrame(frame).value).toString());

@@ -1,0 +1,79 @@
+/** Restores the keys of the consumers' partition. See the nodes' consumer-store.ts for their layout. */
+import { type Client, type TailCursor, textCodec } from '@mendlog/client';
+import { CONSUMERS_PARTITION, readFrame } from '@mendlog/core';
+import type { ClusterCalls } from '../cluster/cluster-calls.js';
+import { PartitionSource } from '../cluster/partition-source.js';
+import { inParallel } from '../in-parallel.js';
+import type { ObjectStore } from '../stores/object-store.js';
+import { readChunk } from './chunks.js';
+import type { BackedUpPartition, Manifest } from './manifest.js';
+
+interface RestoreParts {
+  readonly client: Client;
+  readonly calls: ClusterCalls;
+  readonly store: ObjectStore;
+}
+
+interface Progress {
+  readonly generation: string;
+  readonly cursor?: TailCursor | undefined;
+  readonly position: number;
+}
+
+const PARALLEL_PUTS = 64;
+
+/** Resolves to warnings. Call it after the records: a cursor passes over older ones that arrive before it has caught up. */
+export async function restoreConsumers(
+  manifest: Manifest,
+  { client, calls, store }: RestoreParts,
+): Promise<string[]> {
+  const stored = new Map<string, string>();
+  for (const chunk of manifest.consumers)
+    for (const { key = '', value } of (await readChunk(store, chunk, calls.signal)).map(readFrame))
+      stored.set(key, Buffer.from(value).toString());
+  const partitions = new Map(manifest.partitions.map((partition) => [partition.name, partition]));
+  const internal = client.partition(CONSUMERS_PARTITION, { codec: textCodec });
+  const put = (key: string, value: string) =>
+    calls.retried(() => internal.put(key, value, { consistency: 'QUORUM' }));
+  const warnings: string[] = [];
+  await inParallel([...stored], PARALLEL_PUTS, async ([key, value]) => {
+    const [kind, partition = '', name] = key.split('/');
+    if (kind === 'imported') await put(key, value);
+    if (kind !== 'consumer') return;
+    const start: Progress = JSON.parse(value);
+    const committed: Progress = JSON.parse(stored.get(`progress/${partition}/${name}`) ?? value);
+    const progress = committed.generation === start.generation ? committed : start;
+    if (mayMissDeletes(progress, partitions.get(partition)))
+      warnings.push(
+        `the consumer ${name} of ${partition} may miss deletes that were purged before the backup`,
+      );
+    const { head } = await new PartitionSource(calls, partition).describe();
+    await put(key, JSON.stringify(progressUpTo(head, progress)));
+  });
+  return warnings.sort();
+}
+
+/**
+ * A restored partition ends at its last record, and uses the counters of dropped or purged ones above that again. The
+ * consumer must not count those as seen, or it would show no lag and report no gap for them.
+ */
+function progressUpTo(head: number, { generation, cursor, position }: Progress): Progress {
+  const capped = (counter = 0): number => Math.min(counter, head);
+  return {
+    generation,
+    position: capped(position),
+    cursor: cursor && {
+      ...cursor,
+      lowWater: capped(cursor.lowWater),
+      seenTo: capped(cursor.seenTo),
+      trimmedTo: capped(cursor.trimmedTo),
+      purgedTo: capped(cursor.purgedTo),
+    },
+  };
+}
+
+/** Whether a purge had overtaken the consumer. The restored cluster does not know of that purge, so it reports no gap. */
+function mayMissDeletes({ cursor }: Progress, partition: BackedUpPartition | undefined): boolean {
+  const { trimmedTo = 0, purgedTo = 0 } = partition ?? {};
+  return cursor !== undefined && purgedTo > Math.max(trimmedTo, cursor.seenTo ?? 0, cursor.purgedTo ?? 0);
+}

@@ -282,6 +282,19 @@ test('consume: a handler is retried, and only the records that keep failing beco
   await expect(collect(orders, 'one-more').ended).rejects.toMatchObject({ code: 'TOO_LARGE' });
 });
 
+test('consumers: in a cluster at its limit, removing one makes space for another', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const { consumers } = cluster.client;
+  for (const kind of ['consumer', 'progress'])
+    await cluster.client
+      .partition('__mendlog.consumers')
+      .putMany(numbers(0, 10_000).map((i) => [`${kind}/p${i}/c`, { generation: 'g', position: 0 }]));
+  const create = () => consumers.reset('orders', 'billing', { to: 'start' });
+  await expect(create()).rejects.toMatchObject({ code: 'TOO_LARGE' });
+  await consumers.remove('p0', 'c');
+  expect(await create()).toMatchObject({ name: 'billing' });
+});
+
 test('consumers: a tenant sees and moves only its own, and cannot reach where they are stored', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const owner = cluster.client;

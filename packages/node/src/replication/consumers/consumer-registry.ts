@@ -170,13 +170,27 @@ export class ConsumerRegistry {
     const { consumersMax, partitionConsumersMax } = LIMITS;
     const prefix = consumerId(named.partitionId, '');
     const { ids } = await this.stored.ids({ prefix, limit: LIMITS.rangesMax }, caller);
-    const { records = 0 } = this.#options.store.summary(CONSUMERS_PARTITION) ?? {};
-    if (ids.length >= partitionConsumersMax || records >= 2 * consumersMax)
+    if (ids.length >= partitionConsumersMax || (await this.#isFull(caller)))
       throw new MendlogError(
         'TOO_LARGE',
         `a partition can have ${partitionConsumersMax} consumers, and a cluster ${consumersMax}: remove those that are unused`,
       );
     return await this.#start(prefix + named.name, start, caller);
+  }
+
+  /** A consumer takes two records, but so does a removed one until the next purge. */
+  async #isFull(caller: RequestCaller): Promise<boolean> {
+    const { consumersMax, rangesMax: limit } = LIMITS;
+    const { records = 0 } = this.#options.store.summary(CONSUMERS_PARTITION) ?? {};
+    if (records < 2 * consumersMax) return false;
+    let count = 0;
+    let after: string | undefined;
+    do {
+      const page = await this.stored.ids({ prefix: '', after, limit }, caller);
+      count += page.ids.length;
+      after = page.next;
+    } while (after !== undefined && count < consumersMax);
+    return count >= consumersMax;
   }
 
   async #start(id: string, start: Omit<Progress, 'generation'>, caller: RequestCaller): Promise<Progress> {

@@ -128,6 +128,17 @@ describe('tail positions', () => {
     expect(TailPlaces.fromCursor('p', cursor).cursor).toEqual(places.cursor);
   });
 
+  test('the place at a former replica is dropped once all current ones are covered', () => {
+    const places = new TailPlaces('p');
+    places.reached('former', at('F', 3));
+    places.reached('a', at('A', 9));
+    places.serve('a');
+    places.covered(new Map([['a', endOf('A', 9)]]), ['a', 'b']);
+    expect(places.cursor?.others).toMatchObject([{ node: 'former' }]);
+    places.covered(new Map([['b', endOf('B', 9)]]), ['a', 'b']);
+    expect(places.cursor?.others).toMatchObject([{ node: 'b' }]);
+  });
+
   test('an invalid cursor, or that of another partition, is BAD_REQUEST', () => {
     const valid = { node: 'a', ...at('A', 1), lowWater: 0, others: [] };
     expect(TailPlaces.fromCursor('p', valid).serving).toBe('a');

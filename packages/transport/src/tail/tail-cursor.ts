@@ -139,9 +139,13 @@ export class TailPlaces {
       this.#covered.set(node, end);
       if (node !== this.#serving) this.reached(node, end.end);
     }
-    this.serve(this.#serving);
     const all = replicaIds.map((node) => this.#covered.get(node));
     const timeMs = earliest(all.map((end) => (end?.status?.isCurrent ? end.status.settledMs : undefined)));
+    // If the partition returns to a former replica, all of its records arrive there again, after the old place.
+    if (timeMs !== undefined)
+      for (const known of [this.#places, this.#covered])
+        for (const node of known.keys()) if (!replicaIds.includes(node)) known.delete(node);
+    this.serve(this.#serving);
     if (timeMs === undefined) return;
     const counter = Math.min(...all.map((end) => end?.head ?? 0));
     // A tail from 'now' starts later than the first settled time.

@@ -1,14 +1,12 @@
 /** Loads the files that a mirror has written to S3 back into a cluster. */
-import { promisify } from 'node:util';
-import { gunzip } from 'node:zlib';
 import type { Client } from '@mendlog/client';
 import { checkPartitionName, MendlogError, messageOf } from '@mendlog/core';
-import type { ImportOptions, ImportResult } from '@mendlog/node/formats';
+import { exportedText, type ImportOptions, type ImportResult } from '@mendlog/node/formats';
 import { ClusterTarget } from '../cluster/cluster-target.js';
 import { OBJECT_BYTES_MAX, type ObjectStore } from '../stores/object-store.js';
 import { openStore } from '../stores/open-store.js';
 import type { S3Options } from '../stores/s3-store.js';
-import { ARCHIVE_SUFFIX, frameOfLine, partitionOfPath } from './archive-format.js';
+import { frameOfLine, isArchiveFile, partitionOfPath } from './archive-format.js';
 
 export interface ArchiveImportOptions extends ImportOptions {
   /** One partition or one day of it, such as `s3://bucket/prefix/partition=api/date=2026-11-24`, or a copy on disk. */
@@ -26,13 +24,18 @@ export async function importArchive(client: Client, options: ArchiveImportOption
   if (into !== undefined) checkPartitionName(into);
   using store = await openStore(from, s3);
   const names = [...(await store.list('', signal)).keys()]
-    .filter((name) => name.endsWith(ARCHIVE_SUFFIX))
+    .filter((name) => isArchiveFile(`${from}/${name}`))
     .sort();
-  const [source, ...others] = new Set(names.map((name) => partitionOfPath(`${from}/${name}`)));
-  if (source === undefined)
+  if (names.length === 0)
     throw new MendlogError(
       'NOT_FOUND',
-      `${from} has no files that a mirror wrote (a backup is loaded with restore)`,
+      `${from} has no files that a mirror wrote: name the folder of a partition or a day (a backup is loaded with restore)`,
+    );
+  const [source, ...others] = new Set(names.map((name) => partitionOfPath(`${from}/${name}`) ?? into));
+  if (source === undefined || others.includes(undefined))
+    throw new MendlogError(
+      'BAD_REQUEST',
+      `${from} has files outside partition=NAME/date=YYYY-MM-DD/: name their partition with --into`,
     );
   if (others.length > 0 || source !== (options.partition ?? source))
     throw new MendlogError(
@@ -58,11 +61,23 @@ async function framesIn(
   const bytes = (await store.get(name, signal)) ?? new Uint8Array(0);
   const frames: Uint8Array[] = [];
   try {
-    const text = await promisify(gunzip)(bytes, { maxOutputLength: OBJECT_BYTES_MAX });
-    for (const line of text.toString().split('\n')) if (line.trim() !== '') frames.push(frameOfLine(line));
+    for (const [line] of (await textOf(bytes)).matchAll(/\S[^\r\n]*/g)) frames.push(frameOfLine(line));
   } catch (cause) {
     const where = `${name} in ${store.location}, at record ${frames.length + 1}`;
     throw new MendlogError('MALFORMED', `cannot read ${where}: ${messageOf(cause)}`, { cause });
   }
   return frames;
+}
+
+/** Accepts the same encodings as an export. */
+async function textOf(bytes: Uint8Array): Promise<string> {
+  if (bytes.length === 0) throw new MendlogError('MALFORMED', 'the file is empty');
+  const decoder = new TextDecoder('utf-8', { fatal: true });
+  let text = '';
+  for await (const chunk of exportedText([bytes])) {
+    text += typeof chunk === 'string' ? chunk : decoder.decode(chunk, { stream: true });
+    if (text.length > OBJECT_BYTES_MAX)
+      throw new MendlogError('TOO_LARGE', `it has more than ${OBJECT_BYTES_MAX} characters`);
+  }
+  return text + decoder.decode();
 }

@@ -112,6 +112,7 @@ const longTests = [
   'packages/testing/test/consumers.test.ts',
   'packages/testing/test/tail-failover.test.ts',
   'packages/transfer/test/cluster-backup.test.ts',
+  'packages/transfer/test/command-mistakes.test.ts',
   'packages/transfer/test/concurrent-changes.test.ts',
   'packages/transfer/test/restored-consumers.test.ts',
   'packages/transport/test/connection-faults.test.ts',

@@ -81,6 +81,10 @@ test('Kafka: keys, tombstones and headers arrive over TLS and SASL, also from la
     });
     await refused.reported('uthentication failed');
   }
+  {
+    await using plain = startMirror(client, 'api*', { to });
+    await plain.reported('needs TLS or SASL');
+  }
   const env = {
     NODE_EXTRA_CA_CERTS: kafka.certificateFile,
     KAFKA_USERNAME: KAFKA_LOGIN.username,
@@ -156,6 +160,7 @@ test('Kafka: a record that is too large is reported by version, and waits unless
       ({ length }) => length >= 3,
     );
     expect(waiting.errors[0]).toContain(`refuses record ${version} of api`);
+    expect(waiting.errors[0]).toContain('--dead-letter');
     expect(await inTopic(kafka, 'small')).toMatchObject([{ value: 'before' }]);
     expect(await client.consumers.list()).toMatchObject([{ lag: 52 }]);
   }

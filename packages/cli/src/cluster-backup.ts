@@ -37,7 +37,7 @@ export async function runClusterRestore(
   await using cluster = await runningCluster(options, signal, TRANSFER_CLIENT);
   const backup = await shown((onProgress) =>
     restoreCluster(cluster.client, { from, id: options.backup, signal, onProgress }),
-  );
+  ).catch(ifInterrupted(signal, 'the restore is incomplete: run it again to resume'));
   process.stdout.write(`restored the ${inWords(backup)}, made ${backup.madeAt}\n`);
   return 0;
 }
@@ -50,6 +50,14 @@ export async function runVerifyClusterBackup(
   const backup = await shown((onProgress) => verifyClusterBackup({ from, id, signal, onProgress }));
   process.stdout.write(`the ${inWords(backup)} is intact, made ${backup.madeAt}\n`);
   return 0;
+}
+
+/** A catch handler that rethrows. After Ctrl-C, which prints no error, it says what is left behind. */
+export function ifInterrupted(signal: AbortSignal, warning: string): (thrown: unknown) => never {
+  return (thrown) => {
+    if (signal.aborted) new Narrator(process.stderr).say(`warning: ${warning}`);
+    throw thrown;
+  };
 }
 
 /** Shows the progress and then the warnings, on stderr. */

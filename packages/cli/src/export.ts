@@ -1,7 +1,7 @@
 /** `mendlog export`: writes a partition as JSON Lines to stdout or a file. */
 import { exportPartition } from '@mendlog/node/backup';
 import { exportFromCluster } from '@mendlog/transfer';
-import { TRANSFER_CLIENT } from './cluster-backup.js';
+import { ifInterrupted, TRANSFER_CLIENT } from './cluster-backup.js';
 import { type ClusterOptions, runningCluster } from './connect-cluster.js';
 import { counted } from './format-numbers.js';
 import { Narrator } from './message-printer.js';
@@ -19,15 +19,17 @@ type Lines = (
 ) => AsyncIterable<string>;
 
 export async function runExport(options: ExportCommandOptions, signal: AbortSignal): Promise<number> {
-  const { partition } = options;
+  const { partition, to = '-' } = options;
   if (options.cluster !== undefined) {
     await using cluster = await runningCluster(options, signal, TRANSFER_CLIENT);
-    return await writeAll(
+    const writing = writeAll(
       (onProgress, onWarning) =>
         exportFromCluster(cluster.client, partition, { signal, onProgress, onWarning }),
       options,
       signal,
     );
+    if (to === '-') return await writing;
+    return await writing.catch(ifInterrupted(signal, `${to} is incomplete: delete it and export again`));
   }
   await using node = openInsteadOfCluster(options);
   return await writeAll(

@@ -5,7 +5,7 @@ import { addAbortSignal, type Readable } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
 import { type ImportResult, importPartition } from '@mendlog/node/backup';
 import { importArchive, importIntoCluster } from '@mendlog/transfer';
-import { TRANSFER_CLIENT } from './cluster-backup.js';
+import { ifInterrupted, TRANSFER_CLIENT } from './cluster-backup.js';
 import { type ClusterOptions, runningCluster } from './connect-cluster.js';
 import { whyUnreadable } from './file-errors.js';
 import { counted } from './format-numbers.js';
@@ -42,7 +42,8 @@ export async function runImport(
     await using cluster = await runningCluster(options, signal, TRANSFER_CLIENT);
     result = await (path !== undefined && isArchive(path)
       ? importArchive(cluster.client, { ...how, from: path, signal })
-      : importIntoCluster(cluster.client, await input(), { ...how, signal }));
+      : importIntoCluster(cluster.client, await input(), { ...how, signal })
+    ).catch(ifInterrupted(signal, 'the import is incomplete: run it again to resume'));
   }
   narrator.clear();
   process.stdout.write(`${inWords(result)}\n`);

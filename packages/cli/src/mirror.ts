@@ -27,6 +27,11 @@ export async function runMirror(
   signal: AbortSignal,
 ): Promise<number> {
   const { to, name, batchWait: batchWaitMs, deadLetter } = options;
+  if (to.startsWith('s3://') && (options.tls || options.sasl))
+    throw new MendlogError(
+      'BAD_CONFIG',
+      '--tls and --sasl are for Kafka: S3 uses TLS if its endpoint is https',
+    );
   // On a large machine, V8 would let garbage grow to several times the batches in memory.
   setFlagsFromString('--heap-growing-percent=30');
   // The archive's batches are larger. The Kafka client makes so many short-lived buffers that this would halve its rate.

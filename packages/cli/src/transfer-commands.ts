@@ -12,6 +12,7 @@ const SECRET_FILE = [
 ] as const;
 const CONFIG = ['--config <file>', 'configuration file (default: mendlog.json, if it exists)'] as const;
 const BACKUP = ['--backup <id>', 'which backup of a cluster to use (default: the latest)'] as const;
+const MIRRORED_FILE = /\d{16}-[0-9a-f]{24}\.ndjson(\.gz)?$/;
 
 /** MENDLOG_CLUSTER and the configuration do not count, so that scripts for stopped nodes keep working. */
 function clusterOption(...conflicts: string[]): Option {
@@ -105,6 +106,8 @@ export function addTransferCommands(program: Command): void {
     .action((file, options, command: Command) => {
       if (options.cluster === undefined && isS3(file ?? ''))
         command.error('an import from S3 needs --cluster');
+      if (options.cluster !== undefined && MIRRORED_FILE.test(file ?? ''))
+        command.error('this is one file of a mirror: name its folder instead');
       return (options.cluster ? exec : run)(
         async (signal) => await (await import('./import.js')).runImport(file, options, signal),
       );

@@ -149,6 +149,7 @@ export {
   CONSUMER_NAME_RULE,
   CONSUMERS_PARTITION,
   checkConsumerName,
+  checkDeadLetter,
   deadLetterKey,
   importedUntilKey,
 } from './consumers/consumer-names.js';

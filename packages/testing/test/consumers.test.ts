@@ -275,6 +275,7 @@ test('consume: a handler is retried, and only the records that keep failing beco
   for (const [name, options] of [
     ['a/b', {}],
     ['ok', { deadLetter: 'orders' }],
+    ['ok', { deadLetter: true as never }],
     ['ok', { batchRecordsMax: 0 }],
   ] as const)
     await expect(orders.consume(name, () => {}, options)).rejects.toMatchObject({ code: 'BAD_REQUEST' });

@@ -171,6 +171,20 @@ test('backup: it works on a file system that cannot flush directories, but not o
   await expect(backupCluster(cluster.client, { to })).rejects.toThrow('EINVAL');
 });
 
+test('backup: it warns if its location holds the backups of other partitions', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await startCluster({ nodes: 1 });
+  await using other = await startCluster({ nodes: 1 });
+  await cluster.client.partition('orders').append(1);
+  await backupCluster(cluster.client, { to: folder.path });
+  const { id, warnings } = await backupCluster(cluster.client, { to: folder.path });
+  expect(warnings).toEqual([]);
+  await backupCluster(other.client, { to: folder.path });
+  expect((await restoreCluster(other.client, { from: folder.path })).warnings).toEqual([
+    expect.stringContaining(`none of the partitions of ${id}`),
+  ]);
+});
+
 test('backup: a mistyped address or the directory of a node is refused', async () => {
   using folder = temporaryFolder();
   await using cluster = await startCluster({ nodes: 1 });

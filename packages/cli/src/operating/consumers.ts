@@ -1,6 +1,7 @@
 /** `mendlog consumers`: lists, resets and removes consumers. */
 import type { Consumer } from '@mendlog/client';
 import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
+import { foundPartition } from '../require-partition.js';
 import { printRows } from '../table.js';
 
 type Named = readonly [partition: string, name: string];
@@ -19,7 +20,10 @@ export async function runList(
   signal: AbortSignal,
 ): Promise<number> {
   await using cluster = await runningCluster(options, signal);
-  printRows(await cluster.client.consumers.list({ partition, signal }), COLUMNS, options);
+  const consumers = await cluster.client.consumers.list({ partition, signal });
+  if (partition !== undefined && consumers.length === 0)
+    await foundPartition(cluster.client.partition(partition), signal);
+  printRows(consumers, COLUMNS, options);
   return 0;
 }
 

@@ -1,5 +1,5 @@
 /** The options of `partition.consume()`. */
-import { checkPartitionName, MendlogError } from '@mendlog/core';
+import { checkDeadLetter, MendlogError } from '@mendlog/core';
 import { checkSignal } from '@mendlog/transport/abort-signals';
 import type { TailGap } from '@mendlog/transport/tail';
 import { checkNames, namesOf } from '../option-names.js';
@@ -74,7 +74,7 @@ export function consumeSettings(
   checkNames('consume', options, OPTION_NAMES);
   const { deadLetter, signal } = options;
   checkSignal(signal);
-  if (deadLetter !== undefined) checkPartitionName(deadLetter);
+  if (deadLetter !== undefined) checkDeadLetter(deadLetter);
   if (deadLetter === partition)
     throw new MendlogError('BAD_REQUEST', `deadLetter is ${partition}: expected another partition`);
   const {

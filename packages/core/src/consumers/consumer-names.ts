@@ -1,5 +1,6 @@
 /** Consumer names, and the keys under which the cluster stores consumers. */
 import { MendlogError } from '../error-codes.js';
+import { checkPartitionName } from '../partition-name.js';
 
 /** It is replicated like any partition, but is not listed, and tokens cannot reach it. */
 export const CONSUMERS_PARTITION = '__mendlog.consumers';
@@ -18,6 +19,13 @@ export const CONSUMER_NAME_RULE =
 export function checkConsumerName(name: string): void {
   if (typeof name !== 'string' || !CONSUMER_NAME_PATTERN.test(name))
     throw new MendlogError('BAD_REQUEST', CONSUMER_NAME_RULE);
+}
+
+/** Throws BAD_REQUEST. */
+export function checkDeadLetter(name: string): void {
+  if (typeof name !== 'string')
+    throw new MendlogError('BAD_REQUEST', `deadLetter is ${String(name)}: expected the name of a partition`);
+  checkPartitionName(name);
 }
 
 /** Leaves space for the names and the version, even at four bytes per character. */

@@ -35,7 +35,7 @@ const PARALLEL_PARTITIONS = 3;
 
 /**
  * The backup holds everything that was acknowledged before the call. It needs a majority of each partition's replicas,
- * and the cluster secret if there is one. Rejects with UNAVAILABLE, FORBIDDEN, BAD_CONFIG or DISK_FULL; calling it
+ * and the cluster secret if tokens are required. Rejects with UNAVAILABLE, FORBIDDEN, BAD_CONFIG or DISK_FULL; calling it
  * again resumes.
  */
 export async function backupCluster(client: Client, options: ClusterBackupOptions): Promise<ClusterBackup> {
@@ -55,6 +55,8 @@ export async function backupCluster(client: Client, options: ClusterBackupOption
   const internal = new PartitionSource(calls, CONSUMERS_PARTITION);
   const cursors = await writer.write(internal.keys(), () => {});
   const listed = await calls.retried(() => allPartitions(client, calls));
+  if (previous.size > 0 && !listed.some(({ name }) => previous.has(name)))
+    warnings.push(`this backup has none of the partitions of ${lastId}, which may be of another cluster`);
   const progress = { records: 0, recordsInAll: listed.reduce((sum, { records }) => sum + records, 0) };
   const onChunk = ({ records }: Chunk): void => {
     progress.records += records;

@@ -43,7 +43,7 @@ const PARALLEL_PUTS = 64;
 const QUORUM = { consistency: 'QUORUM' } as const;
 
 /**
- * Records keep their versions and times. Needs the cluster secret, if there is one. Rejects with PARTITION_EXISTS if the
+ * Records keep their versions and times. Needs the cluster secret if tokens are required. Rejects with PARTITION_EXISTS if the
  * cluster has data, and with BACKUP_INVALID. After any other error, calling it again resumes.
  */
 export async function restoreCluster(client: Client, options: ClusterRestoreOptions): Promise<BackupSummary> {

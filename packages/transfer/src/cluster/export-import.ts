@@ -52,7 +52,7 @@ export async function* exportFromCluster(
   yield endLine(records);
 }
 
-/** Records keep their versions, so it is safe to repeat. Needs the cluster secret. Rejects like `importPartition()`. */
+/** Records keep their versions, so it is safe to repeat. A token is refused. Rejects like `importPartition()`. */
 export function importIntoCluster(
   client: Client,
   chunks: Chunks,

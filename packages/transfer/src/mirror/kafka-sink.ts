@@ -27,6 +27,7 @@ const REQUEST_BYTES = 512 * 1024;
 const MESSAGE_BYTES = 80;
 /** The broker's errors about the messages themselves, which no retry changes. */
 const REFUSALS = ['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE', 'INVALID_RECORD', 'INVALID_TIMESTAMP'];
+const CLOSED = 'Connection closed (if this repeats, check whether the listener needs TLS or SASL)';
 const RETRIES = { retries: 2, retryDelay: 200, timeout: 15_000, requestTimeout: 20_000 };
 const [PARTITION_HEADER, VERSION_HEADER] = [Buffer.from('mendlog-partition'), Buffer.from('mendlog-version')];
 
@@ -99,7 +100,7 @@ export class KafkaSink implements Sink {
         await this[Symbol.asyncDispose]();
         const causes = causesOf(cause);
         const refusal = causes.find((one) => REFUSALS.includes(String(Reflect.get(one, 'apiId'))));
-        const why = [...new Set(causes.map(messageOf))].join(' ');
+        const why = [...new Set(causes.map(messageOf))].join(' ').replace('Connection closed', CLOSED);
         if (refusal === undefined)
           throw new MendlogError('UNREACHABLE', `cannot write to ${this.#location}: ${why}`, { cause });
         if (count === 1) throw neverAccepted(partition, records[0] as SinkRecord, refusal.message);

@@ -4,7 +4,7 @@ import { checkNames, namesOf, poolOf } from '@mendlog/client/internal';
 import {
   allowsPartition,
   checkConsumerName,
-  checkPartitionName,
+  checkDeadLetter,
   deadLetterKey,
   isPartitionPattern,
   MendlogError,
@@ -57,6 +57,8 @@ const OPTION_NAMES = namesOf<MirrorOptions>({
 });
 
 const DISCOVERY_MS = 2000;
+/** The clients take over a minute to give up on a target that has gone silent. */
+const SILENCE_MS = 15_000;
 /** Well below the time for which a partition that has not caught up keeps its slot. */
 const SHARED_WAIT_MS_MAX = 3000;
 
@@ -80,7 +82,7 @@ export async function mirror(
       'BAD_REQUEST',
       'expected partition names, or prefixes followed by *, such as api*',
     );
-  if (options.deadLetter !== undefined) checkPartitionName(options.deadLetter);
+  if (options.deadLetter !== undefined) checkDeadLetter(options.deadLetter);
   await using sink = await openSink(options);
   await new Mirror(client, sink, options).run(patterns);
 }
@@ -177,19 +179,27 @@ class Mirror {
 
   /** Resolves to how many of the first records are written or set aside. */
   async #write(partition: string, records: readonly SinkRecord[], signal: AbortSignal): Promise<number> {
-    const { deadLetter, onWritten } = this.#options;
+    const { to, deadLetter, onWritten } = this.#options;
+    const silence = setTimeout(() => {
+      this.#report(
+        new MendlogError('UNREACHABLE', `a write to ${to} has been waiting for ${SILENCE_MS / 1000} s`),
+      );
+    }, SILENCE_MS);
     try {
-      const count = await this.#sink.write(partition, records, signal);
+      const count = await this.#sink.write(partition, records, signal).finally(() => clearTimeout(silence));
       onWritten?.({ partition, records: count });
       return count;
     } catch (thrown) {
-      if (deadLetter === undefined || !isNeverAccepted(thrown)) throw thrown;
+      if (!isNeverAccepted(thrown)) throw thrown;
+      const followedBy = (outcome: string) =>
+        new MendlogError(thrown.code, `${thrown.message} ${outcome}`, { details: thrown.details });
+      if (deadLetter === undefined)
+        throw followedBy('Its partition waits until the target accepts it, or --dead-letter sets it aside.');
       const record = records[0] as SinkRecord;
       const key = deadLetterKey({ partition, consumer: this.#name }, record);
       const aside = this.#client.partition(deadLetter, { codec: bytesCodec });
       await aside.put(key, record.value ?? new Uint8Array(0), { consistency: 'QUORUM' });
-      const { code, message, details } = thrown;
-      this.#report(new MendlogError(code, `${message} It was set aside in ${deadLetter}.`, { details }));
+      this.#report(followedBy(`It was set aside in ${deadLetter}.`));
       return 1;
     }
   }

@@ -38,7 +38,13 @@ export class S3Store implements ObjectStore {
   private constructor(location: string, sdk: typeof Sdk, options: S3Options) {
     const [, bucket = '', path = ''] = LOCATION.exec(location) ?? [];
     const { AWS_ENDPOINT_URL, AWS_ENDPOINT_URL_S3, AWS_REGION, AWS_PROFILE } = process.env;
-    const isCompatible = Boolean(options.endpoint ?? (AWS_ENDPOINT_URL_S3 || AWS_ENDPOINT_URL));
+    const endpoint = options.endpoint ?? (AWS_ENDPOINT_URL_S3 || AWS_ENDPOINT_URL);
+    if (endpoint && !/^https?:\/\//i.test(endpoint))
+      throw new MendlogError(
+        'BAD_CONFIG',
+        'the S3 endpoint (AWS_ENDPOINT_URL) must begin with http:// or https://',
+      );
+    const isCompatible = Boolean(endpoint);
     this.location = location;
     this.#sdk = sdk;
     this.#bucket = bucket;

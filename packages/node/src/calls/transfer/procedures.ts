@@ -46,7 +46,7 @@ export const transfer = {
   /** The next segments that hold records, from that of a counter on. There are none after the last. */
   segments: query(AtLevel.extend({ from: Counter }), 'read').returns<Segments>(),
 
-  /** Stores frames under their own versions on a majority. These three need the cluster secret, if there is one. */
+  /** Stores frames under their own versions on a majority. These three refuse a token. */
   load: mutation(
     z.object({ partition: PartitionId, packed: Bytes, trimTo: Counter.optional() }),
     'token',

@@ -344,6 +344,23 @@ test('waitFor: a purge goes as far as a consumer that is behind', async () => {
   expect(left?.records).toBe(10 - consumer.values.length);
 });
 
+test('waitFor: health warns while a replica that is down holds retention back', async () => {
+  await using cluster = await startCluster({ retention: { intervalMs: 50 } });
+  const logs = cluster.client.partition('logs');
+  await cluster.client.createPartition('logs', { retention: { maxRecords: 5 }, waitFor: 'archive' });
+  await cluster.kill('node3');
+  await logs.appendMany(numbers(0, 20));
+  const consumer = collect(logs, 'archive');
+  await until('the commit', async () => (await cluster.client.consumers.list())[0]?.lag === 0);
+  await until('the warning', async () =>
+    (await (await fetch(`${cluster.urls[0]}/api/health`)).text()).includes('heldBack'),
+  );
+  expect(await logs.details()).toMatchObject({ trimmedTo: 0 });
+  await cluster.restart('node3');
+  await until('the trim', async () => (await logs.details())?.records === 5);
+  await consumer.stop();
+});
+
 test('waitFor: retention stops at what the consumer has handled, and health says so', async () => {
   await using cluster = await startCluster({ retention: { intervalMs: 50 } });
   const { client } = cluster;

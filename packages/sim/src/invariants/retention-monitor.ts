@@ -38,6 +38,9 @@ export class RetentionMonitor {
       );
       if (unseen !== undefined)
         world.violated('I12', `a leader trims without knowing of ${recordName(unseen)}`, partition);
+      const { fencedTo = 0 } = leader.contents.partitions.get(partition) ?? {};
+      if (counter > fencedTo && entries().every(({ options }) => options.waitFor !== undefined))
+        world.violated('I21', `${partition} waits for a consumer, and is trimmed above its fence`, partition);
       const limits = entries().flatMap(({ options }) => options.retention ?? []);
       for (const record of this.#live(partition).filter(({ version }) => version.counter <= counter)) {
         const newer = this.#countNewer(record, beganMs);

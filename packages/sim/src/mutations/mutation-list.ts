@@ -661,9 +661,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'if (!(await purger.prove(partition, to)))',
     replace: 'if (false)',
     simulation: 'consumers',
-    invariants: ['I12', 'I21'],
-    needs: faults('partition'),
-    firstSeed: 5770,
+    invariants: ['I21'],
   },
   {
     name: 'commit-before-handler',
@@ -673,7 +671,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'this.#uncommitted = cursor && { cursor, position }; await deliver(frames, signal);',
     simulation: 'consumers',
     invariants: ['I21'],
-    firstSeed: 5,
+    firstSeed: 15,
   },
   {
     name: 'purge-ignores-consumer',
@@ -683,7 +681,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'Promise.resolve(to)',
     simulation: 'consumers',
     invariants: ['I21'],
-    firstSeed: 18,
+    firstSeed: 20,
   },
   {
     name: 'corrupt-record-not-counted',

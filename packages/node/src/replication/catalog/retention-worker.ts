@@ -113,6 +113,12 @@ export class RetentionWorker {
         await changes.trimReplicas(partition, counter);
         if (counter < step.counter) return false;
         step = pass.trimmed();
+      } else if (step.need === 'level' && waitFor !== undefined) {
+        // The trim needs every replica anyway, so the pass can count writes at ONE too.
+        const others = placement.oldReplicas(partition).filter((nodeId) => nodeId !== peers.self);
+        const areAllUp = others.every((nodeId) => peers.isAlive(nodeId));
+        if (!areAllUp || !(await this.#syncWith(partition, others))) return false;
+        step = pass.synced(true);
       } else step = await this.#perform(partition, pass, step);
     }
     return true;

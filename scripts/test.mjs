@@ -114,6 +114,7 @@ const longTests = [
   'packages/transfer/test/cluster-backup.test.ts',
   'packages/transfer/test/command-mistakes.test.ts',
   'packages/transfer/test/concurrent-changes.test.ts',
+  'packages/transfer/test/mirror-outage.test.ts',
   'packages/transfer/test/restored-consumers.test.ts',
   'packages/transport/test/connection-faults.test.ts',
   'tests/any-level.test.ts',

@@ -173,6 +173,16 @@ class Mirror {
         onError: this.#report,
         onGap,
         onCaughtUp: slot.done,
+      })
+      .catch((cause: unknown) => {
+        // Making way for another partition needs no commit. A permanent error recurs with the next slot.
+        if (!slot.signal.aborted || this.#ended.signal.aborted) throw cause;
+        const { code, message } = toMendlogError(cause);
+        this.#report(
+          new MendlogError(code, `the last batch of ${partition} may be written again: ${message}`, {
+            cause,
+          }),
+        );
       });
     if (batch.done > 0) this.#accepted.set(partition, batch.done);
   }

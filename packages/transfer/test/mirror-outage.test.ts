@@ -1,0 +1,49 @@
+// The target is a stand-in that holds its responses, so that the cluster fails between a write and its commit.
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { startCluster } from '@mendlog/testing';
+import { expect, test } from 'vitest';
+import { eventually } from '../../../tests/support/eventually.js';
+import { mirror } from '../src/index.js';
+import { SLOTS } from '../src/mirror/partition-slots.js';
+
+test('mirror: it outlasts an outage in which a partition makes way without a commit', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const { client } = cluster;
+  for (let i = 0; i <= SLOTS; i++) await client.partition(`api${i}`).append(i);
+  let killing: Promise<unknown> | undefined;
+  await using target = createServer((request, response) => {
+    request.resume();
+    killing ??= cluster.kill('node1');
+    void killing.then(() => response.end());
+  }).listen(0, '127.0.0.1');
+  await once(target, 'listening');
+  const stop = new AbortController();
+  const errors: string[] = [];
+  const running = mirror(client, 'api*', {
+    to: 's3://logs/archive',
+    s3: {
+      endpoint: `http://127.0.0.1:${(target.address() as AddressInfo).port}`,
+      region: 'us-east-1',
+      credentials: { accessKeyId: 'test-key', secretAccessKey: 'test-secret' },
+    },
+    signal: stop.signal,
+    onError: ({ message }) => errors.push(message),
+  });
+  await Promise.race([
+    running,
+    eventually(
+      'a failed commit',
+      () => errors.join(),
+      (said) => said.includes('written again'),
+    ),
+  ]);
+  await cluster.restart('node1');
+  await eventually(
+    'all partitions to catch up',
+    () => client.consumers.list(),
+    (all) => all.filter(({ lag }) => lag === 0).length === SLOTS + 1,
+  ).finally(() => stop.abort());
+  await expect(running).resolves.toBeUndefined();
+});

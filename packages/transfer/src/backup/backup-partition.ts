@@ -78,13 +78,14 @@ export async function backupPartition(
   }
   if (trimmedTo > start.trimmedTo)
     onWarning(`${name} was trimmed during the backup, which lacks its records up to ${trimmedTo}`);
+  const end = await source.describe();
   return {
     name,
     options,
     trimmedTo,
-    purgedTo: (await source.describe()).purgedTo,
+    purgedTo: end.purgedTo,
     ranges: ranges.filter(({ to }) => to > trimmedTo),
-    rewritten: await writer.write(source.rewrittenKeys(start), onChunk),
+    rewritten: await writer.write(source.rewrittenKeys(start, end), onChunk),
   };
 }
 

@@ -68,9 +68,9 @@ export class PartitionSource {
     }
   }
 
-  /** The live keys that may have been rewritten since `start` was described. Call it after reading the pages. */
-  async *rewrittenKeys(start: Described): AsyncGenerator<Uint8Array[], void, undefined> {
-    if (start.digest !== undefined && start.digest === (await this.describe()).digest) return;
+  /** The live keys that may have been rewritten since `start`. Call it, and describe `end`, after reading the pages. */
+  async *rewrittenKeys(start: Described, end?: Described): AsyncGenerator<Uint8Array[], void, undefined> {
+    if (start.digest !== undefined && start.digest === (end ?? (await this.describe())).digest) return;
     yield* this.keys({ since: { counter: start.head, timeMs: start.settledMs } });
   }
 

@@ -2,8 +2,8 @@
  * Finds the cursor after everything that has been acknowledged. The end of a replica that is behind will not do: the
  * records that it lacks arrive after it.
  */
-import { MendlogError, majorityOf } from '@mendlog/core';
-import { contains } from './tail-comparison.js';
+import { MendlogError } from '@mendlog/core';
+import { contains, hasCurrentMajority } from './tail-comparison.js';
 import { type TailCursor, TailPlaces } from './tail-cursor.js';
 import type { TailEnd } from './tail-messages.js';
 import type { TailNodes } from './tail-nodes.js';
@@ -32,8 +32,7 @@ export async function endCursor(
     const places = TailPlaces.fromEnds(partition, ends, replicas.known.length);
     for (const [node, end] of ends) if (isBehind(node, end, before)) places.forget(node);
     places.serve(undefined);
-    const inSync = [...before.values()].filter(({ status }) => status?.isCurrent);
-    if (places.cursor !== undefined && inSync.length >= majorityOf(replicas.known.length))
+    if (places.cursor !== undefined && hasCurrentMajority(before.values(), replicas.known.length))
       return places.cursor;
     before = ends;
     await runtime.pause(POLL_MS, signal);

@@ -6,7 +6,7 @@
  * other held is among its own arrivals so far. That is a checkpoint, and it takes effect once those arrivals
  * have been delivered.
  */
-import type { ArrivalCursor } from '@mendlog/core';
+import { type ArrivalCursor, majorityOf } from '@mendlog/core';
 import type { TailEnd } from './tail-messages.js';
 
 /** The other replicas' states, and the tail's place, when a request is sent to the serving replica. */
@@ -104,6 +104,11 @@ export function contains(own: TailEnd, other: TailEnd): boolean {
   const fingerprint = other.status?.fingerprint;
   if (fingerprint !== undefined && own.status?.passed.includes(fingerprint)) return true;
   return Buffer.compare(own.root, other.root) === 0;
+}
+
+/** Whether those of these replicas that are in sync, and not cut off, form a majority. */
+export function hasCurrentMajority(ends: Iterable<TailEnd>, replicas: number): boolean {
+  return [...ends].filter(({ status }) => status?.isCurrent).length >= majorityOf(replicas);
 }
 
 function hasReached(place: ArrivalCursor | undefined, { storeId, arrival, ordinal }: ArrivalCursor): boolean {

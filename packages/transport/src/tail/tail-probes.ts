@@ -1,7 +1,7 @@
 /** Polls all replicas while one of them serves a tail, and acts on what their comparison finds. */
 import { type MendlogError, majorityOf, toMendlogError } from '@mendlog/core';
 import type { Runtime, Timer } from '../runtime.js';
-import { ReplicaComparison } from './tail-comparison.js';
+import { hasCurrentMajority, ReplicaComparison } from './tail-comparison.js';
 import { lowWaterOf, type TailPlaces } from './tail-cursor.js';
 import type { TailNode } from './tail-nodes.js';
 import type { TailReplicas } from './tail-replicas.js';
@@ -86,9 +86,9 @@ export class TailProbes implements Disposable {
     onResponse();
     const { covered, ahead } = this.#comparison.answer(question, own, runtime.now());
     if (covered.size > 0) places.covered(covered, own.primaries);
-    const [ends, majority] = [[...covered.values()], majorityOf(own.primaries.length)];
-    places.gaps.compared(ends.length >= majority ? lowWaterOf(ends, own.primaries.length) : undefined);
-    if (ends.filter(({ status }) => status?.isCurrent).length >= majority) {
+    const isMajority = covered.size >= majorityOf(own.primaries.length);
+    places.gaps.compared(isMajority ? lowWaterOf([...covered.values()], own.primaries.length) : undefined);
+    if (hasCurrentMajority(covered.values(), own.primaries.length)) {
       this.#onCaughtUp?.();
       this.#onCaughtUp = undefined;
     }

@@ -45,6 +45,7 @@ function layers(parent, folders) {
 
 const NODE_LAYERS = [
   'common',
+  'settings',
   'replication',
   'storage',
   'backup',

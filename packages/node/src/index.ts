@@ -20,8 +20,8 @@ export { createGateway, type Gateway, type GatewayOptions } from './gateway/gate
 export { letHeapGrow } from './heap-growth.js';
 export type { MendlogNode } from './mendlog-node.js';
 export { createNode } from './node.js';
-export type { LimitOptions } from './overload/rate-limiter.js';
 export type { MembershipNote, NodeNotes } from './replication/ports/node-metadata.js';
 export type { ConsumerState } from './replication/protocol/consumer-messages.js';
 export type { ReadOutcome } from './replication/protocol/record-service.js';
 export type { PeerService, Service } from './service.js';
+export type { LimitOptions } from './settings/server-settings.js';

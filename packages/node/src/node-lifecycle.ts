@@ -124,7 +124,7 @@ export async function startNode<Server extends NodeServer>(
   });
   const gate = new AdmissionControl({
     isBusy: replica.load.isBusy,
-    expectServed: (path) => expectServed(view, path),
+    expectServed: ({ servedBy }) => expectServed(view, servedBy),
   });
   let phase: ProcessPhase = 'starting';
   const access = new Access({

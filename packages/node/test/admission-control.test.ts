@@ -1,8 +1,12 @@
 // Admission control: limits on work in flight, and the order in which calls are shed.
+
 import { describe, expect, test } from 'vitest';
+import { declaredCalls } from '../src/calls/all-calls.js';
 import { AdmissionControl } from '../src/overload/admission-control.js';
 
 const OVERLOADED = expect.objectContaining({ code: 'OVERLOADED', details: { retryAfterMs: 50 } });
+
+const declarationOf = (path: string) => declaredCalls.get(path) ?? expect.unreachable(path);
 
 function gateOf({ isBusy = false } = {}) {
   return new AdmissionControl({ isBusy: () => isBusy, callsMax: 8, bytesMax: 800 });
@@ -12,7 +16,7 @@ function gateOf({ isBusy = false } = {}) {
 function fill(gate: AdmissionControl, path: string, bytes = 1): number {
   for (let calls = 0; ; calls++) {
     try {
-      gate.enter(path, bytes);
+      gate.enter(declarationOf(path), bytes);
     } catch (thrown) {
       expect(thrown).toEqual(OVERLOADED);
       return calls;
@@ -26,7 +30,7 @@ describe('admission control', () => {
     expect(fill(gate, 'peer.replay')).toBe(4);
     expect(fill(gate, 'batches.write')).toBe(2);
     expect(fill(gate, 'peer.store')).toBe(2);
-    gate.enter('peer.heartbeat', 1);
+    gate.enter(declarationOf('peer.heartbeat'), 1);
     expect([gate.calls, gate.refused]).toEqual([9, 3]);
     gate.leave(1);
     gate.leave(1);

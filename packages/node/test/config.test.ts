@@ -13,7 +13,7 @@ import {
   settingsOfOptions,
   variableOf,
 } from '../src/config/read-config.js';
-import { factsOf, SETTING_KEYS } from '../src/config/settings-table.js';
+import { SETTING_KEYS, settingOf } from '../src/config/setting-keys.js';
 import { gatewayOptionsOf, nodeOptionsOf } from '../src/config/settings-to-options.js';
 
 const file = (content: unknown) => settingsOfFile(JSON.stringify(content), 'mendlog.json');
@@ -395,7 +395,7 @@ describe('documentation', () => {
     const defaults = mergeSettings([]);
     const expected = SETTING_KEYS.map((key) => {
       const value = defaults[key];
-      const { expected, meaning } = factsOf(key);
+      const { expected, meaning } = settingOf(key);
       return [
         `\`${key}\``,
         `\`${variableOf(key)}\``,

@@ -1,8 +1,10 @@
 // The origin guard rejects cross-site requests and DNS rebinding.
+
 import { createNode } from '@mendlog/node';
 import { describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { OriginGuard, originOf, type SiteOptions } from '../src/api/origin-guard.js';
+import { OriginGuard, type SiteOptions } from '../src/api/origin-guard.js';
+import { originOf } from '../src/common/parse-origin.js';
 import { rawRequest, sendRaw } from './raw-http.js';
 import { temporaryFolder } from './temporary-folder.js';
 

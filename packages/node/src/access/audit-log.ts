@@ -1,44 +1,28 @@
 /** Audit log: records the caller and outcome of each change to tokens, partitions or cluster state. */
+
 import { toMendlogError } from '@mendlog/core';
 import type { Log } from '../common/log.js';
+import type { Audit } from '../replication/protocol/call-policy.js';
 import type { Identity } from '../replication/protocol/identity.js';
-
-const AUDITED: ReadonlySet<string> = new Set([
-  'partitions.create',
-  'partitions.configure',
-  'partitions.trim',
-  'partitions.drop',
-  'consumers.reset',
-  'consumers.remove',
-  'tokens.create',
-  'tokens.revoke',
-  'membership.change',
-  'membership.abort',
-  'hints.drop',
-  'antiEntropy.trigger',
-  'antiEntropy.cancel',
-  'antiEntropy.pause',
-  'antiEntropy.resume',
-]);
 
 interface AuditedCall {
   readonly path: string;
-  readonly input: unknown;
+  readonly fields: object;
   readonly identity: Identity;
   readonly address: string | undefined;
 }
 
-/** A forwarded call is audited only by the node or gateway that first received it. */
-export function isAudited({ path, identity }: Pick<AuditedCall, 'path' | 'identity'>): boolean {
-  return AUDITED.has(path) && !identity.isPeer;
+/** What to log of a validated input. Returns undefined if the request is not audited. */
+export function auditFields(audit: Audit<never>, input: unknown): object | undefined {
+  if (typeof audit === 'function') return Reflect.apply(audit, undefined, [input]);
+  return audit ? Object(input) : undefined;
 }
 
-/** Logging the input is safe: it holds names and settings, never secrets or record values. */
-export function logAudit(log: Log, { path, input, identity, address }: AuditedCall, thrown?: unknown): void {
+export function logAudit(log: Log, { path, fields, identity, address }: AuditedCall, thrown?: unknown): void {
   const { name, token } = identity;
   log.info('audit', {
     call: path,
-    ...(typeof input === 'object' ? input : {}),
+    ...fields,
     by: name,
     ...(token === undefined ? {} : { token: token.id }),
     address,

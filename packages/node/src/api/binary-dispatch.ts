@@ -2,27 +2,16 @@
 
 import { MendlogError } from '@mendlog/core';
 import type { ServedConnectionsOptions } from '@mendlog/transport/served-connections';
-import { binaryCalls } from '../calls/all-calls.js';
-import {
-  admit,
-  type CallContext,
-  type CallRequest,
-  handleAdmitted,
-  type Shapes,
-} from '../calls/call-pipeline.js';
+import { declaredCalls } from '../calls/all-calls.js';
+import { admit, type CallContext, type CallRequest, handleAdmitted } from '../calls/call-pipeline.js';
 import { errorShapeOf } from '../calls/error-shape.js';
+import type { CallType } from '../replication/protocol/call-policy.js';
 import type { TailPacing } from '../replication/protocol/request-caller.js';
 import { callContext, type ServerContext } from './call-context.js';
 import type { GuardedRequest, RequestGuard } from './request-guard.js';
 
-const declaredCalls: ReadonlyMap<string, Shapes> = new Map(
-  Object.entries(binaryCalls).flatMap(([subject, calls]) =>
-    Object.entries(calls).map(([name, { declared }]): [string, Shapes] => [`${subject}.${name}`, declared]),
-  ),
-);
-
 export interface IncomingCall extends CallRequest {
-  readonly type: Shapes['type'];
+  readonly type: CallType;
 }
 
 /** How binary connections are admitted and served, on any network. */
@@ -57,8 +46,8 @@ export async function dispatchCall(ctx: CallContext, call: IncomingCall): Promis
   const { type, path } = call;
   const declared = declaredCalls.get(path);
   if (declared?.type !== type) throw new MendlogError('NOT_FOUND', `unknown ${type} ${path}`);
-  if (path.startsWith('peer.') && !ctx.identity.isPeer)
+  if (declared.scope === 'peers' && !ctx.identity.isPeer)
     throw new MendlogError('UNAUTHORIZED', 'peer procedures require the cluster secret');
-  admit(ctx, path, declared.needs);
+  admit(ctx, path, declared);
   return await handleAdmitted(ctx, call, declared);
 }

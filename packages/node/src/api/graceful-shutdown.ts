@@ -8,14 +8,9 @@
  */
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { ConnectionKind } from '@mendlog/transport/served-connections';
-import { NODE_DEFAULTS } from '../common/node-defaults.js';
-
-export interface ShutdownOptions {
-  /** How long to keep serving after /readyz has begun to fail. Defaults to 0. */
-  readonly delayMs?: number | undefined;
-  /** How long clients' calls in flight may take before their connections are closed. Defaults to 5 s. */
-  readonly timeoutMs?: number | undefined;
-}
+import { REQUEST_SETTINGS } from '../settings/node-settings.js';
+import { SERVER_SETTINGS, type ShutdownOptions } from '../settings/server-settings.js';
+import { valuesOf } from '../settings/setting.js';
 
 export interface Drainable {
   /** Rejects new calls and connections of this kind. Resolves when those in flight have been answered. */
@@ -23,13 +18,14 @@ export interface Drainable {
 }
 
 /** Enough for a forwarded write at the default timeout. */
-const PEERS_TIMEOUT_MS = NODE_DEFAULTS.writeTimeoutMs;
+const PEERS_TIMEOUT_MS = valuesOf(REQUEST_SETTINGS).writeTimeoutMs;
 
 export async function drainServer(
   runtime: Runtime,
   server: Drainable,
-  { delayMs = 0, timeoutMs = NODE_DEFAULTS.shutdownTimeoutMs }: ShutdownOptions = {},
+  options?: ShutdownOptions,
 ): Promise<void> {
+  const { delayMs, timeoutMs } = valuesOf(SERVER_SETTINGS.shutdown, options);
   if (delayMs > 0) await runtime.pause(delayMs);
   await server.drain('clients', timeoutMs);
   await server.drain('peers', PEERS_TIMEOUT_MS);

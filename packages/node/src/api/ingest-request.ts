@@ -19,13 +19,13 @@ const Headers = z.object({ [PARTITION_HEADER]: PartitionId.optional() });
 /** `input` holds the path and query parameters. Responds to any request and never throws. */
 export async function serveIngest(
   exchange: Exchange,
-  { call, shapes }: Route,
+  { call, declared }: Route,
   { protocol, input }: { readonly protocol: IngestProtocol; readonly input: unknown },
 ): Promise<void> {
   const { request, response, context, intake } = exchange;
   const type = mediaTypeOf(request);
   try {
-    await admitRequest(context, call, shapes.needs);
+    await admitRequest(context, call, declared);
     const { partitionId, consistency } = valid(protocol.input, input);
     const partition = partitionId ?? valid(Headers, request.headers)[PARTITION_HEADER];
     const result = await withBodyAccount(exchange, (account) => {
@@ -43,7 +43,7 @@ export async function serveIngest(
         return { consistency, body: { ...source, account, nextSlice, onDecoded } };
       };
       // The account bounds the bytes. A length that is only declared must not take capacity from other calls.
-      return handleAdmitted({ ...context, bytes: 0 }, { path: call, input: undefined, readInput }, shapes);
+      return handleAdmitted({ ...context, bytes: 0 }, { path: call, input: undefined, readInput }, declared);
     });
     const report = IngestReport.parse(result);
     intake.rejections.note(report, { route: protocol.path, address: context.address });

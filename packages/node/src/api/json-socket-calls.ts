@@ -40,9 +40,9 @@ export class JsonSocketCalls {
     return {
       queries: gate.queries,
       expectServed: gate.expectServed,
-      enter: (path, bytes) => {
+      enter: (call, bytes) => {
         if (this.#isDraining) throw drainingError();
-        gate.enter(path, bytes);
+        gate.enter(call, bytes);
         this.#calls++;
       },
       holdInput: (inputBytes) => gate.holdInput(inputBytes),

@@ -94,7 +94,7 @@ function operation(route: Route): JsonSchema {
     operationId: `${route.method.toLowerCase()}${route.path.replace(/[^A-Za-z]+(.)?/g, (_, next) => (next ?? '').toUpperCase())}`,
     summary: route.summary,
     // The token is optional, because the process may run in open mode.
-    ...(route.shapes.needs === 'nothing' ? {} : { security: [{}, { token: [] }, { password: [] }] }),
+    ...(route.declared.needs === 'nothing' ? {} : { security: [{}, { token: [] }, { password: [] }] }),
     ...(parameters.length > 0 ? { parameters } : {}),
     ...body,
     responses: {

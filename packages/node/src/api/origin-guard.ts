@@ -10,18 +10,16 @@
  * A proxy may replace Host with the node's address, as nginx does by default. The page's own name is then
  * known only from Origin, and is held to the same standard.
  */
+
 import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import { hostname } from 'node:os';
 import { MendlogError } from '@mendlog/core';
 import { isLoopback } from '@mendlog/transport/psk';
+import { originOf } from '../common/parse-origin.js';
+import type { HttpOptions } from '../settings/server-settings.js';
 
-export interface SiteOptions {
-  /** Origins allowed to call this process from a browser, such as `https://app.example.com`. */
-  readonly allowedOrigins?: readonly string[] | undefined;
-  /** Host names accepted in HTTP requests, in addition to those in the cluster's URLs. */
-  readonly allowedHosts?: readonly string[] | undefined;
-}
+export type SiteOptions = Pick<HttpOptions, 'allowedOrigins' | 'allowedHosts'>;
 
 type CheckedRequest = Pick<IncomingMessage, 'headers' | 'method'> & {
   readonly socket: Pick<IncomingMessage['socket'], 'localAddress'>;
@@ -105,16 +103,6 @@ export class OriginGuard {
     if (this.#isOwnPageBehindProxy(request)) return undefined;
     return origin === 'null' ? forbiddenFile() : forbidden(truncated(origin));
   }
-}
-
-/** Normalizes an origin to the form that browsers send. Throws BAD_CONFIG. */
-export function originOf(text: string): string {
-  const url = URL.canParse(text) ? new URL(text) : undefined;
-  const isOrigin = url !== undefined && /^[a-z][a-z0-9+.-]*:\/\/[^/?#@*]+\/?$/i.test(text);
-  if (!isOrigin)
-    throw new MendlogError('BAD_CONFIG', `invalid origin "${text}": expected e.g. https://app.example.com`);
-  // URL reports no origin for browser-specific schemes such as chrome-extension:.
-  return (url.origin === 'null' ? text.replace(/\/$/, '') : url.origin).toLowerCase();
 }
 
 function isSameOrigin(origin: string, host: string): boolean {

@@ -11,8 +11,9 @@ import { type GatewayHandlers, handlerTableOf, type NodeHandlers } from '../call
 import type { PlaintextFrom } from '../common/cluster-secret.js';
 import { carriesToken } from '../common/cluster-secret.js';
 import { countedAddress } from '../overload/rate-limit-address.js';
-import { type LimitOptions, RateLimiter } from '../overload/rate-limiter.js';
+import { RateLimiter } from '../overload/rate-limiter.js';
 import { ANYONE, type Identity, NOBODY, PEER } from '../replication/protocol/identity.js';
+import type { LimitOptions } from '../settings/server-settings.js';
 import type { TrustedProxies } from './trusted-proxies.js';
 
 export interface RequestGuardOptions {

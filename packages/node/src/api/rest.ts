@@ -31,9 +31,9 @@ export async function serveRest(exchange: Exchange): Promise<void> {
     };
     if (route.protocol !== undefined)
       return await serveIngest(exchange, route, { protocol: route.protocol, input: inputOf(query) });
-    await admitRequest(context, route.call, route.shapes.needs);
+    await admitRequest(context, route.call, route.declared);
     const execute = (given: Record<string, unknown>) =>
-      handleAdmitted(context, { path: route.call, input: inputOf(given) }, route.shapes);
+      handleAdmitted(context, { path: route.call, input: inputOf(given) }, route.declared);
     const { linesAs } = route;
     const result = await (linesAs === undefined
       ? execute(await readInput(exchange, query, route))

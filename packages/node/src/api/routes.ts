@@ -1,10 +1,12 @@
 /** The REST route table, derived from the call declarations. */
+
 import type { ErrorCode } from '@mendlog/core';
 import { z } from 'zod';
 import { jsonCalls } from '../calls/all-calls.js';
-import type { Shapes } from '../calls/call-pipeline.js';
-import { type JsonCall, type Place, Text } from '../calls/json-call.js';
+import type { Declaration } from '../calls/call-pipeline.js';
+import { type JsonDeclaration, type Place, Text } from '../calls/json-call.js';
 import { WRITE_ERRORS } from '../calls/records/procedures.js';
+import { policyOf } from '../replication/protocol/call-policy.js';
 import { NoInput } from '../replication/protocol/schemas.js';
 import { INGEST_PROTOCOLS, type IngestProtocol } from './ingest-protocols.js';
 
@@ -14,7 +16,7 @@ export interface Route {
   readonly path: string;
   /** The procedure path, such as `hints.stats`. */
   readonly call: string;
-  readonly shapes: Shapes;
+  readonly declared: Declaration;
   readonly summary: string;
   /** See JsonCall. */
   readonly linesAs?: string;
@@ -28,10 +30,14 @@ export interface Route {
   readonly statusOf?: (response: unknown) => number;
 }
 
-type Declared = JsonCall<z.ZodType, z.ZodType> & Pick<Shapes, 'type'>;
+/** The log formats have parsers instead of an input schema. */
+const INGEST: Declaration = {
+  ...policyOf('mutation', { needs: 'append', route: 'local', scope: 'custom' }),
+  input: z.custom(),
+};
 
 const CALL_ROUTES = Object.entries(jsonCalls).flatMap(([subject, calls]) =>
-  Object.entries<{ readonly declared: Declared }>(calls).flatMap(([name, { declared }]) =>
+  Object.entries<{ readonly declared: JsonDeclaration }>(calls).flatMap(([name, { declared }]) =>
     [declared.at, declared.alsoAt].flatMap((place) =>
       place === undefined ? [] : routeAt(place, `${subject}.${name}`, declared),
     ),
@@ -44,7 +50,7 @@ export const ROUTES: readonly Route[] = [
     method: 'POST',
     path: protocol.path,
     call: 'records.ingest',
-    shapes: { type: 'mutation' as const, needs: 'append' as const, input: z.custom() },
+    declared: INGEST,
     summary: protocol.summary,
     protocol,
     input: protocol.input,
@@ -54,14 +60,14 @@ export const ROUTES: readonly Route[] = [
   })),
 ];
 
-function routeAt(place: Place, call: string, declared: Declared): Route {
+function routeAt(place: Place, call: string, declared: JsonDeclaration): Route {
   const [method = '', path = ''] = place.split(' ');
-  const { needs, summary, input, output, status = 200, errors = [], statusOf, linesAs } = declared;
+  const { summary, input, output, status = 200, errors = [], statusOf, linesAs } = declared;
   return {
     method,
     path,
     call,
-    shapes: { type: declared.type, needs, input, output },
+    declared,
     summary,
     ...(linesAs === undefined ? {} : { linesAs }),
     ...(input === NoInput ? {} : { input }),

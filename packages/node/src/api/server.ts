@@ -7,9 +7,9 @@ import type { Duplex } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
 import type { ConnectionFaults, FaultReason } from '@mendlog/transport/connection-faults';
 import type { ServerPsk } from '@mendlog/transport/psk';
-import { NODE_DEFAULTS } from '../common/node-defaults.js';
 import { withDefaults } from '../common/with-defaults.js';
 import { WORKER_REMEDY } from '../common/worker-conflict-advice.js';
+import { SERVER_DEFAULTS } from '../settings/server-settings.js';
 import type { Drainable } from './graceful-shutdown.js';
 import { LocalConnections } from './local-connections.js';
 import { refuseRequest } from './malformed-request.js';
@@ -66,7 +66,7 @@ export function createApiServer({ psk, certificates, ...rest }: ApiServerOptions
     const server = createServer(
       {
         IncomingMessage: WebSocketOnlyMessage,
-        keepAliveTimeout: rest.keepAliveMs ?? NODE_DEFAULTS.keepAliveMs,
+        keepAliveTimeout: rest.keepAliveMs ?? SERVER_DEFAULTS.http.keepAliveMs,
         headersTimeout: timeouts.headersMs,
         requestTimeout: timeouts.requestMs,
         // Node.js checks the timeouts only at this interval, which defaults to 30 s.

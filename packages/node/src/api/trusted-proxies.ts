@@ -1,6 +1,8 @@
 /** Finds the address of a caller behind reverse proxies, each of which appends to `X-Forwarded-For`. */
+
 import { BlockList, isIP, SocketAddress } from 'node:net';
 import { MendlogError } from '@mendlog/core';
+import { parseNetwork } from '../common/parse-network.js';
 
 export class TrustedProxies {
   readonly #networks = new BlockList();
@@ -38,13 +40,6 @@ export class TrustedProxies {
 }
 
 const HOPS_MAX = 16;
-
-export function parseNetwork(text: string): { address: string; prefix: number } | undefined {
-  const [, address = '', prefixText] = /^([^/%]+)(?:\/(\d{1,3}))?$/.exec(text) ?? [];
-  const bits = isIP(address) === 4 ? 32 : 128;
-  const prefix = Number(prefixText ?? bits);
-  return isIP(address) !== 0 && prefix <= bits ? { address, prefix } : undefined;
-}
 
 /** Some proxies add the port. The result is spelled as a socket would report it. */
 function addressIn(hop: string): string | undefined {

@@ -3,7 +3,7 @@
 import type { CallsOf } from '../replication/protocol/handler-types.js';
 import { peer } from '../replication/protocol/peer-procedures.js';
 import { batches } from './batches/procedures.js';
-import { t } from './call-pipeline.js';
+import { type Declaration, t } from './call-pipeline.js';
 import { cluster } from './cluster/procedures.js';
 import { consumers, leases } from './consumers/procedures.js';
 import { hints } from './hints/procedures.js';
@@ -60,6 +60,16 @@ export const binaryCalls: JsonCalls & {
   transfer,
   peer,
 };
+
+/** By path, such as `hints.stats`. */
+export const declaredCalls: ReadonlyMap<string, Declaration> = new Map(
+  Object.entries(binaryCalls).flatMap(([subject, calls]) =>
+    Object.entries(calls).map(([name, { declared }]): [string, Declaration] => [
+      `${subject}.${name}`,
+      declared,
+    ]),
+  ),
+);
 
 export const router = t.router(jsonCalls);
 

@@ -5,14 +5,14 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import { startSpan } from '@mendlog/transport/tracing';
 import { initTRPC, TRPCError } from '@trpc/server';
 import { z } from 'zod';
-import { audited, isAudited, logAudit } from '../access/audit-log.js';
-import { isNotSynced, needsLease } from '../access/token-lease.js';
+import { audited, auditFields, logAudit } from '../access/audit-log.js';
+import { isNotSynced } from '../access/token-lease.js';
 import type { Log } from '../common/log.js';
 import type { CallGate } from '../overload/admission-control.js';
-import { needsSlot } from '../overload/query-slots.js';
 import { RejectionDelay } from '../overload/rejection-delay.js';
 import type { ResponseSink } from '../overload/response-budget.js';
-import { expectAllowed, type Identity, type Needs } from '../replication/protocol/identity.js';
+import type { CallPolicy } from '../replication/protocol/call-policy.js';
+import { expectAllowed, type Identity } from '../replication/protocol/identity.js';
 import {
   type CallerAbandonment,
   RequestCaller,
@@ -58,54 +58,51 @@ export interface CallRequest {
   readonly readInput?: () => Promise<unknown>;
 }
 
-export interface Shapes {
-  readonly type: 'query' | 'mutation' | 'subscription';
-  readonly needs: Needs;
+export interface Declaration extends CallPolicy {
   readonly input: z.ZodType;
   /** Validates the response. Only JSON calls have one. */
   readonly output?: z.ZodType;
 }
 
 /** Runs before even the body is read. Throws UNAUTHORIZED, FORBIDDEN, RATE_LIMITED and UNAVAILABLE. */
-export function admit(ctx: CallContext, path: string, needs: Needs): void {
+export function admit(ctx: CallContext, path: string, policy: CallPolicy): void {
   const { identity, address, log, refusal, spend, bytes } = ctx;
   // A token that cannot be checked yet makes its caller anonymous, which is enough for health calls.
-  if (refusal !== undefined && !(needs === 'nothing' && isNotSynced(refusal))) throw refusal;
-  // A load balancer's health checks must not compete with the callers behind it.
-  if (path === 'cluster.health') return;
+  if (refusal !== undefined && !(policy.needs === 'nothing' && isNotSynced(refusal))) throw refusal;
+  if (policy.isProbe) return;
   try {
-    expectAllowed(identity, needs);
+    expectAllowed(identity, policy.needs);
   } catch (thrown) {
     // Charge first, so that the rate limit also bounds audit log lines.
-    if (identity.token !== undefined && isAudited({ path, identity })) {
+    if (identity.token !== undefined && policy.audit !== false) {
       spend(bytes);
-      logAudit(log, { path, input: undefined, identity, address }, thrown);
+      logAudit(log, { path, fields: {}, identity, address }, thrown);
     }
     throw thrown;
   }
   spend(bytes);
-  if (identity.expectServed === undefined || !needsLease(path, needs)) return;
+  if (identity.expectServed === undefined || !policy.needsLease) return;
   // A removed node has no lease either, but only its own error makes a client drop it.
-  ctx.gate.expectServed(path);
+  ctx.gate.expectServed(policy);
   identity.expectServed();
 }
 
 /** A token can end, or lose its lease, while its call waits for its body or for a slot. */
-function expectStillAdmitted({ identity }: CallContext, path: string, needs: Needs): void {
-  if (identity.expectServed === undefined || path === 'cluster.health') return;
+function expectStillAdmitted({ identity }: CallContext, policy: CallPolicy): void {
+  if (identity.expectServed === undefined || policy.isProbe) return;
   try {
     identity.expectServed();
   } catch (thrown) {
-    if (needsLease(path, needs) || !isNotSynced(toMendlogError(thrown))) throw thrown;
+    if (policy.needsLease || !isNotSynced(toMendlogError(thrown))) throw thrown;
   }
 }
 
 const rejectionDelay = new RejectionDelay();
 
 /** Like admit(), but delays RATE_LIMITED, because HTTP clients do not pace themselves. */
-export async function admitRequest(ctx: CallContext, path: string, needs: Needs): Promise<void> {
+export async function admitRequest(ctx: CallContext, path: string, policy: CallPolicy): Promise<void> {
   try {
-    admit(ctx, path, needs);
+    admit(ctx, path, policy);
   } catch (thrown) {
     if (thrown instanceof MendlogError && thrown.code === 'RATE_LIMITED') await rejectionDelay.wait();
     throw thrown;
@@ -120,7 +117,7 @@ export async function admitRequest(ctx: CallContext, path: string, needs: Needs)
 export async function handleAdmitted(
   ctx: CallContext,
   { path, input, readInput }: CallRequest,
-  shapes: Shapes,
+  declared: Declaration,
 ): Promise<unknown> {
   const { gate, bytes, responses } = ctx;
   const { identity, traceparent: parent } = ctx;
@@ -133,30 +130,30 @@ export async function handleAdmitted(
     paced: ctx.paced,
   });
   if (caller.isCancelled) throw requestAbandoned();
-  gate.enter(path, bytes);
+  gate.enter(declared, bytes);
   let failure: MendlogError | undefined;
-  const isQuery = shapes.type === 'query';
+  const isQuery = declared.type === 'query';
   let hasSlot = false;
   let inputBytes = 0;
   try {
     const given = readInput === undefined ? input : await readInput();
     if (!identity.isPeer) inputBytes = holdInput(gate, given);
-    const valid = validateInput(shapes.input, given);
-    if (isQuery && needsSlot(path)) {
+    const valid = validateInput(declared.input, given);
+    if (declared.takesSlot) {
       hasSlot = true;
       const slot = gate.queries.acquire(identity.token?.id ?? ctx.address ?? '');
       if (slot !== undefined) await waitFor(slot, ctx, caller);
       responses?.expectRoom(0);
     }
-    expectStillAdmitted(ctx, path, shapes.needs);
-    const response = await invokeHandler(ctx, path, valid, caller);
+    expectStillAdmitted(ctx, declared);
+    const response = await invokeHandler(ctx, { path, input: valid, audit: declared.audit }, caller);
     if (responses !== undefined) {
       const responseBytes = jsonBytesOf(response);
       // A mutation has taken effect, so its response is always sent.
       if (isQuery) responses.expectRoom(responseBytes);
       responses.hold(responseBytes);
     }
-    return shapes.output === undefined ? response : validateResponse(shapes.output, response);
+    return declared.output === undefined ? response : validateResponse(declared.output, response);
   } catch (thrown) {
     // tRPC rejected the request.
     if (thrown instanceof TRPCError) {
@@ -211,15 +208,16 @@ async function waitFor(slot: Promise<void>, { clock }: CallContext, caller: Requ
 /** Returns the handler's result, which may be a promise. Throws NOT_FOUND if there is no handler. */
 function invokeHandler(
   { handlers, identity, address, log }: CallContext,
-  path: string,
-  input: unknown,
+  { path, input, audit }: CallRequest & Pick<CallPolicy, 'audit'>,
   caller: RequestCaller,
 ): unknown {
   const handler = handlers.get(path);
   if (handler === undefined)
     throw new MendlogError('NOT_FOUND', 'this process is a gateway and holds no replica');
-  if (!isAudited({ path, identity })) return handler(input, caller);
-  return audited(log, { path, input, identity, address }, () => handler(input, caller));
+  // A forwarded call is audited only by the node or gateway that first received it.
+  const fields = identity.isPeer ? undefined : auditFields(audit, input);
+  if (fields === undefined) return handler(input, caller);
+  return audited(log, { path, fields, identity, address }, () => handler(input, caller));
 }
 
 /** Validates a response. A mismatch is an internal error, not the caller's. */

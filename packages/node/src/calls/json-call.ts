@@ -1,12 +1,19 @@
 /**
- * Declares a JSON call once: its input, output and REST route. The result is also a tRPC procedure for
+ * Declares a JSON call once: its input, output, policy and REST route. The result is also a tRPC procedure for
  * standard clients. Its handler is in a separate table of the same shape (Handlers).
  */
 import { type ErrorCode, MendlogError } from '@mendlog/core';
 import { getTRPCErrorFromUnknown, TRPCError } from '@trpc/server';
 import { z } from 'zod';
-import type { Needs } from '../replication/protocol/identity.js';
-import { admitRequest, type CallContext, handleAdmitted, type Shapes, t } from './call-pipeline.js';
+import {
+  type CallPolicy,
+  type CallType,
+  type DeclaredPolicy,
+  policyOf,
+  type Route,
+  type Scope,
+} from '../replication/protocol/call-policy.js';
+import { admitRequest, type CallContext, type Declaration, handleAdmitted, t } from './call-pipeline.js';
 import { trpcCodeOf } from './error-shape.js';
 
 type Method = 'GET' | 'POST' | 'PUT' | 'DELETE';
@@ -20,8 +27,6 @@ export interface JsonCall<Input extends z.ZodType, Output extends z.ZodType> {
   /** The input field that receives the lines of a plain-text body. Other fields come from the query. */
   readonly linesAs?: string;
   readonly summary: string;
-  /** The required permission. Per-partition grants are checked in authorization/. */
-  readonly needs: Needs;
   readonly input: Input;
   readonly output: Output;
   /** Defaults to 200. */
@@ -45,12 +50,11 @@ export interface TrpcCall {
  * Handles a tRPC call the same way as a REST call. This bypasses tRPC's middlewares, each of which copies the
  * call and its context property by property, which costs more than storing the record.
  */
-export function trpcHandler(type: Shapes['type'], call: JsonCall<z.ZodType, z.ZodType>) {
-  const shapes: Shapes = { type, needs: call.needs, input: call.input, output: call.output };
+export function trpcHandler(declared: Declaration) {
   return async ({ ctx, path, getRawInput }: TrpcCall) => {
     try {
-      await admitRequest(ctx, path, call.needs);
-      return await handleAdmitted(ctx, { path, input: undefined, readInput: getRawInput }, shapes);
+      await admitRequest(ctx, path, declared);
+      return await handleAdmitted(ctx, { path, input: undefined, readInput: getRawInput }, declared);
     } catch (thrown) {
       throw trpcErrorOf(thrown);
     }
@@ -69,14 +73,31 @@ export function neverCalled<Output>(): Output {
   throw new TypeError('the placeholder resolver must not be called');
 }
 
-export function query<Input extends z.ZodType, Output extends z.ZodType>(call: JsonCall<Input, Output>) {
+export type JsonDeclaration<
+  Type = CallType,
+  Input extends z.ZodType = z.ZodType,
+  Output extends z.ZodType = z.ZodType,
+  R = Route,
+  S = Scope,
+> = JsonCall<Input, Output> & CallPolicy<Type, R, S>;
+
+export function query<Input extends z.ZodType, Output extends z.ZodType, R extends Route, S extends Scope>(
+  call: JsonCall<Input, Output> & DeclaredPolicy<'query', z.output<Input>, R, S>,
+) {
+  const declared: JsonDeclaration<'query', Input, Output, R, S> = { ...call, ...policyOf('query', call) };
   const built = t.procedure.input(call.input).query(neverCalled<z.output<Output>>);
-  const procedure: typeof built = Object.assign(trpcHandler('query', call), built);
-  return Object.assign(procedure, { declared: { type: 'query', ...call } as const });
+  const procedure: typeof built = Object.assign(trpcHandler(declared), built);
+  return Object.assign(procedure, { declared });
 }
 
-export function mutation<Input extends z.ZodType, Output extends z.ZodType>(call: JsonCall<Input, Output>) {
+export function mutation<Input extends z.ZodType, Output extends z.ZodType, R extends Route, S extends Scope>(
+  call: JsonCall<Input, Output> & DeclaredPolicy<'mutation', z.output<Input>, R, S>,
+) {
+  const declared: JsonDeclaration<'mutation', Input, Output, R, S> = {
+    ...call,
+    ...policyOf('mutation', call),
+  };
   const built = t.procedure.input(call.input).mutation(neverCalled<z.output<Output>>);
-  const procedure: typeof built = Object.assign(trpcHandler('mutation', call), built);
-  return Object.assign(procedure, { declared: { type: 'mutation', ...call } as const });
+  const procedure: typeof built = Object.assign(trpcHandler(declared), built);
+  return Object.assign(procedure, { declared });
 }

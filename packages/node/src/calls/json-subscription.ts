@@ -1,8 +1,10 @@
 /** Declares a tRPC subscription, served over WebSockets and as server-sent events. It has no REST route. */
+
 import { LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { tracked } from '@trpc/server';
 import { z } from 'zod';
+import { type DeclaredPolicy, policyOf } from '../replication/protocol/call-policy.js';
 import { abandonmentOf } from '../replication/protocol/request-caller.js';
 import { type CallContext, t } from './call-pipeline.js';
 import { type JsonCall, neverCalled, type TrpcCall, trpcErrorOf, trpcHandler } from './json-call.js';
@@ -25,16 +27,23 @@ let open = 0;
 
 /** `subscription<Data>(take)(declaration)`. `take` moves the contents of an event to a new one. */
 export function subscription<Data>(take: (data: Data) => Data) {
-  return <Input extends z.ZodType>(declared: Pick<JsonCall<Input, never>, 'summary' | 'needs' | 'input'>) => {
-    const call = { ...declared, output: z.custom<Events<Data>>() };
-    const handle = trpcHandler('subscription', call);
+  return <Input extends z.ZodType>(
+    call: Pick<JsonCall<Input, never>, 'summary' | 'input'> &
+      DeclaredPolicy<'subscription', z.output<Input>, 'local', 'custom'>,
+  ) => {
+    const declared = {
+      ...call,
+      ...policyOf<'subscription', 'local', 'custom'>('subscription', call),
+      output: z.custom<Events<Data>>(),
+    };
+    const handle = trpcHandler(declared);
     const subscribe = async ({ signal, ...request }: TrpcCall & { readonly signal: AbortSignal }) => {
       const ctx = { ...request.ctx, abandonment: abandonmentOf(signal) };
       return paced((await handle({ ...request, ctx })) as Events<Data>, { ctx, signal, take });
     };
     const built = t.procedure.input(call.input).subscription(neverCalled<Tracked<Data>>);
     const procedure: typeof built = Object.assign(subscribe, built);
-    return Object.assign(procedure, { declared: { type: 'subscription', ...call } as const });
+    return Object.assign(procedure, { declared });
   };
 }
 

@@ -9,6 +9,7 @@ import type { NodeCalls } from './all-calls.js';
 import { batchHandlers } from './batches/handlers.js';
 import { clusterOnNode } from './cluster/handlers.js';
 import { consumersOnNode } from './consumers/handlers.js';
+import { routedOnNode } from './forwarding.js';
 import type { NodeHandlers } from './handler-table.js';
 import { hintsOnNode } from './hints/handlers.js';
 import { jobsOnNode } from './jobs/handlers.js';
@@ -34,7 +35,7 @@ export function nodeHandlers(
 ): NodeHandlers {
   const { runtime, records, antiEntropy } = replica;
   const partitions = partitionsOnNode(replica);
-  return {
+  return routedOnNode(replica, {
     records: recordHandlers(runtime, records),
     batches: batchHandlers(records),
     search: searchOnNode({ ...replica, listHere: partitions.list }),
@@ -55,5 +56,5 @@ export function nodeHandlers(
     transfer: transferOnNode(replica),
     processes: processHandlers(),
     peer: peerHandlers({ ...replica, totals, history }),
-  };
+  });
 }

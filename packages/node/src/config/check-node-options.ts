@@ -4,29 +4,14 @@
  */
 import { MendlogError, nearestName } from '@mendlog/core';
 import { checkNodeId, checkPeers } from '../common/peer-list.js';
+import { NODE_SETTINGS } from '../settings/node-settings.js';
+import { checkedOption, isSetting, type Setting, type SettingTable } from '../settings/setting.js';
 import type { LoneNodeOptions, NodeOptions } from './node-options.js';
-import { factsOf, type SettingKey, Settings } from './settings-table.js';
 
-type Sections =
-  | 'tls'
-  | 'http'
-  | 'limits'
-  | 'shutdown'
-  | 'merkle'
-  | 'hints'
-  | 'reconciliation'
-  | 'retention'
-  | 'tombstones'
-  | 'scrub';
-/** The setting whose schema validates an option, or 'other' if the option is checked separately. */
-type OptionRule = SettingKey | 'other';
-type OptionTable = {
-  readonly [Name in keyof Required<NodeOptions>]: Name extends Sections
-    ? { readonly [Inner in keyof NonNullable<NodeOptions[Name]>]-?: OptionRule }
-    : OptionRule;
-};
+/** `other` stands for an option that is not a setting, and is checked separately. */
+type OptionRule = Setting | SettingTable | 'other';
 
-const OPTIONS: OptionTable = {
+const OPTIONS: Record<keyof NodeOptions, OptionRule> = {
   id: 'other',
   dataDir: 'other',
   recover: 'other',
@@ -36,46 +21,10 @@ const OPTIONS: OptionTable = {
   peers: 'other',
   secret: 'other',
   previousSecret: 'other',
-  join: 'join',
-  advertise: 'advertise',
-  zone: 'zone',
   log: 'other',
   worker: 'other',
   httpTimeouts: 'other',
-  replicationFactor: 'replication.factor',
-  consistency: 'consistency.default',
-  plaintext: 'transport.plaintext',
-  readRepair: 'readRepair.mode',
-  readRepairChance: 'readRepair.chance',
-  writeTimeoutMs: 'timeouts.writeMs',
-  readTimeoutMs: 'timeouts.readMs',
-  access: 'access',
-  compression: 'compression',
-  tokenLeaseMs: 'tokenLeaseMs',
-  tls: { certFile: 'tls.certFile', keyFile: 'tls.keyFile', clientCaFile: 'tls.clientCaFile' },
-  limits: {
-    requestsPerSecond: 'limits.requestsPerSecond',
-    bytesPerSecond: 'limits.bytesPerSecond',
-    connectionsPerAddress: 'limits.connectionsPerAddress',
-  },
-  http: {
-    allowedOrigins: 'http.allowedOrigins',
-    allowedHosts: 'http.allowedHosts',
-    trustedProxies: 'http.trustedProxies',
-    keepAliveMs: 'http.keepAliveMs',
-  },
-  shutdown: { delayMs: 'shutdown.delayMs', timeoutMs: 'shutdown.timeoutMs' },
-  merkle: { depth: 'merkle.depth', segmentSize: 'merkle.segmentSize' },
-  hints: {
-    expiryMs: 'hints.expiryMs',
-    attemptsMax: 'hints.attemptsMax',
-    backoffMs: 'hints.backoffMs',
-    backoffMaxMs: 'hints.backoffMaxMs',
-  },
-  reconciliation: { intervalMs: 'reconciliation.intervalMs' },
-  retention: { intervalMs: 'retention.intervalMs' },
-  tombstones: { purgeIntervalMs: 'tombstones.purgeIntervalMs' },
-  scrub: { bytesPerSecondMax: 'scrub.bytesPerSecondMax', pauseMs: 'scrub.pauseMs' },
+  ...NODE_SETTINGS,
 };
 
 /** Returns the options with `id` and `listen` filled in. Throws BAD_CONFIG. */
@@ -129,11 +78,7 @@ function checkStoreOptions(options: LoneNodeOptions | NodeOptions): void {
 }
 
 /** Rejects unknown option names and values that the corresponding setting does not allow. */
-function checkSection(
-  prefix: string,
-  options: object,
-  table: Readonly<Record<string, OptionRule | Readonly<Record<string, OptionRule>>>>,
-): void {
+function checkSection(prefix: string, options: object, table: Readonly<Record<string, OptionRule>>): void {
   for (const [name, value] of Object.entries(options)) {
     const rule = Object.hasOwn(table, name) ? table[name] : undefined;
     if (rule === undefined) {
@@ -144,14 +89,8 @@ function checkSection(
       );
     }
     if (value === undefined || rule === 'other') continue;
-    if (typeof rule === 'string') checkOption(prefix + name, value, rule);
+    if (isSetting(rule)) checkedOption(prefix + name, value, rule);
     else if (typeof value === 'object' && value !== null) checkSection(`${prefix}${name}.`, value, rule);
     else throw new MendlogError('BAD_CONFIG', `${prefix}${name} is ${String(value)}: expected an object`);
   }
-}
-
-function checkOption(name: string, value: unknown, key: SettingKey): void {
-  if (Settings.shape[key].safeParse(value).success) return;
-  const shown = typeof value === 'string' ? `"${value}"` : String(value);
-  throw new MendlogError('BAD_CONFIG', `${name} is ${shown}: expected ${factsOf(key).expected}`);
 }

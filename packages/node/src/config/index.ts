@@ -14,5 +14,5 @@ export {
   settingsOfOptions,
   withoutWrapping,
 } from './read-config.js';
-export type { Config, SettingKey } from './settings-table.js';
+export type { Config, SettingKey } from './setting-keys.js';
 export { dataDirOf, gatewayOptionsOf, nodeOptionsOf } from './settings-to-options.js';

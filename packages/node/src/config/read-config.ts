@@ -10,14 +10,7 @@ import { duplicateKeyOf } from '../common/json-duplicate-key.js';
 import { BACKSLASH, jsonSyntaxError } from '../common/json-syntax-error.js';
 import { checkPeers, peersFromText } from '../common/peer-list.js';
 import { isPlatformVariable } from './platform-variables.js';
-import {
-  type Config,
-  factsOf,
-  isSettingKey,
-  SETTING_KEYS,
-  type SettingKey,
-  Settings,
-} from './settings-table.js';
+import { type Config, isSettingKey, SETTING_KEYS, type SettingKey, settingOf } from './setting-keys.js';
 
 /** Validated values by key. */
 export type Source = ReadonlyMap<SettingKey, unknown>;
@@ -40,28 +33,12 @@ const OTHER_VARIABLES: readonly string[] = [
   'MENDLOG_DASHBOARDS',
 ];
 
-/** Settings that have a command-line option. */
-const OPTIONS: Partial<Record<SettingKey, string>> = {
-  id: '--id',
-  dataDir: '--data',
-  listen: '--listen',
-  peers: '--peer',
-  secretFile: '--secret-file',
-  'ports.base': '--base-port',
-};
-
 export function optionOf(key: SettingKey): string {
-  return OPTIONS[key] ?? `the option for ${key}`;
+  return settingOf(key).flag ?? `the option for ${key}`;
 }
 
 /** These paths are relative to the configuration file if set there, otherwise to the working directory. */
-export const PATH_KEYS: readonly SettingKey[] = [
-  'dataDir',
-  'secretFile',
-  'tls.certFile',
-  'tls.keyFile',
-  'tls.clientCaFile',
-];
+export const PATH_KEYS: readonly SettingKey[] = SETTING_KEYS.filter((key) => settingOf(key).form === 'path');
 
 const SECTIONS = [...new Set(SETTING_KEYS.flatMap((key) => /^(.+)\./.exec(key)?.[1] ?? []))];
 
@@ -126,7 +103,8 @@ export function settingsOfOptions(options: Readonly<Partial<Record<SettingKey, u
 /** Earlier sources take precedence. */
 export function mergeSettings(sources: readonly Source[]): Config {
   const merged = new Map(sources.toReversed().flatMap((source) => [...source]));
-  return Object.freeze(Settings.parse(Object.fromEntries(merged)));
+  const values = SETTING_KEYS.map((key) => [key, settingOf(key).schema.parse(merged.get(key))]);
+  return Object.freeze(Object.fromEntries(values.filter(([, value]) => value !== undefined)));
 }
 
 type Section = Readonly<Record<string, unknown>>;
@@ -168,10 +146,10 @@ function checked(
   { where, shown = value }: { where: string; shown?: unknown },
 ): unknown {
   // The schema would replace undefined with a default, but here it means that the value did not parse.
-  const isValid = value !== undefined && Settings.shape[key].safeParse(value).success;
+  const isValid = value !== undefined && settingOf(key).schema.safeParse(value).success;
   if (isValid && key === 'peers') checkPeers(value, where);
   if (isValid) return value;
-  throw new MendlogError('BAD_CONFIG', `${where} is ${shownAs(shown)}: expected ${factsOf(key).expected}`);
+  throw new MendlogError('BAD_CONFIG', `${where} is ${shownAs(shown)}: expected ${settingOf(key).expected}`);
 }
 
 const SHOWN_CHARACTERS_MAX = 80;
@@ -189,10 +167,11 @@ export function withoutWrapping(text: string): string {
 
 /** Parses a variable's text. Returns undefined if it is not a valid value. Throws BAD_CONFIG. */
 function valueFromText(given: string, key: SettingKey, variable: string): unknown {
-  const { form } = factsOf(key);
-  // A path may contain any characters, so it is used verbatim and checked when it is opened.
-  const text = PATH_KEYS.includes(key) ? given : withoutWrapping(given);
-  switch (form) {
+  const text = withoutWrapping(given);
+  switch (settingOf(key).form) {
+    // A path may contain any characters, so it is used verbatim and checked when it is opened.
+    case 'path':
+      return given;
     case 'text':
       return text;
     case 'list':

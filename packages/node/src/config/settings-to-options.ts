@@ -1,13 +1,13 @@
 /** Converts settings to the options of createNode and createGateway. */
 import { MendlogError } from '@mendlog/core';
-import type { ShutdownOptions } from '../api/graceful-shutdown.js';
-import type { HttpOptions } from '../api/http-options.js';
 import type { CertificateFiles } from '../api/tls-certificates.js';
 import type { GatewayOptions } from '../gateway/gateway.js';
-import type { LimitOptions } from '../overload/rate-limiter.js';
+import { NODE_SETTINGS } from '../settings/node-settings.js';
+import { SERVER_SETTINGS } from '../settings/server-settings.js';
+import { mapSettings, type SettingTable, type ValuesOf } from '../settings/setting.js';
 import type { NodeOptions } from './node-options.js';
 import { optionOf, variableOf } from './read-config.js';
-import type { Config, SettingKey } from './settings-table.js';
+import { type Config, keyOf, type SettingKey } from './setting-keys.js';
 
 /** Omits the secret and the logger. Throws BAD_CONFIG if a required setting is missing. */
 export function nodeOptionsOf(config: Config): NodeOptions {
@@ -21,34 +21,8 @@ export function nodeOptionsOf(config: Config): NodeOptions {
     dataDir,
     listen,
     peers: config.peers ?? {},
-    join: config.join,
-    advertise: config.advertise,
-    zone: config.zone,
-    plaintext: config['transport.plaintext'],
-    replicationFactor: config['replication.factor'],
-    consistency: config['consistency.default'],
-    readRepair: config['readRepair.mode'],
-    readRepairChance: config['readRepair.chance'],
-    writeTimeoutMs: config['timeouts.writeMs'],
-    readTimeoutMs: config['timeouts.readMs'],
-    http: httpOf(config),
-    access: config.access,
-    tokenLeaseMs: config.tokenLeaseMs,
-    limits: limitsOf(config),
+    ...optionsIn(config, NODE_SETTINGS),
     tls: tlsOf(config),
-    shutdown: shutdownOf(config),
-    merkle: { depth: config['merkle.depth'], segmentSize: config['merkle.segmentSize'] },
-    hints: {
-      expiryMs: config['hints.expiryMs'],
-      attemptsMax: config['hints.attemptsMax'],
-      backoffMs: config['hints.backoffMs'],
-      backoffMaxMs: config['hints.backoffMaxMs'],
-    },
-    retention: { intervalMs: config['retention.intervalMs'] },
-    tombstones: { purgeIntervalMs: config['tombstones.purgeIntervalMs'] },
-    compression: config.compression,
-    scrub: { bytesPerSecondMax: config['scrub.bytesPerSecondMax'], pauseMs: config['scrub.pauseMs'] },
-    reconciliation: { intervalMs: config['reconciliation.intervalMs'] },
   };
 }
 
@@ -57,28 +31,13 @@ export function gatewayOptionsOf(config: Config): GatewayOptions {
   return {
     listen: [required(config, 'listen')].flat(),
     nodes: required(config, 'peers'),
-    plaintext: config['transport.plaintext'],
-    replicationFactor: config['replication.factor'],
-    http: httpOf(config),
-    access: config.access,
-    tokenLeaseMs: config.tokenLeaseMs,
-    limits: limitsOf(config),
+    ...optionsIn(config, SERVER_SETTINGS),
     tls: tlsOf(config),
-    shutdown: shutdownOf(config),
   };
 }
 
-function shutdownOf(config: Config): ShutdownOptions {
-  return { delayMs: config['shutdown.delayMs'], timeoutMs: config['shutdown.timeoutMs'] };
-}
-
-function httpOf(config: Config): HttpOptions {
-  return {
-    allowedOrigins: config['http.allowedOrigins'],
-    allowedHosts: config['http.allowedHosts'],
-    trustedProxies: config['http.trustedProxies'],
-    keepAliveMs: config['http.keepAliveMs'],
-  };
+function optionsIn<Table extends SettingTable>(config: Config, table: Table): ValuesOf<Table> {
+  return mapSettings(table, (setting, path) => config[keyOf(setting, path)]);
 }
 
 /** Throws BAD_CONFIG if only one of the certificate and the key is set. */
@@ -88,14 +47,6 @@ function tlsOf(config: Config): CertificateFiles | undefined {
     certFile: required(config, 'tls.certFile'),
     keyFile: required(config, 'tls.keyFile'),
     clientCaFile: config['tls.clientCaFile'],
-  };
-}
-
-function limitsOf(config: Config): LimitOptions {
-  return {
-    requestsPerSecond: config['limits.requestsPerSecond'],
-    bytesPerSecond: config['limits.bytesPerSecond'],
-    connectionsPerAddress: config['limits.connectionsPerAddress'],
   };
 }
 

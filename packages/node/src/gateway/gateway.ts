@@ -3,11 +3,9 @@
 import { type ClusterLayout, layoutChange, layoutText } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { systemNetwork } from '@mendlog/transport/websocket';
-import { Access, type AccessMode, accessMode } from '../access/authentication.js';
+import { Access, accessMode } from '../access/authentication.js';
 import { credentialsOf } from '../access/credentials.js';
-import { checkTokenLease } from '../access/token-lease.js';
-import { drainServer, type ShutdownOptions } from '../api/graceful-shutdown.js';
-import type { HttpOptions } from '../api/http-options.js';
+import { drainServer } from '../api/graceful-shutdown.js';
 import { readinessOf } from '../api/livez-readyz.js';
 import { OriginGuard } from '../api/origin-guard.js';
 import { createApiServer, type HttpTimeouts } from '../api/server.js';
@@ -18,7 +16,7 @@ import { authorizedHandlers } from '../calls/authorization/authorized-handlers.j
 import { batchHandlers } from '../calls/batches/handlers.js';
 import { clusterOnGateway } from '../calls/cluster/handlers.js';
 import { Nodes } from '../calls/cluster-nodes.js';
-import { consumersOnGateway } from '../calls/consumers/handlers.js';
+import { routedOnGateway } from '../calls/forwarding.js';
 import { hintsOnGateway } from '../calls/hints/handlers.js';
 import { jobsOnGateway } from '../calls/jobs/handlers.js';
 import { membershipHandlers } from '../calls/membership/handlers.js';
@@ -28,20 +26,12 @@ import { processHandlers, type Supervisor } from '../calls/processes/handlers.js
 import { recordHandlers } from '../calls/records/handlers.js';
 import { searchOnGateway } from '../calls/search/gateway-handlers.js';
 import { tokenHandlers } from '../calls/tokens/handlers.js';
-import { transferOnGateway } from '../calls/transfer/handlers.js';
-import {
-  clusterSecrets,
-  connectionKey,
-  type PlaintextFrom,
-  previousSecrets,
-} from '../common/cluster-secret.js';
+import { clusterSecrets, connectionKey, previousSecrets } from '../common/cluster-secret.js';
 import { type Log, logOf } from '../common/log.js';
-import { NODE_DEFAULTS } from '../common/node-defaults.js';
 import { parseListen } from '../common/parse-listen.js';
 import { checkPeers } from '../common/peer-list.js';
 import { unsealSecret } from '../common/sealed-secret.js';
 import { AdmissionControl } from '../overload/admission-control.js';
-import type { LimitOptions } from '../overload/rate-limiter.js';
 import { Clocks } from '../replication/membership/clock-skew.js';
 import { Peers } from '../replication/membership/failure-detector.js';
 import { MembershipView } from '../replication/membership/membership-view.js';
@@ -49,10 +39,12 @@ import { Placement } from '../replication/membership/placement-cache.js';
 import { AppendKeyBinding } from '../replication/tokens/append-key-binding.js';
 import { TokenStore } from '../replication/tokens/token-store.js';
 import { TokenSync } from '../replication/tokens/token-sync.js';
+import { SERVER_DEFAULTS, SERVER_SETTINGS, type ServerOptions } from '../settings/server-settings.js';
+import { checkedOption } from '../settings/setting.js';
 import { chooseGatewaySecrets } from '../startup/choose-secret.js';
 import { gatewayRecords } from './gateway-records.js';
 
-export interface GatewayOptions {
+export interface GatewayOptions extends ServerOptions {
   /** One or more `host:port` addresses, each of which serves the full API. */
   readonly listen: readonly string[];
   /** Node URLs by node ID. The gateway follows membership changes from any of them. */
@@ -61,21 +53,9 @@ export interface GatewayOptions {
   readonly secret?: string | Uint8Array | undefined;
   /** The secret that is being rotated out. The gateway accepts both. */
   readonly previousSecret?: string | Uint8Array | undefined;
-  readonly replicationFactor?: number;
-  /** `tokens` rejects requests without a token. `open`, the default, gives them full access. */
-  readonly access?: AccessMode | undefined;
-  /** After this long without a majority, tokens' data calls get UNAVAILABLE. 0, the default, sets no limit. */
-  readonly tokenLeaseMs?: number | undefined;
   /** Certificate files for HTTPS, on the same port. */
   readonly tls?: CertificateFiles | undefined;
-  /** Rate and connection limits per token, or per IP address for anonymous requests. */
-  readonly limits?: LimitOptions | undefined;
-  /** Where connections without TLS are accepted from. Defaults to `loopback`. */
-  readonly plaintext?: PlaintextFrom;
   readonly httpTimeouts?: Partial<HttpTimeouts>;
-  /** Accepted browser origins and host names, trusted proxies and keep-alive. */
-  readonly http?: HttpOptions | undefined;
-  readonly shutdown?: ShutdownOptions | undefined;
   readonly log?: Log;
   /** Lets callers kill and restart nodes, to demonstrate recovery. */
   readonly supervisor?: Supervisor | undefined;
@@ -97,7 +77,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   const [secrets] = addresses.map(({ host }) => clusterSecrets(options.secret, host));
   if (secrets === undefined) throw new TypeError('listen is empty: give at least one host:port');
   const mode = accessMode(options.access, options.secret);
-  const tokenLeaseMs = checkTokenLease(options.tokenLeaseMs);
+  const tokenLeaseMs = checkedOption('tokenLeaseMs', options.tokenLeaseMs, SERVER_SETTINGS.tokenLeaseMs);
   const kernel = loadKernel();
   const log = logOf(options.log);
   const nodes = new Map(Object.entries(options.nodes));
@@ -105,7 +85,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   const proxies = new TrustedProxies(options.http?.trustedProxies);
   const layout = {
     nodes: [...nodes.keys()].sort(),
-    replicationFactor: options.replicationFactor ?? NODE_DEFAULTS.replicationFactor,
+    replicationFactor: options.replicationFactor ?? SERVER_DEFAULTS.replicationFactor,
   };
   const { runtime } = systemNetwork;
   const view = new MembershipView({
@@ -137,11 +117,10 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   const tokenSync = new TokenSync({ runtime, peers, tokens, log });
   const appendKeys = new AppendKeyBinding({ runtime, peers, kernel, secret: accepted.at(-1) ?? accepted[0] });
   followHashSecret(peers, accepted, appendKeys);
-  const handlers = {
+  const handlers = routedOnGateway(clusterNodes, {
     records: recordHandlers(runtime, records),
     batches: batchHandlers(records),
     partitions: partitionsOnGateway(clusterNodes),
-    ...consumersOnGateway(clusterNodes),
     cluster: clusterOnGateway(clusterNodes, { runtime, placement, clocks }),
     membership: membershipHandlers({ peers, hasSecret: options.secret !== undefined }),
     search: searchOnGateway(clusterNodes),
@@ -149,9 +128,8 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     hints: hintsOnGateway(clusterNodes),
     antiEntropy: jobsOnGateway(clusterNodes),
     tokens: tokenHandlers({ runtime, peers, tokens, tokenSync }),
-    transfer: transferOnGateway(clusterNodes),
     processes: processHandlers(options.supervisor),
-  };
+  });
   let closing: Promise<void> | undefined;
   const access = new Access({ mode, tokens, tokenSync, tokenLeaseMs, ...credentials.access });
   const server = createApiServer({

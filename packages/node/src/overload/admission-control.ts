@@ -4,27 +4,27 @@
  * hint replay, which loses nothing by waiting, then client requests, and last peer requests, whose work would
  * be wasted. Heartbeats are always admitted, so that a busy node is not mistaken for a dead one.
  */
+
 import { getHeapStatistics } from 'node:v8';
 import { LIMITS, type MendlogError, tooMany } from '@mendlog/core';
+import type { CallPolicy, Priority } from '../replication/protocol/call-policy.js';
 import { QuerySlots } from './query-slots.js';
 
 export interface AdmissionControlOptions {
   /** True while work arrives faster than it completes. Hint replay is rejected during that time. */
   readonly isBusy: () => boolean;
   /** Throws if this process does not serve such calls now. */
-  readonly expectServed?: (path: string) => void;
+  readonly expectServed?: (call: Admitted) => void;
   readonly callsMax?: number;
   readonly bytesMax?: number;
   /** The heap that the decoded inputs of clients may take. Defaults to a quarter of the heap limit. */
   readonly inputBytesMax?: number;
 }
 
-/** The fraction of the limits that may be in use when a call of each kind is admitted. */
+/** The fraction of the limits that may be in use when a call of each priority is admitted. */
 const SHARE_MAX = { replay: 0.5, client: 0.75, peer: 1 } as const;
-type Kind = keyof typeof SHARE_MAX;
 
-const HEARTBEAT = 'peer.heartbeat';
-const REPLAY = 'peer.replay';
+type Admitted = Pick<CallPolicy, 'priority' | 'servedBy'>;
 
 /** The limit on calls bounds such inputs, so health checks and reads pass while large writes are rejected. */
 const SMALL_INPUT_BYTES = 4096;
@@ -36,7 +36,7 @@ export type CallGate = Pick<AdmissionControl, 'expectServed' | 'enter' | 'holdIn
 
 export class AdmissionControl {
   readonly queries = new QuerySlots();
-  readonly expectServed: (path: string) => void;
+  readonly expectServed: (call: Admitted) => void;
   readonly #isBusy: () => boolean;
   readonly #callsMax: number;
   readonly #bytesMax: number;
@@ -66,10 +66,9 @@ export class AdmissionControl {
   }
 
   /** Throws OVERLOADED. Otherwise, call `leave` with the same byte count when the call ends. */
-  enter(path: string, bytes: number): void {
-    this.expectServed(path);
-    const kind = kindOf(path);
-    if (kind !== undefined && !this.#hasCapacity(kind, bytes)) this.#refuse();
+  enter(call: Admitted, bytes: number): void {
+    this.expectServed(call);
+    if (!this.#hasCapacity(call.priority, bytes)) this.#refuse();
     this.#calls++;
     this.#bytes += bytes;
   }
@@ -94,16 +93,10 @@ export class AdmissionControl {
     throw this.#sharedError;
   }
 
-  #hasCapacity(kind: Kind, bytes: number): boolean {
-    if (kind === 'replay' && this.#isBusy()) return false;
-    const share = SHARE_MAX[kind];
+  #hasCapacity(priority: Priority, bytes: number): boolean {
+    if (priority === 'heartbeat') return true;
+    if (priority === 'replay' && this.#isBusy()) return false;
+    const share = SHARE_MAX[priority];
     return this.#calls < this.#callsMax * share && this.#bytes + bytes <= this.#bytesMax * share;
   }
-}
-
-/** Returns undefined for calls that are always admitted. */
-function kindOf(path: string): Kind | undefined {
-  if (!path.startsWith('peer.')) return 'client';
-  if (path === HEARTBEAT) return undefined;
-  return path === REPLAY ? 'replay' : 'peer';
 }

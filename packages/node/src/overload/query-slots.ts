@@ -5,26 +5,6 @@
  */
 import { LIMITS } from '@mendlog/core';
 
-/** Health checks must not wait, and single reads and batches of gets have responses of bounded size. */
-const EXEMPT: ReadonlySet<string> = new Set([
-  'cluster.health',
-  'cluster.layout',
-  'records.get',
-  'records.read',
-  'batches.get',
-  'batches.tailEnd',
-  // It is forwarded, and must not hold a slot on two nodes.
-  'consumers.list',
-  // A search can take minutes, so searches have slots of their own.
-  'search.records',
-  'search.count',
-]);
-
-/** Peer calls are exempt too: a query that holds a slot may be waiting for one. */
-export function needsSlot(queryPath: string): boolean {
-  return !EXEMPT.has(queryPath) && !queryPath.startsWith('peer.');
-}
-
 export class QuerySlots {
   #free: number;
   /** Ordered by whose turn it is. */

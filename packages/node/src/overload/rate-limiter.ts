@@ -2,16 +2,10 @@
  * Rate limiter, keyed by token, or by IP address for anonymous requests. A caller over its limit is rejected
  * until its budget refills. A large request is accepted, and later requests wait longer to compensate.
  */
+
 import { MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-
-export interface LimitOptions {
-  /** Requests per second for each token, or each IP address without a token. 0 means unlimited. */
-  readonly requestsPerSecond?: number | undefined;
-  readonly bytesPerSecond?: number | undefined;
-  /** Maximum number of open WebSockets per IP address. */
-  readonly connectionsPerAddress?: number | undefined;
-}
+import type { LimitOptions } from '../settings/server-settings.js';
 
 export interface RateLimiterOptions extends Pick<LimitOptions, 'requestsPerSecond' | 'bytesPerSecond'> {
   readonly nowMs?: () => number;

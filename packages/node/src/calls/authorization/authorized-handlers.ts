@@ -4,13 +4,13 @@ import { ALL_GRANTS, allowsCluster } from '@mendlog/core';
 import type { Identity } from '../../replication/protocol/identity.js';
 import { abandonmentOf, RequestCaller } from '../../replication/protocol/request-caller.js';
 import { batchHandlers } from '../batches/handlers.js';
-import type { GatewayHandlers } from '../handler-table.js';
+import { entryOf, type GatewayHandlers, type SomeHandlers, withDerivedHandlers } from '../handler-table.js';
 import { recordHandlers } from '../records/handlers.js';
 import { authorizedConsumers } from './authorized-consumers.js';
 import { authorizedPartitions } from './authorized-partitions.js';
 import { authorizedRecords, type RecordParts } from './authorized-records.js';
 import { authorizedSearch } from './authorized-search.js';
-import { authorizedTransfer } from './authorized-transfer.js';
+import { scopedHandler } from './scoped-handler.js';
 import { whileServed } from './while-served.js';
 
 export function authorizedHandlers<All extends GatewayHandlers>(
@@ -19,17 +19,10 @@ export function authorizedHandlers<All extends GatewayHandlers>(
 ): All | GatewayHandlers {
   const { runtime, handlers } = parts;
   if (identity.grants === ALL_GRANTS) return handlers;
-  const { cluster, membership, partitions, merkle, hints, antiEntropy, tokens, processes } = handlers;
   const allowed = authorizedRecords(identity, parts);
   const records = recordHandlers(runtime, allowed);
   const { expectServed = () => {} } = identity;
-  return {
-    membership,
-    merkle,
-    hints,
-    antiEntropy,
-    tokens,
-    processes,
+  const custom: SomeHandlers<{ scope: 'custom' }> = {
     records: {
       ...records,
       // This process follows the replicas with its own credentials, so it has to watch the token itself.
@@ -43,16 +36,17 @@ export function authorizedHandlers<All extends GatewayHandlers>(
     },
     batches: batchHandlers(allowed),
     search: authorizedSearch(identity, handlers.search),
-    partitions: authorizedPartitions(identity, partitions),
-    ...authorizedConsumers(identity, handlers),
-    transfer: authorizedTransfer(identity, handlers.transfer),
+    partitions: authorizedPartitions(identity, handlers.partitions),
+    consumers: authorizedConsumers(identity, handlers.consumers),
     cluster: {
-      ...cluster,
       // Load balancers call this without a token, so node and partition details require `observe`.
       async health(input, caller) {
-        const health = await cluster.health(input, caller);
+        const health = await handlers.cluster.health(input, caller);
         return allowsCluster(identity.grants, 'observe') ? health : { ...health, nodes: [] };
       },
     },
   };
+  return withDerivedHandlers(custom, (call) =>
+    scopedHandler(identity, call.declared, entryOf(handlers, call)),
+  );
 }

@@ -1,13 +1,11 @@
 /** The record service for a token: applies its partition prefix and enforces its grants. */
+
 import {
   allowsPartition,
-  CONSUMERS_PARTITION,
-  checkPartitionName,
   type ErrorShape,
   frameAppendKeyAt,
   frameHasKey,
   frameIsTombstone,
-  MendlogError,
   type PackedGroup,
   toMendlogError,
 } from '@mendlog/core';
@@ -15,6 +13,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import { expectPartition, forbidden, type Identity } from '../../replication/protocol/identity.js';
 import type { RecordService } from '../../replication/protocol/record-service.js';
 import type { AppendKeyBinding } from '../../replication/tokens/append-key-binding.js';
+import { fullName } from './tenant-names.js';
 import { whileServed } from './while-served.js';
 
 const WRITES = { append: 1, put: 2, delete: 4 } as const;
@@ -100,15 +99,6 @@ async function authorizeEach<Item, Outcome>(
   const results = allowed.length === 0 ? [] : await execute(allowed);
   for (const [i, outcome] of results.entries()) outcomes[indexes[i] as number] = outcome;
   return outcomes;
-}
-
-/** Returns the partition name with the token's prefix. Throws BAD_REQUEST if it is too long, or FORBIDDEN. */
-export function fullName({ prefix }: Identity, partition: string): string {
-  const name = prefix + partition;
-  if (prefix !== '') checkPartitionName(name);
-  if (name === CONSUMERS_PARTITION)
-    throw new MendlogError('FORBIDDEN', `${name} is internal: tokens cannot use it`);
-  return name;
 }
 
 /** Throws FORBIDDEN. Permissions are cached per partition, so each record costs only a bit test. */

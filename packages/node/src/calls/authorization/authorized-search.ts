@@ -1,11 +1,11 @@
 /** Search handlers for a token. Patterns are narrowed to its grants first, so no other partition is touched. */
 import { formatSearchCursor, parseSearchCursor, patternsWithin } from '@mendlog/core';
-import type { Handlers } from '../../replication/protocol/handler-types.js';
+import type { TokenHandlers } from '../../replication/protocol/handler-types.js';
 import { expectPartition, type Identity } from '../../replication/protocol/identity.js';
 import { patternsIn, type search } from '../search/procedures.js';
-import { fullName } from './authorized-records.js';
+import { fullName } from './tenant-names.js';
 
-type SearchHandlers = Handlers<typeof search>;
+type SearchHandlers = TokenHandlers<typeof search>;
 
 export function authorizedSearch(identity: Identity, handlers: SearchHandlers): SearchHandlers {
   const { grants, prefix, expectServed } = identity;

@@ -20,14 +20,22 @@ import {
 /** If omitted, starts at the first arrival. */
 const after = ArrivalShape.optional();
 
+const READ = { needs: 'read', route: 'local', scope: 'custom' } as const;
+const SMALL_READ = { ...READ, takesSlot: false };
+
 export const batches = {
   /** Permissions are checked per record, since a batch can mix operations. */
-  write: mutation(BatchWriteInput, 'token').returns<PackedOutcomes>(),
+  write: mutation(BatchWriteInput, {
+    needs: 'token',
+    route: 'local',
+    scope: 'custom',
+    audit: false,
+  }).returns<PackedOutcomes>(),
 
   /** Groups of record keys. */
   get: query(
     z.object({ packed: Bytes, consistency: AnyLevel.optional() }),
-    'read',
+    SMALL_READ,
   ).returns<PackedKeyOutcomes>(),
 
   read: query(
@@ -36,7 +44,7 @@ export const batches = {
       ids: z.array(RecordIdText).min(1).max(LIMITS.rangesMax),
       consistency: AnyLevel.optional(),
     }),
-    'read',
+    READ,
   ).returns<{ readonly records: { readonly frames: readonly Uint8Array[]; readonly repaired: boolean }[] }>(),
 
   scan: query(
@@ -46,7 +54,7 @@ export const batches = {
       time: z.object({ fromMs: z.int().optional(), toMs: z.int().optional() }).optional(),
       consistency: AnyLevel.optional(),
     }),
-    'read',
+    READ,
   ).returns<{
     readonly packed: Uint8Array;
     readonly next?: Version | undefined;
@@ -65,7 +73,7 @@ export const batches = {
       }),
       consistency: AnyLevel.optional(),
     }),
-    'read',
+    READ,
   ).returns<{ readonly packed: Uint8Array; readonly next?: string | undefined }>(),
 
   /** Streams pages of records as they arrive at this node. */
@@ -77,7 +85,7 @@ export const batches = {
       fromTimeMs: z.int().optional(),
       withProgress: z.boolean().optional(),
     }),
-    'read',
+    READ,
   ).returns<TailItem>(),
 
   /** Returns the current end of this node's arrival order. */
@@ -87,6 +95,6 @@ export const batches = {
       after,
       fingerprints: z.array(z.int()).max(LIMITS.rangesMax).optional(),
     }),
-    'read',
+    SMALL_READ,
   ).returns<TailEnd>(),
 };

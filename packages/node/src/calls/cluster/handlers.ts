@@ -7,7 +7,7 @@ import type { Metrics } from '../../metrics/counters.js';
 import { mergeMetricsTexts } from '../../metrics/merge-text.js';
 import type { Peers } from '../../replication/membership/failure-detector.js';
 import type { Placement } from '../../replication/membership/placement-cache.js';
-import type { Handlers } from '../../replication/protocol/handler-types.js';
+import type { Handlers, LocalHandlers } from '../../replication/protocol/handler-types.js';
 import type { NodeHistory } from '../../replication/protocol/node-status.js';
 import { heldPartitions } from '../../storage/held-partitions.js';
 import type { NodeCalls } from '../all-calls.js';
@@ -43,7 +43,7 @@ export function clusterOnNode(parts: ClusterSources): Handlers<typeof cluster> {
 export function clusterOnGateway(
   nodes: Nodes,
   { runtime, placement, clocks }: Pick<ClusterSources, 'runtime' | 'placement' | 'clocks'>,
-): Handlers<typeof cluster> {
+): LocalHandlers<typeof cluster> {
   const { peers } = nodes;
   return {
     layout: () => layoutOf({ peers, placement }),

@@ -110,6 +110,12 @@ export const cluster = {
   layout: query({
     summary: 'Get the nodes, their addresses and the replication factor',
     needs: 'token',
+    route: 'local',
+    scope: 'cluster',
+    takesSlot: false,
+    // A client needs the layout to find another node.
+    needsLease: false,
+    servedBy: 'members and removed nodes',
     input: NoInput,
     output: LayoutShape,
   }),
@@ -118,6 +124,12 @@ export const cluster = {
     at: 'GET /api/health',
     summary: 'Get the health of the cluster and of each node',
     needs: 'nothing',
+    route: 'local',
+    scope: 'custom',
+    takesSlot: false,
+    // A load balancer's health checks must not compete with the callers behind it.
+    isProbe: true,
+    servedBy: 'all nodes',
     input: NoInput,
     output: HealthReport,
     statusOf: (response) => (HealthReport.parse(response).status === 'DOWN' ? 503 : 200),
@@ -126,6 +138,8 @@ export const cluster = {
   history: query({
     summary: 'Get the activity of each node over the last ten minutes',
     needs: 'observe',
+    route: 'local',
+    scope: 'cluster',
     input: NoInput,
     output: HistoryShape,
   }),
@@ -134,6 +148,8 @@ export const cluster = {
     at: 'GET /api/cluster/replicas',
     summary: 'Compare the replicas of each partition',
     needs: 'observe',
+    route: 'local',
+    scope: 'cluster',
     input: NoInput,
     output: z.object({
       /** The number of partitions, and the number whose replicas differ. */
@@ -166,6 +182,8 @@ export const cluster = {
     at: 'GET /api/cluster/summary',
     summary: 'Get the digest of each node and its partitions',
     needs: 'observe',
+    route: 'local',
+    scope: 'cluster',
     input: NoInput,
     output: NodeSummary.array(),
   }),
@@ -175,6 +193,9 @@ export const cluster = {
     alsoAt: 'GET /actuator/prometheus',
     summary: 'Get metrics in the Prometheus text format',
     needs: 'observe',
+    route: 'local',
+    scope: 'cluster',
+    servedBy: 'all nodes',
     input: NoInput,
     output: Text,
   }),

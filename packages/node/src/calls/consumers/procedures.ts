@@ -28,6 +28,10 @@ export const consumers = {
     at: 'GET /api/consumers',
     summary: 'List consumers with their lag',
     needs: 'token',
+    route: 'consumers',
+    scope: 'custom',
+    // Nodes forward it, and it must not hold a slot on two of them.
+    takesSlot: false,
     input: z.strictObject({
       /** Lists only the consumers of this partition. */
       partitionId: PartitionId.optional(),
@@ -46,6 +50,9 @@ export const consumers = {
     at: 'PUT /api/consumers/:partitionId/:name',
     summary: 'Move a consumer to the start or the end of its partition, or create it there',
     needs: 'administer',
+    route: 'consumers',
+    scope: 'partition',
+    audit: true,
     input: Named.extend({ to: z.enum(['start', 'end']) }),
     output: Consumer,
     errors: ['READ_TIMEOUT', 'TOO_LARGE', ...WRITE_ERRORS],
@@ -55,6 +62,9 @@ export const consumers = {
     at: 'DELETE /api/consumers/:partitionId/:name',
     summary: 'Remove a consumer that is not active',
     needs: 'administer',
+    route: 'consumers',
+    scope: 'partition',
+    audit: true,
     input: Named,
     output: z.object(Named.shape),
     errors: ['NOT_FOUND', 'READ_TIMEOUT', ...WRITE_ERRORS],
@@ -82,6 +92,6 @@ export const leases = {
         .optional(),
       release: z.boolean().optional(),
     }),
-    'read',
+    { needs: 'read', route: 'consumers', scope: 'partition', audit: false },
   ).returns<{ readonly lease?: Lease | undefined }>(),
 };

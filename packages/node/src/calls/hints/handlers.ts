@@ -9,7 +9,7 @@ import {
 } from '@mendlog/core';
 import type { HintedHandoff } from '../../replication/hints/hinted-handoff.js';
 import type { Peers } from '../../replication/membership/failure-detector.js';
-import type { Handlers } from '../../replication/protocol/handler-types.js';
+import type { Handlers, LocalHandlers } from '../../replication/protocol/handler-types.js';
 import type { NodeCalls } from '../all-calls.js';
 import type { Nodes } from '../cluster-nodes.js';
 import type { hints as declared, HintStats, HintsPage } from './procedures.js';
@@ -92,7 +92,7 @@ function invalidCursor(): MendlogError {
   return new MendlogError('BAD_REQUEST', 'invalid cursor: pass the next field of the previous page of hints');
 }
 
-export function hintsOnGateway(nodes: Nodes): Handlers<typeof declared> {
+export function hintsOnGateway(nodes: Nodes): LocalHandlers<typeof declared> {
   const { peers } = nodes;
   return {
     async stats() {

@@ -47,6 +47,8 @@ export const hints = {
     at: 'GET /api/hints/pending',
     summary: 'List pending hints',
     needs: 'observe',
+    route: 'local',
+    scope: 'cluster',
     input: PageInput,
     output: HintsPage,
   }),
@@ -55,6 +57,8 @@ export const hints = {
     at: 'GET /api/hints/stats',
     summary: 'Get hint statistics',
     needs: 'observe',
+    route: 'local',
+    scope: 'cluster',
     input: NoInput,
     output: Stats,
   }),
@@ -63,6 +67,9 @@ export const hints = {
     at: 'POST /api/hints/drop',
     summary: 'Discard pending hints',
     needs: 'operate',
+    route: 'local',
+    scope: 'cluster',
+    audit: true,
     input: z.strictObject({
       target: NodeId.optional(),
       /** The fraction of pending hints to discard. */

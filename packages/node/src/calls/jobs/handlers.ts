@@ -1,7 +1,7 @@
 /** Handlers for anti-entropy calls. */
 import { type Job, MendlogError } from '@mendlog/core';
 import type { AntiEntropy } from '../../replication/anti-entropy/job-coordinator.js';
-import type { Handlers } from '../../replication/protocol/handler-types.js';
+import type { Handlers, LocalHandlers } from '../../replication/protocol/handler-types.js';
 import type { Nodes } from '../cluster-nodes.js';
 import type { antiEntropy as declared, Jobs } from './procedures.js';
 
@@ -39,7 +39,7 @@ function setPaused(antiEntropy: AntiEntropy, paused: boolean): { paused: boolean
   return { paused };
 }
 
-export function jobsOnGateway(nodes: Nodes): Handlers<typeof declared> {
+export function jobsOnGateway(nodes: Nodes): LocalHandlers<typeof declared> {
   const { peers } = nodes;
   return {
     async jobs(input) {

@@ -4,7 +4,7 @@ import { MendlogError, type Store, type VersionRange } from '@mendlog/core';
 import type { Peers } from '../../replication/membership/failure-detector.js';
 import { differingRecords } from '../../replication/merkle/differing-records.js';
 import type { MerkleService } from '../../replication/merkle/merkle-service.js';
-import type { Handlers } from '../../replication/protocol/handler-types.js';
+import type { Handlers, LocalHandlers } from '../../replication/protocol/handler-types.js';
 import type { NodeCalls } from '../all-calls.js';
 import type { Nodes } from '../cluster-nodes.js';
 import { nodeIdOf } from './node-url.js';
@@ -69,7 +69,7 @@ export function merkleOnNode({ store, peers, merkle }: MerkleParts): Handlers<ty
   };
 }
 
-export function merkleOnGateway(nodes: Nodes): Handlers<typeof declared> {
+export function merkleOnGateway(nodes: Nodes): LocalHandlers<typeof declared> {
   return {
     build({ partitionId, nodeUrl }) {
       const nodeId = nodeIdOf(nodes.peers, nodeUrl);

@@ -22,6 +22,9 @@ export const merkle = {
     at: 'POST /api/merkle/build',
     summary: 'Build the Merkle tree of a partition on one node',
     needs: 'operate',
+    route: 'local',
+    scope: 'cluster',
+    audit: false,
     input: z.strictObject({ partitionId: PartitionId, nodeUrl: NodeUrl }),
     output: z.object({
       partitionId: PartitionId,
@@ -41,6 +44,9 @@ export const merkle = {
     at: 'POST /api/merkle/compare',
     summary: 'Compare a partition on two nodes',
     needs: 'operate',
+    route: 'local',
+    scope: 'cluster',
+    audit: false,
     input: z.strictObject({
       partitionId: PartitionId,
       node1Url: NodeUrl,
@@ -65,6 +71,8 @@ export const merkle = {
     at: 'GET /api/merkle/differences/:partitionId',
     summary: 'List the records that are missing or different between two nodes',
     needs: 'operate',
+    route: 'local',
+    scope: 'cluster',
     input: z.strictObject({ partitionId: PartitionId, node1: NodeUrl, node2: NodeUrl }),
     output: z.object({
       partitionId: PartitionId,
@@ -88,6 +96,8 @@ export const merkle = {
     at: 'GET /api/merkle/health',
     summary: 'Get the digest kernel and Merkle tree cache status',
     needs: 'observe',
+    route: 'local',
+    scope: 'cluster',
     input: NoInput,
     output: z.object({
       status: z.literal('UP'),

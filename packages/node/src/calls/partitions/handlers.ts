@@ -1,4 +1,4 @@
-/** Handlers for partition calls. A node uses its catalog; a gateway forwards to the nodes. */
+/** Handlers for partition calls. A node uses its catalog; a gateway merges the nodes' lists. */
 
 import { CONSUMERS_PARTITION, mergePartitions, type Store } from '@mendlog/core';
 import type { Catalog } from '../../replication/catalog/catalog.js';
@@ -8,7 +8,7 @@ import { coordinatorOf } from '../../replication/coordinator/choose-coordinator.
 import { rerouted } from '../../replication/coordinator/reroute.js';
 import type { Peers } from '../../replication/membership/failure-detector.js';
 import type { Placement } from '../../replication/membership/placement-cache.js';
-import type { Handlers } from '../../replication/protocol/handler-types.js';
+import type { Handlers, LocalHandlers } from '../../replication/protocol/handler-types.js';
 import type { PartitionChange, PartitionDetails } from '../../replication/protocol/partition-details.js';
 import { heldPartitions } from '../../storage/held-partitions.js';
 import type { NodeCalls } from '../all-calls.js';
@@ -58,16 +58,11 @@ export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partiti
   };
 }
 
-export function partitionsOnGateway(nodes: Nodes): Handlers<typeof partitions> {
+export function partitionsOnGateway(nodes: Nodes): LocalHandlers<typeof partitions> {
   return {
     async list(page) {
       const { responses, ...rest } = await nodes.callAll((call) => call.partitions.list.query(page));
       return { ...mergePartitions(responses, ({ partitionId }) => partitionId, page.limit), ...rest };
     },
-    get: (input) => nodes.forwardRead(input.partitionId, (call) => call.partitions.get.query(input)),
-    create: (input) => nodes.forward(input.partitionId, (call) => call.partitions.create.mutate(input)),
-    configure: (input) => nodes.forward(input.partitionId, (call) => call.partitions.configure.mutate(input)),
-    trim: (input) => nodes.forward(input.partitionId, (call) => call.partitions.trim.mutate(input)),
-    drop: (input) => nodes.forward(input.partitionId, (call) => call.partitions.drop.mutate(input)),
   };
 }

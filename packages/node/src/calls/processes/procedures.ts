@@ -13,6 +13,8 @@ export const processes = {
   list: query({
     summary: 'List the nodes that can be killed and restarted',
     needs: 'observe',
+    route: 'local',
+    scope: 'cluster',
     input: NoInput,
     output: Processes,
   }),
@@ -20,6 +22,9 @@ export const processes = {
   kill: mutation({
     summary: 'Kill a node with SIGKILL to simulate a crash',
     needs: 'operate',
+    route: 'local',
+    scope: 'cluster',
+    audit: false,
     input: OneNode,
     output: Processes,
   }),
@@ -27,6 +32,9 @@ export const processes = {
   start: mutation({
     summary: 'Start a stopped node',
     needs: 'operate',
+    route: 'local',
+    scope: 'cluster',
+    audit: false,
     input: OneNode,
     output: Processes,
   }),

@@ -85,6 +85,9 @@ export const records = {
     at: 'POST /api/write',
     summary: 'Append a record',
     needs: 'append',
+    route: 'local',
+    scope: 'custom',
+    audit: false,
     input: withOneMessage(
       z.strictObject({ partitionId: PartitionId, ...messageOfWrite, consistency: WriteLevel.optional() }),
     ),
@@ -98,6 +101,9 @@ export const records = {
     linesAs: 'messages',
     summary: 'Append one record per line, all or nothing',
     needs: 'append',
+    route: 'local',
+    scope: 'custom',
+    audit: false,
     input: z.strictObject({
       partitionId: PartitionId,
       /** All are written, or none. */
@@ -122,6 +128,9 @@ export const records = {
     at: 'PUT /api/keys/:partitionId/:key',
     summary: 'Put a record under a key',
     needs: 'put',
+    route: 'local',
+    scope: 'custom',
+    audit: false,
     input: withOneMessage(
       z.strictObject({
         partitionId: PartitionId,
@@ -138,6 +147,9 @@ export const records = {
     at: 'GET /api/keys/:partitionId/:key',
     summary: 'Read the latest record for a key',
     needs: 'read',
+    route: 'local',
+    scope: 'custom',
+    takesSlot: false,
     input: KeyInput,
     output: FoundRecord,
     errors: ['NOT_FOUND', 'TOO_FEW_NODES', 'READ_TIMEOUT'],
@@ -147,6 +159,9 @@ export const records = {
     at: 'DELETE /api/keys/:partitionId/:key',
     summary: 'Delete a key',
     needs: 'delete',
+    route: 'local',
+    scope: 'custom',
+    audit: false,
     input: KeyInput.extend({ consistency: WriteLevel.optional() }),
     output: Written,
     errors: WRITE_ERRORS,
@@ -156,6 +171,8 @@ export const records = {
     at: 'GET /api/keys/:partitionId',
     summary: 'List the live keys with their records, in key order',
     needs: 'read',
+    route: 'local',
+    scope: 'custom',
     input: z.strictObject({
       partitionId: PartitionId,
       prefix: z.string().max(LIMITS.keyBytesMax).default(''),
@@ -177,6 +194,9 @@ export const records = {
     at: 'GET /api/read/:partitionId/:id',
     summary: 'Read a record by counter or version',
     needs: 'read',
+    route: 'local',
+    scope: 'custom',
+    takesSlot: false,
     input: z.strictObject({ partitionId: PartitionId, id: RecordIdText, consistency: Level.optional() }),
     output: FoundRecord,
     errors: ['NOT_FOUND', 'TOO_FEW_NODES', 'AMBIGUOUS_ID', 'READ_TIMEOUT'],
@@ -186,6 +206,8 @@ export const records = {
     at: 'GET /api/scan/:partitionId',
     summary: 'Read a range of records in order of version, or in reverse',
     needs: 'read',
+    route: 'local',
+    scope: 'custom',
     input: z.strictObject({
       partitionId: PartitionId,
       /** First and last record id, both included. */
@@ -221,6 +243,8 @@ export const records = {
   }))({
     summary: 'Follow a partition',
     needs: 'read',
+    route: 'local',
+    scope: 'custom',
     input: z.strictObject({
       partitionId: PartitionId,
       from: z.enum(['now', 'start']).default('now'),

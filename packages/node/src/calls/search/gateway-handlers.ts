@@ -2,13 +2,13 @@
 
 import { onAnyNode, SEARCH_TIMEOUT_MS } from '@mendlog/core';
 import type { CallOptions } from '@mendlog/transport/calls';
-import type { Handlers } from '../../replication/protocol/handler-types.js';
+import type { LocalHandlers } from '../../replication/protocol/handler-types.js';
 import { forwardedFor, type RequestCaller } from '../../replication/protocol/request-caller.js';
 import type { NodeCalls } from '../all-calls.js';
 import type { Nodes } from '../cluster-nodes.js';
 import { patternsIn, type search } from './procedures.js';
 
-export function searchOnGateway(nodes: Nodes): Handlers<typeof search> {
+export function searchOnGateway(nodes: Nodes): LocalHandlers<typeof search> {
   const { peers } = nodes;
   const forward = <Result>(
     { partition }: { readonly partition: string | readonly string[] },

@@ -104,6 +104,10 @@ export const search = {
     at: 'GET /api/search',
     summary: 'Find the records that match a query, latest first',
     needs: 'read',
+    route: 'local',
+    scope: 'custom',
+    // A search can take minutes, so searches have slots of their own.
+    takesSlot: false,
     input: z.strictObject({
       ...searched,
       limit: PageLimit.default(100),
@@ -117,6 +121,9 @@ export const search = {
     at: 'GET /api/search/count',
     summary: 'Count the records that match a query, by field and by time',
     needs: 'read',
+    route: 'local',
+    scope: 'custom',
+    takesSlot: false,
     input: z.strictObject({
       ...searched,
       /** The path of a field, such as `req.method`. */

@@ -1,4 +1,4 @@
-/** Handlers for the calls of backups and restores. A gateway forwards them. */
+/** Handlers for the calls of backups and restores. */
 
 import { createHash } from 'node:crypto';
 import {
@@ -12,10 +12,9 @@ import {
 } from '@mendlog/core';
 import { loadFrames } from '../../replication/coordinator/load-frames.js';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
-import { forwardedFor, type RequestCaller } from '../../replication/protocol/request-caller.js';
+import type { RequestCaller } from '../../replication/protocol/request-caller.js';
 import type { Replica } from '../../replication/replica-lifecycle.js';
 import { addToken } from '../../replication/tokens/create-revoke.js';
-import type { Nodes } from '../cluster-nodes.js';
 import type { Segment, transfer } from './procedures.js';
 
 /** Segments examined per call. */
@@ -84,18 +83,5 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
     async loadTokens({ tokens: given }) {
       for (const token of given) await addToken(replica, token);
     },
-  };
-}
-
-export function transferOnGateway(nodes: Nodes): Handlers<typeof transfer> {
-  return {
-    describe: (input, caller) =>
-      nodes.forwardRead(input.partition, (call) => call.transfer.describe.query(input, forwardedFor(caller))),
-    segments: (input, caller) =>
-      nodes.forwardRead(input.partition, (call) => call.transfer.segments.query(input, forwardedFor(caller))),
-    load: (input, caller) =>
-      nodes.forward(input.partition, (call) => call.transfer.load.mutate(input, forwardedFor(caller))),
-    tokens: (input) => nodes.forwardRead('', (call) => call.transfer.tokens.query(input)),
-    loadTokens: (input) => nodes.forward('', (call) => call.transfer.loadTokens.mutate(input)),
   };
 }

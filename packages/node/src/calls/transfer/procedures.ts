@@ -41,22 +41,36 @@ export interface Segments {
   readonly trimmedTo: number;
 }
 
-export const transfer = {
-  describe: query(AtLevel, 'read').returns<Described>(),
-  /** The next segments that hold records, from that of a counter on. There are none after the last. */
-  segments: query(AtLevel.extend({ from: Counter }), 'read').returns<Segments>(),
+const READ = { needs: 'read', route: 'partition', scope: 'partition' } as const;
 
-  /** Stores frames under their own versions on a majority. These three refuse a token. */
-  load: mutation(
-    z.object({ partition: PartitionId, packed: Bytes, trimTo: Counter.optional() }),
-    'token',
-  ).returns<Loaded>(),
+export const transfer = {
+  describe: query(AtLevel, READ).returns<Described>(),
+  /** The next segments that hold records, from that of a counter on. There are none after the last. */
+  segments: query(AtLevel.extend({ from: Counter }), READ).returns<Segments>(),
+
+  /** Stores frames under their own versions on a majority. */
+  load: mutation(z.object({ partition: PartitionId, packed: Bytes, trimTo: Counter.optional() }), {
+    needs: 'token',
+    route: 'partition',
+    scope: 'owner',
+    // Like other writes, the records are not audited.
+    audit: ({ partition, trimTo = 0 }) => (trimTo > 0 ? { partitionId: partition, trimTo } : undefined),
+  }).returns<Loaded>(),
   /** A page of the valid tokens in order of ID, with their hashes. */
-  tokens: query(z.object({ after: z.string().max(100) }), 'token').returns<{
+  tokens: query(z.object({ after: z.string().max(100) }), {
+    needs: 'token',
+    route: 'any node',
+    scope: 'owner',
+  }).returns<{
     readonly tokens: readonly TokenEntry[];
   }>(),
-  loadTokens: mutation(
-    z.object({ tokens: z.array(TokenEntryShape).max(LIMITS.tokensMax) }),
-    'token',
-  ).returns<void>(),
+  loadTokens: mutation(z.object({ tokens: z.array(TokenEntryShape).max(LIMITS.tokensMax) }), {
+    needs: 'token',
+    route: 'any node',
+    scope: 'owner',
+    // An empty list only checks the caller's permission.
+    audit: ({ tokens }) =>
+      tokens.length > 0 ? { tokens: tokens.map(({ id, name }) => ({ id, name })) } : undefined,
+    isCancellable: false,
+  }).returns<void>(),
 };

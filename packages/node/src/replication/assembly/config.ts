@@ -1,17 +1,11 @@
 /** The settings of replication, with defaults applied. See docs/configuration.md. */
 
-import type {
-  ClusterLayout,
-  ConsistencyLevel,
-  HintPolicy,
-  MerkleOptions,
-  ReadRepairMode,
-} from '@mendlog/core';
+import type { ClusterLayout } from '@mendlog/core';
 import type { PeerKey } from '../../common/cluster-secret.js';
+import type { NodeSettings, RequestSettings } from '../../settings/node-settings.js';
 import type { ReplicationPorts } from '../ports/ports.js';
-import type { ScrubOptions } from '../scrub/scrubber.js';
 
-export interface ReplicationConfig {
+export interface ReplicationConfig extends RequestSettings {
   readonly self: string;
   /** URL by node id, including this node. */
   readonly nodes: ReadonlyMap<string, string>;
@@ -21,17 +15,7 @@ export interface ReplicationConfig {
   /** The URLs to which a node that waits to be added announces itself. Empty for any other node. */
   readonly seeds: readonly string[];
   readonly zone: string | undefined;
-  readonly consistency: ConsistencyLevel;
-  readonly writeTimeoutMs: number;
-  readonly readTimeoutMs: number;
-  readonly readRepair: ReadRepairMode;
-  readonly readRepairChance: number;
-  readonly merkleOptions: MerkleOptions;
-  readonly hintPolicy: HintPolicy;
-  readonly scrub: ScrubOptions;
-  readonly reconciliationIntervalMs: number;
-  readonly retentionIntervalMs: number;
-  readonly purgeIntervalMs: number;
+  readonly settings: NodeSettings;
 }
 
 export interface ReplicationContext extends ReplicationConfig, ReplicationPorts {

@@ -44,8 +44,7 @@ const UNCHECKED: StoreIntegrity = {
 };
 
 export function startRepairParts(parts: ReplicationContext & ClusterParts): RepairParts {
-  const { store, peers, catalog, recovery, survey, clocks, lineage, metrics, reconciliationIntervalMs } =
-    parts;
+  const { store, peers, catalog, recovery, survey, clocks, lineage, metrics, settings } = parts;
   const { integrity = UNCHECKED, changeTracking } = store;
   const { isBusy } = parts.load;
   const watermarkSync = new WatermarkSync(parts);
@@ -61,7 +60,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     isBusy,
     purges,
     corruptRecords,
-    intervalMs: reconciliationIntervalMs,
+    intervalMs: settings.reconciliation.intervalMs,
     hasLeftovers: () => parts.membershipLedger.sweptTo < peers.view.current.base,
     isVerified: (nodeId) => detector?.isVerified(nodeId) ?? false,
     isKnown: async (partition) => catalog.exists(partition) || (await survey.isKnown(partition)),
@@ -72,7 +71,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
   const hints = new HintedHandoff({
     ...parts,
     isBusy,
-    policy: parts.hintPolicy,
+    policy: settings.hints,
     redirect: new HintRedirect(parts),
     give: (target, packed) => peers.connectionTo(target).call.peer.replay.mutate({ packed }),
     nowMs: () => clocks.ownTrustedMs(),
@@ -80,7 +79,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     onUnreadable: () => void antiEntropy.compareAll(),
   });
   const fingerprints =
-    reconciliationIntervalMs === 0
+    settings.reconciliation.intervalMs === 0
       ? undefined
       : changeTracking && (changeTracking.fingerprints ?? new SummaryFingerprints(store));
   const detector =
@@ -97,12 +96,12 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
   const purger = new TombstonePurger({
     ...parts,
     purges,
-    intervalMs: parts.purgeIntervalMs,
+    intervalMs: settings.tombstones.purgeIntervalMs,
     compare: async (partition, nodeId) => void (await antiEntropy.compareNow(partition, nodeId)),
     ended: (outcome) => metrics.purgeEnded(outcome),
   });
-  const scrubber = new Scrubber({ ...parts, ...parts.scrub, store: integrity });
-  const trees = new MerkleTrees({ ...parts, options: parts.merkleOptions });
+  const scrubber = new Scrubber({ ...parts, ...settings.scrub, store: integrity });
+  const trees = new MerkleTrees({ ...parts, options: settings.merkle });
   const merkle = createMerkleService({ ...parts, trees, exists: (partition) => catalog.exists(partition) });
   const closeRepair = async (): Promise<void> => {
     scrubber.close();

@@ -79,7 +79,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   const retention = new RetentionWorker({
     ...parts,
     changes,
-    intervalMs: parts.retentionIntervalMs,
+    intervalMs: parts.settings.retention.intervalMs,
     compare: (partition, nodeId) => antiEntropy.compareNow(partition, nodeId),
     trimLimit: (partition) => hold.trimLimit(partition),
   });

@@ -7,11 +7,11 @@ import {
   type KeyReadRequest,
   type Level,
   type PackedGroup,
-  type ReadRepairMode,
   type WriteLevel,
   type WriteOptions,
   type WriteOutcome,
 } from '@mendlog/core';
+import type { RequestSettings } from '../../settings/node-settings.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
 import { LOCAL_CALLER, type RequestCaller } from '../protocol/request-caller.js';
 import { countReads, countWrites } from './count-outcomes.js';
@@ -20,7 +20,8 @@ import { TracedWork } from './traced-work.js';
 import { type WriteAdapterOptions, writePorts } from './write-adapter.js';
 
 export interface NodeCoordinatorOptions
-  extends Omit<WriteAdapterOptions, 'traced'>,
+  extends Pick<RequestSettings, 'readRepair' | 'readRepairChance'>,
+    Omit<WriteAdapterOptions, 'traced'>,
     Omit<KeyReadAdapterOptions, 'traced'> {
   readonly placement: WriteAdapterOptions['placement'] & KeyReadAdapterOptions['placement'];
   readonly recovery: WriteAdapterOptions['recovery'] & KeyReadAdapterOptions['recovery'];
@@ -29,9 +30,6 @@ export interface NodeCoordinatorOptions
     partition: string,
     level: Requested | undefined,
   ) => Requested | Level;
-  readonly readRepair: ReadRepairMode;
-  /** The probability that a read also compares all other live replicas in the background. */
-  readonly readRepairChance: number;
 }
 
 export class NodeCoordinator {

@@ -12,6 +12,7 @@ import {
 } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
+import type { RequestSettings } from '../../settings/node-settings.js';
 import type { Peers } from '../membership/failure-detector.js';
 import type { Placement } from '../membership/placement-cache.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
@@ -21,7 +22,7 @@ import { timeLeftMs } from '../protocol/request-caller.js';
 import type { ReplicaRecovery } from '../recovery/replica-recovery.js';
 import { sendReadRepair } from './read-repair.js';
 
-export interface RangeReadAdapterOptions {
+export interface RangeReadAdapterOptions extends Pick<RequestSettings, 'readTimeoutMs' | 'readRepairChance'> {
   readonly runtime: Runtime;
   readonly store: Store;
   readonly kernel: DigestKernel;
@@ -30,9 +31,6 @@ export interface RangeReadAdapterOptions {
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn' | 'expectInSync'>;
   readonly metrics: Pick<ReplicationMetrics, 'readRepair'>;
   readonly log: Log;
-  readonly readTimeoutMs: number;
-  /** The probability that a read also compares all other live replicas in the background. */
-  readonly readRepairChance: number;
   /** Optional comparisons are skipped while this node is overloaded. */
   readonly isBusy: () => boolean;
 }

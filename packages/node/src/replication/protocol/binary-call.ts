@@ -3,23 +3,32 @@
  * run time. The handlers are in a table of the same shape (Handlers).
  */
 import type { z } from 'zod';
-import type { Needs } from './identity.js';
+import {
+  type CallPolicy,
+  type CallType,
+  type DeclaredPolicy,
+  policyOf,
+  type Route,
+  type Scope,
+} from './call-policy.js';
 
-export interface BinaryCall<Type extends string, Input extends z.ZodType, Output> {
-  readonly declared: {
-    readonly type: Type;
+export interface BinaryCall<Type extends string, Input extends z.ZodType, Output, R = Route, S = Scope> {
+  readonly declared: CallPolicy<Type, R, S> & {
     readonly input: Input;
-    /** The permission that a token needs. Defaults to `operate`. */
-    readonly needs: Needs;
     /** Never set: it only carries the type of the response, or of each item of a subscription. */
     readonly answers?: Output;
   };
 }
 
-/** `query(Input, 'read').returns<Output>()`. */
-function declaring<Type extends string>(type: Type) {
-  return <Input extends z.ZodType>(input: Input, needs: Needs = 'operate') => ({
-    returns: <Output>(): BinaryCall<Type, Input, Output> => ({ declared: { type, input, needs } }),
+/** `query(Input, policy).returns<Output>()`. */
+function declaring<Type extends CallType>(type: Type) {
+  return <Input extends z.ZodType, R extends Route, S extends Scope>(
+    input: Input,
+    policy: DeclaredPolicy<Type, z.output<Input>, R, S>,
+  ) => ({
+    returns: <Output>(): BinaryCall<Type, Input, Output, R, S> => ({
+      declared: { ...policyOf<Type, R, S>(type, policy), input },
+    }),
   });
 }
 

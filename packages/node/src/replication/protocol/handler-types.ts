@@ -41,3 +41,16 @@ type CallOfType<Type, Input, Output> = Type extends 'query'
   : Type extends 'mutation'
     ? Mutation<Input, Output>
     : Subscription<Input, Output>;
+
+/** The handlers of the RPCs in a group whose declarations match `Policy`. */
+export type HandlersWith<Subject, Policy> = {
+  readonly [Name in keyof Subject as Subject[Name] extends { readonly declared: Policy }
+    ? Name
+    : never]: HandlerOf<Subject[Name]>;
+};
+
+/** The handlers that a gateway needs for a group. */
+export type LocalHandlers<Subject> = HandlersWith<Subject, { route: 'local' }>;
+
+/** The handlers that tokens need for a group. */
+export type TokenHandlers<Subject> = HandlersWith<Subject, { scope: 'custom' }>;

@@ -70,6 +70,6 @@ export function forbidden(identity: Identity, operation: string, partition?: str
   );
 }
 
-function isOfPartitions(needs: string): needs is PartitionOperation {
+export function isOfPartitions(needs: string): needs is PartitionOperation {
   return PARTITION_OPERATIONS.some((operation) => operation === needs);
 }

@@ -29,7 +29,6 @@ import {
 } from '@mendlog/core';
 import { z } from 'zod';
 import { ClusterIdentityShape } from '../../common/cluster-identity-schema.js';
-import { mutation, query } from './binary-call.js';
 import type { CatalogResponse } from './catalog-messages.js';
 import { ArrivalShape } from './consumer-messages.js';
 import { FINGERPRINT_BYTES, type FingerprintResponse } from './fingerprint-check.js';
@@ -52,6 +51,7 @@ import type { PackedOutcomes } from './packed-outcomes.js';
 import type { PackedPages } from './packed-pages.js';
 import type { PackedRange, PackedSnapshots } from './packed-snapshots.js';
 import type { PartitionDetails } from './partition-details.js';
+import { mutation, query } from './peer-call.js';
 import {
   BatchWriteInput,
   Bytes,
@@ -156,7 +156,10 @@ const Segment = z.int().min(0).max(allRows(0).to);
 /** Frames, packed as one group. */
 type Packed<Result> = Omit<Result, 'frames'> & { readonly packed: Uint8Array };
 
-const calls = {
+/** A client's request that another node passes on. */
+const FORWARDED = { inAnyEpoch: true, servedBy: 'members' } as const;
+
+export const peer = {
   /** `from` names a sender that is listening. Rejects with BAD_CONFIG if the sender is not a valid peer. */
   heartbeat: query(
     z.object({
@@ -164,16 +167,17 @@ const calls = {
       store: HandshakeRequest.optional(),
       membership: EpochRequest.optional(),
     }),
+    { inAnyEpoch: true, priority: 'heartbeat' },
   ).returns<Heartbeat>(),
-  totals: query(NoInput).returns<NodeTotals>(),
-  history: query(NoInput).returns<NodeHistory>(),
+  totals: query(NoInput, { inAnyEpoch: true }).returns<NodeTotals>(),
+  history: query(NoInput, { inAnyEpoch: true }).returns<NodeHistory>(),
 
   /** The highest counter of each partition, or NO_VOTE if this replica is not in sync on it. */
   heads: query(Partitions).returns<{
     readonly heads: number[];
   }>(),
   /** Forwarded writes for this node to coordinate. */
-  write: mutation(BatchWriteInput).returns<PackedOutcomes>(),
+  write: mutation(BatchWriteInput, FORWARDED).returns<PackedOutcomes>(),
   /** Looks up the current version of each key and, if requested, its record. */
   keys: query(
     z.object({ packed: Bytes, withRecords: z.boolean(), replicas: ReplicaCounts }),
@@ -199,7 +203,7 @@ const calls = {
    * Hint replay, which a busy replica defers. Unlike `store`, it does not check placement, because the
    * records may have been acknowledged.
    */
-  replay: mutation(RecordsToStore).returns<ApplyResult>(),
+  replay: mutation(RecordsToStore, { priority: 'replay' }).returns<ApplyResult>(),
 
   /** These four correspond to the methods of Store. */
   trim: mutation(PartitionAndCounter.extend({ retried: Bytes.optional() })).returns<void>(),
@@ -245,7 +249,7 @@ const calls = {
   /** Digest rows that count towards the quorum of a search. Throws NO_VOTE. */
   outline: query(OutlineInput).returns<Outline>(),
   /** Searches segments. The digests prove the result, so the replica need not be in sync. */
-  filter: query(FilterInput).returns<FilterResponse>(),
+  filter: query(FilterInput, { inAnyEpoch: true }).returns<FilterResponse>(),
 
   /** Partition summaries (`sides`), and the partitions this node will soon fetch from `from` (`brought`). */
   sides: query(Partitions.extend({ from: NodeId.optional() })).returns<{
@@ -299,12 +303,14 @@ const calls = {
       suspects: z.array(PartitionId).max(VERIFIED_MAX),
     }),
   ).returns<FingerprintResponse>(),
-  held: query(
-    z.object({ after: z.object({ process: z.string().max(100), revision: Counter }).optional() }),
-  ).returns<HeldChanges>(),
-  tree: query(z.object({ partition: PartitionId, reach: Counter })).returns<TreeView>(),
+  held: query(z.object({ after: z.object({ process: z.string().max(100), revision: Counter }).optional() }), {
+    inAnyEpoch: true,
+  }).returns<HeldChanges>(),
+  tree: query(z.object({ partition: PartitionId, reach: Counter }), { inAnyEpoch: true }).returns<TreeView>(),
   /** Compares this replica with another node's. */
-  compare: query(z.object({ partition: PartitionId, other: NodeId })).returns<MerkleComparison>(),
+  compare: query(z.object({ partition: PartitionId, other: NodeId }), {
+    inAnyEpoch: true,
+  }).returns<MerkleComparison>(),
   /** Queues a repair job here, for a node that found missing records or received a repair request. */
   repair: mutation(
     z.object({
@@ -316,7 +322,10 @@ const calls = {
   ).returns<{ readonly jobId: string }>(),
 
   /** A page of entries in name order. Missing names with counters up to `forgottenTo` were dropped. */
-  catalog: query(PageOfNames).returns<{ readonly entries: CatalogEntry[]; readonly forgottenTo: number }>(),
+  catalog: query(PageOfNames, { inAnyEpoch: true }).returns<{
+    readonly entries: CatalogEntry[];
+    readonly forgottenTo: number;
+  }>(),
   /** For a recovering node: a page of accepted entries in name order, and the ballots for the next epoch. */
   ballots: query(PageOfNames).returns<CatalogBallots & { readonly epochs?: EpochBallots }>(),
   /** A node of an earlier release responds with its entries only. */
@@ -338,15 +347,15 @@ const calls = {
     readonly isComplete: boolean;
   }>(),
   /** The known tokens among the first `count` of these ids: as many as fit in a page. */
-  tokenPage: query(z.object({ ids: z.array(TokenId).max(LIMITS.tokensMax) })).returns<{
+  tokenPage: query(z.object({ ids: z.array(TokenId).max(LIMITS.tokensMax) }), { inAnyEpoch: true }).returns<{
     readonly tokens: readonly TokenEntry[];
     readonly count: number;
   }>(),
   /** All access tokens in one response, for earlier releases. */
-  tokens: query(NoInput).returns<{ readonly tokens: readonly TokenEntry[] }>(),
+  tokens: query(NoInput, { inAnyEpoch: true }).returns<{ readonly tokens: readonly TokenEntry[] }>(),
   /** Responds when the tokens are flushed. */
   learnTokens: mutation(z.object({ tokens: z.array(TokenEntryShape).max(LIMITS.tokensMax) })).returns<void>(),
-  partition: query(PartitionOnly).returns<PartitionDetails>(),
+  partition: query(PartitionOnly, FORWARDED).returns<PartitionDetails>(),
   /** Executes a change on this node, whether or not it considers itself the leader. */
   changePartition: mutation(
     z.discriminatedUnion('change', [
@@ -355,6 +364,7 @@ const calls = {
       PartitionOnly.extend({ change: z.literal('trim'), to: Counter }),
       PartitionOnly.extend({ change: z.literal('drop') }),
     ]),
+    FORWARDED,
   ).returns<PartitionDetails>(),
 
   /** From a node that was started with `join`. */
@@ -367,6 +377,7 @@ const calls = {
       consistency: z.enum(CONSISTENCY_LEVELS),
       obstacle: z.string().max(1000).optional(),
     }),
+    { inAnyEpoch: true },
   ).returns<void>(),
   report: query(z.object({})).returns<MemberReport>(),
   transfers: query(z.object({ to: RosterShape, gone: NodeIds })).returns<Transfer[]>(),
@@ -395,30 +406,7 @@ const calls = {
   }>(),
 };
 
-/** Calls that forward a request or only report, or whose responses carry their own proof. */
-const IN_ANY_EPOCH: ReadonlySet<string> = new Set<keyof typeof calls>([
-  'heartbeat',
-  'totals',
-  'history',
-  'held',
-  'tree',
-  'compare',
-  'write',
-  'partition',
-  'changePartition',
-  'filter',
-  'catalog',
-  'tokens',
-  'tokenPage',
-  'announce',
-]);
-
-/** The calls that carry the caller's epoch, unless it is 0 (membership/epoch-calls.ts). */
-export const EPOCH_CALLS: readonly string[] = Object.keys(calls).filter((name) => !IN_ANY_EPOCH.has(name));
-
-for (const name of EPOCH_CALLS) {
-  const { declared }: { declared: { input: z.ZodObject } } = Reflect.get(calls, name);
-  declared.input = declared.input.safeExtend({ epoch: Counter.optional() });
-}
-
-export const peer = calls;
+/** The calls that carry the caller's epoch. */
+export const EPOCH_CALLS: readonly string[] = Object.entries(peer).flatMap(([name, call]) =>
+  call.inAnyEpoch ? [] : name,
+);

@@ -7,15 +7,11 @@ import type { IntegrityFinding, IntegrityStep } from '@mendlog/core';
 import { formatVersion, type StoreIntegrity, toMendlogError } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
+import type { NodeSettings } from '../../settings/node-settings.js';
 
 type ScrubbedStore = Pick<StoreIntegrity, 'checkSteps' | 'damaged'>;
 
-export interface ScrubOptions {
-  /** 0 disables scrubbing. */
-  readonly bytesPerSecondMax: number;
-  /** The pause between the end of one scan and the start of the next. */
-  readonly pauseMs: number;
-}
+type ScrubOptions = NodeSettings['scrub'];
 
 interface ScrubberOptions extends ScrubOptions {
   readonly runtime: Runtime;

@@ -1,0 +1,96 @@
+/**
+ * What a call's declaration says besides its input and output. The call pipeline, the forwarding handlers and
+ * the handlers for tokens are derived from it.
+ */
+import type { Needs } from './identity.js';
+
+export type CallType = 'query' | 'mutation' | 'subscription';
+
+/**
+ * Where a call is executed (calls/forwarding.ts).
+ *
+ *   local       In the process that receives it, so a gateway has a handler of its own.
+ *   partition   On a node. A gateway prefers a replica of the partition that the input names.
+ *   any node    On a node.
+ *   consumers   On the node that holds the consumers' leases. Other nodes forward it too.
+ */
+export type Route = 'local' | 'partition' | 'any node' | 'consumers';
+
+/**
+ * How a call is restricted for a token that has the permission (calls/authorization/).
+ *
+ *   cluster     No further.
+ *   partition   The permission must cover the partition that the input names. The token's prefix is added to
+ *               that name, and removed from the `partitionId` of the response.
+ *   custom      Tokens get a handler of their own, as lists, patterns and batches need.
+ *   owner       Tokens are refused.
+ *   peers       Only nodes and gateways may call it.
+ */
+export type Scope = 'cluster' | 'partition' | 'custom' | 'owner' | 'peers';
+
+/** In the order in which calls are shed under load (overload/admission-control.ts). */
+export type Priority = 'replay' | 'client' | 'peer' | 'heartbeat';
+
+/**
+ * `true` logs the whole input, which must then hold no secret and no record value. A function returns the fields
+ * to log, or undefined if this request changes nothing that is audited.
+ */
+export type Audit<Input> = boolean | ((input: Input) => object | undefined);
+
+export type NamesPartition = { readonly partitionId: string } | { readonly partition: string };
+
+export function partitionIn(input: NamesPartition): string {
+  return 'partitionId' in input ? input.partitionId : input.partition;
+}
+
+/** The parts of a policy that have a default. */
+export interface PolicyOptions {
+  /** Whether it waits for a query slot, because its response can be large. Defaults to true for queries. */
+  readonly takesSlot: boolean;
+  /** Whether tokens are refused without a token lease. Defaults to true, except for monitoring. */
+  readonly needsLease: boolean;
+  /** A probe is not rate limited, and is answered even if its token has just ended. Defaults to false. */
+  readonly isProbe: boolean;
+  /** Whether the caller's deadline and cancellation are forwarded with it. Defaults to true. */
+  readonly isCancellable: boolean;
+  /** `all nodes` includes those that wait to be added. Defaults to `members`. */
+  readonly servedBy: 'members' | 'members and removed nodes' | 'all nodes';
+  /** Defaults to `client`. */
+  readonly priority: Priority;
+}
+
+export interface CallPolicy<Type = CallType, R = Route, S = Scope> extends PolicyOptions {
+  readonly type: Type;
+  readonly needs: Needs;
+  readonly route: R;
+  readonly scope: S;
+  readonly audit: Audit<never>;
+}
+
+/** Allows `partition` only if the input names one. */
+type Fitting<Choice, Input> = [Input] extends [NamesPartition] ? Choice : Exclude<Choice, 'partition'>;
+
+/** A policy as it is written. A mutation has to say whether it is audited. */
+export type DeclaredPolicy<Type, Input, R, S> = Partial<PolicyOptions> & {
+  readonly needs: Needs;
+  readonly route: R & Fitting<Route, Input>;
+  readonly scope: S & Fitting<Scope, Input>;
+} & (Type extends 'mutation' ? { readonly audit: Audit<Input> } : unknown);
+
+export function policyOf<Type extends CallType, R, S>(
+  type: Type,
+  declared: Partial<PolicyOptions> & Pick<CallPolicy<Type, R, S>, 'needs' | 'route' | 'scope'>,
+): CallPolicy<Type, R, S> {
+  return {
+    type,
+    audit: false,
+    takesSlot: type === 'query',
+    // Monitoring must work during an outage.
+    needsLease: declared.needs !== 'nothing' && declared.needs !== 'observe',
+    isProbe: false,
+    isCancellable: true,
+    servedBy: 'members',
+    priority: 'client',
+    ...declared,
+  };
+}

@@ -1,0 +1,47 @@
+/** Declares an RPC between nodes. None is audited: the process that received the client's request does that. */
+import type { z } from 'zod';
+import type { BinaryCall } from './binary-call.js';
+import { type CallType, type PolicyOptions, policyOf } from './call-policy.js';
+import { Counter } from './schemas.js';
+
+interface PeerPolicy extends Partial<Pick<PolicyOptions, 'priority' | 'servedBy'>> {
+  /**
+   * For calls that forward a request or only report, or whose responses carry their own proof. The others take an
+   * object, which gains the caller's epoch unless that is 0 (membership/epoch-calls.ts).
+   */
+  readonly inAnyEpoch?: boolean;
+}
+
+export interface PeerCall<Type extends CallType, Input extends z.ZodType, Output>
+  extends BinaryCall<Type, Input, Output, 'local', 'peers'> {
+  readonly inAnyEpoch: boolean;
+}
+
+/** `query(Input).returns<Output>()`. */
+function declaring<Type extends CallType>(type: Type) {
+  return <Input extends z.ZodType>(input: Input, { inAnyEpoch = false, ...options }: PeerPolicy = {}) => ({
+    returns: <Output>(): PeerCall<Type, Input, Output> => ({
+      inAnyEpoch,
+      declared: {
+        ...policyOf(type, {
+          needs: 'operate',
+          route: 'local',
+          scope: 'peers',
+          // A query that holds a slot may be waiting for this call.
+          takesSlot: false,
+          priority: 'peer',
+          servedBy: 'all nodes',
+          ...options,
+        } as const),
+        input: inAnyEpoch ? input : (withEpoch(input) as Input),
+      },
+    }),
+  });
+}
+
+function withEpoch(input: z.ZodType): z.ZodType {
+  return (input as z.ZodObject).safeExtend({ epoch: Counter.optional() });
+}
+
+export const query = declaring('query');
+export const mutation = declaring('mutation');

@@ -1,0 +1,97 @@
+/** The settings that nodes and gateways share. */
+import { z } from 'zod';
+import { parseNetwork } from '../common/parse-network.js';
+import { originOf } from '../common/parse-origin.js';
+import {
+  integer,
+  type OptionsOf,
+  oneOf,
+  parsedBy,
+  setting,
+  TIMER_MS_MAX,
+  text,
+  type ValuesOf,
+  valuesOf,
+} from './setting.js';
+
+/** Heartbeats renew the lease every 250 ms, so a shorter one would lapse in a healthy cluster. */
+const LEASE_MS_MIN = 500;
+const PEM_FILE = { form: 'path', expected: 'a PEM file' } as const;
+const HostName = z.string().regex(/^[A-Za-z0-9._-]{1,253}$/);
+const Network = z.string().refine((given) => parseNetwork(given) !== undefined);
+const LeaseMs = z.int().refine((leaseMs) => leaseMs === 0 || leaseMs >= LEASE_MS_MIN);
+
+export const SERVER_SETTINGS = {
+  /** Where connections without TLS are accepted from. Defaults to `loopback`. */
+  plaintext: oneOf(['loopback', 'anywhere'], 'loopback', {
+    key: 'transport.plaintext',
+    meaning: 'where connections without TLS are accepted from',
+  }),
+  /** `tokens` rejects requests without a token. `open`, the default, gives them full access. */
+  access: oneOf(['open', 'tokens'], 'open', { meaning: 'whether callers need a token' }),
+  /** After this long without a majority, tokens' data calls get UNAVAILABLE. 0, the default, sets no limit. */
+  tokenLeaseMs: setting(LeaseMs.default(0), {
+    form: 'number',
+    expected: `0, or an integer of at least ${LEASE_MS_MIN}`,
+    meaning: 'how long tokens are served without a majority; 0: no limit',
+  }),
+  tls: {
+    certFile: text({ ...PEM_FILE, meaning: 'HTTPS certificate and its chain; reloaded when it changes' }),
+    keyFile: text({ ...PEM_FILE, meaning: 'private key of the HTTPS certificate' }),
+    clientCaFile: text({ ...PEM_FILE, meaning: 'require client certificates issued by these CAs' }),
+  },
+  /** Rate and connection limits per token, or per IP address for anonymous requests. 0 means unlimited. */
+  limits: {
+    requestsPerSecond: integer([0, 1_000_000], 0, {
+      meaning: 'requests per second per token, or per address without a token; 0: unlimited',
+    }),
+    bytesPerSecond: integer([0, 1_000_000_000_000], 0, {
+      meaning: 'request bytes per second per token or address; 0: unlimited',
+    }),
+    /** Maximum number of open WebSockets per IP address. */
+    connectionsPerAddress: integer([0, 1_000_000], 0, {
+      meaning: 'open WebSockets per address; 0: no per-address limit',
+    }),
+  },
+  /** Accepted browser origins and host names, trusted proxies and keep-alive. */
+  http: {
+    /** Origins allowed to call this process from a browser, such as `https://app.example.com`. */
+    allowedOrigins: setting(z.array(parsedBy(originOf)).max(100).optional(), {
+      form: 'list',
+      expected: 'a list of origins such as https://app.example.com',
+      meaning: 'origins allowed to call this process from a browser',
+    }),
+    /** Host names accepted in HTTP requests, in addition to those in the cluster's URLs. */
+    allowedHosts: setting(z.array(HostName).max(100).optional(), {
+      form: 'list',
+      expected: 'a list of names such as logs.example.com, without a port',
+      meaning: 'additional host names accepted in HTTP requests',
+    }),
+    /** The addresses and CIDR networks of proxies whose `X-Forwarded-For` header is believed. */
+    trustedProxies: setting(z.array(Network).max(1000).optional(), {
+      form: 'list',
+      expected: 'a list of addresses or networks such as 10.0.0.0/8',
+      meaning: 'proxies whose `X-Forwarded-For` header is believed',
+    }),
+    /** Defaults to 65 s, because load balancers commonly reuse an idle connection for 60 s. */
+    keepAliveMs: integer([1000, 86_400_000], 65_000, {
+      meaning: 'how long an idle HTTP connection stays open',
+    }),
+  },
+  shutdown: {
+    /** How long to keep serving after /readyz has begun to fail. Defaults to 0. */
+    delayMs: integer([0, TIMER_MS_MAX], 0, {
+      meaning: 'how long to keep serving after `/readyz` fails on shutdown',
+    }),
+    /** How long clients' calls in flight may take before their connections are closed. Defaults to 5 s. */
+    timeoutMs: integer([1, TIMER_MS_MAX], 5000, { meaning: 'how long a shutdown waits for calls in flight' }),
+  },
+  replicationFactor: integer([1, 100], 3, { key: 'replication.factor', meaning: 'replicas per partition' }),
+};
+
+export const SERVER_DEFAULTS: ValuesOf<typeof SERVER_SETTINGS> = valuesOf(SERVER_SETTINGS);
+
+export type ServerOptions = OptionsOf<typeof SERVER_SETTINGS>;
+export type HttpOptions = OptionsOf<typeof SERVER_SETTINGS.http>;
+export type LimitOptions = OptionsOf<typeof SERVER_SETTINGS.limits>;
+export type ShutdownOptions = OptionsOf<typeof SERVER_SETTINGS.shutdown>;

@@ -94,6 +94,7 @@ async function retryAppend(
       (hintMs > 0 && budget.spend());
     if (isUnknown(error)) unknown = error;
     if (!shouldRetry || sends >= SENDS_MAX || how.signal?.aborted === true) throw unknown ?? error;
+    // @mutation attempt-not-counted
     if (isUnknown(error)) attempt++;
     await pauseAfter(runtime, sends, hintMs);
     const draft = draftOf({ value, append: { id, attempt } });

@@ -88,6 +88,7 @@ export class OrderedAppends {
           return this.#batcher.write(partition, draftFor(append, attempt), how);
         }),
       );
+      // @mutation ordered-appends-not-verified
       const outcomes = rejectOutOfOrder(settled, lastId);
       const retryFrom =
         attempt >= SENDS_MAX ? -1 : outcomes.findIndex((outcome, i) => needsRetry(outcome, pending[i]));

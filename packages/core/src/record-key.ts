@@ -100,5 +100,6 @@ export interface KeyClaim {
 
 /** Positive if `a` wins. */
 export function compareClaims(a: KeyClaim, b: KeyClaim): number {
+  // @mutation attempts-by-version
   return a.attempt === b.attempt ? compareVersions(a.version, b.version) : a.attempt - b.attempt;
 }

@@ -101,6 +101,7 @@ class ActiveConsumer {
     while (!signal.aborted) {
       const { frames, cursor, highestCounter, hasUsedLowWater, isFlushed } = await batches.next();
       if (frames.length > 0) {
+        // @mutation commit-before-handler
         await deliver(frames, signal);
         handledMs = pool.runtime.now();
       }

@@ -110,6 +110,7 @@ export class SegmentRound {
   #after(sketch: SegmentSketch, step: ReturnType<SegmentSketch['symbols']>): RoundStep {
     if (step.need === 'findings') {
       const { onlyHere, onlyThere, recordsCompared } = step;
+      // @mutation sketch-gives-nothing
       return { need: 'differences', pull: onlyThere, push: onlyHere, recordsCompared };
     }
     if (step.need !== 'listing') return step;

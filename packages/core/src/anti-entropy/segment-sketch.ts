@@ -88,6 +88,7 @@ export class SegmentSketch {
     }
     this.#row = response.row;
     if (!this.#takes(response.message)) return FAILED;
+    // @mutation incomplete-sketch-believed
     if (this.#decoder.complete) return this.#findings();
     const { symbols, differencesEstimate } = this.#decoder;
     const wanted = symbolsAfter({ symbols, differences: differencesEstimate }, this.#plan);

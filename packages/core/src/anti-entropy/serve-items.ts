@@ -80,8 +80,10 @@ function versionsOf(
         const places = placesOf.get(readCounter(view, at));
         if (places === undefined) continue;
         const tag = entries.subarray(at + VERSION_BYTES, at + LISTING_ENTRY_BYTES);
-        for (const place of places)
+        for (const place of places) {
+          // @mutation item-by-counter
           if (hasPrefix(tag, (items[place] as RecordItem).tagPrefix)) found[place] ??= readVersion(view, at);
+        }
       }
       range = rangeBehind(range, listing);
     }

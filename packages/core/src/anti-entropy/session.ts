@@ -152,6 +152,7 @@ export class AntiEntropySession {
         Math.max(here.purgedTo, there.purgedTo),
       ];
       const withRetried = !rememberTheSame(here, there);
+      // @mutation trim-not-merged
       const differs = {
         trim: here.trimmedTo !== there.trimmedTo || withRetried,
         purge: here.purgedTo !== there.purgedTo,
@@ -235,6 +236,7 @@ export class AntiEntropySession {
   #go(step: RoundStep): SessionStep {
     switch (step.need) {
       case 'differences': {
+        // @mutation pushed-nothing
         const { pull, push } = step;
         this.#missingHere += pull.length;
         this.#missingThere += push.length;

@@ -101,7 +101,9 @@ export class TombstonePurge {
       fencedTo >= this.#counter && purgedTo === this.#purgedTo;
     if (!this.#ofAll(digests).every(isSame)) return end('unproven');
     const own = digests.get(this.#self)?.digest;
+    // @mutation one-replica-not-asked
     const differing = this.#replicas.filter((node) => !isEqual(own, digests.get(node)?.digest));
+    // @mutation purged-without-proof
     if (differing.length === 0) {
       this.#isProven = true;
       return { need: 'purge', counter: this.#counter, nodes: this.#replicas };

@@ -151,6 +151,7 @@ export class CatalogChange {
     if (entry === undefined) throw new TypeError('nothing was proposed yet');
     for (const [node, response] of responses) if (response === 'accepted') this.#accepted.add(node);
     const accepted = [...this.#accepted, ...this.#older];
+    // @mutation chosen-by-too-few
     if (this.#isMajority(accepted)) return { need: 'announce', entry: { ...entry, chosen: true } };
     if (!this.#requested.includes(self) && this.#promises.has(self) && this.#isMajority([...accepted, self]))
       return this.#requestAcceptance(entry, [self]);
@@ -211,6 +212,7 @@ export class CatalogChange {
       .flatMap(({ accepted }) => accepted ?? [])
       .filter(({ version }) => compareVersions(version, this.#committed) > 0)
       .sort((a, b) => compareVersions(b.version, a.version));
+    // @mutation begun-entry-overwritten
     if (latest === undefined) return undefined;
     return [latest, ...earlier.filter((entry) => haveSameContent(entry, latest))].find((entry) =>
       this.#mayBeChosen(entry),

@@ -140,6 +140,7 @@ export class CatalogState {
    */
   isPlacedHere(partition: string, counted = 0): boolean {
     if (this.#closed.size > 0 && this.#closed.has(partition)) return false;
+    // @mutation fewer-replicas-believed
     return counted === 0 || counted === this.replicasOf(partition);
   }
 
@@ -201,6 +202,8 @@ export class CatalogState {
     const { partition, version } = entry;
     this.raise(version.counter);
     const slot = this.#slots.get(partition) ?? emptySlot(partition);
+    // @mutation moved-off-its-records
+    // @mutation promise-not-kept
     const answer =
       compareVersions(version, this.#highestOf(slot)) < 0
         ? 'outdated'
@@ -235,6 +238,7 @@ export class CatalogState {
         entry.version.counter > this.forgottenTo;
       return isLater && !(this.#moves(entry) && this.#isInUse(entry)) ? [{ ...slot, accepted: entry }] : [];
     });
+    // @mutation promises-forgotten
     return clock === 0 ? slots : [...slots, ...this.seal(clock).slots];
   }
 

@@ -45,6 +45,7 @@ export function listsToAccept(
   { now, then }: { readonly now: readonly string[]; readonly then: readonly string[] },
 ): readonly (readonly string[])[] {
   if (floor > (before?.floor ?? 0) || (exists && before?.exists !== true && floor > 0)) return [now, then];
+  // @mutation old-replicas-not-asked
   return now.length === then.length ? [] : [now];
 }
 

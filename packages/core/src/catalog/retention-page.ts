@@ -68,6 +68,7 @@ export function retentionPage(
   const gap = oldest.findIndex(({ version }, i) => compareVersions(version, listed[i] ?? version) !== 0);
   const [corrupt, next] = [listed[gap], oldest[gap]];
   if (corrupt !== undefined && next !== undefined)
+    // @mutation corrupt-record-not-counted
     oldest.splice(gap, 0, { ...next, counter: corrupt.counter, bytes: 0, isTombstone: false });
   const last = corrupt?.counter ?? oldest.at(-1)?.counter;
   const { records, bytes } = held;

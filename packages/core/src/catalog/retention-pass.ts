@@ -67,6 +67,7 @@ export class RetentionPass {
     if (this.#oldest() === undefined) return NOTHING;
     const { primaries, self } = this.#ports;
     const nodes = syncedWith(primaries, self, (nodeId) => this.#ports.isInSync(nodeId));
+    // @mutation leader-not-synced
     return nodes === undefined ? NOTHING : { need: 'level', nodes };
   }
 

@@ -45,6 +45,7 @@ export function retentionCut(
   let expired = 0;
   for (const record of oldest) {
     // Tombstones never push out live records, but are trimmed if they precede all retained ones.
+    // @mutation tombstones-retained
     const counted = record.isTombstone === true ? all : live;
     const isOver = counted.records > maxRecords || counted.bytes > maxBytes;
     if (!isOver && nowMs - record.timeMs <= maxAgeMs) break;

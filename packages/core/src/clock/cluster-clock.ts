@@ -95,6 +95,7 @@ export class ClusterClock {
   sureMs(reading: ClockReading): number | undefined {
     const trusted = this.#heard(reading, ({ sureMs }) => sureMs);
     if (this.#isNode) trusted.set(this.#self, this.ownTrustedMs(reading));
+    // @mutation latest-clock-believed
     return [...trusted.values()].sort((a, b) => b - a)[this.#majority - 1];
   }
 
@@ -106,6 +107,7 @@ export class ClusterClock {
   /** The timestamp for new records: the local wall clock, or the others' time if it is skewed. */
   stampMs(reading: ClockReading): number {
     // The first record may arrive before any beat has seen the peers' reports.
+    // @mutation stamped-before-compared
     if (this.#agreed === undefined) this.beat(reading);
     const { wallMs, elapsedMs } = reading;
     const timeMs = this.#stamp.timeMs + elapsedMs - this.#last.elapsedMs;

@@ -118,12 +118,14 @@ export class EarlierAttempts {
     end: (append: RetriedAppend, found: Found) => void,
   ): void {
     const questions = appends.map(({ question }) => question);
+    // @mutation attempt-not-completed
     const levelOf = (partition: string) => (ofAll ? 'ALL' : this.#levelOf(request, partition));
     const partitions = [...new Set(questions.map(({ partition }) => partition))];
     const levels = (): string => JSON.stringify(partitions.map(levelOf));
     const submitted = levels();
     this.#reads.submit({ questions, levelOf, repair, caller: request.caller }, (outcomes) => {
       // The level stood for a number of replicas, and a membership change has altered what it means.
+      // @mutation level-outlives-joint-phase
       if (levels() !== submitted) return this.#query(request, appends, { repair, ofAll }, end);
       const unclear: RetriedAppend[] = [];
       for (const [i, append] of appends.entries()) {

@@ -37,6 +37,7 @@ export class AssignedHeads {
   /** Allocates `count` consecutive counters and returns the first. */
   take(partition: string, count: number): number {
     const first = this.head(partition) + 1;
+    // @mutation counters-not-kept
     this.#heads.set(partition, first + count - 1);
     return first;
   }

@@ -27,6 +27,7 @@ export function hintsFor(cohorts: readonly Cohort[], target: string, maker: Hint
         versions: consecutiveVersions(firstCounter, group.ends.length, maker.incarnation),
       }));
       const hint = { target, groups, createdAtMs: maker.nowMs(), attempts: 0, nextAttemptAtMs: 0 };
+      // @mutation carried-without-records
       return some === carried ? { ...hint, payload: encodePacked(writes.map(({ group }) => group)) } : hint;
     });
 }

@@ -44,6 +44,7 @@ export class CounterRound {
   constructor(cohorts: readonly Cohort[], ports: RoundPorts) {
     const { self } = ports;
     for (const cohort of cohorts) {
+      // @mutation counter-round-skipped
       if (!cohort.inRealTime) continue;
       const partitions = partitionsOf(cohort.writes);
       const isNodeInSync = (node: string) =>
@@ -54,6 +55,7 @@ export class CounterRound {
         .sort((a, b) => Number(isNodeInSync(b)) - Number(isNodeInSync(a)));
       const isReplica = left.length < cohort.replicas.length;
       const own = isReplica && isNodeInSync(self) ? 1 : 0;
+      // @mutation counter-round-too-small
       const missing = majorityOf(cohort.replicas) - own;
       if (missing <= 0) continue;
       const withoutVote = isReplica && own === 0 ? [self] : [];

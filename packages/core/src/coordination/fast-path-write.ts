@@ -44,6 +44,7 @@ export class FastPathWrite {
   get verdict(): FastPathVerdict {
     if (this.#isProven) return 'proven';
     if (this.#silent.size > 0) return 'open';
+    // @mutation fast-path-restarted-in-doubt
     return [...this.#failures.values()].some(this.#mayBeStored) ? 'unknown' : 'refuted';
   }
 

@@ -87,6 +87,7 @@ export class KeyReads {
     else if (round.phase === 'fetching') this.#fetched(ask, responses);
     else {
       round.responses.set(node, responses);
+      // @mutation one-response-too-few
       if (round.responses.size >= round.needed) this.#merge(round);
     }
   }
@@ -277,6 +278,7 @@ export class KeyReads {
     }
     // A replica does not count if it does not know the key's state or is recovering the partition.
     for (const [node, { states }] of round.responses) {
+      // @mutation unknown-counted
       const unknown = reads.filter((_, i) => states[i] === 'unknown');
       if (unknown.length > 0) this.#again(round, unknown, { node, why: 'failed' });
       const recovering = reads.filter((_, i) => states[i] === 'no vote');
@@ -323,7 +325,9 @@ export class KeyReads {
 
   #repair(round: KeyReadRound): void {
     round.phase = 'repairing';
+    // @mutation read-repair-skipped
     const repairs = round.repair === 'off' ? NO_REPAIRS : keyRepairs(round);
+    // @mutation read-repair-not-awaited
     const isAwaited = round.repair === 'blocking';
     const numbered = repairs.map(({ node, reads, groups }) => {
       const id = isAwaited ? this.#wait({ round, node, reads }) : this.#nextRequest++;
@@ -349,6 +353,7 @@ export class KeyReads {
       const winner = round.winners[round.reads.indexOf(read)];
       // Already requeued, or already on enough replicas.
       if (winner === undefined || winner.repaired) continue;
+      // @mutation read-repair-not-verified
       if (!isHeldBy(responses, i, winner.holding)) return;
     }
     for (const winner of round.winners) if (winner?.lacking.length === 1) winner.repaired = true;

@@ -144,6 +144,7 @@ export class ListedRanges {
   /** The distinct keys of returned records that some queried replica lacks. */
   keysInDoubt(): RecordKey[] {
     const keys = new Map<string, RecordKey>();
+    // @mutation scan-keys-not-looked-up
     for (const { page, merged } of this.#listed)
       for (const key of doubtfulKeys(page, merged.missing)) keys.set(String.fromCharCode(...key), key);
     return [...keys.values()];

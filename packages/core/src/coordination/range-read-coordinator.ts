@@ -221,6 +221,7 @@ export class RangeReads {
   #paged(read: RangeRead, node: string, pages: readonly RangePage[]): void {
     const request = read.digestsRequest(node, pages);
     this.#enter(read, 'digests');
+    // @mutation scan-page-not-compared
     if (read.needed === 1) this.#compare(read);
     else this.#queryMore(read, read.needed - 1, request);
   }
@@ -299,8 +300,10 @@ export class RangeReads {
 
   #repair(read: RangeRead, round: ListedRanges): void {
     this.#enter(read, 'repair');
+    // @mutation scan-repair-skipped
     const lacked = read.repair === 'off' ? NOTHING : round.lacked();
     if (lacked.size > 0) this.#ports.repairs();
+    // @mutation scan-repair-not-awaited
     const isAwaited = read.repair === 'blocking';
     this.#give(read, lacked, isAwaited);
     if (read.waiting.size === 0) this.#settle(read, false);

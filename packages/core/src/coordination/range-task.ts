@@ -50,7 +50,9 @@ export class RangeTask {
   /** Accepts one replica's page as the outcome if the other digests match over the range it proves. */
   settle(page: RangePage, others: readonly RangeDigest[]): void {
     const { frames, truncated, digest } = page;
+    // @mutation scan-corruption-overlooked
     if (digest.truncated || rowCount(digest.row) !== frames.length) return;
+    // @mutation scan-counts-compared
     if (others.some((other) => other.truncated || !isSameRow(digest.row, other.row))) return;
     const last = frames.at(-1);
     let { trimmedTo, head } = digest;
@@ -58,6 +60,7 @@ export class RangeTask {
       trimmedTo = Math.max(trimmedTo, other.trimmedTo);
       head = Math.max(head, other.head);
     }
+    // @mutation scan-ends-with-its-page
     this.outcome = {
       frames,
       next:

@@ -144,6 +144,7 @@ export class VersionSequencer {
     const deadlineMs = lastDeadlineMs(commit.writes);
     for (const request of queries) this.#ports.askHeads(commit.id, request, deadlineMs);
     // Assign versions to this commit, and to any waiting behind it, as soon as the round ends.
+    // @mutation versions-in-order-of-rounds
     if (commit.round.isOver) this.#giveVersions();
   }
 

@@ -87,6 +87,7 @@ export class WriteCoordinator {
   /** Starts as many group commits as the in-flight limits allow. */
   pump(): void {
     this.#isScheduled = false;
+    // @mutation round-joined-late
     while (
       this.#queue.length > 0 &&
       this.#inFlight < LIMITS.groupCommitsMax &&
@@ -121,6 +122,7 @@ export class WriteCoordinator {
   accepts(groups: readonly PackedGroup[]): boolean {
     const { self } = this.#ports;
     const views = new BufferViews();
+    // @mutation fast-path-below-head
     return groups.every(
       (group) =>
         this.#ports.isInSyncOn(group.partition, self) &&
@@ -176,6 +178,7 @@ export class WriteCoordinator {
     }
     for (const cohort of commit.cohorts) countResponse(cohort, { node, self: this.#ports.self, failure });
     // Hints that carry records are not retried after a local failure, which the writer has seen.
+    // @mutation hint-dropped
     const hints =
       node === this.#ports.self
         ? commit.hints.filter(({ payload }) => payload === undefined)
@@ -366,6 +369,7 @@ export class WriteCoordinator {
     const down = [...replicas].filter((node) => !this.#ports.isAlive(node));
     for (const node of replicas) if (!down.includes(node)) commit.pending.add(node);
     // Hints for replicas known to be down are written together with the records.
+    // @mutation hint-for-the-dead-dropped
     commit.hints = down.flatMap((node) => hintsFor(commit.cohorts, node, this.#ports));
     if (commit.hints.some(({ payload }) => payload !== undefined)) commit.pending.add(self);
     for (const { isCarried, quorum, replicas: all } of commit.cohorts)
@@ -382,8 +386,10 @@ export class WriteCoordinator {
       if (isFastPath) this.#ports.sendFastPath(commit.id, node, groupsFor(node));
       else this.#ports.storeAt(commit.id, node, groupsFor(node));
     }
+    // @mutation fast-path-stored-at-once
     if (!commit.isDoneHere && !isFastPath) this.#ports.storeHere(commit.id, groupsFor(self), commit.hints);
     for (const node of down) {
+      // @mutation dead-replica-counted
       const failure = new MendlogError('UNREACHABLE', `node ${node} is not alive`);
       for (const cohort of commit.cohorts) countResponse(cohort, { node, self, failure, isQueried: false });
     }

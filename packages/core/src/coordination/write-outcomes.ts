@@ -70,6 +70,7 @@ export function settleCohort(cohort: Cohort, failure?: MendlogError): void {
         ? failure
         : unknownOutcome(quorum, failure);
   const acks = quorum.acks - (cohort.isKept ? 1 : 0);
+  // @mutation refused-on-its-way
   for (const write of writes) write.end(result, acks);
 }
 

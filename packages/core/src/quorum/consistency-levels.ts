@@ -17,6 +17,7 @@ export type WriteLevel = 'ANY' | Level;
 
 export function majorityOf(replicas: number | ReplicaSet): number {
   if (typeof replicas !== 'number') return quorumOf(replicas, majorityOf);
+  // @mutation half-is-majority
   return Math.floor(replicas / 2) + 1;
 }
 

@@ -69,6 +69,7 @@ export function mergeListings(
   for (const entries of perReplica.values()) {
     for (const entry of entries) {
       if (provenTo !== undefined && inOrder(entry.version, provenTo) > 0) break;
+      // @mutation scan-trim-not-merged
       if (entry.version.counter <= trimmedTo) continue;
       const key = formatVersion(entry.version);
       const known = winners.get(key);
@@ -131,12 +132,14 @@ export function rangeBeyond(
 ): Version | undefined {
   const lowest = { counter: Math.min(trimmedTo + 1, Number.MAX_SAFE_INTEGER), origin: ORIGIN_LOWEST };
   if (descending === true) {
+    // @mutation scan-next-skips-downward
     const before = versionBefore(coveredTo);
     if (before === undefined) return undefined;
     return compareVersions(before, laterVersion(from, lowest)) >= 0 ? before : undefined;
   }
   const after = versionAfter(coveredTo);
   if (after === undefined) return undefined;
+  // @mutation scan-next-skips
   const next = laterVersion(after, lowest);
   return compareVersions(next, to) <= 0 ? next : undefined;
 }

@@ -19,6 +19,7 @@ export function jointSet(from: readonly string[], to: readonly string[]): Replic
 export function quorumOf(replicas: number | ReplicaSet, needed: (size: number) => number): number {
   if (typeof replicas === 'number') return needed(replicas);
   const { length, sizes } = replicas;
+  // @mutation majority-of-the-union
   if (sizes === undefined) return needed(length);
   return length - Math.min(...sizes.map((size) => size - needed(size)));
 }

@@ -79,6 +79,8 @@ export class WriteQuorum {
 
   #decide(): void {
     if (this.#verdict !== 'waiting') return;
+    // @mutation one-acknowledgement-too-few
+    // @mutation refused-by-one
     if (this.#acks >= this.needed) this.#verdict = 'acknowledged';
     else if (this.#refusals > 0 && this.#refusals === this.#responses.size) this.#verdict = 'refused';
     else if (this.#acks + this.#pending < this.needed && !this.#mayBeRefused()) this.#verdict = 'unknown';

@@ -45,6 +45,7 @@ export function clusterRelation(own: ClusterClaim, peer: ClusterClaim): ClusterR
   if (isUndoneBy(own, peer) || isUndoneBy(peer, own)) return isRelated(own, peer) ? 'undone' : 'foreign';
   if (isRelated(own, peer) || (own.isBlank && peer.isBlank)) return 'same';
   if (own.isBlank) return 'join';
+  // @mutation histories-merged
   return peer.isBlank ? 'absorb' : 'foreign';
 }
 

@@ -93,6 +93,7 @@ export class RecoveryState {
   }
 
   isInSyncOn(partition: string): boolean {
+    // @mutation new-store-in-sync
     return this.#isInSync || this.waitsFor(partition).length === 0;
   }
 
@@ -111,6 +112,7 @@ export class RecoveryState {
     const unnotified = others.filter((node) => !this.#notifiedAt.has(node));
     if (unnotified.length > 0) return unnotified;
     const since = Math.max(0, ...others.map((node) => this.#notifiedAt.get(node) ?? 0));
+    // @mutation caught-up-with-one
     return others.filter((node) => this.#catchUps.get(node)?.hasBrought(partition, since) !== true);
   }
 

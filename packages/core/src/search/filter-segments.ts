@@ -100,6 +100,7 @@ export function* filterSegments(
       yield frames.bytes.length;
     }
     // The store omits corrupt and trimmed records, which the digest still counts.
+    // @mutation search-skips-corrupt-records
     const isConfirmed = isIntact && records === rowCount(digest);
     if (isConfirmed) all.merge(part.collected);
     outcomes.push({ isConfirmed, times: isConfirmed && wantsTimes ? times : undefined });

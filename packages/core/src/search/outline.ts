@@ -52,6 +52,7 @@ export function compareOutlines(outlines: readonly Outline[], level: number): Ou
     const to = Math.min((index + 1) * span - 1, Number.MAX_SAFE_INTEGER);
     if (to <= trimmedTo) continue;
     const [digest, ...others] = replicas.map((rows) => rows.get(index));
+    // @mutation search-not-confirmed
     const isAgreed = others.every((other) => isSameDigest(digest, other));
     const counters = { from: Math.max(first, trimmedTo + 1), to };
     compared.push({ index, counters, digest: isAgreed && first > trimmedTo ? digest : undefined });

@@ -176,13 +176,16 @@ export class MemoryStore implements Store {
         const holder = holderOf(record.key, known);
         const last =
           holder ?? (record.key === undefined ? undefined : known.trimmedAppends.holder(record.key));
+        // @mutation lower-claim-wins
         if (last !== undefined && compareClaims(last, record) > 0) continue;
         const present = known.records.get(record.name);
         if (present !== undefined && compareTags(present.tag, record.tag) >= 0) continue;
+        // @mutation fence-open
         if (present === undefined && counter <= fencedTo && source === 'write') {
           fenced.set(partition, fencedTo);
           continue;
         }
+        // @mutation purged-taken-back
         if (present === undefined && counter <= purgedTo && !isBrought(record, purgedTo, source)) {
           purged.set(partition, purgedTo);
           continue;

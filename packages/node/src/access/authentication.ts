@@ -126,6 +126,7 @@ export class Access {
 
   get #hasLease(): boolean {
     const { tokenLeaseMs = 0, tokenSync } = this.#options;
+    // @mutation token-lease-never-lapses
     return tokenLeaseMs === 0 || tokenSync.ageMs <= tokenLeaseMs;
   }
 

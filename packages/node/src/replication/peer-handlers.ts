@@ -153,6 +153,7 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
       recovery.expectInSync(partition, replicas);
       return { keys: keysIn(store, partition, range) };
     },
+    // @mutation acknowledged-before-flush
     store: ({ packed, source, replicas }) =>
       source === undefined
         ? catalog.writes.apply(decodePacked(packed), [], replicas).then(acknowledged)

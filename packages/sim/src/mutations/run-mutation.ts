@@ -1,8 +1,10 @@
 /** Searches for one mutation in a process of its own. */
+
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { Violation } from '../world/world.js';
+import { firstSeedOf } from './first-seeds.js';
 import type { Mutation } from './mutation.js';
 
 export interface MutationRun {
@@ -16,11 +18,11 @@ export interface MutationRun {
 /** Mutations apply to compiled code, also when a test imports this file from `src`. */
 const SEARCH = fileURLToPath(new URL('../../dist/mutations/search.js', import.meta.url));
 
-export async function runMutation({ name, firstSeed = 1 }: Mutation, runsMax = 2000): Promise<MutationRun> {
+export async function runMutation({ name }: Mutation, runsMax = 2000): Promise<MutationRun> {
   const { stdout } = await promisify(execFile)(process.execPath, [
     SEARCH,
     name,
-    `${firstSeed}`,
+    `${firstSeedOf(name)}`,
     `${runsMax}`,
   ]);
   return JSON.parse(stdout);

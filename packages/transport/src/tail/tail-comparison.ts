@@ -68,12 +68,14 @@ export class ReplicaComparison {
     const ahead: string[] = [];
     for (const [node, observed] of others) {
       const isMatch = contains(own, observed.end);
+      // @mutation tail-place-without-proof
       if (isMatch) matched.set(node, observed.end);
       const lead = [this.#leads.get(node), observed].find((one) => one && one.end.head > own.head);
       if (isMatch || lead === undefined) this.#leads.delete(node);
       else this.#leads.set(node, lead);
       const lagMs = nowMs - (this.#leads.get(node)?.atMs ?? nowMs);
       const [isCurrent, isOwnCurrent] = [observed.end, own].map(({ status }) => status?.isCurrent ?? true);
+      // @mutation tail-stays-on-cut-off-replica
       if (isCurrent === isOwnCurrent ? lagMs >= LAG_MS_MAX : isCurrent) ahead.push(node);
     }
     // The tail passes over a corrupt record, which arrives again once it is repaired.

@@ -99,6 +99,7 @@ export class TailProbes implements Disposable {
   #failed(node: TailNode, error: MendlogError): void {
     const { runtime, serving, onFailure } = this.#options;
     if (this.#isStopped) return;
+    // @mutation tail-stays-on-silent-replica
     if (error.code === 'RATE_LIMITED' || error.code === 'OVERLOADED')
       this.#slowUntilMs = runtime.now() + 10 * SLOW_ROUND_MS;
     else if (node === serving) onFailure(error);

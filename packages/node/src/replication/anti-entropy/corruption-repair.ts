@@ -107,6 +107,7 @@ export class CorruptRecords {
     for (const { partition, versions } of damaged) {
       const atMs = this.#options.runtime.now();
       const due = versions.filter((version) => this.#isDue(nameOf(partition, version), atMs));
+      // @mutation corruption-not-repaired
       if (due.length === 0 || this.#passes.isClosed) continue;
       const { left, unreached } = await this.#fetchIntact(partition, due, 'repair');
       if (left.length < due.length)

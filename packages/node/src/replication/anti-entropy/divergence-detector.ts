@@ -102,6 +102,7 @@ export class DivergenceDetector {
     for (const [partition, ofReplicas] of verdicts) {
       if (!this.#unverified.judge(partition, ofReplicas, nowMs) || this.#rounds.isClosed) continue;
       const differing = ofReplicas.flatMap(({ is, nodeId }) => (is === 'different' ? nodeId : []));
+      // @mutation divergence-ignored
       repair(partition, differing).catch(this.#failed);
     }
   }

@@ -339,6 +339,7 @@ export class AntiEntropy {
   #placementCheck(): PlacementCheck {
     const { view } = this.#options.peers;
     const { epoch } = view;
+    // @mutation job-outlasts-move
     return (job, nodeId) =>
       view.epoch === epoch || !job.left.includes(nodeId) || this.#leftOf(job).includes(nodeId);
   }

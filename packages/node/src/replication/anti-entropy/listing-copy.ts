@@ -104,6 +104,7 @@ async function fetchVersions(source: CopySource, versions: readonly Version[]): 
     const { purged } = await store.apply([packItems(partition, frames)], [], { purgedTo });
     if (purged.some((refused) => refused.purgedTo > purgedTo))
       throw new MendlogError('UNAVAILABLE', `${partition} was purged further during the copy`);
+    // @mutation corrupt-record-blocks-recovery
     if (unread.length > 0) await corruptRecords.salvage(source, unread);
     found += frames.length + unread.length;
   }

@@ -44,6 +44,7 @@ export class PurgeAdoption {
     const isSafe = () =>
       counter <= Math.max(store.summary(partition)?.fencedTo ?? 0, store.trimmedTo(partition));
     let fetched = 0;
+    // @mutation purge-without-fence
     if (!isSafe()) {
       const running =
         this.#running.get(partition) ??
@@ -69,6 +70,7 @@ export class PurgeAdoption {
   async #adopt(partition: string, counter: number): Promise<number> {
     const { store, recoveryOrigins } = this.#options;
     const source = await this.#sourceOf(partition, counter);
+    // @mutation dropped-before-fetched
     if (store.adoptPurge === undefined) {
       await store.purge(partition, source.purgedTo);
       return await copyByListing(source);
@@ -80,6 +82,7 @@ export class PurgeAdoption {
         hasStale = true;
       });
       // A second pass, so that a record's replacement is stored before the record is discarded.
+      // @mutation watermark-before-removal
       if (hasStale)
         fetched += await copyByListing(source, (versions) =>
           discard(

@@ -98,6 +98,7 @@ export class TombstonePurger {
     const { store, log, ended } = this.#options;
     const limit = (to: number) => {
       const from = Math.max(store.purgedTo(partition), store.trimmedTo(partition)) + 1;
+      // @mutation purge-ignores-consumer
       return this.#limit(partition, { from, to });
     };
     try {

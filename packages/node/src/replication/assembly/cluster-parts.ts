@@ -53,6 +53,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
   const sureMs = notes.sureMs() ?? newestRecordMs(store);
   const tokenDisk = tokenDiskOf(notes);
 
+  // @mutation incarnation-kept
   const incarnation = originFromBits(runtime.randomBytes(8).readBigUInt64BE());
   const load = new ForegroundLoad();
   const isInSync = (): boolean => recovery.greeting.votes;

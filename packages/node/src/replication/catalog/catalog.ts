@@ -271,6 +271,7 @@ export class Catalog {
   }
 
   async #persist(slots: readonly CatalogSlot[]): Promise<void> {
+    // @mutation promise-not-flushed
     if (slots.length > 0) await this.#store.putCatalogEntries(slots);
     this.#state.keep(slots);
   }

@@ -107,6 +107,7 @@ export class RetentionWorker {
       if (step.need === 'trim') {
         const counter = limit === undefined ? step.counter : await limit(step.counter);
         if (counter < step.counter && counter <= store.trimmedTo(partition)) return false;
+        // @mutation former-limits-kept
         await changes.expectCurrentOptions(partition);
         if (catalog.optionsOf(partition).waitFor !== waitFor) break;
         onTrim?.(counter);

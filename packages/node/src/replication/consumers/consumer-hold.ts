@@ -60,6 +60,7 @@ export class ConsumerHold {
       if (counter > proven.to || epoch !== proven.epoch) {
         // Halfway to the head, so that one proof serves many pages and fences no write in flight.
         const to = counter + Math.floor(Math.max(0, store.head(partition) - counter - IN_FLIGHT_MAX) / 2);
+        // @mutation hold-without-proof
         if (!(await purger.prove(partition, to))) return from - 1;
         proven = { to, epoch };
       }

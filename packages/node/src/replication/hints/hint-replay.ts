@@ -159,6 +159,7 @@ export class HintReplay {
     const isUnread = ({ partition, versions }: HintBatch['groups'][number], i: number) => {
       const { trimmedTo = 0 } = store.summary(partition) ?? {};
       const held = hintedVersions(versions).filter(({ counter }) => counter > trimmedTo);
+      // @mutation hint-ahead-of-its-records
       return (groups[i]?.ends.length ?? 0) < held.length;
     };
     return hint.groups.filter(isUnread).map(({ partition }) => partition);

@@ -40,9 +40,11 @@ export function handlersInEpoch<Handlers extends object>(handlers: Handlers, vie
   const guarded =
     (handler: Handler): Handler =>
     (input, caller) => {
+      // @mutation repairs-bypass-the-epoch
       const { epoch = 0 } = input;
       const serve = (): unknown => {
         // Epoch 1 has the quorums of epoch 0, whose calls go out without waiting for a catch-up.
+        // @mutation old-epoch-served
         view.expect(epoch === 0 && view.epoch === 1 ? 1 : epoch);
         const result = handler(input, caller);
         return result instanceof Promise ? view.within(view.epoch, () => result) : result;

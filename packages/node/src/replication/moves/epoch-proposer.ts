@@ -43,6 +43,7 @@ export class EpochProposer {
         'UNAVAILABLE',
         'no majority of the members has agreed to a change; nothing was changed',
       );
+    // @mutation accepted-epoch-ignored
     const value = highestBallots(promises).accepted?.value ?? wanted;
     if (value === undefined) return false;
     if ((await this.#majority(epoch, ballot, value)) === undefined || replacements !== this.#replacements)

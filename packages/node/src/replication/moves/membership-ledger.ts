@@ -57,6 +57,7 @@ export class MembershipLedger {
     return this.#serialized(async () => {
       const { epoch, standing, current } = this.#options.view;
       const { membership: stored } = this.#note;
+      // @mutation removed-voter-stays-away
       if (standing === 'removed' && stored !== undefined && needsLeavingVoters(stored, current)) return;
       if (epoch > (this.#note.membership?.epoch ?? 0) || this.#hasNewAddress) await this.#write({});
     });
@@ -64,6 +65,7 @@ export class MembershipLedger {
 
   /** Once this resolves, the store has all that it will ever acknowledge in earlier epochs, even after a crash. */
   async barrier(): Promise<void> {
+    // @mutation copy-before-drain
     await Promise.all([this.flush(), this.#options.drained()]);
   }
 

@@ -111,7 +111,9 @@ export class MoveCopier {
       const [from, to] = [placement.oldReplicas(partition), placement.newReplicas(partition)];
       const hasChanged = from.length !== to.length || to.some((nodeId) => !from.includes(nodeId));
       if (!hasChanged || !from.includes(source) || !to.includes(peers.self)) continue;
+      // @mutation only-joiners-copy
       if (!isFinal && from.includes(peers.self)) continue;
+      // @mutation joiner-claims-watermark
       wanted.push(partition);
       if (!summariesAreEqual(replicaSummary(store, partition), there)) differing.push(partition);
     }

@@ -115,6 +115,8 @@ export class MoveWorker {
       view.expect(epoch);
       if (this.#isClosed()) throw new Error('the node is closing');
       if (records + fencedTo === 0 || placement.replicaSet(partition).includes(peers.self)) continue;
+      // @mutation discard-by-trimming
+      // @mutation leftovers-kept
       await store.handover?.discard(partition);
       // Every node keeps the floor of a dropped partition.
       if (trimmedTo > 0) await adoptTrim(store, { partition, counter: trimmedTo });

@@ -113,6 +113,7 @@ export class ReplicaRecovery {
 
   #newState(): RecoveryState {
     const { store, peers, view, placement, cluster, log } = this.#options;
+    // @mutation joiners-found-a-cluster
     const state: RecoveryState = new RecoveryState(
       {
         self: peers.self,
@@ -166,6 +167,7 @@ export class ReplicaRecovery {
 
   /** `replicas` is the replica count that a remote caller assumes. */
   isInSyncHere(partition: string, replicas?: number): boolean {
+    // @mutation read-while-undecided
     return this.#state.isInSyncOn(partition) && this.#options.isPlacedHere(partition, replicas);
   }
 
@@ -184,6 +186,7 @@ export class ReplicaRecovery {
   /** Throws NO_VOTE if this node is not in sync on the partition, or the caller's replica count differs. */
   expectInSync(partition: string, replicas?: number): void {
     const { peers, isPlacedHere } = this.#options;
+    // @mutation read-by-former-replicas
     if (!isPlacedHere(partition, replicas)) {
       const why = `${partition} is not placed on ${peers.self}, or its placement is still being decided`;
       throw new MendlogError('NO_VOTE', why);

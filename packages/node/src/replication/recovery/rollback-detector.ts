@@ -90,8 +90,10 @@ export class RollbackDetector {
     const { lineage, log, isInSync, recover } = this.#options;
     if (seen === undefined) return;
     const isOwn = seen.storeId === lineage.storeId;
+    // @mutation rollback-not-detected
     if (isOwn && lineage.hasPassed(seen)) {
       // A store that has lost its own record of its generation must stay above its predecessors.
+      // @mutation generation-forgotten
       if (seen.generation > this.#generation) this.#raiseGeneration(seen.generation);
       return;
     }

@@ -58,6 +58,7 @@ async function replicateOnce(
   const { nodeIds, view } = peers;
   const { epoch } = view;
   const confirmed = new Set<string>();
+  // @mutation token-change-not-replicated
   const isStored = () => view.epoch === epoch && isMajority(peers, (nodeId) => confirmed.has(nodeId));
   const failures: unknown[] = [];
   const storeAt = async (nodeId: string): Promise<void> => {

@@ -87,6 +87,7 @@ export class TokenSync {
 
   /** Whether this process has synced with a majority since it started. */
   get hasSynced(): boolean {
+    // @mutation token-served-before-sync
     return this.#syncedMs > NEVER;
   }
 
@@ -217,6 +218,7 @@ export class TokenSync {
     const revokedHere: TokenEntry[] = [];
     for (const { id, revoked: isRevoked, revokedMs } of summary) {
       const token = tokens.entryOf(id);
+      // @mutation revocation-not-fetched
       if (token === undefined) unknown.push(id);
       else if (isRevoked && !token.revoked) revokedThere.push({ ...token, revoked: true, revokedMs });
       else if (token.revoked && !isRevoked) revokedHere.push(token);

@@ -1,19 +1,47 @@
 // Unit tests import a package's sources ('../src/x.js'); imports of another package resolve to its built dist.
+//
+// `npm test` runs the quick projects. A file that takes four seconds or more is named *.slow.test.ts, unless it
+// covers a core guarantee. Files share a process and its loaded modules, unless they change or measure those.
+import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { defineConfig } from 'vitest/config';
+import { join } from 'node:path';
+import { globSync } from 'tinyglobby';
+import { defineConfig, type TestProjectInlineConfiguration, type TestUserConfig } from 'vitest/config';
+
+const root = import.meta.dirname;
+const NEEDS_OWN_PROCESS =
+  /vi\.(mock|doMock|resetModules)\(|setGlobal|setFlagsFromString|runSeeds|syncBuiltinESMExports|memoryUsage|getActiveResourcesInfo/;
+
+export const COMMON: TestUserConfig = {
+  pool: 'forks',
+  // Most tests wait for processes and disks part of the time.
+  maxWorkers: availableParallelism() + 1,
+  // Generous, because a test that starts nodes shares a small machine with the others.
+  testTimeout: 60_000,
+  hookTimeout: 60_000,
+  // A test that is focused by mistake hides all others.
+  allowOnly: false,
+  setupFiles: ['tests/support/restore-globals.ts'],
+  // Node.js loads built packages faster than Vite transforms them. vi.mock() does not reach into them.
+  server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
+};
+
+function projectsOf(name: string, files: string[]): TestProjectInlineConfiguration[] {
+  const isolated = files.filter((file) => NEEDS_OWN_PROCESS.test(readFileSync(join(root, file), 'utf8')));
+  const shared = files.filter((file) => !isolated.includes(file));
+  return [
+    { extends: true, test: { name, include: shared, isolate: false } },
+    { extends: true, test: { name: `${name}-isolated`, include: isolated } },
+  ];
+}
+
+const all = globSync('{packages/*/test,bench/test,tests}/**/*.test.ts', {
+  cwd: root,
+  ignore: '**/node_modules',
+});
+const slow = all.filter((file) => file.endsWith('.slow.test.ts'));
+const quick = all.filter((file) => !slow.includes(file));
 
 export default defineConfig({
-  test: {
-    include: ['packages/*/test/**/*.test.ts', 'bench/test/**/*.test.ts', 'tests/**/*.test.ts'],
-    pool: 'forks',
-    // Most tests wait for processes and disks: two files share even a single core.
-    maxWorkers: Math.max(2, availableParallelism() - 1),
-    // Generous, because a test that starts nodes shares a small machine with the others.
-    testTimeout: 60_000,
-    hookTimeout: 60_000,
-    // A test that is focused by mistake hides all others.
-    allowOnly: false,
-    // Node.js loads built packages faster than Vite transforms them. vi.mock() does not reach into them.
-    server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
-  },
+  test: { ...COMMON, projects: [...projectsOf('quick', quick), ...projectsOf('slow', slow)] },
 });

@@ -3,22 +3,17 @@
 //   node scripts/bundle-release.mjs CHECKOUT tests/fixtures/released-COMMIT.mjs.gz
 //
 // The kernel and all other dependencies are external, and are resolved where the bundle is loaded.
+
 import fs from 'node:fs';
-import { createRequire } from 'node:module';
 import path from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
+import { rolldown } from 'rolldown';
 
 const [checkout, file] = process.argv.slice(2);
 if (checkout === undefined || file === undefined) {
   console.error('usage: node scripts/bundle-release.mjs CHECKOUT FILE.mjs.gz');
   process.exit(2);
 }
-// Installed as a dependency of Vitest.
-const requireFromVite = createRequire(
-  createRequire(createRequire(import.meta.url).resolve('vitest/package.json')).resolve('vite/package.json'),
-);
-const { rolldown } = await import(pathToFileURL(requireFromVite.resolve('rolldown')).href);
 
 const entry = path.join(path.resolve(checkout), 'packages', '.released.mjs');
 fs.writeFileSync(

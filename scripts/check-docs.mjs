@@ -7,7 +7,7 @@
 //
 // A "```text output" block directly after a sample is its expected output, where "…" matches any text.
 // Pass pages as arguments, such as docs/quickstart.md, to run only those.
-import { spawnSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -92,7 +92,7 @@ function compile(folder) {
     include: ['*.ts'],
   };
   fs.writeFileSync(path.join(folder, 'tsconfig.json'), JSON.stringify(config));
-  const tsc = path.join(root, 'node_modules/typescript/bin/tsc');
+  const tsc = path.join(root, 'node_modules/@typescript/native/bin/tsc');
   const { status, stdout } = spawnSync(process.execPath, [tsc, '-p', folder], {
     cwd: folder,
     encoding: 'utf8',
@@ -101,7 +101,7 @@ function compile(folder) {
   return status === 0;
 }
 
-function run(sample, bin) {
+async function run(sample, bin) {
   const cwd = fs.mkdtempSync(path.join(os.tmpdir(), 'mendlog-sample-'));
   // Wait for background jobs: a node that is shutting down still writes to the directory.
   const [command, args] =
@@ -122,20 +122,24 @@ function run(sample, bin) {
     TMPDIR: temporary,
   };
   delete env.FORCE_COLOR;
-  const result = spawnSync(command, args, {
-    cwd,
-    env,
-    encoding: 'utf8',
-    timeout: timeoutMs,
-    killSignal: 'SIGKILL',
+  const result = await new Promise((resolve) => {
+    const options = { cwd, env, timeout: timeoutMs, killSignal: 'SIGKILL' };
+    execFile(command, args, options, (error, stdout, stderr) =>
+      resolve({ error, stdout, stderr }),
+    ).stdin.end();
   });
   fs.rmSync(cwd, { recursive: true, force: true });
   const printed = `${result.stdout}${result.stderr}`.trimEnd();
-  if (result.error !== undefined) fail(sample, `did not finish within ${timeoutMs / 1000} s:\n${printed}`);
-  else if (result.status !== 0) fail(sample, `exited with status ${result.status}:\n${printed}`);
+  if (result.error?.killed) fail(sample, `did not finish within ${timeoutMs / 1000} s:\n${printed}`);
+  else if (result.error !== null) fail(sample, `exited with status ${result.error.code}:\n${printed}`);
   else if (sample.output !== undefined && !matches(result.stdout, sample.output)) {
     fail(sample, `printed\n${result.stdout.trimEnd()}\ninstead of\n${sample.output.trimEnd()}`);
   }
+}
+
+/** Such samples run one at a time, beside the others. */
+function mayUseFixedPorts({ language, text }) {
+  return language === 'sh' || /(:|listen\(|port: )\d{4}/.test(text);
 }
 
 // Compile inside examples/, so that samples resolve imports the way the examples do.
@@ -143,14 +147,20 @@ const folder = fs.mkdtempSync(path.join(root, 'examples/.docs-'));
 try {
   const bin = path.join(folder, 'bin');
   fs.mkdirSync(bin);
-  const command = path.join(root, 'packages/cli/dist/main.js');
+  const command = path.join(root, 'dist/cli/main.js');
   fs.writeFileSync(path.join(bin, 'mendlog'), `#!/bin/sh\nexec node '${command}' "$@"\n`, { mode: 0o755 });
   for (const sample of samples) {
     if (!['ts', 'js', 'sh'].includes(sample.language))
       fail(sample, `cannot run a "${sample.language}" block`);
   }
   if (!compile(folder)) failures += 1;
-  if (failures === 0) for (const sample of samples) run(sample, bin);
+  const runAll = async (some) => {
+    for (const sample of some) await run(sample, bin);
+  };
+  if (failures === 0)
+    await Promise.all(
+      [samples.filter(mayUseFixedPorts), samples.filter((one) => !mayUseFixedPorts(one))].map(runAll),
+    );
 } finally {
   fs.rmSync(folder, { recursive: true, force: true });
 }

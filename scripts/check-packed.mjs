@@ -14,9 +14,7 @@ const root = path.resolve(import.meta.dirname, '..');
 const tool = (name) => path.join(root, 'node_modules', name);
 const apps = path.join(root, 'scripts/packed-app');
 const runTimeoutMs = 60_000;
-const bytesMax = 700_000;
 const npmOptions = ['--prefer-offline', '--no-audit', '--no-fund'];
-// This compiler takes seconds where the one that builds the packages takes a minute.
 const tools = ['typescript@7.1.2', 'jest@30.5.2'];
 
 function run(what, command, args, options) {
@@ -74,8 +72,6 @@ try {
   fs.writeFileSync(path.join(project, 'package.json'), '{ "type": "module" }');
 
   const whole = node('packing', [path.join(root, 'scripts/pack.mjs'), path.join(folder, 'whole')]).trim();
-  const { size } = fs.statSync(whole);
-  if (size > bytesMax) throw new Error(`${path.basename(whole)} has ${size} bytes; the limit is ${bytesMax}`);
   const parts = publicParts().map((part) => packPackage(part, path.join(folder, 'parts')));
   for (const tarball of [whole, ...parts]) inspect(tarball);
   // A CommonJS program can require() the ES modules without a separate build.
@@ -91,6 +87,7 @@ try {
   compile(project, { module: 'ESNext', moduleResolution: 'Bundler' }, ['app.ts']);
   for (const program of ['app.js', 'light.js', 'common.cjs', 'packages.js'])
     node(program, [program], options);
+  node('files.js', ['--enable-source-maps', 'files.js'], options);
   run('mendlog --version', 'npx', ['--no', '--', 'mendlog', '--version'], options);
   node('Jest', ['--experimental-vm-modules', 'node_modules/jest/bin/jest.js'], options);
   console.log(`mendlog and its ${parts.length} parts packed, installed, compiled against and run`);

@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { publicParts } from './tarballs.mjs';
 
 const root = path.resolve(import.meta.dirname, '..');
 const code = /\.([cm]?[jt]s|rs)$/;
@@ -93,5 +94,14 @@ if (JSON.stringify(read('package-lock.json').packages[''].dependencies) !== JSON
   console.error(
     'package-lock.json lags behind package.json: run npm install --package-lock-only --ignore-scripts',
   );
+}
+
+// Apps install the root manifest's dependencies for the code of all bundled packages.
+for (const folder of publicParts()) {
+  for (const [name, range] of Object.entries(read(`${folder}/package.json`).dependencies ?? {})) {
+    if (name.startsWith('@mendlog/') || dependencies[name] === range) continue;
+    violations += 1;
+    console.error(`package.json and ${folder}/package.json must list the same version range for ${name}`);
+  }
 }
 process.exitCode = violations === 0 ? 0 : 1;

@@ -3,7 +3,7 @@
 //   core <- merkle, transport <- node <- cli
 //   core <- transport <- client <- cli         (client -> node: types only)
 //   core <- console, browser                   (both -> node: types only)
-//   node, client <- embedded
+//   merkle, node, client <- embedded
 //   core, node, client <- transfer <- cli
 //   core, merkle, transport, node, client <- sim
 //   core, transport, node, client <- testing
@@ -89,12 +89,12 @@ module.exports = {
     mayImport('core', []),
     mayImport('merkle', ['core', 'node:*']),
     mayImport('transport', ['core', 'npm', 'node:*']),
-    mayImport('sim', ['core', 'merkle', 'transport', 'node', 'client', 'node:*']),
+    mayImport('sim', ['core', 'merkle', 'transport', 'node', 'client', 'npm', 'node:*']),
     mayImport('node', ['core', 'merkle', 'transport', 'npm', 'node:*']),
     mayImport('client', ['core', 'transport', 'node', 'npm', 'node:*']),
     mayImport('transfer', ['core', 'node', 'client', 'npm', 'node:*']),
     mayImport('cli', ['core', 'merkle', 'node', 'client', 'transfer', 'npm', 'node:*']),
-    mayImport('embedded', ['node', 'client']),
+    mayImport('embedded', ['merkle', 'node', 'client']),
     mayImport('browser', ['core', 'node']),
     mayImport('console', ['core', 'node', 'npm']),
     mayImport('testing', ['core', 'transport', 'node', 'client', 'node:*']),

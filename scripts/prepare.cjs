@@ -16,7 +16,6 @@ const { createHash } = require('node:crypto');
 const fs = require('node:fs');
 const path = require('node:path');
 const { pathToFileURL } = require('node:url');
-const { assemble } = require('./assemble.cjs');
 const { withLock } = require('./lock.cjs');
 const { pnpm, pnpmVersion } = require('./pnpm.cjs');
 
@@ -102,10 +101,9 @@ function buildDigest() {
     'package.json',
     'tsconfig.json',
     'tsconfig.base.json',
-    'scripts/assemble.cjs',
-    'scripts/compact.mjs',
-    'scripts/prune-types.cjs',
-    // The console is bundled by itself, and assembled with the rest.
+    'scripts/rolldown.config.mjs',
+    // The kernel and the console are built separately, and copied into the package.
+    'packages/merkle/wasm/SOURCES.sha256',
     ...filesBelow('packages/node/page'),
   ];
   return digest([...shared, ...configs, ...sources]);
@@ -181,15 +179,22 @@ function install() {
   say(`Installed the dependencies in ${seconds(startMs)}.`);
 }
 
-function compile(...args) {
-  const tsc = path.join(root, 'node_modules/typescript/bin/tsc');
+function buildWith(tool, args) {
   run('Building the packages', () =>
-    spawnSync(process.execPath, [tsc, '-b', ...args], {
+    spawnSync(process.execPath, [path.join(root, 'node_modules', tool), ...args], {
       cwd: root,
       encoding: 'utf8',
       maxBuffer: outputBytesMax,
     }),
   );
+}
+
+function compile(...args) {
+  buildWith('@typescript/native/bin/tsc', ['-b', ...args]);
+}
+
+function bundle() {
+  buildWith('rolldown/bin/cli.mjs', ['--config', 'scripts/rolldown.config.mjs']);
 }
 
 function isBuilt() {
@@ -210,14 +215,14 @@ function build() {
   if (compareOutputs().missing.length > 0) compile('--force');
   // tsc leaves the outputs of a removed source behind, and they would be packed.
   for (const file of compareOutputs().stale) fs.rmSync(path.join(root, file));
-  assemble();
+  bundle();
   fs.writeFileSync(buildRecord, buildDigest());
   say(`Built the packages in ${seconds(startMs)}.`);
 }
 
 /** Whether an external package manager installed the dependencies. If so, only the package is built. */
 function isInstalledByOthers() {
-  const compilerIsThere = fs.existsSync(path.join(root, 'node_modules/typescript'));
+  const compilerIsThere = fs.existsSync(path.join(root, 'node_modules/@typescript/native'));
   return compilerIsThere && (fs.existsSync(npmRecord) || !fs.existsSync(installRecord));
 }
 
@@ -232,7 +237,7 @@ function buildForOthers() {
   }
   // The types were checked with the versions of the lock file, and newer ones may be here.
   compile('--noCheck', ...folders);
-  assemble();
+  bundle();
 }
 
 /** Runs a program of this project in the foreground; its exit status becomes ours. */

@@ -8,13 +8,13 @@ set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 cd "$root"
 node scripts/bootstrap.cjs build
-MENDLOG_CRASH_ROUNDS=${MENDLOG_CRASH_ROUNDS:-200} node node_modules/vitest/vitest.mjs run packages/node/test/store-crash.test.ts
-MENDLOG_MODEL_RUNS=${MENDLOG_MODEL_RUNS:-2000} node node_modules/vitest/vitest.mjs run packages/node/test/store-model.test.ts --testTimeout=600000
+MENDLOG_CRASH_ROUNDS=${MENDLOG_CRASH_ROUNDS:-200} node node_modules/vitest/vitest.mjs run packages/node/test/storage/store-crash.slow.test.ts
+MENDLOG_MODEL_RUNS=${MENDLOG_MODEL_RUNS:-2000} node node_modules/vitest/vitest.mjs run packages/node/test/storage/store-model.slow.test.ts --testTimeout=600000
 MENDLOG_COMPRESSION_RUNS=${MENDLOG_COMPRESSION_RUNS:-40} BLOCK_SEED=$RANDOM BLOCK_RUNS=5000 node node_modules/vitest/vitest.mjs run compression-model block-format
 MENDLOG_POWER_CUTS=${MENDLOG_POWER_CUTS:-500} node node_modules/vitest/vitest.mjs run --config tests-ci/vitest.config.ts tests-ci/power-cut.test.ts
 MENDLOG_SWEEP_SEED=$RANDOM MENDLOG_SWEEP_ROUNDS=${MENDLOG_DAMAGED_STARTS:-500} node node_modules/vitest/vitest.mjs run corruption-sweep
 MENDLOG_SWEEP_SEED=$RANDOM MENDLOG_SWEEP_ROUNDS=${MENDLOG_RESTORE_ROUNDS:-20} node node_modules/vitest/vitest.mjs run restore-sweep
-MENDLOG_MUTATIONS=all node node_modules/vitest/vitest.mjs run packages/sim/test/mutations.test.ts
+MENDLOG_MUTATIONS=all node node_modules/vitest/vitest.mjs run packages/sim/test/mutations.slow.test.ts
 seeds=${MENDLOG_SIM_SEEDS:-10000}
 node packages/sim/dist/main.js --seeds "$seeds"
 for simulation in partitions retention search members consumers; do

@@ -10,7 +10,7 @@ import { createNode, type MendlogNode } from '@mendlog/node';
 import { type Browser, chromium } from 'playwright-core';
 import { build } from 'vite';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { temporaryFolder } from '../packages/node/test/temporary-folder.js';
+import { temporaryFolder } from '../tests/support/temporary-folder.js';
 
 const BYTES_MAX = 30 * 1024;
 const folder = temporaryFolder();

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { createNode, type MendlogNode } from '@mendlog/node';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { temporaryFolder } from '../packages/node/test/temporary-folder.js';
+import { temporaryFolder } from '../tests/support/temporary-folder.js';
 
 const REBOUND = 'rebound.example';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { loadKernel } from '@mendlog/merkle';
 import { LmdbStore } from '@mendlog/node/storage';
 import { expect, test } from 'vitest';
-import { frame, groupOf } from '../packages/node/test/records.js';
+import { frame, groupOf } from '../packages/node/test/support/records.js';
 import { type TemporaryFolder, temporaryFolder } from '../tests/support/temporary-folder.js';
 
 const SERVICE = 65_534;

@@ -1,9 +1,9 @@
 // Compression on a disk that is really full.
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { joined, rangesOf, writeLines } from '../packages/node/test/log-lines.js';
-import { framesOf } from '../packages/node/test/store-digests.js';
-import { openStore } from '../packages/node/test/test-store.js';
+import { joined, rangesOf, writeLines } from '../packages/node/test/support/log-lines.js';
+import { framesOf } from '../packages/node/test/support/store-digests.js';
+import { openStore } from '../packages/node/test/support/test-store.js';
 import { smallDisk } from './support/small-disk.js';
 
 const LINES = 30_500;

@@ -21,7 +21,7 @@ import {
 import { loadKernel } from '@mendlog/merkle';
 import { LmdbStore } from '@mendlog/node/storage';
 import { expect, test } from 'vitest';
-import { seededNumbers } from '../packages/node/test/seeded-bytes.js';
+import { seededNumbers } from '../packages/node/test/support/seeded-bytes.js';
 import { temporaryFolder } from '../tests/support/temporary-folder.js';
 import { afterPowerCut, readJournal } from './support/journal.js';
 

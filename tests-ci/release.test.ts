@@ -14,7 +14,7 @@ test('release: a changeset gives one new version to everything', async () => {
   await project.run('npm run release:version');
   for (const file of (await project.run('ls package*.json packages/*/package.json')).split('\n'))
     expect(JSON.parse(project.read(file)).version, file).toBe(next);
-  expect(project.read('packages/node/src/common/version.ts')).toContain(`'${next}'`);
+  expect(project.read('packages/core/src/release-version.ts')).toContain(`'${next}'`);
   expect(project.read('CHANGELOG.md')).toContain(`## Unreleased\n\n## ${next} - `);
 });
 

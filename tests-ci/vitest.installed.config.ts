@@ -2,7 +2,7 @@
 // tests-ci/installed.test.ts.
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
-import usual from '../vitest.config.js';
+import { COMMON } from '../vitest.config.js';
 
 const built = `${process.env.INSTALLED_PACKAGE}/dist`;
 
@@ -15,9 +15,9 @@ export default defineConfig({
     ],
   },
   test: {
-    ...usual.test,
+    ...COMMON,
     include: [
-      'tests/cluster-commands.test.ts',
+      'tests/cluster-commands.slow.test.ts',
       'tests/in-a-server.test.ts',
       'packages/testing/test/cluster.test.ts',
     ],

@@ -8,7 +8,7 @@ import express from 'express';
 import fastify from 'fastify';
 import { Hono } from 'hono';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { temporaryFolder } from '../packages/node/test/temporary-folder.js';
+import { temporaryFolder } from './support/temporary-folder.js';
 
 type Framework = (handler: NodeHandler) => Promise<Server>;
 

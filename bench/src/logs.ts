@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { freePorts } from './cluster/free-ports.js';
+import { freePorts } from '@mendlog/node/free-ports';
 import { answerOf, type LogStore, mendlog, victoriaLogs } from './logs/stores.js';
 import { install } from './peers/kits.js';
 import { Processes } from './peers/processes.js';

@@ -82,9 +82,13 @@ test('Windows: npm scripts start, the client works, and a directory has one owne
   project.write('app.js', appending(`createClient({ nodes: ['${node.url}'] })`));
   expect(await wine('node.exe app.js')).toBe('300');
 
+  // The package has the lock only in a chunk that also loads LMDB.
+  await project.run(
+    `'${ROOT}/node_modules/.bin/rolldown' '${ROOT}/packages/node/dist/storage/data-dir/data-dir-lock.js' --platform node --file data-dir-lock.js`,
+  );
   project.write(
     'lock.js',
-    `import { lockDataDir } from './node_modules/mendlog/dist/node/storage/data-dir/data-dir-lock.js';
+    `import { lockDataDir } from './data-dir-lock.js';
     lockDataDir('.', { node: 'first' }).release();
     lockDataDir('.', { node: 'second' });
     try { lockDataDir('.', { node: 'third' }); } catch (error) { console.log(error.code, error.details.node); }`,

@@ -2,10 +2,9 @@
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 
-const { INSTALLED_PACKAGE } = process.env;
-export const MAIN = INSTALLED_PACKAGE
-  ? resolve(INSTALLED_PACKAGE, 'dist/cli/main.js')
-  : resolve(import.meta.dirname, '../../packages/cli/dist/main.js');
+const { INSTALLED_PACKAGE = resolve(import.meta.dirname, '../..') } = process.env;
+/** The bundle that users install. It also starts faster than the modules that it is made of. */
+export const MAIN = resolve(INSTALLED_PACKAGE, 'dist/cli/main.js');
 
 export interface Ending {
   /** Null where a signal ended the process. */

@@ -8,6 +8,6 @@ export interface TemporaryFolder extends Disposable {
 }
 
 export function temporaryFolder(): TemporaryFolder {
-  const path = mkdtempSync(join(tmpdir(), 'mendlog-e2e-'));
+  const path = mkdtempSync(join(tmpdir(), 'mendlog-test-'));
   return { path, [Symbol.dispose]: () => rmSync(path, { recursive: true, force: true }) };
 }

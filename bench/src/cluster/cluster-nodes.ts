@@ -8,7 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { MendlogError } from '@mendlog/core';
 import type { NodeOptions } from '@mendlog/node';
-import { freePorts } from './free-ports.js';
+import { freePorts } from '@mendlog/node/free-ports';
 import { seesItsPeers } from './gauges.js';
 
 const CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { Partition } from '@mendlog/client';
 import { overHttp, overWebSocket, type TrpcConnection } from '@mendlog/examples/trpc-clients';
+import { freePorts } from '@mendlog/node/free-ports';
 import { ClosedLoop } from '../cluster/closed-loop.js';
-import { freePorts } from '../cluster/free-ports.js';
 import { type Answered, numberedScript, postScript, wrk } from '../cluster/wrk.js';
 import { RECORDS, type Site, VALUE } from './site.js';
 

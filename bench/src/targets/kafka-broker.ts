@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { freePorts } from '@mendlog/node/free-ports';
 import { Admin } from '@platformatic/kafka';
-import { freePorts } from '../cluster/free-ports.js';
 import { install } from '../peers/kits.js';
 import { formattedBroker } from '../peers/systems/kafka.js';
 import { ServerProcess } from './server-process.js';

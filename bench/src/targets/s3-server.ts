@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CreateBucketCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
-import { freePorts } from '../cluster/free-ports.js';
+import { freePorts } from '@mendlog/node/free-ports';
 import { ServerProcess } from './server-process.js';
 
 export const BUCKET = 'logs';

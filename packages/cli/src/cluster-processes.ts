@@ -3,13 +3,14 @@
  * closes, so none outlives the parent. Each has its own process group, so Ctrl-C reaches only the parent,
  * which then shuts them down gracefully.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { statfsSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { MendlogError } from '@mendlog/core';
 import type { Supervisor } from '@mendlog/node';
+import { freePort, unusablePort } from '@mendlog/node/free-ports';
 import { controlNodes } from './node-control.js';
 
 const MAIN = fileURLToPath(new URL('./main.js', import.meta.url));
@@ -184,40 +185,19 @@ function silentExit(ending: string | number | null, dataDir: string): string {
   }
 }
 
-/** Stays below the ephemeral range, where an outgoing connection could take a port at any time. */
-const SEARCH = { first: 15_000, last: 32_000, triesMax: 200 };
-
 /** Returns the first of eight consecutive ports that are currently free. */
-export async function findFreeBasePort(): Promise<number> {
-  const places = Math.floor((SEARCH.last - SEARCH.first) / CLUSTER_PORTS);
-  const start = Math.floor(Math.random() * places);
-  for (let i = 0; i < SEARCH.triesMax; i++) {
-    const basePort = SEARCH.first + ((start + i) % places) * CLUSTER_PORTS;
-    try {
-      await checkPortsAreFree(basePort);
-      return basePort;
-    } catch {
-      // One of these ports is in use: try the next eight.
-    }
-  }
-  throw new MendlogError('BAD_CONFIG', `no ${CLUSTER_PORTS} consecutive free ports were found`);
+export function findFreeBasePort(): Promise<number> {
+  return freePort(CLUSTER_PORTS);
 }
 
 /** Rejects with BAD_CONFIG, naming the port, if any of the cluster's eight ports is in use. */
 export async function checkPortsAreFree(basePort: number): Promise<void> {
-  for (let offset = 0; offset < CLUSTER_PORTS; offset++) await checkPortIsFree(basePort + offset);
-}
-
-async function checkPortIsFree(port: number): Promise<void> {
-  await new Promise<void>((resolve, reject) => {
-    const probe = createServer();
-    probe.once('error', (cause) => {
-      const taken = 'code' in cause && cause.code === 'EADDRINUSE';
-      const why = taken
-        ? 'is already in use; free it, or choose other ports with --base-port'
-        : `cannot be used: ${cause.message}`;
-      reject(new MendlogError('BAD_CONFIG', `port ${port} ${why}`, { cause }));
-    });
-    probe.listen(port, HOST, () => probe.close(() => resolve()));
-  });
+  const unusable = await unusablePort(basePort, CLUSTER_PORTS);
+  if (unusable === undefined) return;
+  const { port, cause } = unusable;
+  const why =
+    cause.code === 'EADDRINUSE'
+      ? 'is already in use; free it, or choose other ports with --base-port'
+      : `cannot be used: ${cause.message}`;
+  throw new MendlogError('BAD_CONFIG', `port ${port} ${why}`, { cause });
 }

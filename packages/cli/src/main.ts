@@ -1,10 +1,5 @@
 #!/usr/bin/env node
-/**
- * The `mendlog` command. This file only parses arguments. Each subcommand has its own file, loaded on demand,
- * so that the demo, which spawns four more processes, does not load the node itself.
- */
-import { readFileSync } from 'node:fs';
-import { CONSISTENCY_LEVELS, LIMITS } from '@mendlog/core';
+import { CONSISTENCY_LEVELS, LIMITS, RELEASE_VERSION } from '@mendlog/core';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { integerFrom, listed, numberFrom } from './arguments.js';
 import { addClusterCommands } from './cluster-commands.js';
@@ -13,9 +8,7 @@ import { keptByNpm } from './npm-flags.js';
 import { run } from './run-command.js';
 import { addTransferCommands } from './transfer-commands.js';
 
-const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
-
-const program = new Command('mendlog').description('a self-healing replicated log').version(version);
+const program = new Command('mendlog').description('a self-healing replicated log').version(RELEASE_VERSION);
 
 // Subcommands inherit this, so it must be set before they are added.
 program.configureOutput({ outputError: (text, write) => write(usageSentence(text)) });

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { createNode, type MendlogNode } from '@mendlog/node';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { temporaryFolder } from '../../node/test/temporary-folder.js';
+import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { bytesCodec, type Client, createClient, type MendlogError, textCodec } from '../src/index.js';
 
 const folder = temporaryFolder();

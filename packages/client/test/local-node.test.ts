@@ -4,8 +4,8 @@ import { type AddressInfo, createServer } from 'node:net';
 import { createClient } from '@mendlog/client';
 import { createNode, type MendlogNode } from '@mendlog/node';
 import { expect, test } from 'vitest';
-import { eventually } from '../../node/test/eventually.js';
-import { temporaryFolder } from '../../node/test/temporary-folder.js';
+import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
+import { eventually } from '../../node/test/support/eventually.js';
 
 const TLS_HANDSHAKE = 22;
 

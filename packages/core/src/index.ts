@@ -452,6 +452,7 @@ export {
   type StorePosition,
   type StoreRun,
 } from './recovery/store-history.js';
+export { RELEASE_VERSION } from './release-version.js';
 export { RetryBudget } from './retry-budget.js';
 export {
   ALL_TIME,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../node/test/temporary-folder.js';
+import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { createNode } from '../src/index.js';
 
 test('node.client: each ends by itself, and all end with the node', async () => {

@@ -1,6 +1,6 @@
 /** Starts and stops a node: storage, then replication, then the API. The simulator runs it on fake ports. */
 
-import type { DigestKernel, Matcher } from '@mendlog/core';
+import { type DigestKernel, type Matcher, RELEASE_VERSION } from '@mendlog/core';
 import { isLoopback } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import { Access, accessMode } from './access/authentication.js';
@@ -17,7 +17,6 @@ import { nodeHandlers } from './calls/node-handlers.js';
 import { clusterSecrets, previousSecrets, secretCheckText } from './common/cluster-secret.js';
 import { logOf } from './common/log.js';
 import { parseListen } from './common/parse-listen.js';
-import { VERSION } from './common/version.js';
 import type { NodeOptions } from './config/node-options.js';
 import { replicationConfigOf } from './config/replication-config.js';
 import { Metrics } from './metrics/counters.js';
@@ -115,7 +114,13 @@ export async function startNode<Server extends NodeServer>(
   });
   const startedAt = new Date(runtime.wallMs()).toISOString();
   const load = machineLoad(options.dataDir);
-  const history = () => ({ node: options.id, version: VERSION, startedAt, ...load(), ...metrics.history });
+  const history = () => ({
+    node: options.id,
+    version: RELEASE_VERSION,
+    startedAt,
+    ...load(),
+    ...metrics.history,
+  });
   const handlers = nodeHandlers(replica, {
     metrics,
     totals,

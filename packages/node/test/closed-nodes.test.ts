@@ -3,8 +3,8 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { createNode } from '@mendlog/node';
 import { expect, test } from 'vitest';
-import { eventually } from './eventually.js';
-import { temporaryFolder } from './temporary-folder.js';
+import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
+import { eventually } from './support/eventually.js';
 
 async function closedNode(): Promise<WeakRef<object>> {
   using folder = temporaryFolder();

@@ -16,9 +16,9 @@ import {
 import type { Jobs, NodeCalls, Service } from '@mendlog/node';
 import { Connection } from '@mendlog/transport/connection';
 import { expect, test } from 'vitest';
-import { eventually } from './eventually.js';
-import { counters, draftsOf, frame, groupOf } from './records.js';
-import { TestCluster } from './test-cluster.js';
+import { eventually } from './support/eventually.js';
+import { counters, draftsOf, frame, groupOf } from './support/records.js';
+import { TestCluster } from './support/test-cluster.js';
 
 type Acknowledged = Extract<WriteOutcome, { ok: true }>;
 

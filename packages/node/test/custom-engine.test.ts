@@ -1,14 +1,15 @@
 // Nodes on an engine of the caller's, here the one in memory, in place of a data folder.
 
 import { randomUUID } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { type KnownLayout, MemoryStore } from '@mendlog/core';
 import { loadKernel, partitionKey } from '@mendlog/merkle';
 import { clusterSecret, createNode, type NodeNotes } from '@mendlog/node';
 import { expect, test } from 'vitest';
-import { eventually } from './eventually.js';
-import { draftsOf, frame, groupOf } from './records.js';
-import { TestCluster } from './test-cluster.js';
+import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
+import { eventually } from './support/eventually.js';
+import { draftsOf, frame, groupOf } from './support/records.js';
+import { TestCluster } from './support/test-cluster.js';
 
 const kernel = loadKernel();
 
@@ -34,6 +35,11 @@ async function write(node: { service: TestCluster['services'][number] }, ...valu
 test('custom stores: a cluster writes, takes a node back, and heals (engine=memory, n=3)', async () => {
   const stores = new Map<string, MemoryStore>();
   const recordsOf = (id: string) => stores.get(id)?.summary('orders')?.records;
+  // A node without a dataDir could only write to the working directory.
+  using folder = temporaryFolder();
+  const cwd = process.cwd();
+  process.chdir(folder.path);
+  using _back = { [Symbol.dispose]: () => process.chdir(cwd) };
   await using cluster = await TestCluster.start(3, {}, ({ dataDir: _, ...options }) => {
     const store = stores.get(options.id) ?? newStore();
     stores.set(options.id, store);
@@ -63,7 +69,7 @@ test('custom stores: a cluster writes, takes a node back, and heals (engine=memo
   await cluster.node('n1').service.trigger({ partitionId: 'orders' });
   await cluster.converged();
   expect(cluster.ids.map(recordsOf)).toEqual([4, 4, 4]);
-  for (const id of cluster.ids) expect(existsSync(cluster.dataDirOf(id))).toBe(false);
+  expect(readdirSync(folder.path)).toEqual([]);
 });
 
 test('custom stores: they outlive their node, which cannot back them up', async () => {

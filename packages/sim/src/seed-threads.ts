@@ -35,7 +35,8 @@ export async function runOnThreads(
   if (process.versions.v8.startsWith('11.')) setFlagsFromString(V8_11_FLAGS.join(' '));
   const left = seeds[Symbol.iterator]();
   const runAll = async () => {
-    const worker = new Worker(new URL('./seed-thread.js', import.meta.url), {
+    // The path also holds from `src`, where a thread could not load TypeScript.
+    const worker = new Worker(new URL('../dist/seed-thread.js', import.meta.url), {
       workerData: simulation,
       resourceLimits,
     });

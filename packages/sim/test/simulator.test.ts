@@ -1,4 +1,4 @@
-// A quick sample of seeds, and determinism. sweeps.test.ts runs more.
+// A quick sample of seeds, and determinism. sweeps.slow.test.ts runs more.
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';

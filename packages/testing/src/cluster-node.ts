@@ -3,7 +3,7 @@ import { constants, cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { codeOf, toMendlogError } from '@mendlog/core';
 import { createNode, type MendlogNode, type NodeOptions } from '@mendlog/node';
-import { freePort } from './free-port.js';
+import { freePort } from '@mendlog/node/free-ports';
 import type { Network, NodeState } from './network.js';
 
 /** The node options that a test can set. The cluster sets the rest. */

@@ -90,7 +90,12 @@ describe('link', () => {
     echo.back.set('hold', 0);
     const answer = said(socket, 'b');
     await expect.poll(() => echo.heard).toBe('ab');
-    expect(socket.readableLength).toBe(0);
+    // Round trips over another link show that the response had its chance.
+    await using other = await new Echo().start();
+    const free = await other.call();
+    for (const text of ['1', '2', '3']) await said(free, text);
+    free.destroy();
+    expect(socket.bytesRead).toBe('a'.length);
     echo.back.set('open', 0);
     expect(await answer).toBe('b');
     socket.destroy();

@@ -1,12 +1,12 @@
 // Test files run in parallel, so a port that a node chose may be taken before it listens.
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
+import { freePort } from '@mendlog/node/free-ports';
 import { expect, test, vi } from 'vitest';
-import { freePort } from '../src/free-port.js';
 import { startCluster } from '../src/index.js';
 
-vi.mock('../src/free-port.js', async (importOriginal) => {
-  const original = await importOriginal<typeof import('../src/free-port.js')>();
+vi.mock('@mendlog/node/free-ports', async (importOriginal) => {
+  const original = await importOriginal<typeof import('@mendlog/node/free-ports')>();
   return { freePort: vi.fn(original.freePort) };
 });
 

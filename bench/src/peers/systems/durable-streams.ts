@@ -1,6 +1,6 @@
 /** The reference server of Durable Streams, on files: one process and one copy. An address is the URL of a stream. */
 import { fileURLToPath } from 'node:url';
-import { freePorts } from '../../cluster/free-ports.js';
+import { freePorts } from '@mendlog/node/free-ports';
 import { pinned } from '../kits.js';
 import { HOST, partitionNames, type System } from '../system.js';
 

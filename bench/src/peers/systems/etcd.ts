@@ -1,7 +1,7 @@
 /** etcd, which flushes by default. A record is a new key, and the only address is the leader's. */
 
 import { join } from 'node:path';
-import { freePorts } from '../../cluster/free-ports.js';
+import { freePorts } from '@mendlog/node/free-ports';
 import { fromNpm, inKit, pinned } from '../kits.js';
 import { randomValues } from '../random-values.js';
 import { HOST, type System } from '../system.js';

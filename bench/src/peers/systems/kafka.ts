@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { freePorts } from '../../cluster/free-ports.js';
+import { freePorts } from '@mendlog/node/free-ports';
 import { coalesce } from '../coalesce.js';
 import { fromNpm, inKit, pinned } from '../kits.js';
 import { randomValues } from '../random-values.js';

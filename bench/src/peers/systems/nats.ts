@@ -2,7 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePorts } from '../../cluster/free-ports.js';
+import { freePorts } from '@mendlog/node/free-ports';
 import { fromNpm, inKit, pinned } from '../kits.js';
 import { randomValues } from '../random-values.js';
 import { HOST, inTurn, partitionNames, type System } from '../system.js';

@@ -1,6 +1,7 @@
 /** Generates the OpenAPI 3.1 document from the route table and its schemas. */
+
+import { RELEASE_VERSION } from '@mendlog/core';
 import { z } from 'zod';
-import { VERSION } from '../common/version.js';
 import { PartitionId } from '../replication/protocol/schemas.js';
 import { PARTITION_HEADER, PROTOBUF_CONTENT } from './ingest-protocols.js';
 import { codesByStatus, PROBLEM_TYPE, ProblemOutput } from './problem-details.js';
@@ -30,7 +31,7 @@ export function openApiDocument(): JsonSchema {
     openapi: '3.1.0',
     info: {
       title: 'Mendlog',
-      version: VERSION,
+      version: RELEASE_VERSION,
       summary: 'A self-healing replicated log',
       license: { name: 'MIT', identifier: 'MIT' },
     },

@@ -1,0 +1,24 @@
+// Model test: the LMDB engine and its in-memory oracle return the same results, whether data is in the
+// overlay, in the index or moving between them, and after restarts, crashes and index rebuilds.
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import type { LmdbStore } from '../../src/storage/lmdb-store.js';
+import { anyCommands, anyManner } from '../support/store-commands.js';
+import { Oracle } from '../support/store-oracle.js';
+import { TestStore } from '../support/test-store.js';
+
+const RUNS = Number(process.env.MENDLOG_MODEL_RUNS ?? 60);
+const SEED = Number(process.env.MENDLOG_MODEL_SEED ?? Date.now() % 2 ** 31);
+const REPLAY = `MENDLOG_MODEL_SEED=${SEED} MENDLOG_MODEL_RUNS=${RUNS} npx vitest run packages/node/test/storage/store-model.slow.test.ts`;
+
+test(`store: the engine on LMDB and the one in memory answer alike, through crashes too (SPEC I1, I5, I7; runs=${RUNS}; ${REPLAY})`, async () => {
+  await fc.assert(
+    fc.asyncProperty(anyCommands, anyManner, async (commands, manner) => {
+      await using opened = new TestStore();
+      await fc.asyncModelRun(() => ({ model: new Oracle(), real: { opened, manner } }), commands);
+      const { findings } = await (opened.store as LmdbStore).verify();
+      expect(findings).toEqual([]);
+    }),
+    { numRuns: RUNS, seed: SEED },
+  );
+});

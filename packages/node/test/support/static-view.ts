@@ -1,0 +1,7 @@
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { MembershipView } from '../../src/replication/membership/membership-view.js';
+
+/** The view of a cluster whose members never change. */
+export function staticView(): MembershipView {
+  return new MembershipView({ runtime: systemRuntime, self: 'n1', nodes: new Map(), replicationFactor: 3 });
+}

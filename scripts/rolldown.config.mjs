@@ -1,0 +1,115 @@
+// Bundles the compiled workspace packages into dist/, the `mendlog` package. The code is not minified, and its
+// source maps lead to the TypeScript. It is bundled because Node.js loads a few files much faster than 700.
+import fs from 'node:fs';
+import path from 'node:path';
+import { defineConfig } from 'rolldown';
+import { dts } from 'rolldown-plugin-dts';
+
+const root = path.resolve(import.meta.dirname, '..');
+
+/** The `exports` of package.json: the path in dist/, and the module in packages/. */
+const EXPORTS = {
+  index: 'embedded/dist/mendlog',
+  'browser/index': 'browser/dist/index',
+  'client/index': 'client/dist/index',
+  'client/pino/index': 'client/dist/pino/index',
+  'node/backup/index': 'node/dist/backup/index',
+  'node/engine': 'node/dist/engine',
+  'testing/index': 'testing/dist/index',
+  'transfer/index': 'transfer/dist/index',
+};
+
+/**
+ * An entry's code gets a chunk of its own. `index` must only re-export, so that an app's bundler can leave the node
+ * out, and wasm-file.ts recognizes an app's bundle by the name of its file.
+ */
+const SEPARATE = { 'embedded/index': 'embedded/dist/index', 'merkle/locate': 'merkle/dist/wasm-file' };
+
+// The code finds programs and assets by relative URL, so each is placed where that URL leads from its chunk.
+// scripts/packed-app/files.js uses them in an installed package.
+const PROGRAMS = {
+  'cli/main': 'cli/dist/main',
+  'node/chunks/worker-main': 'node/dist/worker-main',
+  'storage/packs/pack-thread-main': 'node/dist/storage/packs/pack-thread-main',
+};
+const ASSETS = {
+  page: 'node/page',
+  'wasm/kernel_simd.wasm': 'merkle/wasm/kernel_simd.wasm',
+  'wasm/search.wasm': 'merkle/wasm/search.wasm',
+};
+
+function inputs(modules, extension) {
+  return Object.fromEntries(
+    Object.entries(modules).map(([name, file]) => [name, path.join(root, 'packages', file + extension)]),
+  );
+}
+
+/** Puts a chunk in its package's folder. One of many modules is named after their main folder, or the package. */
+function chunkFileNames({ moduleIds, facadeModuleId }) {
+  const partsOf = (id) => path.relative(root, id).split(path.sep);
+  const [top, name] = partsOf(moduleIds.at(-1) ?? facadeModuleId);
+  if (top !== 'packages') return '[name].js';
+  const folders = moduleIds.map((id) => partsOf(id)[3]);
+  const main = folders.find((one) => folders.filter((other) => other === one).length > 0.75 * folders.length);
+  return `${name === 'node' ? 'node/chunks' : name}/${moduleIds.length < 8 ? '[name]' : (main ?? name)}.js`;
+}
+
+const compilerSourceMaps = {
+  name: 'compiler-source-maps',
+  load(file) {
+    if (!path.isAbsolute(file) || !fs.existsSync(`${file}.map`)) return undefined;
+    const map = JSON.parse(fs.readFileSync(`${file}.map`, 'utf8'));
+    const sources = map.sources.map((source) => path.resolve(file, '..', source));
+    const sourcesContent = sources.map((source) => fs.readFileSync(source, 'utf8'));
+    return { code: fs.readFileSync(file, 'utf8'), map: { ...map, sources, sourcesContent } };
+  },
+};
+
+const assets = {
+  name: 'assets',
+  writeBundle() {
+    for (const [to, from] of Object.entries(ASSETS))
+      fs.cpSync(path.join(root, 'packages', from), path.join(root, 'dist', to), { recursive: true });
+    // npm does this on install, but some tools that link a checkout do not.
+    fs.chmodSync(path.join(root, 'dist/cli/main.js'), 0o755);
+  },
+};
+
+const common = {
+  cwd: root,
+  platform: 'node',
+  tsconfig: false,
+  external: (id) => !id.startsWith('.') && !id.startsWith('@mendlog/') && !path.isAbsolute(id),
+};
+
+export default defineConfig([
+  {
+    ...common,
+    input: inputs({ ...EXPORTS, ...SEPARATE, ...PROGRAMS }, '.js'),
+    plugins: [compilerSourceMaps, assets],
+    // Otherwise each package is split by which of the commands use which of its modules.
+    treeshake: { moduleSideEffects: () => true },
+    output: {
+      dir: 'dist',
+      cleanDir: true,
+      chunkFileNames,
+      sourcemap: true,
+      keepNames: true,
+      minify: false,
+      minifyInternalExports: false,
+    },
+  },
+  {
+    ...common,
+    input: inputs(EXPORTS, '.d.ts'),
+    plugins: [dts({ dtsInput: true, emitDtsOnly: true, tsconfig: false })],
+    output: {
+      dir: 'dist',
+      chunkFileNames: 'types/[name].js',
+      minifyInternalExports: false,
+      // For an app whose tsconfig.json lists no types.
+      postBanner: ({ imports }) =>
+        imports.some((id) => id.startsWith('node:')) ? '/// <reference types="node" />' : '',
+    },
+  },
+]);

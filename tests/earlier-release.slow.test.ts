@@ -1,0 +1,231 @@
+// Nodes and clients of an earlier release beside those of this build: neighbouring releases work together.
+
+import { execFileSync } from 'node:child_process';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { gunzipSync } from 'node:zlib';
+import { createClient } from '@mendlog/client';
+import { createGateway, createNode } from '@mendlog/node';
+import { readMeta } from '@mendlog/node/storage';
+import { afterAll, expect, test } from 'vitest';
+import { copyAsCrashed } from '../packages/node/test/support/crash-image.js';
+import { eventually } from '../packages/node/test/support/eventually.js';
+import { type Create, TestCluster } from '../packages/node/test/support/test-cluster.js';
+import { statusOf } from '../packages/node/test/support/token-requests.js';
+import { temporaryFolder } from './support/temporary-folder.js';
+
+interface Release {
+  readonly createClient: typeof createClient;
+  readonly createNode: Create;
+}
+
+const folder = temporaryFolder();
+afterAll(() => folder[Symbol.dispose]());
+
+symlinkSync(resolve(import.meta.dirname, '../packages/node/node_modules'), join(folder.path, 'node_modules'));
+/** Made by scripts/bundle-release.mjs, of the commit that its name tells. */
+const earlier = await load('released-1efed09.mjs.gz');
+const previous = await load('released-84d24d0.mjs.gz');
+const today: Release = { createClient, createNode };
+
+async function load(name: string): Promise<Release> {
+  const file = join(folder.path, name.replace('.gz', ''));
+  writeFileSync(file, gunzipSync(readFileSync(resolve(import.meta.dirname, 'fixtures', name))));
+  return await import(pathToFileURL(file).href);
+}
+
+async function everyCall(release: Release, url: string, name: string): Promise<void> {
+  await using client = release.createClient({ nodes: [url] });
+  const partition = client.partition(name);
+  const all = { consistency: 'ALL' } as const;
+  const { id } = await partition.append('appended', all);
+  expect((await partition.appendMany(['one', 'two'], all)).map(({ ok }) => ok)).toEqual([true, true]);
+  await partition.put('key', 'put', all);
+  expect(await partition.get('key', all)).toMatchObject({ value: 'put' });
+  expect(await partition.read(id, all)).toMatchObject({ value: 'appended' });
+  await partition.delete('key', all);
+  const values = async (records: AsyncIterable<{ readonly value?: unknown }>): Promise<unknown[]> => {
+    const found: unknown[] = [];
+    for await (const { value } of records) if (found.push(value) === 3) break;
+    return found;
+  };
+  expect(await values(partition.scan(all))).toEqual(['appended', 'one', 'two']);
+  expect(await values(partition.tail({ from: 'start' }))).toEqual(['appended', 'one', 'two']);
+}
+
+/** Changes of partitions, which only today's client makes. */
+async function everyChange(url: string, name: string): Promise<void> {
+  await using client = createClient({ nodes: [url] });
+  await client.createPartition(name, { retention: { maxRecords: 1000 } });
+  const partition = client.partition(name);
+  await partition.append('x');
+  expect(await partition.configure({ consistency: 'ALL' })).toMatchObject({ name, consistency: 'ALL' });
+  expect(await partition.trim(1)).toMatchObject({ trimmedTo: 1 });
+  const names: string[] = [];
+  for await (const one of client.partitions()) names.push(one.name);
+  expect(names).toContain(name);
+  await partition.drop();
+  expect(await partition.details()).toBeUndefined();
+}
+
+test.each([
+  { nodes: 'one of three', old: ['n3'] },
+  { nodes: 'two of three', old: ['n1', 'n2'] },
+])('earlier release: nodes and clients of both work together ($nodes are earlier)', async ({ old }) => {
+  const start: Create = (options) => (old.includes(options.id) ? earlier : today).createNode(options);
+  await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, start);
+  for (const id of cluster.ids) {
+    await everyCall(today, cluster.urlOf(id), `of-today-by-${id}`);
+    await everyCall(earlier, cluster.urlOf(id), `earlier-by-${id}`);
+    await everyChange(cluster.urlOf(id), `changed-by-${id}`);
+  }
+
+  // Earlier nodes can neither coordinate a search nor filter, but their records count.
+  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
+  await using searcher = createClient({ nodes: [cluster.urlOf('n1')] });
+  for (const id of cluster.ids)
+    expect(await searcher.count(`earlier-by-${id}`, 'two', { consistency: 'ALL' })).toMatchObject({
+      total: 1,
+    });
+  const found = await fetch(`${gateway.urls[0]}/api/search?partition=earlier-*,of-today-*&q=appended`);
+  expect(await found.json()).toMatchObject({ records: { length: 6 } });
+
+  // One node is down meanwhile, and catches up afterwards.
+  const { service } = cluster.node('n1');
+  await cluster.stop('n3');
+  await service.createPartition('created', { retention: { maxRecords: 1000 } });
+  await using client = createClient({ nodes: [cluster.urlOf('n1')] });
+  for (let i = 0; i < 20; i++) await client.partition('created').append(i);
+  await cluster.start('n3');
+  await eventually(
+    { for: 'three equal nodes' },
+    () => Promise.all(cluster.services.map(async (one) => (await one.summary())[0]?.root)),
+    (roots) => new Set(roots).size === 1,
+  );
+  expect(await service.health()).toMatchObject({ status: 'UP' });
+  const ofToday = cluster.ids.find((id) => !old.includes(id)) ?? '';
+  const compared = await cluster.ask(ofToday, (call) => call.cluster.replicas.query());
+  expect(compared).toEqual({ total: 7, differing: 0, partitions: expect.any(Array) });
+});
+
+function downgrade(dataDir: string): void {
+  execFileSync(process.execPath, [
+    resolve(import.meta.dirname, '../packages/cli/dist/main.js'),
+    'downgrade',
+    '--data',
+    dataDir,
+  ]);
+}
+
+test('previous release: a rolling upgrade and downgrade under writes lose nothing', async () => {
+  let release = previous;
+  await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, (options) =>
+    release.createNode(options),
+  );
+  await using client = createClient({ nodes: Object.values(cluster.urls) });
+  const { id: tokenId, token } = await client.createToken('kept', { read: ['*'] });
+  const metas = () => cluster.ids.map((id) => readMeta(cluster.dataDirOf(id)));
+  const storeIds = metas().map(({ storeId }) => storeId);
+  const acknowledged: string[] = [];
+  let isOver = false;
+  const writing = (async () => {
+    for (let i = 0; !isOver; i++)
+      await client
+        .partition('log')
+        .append(i)
+        .then(
+          () => acknowledged.push(`${i}`),
+          () => undefined,
+        );
+  })();
+  try {
+    for (const next of [today, previous, today]) {
+      release = next;
+      for (const id of cluster.ids) {
+        await cluster.stop(id);
+        if (next === previous) downgrade(cluster.dataDirOf(id));
+        await cluster.start(id);
+        await cluster.allSeen();
+        const before = acknowledged.length;
+        await eventually(
+          { for: 'more writes' },
+          () => acknowledged.length,
+          (count) => count > before + 20,
+        );
+        const { tokens } = await cluster.ask(id, ({ peer }) => peer.tokens.query(undefined));
+        expect(tokens).toMatchObject([{ id: tokenId }]);
+        expect(await statusOf(cluster.urlOf(id), token)).toBe(200);
+      }
+    }
+  } finally {
+    isOver = true;
+    await writing;
+  }
+  await cluster.converged();
+  const found = new Set(await cluster.contents('log', 'ALL'));
+  expect(acknowledged.filter((value) => !found.has(value))).toEqual([]);
+  const identity = metas()[0]?.cluster;
+  expect(identity?.founders).toHaveLength(3);
+  expect(metas()).toMatchObject(storeIds.map((storeId) => ({ format: 10, storeId, cluster: identity })));
+});
+
+test.each(['complete', 'half-filled'])(
+  'previous release: its backups restore, and only a complete one proves a deletion (%s)',
+  async (third) => {
+    let release = previous;
+    await using cluster = await TestCluster.start(3, {}, (options) => release.createNode(options));
+    await cluster.withClient((client) =>
+      client.partition('kv').putMany(
+        [
+          ['kept', 1],
+          ['deleted', 2],
+        ],
+        { consistency: 'ALL' },
+      ),
+    );
+    for (const id of ['n1', 'n2']) await cluster.backUp(id, `backup-${id}`);
+    await cluster.withClient((client) => client.partition('kv').delete('deleted', { consistency: 'ALL' }));
+    await cluster.purge('kv');
+    if (third === 'half-filled') {
+      await cluster.stopAll();
+      cluster.wipe('n3');
+      await cluster.start('n3');
+      // The first step of a refill in that release.
+      await cluster.ask('n3', ({ peer }) => peer.purge.mutate({ partition: 'kv', counter: 3 }));
+    }
+    expect(await cluster.backUp('n3', 'backup-n3')).not.toHaveProperty('complete');
+    await cluster.stopAll();
+    release = today;
+    for (const id of cluster.ids) await cluster.restore(`backup-${id}`, id);
+    await cluster.startAll();
+    await cluster.allSeen();
+    expect(await cluster.contents('kv', 'ALL')).toEqual(
+      third === 'complete' ? ['kept=1'] : ['deleted=2', 'kept=1'],
+    );
+  },
+);
+
+test('earlier release: a folder goes back after a downgrade, also one that a crash has left', async () => {
+  using closed = temporaryFolder();
+  using crashed = temporaryFolder();
+  /** Appends two records. Resolves to the values of all. */
+  const visit = async (release: Release, dataDir: string, beforeClosing = () => {}) => {
+    await using node = await release.createNode({ id: 'n1', dataDir, listen: '127.0.0.1:0' });
+    await using client = createClient({ nodes: [node.url] });
+    const log = client.partition('log');
+    const values: unknown[] = [];
+    for await (const { value } of log.scan()) values.push(value);
+    for (let i = 0; i < 2; i++) await log.append(values.push(values.length + 1));
+    beforeClosing();
+    return values;
+  };
+  await visit(earlier, closed.path);
+  await visit(today, closed.path, () => copyAsCrashed(closed.path, crashed.path));
+  downgrade(closed.path);
+  expect(await visit(earlier, closed.path)).toEqual([1, 2, 3, 4, 5, 6]);
+  expect(await visit(today, closed.path)).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
+  await expect(visit(earlier, crashed.path)).rejects.toMatchObject({ code: 'FORMAT_UNKNOWN' });
+  downgrade(crashed.path);
+  expect(await visit(earlier, crashed.path)).toEqual([1, 2, 3, 4, 5, 6]);
+});

@@ -72,8 +72,8 @@ for glue in simd/kernel search/search; do
   if grep -q 'new URL' "$outdir/$module.js"; then die 'the glue has changed: it names a file itself'; fi
   cp "$work/$glue.d.ts" "$outdir/$module.d.ts"
 done
-node "$root/scripts/strip-wasm.mjs" <"$work/search/search_bg.wasm" >"$outdir/search.wasm"
-node "$root/scripts/strip-wasm.mjs" <"$work/simd/kernel_bg.wasm" >"$outdir/kernel_simd.wasm"
-node "$root/scripts/strip-wasm.mjs" <"$work/scalar/kernel_bg.wasm" >"$outdir/kernel_scalar.wasm"
+cp "$work/search/search_bg.wasm" "$outdir/search.wasm"
+cp "$work/simd/kernel_bg.wasm" "$outdir/kernel_simd.wasm"
+cp "$work/scalar/kernel_bg.wasm" "$outdir/kernel_scalar.wasm"
 node "$root/scripts/crate-sources.mjs" wasm >"$outdir/SOURCES.sha256"
 ls -l "$outdir"

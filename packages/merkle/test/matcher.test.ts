@@ -160,6 +160,26 @@ describe.for(MATCHERS)('matcher ($kind)', ({ matcher }) => {
     expect(matches('"a a"', 'aa a a')).toBe(true);
   });
 
+  test.for([
+    [raw`/\B/`, 'aéa', false],
+    ['/^[^]$/', '😀', true],
+    ['/a[]/', 'ab', false],
+    ['/[a&&b]/', '&', true],
+    [raw`/\<a/`, '<a', true],
+    ['/k/i', '\u212a', false],
+    ['/σ/i', 'ς', true],
+    ['/𐐨/i', '𐐀', true],
+    ['/[^é]/i', 'É', false],
+    [raw`/\ud83d/`, '😀', false],
+    [raw`/[^\x00-\ud7ff\ue000-\uffff]/`, '\ud7ff\ue000', false],
+    ['/^(.{1000}){8}$/', 'é'.repeat(8000), true],
+  ] as const)(
+    'a regular expression has our meaning where the library has another (%s)',
+    ([query, line, isMatch]) => {
+      expect(matches(query, line)).toBe(isMatch);
+    },
+  );
+
   test('a regular expression does not backtrack', () => {
     expect(matches('/^(a+)+$/', `${'a'.repeat(MIB - 1)}!`)).toBe(false);
   });

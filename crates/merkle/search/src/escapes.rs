@@ -134,6 +134,5 @@ fn code_unit(source: &[u8]) -> Option<u32> {
 }
 
 pub fn has_backslash(bytes: &[u8]) -> bool {
-    let last = bytes.len().saturating_sub(LANES);
-    (0..bytes.len()).step_by(LANES).any(|at| load(bytes, at.min(last)).simd_eq(u8x16::splat(b'\\')).any())
+    memchr::memchr(b'\\', bytes).is_some()
 }

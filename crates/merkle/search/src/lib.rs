@@ -34,6 +34,8 @@ use tokens::Required;
 
 /// Compiled programs kept per thread, so that callers hold no handle that they would have to free.
 const PROGRAMS_MAX: usize = 8;
+/// What the regular expressions of all but the latest may take.
+const PATTERN_BYTES_MAX: usize = 64 << 20;
 
 thread_local! {
     /// The most recently used is last.
@@ -85,7 +87,10 @@ fn with_program(program: &[u8], run: impl FnOnce(&mut Program) -> Outcome) -> Ou
             None => (program.to_vec(), Program::decode(program)?),
         };
         let outcome = run(&mut entry.1);
-        if programs.len() == PROGRAMS_MAX {
+        while programs.len() == PROGRAMS_MAX
+            || programs.iter().map(|(_, kept)| kept.query.pattern_bytes_max()).sum::<usize>()
+                > PATTERN_BYTES_MAX
+        {
             programs.remove(0);
         }
         programs.push(entry);

@@ -43,6 +43,15 @@ impl Query {
         }
     }
 
+    /// The most memory that its regular expressions can take.
+    pub fn pattern_bytes_max(&self) -> usize {
+        match self {
+            Self::Term(term) => term.pattern_bytes_max(),
+            Self::Not(operand) => operand.pattern_bytes_max(),
+            Self::And(operands) | Self::Or(operands) => operands.iter().map(Self::pattern_bytes_max).sum(),
+        }
+    }
+
     pub fn require(&self, required: &mut Required) {
         let operands = match self {
             Self::Term(term) => return term.require(required),

@@ -54,6 +54,10 @@ impl Term {
         self.value_needles.iter_mut().chain(&mut self.key_needle).for_each(Occurrences::start_batch);
     }
 
+    pub fn pattern_bytes_max(&self) -> usize {
+        if let Test::Pattern(pattern) = &self.test { pattern.bytes_max() } else { 0 }
+    }
+
     pub fn require(&self, required: &mut Required) {
         match &self.test {
             Test::Phrase(phrase) if self.field.is_empty() || phrase.number.is_none() => {

@@ -1,5 +1,9 @@
 //! Parses a regular expression: the syntax of JavaScript, without backreferences, look-around and `\p`.
 //! `\d`, `\w`, `\s` and `\b` are ASCII.
+//!
+//! The parser of `regex-syntax` reads `{`, `[^]`, `[a&&b]` and `\<` differently, so it cannot take its place.
+
+use regex_syntax::hir::Look;
 
 use crate::unicode::fold;
 
@@ -9,7 +13,7 @@ const REPEAT_MAX: u32 = 1000;
 pub enum Node {
     /// An index into `Syntax::sets`.
     Set(usize),
-    Assert(Assertion),
+    Assert(Look),
     Sequence(Vec<Node>),
     Choice(Vec<Node>),
     Repeat {
@@ -17,14 +21,6 @@ pub enum Node {
         min: u32,
         max: Option<u32>,
     },
-}
-
-#[derive(Clone, Copy)]
-pub enum Assertion {
-    Start,
-    End,
-    Boundary,
-    NoBoundary,
 }
 
 /// Inclusive ranges of code points.
@@ -135,12 +131,8 @@ impl Parser<'_> {
         if self.repetition().is_some() {
             return self.fail(start, "there is nothing to repeat");
         }
-        let assertions = [
-            ("^", Assertion::Start),
-            ("$", Assertion::End),
-            (r"\b", Assertion::Boundary),
-            (r"\B", Assertion::NoBoundary),
-        ];
+        let assertions =
+            [("^", Look::Start), ("$", Look::End), (r"\b", Look::WordAscii), (r"\B", Look::WordAsciiNegate)];
         if let Some(&(_, assertion)) = assertions.iter().find(|(text, _)| self.take(text)) {
             return Ok(Node::Assert(assertion));
         }

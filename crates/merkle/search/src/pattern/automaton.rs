@@ -1,0 +1,128 @@
+//! Runs a lazy DFA within a budget. The library's own limit counts new states whatever their size, so it would
+//! either refuse cheap expressions or let an expensive one block the thread for seconds.
+
+use std::collections::HashMap;
+
+use regex_automata::hybrid::LazyStateID;
+use regex_automata::hybrid::dfa::{Cache, DFA};
+use regex_automata::nfa::thompson::{self, WhichCaptures};
+use regex_automata::util::start;
+use regex_automata::{Anchored, MatchKind};
+use regex_syntax::hir::{Dot, Hir, Repetition};
+
+use crate::unicode::first_character;
+
+const NFA_BYTES_MAX: usize = 16 << 20;
+/// The states of the DFA are discarded when they take this much.
+const STATES_BYTES_MAX: usize = 2 << 20;
+/// A new transition costs the size of its state. Each byte searched pays for this much, and this much is paid in
+/// advance. An expression that needs a new large state for most bytes, such as `\d.{200}x`, exceeds that.
+const WORK_PER_BYTE: usize = 64;
+const CREDIT_MAX: usize = 8 << 20;
+/// What the cache takes for a state besides its transitions and its NFA states: two pointers, an id and a header.
+const STATE_OVERHEAD_BYTES: usize = 2 * size_of::<&[u8]>() + 13;
+
+pub struct Automaton {
+    dfa: DFA,
+    cache: Cache,
+    /// About a byte for each NFA state that a DFA state stands for.
+    sizes: HashMap<LazyStateID, usize>,
+    credit: usize,
+}
+
+impl Automaton {
+    /// `None` if the expression is too large.
+    pub fn new(expression: Hir) -> Option<Self> {
+        // An unanchored search would skip bytes, and find `\B` inside a character.
+        let skipped = Repetition { min: 0, max: None, greedy: false, sub: Box::new(Hir::dot(Dot::AnyChar)) };
+        let nfa = thompson::Compiler::new()
+            .configure(
+                thompson::Config::new()
+                    .which_captures(WhichCaptures::None)
+                    .nfa_size_limit(Some(NFA_BYTES_MAX)),
+            )
+            .build_from_hir(&Hir::concat(vec![Hir::repetition(skipped), expression]))
+            .ok()?;
+        let config = DFA::config().match_kind(MatchKind::All);
+        let capacity = config.get_minimum_cache_capacity(&nfa).ok()? + STATES_BYTES_MAX;
+        let dfa = DFA::builder().configure(config.cache_capacity(capacity)).build_from_nfa(nfa).ok()?;
+        Some(Self { cache: dfa.create_cache(), dfa, sizes: HashMap::new(), credit: CREDIT_MAX })
+    }
+
+    pub fn bytes_max(&self) -> usize {
+        self.dfa.get_nfa().memory_usage() + self.dfa.get_config().get_cache_capacity()
+    }
+
+    /// `None` if the budget is exhausted.
+    pub fn is_match(&mut self, text: &[u8]) -> Option<bool> {
+        let start = start::Config::new().anchored(Anchored::Yes);
+        let mut state = self.dfa.start_state(&mut self.cache, &start).ok()?;
+        let (mut at, mut paid) = (0, 0);
+        while !state.is_tagged() {
+            while let Some(&byte @ 0..0x80) = text.get(at)
+                && let Some(next) = self.known(state, byte)
+            {
+                state = next;
+                at += 1;
+            }
+            self.credit = CREDIT_MAX.min(self.credit + (at - paid).min(CREDIT_MAX) * WORK_PER_BYTE);
+            paid = at;
+            if at == text.len() {
+                return Some(self.dfa.next_eoi_state(&mut self.cache, state).ok()?.is_match());
+            }
+            let (character, length) = decode_lossy(&text[at..]);
+            at += length;
+            state = match character.iter().try_fold(state, |state, &byte| self.known(state, byte)) {
+                Some(next) => next,
+                None => self.compute(state, character)?,
+            };
+        }
+        Some(state.is_match())
+    }
+
+    /// A cached transition to a state that does not end the search.
+    #[inline(always)]
+    fn known(&self, state: LazyStateID, byte: u8) -> Option<LazyStateID> {
+        Some(self.dfa.next_state_untagged(&self.cache, state, byte)).filter(|next| !next.is_tagged())
+    }
+
+    /// Follows a character, builds the states that are missing, and pays for that.
+    fn compute(&mut self, mut state: LazyStateID, character: &[u8]) -> Option<LazyStateID> {
+        let mut work = 0;
+        for &byte in character {
+            let next = self.dfa.next_state_untagged(&self.cache, state, byte);
+            state = if next.is_unknown() { self.build(state, byte, &mut work)? } else { next };
+            if state.is_tagged() {
+                break;
+            }
+        }
+        let left = self.credit.checked_sub(work);
+        self.credit = left.unwrap_or(CREDIT_MAX);
+        left.map(|_| state)
+    }
+
+    /// Raises `work` to the size of either state. The size of a new one shows in the growth of the cache.
+    fn build(&mut self, state: LazyStateID, byte: u8, work: &mut usize) -> Option<LazyStateID> {
+        let size = self.sizes.get(&state).copied().unwrap_or(0);
+        let row_bytes = size_of::<LazyStateID>() << self.dfa.byte_classes().stride2();
+        let (clears, before) = (self.cache.clear_count(), self.cache.memory_usage());
+        let next = self.dfa.next_state(&mut self.cache, state, byte).ok()?;
+        if self.cache.clear_count() != clears {
+            self.sizes.clear();
+        }
+        let growth = self.cache.memory_usage().saturating_sub(before + row_bytes + STATE_OVERHEAD_BYTES);
+        *work = size.max(*work).max(*self.sizes.entry(next).or_insert(growth));
+        Some(next)
+    }
+}
+
+/// The UTF-8 of the first character, or of U+FFFD if that is invalid, and the number of bytes that it stands for.
+#[inline]
+fn decode_lossy(text: &[u8]) -> (&[u8], usize) {
+    match first_character(text).map(char::len_utf8) {
+        Some(length) => (&text[..length], length),
+        None => {
+            ("\u{fffd}".as_bytes(), text.utf8_chunks().next().map_or(1, |chunk| chunk.invalid().len().max(1)))
+        }
+    }
+}

@@ -16,6 +16,8 @@ catalogs:
       specifier: 4.1.12
       version: 4.1.12
 
+packageExtensionsChecksum: sha256-3MGTjzmjlgnhjcqVqzjDdnL5Y1xWwi2kaTEc0nFiVqM=
+
 importers:
 
   .:
@@ -536,9 +538,6 @@ importers:
       publint:
         specifier: 0.3.25
         version: 0.3.25
-      typescript:
-        specifier: 6.0.3
-        version: 6.0.3
 
   tests:
     devDependencies:
@@ -4578,6 +4577,7 @@ snapshots:
       safe-regex: 2.1.1
       semver: 7.7.4
       tsconfig-paths-webpack-plugin: 4.2.0
+      typescript: 6.0.3
       watskeburt: 5.0.3
 
   dequal@2.0.3: {}

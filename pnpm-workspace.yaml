@@ -24,6 +24,12 @@ publicHoistPattern:
   - publint
   - vitest
 
+# dependency-cruiser needs the API of TypeScript 6, and silently skips TypeScript files without it.
+packageExtensions:
+  dependency-cruiser:
+    dependencies:
+      typescript: 6.0.3
+
 # Only these packages may run an install script: each picks or builds a native binary.
 onlyBuiltDependencies:
   - esbuild

@@ -11,6 +11,7 @@ import { execFile, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { fileURLToPath } from 'node:url';
 
 const root = path.resolve(import.meta.dirname, '..');
 const timeoutMs = 60_000;
@@ -92,7 +93,7 @@ function compile(folder) {
     include: ['*.ts'],
   };
   fs.writeFileSync(path.join(folder, 'tsconfig.json'), JSON.stringify(config));
-  const tsc = path.join(root, 'node_modules/@typescript/native/bin/tsc');
+  const tsc = fileURLToPath(new URL('bin/tsc', import.meta.resolve('@typescript/native/package.json')));
   const { status, stdout } = spawnSync(process.execPath, [tsc, '-p', folder], {
     cwd: folder,
     encoding: 'utf8',

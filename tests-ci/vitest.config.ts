@@ -1,5 +1,4 @@
 // Tests that need more than Node.js: root, or a tool that .ci/run installs. A missing one fails the test.
-import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 
@@ -9,8 +8,8 @@ export default defineConfig({
     include: ['tests-ci/**/*.test.ts'],
     exclude: ['tests-ci/long/**', '**/node_modules/**'],
     pool: 'forks',
-    // Each file starts a cluster and other servers.
-    maxWorkers: Math.max(2, availableParallelism()),
+    // They share a small machine, and each starts a cluster: one file after another.
+    fileParallelism: false,
     testTimeout: 180_000,
     hookTimeout: 60_000,
     allowOnly: false,

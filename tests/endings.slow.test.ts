@@ -6,7 +6,7 @@ import { expectNothingRuns } from './support/account.js';
 import { type Command, MAIN, mendlog, startCommand } from './support/command.js';
 import { eventually } from './support/eventually.js';
 import { awkwardLog } from './support/logs.js';
-import { freeBasePort } from './support/ports.js';
+import { areFree, freeBasePort } from './support/ports.js';
 import { processesWith } from './support/processes.js';
 import { temporaryFolder } from './support/temporary-folder.js';
 
@@ -126,6 +126,8 @@ describe('ending', () => {
         () => processesWith(`http://127.0.0.1:${basePort + 1}`),
         (left) => left.length === 0,
       );
+      // A process that is exiting loses its command line before its sockets.
+      await eventually('their ports to be released', () => areFree(basePort), Boolean);
       await expectNothingRuns(basePort);
     },
     TIMEOUT_MS,

@@ -12,15 +12,12 @@ interface PeerPolicy extends Partial<Pick<PolicyOptions, 'priority' | 'servedBy'
   readonly inAnyEpoch?: boolean;
 }
 
-export interface PeerCall<Type extends CallType, Input extends z.ZodType, Output>
-  extends BinaryCall<Type, Input, Output, 'local', 'peers'> {
-  readonly inAnyEpoch: boolean;
-}
-
 /** `query(Input).returns<Output>()`. */
 function declaring<Type extends CallType>(type: Type) {
   return <Input extends z.ZodType>(input: Input, { inAnyEpoch = false, ...options }: PeerPolicy = {}) => ({
-    returns: <Output>(): PeerCall<Type, Input, Output> => ({
+    returns: <Output>(): BinaryCall<Type, Input, Output, 'local', 'peers'> & {
+      readonly inAnyEpoch: boolean;
+    } => ({
       inAnyEpoch,
       declared: {
         ...policyOf(type, {

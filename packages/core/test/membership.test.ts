@@ -4,6 +4,7 @@ import { afterBallot, highestBallots } from '../src/membership/epoch-register.js
 import { advanced, type Membership, reverted, withMove } from '../src/membership/membership.js';
 import {
   blockingChange,
+  blockingPartition,
   type MembershipChange,
   type NodeFacts,
   planMove,
@@ -139,4 +140,14 @@ test('an acceptor keeps its promise, and a proposer completes the latest proposa
   expect(afterBallot(promised, low, cluster(4))).toBeUndefined();
   const later = afterBallot({}, high, cluster(4)) ?? {};
   expect(highestBallots([promised, later, {}]).accepted?.value).toEqual(cluster(4));
+});
+
+test('a partition that was changed as a move began holds the move up', () => {
+  const move = plan(cluster(3), { add: ['d'], gone: ['c'], replicationFactor: 2 }, ['a', 'b', 'd']);
+  const begun = withMove(cluster(3), { ...move, bytes: 0 });
+  const entries = (options: object) => PARTITIONS.slice(0, 20).map((partition) => ({ partition, options }));
+  expect(blockingPartition(entries({ consistency: 'THREE' }), begun)).toContain('partition p0 is THREE');
+  expect(blockingPartition(entries({ replicationFactor: 1 }), begun)).toContain('c may hold the only copies');
+  expect(blockingPartition(entries({ consistency: 'TWO' }), begun)).toBeUndefined();
+  expect(blockingPartition(entries({ consistency: 'THREE' }), cluster(3))).toBeUndefined();
 });

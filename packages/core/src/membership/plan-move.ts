@@ -1,6 +1,6 @@
 /** Turns an operator's request into a move, or refuses it with the reason before anything is copied. */
 import type { CatalogEntry, ProposedEntry } from '../catalog/catalog-entry.js';
-import { MendlogError } from '../error-codes.js';
+import { MendlogError, toMendlogError } from '../error-codes.js';
 import { rankedMembers } from '../placement.js';
 import { type ConsistencyLevel, majorityOf, responsesNeeded } from '../quorum/consistency-levels.js';
 import {
@@ -72,7 +72,7 @@ export function planMove(
   for (const { id } of members)
     checkLevel(`the default level of ${id}`, usable(id).consistency, factorIn(to));
   checkCopies('a partition', factorIn(roster), gone);
-  for (const entry of facts.partitions) checkPartition(entry, roster, to, gone);
+  for (const entry of facts.partitions) checkPartitionMove(entry, roster, { to, gone });
   if (roster.members.length - gone.length < majorityOf(roster.members.length))
     throw new MendlogError(
       'UNAVAILABLE',
@@ -126,11 +126,24 @@ function checkSize(to: Roster, from: Roster): void {
     );
 }
 
-function checkPartition(
-  { partition, options }: CatalogEntry,
+/** Why one of the partitions cannot take part in the current move; undefined if all can. */
+export function blockingPartition(
+  partitions: readonly Pick<CatalogEntry, 'partition' | 'options'>[],
+  { roster, move }: Membership,
+): string | undefined {
+  try {
+    if (move !== undefined) for (const entry of partitions) checkPartitionMove(entry, roster, move);
+    return undefined;
+  } catch (thrown) {
+    return `${toMendlogError(thrown).message}; change that partition, or abort the change of members`;
+  }
+}
+
+/** Throws TOO_FEW_NODES if the options could not be met after the move, or UNAVAILABLE if it could lose records. */
+export function checkPartitionMove(
+  { partition, options }: Pick<CatalogEntry, 'partition' | 'options'>,
   from: Roster,
-  to: Roster,
-  gone: string[],
+  { to, gone }: Pick<Move, 'to' | 'gone'>,
 ): void {
   const { replicationFactor: own, consistency } = options;
   if (consistency !== undefined)

@@ -9,6 +9,7 @@
  */
 
 import {
+  checkPartitionMove,
   checkPartitionOptions,
   configuredEntry,
   createdEntry,
@@ -20,6 +21,7 @@ import {
   type PartitionSettings,
   type ReplicaSet,
   type Store,
+  toMendlogError,
 } from '@mendlog/core';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
 import type { PartitionSurvey } from '../coordinator/partition-survey.js';
@@ -67,7 +69,7 @@ export class PartitionChanges {
 
   /** Rejects with PARTITION_EXISTS if the partition was already created or has records. */
   async create(partition: string, options: PartitionOptions): Promise<PartitionDetails> {
-    checkPartitionOptions(options, this.#cluster());
+    this.#checkOptions(partition, options);
     this.#expectSupport(options);
     return await this.#mutex.run(partition, async () => {
       await this.#options.entries.change(partition, async (before) => {
@@ -87,7 +89,7 @@ export class PartitionChanges {
       await this.#expectKnown(partition);
       await this.#options.entries.change(partition, async (before) => {
         const content = configuredEntry(before, settings);
-        checkPartitionOptions(content.options, this.#cluster());
+        this.#checkOptions(partition, content.options);
         return content;
       });
       return this.#details(partition);
@@ -194,11 +196,22 @@ export class PartitionChanges {
     throw new MendlogError('UNAVAILABLE', why, { details: { missing } });
   }
 
-  #cluster(): { nodes: number; replicationFactor: number } {
+  /** During a move, the options have to suit both its start and its end. */
+  #checkOptions(partition: string, options: PartitionOptions): void {
     const { peers, placement } = this.#options;
     const { roster, move } = peers.view.current;
     const nodes = Math.min(roster.members.length, (move?.to ?? roster).members.length);
-    return { nodes, replicationFactor: Math.min(placement.replicationFactor, nodes) };
+    checkPartitionOptions(options, {
+      nodes,
+      replicationFactor: Math.min(placement.replicationFactor, nodes),
+    });
+    try {
+      if (move !== undefined) checkPartitionMove({ partition, options }, roster, move);
+    } catch (cause) {
+      if (toMendlogError(cause).code !== 'UNAVAILABLE') throw cause;
+      const why = `${partition} would depend on a node that is being removed as lost: retry after that change of members`;
+      throw new MendlogError('UNAVAILABLE', why, { cause });
+    }
   }
 
   async #expectKnown(partition: string): Promise<void> {

@@ -32,11 +32,20 @@ export async function trimmedKeysOf(
   trims: readonly { readonly partition: string; readonly counter: number }[],
 ): Promise<{ partition: string; key: RecordKey }[]> {
   await Promise.all(trims.map((trim) => adoptTrim(store, trim)));
-  await store.cleaned();
+  for (const { partition, counter } of trims) await cleanedUpTo(store, partition, counter);
   return trims.flatMap(({ partition }) => {
     const key = store.handover?.highestTrimmedKey(partition);
     return key === undefined ? [] : { partition, key };
   });
+}
+
+/** Repeating a trim waits for one step of its removal. `cleaned()` may wait until all writes pause, so it is the last resort. */
+async function cleanedUpTo(store: Store, partition: string, counter: number): Promise<void> {
+  const cleanedTo = (): number => store.summary(partition)?.cleanedTo ?? counter;
+  for (let before = cleanedTo(); before < counter; before = cleanedTo()) {
+    await store.trim(partition, counter);
+    if (cleanedTo() <= before) return await store.cleaned();
+  }
 }
 
 /** What a move would copy of the partitions whose first remaining replica is this node. Throws UNAVAILABLE. */

@@ -6,7 +6,7 @@
  * Partitions are discarded after a move, to free their space, and before one: a former replica's leftovers would
  * pass for a copy that has taken part in every purge since.
  */
-import { idsOf, type Membership, requiredFor, toMendlogError } from '@mendlog/core';
+import { blockingPartition, idsOf, type Membership, requiredFor, toMendlogError } from '@mendlog/core';
 import { adoptTrim } from '../anti-entropy/adopt-trim.js';
 import type { AntiEntropy } from '../anti-entropy/job-coordinator.js';
 import type { Catalog } from '../catalog/catalog.js';
@@ -49,7 +49,10 @@ export class MoveWorker {
     const error =
       current.move !== undefined && missing.length > 0
         ? `cannot reach ${missing.join(', ')}`
-        : (this.#failure?.message ?? catalog.blockedWithout(current.move?.gone ?? []));
+        : (this.#failure?.message ??
+          catalog.blockedWithout(current.move?.gone ?? []) ??
+          // A partition change may have raced with the start of the move.
+          blockingPartition(catalog.existing(), current));
     const isSettled =
       current.move?.phase !== 'settling' || (catalog.undecided.length === 0 && !this.#hasStrays);
     const isReady = this.#done === this.#task && isSettled && error === undefined;

@@ -1,7 +1,9 @@
 // Real nodes are added, removed and replaced while the cluster serves.
+
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@mendlog/client';
+import { preferenceList } from '@mendlog/core';
 import { createGateway } from '@mendlog/node';
 import { restoreBackup } from '@mendlog/node/backup';
 import { freePorts } from '@mendlog/node/free-ports';
@@ -98,6 +100,40 @@ describe('membership', { timeout: 180_000 }, () => {
     expect(await cluster.recordsOn('d')).toBe(PARTITIONS.length);
     await expect(cluster.start('c')).rejects.toMatchObject({ details: { refused: 'removed' } });
     await expectFilled(client);
+  });
+
+  test('during a change, a partition gets no options that the change would break', async () => {
+    await using cluster = TestCluster.empty();
+    const client = await cluster.form(['a', 'b', 'c']);
+    await fill(client, 'x'.repeat(100_000));
+    await cluster.start('d');
+    await cluster.stop('c');
+    void client.cluster
+      .change({ add: ['d'], gone: ['c'], replicationFactor: 2, bytesPerSecond: 1000 })
+      .catch(() => {});
+    const untilChanging = (id: string) =>
+      eventually(
+        { for: `the change on ${id}` },
+        () => cluster.node(id).service.membership(),
+        ({ change }) => change !== undefined,
+      );
+    for (const id of ['a', 'b']) await untilChanging(id);
+    await cluster.start('c');
+    await untilChanging('c');
+    const { service } = cluster.node('a');
+    await expect(service.configurePartition('p0', { consistency: 'THREE' })).rejects.toMatchObject({
+      code: 'TOO_FEW_NODES',
+    });
+    const onlyOn = (id: string) =>
+      PARTITIONS.map((name) => `single-${name}`).find(
+        (name) => preferenceList(name, ['a', 'b', 'c'], 1).primaries[0] === id,
+      ) ?? '';
+    await expect(service.createPartition(onlyOn('c'), { replicationFactor: 1 })).rejects.toThrow(
+      'removed as lost',
+    );
+    expect(await service.createPartition(onlyOn('a'), { replicationFactor: 1 })).toMatchObject({
+      primaries: ['a'],
+    });
   });
 
   test('a client drops a seed that was removed before it connected', async () => {

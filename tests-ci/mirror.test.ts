@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, type Client, createClient, textCodec } from '@mendlog/client';
 import { startCluster } from '@mendlog/testing';
-import { type MirrorOptions, mirror } from '@mendlog/transfer';
+import { importIntoCluster, type MirrorOptions, mirror } from '@mendlog/transfer';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
   KAFKA_LOGIN,
@@ -172,6 +172,48 @@ test('Kafka: a record that is too large is reported by version, and waits unless
     key: expect.stringContaining(version),
     value: 'x'.repeat(5000),
   });
+});
+
+test('Kafka: retries of a refused record do not repeat its neighbours', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  await kafka.createTopic('neighbours', { 'max.message.bytes': '4000' });
+  const docs = cluster.client.partition('docs');
+  await docs.put('big', 'x'.repeat(5000));
+  await docs.putMany(Array.from({ length: 20 }, (_, i) => [`k${i}`, i]));
+  await using running = startMirror(cluster.client, 'docs', { to: `kafka://${kafka.address}/neighbours` });
+  await running.reported('refuses record');
+  const { length } = await inTopic(kafka, 'neighbours');
+  const refusals = running.errors.length;
+  await eventually('another retry', () => running.errors.length > refusals, Boolean);
+  expect(await inTopic(kafka, 'neighbours')).toHaveLength(length);
+});
+
+test("Kafka: Java's consumer reads the write times of a backlog that spans months", async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  await kafka.createTopic('times', { 'retention.ms': '-1' });
+  const times = [90, 80, 60, 0, 30, 31].map((days) => Date.now() - days * 86_400_000);
+  const lines = [
+    { mendlog: 'partition', format: 1, partition: 'audit', head: times.length, trimmedTo: 0 },
+    ...times.map((timeMs, i) => ({ version: `${i + 1}-0k3v9x2m7q1ab`, timeMs, value: btoa('1') })),
+    { end: true, records: times.length },
+  ];
+  await importIntoCluster(
+    cluster.client,
+    lines.map((line) => `${JSON.stringify(line)}\n`),
+  );
+  await using _running = startMirror(cluster.client, 'audit', { to: `kafka://${kafka.address}/times` });
+  await caughtUp(cluster.client, 1);
+  const source = join(import.meta.dirname, 'support/KafkaTimes.java');
+  await using java = startCommand('java', [
+    '-XX:TieredStopAtLevel=1',
+    '-cp',
+    kafka.classPath,
+    source,
+    kafka.address,
+    'times',
+  ]);
+  const { stdout, stderr } = await java.ended;
+  expect(stdout.match(/(?<=^time )\d+/gm)?.map(Number), stderr).toEqual(times);
 });
 
 test('S3: more partitions than slots are archived, ClickHouse queries the files, and a day loads back', async () => {

@@ -13,6 +13,8 @@ export const KAFKA_LOGIN = { mechanism: 'PLAIN', username: 'tester', password: '
 export const SCRAM_MECHANISMS = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 
 export interface KafkaBroker extends AsyncDisposable {
+  /** Includes Kafka's Java clients. */
+  readonly classPath: string;
   readonly server: ServerProcess;
   readonly address: string;
   readonly secureAddress: string;
@@ -74,6 +76,7 @@ export async function startKafka(folder: string): Promise<KafkaBroker> {
     address,
     secureAddress,
     certificateFile,
+    classPath: javaArguments[javaArguments.indexOf('-cp') + 1] ?? '',
     createTopic(topic, given = {}) {
       const configs = Object.entries(given).map(([name, value]) => ({ name, value }));
       return asAdmin((admin) => admin.createTopics({ topics: [topic], partitions: 3, replicas: 1, configs }));

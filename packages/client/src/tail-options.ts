@@ -68,7 +68,9 @@ export function openTail(
     windowBytes,
     ...options
   }: TailOptions &
-    Pick<TailSettings, 'hasWaited' | 'ignoresLowWater' | 'onCaughtUp'> & { readonly windowBytes?: number },
+    Pick<TailSettings, 'startsAfter' | 'hasWaited' | 'ignoresLowWater' | 'onCaughtUp'> & {
+      readonly windowBytes?: number;
+    },
 ): Tail {
   return new Tail(partition, nodesOf(pool, partition, windowBytes), { ...options, from, onGap });
 }

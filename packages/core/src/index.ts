@@ -143,7 +143,7 @@ export {
 } from './clock/cluster-clock.js';
 export type { ClockReading } from './clock/trusted-time.js';
 export { compressionOf } from './compressed-file.js';
-export { CONSUMER_LEASE_MS, ConsumerLeases } from './consumers/consumer-leases.js';
+export { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, ConsumerLeases } from './consumers/consumer-leases.js';
 export {
   CONSUMER_NAME_PATTERN,
   CONSUMER_NAME_RULE,
@@ -280,7 +280,14 @@ export {
   reverted,
   withMove,
 } from './membership/membership.js';
-export { blockingChange, type MembershipChange, type NodeFacts, planMove } from './membership/plan-move.js';
+export {
+  blockingChange,
+  blockingPartition,
+  checkPartitionMove,
+  type MembershipChange,
+  type NodeFacts,
+  planMove,
+} from './membership/plan-move.js';
 export { nearestName } from './nearest-name.js';
 export {
   type ClusterLayout,

@@ -1,5 +1,7 @@
 // Consumers and key listings on real nodes.
+
 import {
+  bytesCodec,
   type ConsumedRecord,
   type ConsumeOptions,
   type CreateTokenOptions,
@@ -9,6 +11,7 @@ import {
   type TailGap,
   textCodec,
 } from '@mendlog/client';
+import { poolOf } from '@mendlog/client/internal';
 import type { Health } from '@mendlog/node';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
@@ -392,4 +395,76 @@ test('waitFor: retention stops at what the consumer has handled, and health says
   await second.stop();
   expect([...first.values, ...second.values]).toEqual(numbers(0, 3000));
   expect(gaps).toEqual([]);
+});
+
+test('consume: neither a retry nor a dead letter sees what a failed attempt has changed', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const blobs = cluster.client.partition('blobs', { codec: bytesCodec });
+  await blobs.appendMany([Buffer.from('ab'), Buffer.from('cd')]);
+  const seen: string[] = [];
+  const stop = new AbortController();
+  const options = { signal: stop.signal, onCaughtUp: () => stop.abort(), onError() {}, batchWaitMs: 60_000 };
+  await blobs.consume(
+    'wipe',
+    (records) => {
+      seen.push(records.map(({ value }) => String(value)).join());
+      for (const { value } of records.splice(0)) value?.fill(0);
+      throw new Error('failed');
+    },
+    { ...options, deadLetter: 'dead', attemptsMax: 2 },
+  );
+  expect(seen).toEqual(['ab,cd', 'ab,cd', 'ab', 'cd']);
+  const dead: string[] = [];
+  for await (const { value } of cluster.client.partition('dead', { codec: textCodec }).entries())
+    dead.push(value);
+  expect(dead).toEqual(['ab', 'cd']);
+});
+
+test('consume: a trim before the first commit is a gap, but not one before the consumer existed', async () => {
+  await using cluster = await startCluster();
+  const orders = cluster.client.partition('orders');
+  await orders.appendMany(numbers(0, 100));
+  await orders.trim(10);
+  await cluster.client.consumers.reset('orders', 'reset', { to: 'start' });
+  await expect(
+    collect(orders, 'failed', { attemptsMax: 1 }, () => Promise.reject(new Error('down'))).ended,
+  ).rejects.toThrow('down');
+  await orders.trim(60);
+  for (const name of ['reset', 'failed', 'new']) {
+    const gaps: TailGap[] = [];
+    const consumer = collect(orders, name, { onGap: (gap) => gaps.push(gap) });
+    await consumer.until(40);
+    await consumer.stop();
+    expect(gaps, name).toEqual(
+      name === 'new' ? [] : [{ partition: 'orders', cause: 'trim', from: 11, to: 60 }],
+    );
+  }
+});
+
+test('leases: a long one outlasts the default, and the commit of a replaced owner counts if it is ahead', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const { client } = cluster;
+  const renew = async (name: string, owner: string, more = {}) => {
+    const input = { partitionId: 'jobs', name, owner, ...more };
+    return (await poolOf(client).read('jobs', ({ call }) => call.leases.renew.mutate(input))).lease;
+  };
+  await renew('patient', 'blocked', { leaseMs: 600_000 });
+  const generation = (await renew('hasty', 'blocked'))?.generation;
+  await until('a takeover', async () => {
+    await renew('patient', 'standby');
+    return (await renew('hasty', 'standby')) !== undefined;
+  });
+  expect(await renew('patient', 'standby')).toBeUndefined();
+
+  const commit = async (position: number) => {
+    const cursor = { node: 'node1', storeId: 's', arrival: position, ordinal: 0, lowWater: 0, others: [] };
+    expect(await renew('hasty', 'blocked', { generation, commit: { cursor, position } })).toBeUndefined();
+    return (await renew('hasty', 'standby'))?.position;
+  };
+  expect([await commit(7), await commit(5), await commit(9)]).toEqual([7, 7, 9]);
+  await client.consumers.reset('jobs', 'hasty', { to: 'start' });
+  expect(await commit(11)).toBe(0);
+  await expect(client.partition('jobs').consume('c', () => {}, { leaseMs: 1 })).rejects.toThrow(
+    'leaseMs is 1',
+  );
 });

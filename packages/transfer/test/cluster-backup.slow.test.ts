@@ -236,3 +236,19 @@ test('mirror: a bad target or pattern is refused at once, and a missing package 
   });
   await expect(optionalPackage('not-installed', '1')).rejects.toThrow('run: npm install not-installed@1');
 });
+
+test('backup: a cluster is refused until its restore has ended', async () => {
+  using folder = temporaryFolder();
+  await using source = await startCluster({ nodes: 1 });
+  await using target = await startCluster({ nodes: 1 });
+  const [from, to] = [folder.path, folder.path];
+  await fill(source.client, 'orders', 1000);
+  const { id } = await backupCluster(source.client, { to });
+  const stop = new AbortController();
+  await expect(
+    restoreCluster(target.client, { from, signal: stop.signal, onProgress: () => stop.abort() }),
+  ).rejects.toThrow('abort');
+  await expect(backupCluster(target.client, { to })).rejects.toThrow(`${id} into this cluster has not ended`);
+  await restoreCluster(target.client, { from });
+  expect(await backupCluster(target.client, { to })).toMatchObject({ records: 1000, warnings: [] });
+});

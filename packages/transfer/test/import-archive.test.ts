@@ -1,14 +1,16 @@
 // Imports of a mirror's files after people have downloaded and handled them.
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { textCodec } from '@mendlog/client';
+import { bytesCodec, textCodec } from '@mendlog/client';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { importArchive } from '../src/index.js';
+import { archiveLine } from '../src/mirror/archive-format.js';
 import { OBJECT_BYTES_MAX } from '../src/stores/object-store.js';
-import { all } from './records.js';
+import { all, fill } from './records.js';
 
 const DAY = 'partition=api/date=2026-11-24';
 const line = (id: number) =>
@@ -57,4 +59,16 @@ test('archive: a file that cannot be read is named, with the cause', async () =>
       new RegExp(`bad.ndjson.gz.*${cause}`),
     );
   }
+});
+
+test('archive: records that the partition has already are not stored again', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await startCluster({ nodes: 1 });
+  const orders = cluster.client.partition('orders', { codec: bytesCodec });
+  await fill(cluster.client, 'orders', 50);
+  writeFileSync(`${folder.path}/a.ndjson`, (await all(orders.scan())).map(archiveLine).join(''));
+  expect(await importArchive(cluster.client, { from: folder.path, into: 'orders' })).toMatchObject({
+    records: 50,
+    added: 0,
+  });
 });

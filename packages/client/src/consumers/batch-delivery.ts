@@ -30,10 +30,11 @@ export class BatchDelivery<Item> {
   async deliver(frames: readonly Uint8Array[], signal: AbortSignal): Promise<void> {
     const { deadLetter, attemptsMax, onError } = this.#settings;
     const [records, sources]: [Item[], Uint8Array[]] = [[], []];
-    for (const frame of frames) {
+    for (const [i, copy] of copiesOf(frames).entries()) {
+      const frame = frames[i] as Uint8Array;
       let record: Item | undefined;
       try {
-        record = this.#parts.decode(frame);
+        record = this.#parts.decode(copy);
       } catch (thrown) {
         if (deadLetter === undefined) throw thrown;
         onError(thrown);
@@ -43,24 +44,25 @@ export class BatchDelivery<Item> {
       records.push(record);
       sources.push(frame);
     }
-    const failure = records.length === 0 ? undefined : await this.#handle(records, attemptsMax, signal);
+    const failure =
+      records.length === 0 ? undefined : await this.#handle({ sources, records }, attemptsMax, signal);
     if (failure === undefined) return;
     if (deadLetter === undefined) throw failure.thrown;
-    for (const [i, record] of records.entries())
-      if (records.length === 1 || (await this.#handle([record], 1, signal)) !== undefined)
-        await this.#setAside(deadLetter, sources[i] as Uint8Array, signal);
+    for (const frame of sources)
+      if (sources.length === 1 || (await this.#handle({ sources: [frame] }, 1, signal)) !== undefined)
+        await this.#setAside(deadLetter, frame, signal);
   }
 
-  /** Resolves to the last failure, or to undefined if an attempt has succeeded. */
+  /** Resolves to the last failure, or to undefined if an attempt has succeeded. `records` serve the first attempt. */
   async #handle(
-    records: readonly Item[],
+    { sources, records }: { readonly sources: readonly Uint8Array[]; readonly records?: Item[] },
     attemptsMax: number,
     signal: AbortSignal,
   ): Promise<{ readonly thrown: unknown } | undefined> {
     for (let attempt = 1; ; attempt++) {
       signal.throwIfAborted();
       try {
-        await this.#parts.handler([...records], { signal });
+        await this.#parts.handler((attempt === 1 && records) || this.#decoded(sources), { signal });
         return undefined;
       } catch (thrown) {
         signal.throwIfAborted();
@@ -69,6 +71,10 @@ export class BatchDelivery<Item> {
       }
       await this.#backOff(attempt, signal);
     }
+  }
+
+  #decoded(frames: readonly Uint8Array[]): Item[] {
+    return copiesOf(frames).flatMap((copy) => this.#parts.decode(copy) ?? []);
   }
 
   async #setAside(deadLetter: string, frame: Uint8Array, signal: AbortSignal): Promise<void> {
@@ -91,4 +97,14 @@ export class BatchDelivery<Item> {
     const { runtime } = this.#parts.pool;
     return runtime.pause(backoffMs(BACKOFF, failures, runtime.random()), signal);
   }
+}
+
+/** A decoded value may share the bytes of its frame, and a handler may change it. */
+function copiesOf(frames: readonly Uint8Array[]): Uint8Array[] {
+  const bytes = Buffer.concat(frames);
+  let end = 0;
+  return frames.map(({ length }) => {
+    end += length;
+    return bytes.subarray(end - length, end);
+  });
 }

@@ -1,5 +1,5 @@
 /** The options of `partition.consume()`. */
-import { checkDeadLetter, MendlogError } from '@mendlog/core';
+import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, checkDeadLetter, MendlogError } from '@mendlog/core';
 import { checkSignal } from '@mendlog/transport/abort-signals';
 import type { TailGap } from '@mendlog/transport/tail';
 import { checkNames, namesOf } from '../option-names.js';
@@ -23,6 +23,8 @@ export interface ConsumeOptions {
    * there unchanged, under the key `PARTITION/CONSUMER/VERSION`, followed by `/KEY` if it has one.
    */
   readonly deadLetter?: string | undefined;
+  /** How long this process may be silent or blocked before a standby takes over, up to an hour. At least 3,000, the default. */
+  readonly leaseMs?: number | undefined;
   /** Called with each error that the consumer retries or sets aside. By default, Node.js prints a warning. */
   readonly onError?: ((error: unknown) => void) | undefined;
   /** Called when a trim or purge has removed records that were not handled. By default, Node.js prints a warning. */
@@ -55,6 +57,7 @@ const OPTION_NAMES = namesOf<ConsumeOptions>({
   batchWaitMs: true,
   attemptsMax: true,
   deadLetter: true,
+  leaseMs: true,
   onError: true,
   onGap: true,
   onUnreadable: true,
@@ -89,6 +92,8 @@ export function consumeSettings(
   checkRange('batchBytesMax', batchBytesMax, [1, 256 * MIB]);
   checkRange('batchWaitMs', batchWaitMs, [0, DAY_MS]);
   checkRange('attemptsMax', attemptsMax, [1, Number.POSITIVE_INFINITY]);
+  if (options.leaseMs !== undefined)
+    checkRange('leaseMs', options.leaseMs, [CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX]);
   return {
     ...options,
     partition,

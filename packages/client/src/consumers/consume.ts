@@ -60,9 +60,10 @@ class ActiveConsumer {
     const { pool, settings, lease } = this.#running;
     const { partition, onGap, onActive, onCaughtUp } = settings;
     using ended = this.#ended;
-    const { cursor: from = 'start', hasWaited, ignoresLowWater } = this.#term;
+    const { cursor: from = 'start', startsAfter, hasWaited, ignoresLowWater } = this.#term;
     const tail = openTail(partition, pool, {
       from,
+      startsAfter,
       hasWaited,
       ignoresLowWater,
       onGap,

@@ -18,6 +18,7 @@ export interface Term {
   readonly generation: string;
   readonly cursor?: TailCursor | undefined;
   readonly position: number;
+  readonly startsAfter?: number | undefined;
   readonly ignoresLowWater: boolean;
 }
 
@@ -98,8 +99,8 @@ export class ConsumerLease {
 
   /** Repeating a renewal is harmless. */
   async #send(renewal: Renewal): Promise<Term | undefined> {
-    const { partition, consumer } = this.#settings;
-    const input = { partitionId: partition, name: consumer, owner: this.#owner, ...renewal };
+    const { partition, consumer, leaseMs } = this.#settings;
+    const input = { partitionId: partition, name: consumer, owner: this.#owner, leaseMs, ...renewal };
     const { lease } = await this.#pool.read(CONSUMERS_PARTITION, (connection) =>
       untilSilent(
         this.#pool.runtime,

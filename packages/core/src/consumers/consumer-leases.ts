@@ -8,9 +8,11 @@
 import { LIMITS } from '../limits.js';
 import { LruCache } from '../lru-cache.js';
 
+/** The default, and the shortest. */
 export const CONSUMER_LEASE_MS = 3000;
-/** For an owner that has never called this coordinator, since the failure of the previous one has taken time too. */
-const FIRST_LEASE_MS = 2000;
+export const CONSUMER_LEASE_MS_MAX = 3_600_000;
+/** Deducted for an owner that has never called this coordinator, since the failure of the previous one has taken time too. */
+const FAILOVER_MS = 1000;
 
 interface Lease {
   /** The version of the stored progress. A new one shows that its owner is alive. */
@@ -30,17 +32,15 @@ export class ConsumerLeases {
   }
 
   /** Another process asks whether it may take over from the owner that stored this version. */
-  hasExpired(consumer: string, version: string, nowMs: number): boolean {
+  hasExpired(consumer: string, version: string, nowMs: number, leaseMs = CONSUMER_LEASE_MS): boolean {
     const known = this.#watched.get(consumer);
     const isKnown = known?.version === version && nowMs - known.watchedMs < CONSUMER_LEASE_MS;
     const sinceMs = isKnown ? known.sinceMs : nowMs;
     this.#watched.set(consumer, { version, sinceMs, watchedMs: nowMs }, 1);
-    return (
-      nowMs - sinceMs >= (this.#renewedMs.get(consumer) === undefined ? FIRST_LEASE_MS : CONSUMER_LEASE_MS)
-    );
+    return nowMs - sinceMs >= (this.#renewedMs.get(consumer) === undefined ? leaseMs - FAILOVER_MS : leaseMs);
   }
 
-  isRenewed(consumer: string, nowMs: number): boolean {
-    return nowMs - (this.#renewedMs.get(consumer) ?? Number.NEGATIVE_INFINITY) < CONSUMER_LEASE_MS;
+  isRenewed(consumer: string, nowMs: number, leaseMs = CONSUMER_LEASE_MS): boolean {
+    return nowMs - (this.#renewedMs.get(consumer) ?? Number.NEGATIVE_INFINITY) < leaseMs;
   }
 }

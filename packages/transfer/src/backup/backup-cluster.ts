@@ -1,6 +1,6 @@
 /** Backs up a running cluster: one copy of each record, with the partitions' options, the tokens and the consumers. */
 import { randomBytes } from 'node:crypto';
-import type { Client, PartitionTotals } from '@mendlog/client';
+import { type Client, type PartitionTotals, textCodec } from '@mendlog/client';
 import { CONSUMERS_PARTITION, importedUntilKey, MendlogError, type TokenEntry } from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
 import { ClusterCalls } from '../cluster/cluster-calls.js';
@@ -31,6 +31,8 @@ export interface ClusterBackup extends BackupSummary {
   readonly sentBytes: number;
 }
 
+/** A key in the consumers' partition. It names the backup of a restore that has not ended. */
+export const RESTORE_MARKER = 'restore';
 const PARALLEL_PARTITIONS = 3;
 
 /**
@@ -51,6 +53,7 @@ export async function backupCluster(client: Client, options: ClusterBackupOption
   const previous = await previousPartitions(store, lastId, { warnings, signal });
 
   const tokens = await validTokens(calls);
+  await expectNoRestore(client, calls);
   // Before the records, so that no cursor is ahead of them.
   const internal = new PartitionSource(calls, CONSUMERS_PARTITION);
   const cursors = await writer.write(internal.keys(), () => {});
@@ -79,11 +82,23 @@ export async function backupCluster(client: Client, options: ClusterBackupOption
       `a replica of ${degraded} partitions was unavailable: writes at ONE that only it holds are not included`,
     );
 
+  await expectNoRestore(client, calls);
   partitions.sort((a, b) => (a.name < b.name ? -1 : 1));
   const id = nextId(lastId, madeAt, randomBytes(2).toString('hex'));
   const manifest = { format: FORMAT, id, madeAt, warnings, partitions, consumers, tokens };
   const manifestBytes = await writeManifest(store, manifest, signal);
   return { ...summaryOf(manifest), sentBytes: writer.sentBytes + manifestBytes };
+}
+
+/** Part of a backup must not pass for the latest complete one. */
+async function expectNoRestore(client: Client, calls: ClusterCalls): Promise<void> {
+  const internal = client.partition(CONSUMERS_PARTITION, { codec: textCodec });
+  const marker = await calls.retried(() => internal.get(RESTORE_MARKER, { consistency: 'QUORUM' }));
+  if (marker === undefined) return;
+  throw new MendlogError(
+    'BAD_CONFIG',
+    `the restore of the backup ${marker.value} into this cluster has not ended: run it again, or give it up with: mendlog delete ${CONSUMERS_PARTITION} ${RESTORE_MARKER}`,
+  );
 }
 
 /** A corrupt manifest must not prevent the next backup. */

@@ -22,7 +22,7 @@ import { PartitionSource } from '../cluster/partition-source.js';
 import { inParallel } from '../in-parallel.js';
 import type { ObjectStore } from '../stores/object-store.js';
 import { openStore } from '../stores/open-store.js';
-import { allPartitions } from './backup-cluster.js';
+import { allPartitions, RESTORE_MARKER } from './backup-cluster.js';
 import { CHUNKS, readChunk } from './chunks.js';
 import {
   type BackedUpPartition,
@@ -37,7 +37,6 @@ import { restoreConsumers } from './restore-consumers.js';
 
 export type ClusterRestoreOptions = ClusterBackupLocation;
 
-const MARKER = 'restore';
 const PARALLEL_PARTITIONS = 3;
 const PARALLEL_PUTS = 64;
 const QUORUM = { consistency: 'QUORUM' } as const;
@@ -72,14 +71,14 @@ class Restore {
     const internal = this.#client.partition(CONSUMERS_PARTITION, { codec: textCodec });
     await calls.expectSecret();
     await this.#expectChunks(manifest);
-    const marker = await calls.retried(() => internal.get(MARKER, QUORUM));
+    const marker = await calls.retried(() => internal.get(RESTORE_MARKER, QUORUM));
     if (marker?.value !== manifest.id) {
       await this.#expectEmpty(marker?.value);
       await inParallel(manifest.partitions, PARALLEL_PARTITIONS, (partition) =>
         this.#expectUnused(partition),
       );
     }
-    await calls.retried(() => internal.put(MARKER, manifest.id, QUORUM));
+    await calls.retried(() => internal.put(RESTORE_MARKER, manifest.id, QUORUM));
 
     const { nodes, replicationFactor } = await calls.call('', (call) => call.cluster.layout.query(undefined));
     const cluster = { nodes: nodes.length, replicationFactor: Math.min(replicationFactor, nodes.length) };
@@ -97,7 +96,7 @@ class Restore {
       await calls.call('', (call) => call.transfer.loadTokens.mutate({ tokens: [token] }));
     if (manifest.tokens.length > 0)
       this.#warnings.push('tokens that were revoked after the backup are valid again: check mendlog token');
-    await calls.retried(() => internal.delete(MARKER, QUORUM));
+    await calls.retried(() => internal.delete(RESTORE_MARKER, QUORUM));
     return { ...summary, warnings: [...summary.warnings, ...this.#warnings] };
   }
 

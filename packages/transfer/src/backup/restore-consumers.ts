@@ -18,6 +18,7 @@ interface Progress {
   readonly generation: string;
   readonly cursor?: TailCursor | undefined;
   readonly position: number;
+  readonly startsAfter?: number | undefined;
 }
 
 const PARALLEL_PUTS = 64;
@@ -57,11 +58,12 @@ export async function restoreConsumers(
  * A restored partition ends at its last record, and uses the counters of dropped or purged ones above that again. The
  * consumer must not count those as seen, or it would show no lag and report no gap for them.
  */
-function progressUpTo(head: number, { generation, cursor, position }: Progress): Progress {
+function progressUpTo(head: number, { generation, cursor, position, startsAfter }: Progress): Progress {
   const capped = (counter = 0): number => Math.min(counter, head);
   return {
     generation,
     position: capped(position),
+    startsAfter: startsAfter && capped(startsAfter),
     cursor: cursor && {
       ...cursor,
       lowWater: capped(cursor.lowWater),

@@ -57,7 +57,7 @@ export class ClusterTarget implements ImportTarget {
   async #store(frames: readonly Uint8Array[]): Promise<void> {
     const records = frames.map(decodeFrame);
     const { head, settledMs } = await this.#held.describe();
-    await this.#expectVersionsFree(records.filter(({ version }) => version.counter <= head));
+    const known = await this.#alreadyHeld(records.filter(({ version }) => version.counter <= head));
     const present = await this.#present([...new Set(records.flatMap(({ key }) => key ?? []))]);
     const rewrites = new Map<string, LogRecord>();
     const stored = frames.filter((_, i) => {
@@ -68,7 +68,7 @@ export class ClusterTarget implements ImportTarget {
       const action = held === undefined ? 'store' : this.#conflicts.resolve(record, held.version, held);
       if (action === 'rewrite') rewrites.set(key, record);
       else rewrites.delete(key);
-      return action === 'store';
+      return action === 'store' && !known.has(record);
     });
     if (stored.length > 0) await this.#tellConsumers(settledMs);
     const loaded = await loadFrames(this.#calls, this.#partition.name, stored);
@@ -91,11 +91,13 @@ export class ClusterTarget implements ImportTarget {
     this.#toldUntilMs = untilMs;
   }
 
-  async #expectVersionsFree(records: readonly LogRecord[]): Promise<void> {
+  /** Storing these again would deliver them again. Rejects if the partition has another record under a version. */
+  async #alreadyHeld(records: readonly LogRecord[]): Promise<Set<LogRecord>> {
     const held = await this.#held.frames(records.map(({ version }) => version));
     for (const [i, frame] of held.entries())
       if (frame !== undefined)
         expectSameRecord(this.#partition.name, records[i] as LogRecord, decodeFrame(frame));
+    return new Set(records.filter((_, i) => held[i] !== undefined));
   }
 
   /** The current records of these keys, including tombstones. */

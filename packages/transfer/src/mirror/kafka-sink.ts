@@ -25,6 +25,8 @@ const LOCATION = /^kafka:\/\/((?:[\w.[\]:-]+:\d{1,5},?)+)\/([\w.-]{1,249})$/;
 const REQUEST_BYTES = 512 * 1024;
 /** About what a message takes besides its key, its value and the partition's name. */
 const MESSAGE_BYTES = 80;
+/** The client encodes a message's time wrongly if it is 2^31 ms or more from that of the first in its batch. */
+const TIME_DISTANCE_MS_MAX = 2 ** 30 - 1;
 /** The broker's errors about the messages themselves, which no retry changes. */
 const REFUSALS = ['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE', 'INVALID_RECORD', 'INVALID_TIMESTAMP'];
 const CLOSED = 'Connection closed (if this repeats, check whether the listener needs TLS or SASL)';
@@ -40,6 +42,8 @@ export class KafkaSink implements Sink {
   /** The producer numbers its messages, so it sends one request at a time. */
   #lastSend: Promise<unknown> = Promise.resolve();
   #requestBytes = REQUEST_BYTES;
+  /** The version that each waiting partition is stuck at. It is retried alone, or its neighbours would repeat. */
+  readonly #refused = new Map<string, string>();
 
   /** Rejects with BAD_CONFIG. It makes no request. */
   static async open(location: string, options: KafkaOptions = {}): Promise<KafkaSink> {
@@ -81,10 +85,13 @@ export class KafkaSink implements Sink {
   async #write(partition: string, records: readonly SinkRecord[], signal: AbortSignal): Promise<number> {
     const bytesOf = ({ key = '', value }: SinkRecord) =>
       MESSAGE_BYTES + partition.length + key.length + (value?.length ?? 0);
+    const first = records[0] as SinkRecord;
+    const candidates = this.#refused.get(partition) === first.version ? [first] : records;
     for (let bytesMax = this.#requestBytes; ; ) {
       signal.throwIfAborted();
       let [count, bytes] = [0, 0];
-      for (const record of records) {
+      for (const record of candidates) {
+        if (Math.abs(record.timeMs - first.timeMs) > TIME_DISTANCE_MS_MAX) break;
         if (count > 0 && bytes + bytesOf(record) > bytesMax) break;
         bytes += bytesOf(record);
         count++;
@@ -94,6 +101,7 @@ export class KafkaSink implements Sink {
         await this.#producer.send({ messages: this.#messagesOf(partition, records.slice(0, count)) });
         // After a smaller request has succeeded, the size recovers slowly.
         this.#requestBytes = Math.min(REQUEST_BYTES, bytesMax * 1.01);
+        this.#refused.delete(partition);
         return count;
       } catch (cause) {
         // The broker would take the next request for a repeat of this one if it had the same sequence numbers.
@@ -103,7 +111,10 @@ export class KafkaSink implements Sink {
         const why = [...new Set(causes.map(messageOf))].join(' ').replace('Connection closed', CLOSED);
         if (refusal === undefined)
           throw new MendlogError('UNREACHABLE', `cannot write to ${this.#location}: ${why}`, { cause });
-        if (count === 1) throw neverAccepted(partition, records[0] as SinkRecord, refusal.message);
+        if (count === 1) {
+          this.#refused.set(partition, first.version);
+          throw neverAccepted(partition, first, refusal.message);
+        }
         bytesMax = bytes / 2;
       }
     }

@@ -8,6 +8,7 @@ import {
   deadLetterKey,
   isPartitionPattern,
   MendlogError,
+  messageOf,
   toMendlogError,
 } from '@mendlog/core';
 import { sha256Of } from '../backup/chunks.js';
@@ -105,6 +106,8 @@ class Mirror {
    * form its next batch, so that they are committed instead of being sent again with every slot.
    */
   readonly #accepted = new Map<string, number>();
+  /** Partitions that match a pattern, and that the token can see but not read. */
+  readonly #forbidden = new Set<string>();
 
   constructor(client: Client, sink: Sink, options: MirrorOptions) {
     const { to, name = `${to.split(':')[0]}-${sha256Of(to).slice(0, 8)}` } = options;
@@ -119,14 +122,30 @@ class Mirror {
     const { signal: given, deadLetter } = this.#options;
     const { signal } = this.#ended;
     const pool = poolOf(this.#client);
-    const slots = new PartitionSlots((partition, slot) => this.#follow(partition, slot).catch(this.#fail));
+    const slots = new PartitionSlots((partition, slot) =>
+      this.#follow(partition, slot).catch((thrown: unknown) => {
+        if (toMendlogError(thrown).code !== 'FORBIDDEN' || patterns.includes(partition))
+          return this.#fail(thrown);
+        this.#forbidden.add(partition);
+        slot.leave();
+        this.#report(
+          new MendlogError('FORBIDDEN', `${partition} is not mirrored: ${messageOf(thrown)}`, {
+            cause: thrown,
+          }),
+        );
+      }),
+    );
     given?.addEventListener('abort', () => this.#ended.abort(), { signal });
     signal.addEventListener('abort', () => void slots.stop());
     this.#options.onStart?.({ name: this.#name });
     let wasFailing = false;
     while (!signal.aborted && given?.aborted !== true) {
       try {
-        slots.follow((await this.#matching(patterns)).filter((name) => name !== deadLetter));
+        slots.follow(
+          (await this.#matching(patterns)).filter(
+            (name) => name !== deadLetter && !this.#forbidden.has(name),
+          ),
+        );
         wasFailing = false;
       } catch (thrown) {
         if (signal.aborted) break;
@@ -154,13 +173,13 @@ class Mirror {
     const { batchWaitMs = this.#sink.batch.batchWaitMs, onGap } = this.#options;
     const accepted = this.#accepted.get(partition);
     this.#accepted.delete(partition);
-    /** A retry of the batch that begins with `first` resumes where the last attempt failed. */
-    let batch: { readonly first: SinkRecord | undefined; done: number } = { first: undefined, done: 0 };
+    /** A retry has the same signal, and resumes where the last attempt failed. A new lease brings another batch. */
+    let batch: { readonly signal?: AbortSignal; done: number } = { done: 0 };
     const handle = async (records: readonly SinkRecord[], signal: AbortSignal): Promise<void> => {
-      if (batch.first !== records[0]) batch = { first: records[0], done: 0 };
+      if (batch.signal !== signal) batch = { signal, done: 0 };
       while (batch.done < records.length)
         batch.done += await this.#write(partition, records.slice(batch.done), signal);
-      batch = { first: undefined, done: 0 };
+      batch.done = 0;
       if (accepted !== undefined) slot.release();
     };
     await this.#client

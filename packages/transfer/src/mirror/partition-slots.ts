@@ -19,13 +19,15 @@ export interface Slot {
   done(): void;
   /** Gives up the slot, even if no other partition waits. */
   release(): void;
+  /** Leaves the rotation after this slot, until `follow` names the partition again. */
+  leave(): void;
 }
 
 export class PartitionSlots {
   readonly #use: (partition: string, slot: Slot) => Promise<void>;
   readonly #waiting = new Set<string>();
   readonly #running = new Map<string, { readonly ended: AbortController; readonly freed: Promise<void> }>();
-  #wanted: ReadonlySet<string> = new Set();
+  #wanted = new Set<string>();
   #isStopped = false;
 
   /** `use` resolves once the slot's signal has aborted, and never rejects. */
@@ -87,6 +89,7 @@ export class PartitionSlots {
         check();
       },
       release: () => ended.abort(),
+      leave: () => this.#wanted.delete(partition),
     });
     clearInterval(timer);
   }

@@ -1,8 +1,10 @@
 /** An object store in S3 or a compatible service. The SDK finds the credentials, the region and the endpoint. */
+import { setTimeout as delay } from 'node:timers/promises';
 import type * as Sdk from '@aws-sdk/client-s3';
-import { codeOf, MendlogError, messageOf } from '@mendlog/core';
+import { type Backoff, backoffMs, codeOf, MendlogError, messageOf } from '@mendlog/core';
 import { optionalPackage } from '../optional-package.js';
 import { OBJECT_BYTES_MAX, type ObjectStore } from './object-store.js';
+import { compatibleRegion } from './s3-region.js';
 
 /** Overrides the standard AWS environment variables and files. */
 export interface S3Options {
@@ -20,6 +22,13 @@ export interface S3Options {
 const LOCATION = /^s3:\/\/([A-Za-z0-9][A-Za-z0-9._-]{1,254})(?:\/(.*))?$/;
 /** Without these, the SDK waits forever for a server that has gone silent. */
 const TIMEOUTS = { connectionTimeout: 5000, socketTimeout: 30_000 };
+/** The statuses by which a server asks for a later attempt. */
+const THROTTLED = [408, 429, 503];
+const BACKOFF: Backoff = { firstMs: 250, maxMs: 8000 };
+/** Each is up to three attempts of the SDK, which pauses only briefly and does not repeat a download. */
+const ATTEMPTS_MAX = 7;
+
+class BrokenDownload extends Error {}
 
 export class S3Store implements ObjectStore {
   readonly location: string;
@@ -37,7 +46,7 @@ export class S3Store implements ObjectStore {
 
   private constructor(location: string, sdk: typeof Sdk, options: S3Options) {
     const [, bucket = '', path = ''] = LOCATION.exec(location) ?? [];
-    const { AWS_ENDPOINT_URL, AWS_ENDPOINT_URL_S3, AWS_REGION, AWS_PROFILE } = process.env;
+    const { AWS_ENDPOINT_URL, AWS_ENDPOINT_URL_S3 } = process.env;
     const endpoint = options.endpoint ?? (AWS_ENDPOINT_URL_S3 || AWS_ENDPOINT_URL);
     if (endpoint && !/^https?:\/\//i.test(endpoint))
       throw new MendlogError(
@@ -52,8 +61,7 @@ export class S3Store implements ObjectStore {
     this.#client = new sdk.S3Client({
       requestHandler: TIMEOUTS,
       forcePathStyle: isCompatible,
-      // Most compatible services have no regions, but requests are signed with one.
-      ...(isCompatible && !AWS_REGION && !AWS_PROFILE && { region: 'us-east-1' }),
+      ...(isCompatible && { region: compatibleRegion(sdk) }),
       ...options,
     });
   }
@@ -71,7 +79,10 @@ export class S3Store implements ObjectStore {
           new this.#sdk.GetObjectCommand(this.#placeOf(name)),
           how,
         );
-        if (ContentLength <= OBJECT_BYTES_MAX) return await Body?.transformToByteArray();
+        if (ContentLength <= OBJECT_BYTES_MAX)
+          return await Body?.transformToByteArray().catch((cause: unknown) => {
+            throw new BrokenDownload(messageOf(cause), { cause });
+          });
       } catch (thrown) {
         if (thrown instanceof this.#sdk.NoSuchKey) return undefined;
         throw thrown;
@@ -105,27 +116,40 @@ export class S3Store implements ObjectStore {
     return { Bucket: this.#bucket, Key: this.#prefix + name };
   }
 
-  /** The SDK makes three attempts. Rejects with BAD_CONFIG if the request was refused, or else UNREACHABLE. */
+  /** Rejects with BAD_CONFIG if the request was refused, or else UNREACHABLE. */
   async #request<Result>(
     action: string,
     signal: AbortSignal | undefined,
     send: (how: { abortSignal?: AbortSignal }) => Promise<Result>,
   ): Promise<Result> {
-    try {
-      return await send(signal === undefined ? {} : { abortSignal: signal });
-    } catch (cause) {
-      signal?.throwIfAborted();
-      if (cause instanceof MendlogError) throw cause;
-      const isResponse = cause instanceof this.#sdk.S3ServiceException;
-      const why = isResponse ? `${cause.name}: ${cause.message}` : messageOf(cause) || String(codeOf(cause));
-      const isRefused = isResponse
-        ? (cause.$metadata.httpStatusCode ?? 0) < 500
-        : /credentials|region/i.test(why);
-      throw new MendlogError(
-        isRefused ? 'BAD_CONFIG' : 'UNREACHABLE',
-        `cannot ${action} in ${this.location}: ${why}`,
-        { cause },
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await send(signal === undefined ? {} : { abortSignal: signal });
+      } catch (cause) {
+        signal?.throwIfAborted();
+        if (cause instanceof MendlogError) throw cause;
+        const isTransient = cause instanceof BrokenDownload || THROTTLED.includes(statusOf(cause));
+        if (!isTransient || attempt >= ATTEMPTS_MAX) throw this.#errorOf(action, cause, isTransient);
+      }
+      await delay(backoffMs(BACKOFF, attempt, Math.random()), undefined, { signal }).catch(() =>
+        signal?.throwIfAborted(),
       );
     }
   }
+
+  #errorOf(action: string, cause: unknown, isTransient: boolean): MendlogError {
+    const isResponse = cause instanceof this.#sdk.S3ServiceException;
+    const why = isResponse ? `${cause.name}: ${cause.message}` : messageOf(cause) || String(codeOf(cause));
+    const isRefused = !isTransient && (isResponse ? statusOf(cause) < 500 : /credentials|region/i.test(why));
+    return new MendlogError(
+      isRefused ? 'BAD_CONFIG' : 'UNREACHABLE',
+      `cannot ${action} in ${this.location}: ${why}`,
+      { cause },
+    );
+  }
+}
+
+/** 0 without a response. The SDK also sets it on the error for a response that it cannot parse, such as a proxy's. */
+function statusOf(thrown: unknown): number {
+  return Object(thrown).$metadata?.httpStatusCode ?? 0;
 }

@@ -16,7 +16,7 @@ import {
 } from '@mendlog/core';
 import { LinkedAbort, untilAborted } from '../abort-signals.js';
 import { type TailCursor, TailPlaces } from './tail-cursor.js';
-import type { TailGap } from './tail-gaps.js';
+import { type TailGap, TailGaps } from './tail-gaps.js';
 import type { TailItem, TailQuery } from './tail-messages.js';
 import type { TailNode, TailNodes } from './tail-nodes.js';
 import { TailProbes } from './tail-probes.js';
@@ -24,6 +24,8 @@ import { isTransient, TailReplicas } from './tail-replicas.js';
 
 export interface TailSettings {
   readonly from: 'now' | 'start' | TailCursor;
+  /** For a tail from 'start': a trim above this counter is a gap, even if it precedes the tail. */
+  readonly startsAfter?: number | undefined;
   readonly patienceMs?: number | undefined;
   /** The caller has waited already, so a replica that is down at the start is left at once. */
   readonly hasWaited?: boolean | undefined;
@@ -72,7 +74,9 @@ export class Tail {
     this.#options = options;
     this.#replicas = new TailReplicas(nodes, partition);
     this.#places =
-      from === 'now' || from === 'start' ? new TailPlaces(partition) : TailPlaces.fromCursor(partition, from);
+      from === 'now' || from === 'start'
+        ? new TailPlaces(partition, new TailGaps(partition, undefined, options.startsAfter))
+        : TailPlaces.fromCursor(partition, from);
   }
 
   /** Between two pages, the cursor that resumes after the first. */

@@ -30,13 +30,16 @@ export interface GapMarks {
 
 export class TailGaps {
   readonly #partition: string;
+  readonly #startsAfter: number | undefined;
   /** Undefined before the first page of a tail from 'start', or from an earlier release's cursor. */
   #marks: { -readonly [Name in keyof GapMarks]: number } | undefined;
   #hasWatermarks = false;
   #isCaughtUp = false;
   #mayBeRestored = false;
 
-  constructor(partition: string, marks?: GapMarks) {
+  /** Without `marks`, the tail starts after `startsAfter`, or else after the first trim watermark that it sees. */
+  constructor(partition: string, marks?: GapMarks, startsAfter?: number) {
+    this.#startsAfter = startsAfter;
     this.#partition = partition;
     this.#marks = marks && { ...marks };
   }
@@ -68,7 +71,11 @@ export class TailGaps {
   /** Takes a page's watermarks, before its records. Returns each gap once. Earlier releases send none. */
   before({ trimmedTo, purgedTo }: Watermarks): TailGap[] {
     if (trimmedTo === undefined || purgedTo === undefined) return [];
-    let known: GapMarks = this.#marks ?? { seenTo: trimmedTo, trimmedTo, purgedTo };
+    let known: GapMarks = this.#marks ?? {
+      seenTo: Math.min(this.#startsAfter ?? trimmedTo, trimmedTo),
+      trimmedTo,
+      purgedTo,
+    };
     if (this.#mayBeRestored) {
       const kept = trimmedTo === known.trimmedTo ? trimmedTo : 0;
       known = { seenTo: kept, trimmedTo: kept, purgedTo: purgedTo === known.purgedTo ? purgedTo : 0 };

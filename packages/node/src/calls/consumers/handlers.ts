@@ -24,10 +24,10 @@ export function consumersOnNode({ consumers: registry }: Replica): ConsumerHandl
       async renew(renewal, caller) {
         const progress = await registry.renew(renewal, caller);
         if (progress === undefined) return {};
-        const { generation, cursor, position } = progress;
+        const { generation, cursor, position, startsAfter } = progress;
         const ignoresLowWater =
           renewal.generation === undefined && (await registry.ignoresLowWater(renewal, progress, caller));
-        return { lease: { generation, cursor, position, ignoresLowWater } };
+        return { lease: { generation, cursor, position, startsAfter, ignoresLowWater } };
       },
     },
   };

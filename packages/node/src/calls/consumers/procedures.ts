@@ -1,5 +1,6 @@
 /** Calls that list and administer consumers, and the one by which a process consumes. */
 
+import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX } from '@mendlog/core';
 import type { TailCursor } from '@mendlog/transport/tail';
 import { z } from 'zod';
 import { mutation as binaryMutation } from '../../replication/protocol/binary-call.js';
@@ -76,6 +77,8 @@ export interface Lease {
   readonly generation: string;
   readonly cursor?: TailCursor | undefined;
   readonly position: number;
+  /** Without a cursor: what was trimmed before the consumer existed, and so is no gap. */
+  readonly startsAfter?: number | undefined;
   /** In a store where the cursor has no place, the consumer begins at the start. Set only when it acquires the lease. */
   readonly ignoresLowWater: boolean;
 }
@@ -86,6 +89,7 @@ export const leases = {
     z.object({
       ...Named.shape,
       owner: Id,
+      leaseMs: z.number().min(CONSUMER_LEASE_MS).max(CONSUMER_LEASE_MS_MAX).optional(),
       generation: Id.optional(),
       commit: z
         .object({ cursor: TailCursorShape, position: Counter, hasUsedLowWater: z.boolean().optional() })

@@ -32,6 +32,7 @@ interface Commit {
 
 export interface Renewal extends Named {
   readonly owner: string;
+  readonly leaseMs?: number | undefined;
   /** The generation under which the caller is consuming. Absent if it asks to become the owner. */
   readonly generation?: string | undefined;
   readonly commit?: Commit | undefined;
@@ -61,21 +62,27 @@ export class ConsumerRegistry {
 
   /** Resolves to the consumer's progress if the caller is its owner. Creates the consumer if necessary. */
   renew(renewal: Renewal, caller: RequestCaller): Promise<Progress | undefined> {
-    const { owner, generation, commit, release } = renewal;
+    const { owner, leaseMs, generation, commit, release } = renewal;
     return this.#with(renewal, caller, async (id, found) => {
       const isOwner = found?.owner === owner;
-      if (generation !== undefined && (!isOwner || found?.generation !== generation)) return undefined;
+      if (generation !== undefined) {
+        if (found?.generation !== generation) return undefined;
+        // An import gives notice before it stores anything, so a cursor that has passed over its records ends here.
+        if (commit?.hasUsedLowWater && (await this.ignoresLowWater(renewal, found, caller))) return undefined;
+        // The work of a former owner counts, or two processes with slow handlers would repeat one batch for ever.
+        if (!isOwner && commit !== undefined && isAhead(commit, found))
+          await this.stored.write('progress', id, { ...found, ...commit }, caller);
+        if (!isOwner) return undefined;
+      }
       const { runtime } = this.#options;
       if (
         !isOwner &&
         found?.owner !== undefined &&
-        !this.#leases.hasExpired(id, found.version, runtime.now())
+        !this.#leases.hasExpired(id, found.version, runtime.now(), found.leaseMs)
       )
         return undefined;
       const before = found ?? (await this.#create(renewal, { position: 0 }, caller));
-      // An import gives notice before it stores anything, so a cursor that has passed over its records ends here.
-      if (commit?.hasUsedLowWater && (await this.ignoresLowWater(renewal, before, caller))) return undefined;
-      const after = { ...before, ...commit, owner: release === true ? undefined : owner };
+      const after = { ...before, ...commit, leaseMs, owner: release === true ? undefined : owner };
       if (commit !== undefined || after.owner !== before.owner)
         await this.stored.write('progress', id, after, caller);
       this.#leases.renew(id, runtime.now());
@@ -104,8 +111,8 @@ export class ConsumerRegistry {
         ? await endCursor(partitionId, this.#options.records.tailNodes(partitionId), caller.signal)
         : undefined;
     const start = { cursor: end && { ...end, partition: undefined }, position: end?.seenTo ?? 0 };
-    const progress = await this.#with(named, caller, (id, found) =>
-      found === undefined ? this.#create(named, start, caller) : this.#start(id, start, caller),
+    const progress = await this.#with(named, caller, (_, found) =>
+      found === undefined ? this.#create(named, start, caller) : this.#start(named, start, caller),
     );
     const [state] = await this.#states([[consumerId(partitionId, named.name), progress]], caller);
     return state as ConsumerState;
@@ -152,8 +159,8 @@ export class ConsumerRegistry {
     });
   }
 
-  #isActive(id: string, { owner }: Progress): boolean {
-    return owner !== undefined && this.#leases.isRenewed(id, this.#options.runtime.now());
+  #isActive(id: string, { owner, leaseMs }: Progress): boolean {
+    return owner !== undefined && this.#leases.isRenewed(id, this.#options.runtime.now(), leaseMs);
   }
 
   #with<Result>(
@@ -175,7 +182,7 @@ export class ConsumerRegistry {
         'TOO_LARGE',
         `a partition can have ${partitionConsumersMax} consumers, and a cluster ${consumersMax}: remove those that are unused`,
       );
-    return await this.#start(prefix + named.name, start, caller);
+    return await this.#start(named, start, caller);
   }
 
   /** A consumer takes two records, but so does a removed one until the next purge. */
@@ -193,9 +200,23 @@ export class ConsumerRegistry {
     return count >= consumersMax;
   }
 
-  async #start(id: string, start: Omit<Progress, 'generation'>, caller: RequestCaller): Promise<Progress> {
-    const progress = { ...start, generation: this.#options.runtime.randomUUID() };
-    await this.stored.write('consumer', id, progress, caller);
+  async #start(
+    { partitionId, name }: Named,
+    start: Omit<Progress, 'generation'>,
+    caller: RequestCaller,
+  ): Promise<Progress> {
+    const heads =
+      start.cursor === undefined ? await partitionHeads(this.#options, [partitionId], caller) : undefined;
+    // If no replica responds, a needless gap is better than a missed one.
+    const startsAfter = heads && (heads.get(partitionId)?.trimmedTo ?? 0);
+    const progress = { ...start, startsAfter, generation: this.#options.runtime.randomUUID() };
+    await this.stored.write('consumer', consumerId(partitionId, name), progress, caller);
     return progress;
   }
+}
+
+/** Compares places if the stored cursor was served by the same store, and else the highest counters. */
+function isAhead({ cursor, position }: Commit, stored: Progress): boolean {
+  if (stored.cursor?.storeId !== cursor.storeId) return position >= stored.position;
+  return (cursor.arrival - stored.cursor.arrival || cursor.ordinal - stored.cursor.ordinal) > 0;
 }

@@ -28,8 +28,12 @@ export interface Progress {
   /** Absent at the start of the partition. */
   readonly cursor?: TailCursor | undefined;
   readonly position: number;
+  /** The trim watermark when it was created at the start, or reset to it. */
+  readonly startsAfter?: number | undefined;
   /** The process that is consuming, unless it has died. */
   readonly owner?: string | undefined;
+  /** The owner's lease, if it is not the default. */
+  readonly leaseMs?: number | undefined;
 }
 
 export interface StoredConsumer extends Progress {
@@ -90,8 +94,8 @@ export class ConsumerStore {
 
   /** Rejects like a put. */
   async write(kind: Kind, id: string, progress: Progress, caller?: RequestCaller): Promise<void> {
-    const { generation, cursor, position, owner } = progress;
-    const value = Buffer.from(JSON.stringify({ generation, cursor, position, owner }));
+    const { generation, cursor, position, startsAfter, owner, leaseMs } = progress;
+    const value = Buffer.from(JSON.stringify({ generation, cursor, position, startsAfter, owner, leaseMs }));
     await this.#write([encodeDraft({ key: `${kind}/${id}`, value })], caller);
   }
 

@@ -1,0 +1,102 @@
+// What a real S3 server cannot be made to do on demand, from a server on loopback with scripted responses.
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { createServer, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { createClient } from '@mendlog/client';
+import { startCluster } from '@mendlog/testing';
+import { expect, test, vi } from 'vitest';
+import { eventually } from '../../../tests/support/eventually.js';
+import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
+import { mirror } from '../src/index.js';
+import { S3Store } from '../src/stores/s3-store.js';
+
+// Without the pauses between attempts.
+vi.mock('@mendlog/core', async (load) => ({ ...(await load()), backoffMs: () => 0 }));
+
+type Respond = (response: ServerResponse) => unknown;
+const refuse =
+  (status: number): Respond =>
+  (response) =>
+    response.writeHead(status).end('<Error><Code>Refused</Code></Error>');
+const cut: Respond = (response) =>
+  response.writeHead(200, { 'content-length': 5 }).write('he', () => response.socket?.end());
+
+/** Requests beyond the script succeed. */
+async function startServer(script: Respond[], config = '') {
+  const folder = temporaryFolder();
+  writeFileSync(`${folder.path}/config`, config);
+  for (const name of Object.keys(process.env)) if (name.startsWith('AWS_')) vi.stubEnv(name, undefined);
+  vi.stubEnv('AWS_EC2_METADATA_DISABLED', 'true').stubEnv('AWS_MAX_ATTEMPTS', '1');
+  vi.stubEnv('AWS_CONFIG_FILE', `${folder.path}/config`).stubEnv(
+    'AWS_SHARED_CREDENTIALS_FILE',
+    `${folder.path}/none`,
+  );
+  const regions: unknown[] = [];
+  const server = createServer((request, response) => {
+    regions.push(request.headers.authorization?.split('/')[2]);
+    const respond = script.shift() ?? (() => response.end(request.method === 'GET' ? 'hello' : ''));
+    request.resume().on('end', () => respond(response));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const options = { endpoint, credentials: { accessKeyId: 'key', secretAccessKey: 'secret' } };
+  const store = await S3Store.open('s3://logs', options);
+  return {
+    options,
+    store,
+    regions,
+    [Symbol.dispose]() {
+      store[Symbol.dispose]();
+      server.close();
+      folder[Symbol.dispose]();
+    },
+  };
+}
+
+test('S3: a download outlasts throttling and a cut connection', async () => {
+  using s3 = await startServer([refuse(429), refuse(503), cut]);
+  expect(new TextDecoder().decode(await s3.store.get('a'))).toBe('hello');
+});
+
+test.for([
+  [429, 'UNREACHABLE', 7],
+  [403, 'BAD_CONFIG', 1],
+] as const)('S3: a lasting %i ends as %s after %i attempts', async ([status, code, attempts]) => {
+  using s3 = await startServer(Array(100).fill(refuse(status)));
+  await expect(s3.store.put('a', Uint8Array.of(1))).rejects.toMatchObject({ code });
+  expect(s3.regions).toHaveLength(attempts);
+});
+
+test.for([
+  ['[default]\r\nregion = eu-central-1\r\n', 'eu-central-1'],
+  ['[profile other]\nregion = eu-central-1\n', 'us-east-1'],
+  ['', 'us-east-1'],
+])('S3: a compatible service gets the region of the profile (%j)', async ([config, region]) => {
+  using s3 = await startServer([], config);
+  await s3.store.get('a');
+  expect(s3.regions).toEqual([region]);
+});
+
+test('mirror: a partition that it may not read is reported once, and ends it only if it was named', async () => {
+  using s3 = await startServer([]);
+  await using cluster = await startCluster({ nodes: 1 });
+  const { token } = await cluster.client.createToken('mirror', { read: ['api1'], append: ['api2'] });
+  await using client = createClient({ nodes: cluster.urls, token });
+  await client.partition('api2').append('hidden');
+  const [stop, errors, written] = [new AbortController(), [] as string[], [] as string[]];
+  const target = { to: 's3://logs', s3: s3.options, batchWaitMs: 0 };
+  const ended = mirror(client, 'api*', {
+    ...target,
+    signal: stop.signal,
+    onError: ({ message }) => errors.push(message),
+    onWritten: ({ partition }) => written.push(partition),
+  });
+  await eventually('the report', () => errors.length, Boolean);
+  await cluster.client.partition('api1').append('later');
+  await eventually('a write', () => written.length, Boolean);
+  stop.abort();
+  await ended;
+  expect(errors).toEqual([expect.stringContaining('api2 is not mirrored')]);
+  await expect(mirror(client, 'api2', target)).rejects.toMatchObject({ code: 'FORBIDDEN' });
+});

@@ -39,13 +39,14 @@ export async function trimmedKeysOf(
   });
 }
 
+/** On a failing disk, the steps make no progress. */
+const TRIM_STEPS_MAX = 1000;
+
 /** Repeating a trim waits for one step of its removal. `cleaned()` may wait until all writes pause, so it is the last resort. */
 async function cleanedUpTo(store: Store, partition: string, counter: number): Promise<void> {
-  const cleanedTo = (): number => store.summary(partition)?.cleanedTo ?? counter;
-  for (let before = cleanedTo(); before < counter; before = cleanedTo()) {
-    await store.trim(partition, counter);
-    if (cleanedTo() <= before) return await store.cleaned();
-  }
+  const isClean = (): boolean => (store.summary(partition)?.cleanedTo ?? counter) >= counter;
+  for (let step = 0; step < TRIM_STEPS_MAX && !isClean(); step++) await store.trim(partition, counter);
+  if (!isClean()) await store.cleaned();
 }
 
 /** What a move would copy of the partitions whose first remaining replica is this node. Throws UNAVAILABLE. */

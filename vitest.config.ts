@@ -1,7 +1,7 @@
 // Unit tests import a package's sources ('../src/x.js'); imports of another package resolve to its built dist.
 //
 // `npm test` runs the quick projects. A file that takes four seconds or more is named *.slow.test.ts, unless it
-// covers a core guarantee. Quick files share a process and its loaded modules, unless they change or measure those.
+// covers a core guarantee. Files share a process and its loaded modules, unless they change or measure those.
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
@@ -14,8 +14,12 @@ const NEEDS_OWN_PROCESS =
 
 export const COMMON: TestUserConfig = {
   pool: 'forks',
-  // Most tests wait for processes and disks part of the time: two files share even a single core.
-  maxWorkers: Math.max(2, availableParallelism() - 1),
+  // Most tests wait for processes and disks part of the time: a small machine runs more files than it has cores.
+  maxWorkers: Math.max(Math.min(3, availableParallelism() + 1), availableParallelism() - 1),
+  // Little test code runs long enough to repay the optimizer's most expensive step.
+  execArgv: ['--no-turbo-inlining'],
+  // Tests bring their own certificates, and Node.js 20 takes longer to load the machine's than to start.
+  env: { NODE_EXTRA_CA_CERTS: '' },
   // Generous, because a test that starts nodes shares a small machine with the others.
   testTimeout: 60_000,
   hookTimeout: 60_000,
@@ -45,6 +49,6 @@ const quick = all.filter((file) => !slow.includes(file));
 export default defineConfig({
   test: {
     ...COMMON,
-    projects: [...projectsOf('quick', quick), { extends: true, test: { name: 'slow', include: slow } }],
+    projects: [...projectsOf('quick', quick), ...projectsOf('slow', slow)],
   },
 });

@@ -47,7 +47,7 @@ fi
 build() {
   encode_rustflags "-Ctarget-feature=$4" "${crate_paths[@]}" \
     "--remap-path-prefix=$crate=/mendlog" "--remap-path-prefix=$sysroot/lib/rustlib/src/rust=/rust"
-  PATH="$(dirname "$WASM_RUSTC"):$PATH" RUSTC=$WASM_RUSTC CARGO=$WASM_CARGO CARGO_TARGET_DIR=$work/target$4 \
+  PATH="$(dirname "$WASM_RUSTC"):$PATH" RUSTC=$WASM_RUSTC CARGO=$WASM_CARGO CARGO_TARGET_DIR=$crate/target/wasm$4 \
     wasm-pack build "$crate/$2" --mode no-install --release --target web --no-opt --no-pack \
     --out-dir "$work/$1" --out-name "$3" -- --locked "${@:5}"
 }

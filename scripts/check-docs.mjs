@@ -123,6 +123,7 @@ async function run(sample, bin) {
     TMPDIR: temporary,
   };
   delete env.FORCE_COLOR;
+  delete env.NODE_EXTRA_CA_CERTS;
   const result = await new Promise((resolve) => {
     const options = { cwd, env, timeout: timeoutMs, killSignal: 'SIGKILL' };
     execFile(command, args, options, (error, stdout, stderr) =>

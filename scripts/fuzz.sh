@@ -25,14 +25,12 @@ fi
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$fuzz/.."
-failed=0
-for source in "$fuzz"/fuzz_targets/*.rs; do
-  target=$(basename "$source" .rs)
-  mkdir "$work/$target"
-  # Pass the host target: cargo-fuzz defaults to its own, whose standard library may not be installed.
-  cargo fuzz run --fuzz-dir "$fuzz" --target "$(rustc -vV | sed -n 's/^host: //p')" "$target" \
-    "$work/$target" "$fuzz/corpus/$target" -- \
-    -max_total_time="$seconds" -max_len="$INPUT_BYTES_MAX" -timeout="$INPUT_SECONDS_MAX" -print_final_stats=1 \
-    2>&1 | grep -vE '^#[0-9]+\s+(NEW|REDUCE|RELOAD|pulse)' || failed=1
-done
-exit "$failed"
+# Pass the host target: cargo-fuzz defaults to its own, whose standard library may not be installed.
+options=(--fuzz-dir "$fuzz" --target "$(rustc -vV | sed -n 's/^host: //p')")
+cargo fuzz build "${options[@]}"
+targets=$(cargo fuzz list --fuzz-dir "$fuzz")
+for target in $targets; do mkdir "$work/$target"; done
+# One target per core.
+xargs -P "$(getconf _NPROCESSORS_ONLN)" -I @NAME@ cargo fuzz run "${options[@]}" @NAME@ "$work/@NAME@" "$fuzz/corpus/@NAME@" -- \
+  -max_total_time="$seconds" -max_len="$INPUT_BYTES_MAX" -timeout="$INPUT_SECONDS_MAX" -print_final_stats=1 \
+  <<<"$targets" 2>&1 | grep -vE '^#[0-9]+\s+(NEW|REDUCE|RELOAD|pulse)'

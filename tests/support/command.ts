@@ -33,7 +33,10 @@ export interface CommandOptions {
 
 /** Starts `mendlog` with these arguments, in a process group of its own. What is left at the end is killed. */
 export function mendlog(args: readonly string[], options: CommandOptions = {}): Command {
-  return startCommand(process.execPath, [MAIN, ...args], options);
+  return startCommand(process.execPath, [MAIN, ...args], {
+    ...options,
+    env: { NODE_EXTRA_CA_CERTS: '', ...options.env },
+  });
 }
 
 /** Starts any program in the same way. It sees only the MENDLOG_ variables given here. */

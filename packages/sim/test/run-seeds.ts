@@ -4,7 +4,7 @@ import type { Simulation } from '../src/scenario.js';
 import { runOnThreads } from '../src/seed-threads.js';
 
 /** With fewer, warming up another thread costs more than it saves. */
-const SEEDS_PER_THREAD_MIN = 100;
+const SEEDS_PER_THREAD_MIN = 200;
 
 /** Expects the seeds to be clean, and returns how often things happened in an average run. */
 export async function runSeeds(simulation: Simulation, usualSeeds: number) {

@@ -1,4 +1,5 @@
 // Consumers that resume in stores which their cursors do not know.
+
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
@@ -8,6 +9,7 @@ import { endLine, headerLine, recordLine } from '@mendlog/node/formats';
 import { readMeta } from '@mendlog/node/storage';
 import { startCluster, type TestNode } from '@mendlog/testing';
 import { expect, test } from 'vitest';
+import { MAIN } from '../../../tests/support/command.js';
 import { eventually } from '../../../tests/support/eventually.js';
 import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { ClusterCalls } from '../src/cluster/cluster-calls.js';
@@ -39,7 +41,6 @@ async function stopAtEnd(client: Client) {
   await client.consumers.reset('orders', 'billing', { to: 'end' });
 }
 
-const CLI = join(import.meta.dirname, '../../cli/dist/main.js');
 const LATE = encodeFrame({
   version: { counter: 1, origin: originFromBits(1n) },
   timeMs: 1,
@@ -77,7 +78,7 @@ test('restore: a consumer gets old records that were imported into a stopped nod
     await using client = createClient({ nodes: [node] });
     await stopAtEnd(client);
   }
-  execFileSync(process.execPath, [CLI, 'import', '-', '--data', dataDir], { input: EXPORT.join('') });
+  execFileSync(process.execPath, [MAIN, 'import', '-', '--data', dataDir], { input: EXPORT.join('') });
 
   await using node = await createNode({ id: 'node1', dataDir });
   await eventually('the notice', () => readMeta(dataDir).importedInto === undefined, Boolean);

@@ -84,11 +84,12 @@ class Story {
         expect(trimmedTo, REPLAY).toBeGreaterThanOrEqual(sure);
         expect(Math.min(trimmedTo + 1, ...byCounter.keys()), REPLAY).toBeGreaterThan(trimmedTo);
       }
+      const watermarks = new Map(PARTITIONS.map((name) => [name, store.summary(name)?.trimmedTo ?? 0]));
       for (const batch of this.#batches) {
         const wanted = batch.groups.flatMap((group) =>
           [...itemsOf(group)]
             .map((bytes) => ({ name: group.partition, bytes, counter: frameVersion(bytes).counter }))
-            .filter(({ name, counter }) => counter > (store.summary(name)?.trimmedTo ?? 0)),
+            .filter(({ name, counter }) => counter > (watermarks.get(name) ?? 0)),
         );
         const there = wanted.filter(
           ({ name, bytes, counter }) =>

@@ -221,6 +221,9 @@ importers:
       '@mendlog/testing':
         specifier: workspace:*
         version: link:../testing
+      '@mendlog/transfer':
+        specifier: workspace:*
+        version: link:../transfer
     devDependencies:
       vitest:
         specifier: 'catalog:'

@@ -27,7 +27,7 @@ try {
     external: (id) =>
       id === '@mendlog/merkle' || (/^[a-z@][a-z0-9@:/._-]*$/.test(id) && !id.startsWith('@mendlog/')),
   });
-  const { output } = await bundle.generate({ format: 'esm', minify: true });
+  const { output } = await bundle.generate({ format: 'esm', minify: true, codeSplitting: false });
   fs.writeFileSync(file, gzipSync(output[0].code, { level: 9 }));
 } finally {
   fs.rmSync(entry);

@@ -1,12 +1,18 @@
 // Source rules that our linters cannot express. Each says what it forbids, where, and what to do instead.
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { allExtensions } from 'dependency-cruiser';
 import { publicParts } from './tarballs.mjs';
 
 const root = path.resolve(import.meta.dirname, '..');
 const code = /\.([cm]?[jt]s|rs)$/;
 const skipped = /(^|\/)(node_modules|dist|target|wasm|\.git|\.docs-[^/]*)$/;
+
+// Without a compiler that it can load, it would skip all TypeScript and report success.
+if (!allExtensions.some(({ extension, available }) => extension === '.ts' && available))
+  throw new Error('dependency-cruiser cannot load TypeScript');
 
 const rules = [
   {

@@ -7,7 +7,7 @@
 //   core, node, client <- transfer <- cli
 //   core, merkle, transport, node, client <- sim
 //   core, transport, node, client <- testing
-//   core, node, client, sim, testing <- chaos
+//   core, node, client, sim, testing, transfer <- chaos
 //
 // Each package lists what it may import; everything else is forbidden. A package's dist counts as the package.
 'use strict';
@@ -98,7 +98,7 @@ module.exports = {
     mayImport('browser', ['core', 'node']),
     mayImport('console', ['core', 'node', 'npm']),
     mayImport('testing', ['core', 'transport', 'node', 'client', 'node:*']),
-    mayImport('chaos', ['core', 'node', 'client', 'sim', 'testing', 'node:*']),
+    mayImport('chaos', ['core', 'node', 'client', 'sim', 'testing', 'transfer', 'node:*']),
     {
       name: 'clients-take-only-types-from-node',
       comment: 'An app that imports the client, and a page, must not load the server.',

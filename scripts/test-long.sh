@@ -22,6 +22,7 @@ for simulation in partitions retention search members consumers; do
 done
 # Uses a new seed each time, and prints it with the command to replay it.
 node scripts/bootstrap.cjs chaos --seconds "${MENDLOG_CHAOS_SECONDS:-300}"
+node scripts/bootstrap.cjs chaos --combined --clients 2 --seconds "${MENDLOG_CHAOS_SECONDS:-300}"
 MENDLOG_MIRROR_KILLS=${MENDLOG_MIRROR_KILLS:-100} MENDLOG_MIRROR_SEED=$((RANDOM + 1)) node node_modules/vitest/vitest.mjs run --config tests-ci/vitest.config.ts tests-ci/mirror.test.ts -t kills
 node node_modules/vitest/vitest.mjs run --config tests-ci/vitest.long.config.ts
 scripts/fuzz.sh 60

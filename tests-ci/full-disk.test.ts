@@ -1,8 +1,11 @@
 // A disk that is really full: a small file system, mounted for the test.
+import { randomBytes } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { bytesCodec, createClient } from '@mendlog/client';
+import { createNode } from '@mendlog/node';
 import { describe, expect, test } from 'vitest';
+import { TestCluster } from '../packages/node/test/support/test-cluster.js';
 import { expectNothingRuns, expectOneSentence } from '../tests/support/account.js';
 import { type Command, mendlog, runMendlog } from '../tests/support/command.js';
 import { eventually } from '../tests/support/eventually.js';
@@ -17,6 +20,26 @@ const VALUE_BYTES = 16 * 1024;
 const APPENDS_MAX = 2000;
 
 describe('full disk', () => {
+  test('full disk: a node that has fallen behind on one lets a peer recover, and can be replaced', async () => {
+    using disk = smallDisk(8 * MIB);
+    await using cluster = await TestCluster.start(3, {}, (options) =>
+      createNode(options.id === 'n3' ? { ...options, dataDir: join(disk.path, 'data') } : options),
+    );
+    const client = cluster.client('n1');
+    const blobs = client.partition('blobs', { codec: bytesCodec });
+    await blobs.append(randomBytes(VALUE_BYTES), { consistency: 'ALL' });
+    disk.fill();
+    for (let i = 1; i < 300; i++) await blobs.append(randomBytes(VALUE_BYTES));
+    expect(await cluster.recordsOn('n3')).toBeLessThan(300);
+    await cluster.stop('n2');
+    cluster.wipe('n2');
+    await cluster.start('n2');
+    await cluster.allSeen();
+    await cluster.start('n4');
+    await client.cluster.change({ add: ['n4'], remove: ['n3'] });
+    expect(await cluster.recordsOn('n4')).toBe(300);
+  });
+
   test('full disk: the demo says so and leaves nothing behind (disk=3 MiB, data=kept)', async () => {
     using folder = temporaryFolder();
     using disk = smallDisk(3 * MIB);

@@ -27,6 +27,7 @@ symlinkSync(resolve(import.meta.dirname, '../packages/node/node_modules'), join(
 /** Made by scripts/bundle-release.mjs, of the commit that its name tells. */
 const earlier = await load('released-1efed09.mjs.gz');
 const previous = await load('released-84d24d0.mjs.gz');
+const latest = await load('released-4378b67.mjs.gz');
 const today: Release = { createClient, createNode };
 
 async function load(name: string): Promise<Release> {
@@ -228,4 +229,18 @@ test('earlier release: a folder goes back after a downgrade, also one that a cra
   await expect(visit(earlier, crashed.path)).rejects.toMatchObject({ code: 'FORMAT_UNKNOWN' });
   downgrade(crashed.path);
   expect(await visit(earlier, crashed.path)).toEqual([1, 2, 3, 4, 5, 6]);
+});
+
+test('earlier release: a node that would ignore it prevents the restriction of a consumer', async () => {
+  const create: Create = (options) => (options.id === 'old' ? latest : today).createNode(options);
+  await using cluster = await TestCluster.start(1, {}, create);
+  const client = cluster.client('n1');
+  await client.consumers.restrict('api', 'archive', { tokens: [] });
+  await cluster.start('old');
+  await expect(client.cluster.change({ add: ['old'] })).rejects.toThrow('upgrade old first');
+  await client.consumers.restrict('api', 'archive', { tokens: null });
+  await client.cluster.change({ add: ['old'] });
+  await expect(client.consumers.restrict('api', 'archive', { tokens: [] })).rejects.toThrow('upgrade');
+  for (const release of [latest, today])
+    await everyCall(release, cluster.urlOf('n1'), release === latest ? 'a' : 'b');
 });

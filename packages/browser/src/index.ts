@@ -39,6 +39,8 @@ export interface TailOptions {
   readonly from?: 'now' | 'start' | undefined;
   /** Called when a trim or purge has removed records that the tail had not delivered. */
   readonly onGap?: ((gap: TailGap) => void) | undefined;
+  /** Called for each record of which no replica has an intact copy. By default, the console shows a warning. */
+  readonly onLost?: ((record: LostRecord) => void) | undefined;
   /** How long to retry without a connection before throwing. Defaults to 60,000. */
   readonly patienceMs?: number | undefined;
   /** The pause before reconnecting, in milliseconds. Defaults to 1000. */
@@ -48,6 +50,7 @@ export interface TailOptions {
 }
 
 export type TailGap = TailEvent['gaps'][number];
+export type LostRecord = NonNullable<TailEvent['lost']>[number];
 
 type Calls = AppRouter['_def']['record']['records'];
 type Output<Name extends keyof Calls> = Calls[Name]['_def']['$types']['output'];
@@ -120,10 +123,11 @@ export class BrowserPartition {
       );
       try {
         for await (const { id, data } of events) {
-          const { records, gaps } = data as TailEvent;
+          const { records, gaps, lost = [] } = data as TailEvent;
           if (lastEventId === undefined) onBegin?.();
           [lastEventId, failingSinceMs] = [id, undefined];
           for (const gap of gaps) onGap?.(gap);
+          for (const record of lost) (options.onLost ?? warnOfLoss)(record);
           for (const record of records)
             if (record.deleted !== true && !isOver() && yielded.add(record.version)) yield recordOf(record);
         }
@@ -216,4 +220,8 @@ async function pause(ms: number, signal: AbortSignal | undefined): Promise<void>
     const timer = setTimeout(done, ms);
     signal?.addEventListener('abort', done);
   });
+}
+
+function warnOfLoss({ partition, version }: LostRecord): void {
+  console.warn(`record ${version} of ${partition} is corrupt on all replicas, and was skipped`);
 }

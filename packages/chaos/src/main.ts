@@ -1,15 +1,19 @@
 #!/usr/bin/env node
+import { mkdtempSync, rmSync } from 'node:fs';
+import { constants, tmpdir } from 'node:os';
 /**
  * The chaos command: `npm run chaos -- --seconds 60 --seed 7 --history FILE`.
  *
  * Exit status: 0 if all checks pass; 1 on a violation, in which case the history and node data are kept; 2 if
  * the run could not be performed; 128 plus the signal number if interrupted.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { constants, tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { toMendlogError } from '@mendlog/core';
+import { Run } from './combined/run.js';
+import { runCombined } from './combined/run-combined.js';
+import { canMount, hasMounts, runWithMounts } from './combined/small-disks.js';
 import { describeResult, violationsOf } from './describe-result.js';
+import type { ChaosOptions } from './options.js';
 import { parseOptions, replayCommand, USAGE } from './options.js';
 import { runChaos } from './run-chaos.js';
 
@@ -27,12 +31,17 @@ class Interrupted extends Error {
 
 async function run(args: readonly string[], signal: AbortSignal): Promise<number> {
   const options = parseOptions(args, Math.floor(Math.random() * 2 ** 32));
+  if (options.combined && !hasMounts && canMount(tmpdir())) return await runWithMounts(args, signal);
   const folder = mkdtempSync(join(tmpdir(), 'mendlog-chaos-'));
   const historyFile = options.history ?? join(folder, 'history.jsonl');
   const replay = replayCommand(options);
   console.log(`seed ${options.seed}, ${options.seconds} s, ${options.clients} clients`);
   let isKept = false;
   try {
+    if (options.combined) {
+      isKept = !(await passesCombined(options, folder, signal));
+      return isKept ? VIOLATED : 0;
+    }
     const result = await runChaos({ options, folder, historyFile, signal, say: (line) => console.log(line) });
     isKept = violationsOf(result) > 0;
     if (isKept) {
@@ -44,6 +53,23 @@ async function run(args: readonly string[], signal: AbortSignal): Promise<number
   } finally {
     if (!isKept) rmSync(folder, { recursive: true, force: true });
   }
+}
+
+async function passesCombined(options: ChaosOptions, folder: string, signal: AbortSignal): Promise<boolean> {
+  if (!hasMounts) console.log('skipping full disks: they need Linux and unshare');
+  const combined = new Run(
+    folder,
+    resolve(options.command ?? join(import.meta.dirname, '../../../dist/cli/main.js')),
+    signal,
+  );
+  await runCombined(combined, options);
+  signal.throwIfAborted();
+  const { counts, failure } = combined;
+  console.log([...counts].map(([what, count]) => `${what}: ${count}`).join(', '));
+  if (failure !== undefined)
+    console.log(`To reproduce: ${replayCommand(options)}\nThe logs and data are in ${folder}.`);
+  console.log(failure === undefined ? 'all checks passed' : `VIOLATION: ${failure}`);
+  return failure === undefined;
 }
 
 const controller = new AbortController();

@@ -16,13 +16,17 @@ export interface ChaosOptions {
   readonly faults: readonly FaultKind[];
   /** Whether an operator adds and removes nodes meanwhile. */
   readonly members: boolean;
+  /** Runs all features at once, with faults and checks of its own (combined/). */
+  readonly combined: boolean;
+  /** For a combined run, the `mendlog` command of another build. */
+  readonly command: string | undefined;
 }
 
 const SCHEDULES = ['random', 'one-of-each', 'rolling'] as const;
 type Schedule = (typeof SCHEDULES)[number];
 
 export const USAGE =
-  'npm run chaos -- [--seconds 60] [--seed N] [--history FILE] [--clients 8] [--keepers 2] [--schedule random|one-of-each|rolling] [--faults kill,clock] [--members]';
+  'npm run chaos -- [--seconds 60] [--seed N] [--history FILE] [--clients 8] [--keepers 2] [--schedule random|one-of-each|rolling] [--faults kill,clock] [--members] [--combined [--command FILE]]';
 
 const SECONDS = { min: 5, max: 86_400 };
 const SEED = { min: 0, max: 2 ** 32 - 1 };
@@ -48,16 +52,19 @@ export function parseOptions(args: readonly string[], randomSeed: number): Chaos
     schedule,
     faults: given.faults === undefined ? FAULT_KINDS : kindsOf(given.faults),
     members: given.members,
+    combined: given.combined,
+    command: given.command,
   };
 }
 
 /** The command that reproduces the same fault schedule. */
 export function replayCommand(options: ChaosOptions): string {
   const { seconds, seed, clients, keepers, schedule, faults, members } = options;
+  const combined = `${options.combined ? ' --combined' : ''}${options.command ? ` --command ${options.command}` : ''}`;
   const planned = schedule === 'random' ? '' : ` --schedule ${schedule}`;
   const chosen = faults === FAULT_KINDS ? '' : ` --faults ${faults.join(',')}`;
   const kept = keepers === KEEPERS_DEFAULT ? '' : ` --keepers ${keepers}`;
-  return `npm run chaos -- --seconds ${seconds} --seed ${seed} --clients ${clients}${kept}${planned}${chosen}${members ? ' --members' : ''}`;
+  return `npm run chaos -- --seconds ${seconds} --seed ${seed} --clients ${clients}${kept}${planned}${chosen}${members ? ' --members' : ''}${combined}`;
 }
 
 /** Returns the kinds in the order of FAULT_KINDS, regardless of input order. */
@@ -84,6 +91,8 @@ function parsed(args: readonly string[]) {
         history: { type: 'string' },
         schedule: { type: 'string', default: 'random' },
         faults: { type: 'string' },
+        combined: { type: 'boolean', default: false },
+        command: { type: 'string' },
         members: { type: 'boolean', default: false },
       },
     }).values;

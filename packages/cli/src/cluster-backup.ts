@@ -1,4 +1,5 @@
 /** `mendlog backup --cluster` and `mendlog restore --cluster`, and `mendlog verify-backup` of their backups. */
+import type { ClusterBackupOptions } from '@mendlog/transfer';
 import {
   type BackupSummary,
   backupCluster,
@@ -18,12 +19,13 @@ interface BackupChoice {
 export const TRANSFER_CLIENT = { timeoutMs: 30_000 };
 
 export async function runClusterBackup(
-  options: ClusterOptions & { readonly to: string },
+  options: ClusterOptions & Pick<ClusterBackupOptions, 'to' | 'allowIncomplete' | 'newCluster'>,
   signal: AbortSignal,
 ): Promise<number> {
   await using cluster = await runningCluster(options, signal, TRANSFER_CLIENT);
+  const { to, allowIncomplete, newCluster } = options;
   const backup = await shown((onProgress) =>
-    backupCluster(cluster.client, { to: options.to, signal, onProgress }),
+    backupCluster(cluster.client, { to, allowIncomplete, newCluster, signal, onProgress }),
   );
   process.stdout.write(`${inWords(backup)} in ${options.to}; ${bytesInWords(backup.sentBytes)} sent\n`);
   return 0;
@@ -31,12 +33,18 @@ export async function runClusterBackup(
 
 export async function runClusterRestore(
   from: string,
-  options: ClusterOptions & BackupChoice,
+  options: ClusterOptions & BackupChoice & { readonly retention?: boolean },
   signal: AbortSignal,
 ): Promise<number> {
   await using cluster = await runningCluster(options, signal, TRANSFER_CLIENT);
   const backup = await shown((onProgress) =>
-    restoreCluster(cluster.client, { from, id: options.backup, signal, onProgress }),
+    restoreCluster(cluster.client, {
+      from,
+      id: options.backup,
+      retention: options.retention,
+      signal,
+      onProgress,
+    }),
   ).catch(ifInterrupted(signal, 'the restore is incomplete: run it again to resume'));
   process.stdout.write(`restored the ${inWords(backup)}, made ${backup.madeAt}\n`);
   return 0;

@@ -203,6 +203,16 @@ function addPartitions(program: Command): void {
     .addHelpText('after', examples('mendlog partitions create audit --max-age 90d'))
     .action((name, options) => exec(async (signal) => (await commands()).runCreate(name, options, signal)));
 
+  withSettings(clusterCommand(partitions, 'update <partition>'))
+    .description('change some options of a partition, and keep the others')
+    .option('--no-consistency', "use the cluster's default level")
+    .option('--no-max-age', 'remove the age limit')
+    .option('--no-max-records', 'remove the record limit')
+    .option('--no-max-bytes', 'remove the size limit')
+    .option('--no-wait-for', 'stop waiting for a consumer')
+    .addHelpText('after', examples('mendlog partitions update audit --max-bytes 10G --no-max-age'))
+    .action((name, options) => exec(async (signal) => (await commands()).runUpdate(name, options, signal)));
+
   withSettings(clusterCommand(partitions, 'configure <partition>'))
     .description('replace the options of a partition; omitted options revert to their defaults')
     .addHelpText('after', examples('mendlog partitions configure audit --max-bytes 10G --consistency ALL'))
@@ -225,7 +235,7 @@ function addPartitions(program: Command): void {
 }
 
 function addConsumers(program: Command): void {
-  const consumers = program.command('consumers').description('list, reset and remove consumers');
+  const consumers = program.command('consumers').description('list, reset, restrict and remove consumers');
   const commands = async () => await import('./operating/consumers.js');
 
   clusterCommand(consumers, 'list [partition]', { isDefault: true })
@@ -241,6 +251,24 @@ function addConsumers(program: Command): void {
     .addHelpText('after', examples('mendlog consumers reset logs billing --to end'))
     .action((partition, name, options) =>
       exec(async (signal) => (await commands()).runReset([partition, name], options, signal)),
+    );
+
+  clusterCommand(consumers, 'restrict <partition> <consumer> [token-ids...]')
+    .description('let only these tokens, and the cluster secret, run a consumer')
+    .addHelpText('after', examples('mendlog consumers restrict logs billing 3f9a1c0b7d2e'))
+    .action((partition, name, tokens, options) =>
+      exec(async (signal) =>
+        (await commands()).runRestrict([partition, name], { ...options, tokens }, signal),
+      ),
+    );
+
+  clusterCommand(consumers, 'unrestrict <partition> <consumer>')
+    .description('let any token that can read the partition run a consumer')
+    .addHelpText('after', examples('mendlog consumers unrestrict logs billing'))
+    .action((partition, name, options) =>
+      exec(async (signal) =>
+        (await commands()).runRestrict([partition, name], { ...options, tokens: null }, signal),
+      ),
     );
 
   clusterCommand(consumers, 'remove <partition> <consumer>')

@@ -47,6 +47,12 @@ export async function runImport(
   }
   narrator.clear();
   process.stdout.write(`${inWords(result)}\n`);
+  // An archive is imported for the sake of records that have been trimmed.
+  if (result.fencedTo > 0 || (result.trimmedTo > 0 && path !== undefined && isArchive(path)))
+    throw new MendlogError(
+      'BAD_REQUEST',
+      `records were left out, because ${result.partition} no longer accepts their counters: import into a new partition, with --into`,
+    );
   return 0;
 }
 

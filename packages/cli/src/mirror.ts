@@ -61,6 +61,8 @@ export async function runMirror(
       warn(
         `a ${gap.cause} of ${gap.partition} may have removed records ${gap.from} to ${gap.to} before they were mirrored`,
       ),
+    onLost: ({ partition, version }) =>
+      warn(`record ${version} of ${partition} is corrupt on all replicas, and was not mirrored`),
     onWritten({ records }) {
       total += records;
       narrator.progress(`${counted(total, 'record')} mirrored`);

@@ -11,7 +11,10 @@ const SECRET_FILE = [
   'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)',
 ] as const;
 const CONFIG = ['--config <file>', 'configuration file (default: mendlog.json, if it exists)'] as const;
-const BACKUP = ['--backup <id>', 'which backup of a cluster to use (default: the latest)'] as const;
+const BACKUP = [
+  '--backup <id>',
+  'which backup of a cluster to use (default: the latest complete one)',
+] as const;
 const MIRRORED_FILE = /\d{16}-[0-9a-f]{24}\.ndjson(\.gz)?$/;
 
 /** MENDLOG_CLUSTER and the configuration do not count, so that scripts for stopped nodes keep working. */
@@ -30,6 +33,14 @@ export function addTransferCommands(program: Command): void {
     .option('--data <dir>', 'data directory of the node')
     .addOption(clusterOption('data'))
     .requiredOption('--to <dir>', 'backup directory (for a node: empty or missing), or s3://bucket/prefix')
+    .addOption(
+      new Option('--allow-incomplete', 'if records have no intact copy, save all others').conflicts('data'),
+    )
+    .addOption(
+      new Option('--new-cluster', 'continue a location that holds backups of another cluster').conflicts(
+        'data',
+      ),
+    )
     .option(...SECRET_FILE)
     .option(...CONFIG)
     .action((options, command: Command) => {
@@ -60,6 +71,11 @@ export function addTransferCommands(program: Command): void {
     .option('--id <node>', 'id of the restored node (default: the node that was backed up)')
     .addOption(clusterOption('to', 'id'))
     .addOption(new Option(...BACKUP).conflicts('to'))
+    .addOption(
+      new Option('--no-retention', 'leave out the retention limits, so that expired records stay').conflicts(
+        'to',
+      ),
+    )
     .option(...SECRET_FILE)
     .option(...CONFIG)
     .action((dir, options, command: Command) => {

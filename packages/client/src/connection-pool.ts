@@ -5,7 +5,14 @@
  */
 
 import type { Duplex } from 'node:stream';
-import { type ErrorCode, isDraining, MendlogError, rankedMembers, toMendlogError } from '@mendlog/core';
+import {
+  type ErrorCode,
+  isDraining,
+  MendlogError,
+  rankedMembers,
+  replacementOf,
+  toMendlogError,
+} from '@mendlog/core';
 import type { Layout, NodeCalls } from '@mendlog/node';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
 import { isLoopback } from '@mendlog/transport/psk';
@@ -91,6 +98,8 @@ export class NodePool {
   readonly #refreshing = new Map<NodeConnection, boolean>();
   /** The open connections whose node has announced an epoch. */
   readonly #noticed = new WeakSet<NodeConnection>();
+  /** The last layout that each open connection has reported. */
+  readonly #reported = new WeakMap<NodeConnection, Layout>();
   #ready: Promise<void> | undefined;
   #closed = false;
 
@@ -175,7 +184,17 @@ export class NodePool {
     // If every circuit is open, use a node anyway: its error is the best explanation.
     const best = this.#anyOpen(allows) ?? this.#anyOpen();
     if (best !== undefined) return best;
-    throw this.#noneOpen('no node can be reached');
+    const strangers = this.#open;
+    for (const connection of strangers) void this.#refresh(connection);
+    throw this.#noneOpen(
+      strangers.length === 0
+        ? 'no node can be reached'
+        : 'no node can be reached that knows the last membership change (if the cluster was replaced by a single node, create a new client)',
+    );
+  }
+
+  get #open(): NodeConnection[] {
+    return [...this.#connections.values()].filter(({ isOpen }) => isOpen);
   }
 
   /** A responsive node other than the last that rejected a call, preferably one that has not rejected it. */
@@ -337,9 +356,13 @@ export class NodePool {
         ...firstKey,
         otherKeys,
         connect,
-        onOpen: resolve,
+        onOpen: () => {
+          resolve();
+          if (this.epoch > 0) void this.#refresh(connection);
+        },
         onClose: () => {
           this.#noticed.delete(connection);
+          this.#reported.delete(connection);
           resolve();
         },
         onNotice: () => {
@@ -381,10 +404,23 @@ export class NodePool {
     this.#refreshing.set(connection, isInFlight);
     if (isInFlight) return;
     const layout = await connection.call.cluster.layout.query(undefined).catch(() => undefined);
-    if (layout !== undefined) this.#follow(layout);
+    if (layout !== undefined) {
+      this.#reported.set(connection, layout);
+      this.#follow(layout);
+      this.#followReplacement();
+    }
     const isOutdated = this.#refreshing.get(connection);
     this.#refreshing.delete(connection);
     if (isOutdated) await this.#refresh(connection);
+  }
+
+  /** The former members stay connected, so that the client returns to their epoch if they were only down. */
+  #followReplacement(): void {
+    const reports = this.#open.map((connection) => this.#reported.get(connection));
+    const layout = this.#layout && replacementOf(this.#layout, reports);
+    if (layout === undefined || this.#closed) return;
+    this.#layout = undefined;
+    this.#follow(layout);
   }
 
   /** Connects to the members of a layout, and lets go of those that are in it no longer. */

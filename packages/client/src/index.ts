@@ -9,7 +9,7 @@ export {
   type WriteLevel,
   type WriteOrder,
 } from '@mendlog/core';
-export type { TailCursor, TailGap, TailPlace } from '@mendlog/transport/tail';
+export type { LostRecord, TailCursor, TailGap, TailPlace } from '@mendlog/transport/tail';
 export type {
   AppendOptions,
   CallOptions,
@@ -32,6 +32,7 @@ export type {
   CreatePartitionOptions,
   PartitionDetails,
   PartitionTotals,
+  UpdateOptions,
 } from './partition-options.js';
 export type { ReadRecord } from './record-decoder.js';
 export type { CountOptions, CountResult, SearchHit, SearchOptions } from './search.js';

@@ -2,6 +2,7 @@
  * Lists and administers partitions. Any node forwards a change to the partition's coordinator. Changes are
  * never retried: after a lost connection the outcome is unknown, and the caller decides what to do.
  */
+
 import { isDraining, MendlogError, mergePartitions, unlessUnreachable } from '@mendlog/core';
 import type { Partitions } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
@@ -12,6 +13,7 @@ import type {
   CreatePartitionOptions,
   PartitionDetails,
   PartitionTotals,
+  UpdateOptions,
 } from './partition-options.js';
 
 const PAGE_PARTITIONS = 1000;
@@ -35,6 +37,12 @@ export class PartitionChanges {
   configure(partitionId: string, { signal, ...settings }: ConfigureOptions): Promise<PartitionDetails> {
     return this.#request(partitionId, signal, (calls) =>
       calls.configure.mutate({ partitionId, ...settings }, { signal }),
+    );
+  }
+
+  update(partitionId: string, { signal, ...patch }: UpdateOptions): Promise<PartitionDetails> {
+    return this.#request(partitionId, signal, (calls) =>
+      calls.update.mutate({ partitionId, ...patch }, { signal }),
     );
   }
 

@@ -1,5 +1,5 @@
 /** Partition details, and options for administering partitions. */
-import type { PartitionOptions, PartitionSettings } from '@mendlog/core';
+import type { PartitionOptions, PartitionSettings, SettingsPatch } from '@mendlog/core';
 import { namesOf } from './option-names.js';
 
 export interface ChangeOptions {
@@ -9,6 +9,9 @@ export interface ChangeOptions {
 
 /** Omitted settings use the cluster defaults. */
 export interface ConfigureOptions extends PartitionSettings, ChangeOptions {}
+
+/** Omitted settings and limits stay as they are, and null removes one. */
+export interface UpdateOptions extends SettingsPatch, ChangeOptions {}
 
 /** `replicationFactor`, the number of nodes that store the partition, cannot be changed later. */
 export interface CreatePartitionOptions extends PartitionOptions, ChangeOptions {}
@@ -37,5 +40,6 @@ const SETTING_OPTIONS = { ...CHANGE_OPTIONS, consistency: true, retention: true,
 export const CHANGE_OPTION_NAMES = {
   change: namesOf<ChangeOptions>(CHANGE_OPTIONS),
   configure: namesOf<ConfigureOptions>(SETTING_OPTIONS),
+  update: namesOf<UpdateOptions>(SETTING_OPTIONS),
   create: namesOf<CreatePartitionOptions>({ ...SETTING_OPTIONS, replicationFactor: true }),
 };

@@ -1,4 +1,5 @@
 /** The client's handle to a partition: append, put, get, delete, read, scan and tail, with typed values. */
+
 import {
   checkConsumerName,
   checkPartitionName,
@@ -48,6 +49,7 @@ import type { GetBatcher } from './key-read-batcher.js';
 import { checkNames } from './option-names.js';
 import type { OrderedAppends } from './ordered-appends.js';
 import type { PartitionChanges } from './partition-admin.js';
+import type { UpdateOptions } from './partition-options.js';
 import {
   CHANGE_OPTION_NAMES,
   type ChangeOptions,
@@ -354,6 +356,12 @@ export class Partition<T> {
   async configure(options: ConfigureOptions): Promise<PartitionDetails> {
     checkNames('configure', options, CHANGE_OPTION_NAMES.configure);
     return await this.#options.changes.configure(this.name, snapshot(options));
+  }
+
+  /** Changes only the options and retention limits that are named; null removes one. Rejects like `configure()`. */
+  async update(options: UpdateOptions): Promise<PartitionDetails> {
+    checkNames('update', options, CHANGE_OPTION_NAMES.update);
+    return await this.#options.changes.update(this.name, snapshot(options));
   }
 
   /** Removes all records up to and including this version or counter. Rejects like `configure()`. */

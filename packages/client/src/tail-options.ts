@@ -2,6 +2,7 @@
 
 import { type MendlogError, toMendlogError } from '@mendlog/core';
 import { untilAborted } from '@mendlog/transport/abort-signals';
+import type { LostRecord } from '@mendlog/transport/tail';
 import {
   checkCursor,
   isTransient,
@@ -33,6 +34,8 @@ export interface TailOptions {
    * unless this throws. By default, Node.js prints a warning.
    */
   readonly onGap?: ((gap: TailGap) => void) | undefined;
+  /** Called for each record of which no replica has an intact copy. By default, Node.js prints a warning. */
+  readonly onLost?: ((record: LostRecord) => void) | undefined;
   /** Called for each record that the codec cannot decode, which is skipped. By default, throws MALFORMED. */
   readonly onUnreadable?: ((error: MendlogError) => void) | undefined;
 }
@@ -43,6 +46,7 @@ export const TAIL_OPTION_NAMES = namesOf<TailOptions>({
   signal: true,
   onBegin: true,
   onGap: true,
+  onLost: true,
   onUnreadable: true,
 });
 
@@ -65,14 +69,15 @@ export function openTail(
   {
     from = 'now',
     onGap = gapWarning(),
+    onLost = lossWarning(),
     windowBytes,
     ...options
   }: TailOptions &
-    Pick<TailSettings, 'startsAfter' | 'hasWaited' | 'ignoresLowWater' | 'onCaughtUp'> & {
+    Pick<TailSettings, 'startsAfter' | 'hasWaited' | 'ignoresLowWater' | 'onCaughtUp' | 'onBlocked'> & {
       readonly windowBytes?: number;
     },
 ): Tail {
-  return new Tail(partition, nodesOf(pool, partition, windowBytes), { ...options, from, onGap });
+  return new Tail(partition, nodesOf(pool, partition, windowBytes), { ...options, from, onGap, onLost });
 }
 
 function nodesOf(pool: NodePool, partition: string, windowBytes: number | undefined): TailNodes {
@@ -112,5 +117,16 @@ function gapWarning(): (gap: TailGap) => void {
     const what = cause === 'trim' ? 'records that were trimmed' : 'deletions that were purged';
     const message = `a tail of ${partition} may have missed ${what} (counters ${from} to ${to}): pass onGap to handle this`;
     process.emitWarning(message, { code: 'MENDLOG_TAIL_GAP' });
+  };
+}
+
+/** The default for `onLost`. It warns once, because a compressed block holds thousands of records. */
+function lossWarning(): (record: LostRecord) => void {
+  let hasWarned = false;
+  return ({ partition, version }) => {
+    if (hasWarned) return;
+    hasWarned = true;
+    const message = `record ${version} of ${partition} is corrupt on all replicas, and was skipped, as later ones may be: pass onLost to handle this`;
+    process.emitWarning(message, { code: 'MENDLOG_RECORD_LOST' });
   };
 }

@@ -50,15 +50,21 @@ export class ImportConflicts {
 
   /**
    * Decides whether to store the record as it is, to write its value under a new version, or neither. `present` is
-   * the record of `holder`, unless that is corrupt.
+   * the record of `holder`, unless that is corrupt. `isUndone`: the source knows that a restore has undone the holder.
    */
-  resolve(record: LogRecord, holder: Version, present: LogRecord | undefined): 'store' | 'rewrite' | 'skip' {
+  resolve(
+    record: LogRecord,
+    holder: Version,
+    present: LogRecord | undefined,
+    isUndone = false,
+  ): 'store' | 'rewrite' | 'skip' {
     const order = compareVersions(record.version, holder);
     if (order === 0) return 'skip';
     const isSame = present !== undefined && hasSameValue(present, record);
     const isLater =
       this.#writers.has(holder.origin) || record.timeMs > (present?.timeMs ?? Number.POSITIVE_INFINITY);
-    const action = this.#overwrite && !isSame ? 'rewrite' : order > 0 && isLater ? 'store' : 'skip';
+    const action =
+      (this.#overwrite || isUndone) && !isSame ? 'rewrite' : order > 0 && isLater ? 'store' : 'skip';
     if (isSame) return action;
     if (action === 'skip') this.kept++;
     else this.replaced++;

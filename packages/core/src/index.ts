@@ -124,7 +124,9 @@ export {
   holdsAbove,
   listsToAccept,
   type PartitionSettings,
+  type SettingsPatch,
   settledEntry,
+  updatedEntry,
 } from './catalog/entry-content.js';
 export { mergePartitions } from './catalog/merge-partitions.js';
 export { placedGroups } from './catalog/placed-groups.js';
@@ -152,6 +154,7 @@ export {
   checkDeadLetter,
   deadLetterKey,
   importedUntilKey,
+  RESTRICTION_PREFIX,
 } from './consumers/consumer-names.js';
 export { type Handled, handledRecords } from './consumers/handled-records.js';
 export { type Caller, NO_DEADLINE, requestAbandoned } from './coordination/caller.js';
@@ -288,6 +291,7 @@ export {
   type NodeFacts,
   planMove,
 } from './membership/plan-move.js';
+export { replacementOf } from './membership/replaced-cluster.js';
 export { nearestName } from './nearest-name.js';
 export {
   type ClusterLayout,
@@ -328,6 +332,7 @@ export type {
 } from './ports/store.js';
 export type {
   ChangeTracking,
+  CorruptVersions,
   FingerprintSource,
   IntegrityFinding,
   IntegrityStep,

@@ -12,13 +12,13 @@ import type { NodeOptions } from './config/node-options.js';
 import { checkStoreTags } from './custom-engine-check.js';
 import { NO_NOTES, type NodeNotes } from './replication/ports/node-metadata.js';
 import type { StoragePorts } from './replication/ports/ports.js';
-import { type ChosenSecrets, chooseSecrets } from './startup/choose-secret.js';
+import { type ChosenSecrets, chooseSecrets, correctGuess } from './startup/choose-secret.js';
 import { expectSameCluster } from './startup/cluster-probe.js';
 import type { BackupOptions } from './storage/backup/create-backup.js';
 import type { BackupManifest } from './storage/backup/manifest.js';
 import { loadTrustedTime, saveTrustedTime } from './storage/data-dir/clock-file.js';
 import { loadTokens, saveTokens } from './storage/data-dir/tokens-file.js';
-import { openStore } from './storage/open-store.js';
+import { isUnused, openStore, setAsideUnused } from './storage/open-store.js';
 
 interface StoreDisk {
   readonly isIndexCorrupt: boolean;
@@ -64,28 +64,40 @@ async function storeInFolder(
   { id, recover, compression }: NodeOptions,
   { kernel, secrets: given, previous, peerUrls, seeds, address, log }: StorageContext,
 ): Promise<NodeStore> {
-  const secrets = await chooseSecrets({ dataDir, peerUrls, seeds }, { kernel, secrets: given, previous });
+  const readings = { kernel, secrets: given, previous };
+  let secrets = await chooseSecrets({ dataDir, peerUrls, seeds }, readings);
   await expectSameCluster(dataDir, peerUrls, connectionKey(kernel, secrets.accepted[0]));
   const onDamage = (what: string): void => log.warn('detected corruption in the store', { what });
-  const store = openStore({
-    dataDir,
-    nodeId: id,
-    kernel,
-    secret: secrets.hashSecret,
-    sealedSecret: secrets.sealed,
-    address,
-    recover,
-    compresses: compression !== 'none',
-    onDamage,
-    onJournalFailure: (error) =>
-      log.warn('the journal could not be written or removed', { error, folder: dataDir }),
-    onCompressionFailure: (error) =>
-      log.warn('records could not be compressed; it will be tried again', { error, folder: dataDir }),
-    onDiskTrouble: (reason) => {
-      if (reason === undefined) log.info('the disk accepts writes again');
-      else log.warn('the disk refuses writes', { reason, folder: dataDir });
-    },
-  });
+  const open = ({ hashSecret, sealed }: ChosenSecrets) =>
+    openStore({
+      dataDir,
+      nodeId: id,
+      kernel,
+      secret: hashSecret,
+      sealedSecret: sealed,
+      address,
+      recover,
+      compresses: compression !== 'none',
+      onDamage,
+      onJournalFailure: (error) =>
+        log.warn('the journal could not be written or removed', { error, folder: dataDir }),
+      onCompressionFailure: (error) =>
+        log.warn('records could not be compressed; it will be tried again', { error, folder: dataDir }),
+      onDiskTrouble: (reason) => {
+        if (reason === undefined) log.info('the disk accepts writes again');
+        else log.warn('the disk refuses writes', { reason, folder: dataDir });
+      },
+    });
+  let store = open(secrets);
+  if (isUnused(store)) {
+    const corrected = await correctGuess(secrets, [...peerUrls, ...seeds], readings).catch(() => undefined);
+    if (corrected !== undefined) {
+      await store.close();
+      const place = setAsideUnused(dataDir, id);
+      log.warn('the empty store was keyed differently from those of its peers, and is replaced', { place });
+      [store, secrets] = [open(corrected), corrected];
+    }
+  }
   await store.ready();
   const storedTokens = () => loadTokens(dataDir, onDamage);
   const notes: NodeNotes = {

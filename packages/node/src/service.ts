@@ -1,6 +1,6 @@
 /** The in-process API of an embedded node: the network calls as plain functions. */
 
-import type { PackedGroup, PartitionOptions } from '@mendlog/core';
+import type { PackedGroup, PartitionOptions, SettingsPatch } from '@mendlog/core';
 import type { Health, Layout, Summary } from './calls/cluster/procedures.js';
 import type { NodeHandlers } from './calls/handler-table.js';
 import type { HintStats, HintsPage } from './calls/hints/procedures.js';
@@ -44,6 +44,7 @@ export interface Service extends RecordService {
   partition(partition: string): Promise<PartitionDetails>;
   createPartition(partition: string, options: PartitionOptions): Promise<PartitionDetails>;
   configurePartition(partition: string, options: PartitionOptions): Promise<PartitionDetails>;
+  updatePartition(partition: string, patch: SettingsPatch): Promise<PartitionDetails>;
   trimPartition(partition: string, to: number): Promise<PartitionDetails>;
   dropPartition(partition: string): Promise<PartitionDetails>;
 
@@ -89,6 +90,8 @@ export function serviceOf(
       partitions.create({ partitionId, ...structuredClone(options) }, caller),
     configurePartition: async (partitionId, options) =>
       partitions.configure({ partitionId, ...structuredClone(options) }, caller),
+    updatePartition: async (partitionId, patch) =>
+      partitions.update({ partitionId, ...structuredClone(patch) }, caller),
     trimPartition: async (partitionId, to) => partitions.trim({ partitionId, to }, caller),
     dropPartition: async (partitionId) => partitions.drop({ partitionId }, caller),
     merkleBuild: async (partitionId, nodeUrl) => merkle.build({ partitionId, nodeUrl }, caller),

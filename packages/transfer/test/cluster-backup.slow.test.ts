@@ -179,7 +179,7 @@ test('backup: it warns if its location holds the backups of other partitions', a
   await backupCluster(cluster.client, { to: folder.path });
   const { id, warnings } = await backupCluster(cluster.client, { to: folder.path });
   expect(warnings).toEqual([]);
-  await backupCluster(other.client, { to: folder.path });
+  await backupCluster(other.client, { to: folder.path, newCluster: true });
   expect((await restoreCluster(other.client, { from: folder.path })).warnings).toEqual([
     expect.stringContaining(`none of the partitions of ${id}`),
   ]);

@@ -41,6 +41,18 @@ export async function runReset(
   return 0;
 }
 
+export async function runRestrict(
+  [partition, name]: Named,
+  { tokens, ...options }: ClusterOptions & { readonly tokens: readonly string[] | null },
+  signal: AbortSignal,
+): Promise<number> {
+  await using cluster = await runningCluster(options, signal);
+  await cluster.client.consumers.restrict(partition, name, { tokens, signal });
+  const who = tokens === null ? 'any reader' : `only ${['the cluster secret', ...tokens].join(', ')}`;
+  process.stderr.write(`consumer ${name} of ${partition} can be run by ${who}\n`);
+  return 0;
+}
+
 export async function runRemove(
   [partition, name]: Named,
   options: ClusterOptions,

@@ -17,6 +17,13 @@ export interface SettingsCommandOptions extends ClusterOptions {
   readonly waitFor?: string;
 }
 
+type Setting = 'consistency' | 'maxAge' | 'maxRecords' | 'maxBytes' | 'waitFor';
+
+/** The `--no-` form of a flag gives false. */
+export type UpdateCommandOptions = ClusterOptions & {
+  readonly [Name in Setting]?: SettingsCommandOptions[Name] | false;
+};
+
 export interface DropCommandOptions extends ClusterOptions {
   readonly yes?: boolean;
 }
@@ -55,8 +62,42 @@ export async function runConfigure(
   signal: AbortSignal,
 ): Promise<number> {
   await using cluster = await runningCluster(options, signal);
-  const settings = { ...settingsOf(options), signal };
-  printDetails(await cluster.client.partition(name).configure(settings), options);
+  const partition = cluster.client.partition(name);
+  const before = await partition.details({ signal });
+  const after = await partition.configure({ ...settingsOf(options), signal });
+  printDetails(after, options);
+  const kept = settingsIn(after);
+  const removed = [...settingsIn(before ?? after)].filter(([setting]) => !kept.has(setting));
+  if (removed.length > 0)
+    process.stderr.write(
+      `removed ${removed.map((pair) => pair.join('=')).join(', ')}; "mendlog partitions update" keeps the options that it is not given\n`,
+    );
+  return 0;
+}
+
+function settingsIn({ consistency, retention, waitFor }: PartitionDetails): Map<string, unknown> {
+  return new Map(
+    Object.entries({ consistency, ...retention, waitFor }).filter(([, value]) => value !== undefined),
+  );
+}
+
+export async function runUpdate(
+  name: string,
+  options: UpdateCommandOptions,
+  signal: AbortSignal,
+): Promise<number> {
+  const { consistency, waitFor, maxAge, maxRecords, maxBytes } = options;
+  if ((consistency ?? waitFor ?? maxAge ?? maxRecords ?? maxBytes) === undefined)
+    throw new MendlogError('BAD_REQUEST', 'name an option to change, such as --max-age 3d or --no-wait-for');
+  const patched = <Value>(value: Value | false): Value | null => (value === false ? null : value);
+  await using cluster = await runningCluster(options, signal);
+  const details = await cluster.client.partition(name).update({
+    consistency: patched(consistency),
+    waitFor: patched(waitFor),
+    retention: { maxAgeMs: patched(maxAge), maxRecords: patched(maxRecords), maxBytes: patched(maxBytes) },
+    signal,
+  });
+  printDetails(details, options);
   return 0;
 }
 

@@ -1,7 +1,8 @@
 /** The options of `partition.consume()`. */
+
 import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, checkDeadLetter, MendlogError } from '@mendlog/core';
 import { checkSignal } from '@mendlog/transport/abort-signals';
-import type { TailGap } from '@mendlog/transport/tail';
+import type { LostRecord, TailGap } from '@mendlog/transport/tail';
 import { checkNames, namesOf } from '../option-names.js';
 
 export interface ConsumeOptions {
@@ -29,6 +30,8 @@ export interface ConsumeOptions {
   readonly onError?: ((error: unknown) => void) | undefined;
   /** Called when a trim or purge has removed records that were not handled. By default, Node.js prints a warning. */
   readonly onGap?: ((gap: TailGap) => void) | undefined;
+  /** Called for each record of which no replica has an intact copy. By default, Node.js prints a warning. */
+  readonly onLost?: ((record: LostRecord) => void) | undefined;
   /** Called for each record that the codec cannot decode, which is skipped. By default, rejects with MALFORMED. */
   readonly onUnreadable?: ((error: MendlogError) => void) | undefined;
   /** Called when this process begins and ceases to be the one that consumes. */
@@ -60,6 +63,7 @@ const OPTION_NAMES = namesOf<ConsumeOptions>({
   leaseMs: true,
   onError: true,
   onGap: true,
+  onLost: true,
   onUnreadable: true,
   onActive: true,
   onCaughtUp: true,

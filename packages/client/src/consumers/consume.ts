@@ -58,7 +58,7 @@ class ActiveConsumer {
 
   async run(): Promise<void> {
     const { pool, settings, lease } = this.#running;
-    const { partition, onGap, onActive, onCaughtUp } = settings;
+    const { partition, onGap, onLost, onActive, onCaughtUp } = settings;
     using ended = this.#ended;
     const { cursor: from = 'start', startsAfter, hasWaited, ignoresLowWater } = this.#term;
     const tail = openTail(partition, pool, {
@@ -67,6 +67,8 @@ class ActiveConsumer {
       hasWaited,
       ignoresLowWater,
       onGap,
+      onLost,
+      onBlocked: settings.onError,
       onCaughtUp: onCaughtUp && ((): void => batches.flush()),
       windowBytes: Math.max(WINDOW_BYTES_MIN, settings.batchBytesMax / 2),
       signal: ended.signal,

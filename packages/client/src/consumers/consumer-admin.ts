@@ -1,5 +1,5 @@
-/** Lists, resets and removes consumers. */
-import { CONSUMERS_PARTITION, isDraining, type MendlogError } from '@mendlog/core';
+/** Lists, resets, restricts and removes consumers. */
+import { CONSUMERS_PARTITION, isDraining, MendlogError, toMendlogError } from '@mendlog/core';
 import type { ConsumerState } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connection-pool.js';
@@ -14,6 +14,8 @@ export interface Consumer {
   readonly position: number;
   /** An upper bound of the records above that. Absent while no replica responds. */
   readonly lag?: number | undefined;
+  /** The IDs of the only tokens that may run it. Absent if any reader may. */
+  readonly tokens?: readonly string[] | undefined;
 }
 
 export class ConsumerAdmin {
@@ -64,6 +66,25 @@ export class ConsumerAdmin {
     );
   }
 
+  /**
+   * Lets only the tokens with these IDs, and the cluster secret, run a consumer, which need not exist. Only `tokens: null`
+   * lifts that. Rejects with UNAVAILABLE until all nodes support it.
+   */
+  async restrict(
+    partition: string,
+    name: string,
+    { tokens, signal }: { readonly tokens: readonly string[] | null } & ChangeOptions,
+  ): Promise<void> {
+    const input = { partitionId: partition, name, tokens: structuredClone(tokens) };
+    await untilAborted(signal, () =>
+      this.#pool.request(
+        CONSUMERS_PARTITION,
+        ({ call }) => call.consumers.restrict.mutate(input, { signal }).catch(unlessUnknown),
+        isUnavailable,
+      ),
+    );
+  }
+
   /** Forgets a consumer. Rejects with NOT_FOUND, or with BAD_REQUEST while it is active. */
   async remove(partition: string, name: string, { signal }: ChangeOptions = {}): Promise<void> {
     const input = { partitionId: partition, name };
@@ -75,6 +96,15 @@ export class ConsumerAdmin {
       ),
     );
   }
+}
+
+function unlessUnknown(cause: unknown): never {
+  if (toMendlogError(cause).code !== 'NOT_FOUND') throw cause;
+  throw new MendlogError(
+    'UNAVAILABLE',
+    'restricting a consumer needs every node to run this release: upgrade them',
+    { cause },
+  );
 }
 
 /** The node is shutting down or cut off, and has changed nothing. */

@@ -1,11 +1,20 @@
 /** The catalog entry that results from each partition operation, and the nodes that must accept it. */
+
 import type { Store } from '../ports/store.js';
 import { ORIGIN_LOWEST, VERSION_HIGHEST } from '../version.js';
 import type { CatalogEntry, PartitionOptions } from './catalog-entry.js';
 import type { EntryContent } from './catalog-paxos.js';
+import type { Retention } from './retention-policy.js';
 
 /** The options that can change after a partition is created. */
 export type PartitionSettings = Omit<PartitionOptions, 'replicationFactor'>;
+
+/** A field that is omitted stays as it is, and null removes one. */
+type Patch<Fields> = { readonly [Name in keyof Fields]?: Fields[Name] | null | undefined };
+
+export interface SettingsPatch extends Patch<Omit<PartitionSettings, 'retention'>> {
+  readonly retention?: Patch<Retention> | null | undefined;
+}
 
 type Before = CatalogEntry | undefined;
 
@@ -16,6 +25,21 @@ export function createdEntry(before: Before, options: PartitionOptions): EntryCo
 /** An omitted setting reverts to the cluster default. */
 export function configuredEntry(before: Before, settings: PartitionSettings): EntryContent {
   return createdEntry(before, { ...settings, replicationFactor: before?.options.replicationFactor });
+}
+
+export function updatedEntry(before: Before, { retention, ...patch }: SettingsPatch): EntryContent {
+  const { options = {} } = before ?? {};
+  const limits = retention === null ? {} : patched<Retention>(options.retention ?? {}, retention ?? {});
+  return createdEntry(
+    before,
+    patched(options, { ...patch, retention: Object.keys(limits).length > 0 ? limits : null }),
+  );
+}
+
+function patched<Fields extends object>(fields: Fields, patch: Patch<Fields>): Fields {
+  const named = Object.entries(patch).filter(([, value]) => value !== undefined);
+  const merged = Object.entries({ ...fields, ...Object.fromEntries(named) });
+  return Object.fromEntries(merged.filter(([, value]) => value !== undefined && value !== null)) as Fields;
 }
 
 /** Keeps the placement until it is known that nothing was written since the drop. */

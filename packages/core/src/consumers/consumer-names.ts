@@ -10,6 +10,9 @@ export function importedUntilKey(partition: string): string {
   return `imported/${partition}`;
 }
 
+/** Followed by `PARTITION/NAME`. The value lists the IDs of the tokens that may run that consumer, as JSON. */
+export const RESTRICTION_PREFIX = 'tokens/';
+
 /** Excludes `.` and `..`, which a URL cannot address. */
 export const CONSUMER_NAME_PATTERN = /^(?!\.{1,2}$)[A-Za-z0-9._-]{1,100}$/;
 export const CONSUMER_NAME_RULE =

@@ -38,7 +38,9 @@ export function* handledRecords(store: Reads, request: HandledRequest): Generato
   const lastFrame = frames.at(-1);
   const to = !truncated ? request.to : lastFrame === undefined ? from : frameCounter(lastFrame);
   const corruptBefore = lowestCorrupt(store, partition);
+  const rewrites = store.integrity?.rewrites?.(partition);
   const unhandled = yield* lowestUnhandled(store, { ...request, to });
+  if (store.integrity?.rewrites?.(partition) !== rewrites) return { to: from - 1, mayContinue: false };
   // A corrupt record may have been repaired in the meantime, or found.
   const lowest = Math.min(unhandled, corruptBefore, lowestCorrupt(store, partition));
   return lowest > to ? { to, mayContinue: true } : { to: Math.max(from, lowest) - 1, mayContinue: false };
@@ -62,6 +64,10 @@ function* lowestUnhandled(store: Reads, request: HandledRequest): Generator<void
       partitions: new Set([partition]),
       ...(arrivals && { arrivals }),
     });
+    for (const { versions } of page.unreadable ?? []) {
+      for (const { counter } of versions) if (counter >= from) lowest = Math.min(lowest, counter);
+      yield;
+    }
     for (const { frame } of page.records)
       if (frameCounter(frame) >= from) lowest = Math.min(lowest, frameCounter(frame));
     if (page.atEnd || lowest === from) return lowest;

@@ -53,6 +53,8 @@ export interface Membership {
   readonly move?: Move | undefined;
   /** How the last move ended, and its first epoch. */
   readonly ended?: { readonly move: number; readonly as: 'committed' | 'aborted' } | undefined;
+  /** When the roster took effect, by the clock of the node that proposed it. Missing from earlier releases. */
+  readonly committedMs?: number | undefined;
 }
 
 export const MEMBERS_MAX = 100;
@@ -109,6 +111,10 @@ export function reverted(membership: Membership, move: Move): Membership {
   return withMove(membership, { ...move, phase: 'learning' });
 }
 
-function ended({ epoch, base }: Membership, roster: Roster, as: 'committed' | 'aborted'): Membership {
-  return { epoch: epoch + 1, base: epoch + 1, roster, ended: { move: base + 1, as } };
+function ended(
+  { epoch, base, move: _, ...kept }: Membership,
+  roster: Roster,
+  as: 'committed' | 'aborted',
+): Membership {
+  return { ...kept, epoch: epoch + 1, base: epoch + 1, roster, ended: { move: base + 1, as } };
 }

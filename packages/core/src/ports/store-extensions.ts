@@ -28,11 +28,18 @@ export interface IntegrityStep {
   readonly findings: readonly IntegrityFinding[];
 }
 
+export interface CorruptVersions {
+  readonly partition: string;
+  readonly versions: readonly Version[];
+}
+
 export interface StoreIntegrity {
   /** Verifies everything on disk in small steps, and marks what is corrupt. */
   checkSteps(): Iterator<IntegrityStep>;
   /** The records marked as corrupt. They are listed, but not returned, until they are stored again. */
-  damaged(): { readonly partition: string; readonly versions: readonly Version[] }[];
+  damaged(): CorruptVersions[];
+  /** How often a record was stored again since the store was opened. Needed by engines that set `TailPage.unreadable`. */
+  rewrites?(partition: string): number;
   /** Persists the corruption marks. */
   rememberDamaged(): Promise<void>;
   placeholders(partition: string, versions: readonly Version[]): Placeholder[];

@@ -18,7 +18,12 @@ import type { VoteNote } from '../recovery/recovery-marker.js';
 import type { RequiredTokens } from '../search/query/required-tokens.js';
 import type { RecordId, Version } from '../version.js';
 import type { RecordSource } from './record-source.js';
-import type { ChangeTracking, PartitionHandover, StoreIntegrity } from './store-extensions.js';
+import type {
+  ChangeTracking,
+  CorruptVersions,
+  PartitionHandover,
+  StoreIntegrity,
+} from './store-extensions.js';
 
 export interface PartitionSummary {
   readonly partition: string;
@@ -187,6 +192,11 @@ export interface TailPage {
   readonly cursor: ArrivalCursor;
   /** True if no flushed records follow. */
   readonly atEnd: boolean;
+  /**
+   * Set if the page has passed over corrupt data. Iterating finds the records that the store still has there, and
+   * marks them as corrupt. Each step is short, and has at most LIMITS.rangesMax of them.
+   */
+  readonly unreadable?: Iterable<CorruptVersions>;
 }
 
 /** Removes records that a peer has proved to be deleted. */

@@ -17,7 +17,7 @@ export function letRead(response: ServerResponse, origin: string | undefined): v
 export function servePreflight({ headers, method }: IncomingMessage, response: ServerResponse): boolean {
   if (method !== 'OPTIONS' || headers['access-control-request-method'] === undefined) return false;
   response.writeHead(204, {
-    'access-control-allow-methods': 'GET, HEAD, POST, PUT, DELETE',
+    'access-control-allow-methods': 'GET, HEAD, POST, PUT, PATCH, DELETE',
     'access-control-allow-headers': headers['access-control-request-headers'] ?? '*',
     'access-control-allow-private-network': 'true',
     'access-control-max-age': PREFLIGHT_S,

@@ -79,7 +79,7 @@ function operation(route: Route): JsonSchema {
       ? {
           requestBody: {
             required:
-              route.method === 'PUT' ||
+              route.method !== 'POST' ||
               protocol?.isBodyRequired === true ||
               (inBody.required ?? []).length > 0 ||
               inBody.oneOf !== undefined,
@@ -107,7 +107,7 @@ function operation(route: Route): JsonSchema {
 }
 
 function carriesBody({ method }: Route): boolean {
-  return method === 'POST' || method === 'PUT';
+  return method !== 'GET' && method !== 'DELETE';
 }
 
 /** The body need not repeat path parameters. */

@@ -55,7 +55,7 @@ async function readInput(
   route: Route,
 ): Promise<Record<string, unknown>> {
   const { request, intake } = exchange;
-  if (route.method !== 'POST' && route.method !== 'PUT') {
+  if (route.method === 'GET' || route.method === 'DELETE') {
     if (hasBody(request)) await refuseBody(exchange, route);
     return query;
   }
@@ -66,8 +66,8 @@ async function readInput(
       'BAD_REQUEST',
       `${route.method} ${route.path} takes no query: ${inQuery} belongs in the body`,
     );
-  // PUT replaces existing state, and curl sends no body when it cannot read the file.
-  if (body === undefined && route.method === 'PUT')
+  // PUT and PATCH change existing state, and curl sends no body when it cannot read the file.
+  if (body === undefined && route.method !== 'POST')
     throw new MendlogError('BAD_REQUEST', `${route.method} ${route.path} requires a body, even if only {}`);
   return body ?? {};
 }

@@ -63,6 +63,8 @@ export class PresentValues {
   #frameToStore(frame: Uint8Array, record: LogRecord, state: KeyState | undefined): Uint8Array | undefined {
     const holder = typeof state === 'object' ? state.version : undefined;
     if (holder === undefined) {
+      if (record.tombstone && record.version.counter <= this.#store.purgedTo(this.#partition))
+        return undefined;
       this.#checkOthers(record);
       return frame;
     }

@@ -1,9 +1,11 @@
 /** Derives the handlers that forward a call from the `route` of its declaration. */
+
 import { CONSUMERS_PARTITION } from '@mendlog/core';
 import type { Mutation, Query } from '@mendlog/transport/calls';
 import { coordinatorOf } from '../replication/coordinator/choose-coordinator.js';
 import { rerouted } from '../replication/coordinator/reroute.js';
 import { type NamesPartition, partitionIn, type Route } from '../replication/protocol/call-policy.js';
+import { callerTokenOf, type ForwardedToken } from '../replication/protocol/identity.js';
 import { forwardedFor, type RequestCaller } from '../replication/protocol/request-caller.js';
 import type { Replica } from '../replication/replica-lifecycle.js';
 import type { NodeCalls } from './all-calls.js';
@@ -52,10 +54,12 @@ export function routedOnNode(replica: Replica<NodeCalls>, handlers: NodeHandlers
 
 function senderOf(
   call: NamedCall,
-  input: unknown,
+  given: unknown,
   caller: RequestCaller,
 ): (calls: NodeCalls) => Promise<unknown> {
-  const { type, isCancellable } = call.declared;
+  const { type, isCancellable, forwardsToken } = call.declared;
+  const fields = given as ForwardedToken;
+  const input = forwardsToken ? { ...fields, callerToken: callerTokenOf(caller.identity, fields) } : given;
   return (calls) => {
     const remote = entryOf<Query<unknown, unknown> & Mutation<unknown, unknown>>(calls, call);
     const options = isCancellable ? forwardedFor(caller) : {};

@@ -16,7 +16,7 @@ import {
 import { admitRequest, type CallContext, type Declaration, handleAdmitted, t } from './call-pipeline.js';
 import { trpcCodeOf } from './error-shape.js';
 
-type Method = 'GET' | 'POST' | 'PUT' | 'DELETE';
+type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
 /** `:name` stands for one path segment. */
 export type Place = `${Method} /${string}`;
 

@@ -42,6 +42,7 @@ import { TokenSync } from '../replication/tokens/token-sync.js';
 import { SERVER_DEFAULTS, SERVER_SETTINGS, type ServerOptions } from '../settings/server-settings.js';
 import { checkedOption } from '../settings/setting.js';
 import { chooseGatewaySecrets } from '../startup/choose-secret.js';
+import { followReplacement } from './follow-replacement.js';
 import { gatewayRecords } from './gateway-records.js';
 
 export interface GatewayOptions extends ServerOptions {
@@ -108,6 +109,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     ...key,
     otherKeys,
     log,
+    onResponse: followReplacement(runtime, view, log),
   });
   const clocks = new Clocks({ runtime, peers, view, log });
   warnOfOtherLayouts(peers, layout, log);

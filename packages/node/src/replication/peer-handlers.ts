@@ -16,6 +16,7 @@ import {
   serveItems,
   serveSymbols,
   streamedPage,
+  toMendlogError,
   unpackRecordItems,
   type VersionRange,
 } from '@mendlog/core';
@@ -37,7 +38,6 @@ import { packPages } from './protocol/packed-pages.js';
 import { packSnapshots, storeSnapshots, unpackSnapshots } from './protocol/packed-snapshots.js';
 import type { peer } from './protocol/peer-procedures.js';
 import { serveRanges } from './protocol/range-server.js';
-import { expectRestorable } from './recovery/mixed-backups.js';
 import { heldChanges } from './replica/partition-updates.js';
 import { RootPages } from './replica/root-pages.js';
 import type { Replica } from './replica-lifecycle.js';
@@ -82,6 +82,11 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
     purged,
     position: historyChecks?.position,
   });
+  /** A move's status shows an error beside the node that has made the call. */
+  const naming = (cause: unknown): never => {
+    const { code, message, details } = toMendlogError(cause);
+    throw new MendlogError(code, `on ${nodeId}, ${message}`, { details, cause });
+  };
   const roots = new RootPages(store);
   /** Only a node of this cluster may bring an epoch. Throws BAD_CONFIG. */
   const follow = (sender: HeartbeatRequest, state: Membership | undefined): void => {
@@ -89,7 +94,7 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
       admission.expectCompatible(sender);
       if (state === undefined || !view.isNews(state)) return;
       if (historyChecks?.cluster.admit(sender, 'request') === false) return;
-      expectRestorable(options, sender, state);
+      options.rejoinGuard.admit(sender, state);
       view.adopt(state);
     } catch (thrown) {
       admission.warnOnce(messageOf(thrown));
@@ -125,6 +130,7 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
         exchanges: true,
         hasSafeRecovery: true,
         hasConsumers: true,
+        hasRestrictions: true,
         hasFingerprints: fingerprints !== undefined,
         hintsFor: hints.targets,
         ...(hints.hasPayloads && { hasPayloads: true }),
@@ -292,12 +298,12 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
       return membershipLedger.respond(epoch, ballot, value);
     },
     async barrier() {
-      await membershipLedger.barrier();
+      await membershipLedger.barrier().catch(naming);
       if (recovery.greeting.votes) return store.storeId;
       throw new MendlogError('NO_VOTE', `${nodeId} is still recovering`);
     },
     arrivals: ({ partition, after }) => arrivalsOf(store, partition, after),
-    trimmedKeys: async ({ trims }) => ({ keys: await trimmedKeysOf(store, trims) }),
+    trimmedKeys: async ({ trims }) => ({ keys: await trimmedKeysOf(store, trims).catch(naming) }),
   };
   return handlersInEpoch(handlers, view);
 }

@@ -32,7 +32,8 @@ export async function startReplica<Calls extends PeerCalls>(
   if (membership === undefined && context.seeds.length === 0) await checkLayout(context, context.layout);
   const cluster = { ...context, ...startClusterParts<Calls>(context) };
   const repair = { ...cluster, ...startRepairParts(cluster) };
-  return { ...repair, ...startServingParts(repair), ...startMoveParts(repair) };
+  const serving = { ...repair, ...startServingParts(repair) };
+  return { ...serving, ...startMoveParts(serving) };
 }
 
 /** Fetches catalog, watermarks and tokens from live peers before serving. Rejects with BAD_CONFIG. */

@@ -43,6 +43,28 @@ export async function chooseSecrets(
   let opened = openSecret(dataDir, kernel, [...candidates, development]);
   if (opened === undefined && seeds.length > 0) opened = await secretOfSeeds(seeds, readings, isDevelopment);
   else if (opened === undefined && !isDevelopment) opened = (await secretOfPeers(peerUrls, readings)).opened;
+  return chosenBy(readings, opened);
+}
+
+/**
+ * An empty node that starts before its peers has to guess that the current secret is the hash secret. If that is
+ * how `chosen` may have come about, and a peer has another, resolves to the secrets that the node should have.
+ */
+export async function correctGuess(
+  { hashSecret, accepted }: ChosenSecrets,
+  peerUrls: readonly string[],
+  readings: Readings,
+): Promise<ChosenSecrets | undefined> {
+  const isDevelopment = Buffer.compare(readings.secrets.meant, clusterSecret(undefined, '127.0.0.1')) === 0;
+  if (isDevelopment || Buffer.compare(hashSecret, accepted[0]) !== 0) return undefined;
+  const found = await Promise.all(peerUrls.map((url) => secretOfPeers([url], readings)));
+  const other = found.find(
+    ({ opened }) => opened !== undefined && Buffer.compare(opened.hashSecret, hashSecret) !== 0,
+  );
+  return other && chosenBy(readings, other.opened);
+}
+
+function chosenBy(readings: Readings, opened: OpenedSecret | undefined): ChosenSecrets {
   const accepted = acceptedOf(readings, opened?.by);
   const { hashSecret = accepted[0] } = opened ?? {};
   const isPlain = accepted.length === 1 && Buffer.compare(hashSecret, accepted[0]) === 0;

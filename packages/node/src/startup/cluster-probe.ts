@@ -5,7 +5,7 @@ import { readMeta, type StoreMeta } from '../storage/data-dir/meta-file.js';
 import { probeNode } from './probe-node.js';
 
 /** A slower peer is checked later, on its first heartbeat. */
-const PROBE_MS = 500;
+const PROBE_MS = 2000;
 
 /** Rejects with BAD_CONFIG if a majority of the nodes has another history. Only reads meta.json. */
 export async function expectSameCluster(

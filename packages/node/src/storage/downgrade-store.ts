@@ -2,13 +2,22 @@
 
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { MendlogError } from '@mendlog/core';
+import {
+  CONSUMERS_PARTITION,
+  frameIsTombstone,
+  keyRangeOf,
+  keyText,
+  LIMITS,
+  MendlogError,
+  RESTRICTION_PREFIX,
+} from '@mendlog/core';
 import { lockDataDir } from './data-dir/data-dir-lock.js';
 import { flushFolder } from './data-dir/durable-file.js';
 import { dataDirError } from './data-dir/make-data-dir.js';
-import { LEGACY_FORMAT } from './data-dir/meta-file.js';
+import { LEGACY_FORMAT, readMeta, STORE_FORMAT } from './data-dir/meta-file.js';
 import { loadTokens, saveLegacyTokens } from './data-dir/tokens-file.js';
 import { freeBytes } from './lmdb/store-error.js';
+import { LmdbStore } from './lmdb-store.js';
 import type { ArrivalLog } from './log/arrival-log.js';
 import { openLog } from './open-log.js';
 import { lastArrivalOf } from './packs/addresses.js';
@@ -22,6 +31,7 @@ const EXPANSION = 1.5;
 /** Safe to interrupt: meta.json changes last, and until then this release converts the directory back. */
 export async function downgradeStore(options: LmdbStoreOptions): Promise<void> {
   const { dataDir, nodeId, onDamage = () => {} } = options;
+  await expectNoRestriction(options);
   const lock = lockDataDir(dataDir, { node: nodeId });
   let opened: ArrivalLog | undefined;
   try {
@@ -63,6 +73,35 @@ export async function downgradeStore(options: LmdbStoreOptions): Promise<void> {
   } finally {
     await opened?.close();
     lock.release();
+  }
+}
+
+/** Rejects with BAD_CONFIG if a consumer is restricted to certain tokens. */
+async function expectNoRestriction(options: LmdbStoreOptions): Promise<void> {
+  if (readMeta(options.dataDir).format !== STORE_FORMAT) return;
+  const store = LmdbStore.open({ ...options, compresses: false });
+  try {
+    await store.ready();
+    let after: string | undefined;
+    do {
+      const keys = store.listKeys(
+        CONSUMERS_PARTITION,
+        keyRangeOf({ prefix: RESTRICTION_PREFIX, after, limit: LIMITS.rangesMax }),
+      );
+      const names = keys.map((key) => keyText(key.subarray(1)));
+      const live = keys.findIndex(
+        (key) => !store.readKeys(CONSUMERS_PARTITION, [key], 1).every(frameIsTombstone),
+      );
+      const [, partition, name] = names[live]?.split('/') ?? [];
+      if (name !== undefined)
+        throw new MendlogError(
+          'BAD_CONFIG',
+          `the consumer ${name} of ${partition} is restricted to certain tokens, which earlier releases ignore; run "mendlog consumers unrestrict" first`,
+        );
+      after = names.at(-1);
+    } while (after !== undefined);
+  } finally {
+    await store.close();
   }
 }
 

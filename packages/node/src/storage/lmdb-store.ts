@@ -314,9 +314,9 @@ export class LmdbStore extends StoreReads implements Store {
   }
 
   async putMembership(note: MembershipNote): Promise<void> {
-    const { log, meta } = this.#parts;
+    const { log, lineage } = this.#parts;
     await log.side.putMembership(note);
-    if (note.membership !== undefined && meta.current.hasEpochs !== true) meta.update({ hasEpochs: true });
+    if (note.membership !== undefined) lineage.markHasEpochs();
   }
 
   catalog(): CatalogSlot[] {
@@ -357,6 +357,10 @@ export class LmdbStore extends StoreReads implements Store {
   ): Promise<IntegrityReport> {
     await this.cleaned();
     return await reportOf(this.checkSteps(), options);
+  }
+
+  rewrites(partition: string): number {
+    return this.#parts.partitions.get(partition)?.rewrites ?? 0;
   }
 
   /** Records that are known to be corrupt and have not been repaired yet. */

@@ -8,7 +8,6 @@ import type { GoneRecords } from './index/change-writer.js';
 import { IndexFollower } from './index/index-follower.js';
 import { markForRebuild, openFollowedIndex } from './index/open-index.js';
 import type { VersionIndex } from './index/version-index.js';
-import { CorruptPacks } from './integrity/corrupt-packs.js';
 import { DiskDamage } from './integrity/disk-damage.js';
 import { LostRanges } from './integrity/lost-ranges.js';
 import type { DiskWatch } from './lmdb/disk-watch.js';
@@ -119,13 +118,14 @@ export function openParts(options: LmdbStoreOptions, { opened, checkOpen }: Open
   const reader = new RecordReader({ log, index, kernel, flushed });
   const lineage = new StoreLineage({ meta, log, partitions, flushed: () => reader.flushed });
   const fingerprints = new Fingerprints(partitions, reader, kernel);
-  const corruptPacks = new CorruptPacks({ index, reader, checkOpen });
   const tail = new TailReader({
     storeId: () => lineage.storeId,
     log,
     kernel,
     partitions,
-    onCorruptPack: (pack, states) => corruptPacks.check(pack, states),
+    index,
+    reader,
+    checkOpen,
   });
   const listeners = new ArrivalListeners();
   const arrivalEnd = () => tail.end(reader.flushed);

@@ -2,9 +2,11 @@
  * Opens a node's store. If the log is so corrupt that its acknowledged writes are unknown, the store is set
  * aside for inspection and the node starts empty: its peers have the records.
  */
+
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
+import { lockDataDir } from './data-dir/data-dir-lock.js';
 import { renamePatiently } from './data-dir/durable-file.js';
 import { LmdbStore } from './lmdb-store.js';
 import type { LmdbStoreOptions } from './store-options.js';
@@ -19,6 +21,26 @@ export function openStore(options: LmdbStoreOptions): LmdbStore {
     const place = setAside(options.dataDir, damage);
     options.onDamage?.(`${damage.message}; it is set aside in ${place}, and this node starts empty`);
   });
+}
+
+/** Whether an earlier process has created the store, and neither it nor a peer has stored anything. */
+export function isUnused(store: LmdbStore): boolean {
+  const { isReopened, hasData } = store.lineage;
+  if (!isReopened || hasData || store.membership()?.membership !== undefined) return false;
+  return store.catalog().length + store.hintTargets().length === 0;
+}
+
+/** The store must be closed. Returns where it is now. */
+export function setAsideUnused(dataDir: string, node: string): string {
+  const lock = lockDataDir(dataDir, { node });
+  try {
+    return setAside(
+      dataDir,
+      new MendlogError('BAD_CONFIG', `the empty store in ${dataDir} has to be replaced`),
+    );
+  } finally {
+    lock.release();
+  }
 }
 
 function setAside(dataDir: string, cause: MendlogError): string {

@@ -24,6 +24,8 @@ export class PartitionState {
   readonly holders = new KeyHolders();
   readonly leaving = new SupersededRecords();
   readonly damaged = new CorruptRecordSet(() => this.onDamaged());
+  /** See StoreIntegrity. */
+  rewrites = 0;
   /** It changes only when the partition is discarded. */
   name: string;
   readonly id: number;

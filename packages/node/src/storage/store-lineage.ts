@@ -84,6 +84,14 @@ export class StoreLineage implements Lineage {
     if (this.#parts.meta.current.hasData !== true) this.#note({ hasData: true });
   }
 
+  markHasEpochs(): void {
+    if (this.#parts.meta.current.hasEpochs !== true) this.#note({ hasEpochs: true });
+  }
+
+  get isReopened(): boolean {
+    return this.#runs.length > 1;
+  }
+
   get isRenewed(): boolean {
     return this.#parts.meta.current.isRenewed === true;
   }

@@ -1,5 +1,13 @@
 // Authorization: every route and call with every kind of token, on a node and on a gateway.
-import { encodeDraft, encodePacked, LIMITS, MendlogError, packItems, putKey } from '@mendlog/core';
+import {
+  encodeDraft,
+  encodePacked,
+  LIMITS,
+  MendlogError,
+  packItems,
+  putKey,
+  rangeOfCounters,
+} from '@mendlog/core';
 import { createGateway, type NodeCalls, type NodeOptions, type TokenFacts } from '@mendlog/node';
 import { Connection } from '@mendlog/transport/connection';
 import { ownerProof } from '@mendlog/transport/psk';
@@ -40,16 +48,20 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'partitions.get': ['read', 'append', 'put', 'delete', 'administer'],
   'partitions.create': ['administer'],
   'partitions.configure': ['administer'],
+  'partitions.update': ['administer'],
   'partitions.trim': ['administer'],
   'partitions.drop': ['administer'],
   'consumers.list': ['any'],
   'consumers.reset': ['administer'],
+  'consumers.restrict': ['administer'],
   'consumers.remove': ['administer'],
   'leases.renew': ['read'],
   'transfer.describe': ['read'],
   'transfer.segments': ['read'],
   'transfer.load': [],
   'transfer.tokens': [],
+  'transfer.founders': [],
+  'transfer.lost': ['read'],
   'transfer.loadTokens': [],
   'cluster.layout': ['any'],
   'cluster.health': ['any', 'nobody'],
@@ -106,15 +118,19 @@ const inputOf = (partitionId: string): Readonly<Record<string, object>> => ({
   'batches.entries': { partition: partitionId, range: { prefix: '', limit: 1 } },
   'consumers.reset': { partitionId, name: 'c', to: 'start' },
   'consumers.remove': { partitionId, name: 'c' },
+  'consumers.restrict': { partitionId, name: 'c', tokens: null },
   'leases.renew': { partitionId, name: 'c', owner: 'o', release: true },
   'transfer.describe': { partition: partitionId, consistency: 'ONE' },
   'transfer.segments': { partition: partitionId, consistency: 'ONE', from: 1 },
   'transfer.load': { partition: partitionId, packed: encodePacked([]) },
   'transfer.tokens': { after: '' },
+  'transfer.founders': {},
+  'transfer.lost': { partition: partitionId, range: rangeOfCounters({ from: 1, to: 1 }) },
   'transfer.loadTokens': { tokens: [] },
   'partitions.get': { partitionId },
   'partitions.create': { partitionId },
   'partitions.configure': { partitionId },
+  'partitions.update': { partitionId },
   'partitions.trim': { partitionId, to: 0 },
   'partitions.drop': { partitionId },
 });
@@ -220,9 +236,10 @@ describe('access', () => {
           for (const [call, input] of Object.entries(inputOf(partition))) {
             const [subject = '', name = ''] = call.split('.');
             const asked = Reflect.get(Reflect.get(connection.call, subject), name);
-            const isQuery = /\.(get|read|scan|tailEnd|records|count|entries|describe|segments|tokens)$/.test(
-              call,
-            );
+            const isQuery =
+              /\.(get|read|scan|tailEnd|records|count|entries|describe|segments|lost|founders|tokens)$/.test(
+                call,
+              );
             const outcome = await codeOf(() => (isQuery ? asked.query(input) : asked.mutate(input)));
             const isAllowed = partition === 'mine' && ALLOWED[call]?.includes(operation);
             const got = outcome === 'FORBIDDEN' ? 'refused' : 'taken';

@@ -191,7 +191,7 @@ test('origin guard: a node rejects other origins on every endpoint, and lets an 
   const answer = await ask('/api/keys/p/k', APP, question);
   expect([answer.status, answer.headers.get('access-control-allow-methods')]).toEqual([
     204,
-    'GET, HEAD, POST, PUT, DELETE',
+    'GET, HEAD, POST, PUT, PATCH, DELETE',
   ]);
 
   const rebound = await sendRaw(node.url, rawRequest('GET /api/health', { host: 'foreign.example' }));

@@ -68,3 +68,21 @@ describe('secrets', { timeout: 180_000 }, () => {
     expect(await settings.get('colour')).toMatchObject({ value: 'green' });
   });
 });
+
+test('secrets: an empty node that started before its peers takes their hash secret at its next start', async () => {
+  await using cluster = await TestCluster.start(3, { secret: OLD });
+  await cluster
+    .client('n1', { secret: OLD })
+    .partition('settings')
+    .put('colour', 'green', { consistency: 'ALL' });
+  await cluster.stopAll();
+  await cluster.startAll({ secret: NEW, previousSecret: OLD });
+  await cluster.stopAll();
+  cluster.wipe('n3');
+  await cluster.start('n3', { secret: NEW });
+  await cluster.startAll({ secret: NEW }, ['n1', 'n2']);
+  await cluster.stop('n3');
+  await cluster.start('n3', { secret: NEW });
+  await cluster.allSeen();
+  expect(await cluster.recordsOn('n3')).toBe(1);
+});

@@ -48,6 +48,7 @@ export class SimStore extends MemoryStore {
   readonly #changed: Set<string>;
   /** The corrupt records that a read or the scrub has found. */
   readonly #found = new Map<string, StoredRecord>();
+  readonly #rewrites = new Map<string, number>();
 
   constructor(disk: Disk, process: SimProcess, observer: StoreObserver) {
     super(disk.storeOptions, disk.contents);
@@ -86,6 +87,7 @@ export class SimStore extends MemoryStore {
         versions: found.filter((record) => record.partition === partition).map(({ version }) => version),
       }));
     },
+    rewrites: (partition) => this.#rewrites.get(partition) ?? 0,
     rememberDamaged: async () => {},
     // A placeholder here is the record itself, marked as corrupt: nobody can read it either way.
     placeholders: (partition, versions) =>
@@ -228,7 +230,11 @@ export class SimStore extends MemoryStore {
     const records = page.records.filter(({ partition, frame }) =>
       this.#isIntact(partition, frameVersion(frame)),
     );
-    return { ...page, records };
+    if (records.length === page.records.length) return page;
+    const unreadable = page.records
+      .filter((record) => !records.includes(record))
+      .map(({ partition, frame }) => ({ partition, versions: [frameVersion(frame)] }));
+    return { ...page, records, unreadable };
   }
 
   /** The real store reserves space for trims, so they work on a full disk. */
@@ -269,8 +275,9 @@ export class SimStore extends MemoryStore {
     for (const frame of itemsOf(group)) {
       const version = frameVersion(frame);
       const wasCorrupt = this.#disk.corrupt.delete(recordName({ partition, version }));
-      if (wasCorrupt && known.records.delete(formatVersion(version)))
-        store.applyNow([packItems(partition, [frame])], [], { purgedTo: Number.POSITIVE_INFINITY });
+      if (!wasCorrupt || !known.records.delete(formatVersion(version))) continue;
+      this.#rewrites.set(partition, (this.#rewrites.get(partition) ?? 0) + 1);
+      store.applyNow([packItems(partition, [frame])], [], { purgedTo: Number.POSITIVE_INFINITY });
     }
   }
 

@@ -102,6 +102,7 @@ export class ConsumersWorkload implements Workload {
       signal: stop.signal,
       onError() {},
       onGap() {},
+      onLost() {},
     };
     client
       .partition(PARTITION, { codec: textCodec })

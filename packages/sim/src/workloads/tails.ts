@@ -67,6 +67,7 @@ export class TailWorkload implements Workload {
         signal,
         onBegin,
         onGap,
+        onLost: () => world.count('tail loss'),
       })) {
         if (signal.aborted) return;
         if (value !== undefined) this.#delivered.add(value);

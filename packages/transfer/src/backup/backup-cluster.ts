@@ -1,7 +1,15 @@
 /** Backs up a running cluster: one copy of each record, with the partitions' options, the tokens and the consumers. */
+
 import { randomBytes } from 'node:crypto';
-import { type Client, type PartitionTotals, textCodec } from '@mendlog/client';
-import { CONSUMERS_PARTITION, importedUntilKey, MendlogError, type TokenEntry } from '@mendlog/core';
+import type { Client, PartitionTotals } from '@mendlog/client';
+import {
+  CONSUMERS_PARTITION,
+  FOUNDERS_MAX,
+  importedUntilKey,
+  MendlogError,
+  RESTRICTION_PREFIX,
+  type TokenEntry,
+} from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
 import { ClusterCalls } from '../cluster/cluster-calls.js';
 import { PartitionSource } from '../cluster/partition-source.js';
@@ -16,23 +24,30 @@ import {
   backupIds,
   type ClusterBackupLocation,
   FORMAT,
+  INCOMPLETE,
+  type Manifest,
   nextId,
+  RESTRICTED_FORMAT,
   readManifest,
   summaryOf,
   writeManifest,
 } from './manifest.js';
+import { RestoreMarkers } from './restore-markers.js';
+import { continues, foundersOf } from './same-cluster.js';
 
 export interface ClusterBackupOptions extends Omit<ClusterBackupLocation, 'from' | 'id'> {
   /** A directory or `s3://bucket/prefix`. Earlier backups there are kept, and what they hold is not sent again. */
   readonly to: string;
+  /** If records have no intact copy, saves all others. Such a backup is restored only by its ID. */
+  readonly allowIncomplete?: boolean | undefined;
+  /** Continues a location that holds the backups of another cluster. */
+  readonly newCluster?: boolean | undefined;
 }
 
 export interface ClusterBackup extends BackupSummary {
   readonly sentBytes: number;
 }
 
-/** A key in the consumers' partition. It names the backup of a restore that has not ended. */
-export const RESTORE_MARKER = 'restore';
 const PARALLEL_PARTITIONS = 3;
 
 /**
@@ -41,25 +56,38 @@ const PARALLEL_PARTITIONS = 3;
  * again resumes.
  */
 export async function backupCluster(client: Client, options: ClusterBackupOptions): Promise<ClusterBackup> {
-  const { to, s3, signal, onProgress } = options;
+  const { to, s3, signal, onProgress, allowIncomplete: skipsLost = false } = options;
   const calls = new ClusterCalls(client, signal);
   using store = await openStore(to, s3);
   if ((await store.get('meta.json', signal)) !== undefined)
     throw new MendlogError('BAD_CONFIG', `${to} holds the data of a node: back up to a directory of its own`);
   const madeAt = new Date().toISOString();
-  const lastId = (await backupIds(store, signal)).at(-1);
+  const ids = await backupIds(store, signal);
   const writer = new ChunkWriter(store, await store.list(CHUNKS, signal), signal);
   const warnings: string[] = [];
-  const previous = await previousPartitions(store, lastId, { warnings, signal });
+  const last = await previousManifest(store, ids, { warnings, signal });
+  const previous = new Map(last?.partitions.map((partition) => [partition.name, partition]));
 
   const tokens = await validTokens(calls);
-  await expectNoRestore(client, calls);
+  const markers = new RestoreMarkers(client, calls);
+  await markers.expectNoRestore();
+  const own = await foundersOf(calls);
+  const isContinued = last === undefined || (await continues(last, { calls, store, markers, founders: own }));
+  if (!isContinued && options.newCluster !== true)
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `${to} holds the backups of another cluster, and this one was not restored from them: use another location, or --new-cluster (newCluster) to make this the latest backup there`,
+    );
+  const inherited = isContinued && previous.size > 0 ? (last?.founders ?? []) : [];
+  const founders = [...new Set([...own, ...inherited])].slice(0, FOUNDERS_MAX);
   // Before the records, so that no cursor is ahead of them.
-  const internal = new PartitionSource(calls, CONSUMERS_PARTITION);
+  const internal = new PartitionSource(calls, CONSUMERS_PARTITION, { skipsLost });
+  const sources = [internal];
+  await internal.findLost();
   const cursors = await writer.write(internal.keys(), () => {});
   const listed = await calls.retried(() => allPartitions(client, calls));
   if (previous.size > 0 && !listed.some(({ name }) => previous.has(name)))
-    warnings.push(`this backup has none of the partitions of ${lastId}, which may be of another cluster`);
+    warnings.push(`this backup has none of the partitions of ${last?.id}, which may be of another cluster`);
   const progress = { records: 0, recordsInAll: listed.reduce((sum, { records }) => sum + records, 0) };
   const onChunk = ({ records }: Chunk): void => {
     progress.records += records;
@@ -67,54 +95,54 @@ export async function backupCluster(client: Client, options: ClusterBackupOption
   };
   const onWarning = (warning: string): void => void warnings.push(warning);
   const partitions: BackedUpPartition[] = [];
-  let degraded = 0;
   await inParallel(listed, PARALLEL_PARTITIONS, async (totals) => {
-    const source = new PartitionSource(calls, totals.name);
+    const source = new PartitionSource(calls, totals.name, { skipsLost });
+    sources.push(source);
     const ranges = previous.get(totals.name)?.ranges ?? [];
     partitions.push(await backupPartition(totals, { source, writer, previous: ranges, onChunk, onWarning }));
-    if (source.isDegraded) degraded++;
   });
   // Again after the records, which may include those of an import that has begun since.
   const imports = await writer.write(internal.keys({ prefix: importedUntilKey('') }), () => {});
   const consumers = [...cursors, ...imports];
+  const losses = sources.filter(({ lostRecords }) => lostRecords > 0);
+  warnings.push(...losses.map(({ loss }) => `the backup is incomplete: ${loss}`));
+  const degraded = sources.filter((source) => source !== internal && source.isDegraded).length;
   if (degraded > 0)
     warnings.push(
       `a replica of ${degraded} partitions was unavailable: writes at ONE that only it holds are not included`,
     );
 
-  await expectNoRestore(client, calls);
+  await markers.expectNoRestore();
   partitions.sort((a, b) => (a.name < b.name ? -1 : 1));
-  const id = nextId(lastId, madeAt, randomBytes(2).toString('hex'));
-  const manifest = { format: FORMAT, id, madeAt, warnings, partitions, consumers, tokens };
+  const id =
+    nextId(ids.at(-1), madeAt, randomBytes(2).toString('hex')) + (losses.length > 0 ? INCOMPLETE : '');
+  const format = (await hasRestrictions(internal)) ? RESTRICTED_FORMAT : FORMAT;
+  const manifest = { format, id, madeAt, warnings, partitions, consumers, tokens, founders };
   const manifestBytes = await writeManifest(store, manifest, signal);
   return { ...summaryOf(manifest), sentBytes: writer.sentBytes + manifestBytes };
 }
 
-/** Part of a backup must not pass for the latest complete one. */
-async function expectNoRestore(client: Client, calls: ClusterCalls): Promise<void> {
-  const internal = client.partition(CONSUMERS_PARTITION, { codec: textCodec });
-  const marker = await calls.retried(() => internal.get(RESTORE_MARKER, { consistency: 'QUORUM' }));
-  if (marker === undefined) return;
-  throw new MendlogError(
-    'BAD_CONFIG',
-    `the restore of the backup ${marker.value} into this cluster has not ended: run it again, or give it up with: mendlog delete ${CONSUMERS_PARTITION} ${RESTORE_MARKER}`,
-  );
+/** The latest manifest that can be read: a corrupt one must not prevent the next backup. */
+async function previousManifest(
+  store: ObjectStore,
+  ids: readonly string[],
+  { warnings, signal }: { readonly warnings: string[]; readonly signal: AbortSignal | undefined },
+): Promise<Manifest | undefined> {
+  for (const id of ids.toReversed()) {
+    try {
+      return await readManifest(store, { id, signal });
+    } catch (thrown) {
+      if (!(thrown instanceof MendlogError) || thrown.code !== 'BACKUP_INVALID') throw thrown;
+      warnings.push(`the previous backup was not used: ${thrown.message}`);
+    }
+  }
+  return undefined;
 }
 
-/** A corrupt manifest must not prevent the next backup. */
-async function previousPartitions(
-  store: ObjectStore,
-  id: string | undefined,
-  { warnings, signal }: { readonly warnings: string[]; readonly signal: AbortSignal | undefined },
-): Promise<Map<string, BackedUpPartition>> {
-  try {
-    const partitions = id === undefined ? [] : (await readManifest(store, { id, signal })).partitions;
-    return new Map(partitions.map((partition) => [partition.name, partition]));
-  } catch (thrown) {
-    if (!(thrown instanceof MendlogError) || thrown.code !== 'BACKUP_INVALID') throw thrown;
-    warnings.push(`the previous backup was not used: ${thrown.message}`);
-    return new Map();
-  }
+async function hasRestrictions(internal: PartitionSource): Promise<boolean> {
+  for await (const frames of internal.keys({ prefix: RESTRICTION_PREFIX }))
+    if (frames.length > 0) return true;
+  return false;
 }
 
 async function validTokens(calls: ClusterCalls): Promise<TokenEntry[]> {

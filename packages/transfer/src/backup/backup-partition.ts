@@ -62,6 +62,7 @@ export async function backupPartition(
           segment.to - first.from >= RANGE_SEGMENTS_MAX * DIGEST_LAYOUT.segmentSize);
       const end = segments.findIndex(isBoundary);
       const counters = { from: first.from, to: (segments.at(end < 0 ? -1 : end - 1) as Segment).to };
+      const lostBefore = source.lostRecords;
       const read = {
         ...counters,
         digest: digestOf(counters, segments),
@@ -69,7 +70,10 @@ export async function backupPartition(
       };
       // The digests after a read also have to be newer than it: a key may have moved from this range to a later one.
       segments = await segmentsFrom(counters.from);
-      range = isUnchanged(read, segments) ? read : { ...read, digest: undefined };
+      range =
+        isUnchanged(read, segments) && source.lostRecords === lostBefore
+          ? read
+          : { ...read, digest: undefined };
     }
     ranges.push(range);
     from = range.to + 1;

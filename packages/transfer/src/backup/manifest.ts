@@ -1,6 +1,7 @@
 /**
  * The manifest of a cluster backup: `backups/ID`, gzipped, with a line of JSON followed by a line with its SHA-256.
- * It is written last, so a backup exists only once it is complete. IDs sort in the order of the backups.
+ * It is written last, so a backup exists only once it has ended. IDs sort in the order of the backups. That of a backup
+ * which lacks lost records ends in `-incomplete`, so earlier releases do not see it.
  */
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
@@ -12,7 +13,7 @@ import { type Chunk, sha256Of } from './chunks.js';
 export interface ClusterBackupLocation {
   /** A directory or `s3://bucket/prefix`. */
   readonly from: string;
-  /** Which of its backups to use: an ID, or the number that it begins with. Defaults to the latest. */
+  /** Which of its backups to use: an ID, or the number that it begins with. Defaults to the latest complete one. */
   readonly id?: string | undefined;
   readonly s3?: S3Options | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -33,6 +34,8 @@ export interface BackupSummary {
   readonly records: number;
   /** The size of its chunks, including those that it shares with other backups. */
   readonly bytes: number;
+  /** It lacks records that had no intact copy. The warnings name them. */
+  readonly isIncomplete?: true;
   readonly warnings: readonly string[];
 }
 
@@ -64,13 +67,18 @@ export interface Manifest {
   readonly partitions: readonly BackedUpPartition[];
   readonly consumers: readonly Chunk[];
   readonly tokens: readonly TokenEntry[];
+  /** The founders of the cluster, and of those that it was restored from. Missing from earlier releases. */
+  readonly founders?: readonly string[];
 }
 
 export const FORMAT = 1;
+/** The same, with restricted consumers. It keeps out the releases that would restore them without the restriction. */
+export const RESTRICTED_FORMAT = 2;
+export const INCOMPLETE = '-incomplete';
 const BACKUPS = 'backups/';
-const ID = /^\d{6}-\d{8}T\d{6}Z-[0-9a-f]{4}$/;
+const ID = /^\d{6}-\d{8}T\d{6}Z-[0-9a-f]{4}(-incomplete)?$/;
 
-/** The IDs of the complete backups, oldest first. */
+/** The IDs of the backups, oldest first. */
 export async function backupIds(store: ObjectStore, signal: AbortSignal | undefined): Promise<string[]> {
   const names = [...(await store.list(BACKUPS, signal)).keys()];
   return names
@@ -107,23 +115,28 @@ export async function readManifest(
   const ids = await backupIds(store, signal);
   const id =
     given === undefined
-      ? ids.at(-1)
+      ? ids.findLast((one) => !one.endsWith(INCOMPLETE))
       : (ids.findLast((one) => Number.parseInt(one, 10) === Number(given)) ?? given);
   const packed = id !== undefined && ids.includes(id) ? await store.get(BACKUPS + id, signal) : undefined;
   if (packed === undefined) {
-    const what =
-      ids.length === 0 ? 'no complete backup of a cluster' : `no backup ${id}; its latest is ${ids.at(-1)}`;
-    throw new MendlogError('BACKUP_INVALID', `${store.location} has ${what}`);
+    const what = id === undefined || ids.length === 0 ? 'no complete backup of a cluster' : `no backup ${id}`;
+    const latest = ids.length === 0 ? '' : `; its latest is ${ids.at(-1)}`;
+    throw new MendlogError('BACKUP_INVALID', `${store.location} has ${what}${latest}`);
   }
   const plain = await promisify(gunzip)(packed, { maxOutputLength: OBJECT_BYTES_MAX }).catch(() => '');
   const [text = '', checksum] = plain.toString().split('\n');
   if (checksum !== sha256Of(text))
     throw new MendlogError('BACKUP_INVALID', `${BACKUPS}${id} in ${store.location} is corrupt`);
   const manifest: Manifest = JSON.parse(text);
-  if (manifest.format === FORMAT) return manifest;
+  const later =
+    given === undefined && id !== ids.at(-1)
+      ? [`the later backup ${ids.at(-1)} is used only if you name it`]
+      : [];
+  if (manifest.format === FORMAT || manifest.format === RESTRICTED_FORMAT)
+    return { ...manifest, warnings: [...manifest.warnings, ...later] };
   throw new MendlogError(
     'FORMAT_UNKNOWN',
-    `the backup has format ${manifest.format}, but this version of Mendlog supports format ${FORMAT}`,
+    `the backup has format ${manifest.format}, but this version of Mendlog supports formats ${FORMAT} and ${RESTRICTED_FORMAT}`,
   );
 }
 
@@ -135,5 +148,13 @@ export function summaryOf({ id, madeAt, warnings, partitions }: Manifest): Backu
   const chunks = partitions.flatMap(chunksOf);
   const records = chunks.reduce((sum, chunk) => sum + chunk.records, 0);
   const bytes = chunks.reduce((sum, chunk) => sum + chunk.bytes, 0);
-  return { id, madeAt, partitions: partitions.length, records, bytes, warnings };
+  return {
+    id,
+    madeAt,
+    partitions: partitions.length,
+    records,
+    bytes,
+    warnings,
+    ...(id.endsWith(INCOMPLETE) && { isIncomplete: true }),
+  };
 }

@@ -6,9 +6,9 @@
  * Every step is safe to repeat. The marker names the backup, so an interrupted restore can be run again although the
  * cluster is no longer empty.
  */
-import { bytesCodec, type Client, textCodec } from '@mendlog/client';
+
+import { bytesCodec, type Client } from '@mendlog/client';
 import {
-  CONSUMERS_PARTITION,
   checkPartitionOptions,
   encodeItems,
   frameCounter,
@@ -22,8 +22,9 @@ import { PartitionSource } from '../cluster/partition-source.js';
 import { inParallel } from '../in-parallel.js';
 import type { ObjectStore } from '../stores/object-store.js';
 import { openStore } from '../stores/open-store.js';
-import { allPartitions, RESTORE_MARKER } from './backup-cluster.js';
+import { allPartitions } from './backup-cluster.js';
 import { CHUNKS, readChunk } from './chunks.js';
+import { ExpiredRecords } from './expired-records.js';
 import {
   type BackedUpPartition,
   type BackupSummary,
@@ -34,8 +35,12 @@ import {
   summaryOf,
 } from './manifest.js';
 import { restoreConsumers } from './restore-consumers.js';
+import { RestoreMarkers } from './restore-markers.js';
 
-export type ClusterRestoreOptions = ClusterBackupLocation;
+export interface ClusterRestoreOptions extends ClusterBackupLocation {
+  /** False restores the partitions without their retention limits, so that expired records stay. */
+  readonly retention?: boolean | undefined;
+}
 
 const PARALLEL_PARTITIONS = 3;
 const PARALLEL_PUTS = 64;
@@ -68,17 +73,17 @@ class Restore {
   async run(manifest: Manifest): Promise<BackupSummary> {
     const calls = this.#calls;
     const summary = summaryOf(manifest);
-    const internal = this.#client.partition(CONSUMERS_PARTITION, { codec: textCodec });
+    const markers = new RestoreMarkers(this.#client, calls);
     await calls.expectSecret();
     await this.#expectChunks(manifest);
-    const marker = await calls.retried(() => internal.get(RESTORE_MARKER, QUORUM));
-    if (marker?.value !== manifest.id) {
-      await this.#expectEmpty(marker?.value);
+    const unfinished = await markers.unfinished();
+    if (unfinished !== manifest.id) {
+      await this.#expectEmpty(unfinished);
       await inParallel(manifest.partitions, PARALLEL_PARTITIONS, (partition) =>
         this.#expectUnused(partition),
       );
     }
-    await calls.retried(() => internal.put(RESTORE_MARKER, manifest.id, QUORUM));
+    await markers.begin(manifest.id);
 
     const { nodes, replicationFactor } = await calls.call('', (call) => call.cluster.layout.query(undefined));
     const cluster = { nodes: nodes.length, replicationFactor: Math.min(replicationFactor, nodes.length) };
@@ -96,7 +101,9 @@ class Restore {
       await calls.call('', (call) => call.transfer.loadTokens.mutate({ tokens: [token] }));
     if (manifest.tokens.length > 0)
       this.#warnings.push('tokens that were revoked after the backup are valid again: check mendlog token');
-    await calls.retried(() => internal.delete(RESTORE_MARKER, QUORUM));
+    if (manifest.partitions.length === 0 && summary.warnings.length === 0)
+      this.#warnings.push('the backup has no partitions');
+    await markers.end(manifest.id);
     return { ...summary, warnings: [...summary.warnings, ...this.#warnings] };
   }
 
@@ -132,7 +139,7 @@ class Restore {
     cluster: { nodes: number; replicationFactor: number },
   ): PartitionOptions | undefined {
     if (options === undefined) return undefined;
-    let fitted = options;
+    let fitted = this.#options.retention === false ? { ...options, retention: undefined } : options;
     if ((options.replicationFactor ?? 0) > cluster.nodes) {
       fitted = { ...fitted, replicationFactor: cluster.nodes };
       this.#warnings.push(`${name} has ${cluster.nodes} replicas instead of ${options.replicationFactor}`);
@@ -169,10 +176,12 @@ class Restore {
     const { options: current } = await calls.call(partition, (call) =>
       call.transfer.describe.query({ partition, ...QUORUM }),
     );
+    const expired = new ExpiredRecords(settings.retention ?? {}, Date.now());
     for (const chunk of chunksOf(backedUp)) {
       if (current?.retention === undefined) {
         const frames = await readChunk(this.#store, chunk, this.#options.signal);
         const loaded = await loadFrames(calls, partition, frames);
+        if (!backedUp.rewritten.includes(chunk)) expired.add(frames);
         if (loaded.trimmedTo > trimmedTo) throw usedBefore(partition);
         // A purge fences what is loaded so far. Ranges ascend, so only the rewritten keys can come too late for it.
         if (backedUp.rewritten.includes(chunk))
@@ -183,6 +192,11 @@ class Restore {
       }
       onLoaded(chunk.records);
     }
+    const when = settings.waitFor === undefined ? 'now' : `once ${settings.waitFor} has handled them`;
+    if (expired.count > 0)
+      this.#warnings.push(
+        `retention deletes ${expired.count} of the ${expired.records} restored records of ${partition} ${when}: to keep them, restore with --no-retention (retention: false)`,
+      );
     if (options !== undefined)
       await calls.retried(() => this.#client.partition(partition).configure(settings));
   }

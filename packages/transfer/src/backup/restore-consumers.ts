@@ -1,6 +1,7 @@
 /** Restores the keys of the consumers' partition. See the nodes' consumer-store.ts for their layout. */
+
 import { type Client, type TailCursor, textCodec } from '@mendlog/client';
-import { CONSUMERS_PARTITION, readFrame } from '@mendlog/core';
+import { CONSUMERS_PARTITION, RESTRICTION_PREFIX, readFrame } from '@mendlog/core';
 import type { ClusterCalls } from '../cluster/cluster-calls.js';
 import { PartitionSource } from '../cluster/partition-source.js';
 import { inParallel } from '../in-parallel.js';
@@ -38,8 +39,10 @@ export async function restoreConsumers(
     calls.retried(() => internal.put(key, value, { consistency: 'QUORUM' }));
   const warnings: string[] = [];
   await inParallel([...stored], PARALLEL_PUTS, async ([key, value]) => {
-    const [kind, partition = '', name] = key.split('/');
+    const [kind, partition = '', name = ''] = key.split('/');
     if (kind === 'imported') await put(key, value);
+    if (key.startsWith(RESTRICTION_PREFIX))
+      await calls.retried(() => client.consumers.restrict(partition, name, { tokens: JSON.parse(value) }));
     if (kind !== 'consumer') return;
     const start: Progress = JSON.parse(value);
     const committed: Progress = JSON.parse(stored.get(`progress/${partition}/${name}`) ?? value);

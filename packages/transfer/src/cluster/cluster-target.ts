@@ -1,8 +1,10 @@
 /** A partition of a running cluster as the target of an import. Keys follow the same rules as in a stopped node. */
-import { bytesCodec, type Client, jsonCodec, type Partition } from '@mendlog/client';
+import { randomBytes } from 'node:crypto';
+import { type Client, jsonCodec, type Partition } from '@mendlog/client';
 import {
   CONSUMERS_PARTITION,
   decodeFrame,
+  encodeFrame,
   encodePacked,
   expectSameRecord,
   ImportConflicts,
@@ -10,8 +12,10 @@ import {
   LIMITS,
   type LogRecord,
   MendlogError,
+  originFromBits,
   packItems,
   putKey,
+  type Version,
 } from '@mendlog/core';
 import type { Loaded } from '@mendlog/node';
 import type { ImportTarget } from '@mendlog/node/formats';
@@ -22,9 +26,17 @@ import { PartitionSource } from './partition-source.js';
 /** No batch takes longer to store, with all its retries. */
 const BATCH_MS_MAX = 300_000;
 
+/** For a source that has several records of a key, in any order. */
+interface KeyOrder {
+  isSuperseded(record: LogRecord): boolean;
+  isUndoneBy(held: Version, version: Version): boolean;
+}
+
 export class ClusterTarget implements ImportTarget {
   readonly #calls: ClusterCalls;
-  readonly #partition: Partition<Uint8Array>;
+  readonly #partition: string;
+  /** The writer of overwritten values. A node's own could issue a version that the source has too. */
+  readonly #origin = originFromBits(randomBytes(8).readBigUInt64BE());
   readonly #internal: Partition<unknown>;
   readonly #held: PartitionSource;
   readonly #conflicts: ImportConflicts;
@@ -40,23 +52,23 @@ export class ClusterTarget implements ImportTarget {
     }: { readonly overwrite?: boolean | undefined; readonly signal?: AbortSignal | undefined },
   ) {
     this.#calls = new ClusterCalls(client, signal);
-    this.#partition = client.partition(partition, { codec: bytesCodec });
+    this.#partition = partition;
     this.#internal = client.partition(CONSUMERS_PARTITION, { codec: jsonCodec() });
     this.#held = new PartitionSource(this.#calls, partition);
     this.#conflicts = new ImportConflicts(overwrite);
   }
 
-  async store(frames: readonly Uint8Array[]): Promise<void> {
-    for (const batch of batchesOf(frames, LIMITS.rangesMax)) await this.#store(batch);
+  async store(frames: readonly Uint8Array[], order?: KeyOrder): Promise<void> {
+    for (const batch of batchesOf(frames, LIMITS.rangesMax)) await this.#store(batch, order);
   }
 
   outcome(): ReturnType<ImportTarget['outcome']> {
     return { ...this.#loaded, kept: this.#conflicts.kept, replaced: this.#conflicts.replaced };
   }
 
-  async #store(frames: readonly Uint8Array[]): Promise<void> {
+  async #store(frames: readonly Uint8Array[], order: KeyOrder | undefined): Promise<void> {
     const records = frames.map(decodeFrame);
-    const { head, settledMs } = await this.#held.describe();
+    const { head, purgedTo, settledMs } = await this.#held.describe();
     const known = await this.#alreadyHeld(records.filter(({ version }) => version.counter <= head));
     const present = await this.#present([...new Set(records.flatMap(({ key }) => key ?? []))]);
     const rewrites = new Map<string, LogRecord>();
@@ -65,20 +77,25 @@ export class ClusterTarget implements ImportTarget {
       const { key = '' } = record;
       this.#conflicts.saw(record);
       const held = present.get(key);
-      const action = held === undefined ? 'store' : this.#conflicts.resolve(record, held.version, held);
-      if (action === 'rewrite') rewrites.set(key, record);
+      const isPurged = record.tombstone === true && held === undefined && record.version.counter <= purgedTo;
+      if (isPurged || order?.isSuperseded(record)) return false;
+      const isUndone = held !== undefined && order?.isUndoneBy(held.version, record.version);
+      const action =
+        held === undefined ? 'store' : this.#conflicts.resolve(record, held.version, held, isUndone);
+      // Above the head, its own version wins, and is not fenced.
+      if (action === 'rewrite' && record.version.counter <= head) rewrites.set(key, record);
       else rewrites.delete(key);
-      return action === 'store' && !known.has(record);
+      return action !== 'skip' && !rewrites.has(key) && !known.has(record);
     });
-    if (stored.length > 0) await this.#tellConsumers(settledMs);
-    const loaded = await loadFrames(this.#calls, this.#partition.name, stored);
-    const how = { consistency: 'QUORUM' } as const;
-    const write = ([key, { tombstone, value }]: [string, LogRecord]) =>
-      this.#calls.retried(() =>
-        tombstone ? this.#partition.delete(key, how) : this.#partition.put(key, value, how),
-      );
-    await Promise.all([...rewrites].map(write));
-    this.#loaded = sumOfLoads(this.#loaded, { ...loaded, added: loaded.added + rewrites.size });
+    const highest = Math.max(head, ...[...present.values()].map(({ version }) => version.counter));
+    const rewritten = [...rewrites.values()].map((record, i) =>
+      encodeFrame({ ...record, version: { counter: highest + 1 + i, origin: this.#origin } }),
+    );
+    if (stored.length + rewritten.length > 0) await this.#tellConsumers(settledMs);
+    this.#loaded = sumOfLoads(
+      this.#loaded,
+      await loadFrames(this.#calls, this.#partition, [...stored, ...rewritten]),
+    );
   }
 
   /** A consumer that has lost its place would otherwise take these records for ones that it has handled. */
@@ -86,7 +103,7 @@ export class ClusterTarget implements ImportTarget {
     if (nowMs + BATCH_MS_MAX <= this.#toldUntilMs) return;
     await this.#calls.expectSecret();
     const untilMs = nowMs + 2 * BATCH_MS_MAX;
-    const key = importedUntilKey(this.#partition.name);
+    const key = importedUntilKey(this.#partition);
     await this.#calls.retried(() => this.#internal.put(key, untilMs, { consistency: 'QUORUM' }));
     this.#toldUntilMs = untilMs;
   }
@@ -95,14 +112,13 @@ export class ClusterTarget implements ImportTarget {
   async #alreadyHeld(records: readonly LogRecord[]): Promise<Set<LogRecord>> {
     const held = await this.#held.frames(records.map(({ version }) => version));
     for (const [i, frame] of held.entries())
-      if (frame !== undefined)
-        expectSameRecord(this.#partition.name, records[i] as LogRecord, decodeFrame(frame));
+      if (frame !== undefined) expectSameRecord(this.#partition, records[i] as LogRecord, decodeFrame(frame));
     return new Set(records.filter((_, i) => held[i] !== undefined));
   }
 
   /** The current records of these keys, including tombstones. */
   async #present(keys: readonly string[]): Promise<Map<string, LogRecord>> {
-    const { name } = this.#partition;
+    const name = this.#partition;
     const present = new Map<string, LogRecord>();
     for (let left = keys; left.length > 0; ) {
       const input = {

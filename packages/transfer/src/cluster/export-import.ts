@@ -25,7 +25,8 @@ export interface ClusterExportOptions extends Cancellable, Pick<ImportOptions, '
 
 /**
  * Yields chunks of complete lines, with everything that was acknowledged before the call. A key that is written
- * meanwhile may appear twice; its higher version is the current one. Throws NOT_FOUND.
+ * meanwhile may appear twice; its higher version is the current one. Throws NOT_FOUND. If records have no intact copy,
+ * it yields all the others, and then throws READ_TIMEOUT instead of yielding the end marker.
  */
 export async function* exportFromCluster(
   client: Client,
@@ -33,7 +34,7 @@ export async function* exportFromCluster(
   { signal, onProgress, onWarning = (warning) => process.emitWarning(warning) }: ClusterExportOptions = {},
 ): AsyncGenerator<string> {
   checkPartitionName(partition);
-  const source = new PartitionSource(new ClusterCalls(client, signal), partition);
+  const source = new PartitionSource(new ClusterCalls(client, signal), partition, { skipsLost: true });
   const start = await source.describe();
   const { head, trimmedTo, options } = start;
   if (options === undefined && head <= trimmedTo)
@@ -49,6 +50,14 @@ export async function* exportFromCluster(
   const end = await source.describe();
   if (end.trimmedTo > trimmedTo)
     onWarning(`${partition} was trimmed during the export, which may lack records up to ${end.trimmedTo}`);
+  if (source.lostRecords > 0)
+    throw new MendlogError(
+      'READ_TIMEOUT',
+      `${source.loss}: the export has all other records, and no end marker`,
+      {
+        details: { damaged: source.lostRecords, records },
+      },
+    );
   yield endLine(records);
 }
 

@@ -9,9 +9,12 @@ import {
   formatVersion,
   type IndexRange,
   LIMITS,
+  MendlogError,
   rangeOfCounters,
   toMendlogError,
   type Version,
+  type VersionRange,
+  versionAfter,
 } from '@mendlog/core';
 import type { Described, NodeCalls, Segments } from '@mendlog/node';
 import type { ClusterCalls } from './cluster-calls.js';
@@ -30,7 +33,13 @@ export class PartitionSource {
   /** A write at ONE may be on any replica, so all are read while they are available. */
   #level: Level = 'ALL';
 
-  constructor(calls: ClusterCalls, partition: string) {
+  readonly #skipsLost: boolean;
+  readonly #lostKeys: Buffer[] = [];
+  #lost = { records: 0, first: '' };
+
+  /** Without `skipsLost`, a record with no intact copy ends the read with READ_TIMEOUT. */
+  constructor(calls: ClusterCalls, partition: string, { skipsLost = false } = {}) {
+    this.#skipsLost = skipsLost;
     this.#calls = calls;
     this.#partition = partition;
   }
@@ -38,6 +47,18 @@ export class PartitionSource {
   /** Some records were read from only a majority of the replicas. */
   get isDegraded(): boolean {
     return this.#level !== 'ALL';
+  }
+
+  /** The records that were passed over so far, because no live replica has an intact copy. */
+  get lostRecords(): number {
+    return this.#lost.records;
+  }
+
+  /** Says which those are. */
+  get loss(): string {
+    const { records, first } = this.#lost;
+    const which = records === 1 ? `record ${first}` : `${records} records, from ${first} on,`;
+    return `no live replica has an intact copy of ${which} of ${this.#partition}`;
   }
 
   describe(): Promise<Described> {
@@ -62,10 +83,45 @@ export class PartitionSource {
     let from: Version | undefined = counters.from <= counters.to ? all.from : undefined;
     while (from !== undefined) {
       const range = { ...all, from };
-      const page = await this.#read((call, input) => call.batches.scan.query({ ...input, range }));
-      yield decodeItems(page.packed);
+      const page = await this.#read((call, input) =>
+        call.batches.scan
+          .query({ ...input, range })
+          .catch((thrown: unknown) => this.#skipLost(call, range, thrown)),
+      );
+      if (this.lostRecords > 0 && !this.#skipsLost)
+        throw new MendlogError(
+          'READ_TIMEOUT',
+          `${this.loss}: save everything else with --allow-incomplete (allowIncomplete)`,
+        );
+      if ('packed' in page) yield decodeItems(page.packed);
       from = page.next;
     }
+  }
+
+  /** For a partition that is read only by key. */
+  async findLost(): Promise<void> {
+    const pages = this.pages({ from: 1, to: (await this.describe()).head });
+    while ((await pages.next()).done !== true);
+  }
+
+  /** Rethrows the error of the scan, unless its range begins with lost records. */
+  async #skipLost(
+    call: NodeCalls,
+    range: VersionRange,
+    thrown: unknown,
+  ): Promise<{ readonly next: Version | undefined }> {
+    if (toMendlogError(thrown).code !== 'READ_TIMEOUT') throw thrown;
+    const found = await call.transfer.lost
+      .query({ partition: this.#partition, range })
+      .catch(() => undefined);
+    const [first, last] = [found?.versions[0], found?.versions.at(-1)];
+    if (found === undefined || first === undefined || last === undefined) throw thrown;
+    this.#lost = {
+      records: this.#lost.records + found.versions.length,
+      first: this.#lost.first || formatVersion(first),
+    };
+    this.#lostKeys.push(...found.keys.map((key) => Buffer.from(key)));
+    return { next: versionAfter(last) };
   }
 
   /** The live keys that may have been rewritten since `start`. Call it, and describe `end`, after reading the pages. */
@@ -74,11 +130,17 @@ export class PartitionSource {
     yield* this.keys({ since: { counter: start.head, timeMs: start.settledMs } });
   }
 
-  /** Pages of the live keys' frames. */
+  /** Pages of the live keys' frames, without the lost ones that `pages` has met. */
   async *keys({ prefix = '', since }: KeyFilter = {}): AsyncGenerator<Uint8Array[], void, undefined> {
+    const lost = this.#lostKeys.sort(Buffer.compare);
     let after: string | undefined;
     do {
-      const range = { prefix, after, limit: LIMITS.rangesMax, since };
+      const start = Buffer.from(after ?? prefix);
+      const except = lost
+        .filter((key) => key.compare(start) > 0)
+        .slice(0, LIMITS.rangesMax)
+        .map(String);
+      const range = { prefix, after, limit: LIMITS.rangesMax, since, except };
       const page = await this.#read((call, input) => call.batches.entries.query({ ...input, range }));
       yield decodeItems(page.packed);
       after = page.next;

@@ -1,12 +1,14 @@
 /** Loads the files that a mirror has written to S3 back into a cluster. */
+
 import type { Client } from '@mendlog/client';
-import { checkPartitionName, MendlogError, messageOf } from '@mendlog/core';
+import { checkPartitionName, MendlogError, messageOf, readFrame } from '@mendlog/core';
 import { exportedText, type ImportOptions, type ImportResult } from '@mendlog/node/formats';
 import { ClusterTarget } from '../cluster/cluster-target.js';
 import { OBJECT_BYTES_MAX, type ObjectStore } from '../stores/object-store.js';
 import { openStore } from '../stores/open-store.js';
 import type { S3Options } from '../stores/s3-store.js';
 import { frameOfLine, isArchiveFile, partitionOfPath } from './archive-format.js';
+import { ArchivedKeys } from './archived-keys.js';
 
 export interface ArchiveImportOptions extends ImportOptions {
   /** One partition or one day of it, such as `s3://bucket/prefix/partition=api/date=2026-11-24`, or a copy on disk. */
@@ -43,10 +45,17 @@ export async function importArchive(client: Client, options: ArchiveImportOption
       `name the folder of one partition or day, which ends in partition=${options.partition ?? source} or date=YYYY-MM-DD: ${from} has files of ${[source, ...others].slice(0, 3).join(', ')}`,
     );
   const target = new ClusterTarget(client, into ?? source, options);
+  async function* allRecords() {
+    for (const name of names) yield (await framesIn(store, name, signal)).map(readFrame);
+  }
+  let keys: ArchivedKeys | undefined;
   let records = 0;
   for (const name of names) {
     const frames = await framesIn(store, name, signal);
-    await target.store(frames);
+    // Only an archive with keys is read twice.
+    if (keys === undefined && frames.some((frame) => readFrame(frame).key !== undefined))
+      keys = await ArchivedKeys.of(allRecords());
+    await target.store(frames, keys);
     records += frames.length;
     onProgress?.(records);
   }

@@ -1,4 +1,5 @@
 /** Mirrors partitions to Kafka or S3. Each partition has a consumer of the mirror's name, which writes to the sink. */
+import type { LostRecord } from '@mendlog/client';
 import { bytesCodec, type Client, type TailGap } from '@mendlog/client';
 import { checkNames, namesOf, poolOf } from '@mendlog/client/internal';
 import {
@@ -35,6 +36,8 @@ export interface MirrorOptions {
   readonly onError?: ((error: MendlogError) => void) | undefined;
   /** Called when a trim or purge has removed records that were not mirrored. By default, Node.js prints a warning. */
   readonly onGap?: ((gap: TailGap) => void) | undefined;
+  /** Called for each record of which no replica has an intact copy. By default, Node.js prints a warning. */
+  readonly onLost?: ((record: LostRecord) => void) | undefined;
   /** Called once the options are checked, with the name of the consumers. */
   readonly onStart?: ((started: { readonly name: string }) => void) | undefined;
   /** Called when the target has acknowledged records. */
@@ -53,6 +56,7 @@ const OPTION_NAMES = namesOf<MirrorOptions>({
   signal: true,
   onError: true,
   onGap: true,
+  onLost: true,
   onStart: true,
   onWritten: true,
 });
@@ -170,7 +174,7 @@ class Mirror {
   }
 
   async #follow(partition: string, slot: Slot): Promise<void> {
-    const { batchWaitMs = this.#sink.batch.batchWaitMs, onGap } = this.#options;
+    const { batchWaitMs = this.#sink.batch.batchWaitMs, onGap, onLost } = this.#options;
     const accepted = this.#accepted.get(partition);
     this.#accepted.delete(partition);
     /** A retry has the same signal, and resumes where the last attempt failed. A new lease brings another batch. */
@@ -191,6 +195,7 @@ class Mirror {
         signal: slot.signal,
         onError: this.#report,
         onGap,
+        onLost,
         onCaughtUp: slot.done,
       })
       .catch((cause: unknown) => {

@@ -3,7 +3,7 @@
 export { endCursor } from './end-cursor.js';
 export { checkCursor, type TailCursor, type TailPlace } from './tail-cursor.js';
 export { Tail, type TailedFrame, type TailSettings } from './tail-failover.js';
-export type { TailGap } from './tail-gaps.js';
+export type { LostRecord, TailGap } from './tail-gaps.js';
 export type { TailEnd, TailEndQuery, TailItem, TailQuery } from './tail-messages.js';
 export { type TailCalls, type TailNode, type TailNodes, tailCallsOf } from './tail-nodes.js';
 export { isTransient } from './tail-replicas.js';

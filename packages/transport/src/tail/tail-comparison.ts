@@ -43,6 +43,7 @@ export class ReplicaComparison {
   /** For each replica that is ahead, the state in which it was first seen to be. */
   readonly #leads = new Map<string, Observed>();
   #checkpoints: Checkpoint[] = [];
+  #rewrites: number | undefined;
 
   constructor(serving: string) {
     this.#serving = serving;
@@ -78,9 +79,12 @@ export class ReplicaComparison {
       // @mutation tail-stays-on-cut-off-replica
       if (isCurrent === isOwnCurrent ? lagMs >= LAG_MS_MAX : isCurrent) ahead.push(node);
     }
-    // The tail passes over a corrupt record, which arrives again once it is repaired.
-    if (own.status?.isIntact === false) this.#checkpoints = [];
-    else this.#add({ at: own.end, ends: matched });
+    // A repaired record arrives again, after the checkpoints that counted it.
+    const { rewrites, isIntact = true } = own.status ?? {};
+    const maySkip = rewrites === undefined && !isIntact;
+    if (maySkip || rewrites !== this.#rewrites) this.#checkpoints = [];
+    this.#rewrites = rewrites;
+    if (!maySkip) this.#add({ at: own.end, ends: matched });
     return { covered: this.#take(({ at }) => own.isAllSeen || hasReached(place, at)), ahead };
   }
 

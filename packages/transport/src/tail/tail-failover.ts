@@ -16,6 +16,7 @@ import {
 } from '@mendlog/core';
 import { LinkedAbort, untilAborted } from '../abort-signals.js';
 import { type TailCursor, TailPlaces } from './tail-cursor.js';
+import type { LostRecord } from './tail-gaps.js';
 import { type TailGap, TailGaps } from './tail-gaps.js';
 import type { TailItem, TailQuery } from './tail-messages.js';
 import type { TailNode, TailNodes } from './tail-nodes.js';
@@ -36,6 +37,9 @@ export interface TailSettings {
   /** Called when the tail has delivered what a majority of the replicas held at its start, or at its last failover. */
   readonly onCaughtUp?: (() => void) | undefined;
   readonly onGap: (gap: TailGap) => void;
+  readonly onLost: (record: LostRecord) => void;
+  /** Called when a replica cannot get past corrupt records, once until the tail moves again. */
+  readonly onBlocked?: ((error: MendlogError) => void) | undefined;
 }
 
 export interface TailedFrame {
@@ -62,6 +66,7 @@ export class Tail {
   /** A node has rejected the tail's place, and none has sent a page since. */
   #hasLostPlace = false;
   #hasUsedLowWater = false;
+  #isBlocked = false;
   #places: TailPlaces;
   #outageSinceMs: number | undefined;
   #failures = 0;
@@ -162,6 +167,7 @@ export class Tail {
       });
       for await (const item of node.pages(this.#queryFor(node), lost.signal)) {
         if (item.arrivals.length > 0) {
+          this.#isBlocked = false;
           this.#working();
           probes.active();
         }
@@ -191,6 +197,7 @@ export class Tail {
     const places = this.#places;
     this.#hasLostPlace = false;
     for (const gap of places.gaps.before(item)) this.#options.onGap(gap);
+    for (const version of item.lost ?? []) this.#options.onLost({ partition: this.#partition, version });
     let i = 0;
     for (const group of decodePacked(packed)) {
       for (const frame of framesOf(group)) {
@@ -213,7 +220,10 @@ export class Tail {
     const isReplaced = error.code === 'BAD_REQUEST' && this.#places.of(id) !== undefined;
     if (isReplaced) this.#storeReplaced(id);
     else if (!this.#replicas.learnFrom(error) && !isTransient(error)) throw error;
-    if (isReplaced || (node.isOpen() && !node.isResponsive())) this.#places.serve(undefined);
+    const isCorrupt = error.details.isCorrupt === true;
+    if (isCorrupt && !this.#isBlocked) this.#options.onBlocked?.(error);
+    this.#isBlocked ||= isCorrupt;
+    if (isReplaced || isCorrupt || (node.isOpen() && !node.isResponsive())) this.#places.serve(undefined);
     this.#tried.add(id);
     await this.#backOff(error);
   }

@@ -15,7 +15,14 @@ export interface TailGap {
   readonly to: number;
 }
 
+/** A record of which no replica has an intact copy. */
+export interface LostRecord {
+  readonly partition: string;
+  readonly version: string;
+}
+
 interface Watermarks {
+  readonly rewrites?: number | undefined;
   readonly trimmedTo?: number | undefined;
   readonly purgedTo?: number | undefined;
 }
@@ -36,6 +43,7 @@ export class TailGaps {
   #hasWatermarks = false;
   #isCaughtUp = false;
   #mayBeRestored = false;
+  #rewrites: number | undefined;
 
   /** Without `marks`, the tail starts after `startsAfter`, or else after the first trim watermark that it sees. */
   constructor(partition: string, marks?: GapMarks, startsAfter?: number) {
@@ -69,7 +77,10 @@ export class TailGaps {
   }
 
   /** Takes a page's watermarks, before its records. Returns each gap once. Earlier releases send none. */
-  before({ trimmedTo, purgedTo }: Watermarks): TailGap[] {
+  before({ trimmedTo, purgedTo, rewrites }: Watermarks): TailGap[] {
+    // A repaired record is still to come, whatever its counter.
+    if (rewrites !== this.#rewrites) this.#isCaughtUp = false;
+    this.#rewrites = rewrites;
     if (trimmedTo === undefined || purgedTo === undefined) return [];
     let known: GapMarks = this.#marks ?? {
       seenTo: Math.min(this.#startsAfter ?? trimmedTo, trimmedTo),

@@ -21,6 +21,10 @@ export interface TailItem {
   /** The partition's watermarks when the page was read. Missing from earlier releases. */
   readonly trimmedTo?: number;
   readonly purgedTo?: number;
+  /** The versions of records after the cursor of which no replica has an intact copy. */
+  readonly lost?: readonly string[];
+  /** As in ReplicaStatus. Missing while it is 0. */
+  readonly rewrites?: number;
 }
 
 export interface TailEndQuery {
@@ -54,6 +58,11 @@ interface ReplicaStatus {
   readonly isCurrent: boolean;
   /** It has found no corrupt record in the partition that awaits repair. */
   readonly isIntact: boolean;
+  /**
+   * Changes whenever a repair moves a record to the end of the arrivals. Missing from releases and engines whose tails
+   * pass over corrupt records without waiting for that.
+   */
+  readonly rewrites?: number | undefined;
   /** The timestamp that it would give a write now. */
   readonly timeMs: number;
   /** Every write with an earlier timestamp has reached a replica or has timed out. Missing if that is unknown. */

@@ -69,6 +69,7 @@ export const batches = {
         prefix: z.string(),
         after: z.string().optional(),
         limit: z.int().min(1).max(LIMITS.rangesMax),
+        except: z.array(z.string()).max(LIMITS.rangesMax).readonly().optional(),
         since: z.object({ counter: Counter, timeMs: z.int() }).optional(),
       }),
       consistency: AnyLevel.optional(),

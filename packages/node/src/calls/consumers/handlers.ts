@@ -18,6 +18,7 @@ export function consumersOnNode({ consumers: registry }: Replica): ConsumerHandl
         return registry.list({ prefix, after, limit }, caller);
       },
       reset: ({ to, ...named }, caller) => registry.reset(named, to, caller),
+      restrict: (input, caller) => registry.restrict(input, input.tokens, caller).then(() => input),
       remove: (named, caller) => registry.remove(named, caller).then(() => named),
     },
     leases: {

@@ -6,10 +6,14 @@ import { z } from 'zod';
 import { mutation as binaryMutation } from '../../replication/protocol/binary-call.js';
 import { TailCursorShape } from '../../replication/protocol/consumer-messages.js';
 import { ConsumerName, Counter, PageLimit, PartitionId } from '../../replication/protocol/schemas.js';
+import { TokenId } from '../../replication/protocol/token-schemas.js';
 import { mutation, query } from '../json-call.js';
 import { WRITE_ERRORS } from '../records/procedures.js';
 
 const Named = z.strictObject({ partitionId: PartitionId, name: ConsumerName });
+
+const TokenIds = z.array(TokenId).max(100).readonly();
+const Restriction = Named.extend({ tokens: TokenIds.nullable() });
 
 const Consumer = z.object({
   partitionId: PartitionId,
@@ -20,6 +24,8 @@ const Consumer = z.object({
   position: Counter,
   /** An upper bound of the records above it. Absent while no replica responds. */
   lag: Counter.optional(),
+  /** The IDs of the only tokens that may run it. Absent if any reader may. */
+  tokens: TokenIds.optional(),
 });
 
 const Id = z.string().min(1).max(100);
@@ -59,6 +65,18 @@ export const consumers = {
     errors: ['READ_TIMEOUT', 'TOO_LARGE', ...WRITE_ERRORS],
   }),
 
+  restrict: mutation({
+    at: 'PUT /api/consumers/:partitionId/:name/tokens',
+    summary: 'Let only these tokens run a consumer, or with null any reader',
+    needs: 'administer',
+    route: 'consumers',
+    scope: 'partition',
+    audit: true,
+    input: Restriction,
+    output: z.object(Restriction.shape),
+    errors: ['READ_TIMEOUT', 'TOO_LARGE', ...WRITE_ERRORS],
+  }),
+
   remove: mutation({
     at: 'DELETE /api/consumers/:partitionId/:name',
     summary: 'Remove a consumer that is not active',
@@ -95,7 +113,8 @@ export const leases = {
         .object({ cursor: TailCursorShape, position: Counter, hasUsedLowWater: z.boolean().optional() })
         .optional(),
       release: z.boolean().optional(),
+      callerToken: TokenId.nullish(),
     }),
-    { needs: 'read', route: 'consumers', scope: 'partition', audit: false },
+    { needs: 'read', route: 'consumers', scope: 'partition', audit: false, forwardsToken: true },
   ).returns<{ readonly lease?: Lease | undefined }>(),
 };

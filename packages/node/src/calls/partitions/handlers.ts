@@ -53,6 +53,7 @@ export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partiti
     create: ({ partitionId, ...options }) => change({ change: 'create', partition: partitionId, options }),
     configure: ({ partitionId, ...options }) =>
       change({ change: 'configure', partition: partitionId, options }),
+    update: ({ partitionId, ...patch }) => change({ change: 'update', partition: partitionId, patch }),
     trim: ({ partitionId, to }) => change({ change: 'trim', partition: partitionId, to }),
     drop: ({ partitionId }) => change({ change: 'drop', partition: partitionId }),
   };

@@ -13,6 +13,7 @@ import {
   partitionSettings,
   ReplicationFactor,
   RetentionShape,
+  SettingsPatchShape,
   Unreachable,
 } from '../../replication/protocol/schemas.js';
 import { mutation, query } from '../json-call.js';
@@ -95,6 +96,19 @@ export const partitions = {
     audit: true,
     isCancellable: false,
     input: z.strictObject({ partitionId: PartitionId, ...partitionSettings }),
+    output: Details,
+    errors: ['NOT_FOUND', 'TOO_FEW_NODES', ...CHANGE_ERRORS],
+  }),
+
+  update: mutation({
+    at: 'PATCH /api/partitions/:partitionId',
+    summary: 'Change some options of a partition; null removes one',
+    needs: 'administer',
+    route: 'partition',
+    scope: 'partition',
+    audit: true,
+    isCancellable: false,
+    input: z.strictObject({ partitionId: PartitionId, ...SettingsPatchShape.shape }),
     output: Details,
     errors: ['NOT_FOUND', 'TOO_FEW_NODES', ...CHANGE_ERRORS],
   }),

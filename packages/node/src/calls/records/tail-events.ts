@@ -1,6 +1,8 @@
 /** The JSON tail subscription. The process follows the partition as a client would, on the subscriber's behalf. */
+
 import { MendlogError, packItems, parseQuery } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
+import type { LostRecord } from '@mendlog/transport/tail';
 import { Tail, type TailCursor, type TailGap, type TailNodes } from '@mendlog/transport/tail';
 import { type RecordJson, recordJson } from './message.js';
 
@@ -14,6 +16,8 @@ export interface TailEvent {
   readonly records: TailRecord[];
   /** Counters whose records were trimmed or purged before they were delivered. */
   readonly gaps: TailGap[];
+  /** Records of which no replica has an intact copy. Absent if there are none. */
+  readonly lost?: LostRecord[];
 }
 
 export interface TailRequest {
@@ -31,19 +35,24 @@ export async function* tailEvents(
 ): AsyncGenerator<{ readonly id: string; readonly data: TailEvent }, void, undefined> {
   const recordsOf = selectorOf(query);
   const gaps: TailGap[] = [];
+  const lost: LostRecord[] = [];
   const onGap = (gap: TailGap): void => void gaps.push(gap);
   const tail = new Tail(partitionId, nodes, {
     from: lastEventId ? positionOf(lastEventId) : from,
     signal,
     onGap,
+    onLost: (record) => lost.push(record),
   });
   let sentId: string | undefined;
   for await (const page of tail.pages()) {
     const records = recordsOf(Array.from(page, ({ frame }) => frame));
     const needsCursor = sentId === 'start' && tail.cursor !== undefined;
-    if (sentId === undefined || needsCursor || records.length + gaps.length > 0) {
+    if (sentId === undefined || needsCursor || records.length + gaps.length + lost.length > 0) {
       sentId = idOf(tail.cursor);
-      yield { id: sentId, data: { records, gaps: gaps.splice(0) } };
+      yield {
+        id: sentId,
+        data: { records, gaps: gaps.splice(0), ...(lost.length > 0 && { lost: lost.splice(0) }) },
+      };
     }
     // A local backlog is read without I/O.
     await nodes.runtime.nextIteration();

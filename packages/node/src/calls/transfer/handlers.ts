@@ -10,6 +10,7 @@ import {
   MendlogError,
   rowIndexOf,
 } from '@mendlog/core';
+import { findLost } from '../../replication/coordinator/find-lost.js';
 import { loadFrames } from '../../replication/coordinator/load-frames.js';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import type { RequestCaller } from '../../replication/protocol/request-caller.js';
@@ -67,6 +68,9 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
         from = next.from;
       }
     },
+
+    lost: ({ partition, range }) => findLost(replica, partition, range),
+    founders: () => replica.lineage?.cluster?.founders ?? [],
 
     async load({ partition, packed, trimTo = 0 }) {
       if (trimTo > 0) await changes.trimReplicas(partition, trimTo);

@@ -2,8 +2,9 @@
 
 import { LIMITS, type PartitionOptions, type TokenEntry } from '@mendlog/core';
 import { z } from 'zod';
+import type { LostRun } from '../../replication/coordinator/find-lost.js';
 import { mutation, query } from '../../replication/protocol/binary-call.js';
-import { Bytes, Counter, Level, PartitionId } from '../../replication/protocol/schemas.js';
+import { Bytes, Counter, Level, PartitionId, RangeShape } from '../../replication/protocol/schemas.js';
 import { TokenEntryShape } from '../../replication/protocol/token-schemas.js';
 
 const AtLevel = z.object({ partition: PartitionId, consistency: Level });
@@ -47,6 +48,12 @@ export const transfer = {
   describe: query(AtLevel, READ).returns<Described>(),
   /** The next segments that hold records, from that of a counter on. There are none after the last. */
   segments: query(AtLevel.extend({ from: Counter }), READ).returns<Segments>(),
+  /** The records at the start of a range of which no live replica has an intact copy. */
+  lost: query(z.object({ partition: PartitionId, range: RangeShape }), READ).returns<LostRun>(),
+  /** The stores that founded the cluster, which identify it. Custom engines know of none. */
+  founders: query(z.object({}), { needs: 'token', route: 'any node', scope: 'owner' }).returns<
+    readonly string[]
+  >(),
 
   /** Stores frames under their own versions on a majority. */
   load: mutation(z.object({ partition: PartitionId, packed: Bytes, trimTo: Counter.optional() }), {

@@ -67,11 +67,11 @@ export class Comparisons {
     });
   }
 
-  /** Rejects like runSession(). It stays in the epoch of `peer`. */
+  /** Rejects like runSession(). It stays in the epoch of `peer`. With `onlyNeedsPull`, the peer's disk may be full. */
   async session(
     partition: string,
     peerId: string,
-    { preview = false, isBrief = false, ignoresReplaced = false } = {},
+    { preview = false, isBrief = false, ignoresReplaced = false, onlyNeedsPull = false } = {},
     peer = this.#options.peers.connectionTo(peerId),
   ): Promise<SessionReport> {
     const { runtime, kernel, metrics, purges, sessionBegins, store } = this.#options;
@@ -82,7 +82,8 @@ export class Comparisons {
       isBrief,
       ignoresReplaced,
     }).catch((thrown: unknown) => {
-      if (preview || !needsListing(thrown)) throw thrown;
+      const mayPull = onlyNeedsPull && toMendlogError(thrown).code === 'DISK_FULL';
+      if (preview || !(mayPull || needsListing(thrown))) throw thrown;
       return this.#copy(partition, peer);
     });
     ended(partition, peerId, report);
@@ -130,7 +131,7 @@ export class Comparisons {
     const { missingHere, missingThere, ...report } = await this.session(
       partition,
       peerId,
-      { isBrief: reason === 'divergence' },
+      { isBrief: reason === 'divergence', onlyNeedsPull: reason === 'new-store' },
       peer,
     );
     moved({ ...report, recordsRepaired: missingHere + missingThere });

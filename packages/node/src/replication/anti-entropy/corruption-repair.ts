@@ -2,6 +2,7 @@
 
 import {
   formatVersion,
+  framesOf,
   frameVersion,
   MendlogError,
   packItems,
@@ -74,6 +75,64 @@ export class CorruptRecords {
     return this.#repairing;
   }
 
+  /**
+   * Repairs records that the store has just marked as corrupt, and resolves to those of which no replica has an intact
+   * copy. Rejects with UNAVAILABLE if any is neither repaired nor known to be lost.
+   */
+  async resolve(
+    partition: string,
+    versions: readonly Version[],
+    signal: AbortSignal | undefined,
+  ): Promise<Version[]> {
+    const { runtime, store, placement } = this.#options;
+    const isLost = (version: Version) => this.#failed.get(nameOf(partition, version))?.state === 'lost';
+    // A cache may still have what the disk has lost.
+    const cached = store.readVersions(partition, versions, Number.POSITIVE_INFINITY);
+    if (cached.length > 0)
+      await store.apply([packItems(partition, cached)], [], 'repair').catch(() => {
+        throw this.#unrepaired(partition, [this.#options.peers.self]);
+      });
+    let corrupt = [...versions];
+    for (
+      let isConfirmed = placement.replicaSet(partition).length === 1;
+      !corrupt.every(isLost);
+      isConfirmed = true
+    ) {
+      const { left, unreached } = await this.#fetchIntact(partition, corrupt, 'repair');
+      signal?.throwIfAborted();
+      this.#logReplaced(partition, corrupt.length - left.length);
+      const missing = new Set(left.map(formatVersion));
+      corrupt = this.#unreadable(partition, corrupt);
+      if (corrupt.some((version) => unreached.length > 0 || !missing.has(formatVersion(version))))
+        throw this.#unrepaired(partition, unreached);
+      if (isConfirmed || corrupt.length === 0) break;
+      await runtime.pause(CONFIRM_MS, signal);
+    }
+    return corrupt;
+  }
+
+  #unrepaired(partition: string, failed: readonly string[]): MendlogError {
+    const why = failed.length === 0 ? '' : `: copying them from ${failed.join(', ')} has failed`;
+    const message = `${this.#options.peers.self} has corrupt records of ${partition} that are not repaired yet${why}`;
+    return new MendlogError('UNAVAILABLE', message, { details: { isCorrupt: true } });
+  }
+
+  /** Those that the store holds and cannot read. */
+  #unreadable(partition: string, versions: readonly Version[]): Version[] {
+    const found: Version[] = [];
+    for (let at = 0; at < versions.length; ) {
+      const { unread, reached } = framesOf(this.#options.store, partition, versions.slice(at));
+      found.push(...unread);
+      at += reached;
+    }
+    return found;
+  }
+
+  #logReplaced(partition: string, records: number): void {
+    if (records > 0)
+      this.#options.log.warn('corrupt records were replaced from another replica', { partition, records });
+  }
+
   /** Stores records that are corrupt on a peer: intact copies from another replica, or else placeholders. */
   async salvage(
     { partition, peer, purgedTo }: { partition: string; peer: PeerConnection; purgedTo: number },
@@ -110,11 +169,7 @@ export class CorruptRecords {
       // @mutation corruption-not-repaired
       if (due.length === 0 || this.#passes.isClosed) continue;
       const { left, unreached } = await this.#fetchIntact(partition, due, 'repair');
-      if (left.length < due.length)
-        log.warn('corrupt records were replaced from another replica', {
-          partition,
-          records: due.length - left.length,
-        });
+      this.#logReplaced(partition, due.length - left.length);
       let newlyLost = 0;
       for (const version of this.#untrimmed(partition, left)) {
         const before = this.#failed.get(nameOf(partition, version))?.state;

@@ -14,7 +14,7 @@ import { Placement } from '../membership/placement-cache.js';
 import { LayoutRecorder } from '../membership/stored-node-list.js';
 import { MembershipLedger } from '../moves/membership-ledger.js';
 import { HistoryChecks } from '../recovery/history-checks.js';
-import { expectRestorable } from '../recovery/mixed-backups.js';
+import { RejoinGuard } from '../recovery/rejoin-guard.js';
 import { ReplicaRecovery } from '../recovery/replica-recovery.js';
 import { AppendKeyBinding } from '../tokens/append-key-binding.js';
 import { TokenStore, tokenDiskOf } from '../tokens/token-store.js';
@@ -36,6 +36,7 @@ export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
   readonly tokenSync: TokenSync;
   readonly appendKeys: AppendKeyBinding;
   readonly historyChecks: HistoryChecks | undefined;
+  readonly rejoinGuard: RejoinGuard;
   readonly recovery: ReplicaRecovery;
   readonly layoutRecorder: LayoutRecorder;
   readonly survey: PartitionSurvey;
@@ -76,6 +77,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     (partition) => catalog.optionsOf(partition).replicationFactor,
   ).follow(view);
   const catalog: Catalog = new Catalog({ ...context, view, placement, isInSync });
+  const rejoinGuard = new RejoinGuard({ ...context, view, isAlive: (nodeId) => peers.isAlive(nodeId) });
   const [key, ...otherKeys] = context.keys;
   const peers: Peers<Calls> = new Peers({
     ...context,
@@ -95,7 +97,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     admit: (heartbeat) => historyChecks?.onResponse(heartbeat),
     admitEpoch(heartbeat, membership) {
       historyChecks?.cluster.admit(heartbeat, 'response');
-      expectRestorable({ self, view, lineage }, heartbeat, membership);
+      rejoinGuard.admit(heartbeat, membership);
     },
   });
   const shared = { ...context, view, peers, placement, catalog, incarnation, isInSync };
@@ -148,6 +150,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     tokenSync,
     appendKeys: new AppendKeyBinding(shared),
     historyChecks,
+    rejoinGuard,
     recovery,
     layoutRecorder,
     survey,

@@ -1,4 +1,5 @@
 /** The last stage of a replica: it changes the members of the cluster. Its timers start with the first change. */
+
 import { layoutText, MendlogError, type NodeFacts, toMendlogError } from '@mendlog/core';
 import { PeriodicTask } from '../../common/periodic-task.js';
 import { EpochProposer } from '../moves/epoch-proposer.js';
@@ -11,6 +12,7 @@ import type { MemberReport } from '../protocol/membership-messages.js';
 import type { ClusterParts } from './cluster-parts.js';
 import type { ReplicationContext } from './config.js';
 import type { RepairParts } from './repair-parts.js';
+import type { ServingParts } from './serving-parts.js';
 
 export interface MoveParts {
   readonly membershipAdmin: MembershipAdmin;
@@ -27,7 +29,9 @@ export interface MoveParts {
 const STEP_MS = 100;
 const ANNOUNCE_MS = 250;
 
-export function startMoveParts(parts: ReplicationContext & ClusterParts & RepairParts): MoveParts {
+export function startMoveParts(
+  parts: ReplicationContext & ClusterParts & RepairParts & ServingParts,
+): MoveParts {
   const { runtime, self, store, notes, view, peers, catalog, recovery, membershipLedger, log } = parts;
   const isInSync = (): boolean => recovery.greeting.votes;
   let isClosed = false;
@@ -62,6 +66,7 @@ export function startMoveParts(parts: ReplicationContext & ClusterParts & Repair
     ...parts,
     proposer,
     ownReport,
+    hasRestrictions: async () => (await parts.consumers.stored.restricted('', 1)).length > 0,
     ownTransfers: (move) => transfersFrom(parts, view.current, move),
   });
   const driver = new MoveDriver({

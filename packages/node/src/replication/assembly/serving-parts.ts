@@ -11,6 +11,7 @@ import { ConsumerRegistry } from '../consumers/consumer-registry.js';
 import { ImportNotices } from '../consumers/import-notices.js';
 import { NodeCoordinator } from '../coordinator/node-coordinator.js';
 import { RangeCoordinator } from '../coordinator/range-coordinator.js';
+import { PeerFeatures } from '../membership/peer-features.js';
 import type { RecordService } from '../protocol/record-service.js';
 import { nodeRecords } from '../replica/node-records.js';
 import { ReplicaFilter } from '../search/replica-filter.js';
@@ -62,12 +63,13 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
     }
   });
   const records = nodeRecords({ ...parts, coordinator, ranges });
-  const consumers = new ConsumerRegistry({ ...parts, records });
+  const features = new PeerFeatures(parts.peers);
+  const consumers = new ConsumerRegistry({ ...parts, records, features });
   const hold = new ConsumerHold({ ...parts, stored: consumers.stored });
   parts.purger.limitWith((partition, counters) => hold.handledTo(partition, counters));
   const changes = new PartitionChanges({
     ...parts,
-    unsupporting: () => hold.unsupporting,
+    features,
     entries,
     reportHead: (partition) => coordinator.reportHeads([partition])[0] ?? NO_VOTE,
   });

@@ -9,23 +9,28 @@
  */
 
 import {
+  type CatalogEntry,
   checkPartitionMove,
   checkPartitionOptions,
   configuredEntry,
   createdEntry,
   droppedEntry,
+  type EntryContent,
   MendlogError,
   majorityOf,
   NO_VOTE,
   type PartitionOptions,
   type PartitionSettings,
   type ReplicaSet,
+  type SettingsPatch,
   type Store,
   toMendlogError,
+  updatedEntry,
 } from '@mendlog/core';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
 import type { PartitionSurvey } from '../coordinator/partition-survey.js';
 import type { Peers } from '../membership/failure-detector.js';
+import type { PeerFeatures } from '../membership/peer-features.js';
 import type { Placement } from '../membership/placement-cache.js';
 import type { PartitionChange, PartitionDetails } from '../protocol/partition-details.js';
 import type { Catalog } from './catalog.js';
@@ -41,8 +46,7 @@ export interface PartitionChangesOptions {
   /** The highest counter that this node knows of, or NO_VOTE. */
   readonly reportHead: (partition: string) => number;
   readonly entries: CatalogProposer;
-  /** The nodes that might ignore the option `waitFor`. */
-  readonly unsupporting: () => readonly string[];
+  readonly features: PeerFeatures;
 }
 
 export class PartitionChanges {
@@ -60,6 +64,8 @@ export class PartitionChanges {
         return await this.create(change.partition, change.options);
       case 'configure':
         return await this.configure(change.partition, change.options);
+      case 'update':
+        return await this.update(change.partition, change.patch);
       case 'trim':
         return await this.trim(change.partition, change.to);
       case 'drop':
@@ -85,10 +91,23 @@ export class PartitionChanges {
   /** Replaces all settings: an omitted one reverts to the cluster's default. */
   async configure(partition: string, settings: PartitionSettings): Promise<PartitionDetails> {
     this.#expectSupport(settings);
+    return await this.#changeSettings(partition, (before) => configuredEntry(before, settings));
+  }
+
+  /** Changes only the settings that are named. */
+  async update(partition: string, patch: SettingsPatch): Promise<PartitionDetails> {
+    this.#expectSupport({ waitFor: patch.waitFor ?? undefined });
+    return await this.#changeSettings(partition, (before) => updatedEntry(before, patch));
+  }
+
+  async #changeSettings(
+    partition: string,
+    contentOf: (before: CatalogEntry | undefined) => EntryContent,
+  ): Promise<PartitionDetails> {
     return await this.#mutex.run(partition, async () => {
       await this.#expectKnown(partition);
       await this.#options.entries.change(partition, async (before) => {
-        const content = configuredEntry(before, settings);
+        const content = contentOf(before);
         this.#checkOptions(partition, content.options);
         return content;
       });
@@ -190,10 +209,7 @@ export class PartitionChanges {
   }
 
   #expectSupport({ waitFor }: PartitionSettings): void {
-    const missing = waitFor === undefined ? [] : this.#options.unsupporting();
-    if (missing.length === 0) return;
-    const why = `waitFor needs every node to run this release, which is not known of ${missing.join(', ')}: start or upgrade them`;
-    throw new MendlogError('UNAVAILABLE', why, { details: { missing } });
+    if (waitFor !== undefined) this.#options.features.expect('hasConsumers', 'waitFor');
   }
 
   /** During a move, the options have to suit both its start and its end. */

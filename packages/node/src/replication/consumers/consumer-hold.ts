@@ -32,21 +32,9 @@ const IN_FLIGHT_MAX = 10_000;
 
 export class ConsumerHold {
   readonly #options: ConsumerHoldOptions;
-  /** The nodes whose release knows `waitFor`. */
-  readonly #supporting = new Set<string>();
 
   constructor(options: ConsumerHoldOptions) {
     this.#options = options;
-    options.peers.onHeartbeat((nodeId, { hasConsumers }) => {
-      if (hasConsumers === true) this.#supporting.add(nodeId);
-      else this.#supporting.delete(nodeId);
-    });
-  }
-
-  /** The nodes that might trim without waiting, since they are not known to run this release. */
-  get unsupporting(): string[] {
-    const { nodeIds, self } = this.#options.peers;
-    return nodeIds.filter((nodeId) => nodeId !== self && !this.#supporting.has(nodeId));
   }
 
   /** The limit for one retention pass. */

@@ -2,12 +2,15 @@
  * Serves consumers: their leases, commits, resets and listing. The coordinator of the consumers' partition does
  * this, one call at a time per consumer.
  */
+
 import { CONSUMERS_PARTITION, ConsumerLeases, LIMITS, MendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { endCursor, type TailCursor } from '@mendlog/transport/tail';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
 import type { Catalog } from '../catalog/catalog.js';
+import type { PeerFeatures } from '../membership/peer-features.js';
 import type { ConsumerState } from '../protocol/consumer-messages.js';
+import { callerTokenOf, type ForwardedToken } from '../protocol/identity.js';
 import type { RecordService } from '../protocol/record-service.js';
 import type { RequestCaller } from '../protocol/request-caller.js';
 import { ConsumerStore, consumerId, type Progress, type StoredConsumer } from './consumer-store.js';
@@ -16,6 +19,7 @@ import { type HeadSources, partitionHeads } from './partition-heads.js';
 export interface ConsumerRegistryOptions extends HeadSources {
   readonly runtime: Runtime;
   readonly records: RecordService;
+  readonly features: PeerFeatures;
   readonly catalog: Pick<Catalog, 'optionsOf'>;
 }
 
@@ -30,7 +34,7 @@ interface Commit {
   readonly hasUsedLowWater?: boolean | undefined;
 }
 
-export interface Renewal extends Named {
+export interface Renewal extends Named, ForwardedToken {
   readonly owner: string;
   readonly leaseMs?: number | undefined;
   /** The generation under which the caller is consuming. Absent if it asks to become the owner. */
@@ -64,6 +68,7 @@ export class ConsumerRegistry {
   renew(renewal: Renewal, caller: RequestCaller): Promise<Progress | undefined> {
     const { owner, leaseMs, generation, commit, release } = renewal;
     return this.#with(renewal, caller, async (id, found) => {
+      await this.#expectAllowed(id, renewal, caller);
       const isOwner = found?.owner === owner;
       if (generation !== undefined) {
         if (found?.generation !== generation) return undefined;
@@ -118,6 +123,37 @@ export class ConsumerRegistry {
     return state as ConsumerState;
   }
 
+  /** Null lifts the restriction. Rejects with UNAVAILABLE if a node might ignore it, and with TOO_LARGE. */
+  restrict(named: Named, tokens: readonly string[] | null, caller: RequestCaller): Promise<void> {
+    const { partitionConsumersMax: most } = LIMITS;
+    return this.#with(named, caller, async (id, found) => {
+      if (tokens === null) return await this.stored.restrict(id, null, caller);
+      this.#options.features.expect('hasRestrictions', 'restricting a consumer');
+      const restricted = await this.stored.restricted(consumerId(named.partitionId, ''), most, caller);
+      if (restricted.length >= most && !restricted.includes(id))
+        throw new MendlogError('TOO_LARGE', `a partition can have ${most} restricted consumers`);
+      await this.stored.restrict(id, tokens, caller);
+      // The owner may be shut out now, and its lease can last for an hour.
+      if (found?.owner !== undefined)
+        await this.stored.write('progress', id, { ...found, owner: undefined }, caller);
+    });
+  }
+
+  async #expectAllowed(id: string, renewal: Renewal, caller: RequestCaller): Promise<void> {
+    const token = callerTokenOf(caller.identity, renewal);
+    if (token === null) return;
+    const [allowed] = await this.stored.restrictions([id], caller);
+    if (allowed === undefined || allowed.some((one) => one === token)) return;
+    const why =
+      token === undefined
+        ? 'the gateway that has forwarded this call does not say which it was: upgrade it'
+        : `${token} is not one of them`;
+    throw new MendlogError(
+      'FORBIDDEN',
+      `the consumer ${renewal.name} is restricted to certain tokens, and ${why}`,
+    );
+  }
+
   /** Rejects with NOT_FOUND, or with BAD_REQUEST while a process is consuming. */
   remove(named: Named, caller: RequestCaller): Promise<void> {
     const { name } = named;
@@ -147,9 +183,20 @@ export class ConsumerRegistry {
     found: readonly (readonly [string, Progress])[],
     caller: RequestCaller,
   ): Promise<ConsumerState[]> {
-    const named = found.map(([id, progress]) => {
+    const restrictions = await this.stored.restrictions(
+      found.map(([id]) => id),
+      caller,
+    );
+    const named = found.map(([id, progress], i) => {
+      const tokens = restrictions[i];
       const [partitionId = '', name = ''] = id.split('/');
-      return { partitionId, name, isActive: this.#isActive(id, progress), position: progress.position };
+      return {
+        partitionId,
+        name,
+        isActive: this.#isActive(id, progress),
+        position: progress.position,
+        ...(tokens && { tokens }),
+      };
     });
     const partitions = [...new Set(named.map(({ partitionId }) => partitionId))];
     const heads = await partitionHeads(this.#options, partitions, caller);

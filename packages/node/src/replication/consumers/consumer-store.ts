@@ -3,6 +3,7 @@
  *
  *   consumer/PARTITION/NAME   where it starts, and a random generation; written at creation and by a reset
  *   progress/PARTITION/NAME   its owner and cursor; written by commits
+ *   tokens/PARTITION/NAME     the tokens that may run it; independent of the two above
  *   imported/PARTITION        until when an import may have added old records; written by imports
  *
  * Progress counts only under its own generation, so a commit that races with a reset cannot undo it.
@@ -13,9 +14,11 @@ import {
   formatVersion,
   frameIsTombstone,
   importedUntilKey,
+  LIMITS,
   MendlogError,
   packItems,
   putKey,
+  RESTRICTION_PREFIX,
   readFrame,
 } from '@mendlog/core';
 import type { TailCursor } from '@mendlog/transport/tail';
@@ -66,6 +69,41 @@ export class ConsumerStore {
     });
   }
 
+  /** For each consumer, the IDs of the only tokens that may run it. Rejects like a key read. */
+  async restrictions(ids: readonly string[], caller?: RequestCaller): Promise<(string[] | undefined)[]> {
+    const frames =
+      ids.length === 0
+        ? []
+        : await this.#frames(
+            ids.map((id) => RESTRICTION_PREFIX + id),
+            caller,
+          );
+    return frames.map((frame) =>
+      frame === undefined || frameIsTombstone(frame)
+        ? undefined
+        : JSON.parse(asBuffer(readFrame(frame).value).toString()),
+    );
+  }
+
+  /** Up to about `limit` of the restricted IDs that begin with the prefix. */
+  async restricted(prefix: string, limit: number, caller?: RequestCaller): Promise<string[]> {
+    const ids: string[] = [];
+    let after: string | undefined;
+    do {
+      const page = await this.ids({ prefix, after, limit: LIMITS.rangesMax }, caller, RESTRICTION_PREFIX);
+      ids.push(...page.ids);
+      after = page.next;
+    } while (after !== undefined && ids.length < limit);
+    return ids;
+  }
+
+  /** Rejects like a put. */
+  async restrict(id: string, tokens: readonly string[] | null, caller?: RequestCaller): Promise<void> {
+    const key = RESTRICTION_PREFIX + id;
+    const value = Buffer.from(tokens === null ? '' : JSON.stringify(tokens));
+    await this.#write([encodeDraft({ key, value, ...(tokens === null && { tombstone: true }) })], caller);
+  }
+
   /** Resolves to 0 if nothing was imported. Rejects like a key read. */
   async importedUntilMs(partition: string, caller?: RequestCaller): Promise<number> {
     const [frame] = await this.#frames([importedUntilKey(partition)], caller);
@@ -84,8 +122,8 @@ export class ConsumerStore {
   async ids(
     { prefix, after, limit }: { prefix: string; after?: string | undefined; limit: number },
     caller?: RequestCaller,
+    start = 'consumer/',
   ): Promise<{ readonly ids: string[]; readonly next: string | undefined }> {
-    const start = 'consumer/';
     const range = { prefix: start + prefix, after: after && start + after, limit };
     const { frames, next } = await this.#records.entries(CONSUMERS_PARTITION, range, 'QUORUM', caller);
     const ids = frames.map((frame) => (readFrame(frame).key ?? '').slice(start.length));

@@ -29,8 +29,11 @@ export async function listEntries(
   partition: string,
   { range, level, caller }: EntriesRequest,
 ): Promise<EntriesPage> {
-  const { keys, hasMore } = await survey.keys(partition, keyRangeOf(range), level, caller);
-  if (keys.length === 0) return { frames: [] };
+  const { keys: listed, hasMore } = await survey.keys(partition, keyRangeOf(range), level, caller);
+  const except = new Set(range.except);
+  const keys = except.size === 0 ? listed : listed.filter((key) => !except.has(textOf(key)));
+  const rest = hasMore && { next: textOf(listed.at(-1) as RecordKey) };
+  if (keys.length === 0) return { frames: [], ...rest };
   const queries = keys.map((key) => ({ partition, key }));
   const outcomes = await coordinator.readKeys(queries, level, { caller, bytesMax: KEYS_BYTES_MAX });
   const frames: Uint8Array[] = [];
@@ -43,8 +46,11 @@ export async function listEntries(
     frames.push(outcome.frame);
     bytes += outcome.frame.length;
   }
-  if (read === keys.length && !hasMore) return { frames };
-  return { frames, next: keyText((keys[read - 1] as RecordKey).subarray(1)) };
+  return read === keys.length ? { frames, ...rest } : { frames, next: textOf(keys[read - 1] as RecordKey) };
+}
+
+function textOf(key: RecordKey): string {
+  return keyText(key.subarray(1));
 }
 
 function isWanted(frame: Uint8Array, { since }: EntriesRange): boolean {

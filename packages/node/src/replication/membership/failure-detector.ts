@@ -37,6 +37,8 @@ export interface PeersOptions extends NetworkPorts {
   readonly admit?: (heartbeat: Heartbeat) => void;
   /** Checks that a response with a new epoch comes from this cluster. Throws to refuse the peer. */
   readonly admitEpoch?: (heartbeat: Heartbeat, membership: Membership) => void;
+  /** Called with each response, in any epoch. */
+  readonly onResponse?: (heartbeat: Heartbeat) => void;
   readonly heartbeatMs?: number;
   readonly deadAfterMs?: number;
 }
@@ -343,6 +345,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       });
       peer.refusal = undefined;
       if (heartbeat.node === peer.id) {
+        this.#options.onResponse?.(heartbeat);
         if (!this.#sharesEpoch(peer, heartbeat, epoch)) return;
         this.#options.admit?.(heartbeat);
         peer.silentTicks = 0;

@@ -2,6 +2,7 @@
  * The epoch that this process is in, and the addresses of its members. Adopting an epoch is synchronous: when `adopt`
  * returns, every part has switched, and requests of other epochs are rejected.
  */
+import type { Roster } from '@mendlog/core';
 import { type Membership, MendlogError, majorityOf, membersOf } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { InFlight } from '../../common/in-flight.js';
@@ -138,6 +139,12 @@ export class MembershipView {
     this.#cannotRejoin = false;
     for (const id of this.#moved.keys())
       if (memberOf(membership, id)?.url !== memberOf(before, id)?.url) this.#moved.delete(id);
+    for (const listener of [...this.#listeners]) listener();
+  }
+
+  /** Returns a gateway to epoch 0, from which it adopts any other. */
+  rewind(roster: Roster): void {
+    this.#current = { epoch: 0, base: 0, roster };
     for (const listener of [...this.#listeners]) listener();
   }
 

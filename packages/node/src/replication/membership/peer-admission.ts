@@ -42,8 +42,8 @@ export class Admission {
     if (secretCheck !== undefined && secretCheck !== own)
       throw this.#refusal(
         'secret',
-        `the records of ${node} and ${peers.self} are keyed with different first secrets: move the data directory of the ` +
-          'newer node aside, and start it while the other is up, with --join if it has no peers',
+        `the records of ${node} and ${peers.self} are keyed with different first secrets: restart the newer node while the ` +
+          'other is up, with --join if it has no peers. If it has taken writes, move its data directory aside first',
       );
     if (hasEpochs || peers.view.epoch === 0) return;
     throw this.#refusal(

@@ -19,6 +19,7 @@ import type { NetworkPorts } from '@mendlog/transport/socket';
 import { isUsableUrl } from '../membership/epoch-gossip.js';
 import type { PeerCalls, Peers } from '../membership/failure-detector.js';
 import type { MembershipView } from '../membership/membership-view.js';
+import type { Heartbeat } from '../protocol/heartbeat.js';
 import type { MemberReport, Transfer } from '../protocol/membership-messages.js';
 import type { EpochProposer } from './epoch-proposer.js';
 import { summed } from './move-sources.js';
@@ -29,6 +30,8 @@ interface MembershipAdminOptions extends NetworkPorts {
   readonly keys: readonly ConnectionKey[];
   readonly proposer: EpochProposer;
   readonly catalog: { existing(): CatalogEntry[] };
+  /** Whether any consumer is restricted to certain tokens. */
+  readonly hasRestrictions: () => Promise<boolean>;
   readonly ownReport: () => MemberReport;
   readonly ownTransfers: (move: Pick<Move, 'to' | 'gone'>) => Transfer[];
 }
@@ -142,21 +145,25 @@ export class MembershipAdmin {
   async #probe({ id, url, storeId }: NodeFacts): Promise<void> {
     const [key, ...otherKeys] = this.#options.keys;
     const connection = new Connection<PeerCalls>({ url, ...key, otherKeys }, this.#options);
-    let epoch = 0;
+    let heartbeat: Heartbeat;
     try {
       await connection.waitUntilOpen(CALL_OPTIONS.timeoutMs);
-      const heartbeat = await connection.call.peer.heartbeat.query({}, CALL_OPTIONS);
+      heartbeat = await connection.call.peer.heartbeat.query({}, CALL_OPTIONS);
       if (heartbeat.storeId !== storeId)
         throw new Error(`that address leads to another node, ${heartbeat.node}`);
-      epoch = heartbeat.membership?.epoch ?? 0;
     } catch (cause) {
       const why = `${id} does not respond at ${url}; check its listen or advertise option`;
       throw new MendlogError('UNAVAILABLE', `${why} (${toMendlogError(cause).message})`, { cause });
     } finally {
       connection.close();
     }
+    if (heartbeat.hasRestrictions !== true && (await this.#options.hasRestrictions()))
+      throw new MendlogError(
+        'UNAVAILABLE',
+        `upgrade ${id} first: that release ignores the restrictions of consumers`,
+      );
     // Its announcement is remembered for a while after an aborted change has removed it.
-    if (epoch > 0)
+    if ((heartbeat.membership?.epoch ?? 0) > 0)
       throw new MendlogError(
         'NOT_FOUND',
         `${id} no longer waits to be added: start it with an empty data directory`,

@@ -133,7 +133,7 @@ export class MoveCopier {
     });
     const start = isFinal ? (await peer.call.peer.arrivals.query({ partition })).cursor : undefined;
     for (let sessions = 0; sessions < SESSIONS_MAX; sessions++) {
-      const options = { isBrief: true, ignoresReplaced: true };
+      const options = { isBrief: true, ignoresReplaced: true, onlyNeedsPull: true };
       const { equal, isWhole } = await this.#comparisons.session(partition, source, options);
       if (equal || (start === undefined && isWhole)) return;
       if (start !== undefined && isWhole) return await this.#copyArrivals(source, partition, start);

@@ -2,9 +2,11 @@
  * Takes a move from phase to phase. The first live member of the old roster does that, so a move outlives any node
  * and the command that began it. Two drivers are harmless, because each epoch is chosen by Paxos.
  */
+
 import { advanced, type Membership, type Move, requiredFor, reverted } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
+import type { Clocks } from '../membership/clock-skew.js';
 import type { Peers } from '../membership/failure-detector.js';
 import type { MembershipView } from '../membership/membership-view.js';
 import type { MemberReport } from '../protocol/membership-messages.js';
@@ -15,6 +17,7 @@ interface MoveDriverOptions {
   readonly runtime: Runtime;
   readonly view: MembershipView;
   readonly peers: Peers;
+  readonly clocks: Pick<Clocks, 'stampMs'>;
   readonly membershipLedger: MembershipLedger;
   readonly proposer: EpochProposer;
   readonly isNodeInSync: (nodeId: string) => boolean;
@@ -61,7 +64,7 @@ export class MoveDriver {
   }
 
   async #next(current: Membership, move: Move): Promise<Membership | undefined> {
-    const { runtime, reportsOf, log } = this.#options;
+    const { runtime, clocks, reportsOf, log } = this.#options;
     const required = requiredFor(current);
     const askedMs = runtime.now();
     const reports = await reportsOf(required);
@@ -71,7 +74,9 @@ export class MoveDriver {
     });
     if (failed.length === 0) {
       this.#stalledSinceMs = undefined;
-      return areReady(move, [...reports.values()]) ? advanced(current, move) : undefined;
+      if (!areReady(move, [...reports.values()])) return undefined;
+      const next = advanced(current, move);
+      return next.move === undefined ? { ...next, committedMs: Math.ceil(clocks.stampMs()) } : next;
     }
     this.#stalledSinceMs ??= askedMs;
     if (move.phase === 'learning' || runtime.now() < this.#stalledSinceMs + STALLED_MS) return undefined;

@@ -1,4 +1,5 @@
 /** What an old replica serves for a move, besides anti-entropy sessions. */
+import type { TailPage } from '@mendlog/core';
 import {
   type ArrivalCursor,
   encodeItems,
@@ -18,10 +19,13 @@ import type { Transfer } from '../protocol/membership-messages.js';
 /** The records of a partition that have arrived after a cursor. Without one, none, and the end of the log. */
 export function arrivalsOf(store: Store, partition: string, after: ArrivalCursor | undefined) {
   const limits = { recordsMax: LIMITS.batchRecordsMax, bytesMax: PAGE_BYTES_MAX };
-  const { records, cursor, atEnd } =
+  const { records, cursor, atEnd, unreadable }: TailPage =
     after === undefined
       ? { records: [], cursor: store.arrivalEnd(), atEnd: true }
       : store.tail({ after, partitions: new Set([partition]), ...limits });
+  // The next attempt's session repairs them.
+  if (unreadable !== undefined)
+    throw new MendlogError('UNAVAILABLE', `new records of ${partition} are corrupt`);
   const frames = records.map(({ frame }) => frame);
   return { packed: encodeItems(partition, frames), purgedTo: store.purgedTo(partition), cursor, atEnd };
 }

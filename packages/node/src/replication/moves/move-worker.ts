@@ -52,7 +52,7 @@ export class MoveWorker {
         : (this.#failure?.message ??
           catalog.blockedWithout(current.move?.gone ?? []) ??
           // A partition change may have raced with the start of the move.
-          blockingPartition(catalog.existing(), current));
+          (current.move && blockingPartition(catalog.existing(), current)));
     const isSettled =
       current.move?.phase !== 'settling' || (catalog.undecided.length === 0 && !this.#hasStrays);
     const isReady = this.#done === this.#task && isSettled && error === undefined;

@@ -10,6 +10,8 @@ export interface Lineage {
   renew(): void;
   /** The id comes from `renew`, not from a restore or an empty directory. */
   readonly isRenewed: boolean;
+  /** An earlier process has opened the store, so it may be a snapshot. */
+  readonly isReopened?: boolean;
   /** This store or a peer's has been written. */
   readonly hasData: boolean;
   markHasData(): void;

@@ -53,6 +53,8 @@ export interface PolicyOptions {
   readonly isProbe: boolean;
   /** Whether the caller's deadline and cancellation are forwarded with it. Defaults to true. */
   readonly isCancellable: boolean;
+  /** Whether it is forwarded with the ID of the caller's token, for callerTokenOf(). Defaults to false. */
+  readonly forwardsToken: boolean;
   /** `all nodes` includes those that wait to be added. Defaults to `members`. */
   readonly servedBy: 'members' | 'members and removed nodes' | 'all nodes';
   /** Defaults to `client`. */
@@ -89,6 +91,7 @@ export function policyOf<Type extends CallType, R, S>(
     needsLease: declared.needs !== 'nothing' && declared.needs !== 'observe',
     isProbe: false,
     isCancellable: true,
+    forwardsToken: false,
     servedBy: 'members',
     priority: 'client',
     ...declared,

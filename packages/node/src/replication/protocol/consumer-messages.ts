@@ -30,4 +30,6 @@ export interface ConsumerState {
   readonly position: number;
   /** An upper bound of the records above it. Absent while no replica responds. */
   readonly lag?: number | undefined;
+  /** The IDs of the only tokens that may run it. Absent if any reader may. */
+  readonly tokens?: readonly string[] | undefined;
 }

@@ -64,6 +64,8 @@ export interface Heartbeat extends HandshakeResponse, HistoryFields {
   readonly hasFingerprints?: boolean;
   /** The responder supports `listKeys`, `handled` and the partition option `waitFor`. */
   readonly hasConsumers?: true;
+  /** The responder enforces the restriction of a consumer to certain tokens. */
+  readonly hasRestrictions?: true;
   /** The nodes for which the responder has pending hints. */
   readonly hintsFor?: readonly string[];
   /** Some of those hints hold writes at ANY, which no replica may have yet. */

@@ -73,3 +73,12 @@ export function forbidden(identity: Identity, operation: string, partition?: str
 export function isOfPartitions(needs: string): needs is PartitionOperation {
   return PARTITION_OPERATIONS.some((operation) => operation === needs);
 }
+
+export interface ForwardedToken {
+  readonly callerToken?: string | null | undefined;
+}
+
+/** The ID of the original caller's token; null if it needs none, and undefined if an earlier release has forwarded the call. */
+export function callerTokenOf({ isPeer, token }: Identity, input: ForwardedToken): string | null | undefined {
+  return isPeer ? input.callerToken : (token?.id ?? null);
+}

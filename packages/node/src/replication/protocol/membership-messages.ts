@@ -34,6 +34,7 @@ export const MembershipShape = z.object({
     })
     .optional(),
   ended: z.object({ move: Counter, as: z.enum(['committed', 'aborted']) }).optional(),
+  committedMs: z.int().optional(),
 });
 
 /** Part of a heartbeat after epoch 0. */

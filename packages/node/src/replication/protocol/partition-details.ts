@@ -1,5 +1,5 @@
 /** The partition details that the API returns, and the changes it accepts. */
-import type { PartitionOptions } from '@mendlog/core';
+import type { PartitionOptions, SettingsPatch } from '@mendlog/core';
 
 export interface PartitionTotals {
   readonly partitionId: string;
@@ -23,5 +23,6 @@ export type PartitionChange =
       readonly partition: string;
       readonly options: PartitionOptions;
     }
+  | { readonly change: 'update'; readonly partition: string; readonly patch: SettingsPatch }
   | { readonly change: 'trim'; readonly partition: string; readonly to: number }
   | { readonly change: 'drop'; readonly partition: string };

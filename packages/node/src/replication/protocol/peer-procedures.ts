@@ -62,6 +62,7 @@ import {
   partitionSettings,
   RangeShape,
   ReplicationFactor,
+  SettingsPatchShape,
   VersionShape,
 } from './schemas.js';
 import { FilterInput, OutlineInput } from './search-schemas.js';
@@ -361,6 +362,7 @@ export const peer = {
     z.discriminatedUnion('change', [
       PartitionOnly.extend({ change: z.literal('create'), options: PartitionOptionsShape }),
       PartitionOnly.extend({ change: z.literal('configure'), options: PartitionOptionsShape }),
+      PartitionOnly.extend({ change: z.literal('update'), patch: SettingsPatchShape }),
       PartitionOnly.extend({ change: z.literal('trim'), to: Counter }),
       PartitionOnly.extend({ change: z.literal('drop') }),
     ]),

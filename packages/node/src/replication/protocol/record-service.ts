@@ -1,4 +1,5 @@
 /** The record operations of a process. A node coordinates them; a gateway forwards them to nodes. */
+
 import type {
   KeyOutcome,
   KeyQuery,
@@ -11,7 +12,7 @@ import type {
   WriteOptions,
   WriteOutcome,
 } from '@mendlog/core';
-import type { TailEnd, TailEndQuery, TailNodes, TailQuery } from '@mendlog/transport/tail';
+import type { TailEnd, TailEndQuery, TailItem, TailNodes, TailQuery } from '@mendlog/transport/tail';
 import type { RequestCaller } from './request-caller.js';
 
 /** The records of one range, in its order. */
@@ -37,6 +38,8 @@ export interface EntriesRange {
   readonly after?: string | undefined;
   /** How many keys to examine, including deleted ones. */
   readonly limit: number;
+  /** Keys that are not read, because they are known to be lost. */
+  readonly except?: readonly string[] | undefined;
   /** Keeps only the records above this counter or written after this time. */
   readonly since?: { readonly counter: number; readonly timeMs: number } | undefined;
 }
@@ -52,7 +55,7 @@ export interface EntriesPage {
 export type RequestedLevel = Level | undefined;
 
 /** A page with the partition's watermarks at the time it was read. */
-export interface TailedPage extends TailPage {
+export interface TailedPage extends Omit<TailPage, 'unreadable'>, Pick<TailItem, 'lost' | 'rewrites'> {
   readonly trimmedTo: number;
   readonly purgedTo: number;
 }

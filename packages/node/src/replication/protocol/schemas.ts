@@ -100,3 +100,18 @@ export const partitionSettings = {
   /** Retention and purges remove only what this consumer has handled. */
   waitFor: ConsumerName.optional(),
 };
+
+const { maxAgeMs, maxRecords, maxBytes } = RetentionShape.shape;
+
+/** Omitted settings and limits stay as they are, and null removes one. */
+export const SettingsPatchShape = z.strictObject({
+  consistency: Level.nullish(),
+  retention: z
+    .strictObject({
+      maxAgeMs: maxAgeMs.nullable(),
+      maxRecords: maxRecords.nullable(),
+      maxBytes: maxBytes.nullable(),
+    })
+    .nullish(),
+  waitFor: ConsumerName.nullish(),
+});

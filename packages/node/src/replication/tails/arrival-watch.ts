@@ -36,6 +36,11 @@ export class ArrivalWatch implements Disposable {
     this.#stop = store.onArrival((arrived) => this.#onArrival(arrived));
   }
 
+  /** Where the next page begins. */
+  get cursor(): ArrivalCursor {
+    return this.#after ?? { storeId: this.#store.storeId, arrival: 0, ordinal: 0 };
+  }
+
   /** The next page. It may be empty even though more records follow. */
   next(limits: PageLimits): TailPage {
     const first = this.#after?.arrival ?? 0;
@@ -82,9 +87,8 @@ export class ArrivalWatch implements Disposable {
   }
 
   #follow(plan: ArrivalPlan, limits: PageLimits): TailPage {
-    const { storeId } = this.#store;
-    checkCursor(storeId, this.#after);
-    const cursor = this.#after ?? { storeId, arrival: 0, ordinal: 0 };
+    const { cursor } = this;
+    checkCursor(this.#store.storeId, cursor);
     if (!plan.step()) return { records: [], cursor, atEnd: false };
     const { arrivals, isLast } = plan.from(cursor.arrival, PLANNED_ARRIVALS_MAX);
     const page = this.#read({ ...limits, arrivals });

@@ -56,15 +56,13 @@ export async function* tailItems(
   query: TailQuery,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<TailItem, void, undefined> {
-  for await (const { records, cursor, trimmedTo, purgedTo } of service.tail(query, signal)) {
+  for await (const { records, atEnd: _, ...page } of service.tail(query, signal)) {
     const frames = records.map(({ frame }) => frame);
     yield {
       packed: encodeItems(query.partition, frames),
       arrivals: records.map(({ arrival }) => arrival),
       ordinals: records.map(({ ordinal }) => ordinal),
-      cursor,
-      trimmedTo,
-      purgedTo,
+      ...page,
     };
   }
 }

@@ -1,17 +1,28 @@
 /**
  * Follows a partition's records as they arrive at this replica. Pages are read on demand, so a slow or
  * disconnected consumer holds only a cursor and a listener here.
+ *
+ * A cursor passes a corrupt record only once that is repaired, and so has arrived again, or is reported as lost.
  */
 
-import { frameCounter, frameTimeMs, type Store } from '@mendlog/core';
+import type { Version } from '@mendlog/core';
+import { type CorruptVersions, formatVersion, frameCounter, frameTimeMs, type Store } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { TailQuery } from '@mendlog/transport/tail';
 import type { TailedPage } from '../protocol/record-service.js';
 import { ArrivalWatch } from './arrival-watch.js';
 
-interface TailSource {
+export interface TailSource {
   readonly runtime: Runtime;
   readonly store: Store;
+  /** Repairs records, and resolves to those that are lost. */
+  readonly corruptRecords: {
+    resolve(
+      partition: string,
+      versions: readonly Version[],
+      signal: AbortSignal | undefined,
+    ): Promise<Version[]>;
+  };
   readonly isInSync: () => boolean;
 }
 
@@ -21,10 +32,11 @@ const PAGE_LIMITS = { recordsMax: 1000, bytesMax: 128 * 1024 };
 const PROGRESS_MS = 1000;
 
 export async function* tailPages(
-  { runtime, store, isInSync }: TailSource,
+  source: TailSource,
   query: TailQuery,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<TailedPage, void, undefined> {
+  const { runtime, store, isInSync } = source;
   const { partition, after, withProgress = false } = query;
   using watch = new ArrivalWatch(store, partition, after);
   let isWanted = filterOf(query);
@@ -41,22 +53,51 @@ export async function* tailPages(
   let reported: Pick<TailedPage, 'trimmedTo' | 'purgedTo'> | undefined;
   try {
     while (signal?.aborted !== true) {
-      const page = watch.next(PAGE_LIMITS);
+      const { cursor } = watch;
+      const { unreadable, ...page } = watch.next(PAGE_LIMITS);
+      if (unreadable !== undefined)
+        for await (const lost of lostAmong(source, unreadable, { fromCounter: watch.fromCounter, signal }))
+          if (withProgress) yield { records: [], cursor, atEnd: false, lost, ...marksOf(store, partition) };
       const records = isWanted === undefined ? page.records : page.records.filter(isWanted);
       if (page.atEnd && isWanted !== undefined && isInSync()) {
         // Whatever arrives from here on is new, even with a low version.
         isWanted = undefined;
         watch.fromCounter = 0;
       }
-      const [trimmedTo, purgedTo] = [store.trimmedTo(partition), store.purgedTo(partition)];
+      const marks = marksOf(store, partition);
+      const { trimmedTo, purgedTo } = marks;
       const hasMoved = page.atEnd || trimmedTo !== reported?.trimmedTo || purgedTo !== reported.purgedTo;
-      reported = { trimmedTo, purgedTo };
-      if (records.length > 0 || (withProgress && hasMoved)) yield { ...page, records, trimmedTo, purgedTo };
+      reported = marks;
+      if (records.length > 0 || (withProgress && hasMoved)) yield { ...page, records, ...marks };
       else if (!page.atEnd) await runtime.nextIteration();
       await watch.arrival(signal);
     }
   } finally {
     runtime.clearTimeout(progress);
+  }
+}
+
+function marksOf(store: Store, partition: string): Pick<TailedPage, 'trimmedTo' | 'purgedTo' | 'rewrites'> {
+  const rewrites = store.integrity?.rewrites?.(partition) ?? 0;
+  return {
+    trimmedTo: store.trimmedTo(partition),
+    purgedTo: store.purgedTo(partition),
+    ...(rewrites > 0 && { rewrites }),
+  };
+}
+
+/** Repairs the records, and yields the versions of those that cannot be repaired. Throws UNAVAILABLE. */
+async function* lostAmong(
+  { runtime, corruptRecords }: TailSource,
+  unreadable: Iterable<CorruptVersions>,
+  { fromCounter, signal }: { readonly fromCounter: number; readonly signal: AbortSignal | undefined },
+): AsyncGenerator<string[], void, undefined> {
+  for (const { partition, versions } of unreadable) {
+    const wanted = versions.filter(({ counter }) => counter >= fromCounter);
+    const lost = await corruptRecords.resolve(partition, wanted, signal);
+    if (lost.length > 0) yield lost.map(formatVersion);
+    await runtime.nextIteration();
+    signal?.throwIfAborted();
   }
 }
 

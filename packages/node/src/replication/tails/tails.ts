@@ -16,12 +16,13 @@ import { isMajorityAlive } from '../membership/live-majority.js';
 import type { Placement } from '../membership/placement-cache.js';
 import type { RecordService } from '../protocol/record-service.js';
 import { tailNodesOf } from './tail-nodes.js';
-import { tailPages } from './tail-pages.js';
+import { type TailSource, tailPages } from './tail-pages.js';
 
 export interface TailsOptions extends HandoffLagOptions {
   readonly runtime: Runtime;
   readonly store: Store;
   readonly integrity: StoreIntegrity;
+  readonly corruptRecords: TailSource['corruptRecords'];
   readonly fingerprints: FingerprintSource | undefined;
   readonly placement: Placement;
   readonly peers: Peers;
@@ -33,7 +34,7 @@ export interface TailsOptions extends HandoffLagOptions {
 const NOTHING = new Uint8Array(ROW_BYTES);
 
 export function createTails(options: TailsOptions): Pick<RecordService, 'tail' | 'tailEnd' | 'tailNodes'> {
-  const { runtime, store, integrity, placement, peers, recovery, clocks, writeTimeoutMs } = options;
+  const { store, integrity, placement, peers, recovery, clocks, writeTimeoutMs } = options;
   const source = store.changeTracking?.fingerprints ?? options.fingerprints;
   const handoff = new HandoffLag(options);
 
@@ -45,7 +46,7 @@ export function createTails(options: TailsOptions): Pick<RecordService, 'tail' |
 
   const isBehindAll = (partition: string, after: ArrivalCursor): boolean => {
     const page = store.tail({ after, partitions: new Set([partition]), recordsMax: 1, bytesMax: 1 });
-    return page.atEnd && page.records.length === 0;
+    return page.atEnd && page.records.length === 0 && page.unreadable === undefined;
   };
 
   const local: Pick<RecordService, 'tail' | 'tailEnd'> = {
@@ -53,7 +54,7 @@ export function createTails(options: TailsOptions): Pick<RecordService, 'tail' |
       replicaSetOf(query.partition);
       const isInSync = () => recovery.isInSyncHere(query.partition);
       const { epoch } = peers.view;
-      for await (const page of tailPages({ runtime, store, isInSync }, query, signal)) {
+      for await (const page of tailPages({ ...options, isInSync }, query, signal)) {
         if (peers.view.epoch !== epoch) replicaSetOf(query.partition);
         yield page;
       }
@@ -77,6 +78,7 @@ export function createTails(options: TailsOptions): Pick<RecordService, 'tail' |
           passed: fingerprints.filter((one) => unknown?.has(one) === false),
           isCurrent: recovery.isInSyncHere(partition) && isMajorityAlive(peers, primaries),
           isIntact: !integrity.damaged().some((found) => found.partition === partition),
+          rewrites: integrity.rewrites?.(partition),
           timeMs,
           settledMs: lagMs === undefined ? undefined : timeMs - lagMs - writeTimeoutMs,
         },

@@ -44,7 +44,7 @@ export class PackedEntries {
   readonly #writer: EntryWriter;
   readonly #tagKeyOf: TagKeyOf;
   readonly #packedTo: () => number;
-  readonly #cache = new LruCache<string, LogEntry>(ENTRY_CACHE_BYTES);
+  readonly #cache = new LruCache<string, Pick<FoundEntry, 'entry'>>(ENTRY_CACHE_BYTES);
 
   constructor(table: PackTable, { writer, tagKeyOf, packedTo }: PackedEntriesOptions) {
     this.#packedTo = packedTo;
@@ -80,10 +80,10 @@ export class PackedEntries {
     if (directory === undefined) return undefined;
     const key = `${directory.id} ${arrival} ${partitionId}`;
     const cached = this.#cache.get(key);
-    if (cached !== undefined) return cached;
-    const { entry, hasLoss } = this.#read(directory, arrival, [partitionId]);
-    if (entry !== undefined && !hasLoss)
-      this.#cache.set(key, entry, entry.bytes.length + ENTRY_OVERHEAD_BYTES);
+    if (cached !== undefined) return cached.entry;
+    // Also after a loss, or each of a corrupt block's thousands of records would verify it again.
+    const { entry } = this.#read(directory, arrival, [partitionId]);
+    this.#cache.set(key, { entry }, (entry?.bytes.length ?? 0) + ENTRY_OVERHEAD_BYTES);
     return entry;
   }
 

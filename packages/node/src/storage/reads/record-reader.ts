@@ -128,7 +128,7 @@ export class RecordReader {
     range: VersionRange,
     bytesMax: number,
   ): { records: readonly LocatedRecord[]; truncated: boolean } {
-    const { records, truncated } = this.#range(state, range);
+    const { records, truncated } = this.locate(state, range);
     let bytes = 0;
     const enough = records.findIndex(({ length }, i) => {
       const isFull = i > 0 && bytes >= bytesMax;
@@ -147,7 +147,7 @@ export class RecordReader {
       const truncated = entries.length > bytes;
       return { entries: truncated ? entries.slice(0, bytes) : entries, truncated, trimmedTo, head };
     }
-    const { records, truncated } = this.#range(state, range);
+    const { records, truncated } = this.locate(state, range);
     return { entries: packListingEntries(records), truncated, trimmedTo, head };
   }
 
@@ -162,7 +162,7 @@ export class RecordReader {
   }
 
   arrivals(state: PartitionState, range: VersionRange): RecordArrivals {
-    const { records, truncated } = this.#range(state, range);
+    const { records, truncated } = this.locate(state, range);
     const last = truncated ? records.at(-1)?.version : undefined;
     return { arrivals: records.map(({ arrival }) => arrival), next: last && versionAfter(last) };
   }
@@ -175,7 +175,7 @@ export class RecordReader {
     // Only put keys have tombstones, so a partition without any needs no scan.
     if (!state.holders.hasPutKey && !this.#index.hasPutKey(state.id))
       return { records: 0, bytes: 0, next: undefined };
-    const { records: scanned, truncated } = this.#range(state, range);
+    const { records: scanned, truncated } = this.locate(state, range);
     const found = scanned.filter(({ isTombstone }) => isTombstone);
     const last = truncated ? scanned.at(-1)?.version : undefined;
     return {
@@ -226,7 +226,7 @@ export class RecordReader {
   }
 
   /** Locates the untrimmed records in a range. Reads one extra to detect whether more follow. */
-  #range(
+  locate(
     state: PartitionState,
     range: VersionRange,
   ): { records: readonly LocatedRecord[]; truncated: boolean } {

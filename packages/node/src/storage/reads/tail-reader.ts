@@ -1,8 +1,9 @@
 /**
  * Reads records in the order in which they arrived at this store, using only the arrival log.
  *
- * A corrupt record is skipped and marked. When another replica repairs it, it arrives again and is read then.
+ * A page says which records it could not read. Once another replica has repaired them, they arrive again.
  */
+
 import {
   type ArrivalCursor,
   checkCursor,
@@ -20,18 +21,17 @@ import type { LogEntry } from '../log/log-entry.js';
 import { packOf, READ_PACKS_MAX } from '../packs/addresses.js';
 import type { PartitionState } from '../partition-state.js';
 import type { Partitions } from '../partitions.js';
+import { type RecordLookup, UnreadableRecords } from './unreadable-records.js';
 
 /** Maximum entries scanned per page, however few of their records match. */
 const ENTRIES_MAX = 1024;
 const ORDINAL_HIGHEST = 2 ** 16 - 1;
 
-interface TailReaderOptions {
+interface TailReaderOptions extends RecordLookup {
   readonly storeId: () => string;
   readonly log: ArrivalLog;
   readonly kernel: DigestKernel;
   readonly partitions: Pick<Partitions, 'byId' | 'get' | 'logged'>;
-  /** These partitions may have records in the corrupt part of a pack. */
-  readonly onCorruptPack: (pack: number, states: readonly PartitionState[]) => void;
 }
 
 /** A record whose frame is not verified yet. */
@@ -70,16 +70,18 @@ export class TailReader {
     let bytes = 0;
     let entries = 0;
     const packs = new Set<number>();
-    let corruptPack: number | undefined;
+    const unreadable = new UnreadableRecords(this.#options);
+    const page = (atEnd: boolean): TailPage => {
+      const read = { records: this.#intactRecords(found, unreadable), cursor, atEnd };
+      if (unreadable.isEmpty) return read;
+      return { ...read, unreadable: unreadable.between(start, cursor, this.#statesOf(partitions)) };
+    };
     for (const { arrival, entry, hasLoss } of this.#entries(start.arrival, range)) {
       if (arrival > flushed) break;
-      if (hasLoss && corruptPack !== packOf(arrival)) {
-        corruptPack = packOf(arrival);
-        this.#options.onCorruptPack(corruptPack, this.#statesOf(partitions));
-      }
-      if (++entries > ENTRIES_MAX || packs.add(packOf(arrival)).size > READ_PACKS_MAX)
-        return { records: this.#intactRecords(found), cursor, atEnd: false };
-      // It has no wanted record, or is corrupt. Its records arrive again when another replica repairs them.
+      if (++entries > ENTRIES_MAX || packs.add(packOf(arrival)).size > READ_PACKS_MAX) return page(false);
+      if (hasLoss && (arrival > start.arrival || start.ordinal < ORDINAL_HIGHEST))
+        unreadable.addEntry(arrival, entry);
+      // It has no wanted record, or is corrupt.
       if (entry === undefined) {
         cursor = { storeId, arrival, ordinal: ORDINAL_HIGHEST };
         continue;
@@ -96,8 +98,7 @@ export class TailReader {
         for (let place = from; place < to; place++) {
           const ordinal = entry.ordinal(place);
           if (arrival === start.arrival && ordinal <= start.ordinal) continue;
-          if (found.length >= recordsMax || (found.length > 0 && bytes >= bytesMax))
-            return { records: this.#intactRecords(found), cursor, atEnd: false };
+          if (found.length >= recordsMax || (found.length > 0 && bytes >= bytesMax)) return page(false);
           cursor = { storeId, arrival, ordinal };
           if (entry.counter(place) <= state.trimmedTo) continue;
           if (entry.counter(place) <= state.purgedTo && state.isPurged(recordAt({ arrival, entry }, place)))
@@ -106,8 +107,9 @@ export class TailReader {
           bytes += entry.length(place);
         }
       }
+      if (hasLoss) cursor = { storeId, arrival, ordinal: ORDINAL_HIGHEST };
     }
-    return { records: this.#intactRecords(found), cursor, atEnd: true };
+    return page(true);
   }
 
   #statesOf(names: TailRange['partitions']): PartitionState[] {
@@ -129,7 +131,7 @@ export class TailReader {
   }
 
   /** Returns copies of the intact frames, and marks the others as corrupt. */
-  #intactRecords(found: readonly Found[]): TailPage['records'] {
+  #intactRecords(found: readonly Found[], unreadable: UnreadableRecords): TailPage['records'] {
     const keys = new Uint8Array(found.length * KEY_BYTES);
     const bytes = new Uint8Array(found.reduce((sum, { entry, place }) => sum + entry.length(place), 0));
     const ends = new Uint32Array(found.length);
@@ -152,7 +154,7 @@ export class TailReader {
       if (entry.hasTag(place, tagView, i * TAG_BYTES)) {
         const frame = bytes.subarray((ends[i] as number) - entry.length(place), ends[i]);
         records.push({ partition: state.name, frame, arrival, ordinal: entry.ordinal(place) });
-      } else state.damaged.add(entry.version(place));
+      } else unreadable.addFrame(state, entry.version(place), arrival);
     }
     return records;
   }

@@ -197,7 +197,10 @@ export class LogCommits {
       state.changed();
       state.head = Math.max(state.head, entry.counter(to - 1));
     }
-    for (const { state, version } of sorted.replacing) state.damaged.delete(version);
+    for (const { state, version } of sorted.replacing) {
+      state.damaged.delete(version);
+      state.rewrites++;
+    }
     this.#fingerprints.committed(runs);
     if (this.#listeners.isEmpty) return;
     const partitions = new Set(runs.map(({ state }) => state.name));

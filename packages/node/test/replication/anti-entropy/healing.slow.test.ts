@@ -105,8 +105,15 @@ describe('anti-entropy', () => {
     for (const service of cluster.services) await service.setPaused(true);
     for (const id of cluster.ids) await cluster.storeOnlyOn(id, [groupOf(equal, [frame(1)])]);
     await cluster.storeOnlyOn('n3', [groupOf(different, [frame(1, 'only here')])]);
+    const comparisons = async () =>
+      Number(
+        /^merkle_tree_comparisons_total\S* (\d+)/m.exec(await cluster.node('n2').service.metrics())?.[1],
+      );
+    const before = await comparisons();
     for (const service of cluster.services) await service.setPaused(false);
     await cluster.converged();
+    // A pass compares with two peers, so the first has ended by then.
+    await expect.poll(comparisons, { timeout: 20_000 }).toBeGreaterThan(before + 2);
     const jobs = await jobsOf(cluster.node('n1').service, ([job]) => job?.status === 'COMPLETED');
     expect(jobs.every(({ reason, partitionId }) => reason === 'scheduled' && partitionId === different)).toBe(
       true,

@@ -1,0 +1,75 @@
+/** The faults of a combined run. Only the victim's data is ever harmed, so every acknowledged record keeps an intact copy. */
+import { cpSync, existsSync, rmSync } from 'node:fs';
+import { Seeded } from '@mendlog/core/conformance';
+import { flipBits } from './flip-bits.js';
+import type { Run } from './run.js';
+import type { ServedNode } from './served-node.js';
+import { fillDisk, freeDisk, hasMounts } from './small-disks.js';
+
+type Kind = 'kill' | 'kill-all' | 'full-disk' | 'restore' | 'flip';
+
+export class Faults {
+  readonly #run: Run;
+  readonly #nodes: readonly ServedNode[];
+  readonly #victim: ServedNode;
+  readonly #seeded: Seeded;
+  readonly #snapshot: string;
+
+  constructor(
+    run: Run,
+    { nodes, victim, seeded }: { nodes: readonly ServedNode[]; victim: ServedNode; seeded: Seeded },
+  ) {
+    this.#run = run;
+    this.#nodes = nodes;
+    this.#victim = victim;
+    this.#seeded = seeded;
+    this.#snapshot = `${victim.disk}-snapshot`;
+    rmSync(this.#snapshot, { recursive: true, force: true });
+  }
+
+  /** Ends with flipped bits, so that readers meet them before anything else has repaired them. */
+  async round(): Promise<void> {
+    const seeded = this.#seeded;
+    const left: Kind[] = [
+      'kill',
+      seeded.of(['kill-all', 'restore', 'flip']),
+      hasMounts ? 'full-disk' : 'kill',
+    ];
+    while (left.length > 0) await this.#inject(left.splice(seeded.below(left.length), 1)[0] as Kind);
+    await this.#inject('flip');
+  }
+
+  async #inject(kind: Kind): Promise<void> {
+    const [run, seeded] = [this.#run, this.#seeded];
+    const node = kind === 'restore' || kind === 'flip' ? this.#victim : seeded.of(this.#nodes);
+    const lengthMs = seeded.between(500, 4000);
+    await run.pause(seeded.between(500, 3000));
+    run.say(kind === 'kill-all' ? kind : `${kind} ${node.id}`);
+    run.count(kind);
+    switch (kind) {
+      case 'kill':
+        await node.stop();
+        await run.pause(lengthMs);
+        return await node.start();
+      case 'kill-all':
+        await Promise.all(this.#nodes.map((one) => one.stop()));
+        return void (await Promise.all(this.#nodes.map((one) => one.start())));
+      case 'full-disk':
+        await run.until('a full disk', () => fillDisk(node.disk));
+        await run.pause(2 * lengthMs);
+        return freeDisk(node.disk);
+      case 'restore':
+        await node.stop();
+        node.wipe();
+        if (!existsSync(this.#snapshot)) return await node.start();
+        cpSync(this.#snapshot, node.dataDir, { recursive: true });
+        return await node.start('--recover');
+      case 'flip':
+        await node.stop(seeded.percent(70) ? 'SIGTERM' : 'SIGKILL');
+        if (!existsSync(this.#snapshot)) cpSync(node.dataDir, this.#snapshot, { recursive: true });
+        // How many numbers this draws depends on the files.
+        run.say(`  ${flipBits(node.dataDir, new Seeded(seeded.below(2 ** 32)))}`);
+        return await node.start();
+    }
+  }
+}

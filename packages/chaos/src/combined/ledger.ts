@@ -1,0 +1,52 @@
+/** The model: the records that a partition has acknowledged, and what a reader has made of them. */
+import { isDeepStrictEqual } from 'node:util';
+import type { TailGap } from '@mendlog/client';
+
+export interface Line {
+  readonly n: number;
+  readonly level: 'info' | 'error';
+  readonly stack?: string;
+}
+
+/** The counter of each record, by its number. */
+export type Acknowledged = ReadonlyMap<number, number>;
+
+export function lineOf(n: number): Line {
+  const line = { n, level: n % 50 === 0 ? 'error' : 'info' } as const;
+  return n % 2999 === 0 ? { ...line, stack: `at frame ${n}\n`.repeat(6000) } : line;
+}
+
+export class Reading {
+  readonly #seen = new Set<number>();
+  #gaps: Pick<TailGap, 'from' | 'to'>[] = [];
+  #altered: Line | undefined;
+
+  add(line: Line | undefined): void {
+    if (line === undefined) return;
+    if (isDeepStrictEqual(line, lineOf(line.n))) this.#seen.add(line.n);
+    else this.#altered = line;
+  }
+
+  /** These counters are trimmed, as the reader has been told. */
+  excuse(gap: Pick<TailGap, 'from' | 'to'>): void {
+    this.#gaps.push(gap);
+  }
+
+  /** Undefined if each record was read or is excused. */
+  problemWith(acknowledged: Acknowledged): string | undefined {
+    if (this.#altered !== undefined)
+      return `got an altered record: ${JSON.stringify(this.#altered).slice(0, 200)}`;
+    const missing: number[] = [];
+    for (const [n, counter] of acknowledged)
+      if (!this.#seen.has(n) && !this.#gaps.some(({ from, to }) => from <= counter && counter <= to))
+        missing.push(counter);
+    if (missing.length === 0) return undefined;
+    return `missed ${missing.length} of ${acknowledged.size} acknowledged records, with counters from ${missing[0]} to ${missing.at(-1)}`;
+  }
+
+  /** Call once the records below this number, and up to this counter, are no longer checked. */
+  forget(belowNumber: number, upToCounter: number): void {
+    for (const n of this.#seen) if (n < belowNumber) this.#seen.delete(n);
+    this.#gaps = this.#gaps.filter(({ to }) => to > upToCounter);
+  }
+}

@@ -1,0 +1,43 @@
+/** Keeps overwriting a few keys, so that the nodes are never idle. */
+import type { Partition } from '@mendlog/client';
+import type { Run } from './run.js';
+
+const KEYS = 20;
+
+export class Overwriter {
+  readonly #partition: Partition<number>;
+  readonly #keys: readonly string[];
+  /** A put that has failed may take effect at any time. */
+  readonly #failed = new Set<number>();
+  #written = 0;
+  #acknowledged = 0;
+
+  constructor(partition: Partition<number>, number: number) {
+    this.#partition = partition;
+    this.#keys = Array.from({ length: KEYS }, (_, i) => `${number}/${i}`);
+  }
+
+  async writeBatch(): Promise<void> {
+    const value = ++this.#written;
+    const results = await this.#partition.putMany(this.#keys.map((key) => [key, value]));
+    if (results.every(({ ok }) => ok)) this.#acknowledged = value;
+    else this.#failed.add(value);
+  }
+
+  /** Returns a check that the partition, or a restored copy, has at least what is acknowledged now. */
+  checker(run: Run): (partition: Partition<number>) => Promise<void> {
+    const least = this.#acknowledged;
+    return async (partition) => {
+      const found = await run.until('some keys', () =>
+        Promise.all(this.#keys.map((key) => partition.get(key))),
+      );
+      for (const [i, record] of found.entries()) {
+        const { value = 0 } = record ?? {};
+        if (value < least && !this.#failed.has(value))
+          throw new Error(
+            `the key ${this.#keys[i]} has the value ${value}, although ${least} was acknowledged`,
+          );
+      }
+    };
+  }
+}

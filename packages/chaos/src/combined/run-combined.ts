@@ -1,0 +1,175 @@
+/**
+ * Runs all features at once, through public interfaces. The writers never pause, except while the cluster is replaced.
+ *
+ *   faults, beside a membership change, searches and backups --> everything finishes and is checked --> next round
+ */
+
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Client, createClient, jsonCodec } from '@mendlog/client';
+import { Seeded } from '@mendlog/core/conformance';
+import { freePort } from '@mendlog/node/free-ports';
+import { backupCluster, restoreCluster } from '@mendlog/transfer';
+import type { ChaosOptions } from '../options.js';
+import { Faults } from './faults.js';
+import { Members } from './members.js';
+import { Overwriter } from './overwriter.js';
+import type { Run } from './run.js';
+import { ServedNode } from './served-node.js';
+import { CONSUMER, Stream, type StreamPlan } from './stream.js';
+
+const PLANS: readonly StreamPlan[] = [
+  // Long enough to be compressed.
+  { name: 'logs', options: { retention: { maxRecords: 80_000 } }, batchRecords: 200, handlerMs: 0 },
+  // Both consumers fall behind retention.
+  { name: 'brief', options: { retention: { maxRecords: 500 } }, batchRecords: 50, handlerMs: 8000 },
+  {
+    name: 'held',
+    options: { retention: { maxRecords: 500 }, waitFor: CONSUMER },
+    batchRecords: 50,
+    handlerMs: 8000,
+  },
+];
+const KEYS = 'keys';
+const NUMBERS = { codec: jsonCodec<number>() };
+const BATCH_PAUSE_MS = 200;
+const ROUNDS_PER_CLUSTER = 6;
+
+/** Leaves no process running. A violation is in `run.failure`. */
+export async function runCombined(run: Run, options: ChaosOptions): Promise<void> {
+  await using members = await Members.create(run);
+  await new Combined(run, members, options).run().catch(run.fail);
+  run.end();
+}
+
+class Combined {
+  readonly #run: Run;
+  readonly #members: Members;
+  readonly #options: ChaosOptions;
+  readonly #seeded: Seeded;
+  readonly #streams: readonly Stream[];
+  readonly #overwriters: readonly Overwriter[];
+  readonly #backups: string;
+
+  constructor(run: Run, members: Members, options: ChaosOptions) {
+    const { client } = members;
+    this.#run = run;
+    this.#members = members;
+    this.#options = options;
+    this.#seeded = new Seeded(options.seed);
+    this.#streams = PLANS.map((plan) => new Stream(run, client, plan));
+    this.#overwriters = Array.from(
+      { length: options.clients },
+      (_, i) => new Overwriter(client.partition(KEYS, NUMBERS), i),
+    );
+    this.#backups = join(run.folder, 'backups');
+  }
+
+  async run(): Promise<void> {
+    const endMs = performance.now() + 1000 * this.#options.seconds;
+    await this.#members.found();
+    for (const stream of this.#streams) await stream.create();
+    for (const stream of this.#streams) stream.consume().catch(this.#run.fail);
+    for (;;) {
+      const faults = await this.#faults();
+      const writers = [
+        ...this.#streams.map((stream) => this.#repeat(() => stream.writeBatch(), BATCH_PAUSE_MS)),
+        // More clients also write faster, up to a load that leaves the nodes no idle moment.
+        ...this.#overwriters.map((one, i) => this.#repeat(() => one.writeBatch(), BATCH_PAUSE_MS / (i + 1))),
+      ];
+      let rounds = 0;
+      do await this.#round(faults);
+      while (++rounds < ROUNDS_PER_CLUSTER && performance.now() < endMs);
+      await Promise.all(writers.map((stop) => stop()));
+      if (performance.now() >= endMs) return;
+      await this.#replaceCluster();
+    }
+  }
+
+  /** The victim is the node that readers of one partition prefer. */
+  async #faults(): Promise<Faults> {
+    const { client, founders: nodes } = this.#members;
+    const name = this.#seeded.of(['logs', 'logs', 'held']);
+    const details = await this.#run.until('a partition', () => client.partition(name).details());
+    const victim = nodes.find(({ id }) => id === details?.primaries[0]) as ServedNode;
+    return new Faults(this.#run, { nodes, victim, seeded: this.#seeded });
+  }
+
+  async #round(faults: Faults): Promise<void> {
+    const [members, streams] = [this.#members, this.#streams];
+    await members.planChange();
+    for (const stream of streams) stream.isHurried = false;
+    const beside = [
+      this.#repeat(() => members.advance().catch(() => {}), this.#seeded.between(500, 10_000)),
+      this.#repeat(() => this.#backUp().catch(() => this.#run.count('backups failed')), 10_000),
+      ...streams.map((stream) => this.#repeat(() => stream.checkSearch(), 7000)),
+    ];
+    await faults.round();
+    this.#run.say('the faults have stopped');
+    const stopped = Promise.all(beside.map((stop) => stop()));
+    for (const stream of streams) stream.isHurried = true;
+    await members.healthy();
+    await Promise.all(streams.map((stream) => stream.checkNewConsumer()));
+    await members.finishChange();
+    await this.#run.until('a backup and a search to end', () => stopped);
+    await this.#checkAll();
+    this.#run.count('rounds');
+  }
+
+  async #checkAll(): Promise<void> {
+    const run = this.#run;
+    const before = this.#streams.map((stream) => ({ stream, acknowledged: stream.acknowledged }));
+    const checkers = this.#overwriters.map((one) => one.checker(run));
+    const checkContents = async (client: Client): Promise<void> => {
+      for (const { stream, acknowledged } of before) await stream.checkScan(acknowledged, client);
+      for (const check of checkers) await check(client.partition(KEYS, NUMBERS));
+    };
+    await using copy = new ServedNode(run, { id: 'copy', port: await freePort() });
+    await Promise.all([copy.start(), run.until('a backup', () => this.#backUp())]);
+    await using client = createClient({ nodes: [copy.url] });
+    await this.#restore(client);
+    await checkContents(client);
+    for (const { stream } of before) await stream.checkSearch();
+    await checkContents(this.#members.client);
+    for (const { stream, acknowledged } of before) await stream.checkProgress(acknowledged);
+  }
+
+  /** The client and its consumers keep running, and later backups go to the same location. */
+  async #replaceCluster(): Promise<void> {
+    const run = this.#run;
+    run.say('the cluster is lost, and restored from its backup');
+    rmSync(this.#backups, { recursive: true });
+    await run.until('a backup', () => this.#backUp());
+    await this.#members.found();
+    await this.#restore(this.#members.client);
+    run.count('clusters replaced');
+  }
+
+  async #backUp(): Promise<void> {
+    await backupCluster(this.#members.client, { to: this.#backups, signal: this.#run.signal });
+    this.#run.count('backups');
+  }
+
+  async #restore(client: Client): Promise<void> {
+    await this.#run.until('a restore', () =>
+      restoreCluster(client, { from: this.#backups, signal: this.#run.signal }),
+    );
+  }
+
+  /** Returns a function that stops it, and waits for the step in flight. A rejected step fails the run. */
+  #repeat(step: () => Promise<void>, pauseMs: number): () => Promise<void> {
+    let isStopped = false;
+    let inFlight: Promise<void> | undefined;
+    const loop = async (): Promise<void> => {
+      for (await this.#run.pause(pauseMs); !isStopped; await this.#run.pause(pauseMs)) {
+        inFlight = step().catch(this.#run.fail);
+        await inFlight;
+      }
+    };
+    loop().catch(this.#run.fail);
+    return async () => {
+      isStopped = true;
+      await inFlight;
+    };
+  }
+}

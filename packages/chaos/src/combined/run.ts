@@ -1,0 +1,70 @@
+/** What the parts of a combined run share. It ends at the first violation. */
+import { setMaxListeners } from 'node:events';
+import { setTimeout as delay } from 'node:timers/promises';
+import { messageOf } from '@mendlog/core';
+
+/** How long anything may take once the faults have stopped. */
+const PATIENCE_MS = 120_000;
+const POLL_MS = 200;
+
+export class Run {
+  readonly folder: string;
+  /** The file of the `mendlog` command. */
+  readonly command: string;
+  readonly counts = new Map<string, number>();
+  failure: string | undefined;
+  readonly #ended = new AbortController();
+  readonly signal: AbortSignal = this.#ended.signal;
+
+  constructor(folder: string, command: string, interrupted: AbortSignal) {
+    this.folder = folder;
+    this.command = command;
+    setMaxListeners(0, this.signal);
+    interrupted.addEventListener('abort', () => this.end());
+  }
+
+  count(what: string, more = 1): void {
+    this.counts.set(what, (this.counts.get(what) ?? 0) + more);
+  }
+
+  say(line: string): void {
+    console.log(`${(performance.now() / 1000).toFixed(1).padStart(7)} s  ${line}`);
+  }
+
+  readonly fail = (why: unknown): void => {
+    if (!this.signal.aborted) this.failure = messageOf(why);
+    this.end();
+  };
+
+  end(): void {
+    this.#ended.abort();
+  }
+
+  pause(ms: number): Promise<void> {
+    return delay(ms, undefined, { signal: this.signal });
+  }
+
+  /** Repeats an attempt until it neither rejects nor returns false. The run fails if that takes too long. */
+  async until<Result>(
+    what: string,
+    attempt: () => Result | false | Promise<Result | false>,
+  ): Promise<Result> {
+    let why = '';
+    const timer = setTimeout(
+      () => this.fail(`waited ${PATIENCE_MS / 1000} s for ${what}${why}`),
+      PATIENCE_MS,
+    );
+    try {
+      for (; ; await this.pause(POLL_MS)) {
+        try {
+          const result = await attempt();
+          if (result !== false) return result;
+        } catch (thrown) {
+          why = `: ${messageOf(thrown)}`;
+        }
+      }
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+}

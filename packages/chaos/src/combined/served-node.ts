@@ -1,0 +1,92 @@
+/** A node that runs as `mendlog serve`, with its log in a file. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, cpSync, existsSync, mkdirSync, openSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Health } from '@mendlog/node';
+import type { Run } from './run.js';
+import { hasMounts, mountDisk, unmountDisk } from './small-disks.js';
+
+const SETTINGS = {
+  MENDLOG_RETENTION_INTERVAL_MS: '1000',
+  MENDLOG_TOMBSTONES_PURGE_INTERVAL_MS: '10000',
+  MENDLOG_HINTS_BACKOFF_MAX_MS: '2000',
+  // Readers meet corruption first, and the scrub finds the rest.
+  MENDLOG_SCRUB_PAUSE_MS: '30000',
+};
+
+export class ServedNode implements AsyncDisposable {
+  readonly id: string;
+  readonly url: string;
+  readonly disk: string;
+  readonly dataDir: string;
+  readonly #run: Run;
+  readonly #flags: readonly string[];
+  #child: ChildProcess | undefined;
+
+  constructor(run: Run, { id, port, flags = [] }: { id: string; port: number; flags?: readonly string[] }) {
+    this.id = id;
+    this.url = `http://127.0.0.1:${port}`;
+    this.disk = join(run.folder, id);
+    this.dataDir = join(this.disk, 'data');
+    this.#run = run;
+    this.#flags = ['--id', id, '--data', this.dataDir, '--listen', `127.0.0.1:${port}`, ...flags];
+    mkdirSync(this.disk);
+    if (hasMounts) mountDisk(this.disk);
+  }
+
+  async start(...flags: string[]): Promise<void> {
+    const run = this.#run;
+    run.signal.throwIfAborted();
+    // A node refuses to set aside more than a few stores.
+    rmSync(join(this.dataDir, 'set-aside'), { recursive: true, force: true });
+    const log = openSync(`${this.disk}.log`, 'a');
+    const child = spawn(
+      process.execPath,
+      [run.command, 'serve', '--stop-with-stdin', ...this.#flags, ...flags],
+      {
+        cwd: run.folder,
+        stdio: ['pipe', log, log],
+        env: SETTINGS,
+      },
+    );
+    closeSync(log);
+    this.#child = child;
+    child.once('exit', (status, signal) => {
+      if (this.#child !== child) return;
+      this.#child = undefined;
+      run.fail(`${this.id} exited unexpectedly (${signal ?? status})`);
+    });
+    await run.until(`${this.id} to start`, () => this.#get('/livez'));
+  }
+
+  async stop(signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
+    const child = this.#child;
+    this.#child = undefined;
+    if (child?.kill(signal)) await once(child, 'exit');
+  }
+
+  wipe(): void {
+    rmSync(this.dataDir, { recursive: true, force: true });
+  }
+
+  /** Rejects unless it sees all members as up and in sync. */
+  async expectHealthy(): Promise<true> {
+    const { nodes }: Health = JSON.parse(await this.#get('/api/health'));
+    const ill = nodes.find(({ status, withoutVote }) => status !== 'UP' || withoutVote !== undefined);
+    if (ill !== undefined) throw new Error(`${this.id} sees ${JSON.stringify(ill)}`);
+    return true;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop();
+    if (this.#run.failure !== undefined && existsSync(this.dataDir))
+      cpSync(this.dataDir, `${this.disk}-data`, { recursive: true });
+    if (hasMounts) unmountDisk(this.disk);
+    rmSync(this.disk, { recursive: true, force: true });
+  }
+
+  async #get(path: string): Promise<string> {
+    return await (await fetch(this.url + path, { signal: AbortSignal.timeout(5000) })).text();
+  }
+}

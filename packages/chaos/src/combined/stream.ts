@@ -1,0 +1,198 @@
+/** One partition with its writer, its consumers, and the checks of every way to read it. */
+
+import type { Client, ConsumeOptions, CreatePartitionOptions, Partition } from '@mendlog/client';
+import { jsonCodec } from '@mendlog/client';
+import type { Partitions } from '@mendlog/node';
+import { type Acknowledged, type Line, lineOf, Reading } from './ledger.js';
+import type { Run } from './run.js';
+
+export interface StreamPlan {
+  readonly name: string;
+  readonly options: CreatePartitionOptions & { readonly retention: { readonly maxRecords: number } };
+  readonly batchRecords: number;
+  /** How long the consumer takes for a batch while faults are on. */
+  readonly handlerMs: number;
+}
+
+const LINES = { codec: jsonCodec<Line>() };
+export const CONSUMER = 'archive';
+/** A retried append may count twice until the replicas have met. */
+const KEPT_SHARE_MIN = 0.9;
+
+export class Stream {
+  readonly name: string;
+  isHurried = false;
+  readonly #run: Run;
+  readonly #client: Client;
+  readonly #plan: StreamPlan;
+  readonly #partition: Partition<Line>;
+  readonly #acknowledged = new Map<number, number>();
+  readonly #consumed = new Reading();
+  #next = 1;
+  #batches = 0;
+
+  constructor(run: Run, client: Client, plan: StreamPlan) {
+    this.name = plan.name;
+    this.#run = run;
+    this.#client = client;
+    this.#plan = plan;
+    this.#partition = client.partition(plan.name, LINES);
+  }
+
+  /** A copy. */
+  get acknowledged(): Acknowledged {
+    return new Map(this.#acknowledged);
+  }
+
+  async create(): Promise<void> {
+    await this.#run.until(`${this.name} to be created`, async () => {
+      if ((await this.#partition.details()) === undefined)
+        await this.#client.createPartition(this.name, this.#plan.options);
+      await this.#client.consumers.reset(this.name, CONSUMER, { to: 'start' });
+    });
+  }
+
+  /** Now and then it is a few puts, which keep the appends around them from being indexed as a run. */
+  async writeBatch(): Promise<void> {
+    const isKeyed = ++this.#batches % 20 === 0;
+    const lines = Array.from({ length: isKeyed ? 3 : this.#plan.batchRecords }, () => lineOf(this.#next++));
+    const results = await (isKeyed
+      ? this.#partition.putMany(lines.map((line) => [`key${line.n}`, line]))
+      : this.#partition.appendMany(lines));
+    for (const [i, result] of results.entries()) {
+      if (result.ok) this.#acknowledged.set((lines[i] as Line).n, result.id);
+      this.#run.count(result.ok ? 'records acknowledged' : 'writes failed');
+    }
+  }
+
+  /** Runs until the run ends. */
+  consume(): Promise<void> {
+    const { options, handlerMs } = this.#plan;
+    const reported = this.#reportingTo(this.#consumed);
+    return this.#partition.consume(
+      CONSUMER,
+      async (records) => {
+        for (const { value } of records) this.#consumed.add(value);
+        await this.#run.pause(this.isHurried ? 0 : handlerMs);
+      },
+      // A gap is no excuse for the consumer that retention waits for.
+      { ...reported, ...(options.waitFor && { onGap() {} }), batchWaitMs: 250, signal: this.#run.signal },
+    );
+  }
+
+  /** A new consumer has every record at the moment when it is told that it has caught up. */
+  async checkNewConsumer(): Promise<void> {
+    const [run, acknowledged, reading] = [this.#run, this.acknowledged, new Reading()];
+    await run.until(`a reset in ${this.name}`, () =>
+      this.#client.consumers.reset(this.name, 'new', { to: 'start' }),
+    );
+    await this.#excuseTrimmed(reading, this.#client);
+    const done = new AbortController();
+    const consuming = this.#partition
+      .consume(
+        'new',
+        (records) => {
+          for (const { value } of records) reading.add(value);
+        },
+        { ...this.#reportingTo(reading), signal: done.signal, onCaughtUp: () => done.abort() },
+      )
+      .catch(run.fail);
+    await run
+      .until(`a new consumer of ${this.name} to catch up`, () => done.signal.aborted)
+      .finally(() => done.abort());
+    await consuming;
+    this.#expectAll('a consumer that has caught up', reading, acknowledged);
+  }
+
+  /** `client` may be that of a restored cluster. */
+  async checkScan(acknowledged: Acknowledged, client = this.#client): Promise<void> {
+    const what = client === this.#client ? 'a scan' : 'a restored copy';
+    const reading = await this.#read(what, client, () =>
+      client.partition(this.name, LINES).scan({ signal: this.#run.signal }),
+    );
+    this.#expectAll(what, reading, acknowledged);
+  }
+
+  async checkSearch(): Promise<void> {
+    const errors = new Map([...this.#acknowledged].filter(([n]) => lineOf(n).level === 'error'));
+    const search = () => this.#client.search<Line>(this.name, 'level:error', { signal: this.#run.signal });
+    this.#expectAll('a search', await this.#read('a search', this.#client, search), errors);
+  }
+
+  /** The writer, the consumer and retention all get past these records. Then the trimmed ones are forgotten. */
+  async checkProgress(acknowledged: Acknowledged): Promise<void> {
+    const run = this.#run;
+    await run.until(`a write to ${this.name}`, () => this.#acknowledged.size > acknowledged.size);
+    await run.until(`the consumer of ${this.name}`, () =>
+      this.#expectAll('the consumer', this.#consumed, acknowledged),
+    );
+    const expired = [...acknowledged.values()].at(-1 - this.#plan.options.retention.maxRecords) ?? 0;
+    await run.until(
+      `retention in ${this.name}`,
+      async () => (await this.#trimmedTo(this.#client)) >= expired,
+    );
+    for (const [n, counter] of acknowledged) if (counter <= expired) this.#acknowledged.delete(n);
+    const [lowest = 0] = this.#acknowledged.keys();
+    this.#consumed.forget(lowest, expired);
+  }
+
+  async #read(
+    what: string,
+    client: Client,
+    records: () => AsyncIterable<{ readonly value?: Line | undefined }>,
+  ): Promise<Reading> {
+    const reading = await this.#run.until(`${what} of ${this.name}`, async () => {
+      const attempt = new Reading();
+      for await (const { value } of records()) attempt.add(value);
+      return attempt;
+    });
+    await this.#excuseTrimmed(reading, client);
+    return reading;
+  }
+
+  /** Rejects if retention has trimmed more than it should. */
+  async #excuseTrimmed(reading: Reading, client: Client): Promise<void> {
+    const to = await this.#run.until(`the watermark of ${this.name}`, () => this.#trimmedTo(client));
+    const [lastTrimmed] = [...this.#acknowledged].findLast(([, counter]) => counter <= to) ?? [];
+    if (
+      lastTrimmed !== undefined &&
+      this.#next - lastTrimmed < KEPT_SHARE_MIN * this.#plan.options.retention.maxRecords
+    )
+      throw new Error(
+        `${this.name} is trimmed to ${to}, which leaves only ${this.#next - lastTrimmed} records`,
+      );
+    reading.excuse({ from: 0, to });
+  }
+
+  /** The highest among the replicas, since the coordinator trims last. */
+  async #trimmedTo(client: Client): Promise<number> {
+    const { nodes } = await client.cluster.status();
+    const lists = await Promise.allSettled(
+      nodes.map(async ({ url }) => {
+        const response = await fetch(`${url}/api/partitions`, { signal: AbortSignal.timeout(10_000) });
+        const { partitions }: Partitions = JSON.parse(await response.text());
+        return partitions.find(({ partitionId }) => partitionId === this.name)?.trimmedTo ?? 0;
+      }),
+    );
+    return Math.max(0, ...lists.map((list) => (list.status === 'fulfilled' ? list.value : 0)));
+  }
+
+  #reportingTo(reading: Reading): ConsumeOptions {
+    return {
+      onError() {},
+      // An unacknowledged record may have had only the copy that was corrupted. A loss excuses no other.
+      onLost: () => this.#run.count('losses reported'),
+      onGap: (gap) => {
+        if (gap.cause !== 'trim') return;
+        reading.excuse(gap);
+        this.#run.count('gaps reported');
+      },
+    };
+  }
+
+  #expectAll(reader: string, reading: Reading, acknowledged: Acknowledged): void {
+    const problem = reading.problemWith(acknowledged);
+    if (problem !== undefined) throw new Error(`in ${this.name}, ${reader} ${problem}`);
+    this.#run.count('readings checked');
+  }
+}

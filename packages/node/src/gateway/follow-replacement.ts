@@ -1,0 +1,37 @@
+/** Takes a gateway back to epoch 0 once its cluster was replaced at the same addresses, as for a restore. */
+import { type ClusterLayout, membersOf, replacementOf } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../common/log.js';
+import type { MembershipView } from '../replication/membership/membership-view.js';
+import type { Heartbeat } from '../replication/protocol/heartbeat.js';
+
+/** Long enough to reconnect to all nodes, and for one that is merely behind to catch up. */
+const PATIENCE_MS = 3000;
+
+/** Returns the listener for heartbeat responses. */
+export function followReplacement(
+  runtime: Runtime,
+  view: MembershipView,
+  log: Log,
+): (heartbeat: Heartbeat) => void {
+  const reports = new Map<string, ClusterLayout & { readonly epoch: number }>();
+  let sinceMs = 0;
+  view.onChange(() => reports.clear());
+  return ({ node, layout, membership }) => {
+    const { epoch = 0, isOutside = false } = membership ?? {};
+    if (isOutside || layout === undefined) return;
+    if (epoch >= view.epoch) return reports.clear();
+    if (reports.size === 0) sinceMs = runtime.now();
+    reports.set(node, { ...layout, epoch });
+    const known = membersOf(view.current);
+    const found = replacementOf({ epoch: view.epoch, nodes: known }, [...reports.values()]);
+    if (found === undefined || runtime.now() < sinceMs + PATIENCE_MS) return;
+    log.warn('all reachable nodes are in an earlier epoch, as after a restore; the gateway follows them', {
+      epoch: found.epoch,
+    });
+    // After epoch 0, the next response brings the members.
+    const ids = found.epoch === 0 ? found.nodes : known.map(({ id }) => id);
+    const members = ids.map((id) => ({ id, url: view.urlOf(id), joined: 0 })).filter(({ url }) => url !== '');
+    view.rewind({ members, replicationFactor: found.replicationFactor });
+  };
+}

@@ -1,0 +1,61 @@
+/** Decides whether a cluster may continue the backups of a location. */
+import { readFrame, toMendlogError } from '@mendlog/core';
+import type { ClusterCalls } from '../cluster/cluster-calls.js';
+import { PartitionSource } from '../cluster/partition-source.js';
+import type { ObjectStore } from '../stores/object-store.js';
+import { readChunk } from './chunks.js';
+import { backupIds, type Manifest } from './manifest.js';
+import type { RestoreMarkers } from './restore-markers.js';
+
+interface Compared {
+  readonly calls: ClusterCalls;
+  readonly store: ObjectStore;
+  readonly markers: RestoreMarkers;
+  readonly founders: readonly string[];
+}
+
+const PARTITIONS_MAX = 16;
+const SAMPLE_RECORDS = 3;
+
+/** Empty for a cluster on custom engines, or of an earlier release. */
+export function foundersOf(calls: ClusterCalls): Promise<readonly string[]> {
+  return calls
+    .call('', (call) => call.transfer.founders.query({}))
+    .catch((thrown: unknown) => {
+      if (toMendlogError(thrown).code === 'NOT_FOUND') return [];
+      throw thrown;
+    });
+}
+
+/** Whether the backup was made of this cluster, or this cluster was restored from the location. */
+export async function continues(previous: Manifest, compared: Compared): Promise<boolean> {
+  const { calls, store, markers, founders } = compared;
+  const { founders: known = [] } = previous;
+  if (previous.partitions.length === 0 || founders.some((founder) => known.includes(founder))) return true;
+  if ((await backupIds(store, calls.signal)).includes((await markers.finished()) ?? '')) return true;
+  return (known.length === 0 || founders.length === 0) && (await sharesRecords(previous, compared));
+}
+
+/** A version names a random writer, so another cluster has none of them. But they may have been trimmed or replaced. */
+async function sharesRecords({ partitions }: Manifest, { calls, store }: Compared): Promise<boolean> {
+  const filled = partitions.filter(({ ranges }) => ranges.some(({ chunks }) => chunks.length > 0));
+  let mayHaveRemovedAll = true;
+  for (const { name, ranges } of filled.slice(0, PARTITIONS_MAX)) {
+    const source = new PartitionSource(calls, name);
+    const chunks = ranges.flatMap((range) => range.chunks);
+    // The first ones too, for a cluster that was restored from an earlier backup.
+    const [first = [], last = []] = await Promise.all(
+      [...chunks.slice(0, 1), ...chunks.slice(-1)].map((chunk) =>
+        readChunk(store, chunk, calls.signal).catch(() => []),
+      ),
+    );
+    const sample = [...first.slice(0, SAMPLE_RECORDS), ...last.slice(-SAMPLE_RECORDS)].map(readFrame);
+    const { head, trimmedTo } = await source.describe();
+    for (const { version, key } of sample) {
+      if ((await source.frames([version]))[0] !== undefined) return true;
+      mayHaveRemovedAll &&=
+        version.counter <= (key === undefined ? trimmedTo : Math.max(trimmedTo, head - 1));
+    }
+  }
+  return mayHaveRemovedAll;
+}

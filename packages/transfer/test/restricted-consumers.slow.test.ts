@@ -1,0 +1,94 @@
+// Only the named tokens run a restricted consumer, by whichever way they call and whatever else changes.
+import { type Client, createClient } from '@mendlog/client';
+import { createGateway } from '@mendlog/node';
+import { expect, test } from 'vitest';
+import { runMendlog } from '../../../tests/support/command.js';
+import { TestCluster } from '../../node/test/support/test-cluster.js';
+import { ClusterCalls } from '../src/cluster/cluster-calls.js';
+import { backupCluster, restoreCluster } from '../src/index.js';
+
+const secret = 'the secret of these clusters';
+const CLOSED = { secret, access: 'tokens' } as const;
+const RENEWAL = { partitionId: 'api', name: 'archive', owner: 'me', release: true };
+
+function outcomeOf(call: Promise<unknown>) {
+  return call.then(
+    () => 'allowed',
+    ({ code }) => code,
+  );
+}
+
+function consume(client: Client) {
+  const stop = new AbortController();
+  return outcomeOf(
+    client
+      .partition('api')
+      .consume('archive', () => {}, { signal: stop.signal, onActive: () => stop.abort() }),
+  );
+}
+
+test('restriction: it holds at every node and gateway, and outlasts all but its own removal', async () => {
+  await using cluster = await TestCluster.start(3, CLOSED);
+  const admin = cluster.client('n1', { secret });
+  const [mirror, reader] = [
+    await admin.createToken('mirror', { read: ['*'] }),
+    await admin.createToken('reader', { read: ['*'] }),
+  ];
+  await admin.createPartition('api', { waitFor: 'archive' });
+  await admin.consumers.restrict('api', 'archive', { tokens: [mirror.id] });
+  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls, ...CLOSED });
+  for (const [{ token }, expected] of [
+    [mirror, 'allowed'],
+    [reader, 'FORBIDDEN'],
+  ] as const) {
+    await using client = createClient({ nodes: gateway.urls, token });
+    const { pool } = new ClusterCalls(client, undefined);
+    await pool.ready();
+    await Promise.all(pool.nodesFor('').map(({ attempted }) => attempted));
+    for (const connection of [pool.openGateway, ...pool.nodesFor('').map((node) => node.connection)]) {
+      const claimed = connection?.call.leases.renew.mutate({ ...RENEWAL, callerToken: mirror.id });
+      expect(await outcomeOf(Promise.resolve(claimed))).toBe(expected);
+    }
+    await expect(client.consumers.restrict('api', 'archive', { tokens: null })).rejects.toMatchObject({
+      code: 'FORBIDDEN',
+    });
+  }
+
+  await admin.partition('api').configure({});
+  expect(await admin.consumers.reset('api', 'archive', { to: 'start' })).toMatchObject({
+    tokens: [mirror.id],
+  });
+  await admin.consumers.remove('api', 'archive');
+  await backupCluster(admin, { to: cluster.dataDirOf('backups') });
+  await using restored = await TestCluster.start(1, CLOSED);
+  const owner = restored.client('n1', { secret });
+  await restoreCluster(owner, { from: cluster.dataDirOf('backups') });
+  const as = ({ token }: typeof mirror) => consume(restored.client('n1', { token }));
+  expect([await as(reader), await as(mirror), await consume(owner)]).toEqual([
+    'FORBIDDEN',
+    'allowed',
+    'allowed',
+  ]);
+  await owner.consumers.restrict('api', 'archive', { tokens: null });
+  expect(await as(reader)).toBe('allowed');
+});
+
+test('restriction: it is bounded, refuses a gateway that names no token, and blocks a downgrade', async () => {
+  await using cluster = await TestCluster.start(1);
+  const names = ['archive', ...Array.from({ length: 99 }, (_, i) => `c${i}`)];
+  const { consumers } = cluster.client('n1');
+  for (const name of [...names, 'archive']) await consumers.restrict('api', name, { tokens: [] });
+  await expect(consumers.restrict('api', 'more', { tokens: [] })).rejects.toMatchObject({
+    code: 'TOO_LARGE',
+  });
+  await expect(cluster.ask('n1', (call) => call.leases.renew.mutate(RENEWAL))).rejects.toThrow('upgrade it');
+  const downgrade = async () => {
+    await cluster.stopAll();
+    return await runMendlog(['downgrade', '--data', cluster.dataDirOf('n1')]);
+  };
+  expect((await downgrade()).stderr).toContain('the consumer archive of api is restricted');
+  await cluster.startAll();
+  const again = cluster.client('n1');
+  for (const name of names) await again.consumers.restrict('api', name, { tokens: null });
+  expect(await downgrade()).toMatchObject({ status: 0 });
+});

@@ -20,7 +20,7 @@ import { CONSUMER, Stream, type StreamPlan } from './stream.js';
 
 const PLANS: readonly StreamPlan[] = [
   // Long enough to be compressed.
-  { name: 'logs', options: { retention: { maxRecords: 80_000 } }, batchRecords: 200, handlerMs: 0 },
+  { name: 'logs', options: { retention: { maxRecords: 60_000 } }, batchRecords: 200, handlerMs: 0 },
   // Both consumers fall behind retention.
   { name: 'brief', options: { retention: { maxRecords: 500 } }, batchRecords: 50, handlerMs: 8000 },
   {
@@ -32,7 +32,7 @@ const PLANS: readonly StreamPlan[] = [
 ];
 const KEYS = 'keys';
 const NUMBERS = { codec: jsonCodec<number>() };
-const BATCH_PAUSE_MS = 200;
+const BATCH_PAUSE_MS = 300;
 const ROUNDS_PER_CLUSTER = 6;
 
 /** Leaves no process running. A violation is in `run.failure`. */

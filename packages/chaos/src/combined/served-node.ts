@@ -8,8 +8,8 @@ import type { Run } from './run.js';
 import { hasMounts, mountDisk, unmountDisk } from './small-disks.js';
 
 const SETTINGS = {
-  MENDLOG_RETENTION_INTERVAL_MS: '1000',
-  MENDLOG_TOMBSTONES_PURGE_INTERVAL_MS: '10000',
+  MENDLOG_RETENTION_INTERVAL_MS: '3000',
+  MENDLOG_TOMBSTONES_PURGE_INTERVAL_MS: '20000',
   MENDLOG_HINTS_BACKOFF_MAX_MS: '2000',
   // Readers meet corruption first, and the scrub finds the rest.
   MENDLOG_SCRUB_PAUSE_MS: '30000',

@@ -2,11 +2,16 @@
 //
 // `npm test` runs the quick projects. A file that takes four seconds or more is named *.slow.test.ts, unless it
 // covers a core guarantee. Files share a process and its loaded modules, unless they change or measure those.
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve, sep } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { defineConfig, type TestProjectInlineConfiguration, type TestUserConfig } from 'vitest/config';
+import {
+  defineConfig,
+  type Plugin,
+  type TestProjectInlineConfiguration,
+  type TestUserConfig,
+} from 'vitest/config';
 
 const root = import.meta.dirname;
 const NEEDS_OWN_PROCESS =
@@ -30,11 +35,26 @@ export const COMMON: TestUserConfig = {
   server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
 };
 
+/**
+ * Has tests import the compiled form of a source. Vite then need not transform it, and a process does not load it
+ * twice. Only the scripts that run after a build ask for this.
+ */
+const compiledSources: Plugin = {
+  name: 'compiled-sources',
+  enforce: 'pre',
+  resolveId(source, importer = '') {
+    if (process.env.VITEST_COMPILED === undefined || !source.startsWith('.')) return undefined;
+    const path = resolve(importer, '..', source).replaceAll(sep, '/');
+    const compiled = path.replace(/(\/packages\/[^/]+)\/src\//, '$1/dist/');
+    return compiled !== path && existsSync(compiled) ? compiled : undefined;
+  },
+};
+
 function projectsOf(name: string, files: string[]): TestProjectInlineConfiguration[] {
   const isolated = files.filter((file) => NEEDS_OWN_PROCESS.test(readFileSync(join(root, file), 'utf8')));
   const shared = files.filter((file) => !isolated.includes(file));
   return [
-    { extends: true, test: { name, include: shared, isolate: false } },
+    { extends: true, plugins: [compiledSources], test: { name, include: shared, isolate: false } },
     { extends: true, test: { name: `${name}-isolated`, include: isolated } },
   ];
 }

@@ -112,6 +112,7 @@ function runVitest(config, ...filters) {
   const { status } = spawnSync(process.execPath, [tool('vitest/vitest.mjs'), ...args], {
     cwd: root,
     stdio: 'inherit',
+    env: { ...process.env, VITEST_COMPILED: '1' },
   });
   const counts = fs.existsSync(json) ? countTests(json) : { passed: 0, failed: 0 };
   fs.rmSync(folder, { recursive: true });

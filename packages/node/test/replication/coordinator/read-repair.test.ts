@@ -90,7 +90,8 @@ describe('read repair', () => {
     expect(await readAt(cluster, 'n1', 'ONE')).toEqual({ values: ['x'], repaired: false });
     await eventually(
       { for: 'all replicas to hold the record' },
-      () => heldBy(cluster),
+      // A read leaves out a replica whose heartbeat has yet to say that it is in sync.
+      () => readAt(cluster, 'n1', 'ONE').then(() => heldBy(cluster)),
       (held) => held.every((records) => records === 1),
     );
   });

@@ -36,6 +36,8 @@ test.each([false, true])(
     expect(await into('refreshed', BEFORE.toReversed())).toEqual(['price=2', 'user=admin']);
     for (let repeats = 0; repeats < 2; repeats++)
       expect(await into('refreshed', [...BEFORE, ...AFTER])).toEqual(['price=3']);
+    const later = line(`4-${B}`, Date.now() + 1000, 'price', '5');
+    expect(await into('refreshed', [...BEFORE, ...AFTER, later])).toEqual(['price=5']);
     // The second coordinator's clock is behind.
     expect(await into('skewed', [...BEFORE, line(`22-${B}`, 5, 'price', '4')])).toEqual(
       ['user=admin', 'price=4'].sort(),
@@ -68,4 +70,23 @@ test('import: what it overwrites takes no version of its source', async () => {
     expect((await copy.get('price'))?.value).toBe(i + 1);
   }
   expect(await all(copy.scan())).toHaveLength(7);
+});
+
+test('import: an overwritten key is as new as any write, and has a counter of its own', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  await cluster.client.createPartition('shop', { retention: { maxAgeMs: 3_600_000 } });
+  const shop = cluster.client.partition('shop', { codec: textCodec });
+  await shop.put('price', 'current');
+  const before = await shop.get('price');
+  let isDone = false;
+  const importing = imported(cluster.client, [line(`9000-${A}`, 10, 'price', 'old')], {
+    into: 'shop',
+    overwrite: true,
+  }).finally(() => {
+    isDone = true;
+  });
+  while (!isDone) await shop.append('beside');
+  expect(await importing).toEqual(['price=old']);
+  const { id = 0 } = (await shop.get('price')) ?? {};
+  expect((await shop.read(id))?.timeMs).toBeGreaterThanOrEqual(Number(before?.timeMs));
 });

@@ -27,7 +27,7 @@ test.each(['this release', 'an earlier release'])(
       const { founders: _, ...manifest } = await readManifest(store, {});
       if (release === 'an earlier release') await writeManifest(store, manifest, undefined);
     };
-    await production.own.partition('orders').appendMany([1, 2, 3]);
+    await production.own.partition('orders').putMany([1, 2, 3].map((n) => [`k${n}`, n]));
     await backUp(production);
     await expect(backUp(staging)).rejects.toThrow('another cluster');
     await staging.own.partition('orders').appendMany([1, 2, 3, 4]);

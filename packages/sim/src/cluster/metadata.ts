@@ -62,6 +62,10 @@ export class SimLineage implements Lineage {
     this.#disk.renew();
   }
 
+  get isReopened(): boolean {
+    return this.#meta.runs.length > 1;
+  }
+
   get isRenewed(): boolean {
     return this.#meta.isRenewed === true;
   }

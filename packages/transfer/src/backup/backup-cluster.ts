@@ -72,13 +72,14 @@ export async function backupCluster(client: Client, options: ClusterBackupOption
   const markers = new RestoreMarkers(client, calls);
   await markers.expectNoRestore();
   const own = await foundersOf(calls);
-  const isContinued = last === undefined || (await continues(last, { calls, store, markers, founders: own }));
+  const isContinued =
+    last === undefined || (await continues(last, { calls, store, markers, founders: own, warnings }));
   if (!isContinued && options.newCluster !== true)
     throw new MendlogError(
       'BAD_CONFIG',
       `${to} holds the backups of another cluster, and this one was not restored from them: use another location, or --new-cluster (newCluster) to make this the latest backup there`,
     );
-  const inherited = isContinued && previous.size > 0 ? (last?.founders ?? []) : [];
+  const inherited = isContinued ? (last?.founders ?? []) : [];
   const founders = [...new Set([...own, ...inherited])].slice(0, FOUNDERS_MAX);
   // Before the records, so that no cursor is ahead of them.
   const internal = new PartitionSource(calls, CONSUMERS_PARTITION, { skipsLost });

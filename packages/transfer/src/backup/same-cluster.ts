@@ -1,4 +1,5 @@
 /** Decides whether a cluster may continue the backups of a location. */
+import type { LogRecord } from '@mendlog/core';
 import { readFrame, toMendlogError } from '@mendlog/core';
 import type { ClusterCalls } from '../cluster/cluster-calls.js';
 import { PartitionSource } from '../cluster/partition-source.js';
@@ -12,6 +13,7 @@ interface Compared {
   readonly store: ObjectStore;
   readonly markers: RestoreMarkers;
   readonly founders: readonly string[];
+  readonly warnings: string[];
 }
 
 const PARTITIONS_MAX = 16;
@@ -31,13 +33,16 @@ export function foundersOf(calls: ClusterCalls): Promise<readonly string[]> {
 export async function continues(previous: Manifest, compared: Compared): Promise<boolean> {
   const { calls, store, markers, founders } = compared;
   const { founders: known = [] } = previous;
-  if (previous.partitions.length === 0 || founders.some((founder) => known.includes(founder))) return true;
+  if (founders.some((founder) => known.includes(founder))) return true;
   if ((await backupIds(store, calls.signal)).includes((await markers.finished()) ?? '')) return true;
   return (known.length === 0 || founders.length === 0) && (await sharesRecords(previous, compared));
 }
 
 /** A version names a random writer, so another cluster has none of them. But they may have been trimmed or replaced. */
-async function sharesRecords({ partitions }: Manifest, { calls, store }: Compared): Promise<boolean> {
+async function sharesRecords(
+  { id, partitions }: Manifest,
+  { calls, store, warnings }: Compared,
+): Promise<boolean> {
   const filled = partitions.filter(({ ranges }) => ranges.some(({ chunks }) => chunks.length > 0));
   let mayHaveRemovedAll = true;
   for (const { name, ranges } of filled.slice(0, PARTITIONS_MAX)) {
@@ -50,12 +55,26 @@ async function sharesRecords({ partitions }: Manifest, { calls, store }: Compare
       ),
     );
     const sample = [...first.slice(0, SAMPLE_RECORDS), ...last.slice(-SAMPLE_RECORDS)].map(readFrame);
-    const { head, trimmedTo } = await source.describe();
-    for (const { version, key } of sample) {
+    const { trimmedTo } = await source.describe();
+    for (const { version, key, timeMs } of sample) {
       if ((await source.frames([version]))[0] !== undefined) return true;
       mayHaveRemovedAll &&=
-        version.counter <= (key === undefined ? trimmedTo : Math.max(trimmedTo, head - 1));
+        version.counter <= trimmedTo ||
+        (key !== undefined && (await isReplaced(source, { key, version, timeMs })));
     }
   }
+  if (mayHaveRemovedAll && filled.length > 0)
+    warnings.push(`the records of ${id} were since trimmed or replaced, unless it is of another cluster`);
   return mayHaveRemovedAll;
+}
+
+async function isReplaced(
+  source: PartitionSource,
+  old: Required<Pick<LogRecord, 'key' | 'version' | 'timeMs'>>,
+): Promise<boolean> {
+  const { value: frames } = await source.keys({ prefix: old.key }).next();
+  const current = frames?.[0] && readFrame(frames[0]);
+  return (
+    current?.key === old.key && current.version.counter > old.version.counter && current.timeMs >= old.timeMs
+  );
 }

@@ -1,12 +1,14 @@
 /** A partition of a running cluster as the target of an import. Keys follow the same rules as in a stopped node. */
+
 import { randomBytes } from 'node:crypto';
-import { type Client, jsonCodec, type Partition } from '@mendlog/client';
+import { bytesCodec, type Client, jsonCodec, type Partition } from '@mendlog/client';
 import {
   CONSUMERS_PARTITION,
   decodeFrame,
   encodeFrame,
   encodePacked,
   expectSameRecord,
+  formatVersion,
   ImportConflicts,
   importedUntilKey,
   LIMITS,
@@ -15,10 +17,9 @@ import {
   originFromBits,
   packItems,
   putKey,
-  type Version,
 } from '@mendlog/core';
 import type { Loaded } from '@mendlog/node';
-import type { ImportTarget } from '@mendlog/node/formats';
+import type { ImportOptions, ImportTarget } from '@mendlog/node/formats';
 import { ClusterCalls } from './cluster-calls.js';
 import { batchesOf, loadFrames, sumOfLoads } from './load-frames.js';
 import { PartitionSource } from './partition-source.js';
@@ -29,14 +30,16 @@ const BATCH_MS_MAX = 300_000;
 /** For a source that has several records of a key, in any order. */
 interface KeyOrder {
   isSuperseded(record: LogRecord): boolean;
-  isUndoneBy(held: Version, version: Version): boolean;
+  isUndoneBy(held: LogRecord, record: LogRecord): boolean;
 }
 
 export class ClusterTarget implements ImportTarget {
   readonly #calls: ClusterCalls;
   readonly #partition: string;
-  /** The writer of overwritten values. A node's own could issue a version that the source has too. */
-  readonly #origin = originFromBits(randomBytes(8).readBigUInt64BE());
+  readonly #keys: Partition<Uint8Array>;
+  readonly #isRenamed: boolean;
+  /** Higher than that of practically any node. */
+  readonly #origin = originFromBits(randomBytes(8).fill(0xff, 0, 4).readBigUInt64BE());
   readonly #internal: Partition<unknown>;
   readonly #held: PartitionSource;
   readonly #conflicts: ImportConflicts;
@@ -48,11 +51,14 @@ export class ClusterTarget implements ImportTarget {
     partition: string,
     {
       overwrite = false,
+      into,
       signal,
-    }: { readonly overwrite?: boolean | undefined; readonly signal?: AbortSignal | undefined },
+    }: Pick<ImportOptions, 'overwrite' | 'into'> & { readonly signal?: AbortSignal | undefined },
   ) {
     this.#calls = new ClusterCalls(client, signal);
     this.#partition = partition;
+    this.#keys = client.partition(partition, { codec: bytesCodec });
+    this.#isRenamed = into !== undefined;
     this.#internal = client.partition(CONSUMERS_PARTITION, { codec: jsonCodec() });
     this.#held = new PartitionSource(this.#calls, partition);
     this.#conflicts = new ImportConflicts(overwrite);
@@ -68,7 +74,7 @@ export class ClusterTarget implements ImportTarget {
 
   async #store(frames: readonly Uint8Array[], order: KeyOrder | undefined): Promise<void> {
     const records = frames.map(decodeFrame);
-    const { head, purgedTo, settledMs } = await this.#held.describe();
+    const { head, options, purgedTo, settledMs } = await this.#held.describe();
     const known = await this.#alreadyHeld(records.filter(({ version }) => version.counter <= head));
     const present = await this.#present([...new Set(records.flatMap(({ key }) => key ?? []))]);
     const rewrites = new Map<string, LogRecord>();
@@ -79,23 +85,42 @@ export class ClusterTarget implements ImportTarget {
       const held = present.get(key);
       const isPurged = record.tombstone === true && held === undefined && record.version.counter <= purgedTo;
       if (isPurged || order?.isSuperseded(record)) return false;
-      const isUndone = held !== undefined && order?.isUndoneBy(held.version, record.version);
+      const isUndone = held !== undefined && order?.isUndoneBy(held, record);
       const action =
         held === undefined ? 'store' : this.#conflicts.resolve(record, held.version, held, isUndone);
-      // Above the head, its own version wins, and is not fenced.
-      if (action === 'rewrite' && record.version.counter <= head) rewrites.set(key, record);
+      // Above the head, its own version wins. But retention would go by its time.
+      const keepsVersion = record.version.counter > head && options?.retention?.maxAgeMs === undefined;
+      if (action === 'rewrite' && !keepsVersion) rewrites.set(key, record);
       else rewrites.delete(key);
       return action !== 'skip' && !rewrites.has(key) && !known.has(record);
     });
-    const highest = Math.max(head, ...[...present.values()].map(({ version }) => version.counter));
-    const rewritten = [...rewrites.values()].map((record, i) =>
-      encodeFrame({ ...record, version: { counter: highest + 1 + i, origin: this.#origin } }),
+    if (stored.length > 0) await this.#tellConsumers(settledMs);
+    const loaded = await loadFrames(this.#calls, this.#partition, stored);
+    await this.#rewrite([...rewrites]);
+    this.#loaded = sumOfLoads(this.#loaded, { ...loaded, added: loaded.added + rewrites.size });
+  }
+
+  /**
+   * Writes values as new records. Their node may issue the same versions in the source partition, which could then not
+   * be imported. So under another name, each is replaced by a copy with the same counter and this import as its writer.
+   */
+  async #rewrite(records: readonly (readonly [key: string, record: LogRecord])[]): Promise<void> {
+    if (records.length === 0) return;
+    await this.#calls.expectSecret();
+    const how = { consistency: 'QUORUM' } as const;
+    const written = await Promise.all(
+      records.map(([key, { tombstone, value }]) =>
+        this.#calls.retried(() =>
+          tombstone ? this.#keys.delete(key, how) : this.#keys.put(key, value, how),
+        ),
+      ),
     );
-    if (stored.length + rewritten.length > 0) await this.#tellConsumers(settledMs);
-    this.#loaded = sumOfLoads(
-      this.#loaded,
-      await loadFrames(this.#calls, this.#partition, [...stored, ...rewritten]),
-    );
+    if (!this.#isRenamed) return;
+    const versions = new Set(written.map(({ version }) => version));
+    const copies = [...(await this.#present(records.map(([key]) => key))).values()]
+      .filter(({ version }) => versions.has(formatVersion(version)))
+      .map((record) => encodeFrame({ ...record, version: { ...record.version, origin: this.#origin } }));
+    await loadFrames(this.#calls, this.#partition, copies);
   }
 
   /** A consumer that has lost its place would otherwise take these records for ones that it has handled. */

@@ -19,6 +19,8 @@ import {
 import type { Described, NodeCalls, Segments } from '@mendlog/node';
 import type { ClusterCalls } from './cluster-calls.js';
 
+const NAMED_KEYS_MAX = 10;
+
 type Level = 'ALL' | 'QUORUM';
 
 interface KeyFilter {
@@ -57,8 +59,12 @@ export class PartitionSource {
   /** Says which those are. */
   get loss(): string {
     const { records, first } = this.#lost;
+    const keys = this.#lostKeys
+      .slice(0, NAMED_KEYS_MAX)
+      .map((key) => JSON.stringify(String(key)))
+      .join(', ');
     const which = records === 1 ? `record ${first}` : `${records} records, from ${first} on,`;
-    return `no live replica has an intact copy of ${which} of ${this.#partition}`;
+    return `no live replica has an intact copy of ${which} of ${this.#partition}${keys && ` (keys include ${keys})`}`;
   }
 
   describe(): Promise<Described> {
@@ -91,7 +97,7 @@ export class PartitionSource {
       if (this.lostRecords > 0 && !this.#skipsLost)
         throw new MendlogError(
           'READ_TIMEOUT',
-          `${this.loss}: save everything else with --allow-incomplete (allowIncomplete)`,
+          `${this.loss}: start any replica that is down, or save everything else with --allow-incomplete (allowIncomplete)`,
         );
       if ('packed' in page) yield decodeItems(page.packed);
       from = page.next;

@@ -55,8 +55,11 @@ export class ArchivedKeys {
   }
 
   /** Whether `held` has the higher version only because a restore has undone it. */
-  isUndoneBy(held: Version, version: Version): boolean {
-    return this.#historyOrder(held, version) < 0 && compareVersions(held, version) > 0;
+  isUndoneBy(held: Archived, { version, timeMs }: Archived): boolean {
+    if (compareVersions(held.version, version) <= 0) return false;
+    if (this.#histories.has(held.version.origin)) return this.#historyOrder(held.version, version) < 0;
+    // An earlier import may have written it, above the counters that were undone.
+    return (this.#histories.get(version.origin) ?? 1) > 1 && timeMs > held.timeMs;
   }
 
   #historyOrder(a: Version, b: Version): number {

@@ -86,3 +86,19 @@ test('rejoin: a client and a gateway follow a cluster that is replaced at its ad
     .poll(async () => (await fetch(`${gateway.urls[0]}/api/keys/settings/colour`)).status, SOON)
     .toBe(200);
 });
+
+test('rejoin: a gateway follows a new cluster that has reached the same epoch with other members', async () => {
+  await using cluster = await TestCluster.start(2);
+  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
+  for (const added of ['n3', 'n4']) {
+    await cluster.start(added);
+    await cluster.client('n1').cluster.change({ add: [added] });
+    await expect
+      .poll(async () => (await fetch(`${gateway.urls[0]}/api/health`)).json(), SOON)
+      .toMatchObject({ status: 'UP', nodes: [{ id: 'n1' }, { id: 'n2' }, { id: added }] });
+    await cluster.stopAll();
+    for (const id of cluster.ids) cluster.wipe(id);
+    await cluster.startAll();
+    await cluster.allSeen();
+  }
+});

@@ -47,3 +47,14 @@ test('import: it fails if a fence leaves records out, but not for a delete that 
     stderr: expect.stringContaining('were left out'),
   });
 });
+
+test('consumers: restrict takes the name of a token, and points out what may be mistyped', async () => {
+  await using cluster = await TestCluster.start(1);
+  const restrict = (...tokens: string[]) =>
+    runMendlog(['consumers', 'restrict', 'api', 'archive', ...tokens, '--cluster', cluster.urlOf('n1')]);
+  const { id } = await cluster.client('n1').createToken('mirror', { read: ['api'] });
+  const { stderr } = await restrict('mirror', '0123456789ab');
+  for (const text of [`tokens ${id}, 0123456789ab`, 'warning: 0123456789ab', 'no consumer archive yet'])
+    expect(stderr).toContain(text);
+  expect([(await restrict()).status, (await restrict('miror')).status]).toEqual([1, 1]);
+});

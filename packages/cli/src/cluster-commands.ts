@@ -253,8 +253,8 @@ function addConsumers(program: Command): void {
       exec(async (signal) => (await commands()).runReset([partition, name], options, signal)),
     );
 
-  clusterCommand(consumers, 'restrict <partition> <consumer> [token-ids...]')
-    .description('let only these tokens, and the cluster secret, run a consumer')
+  clusterCommand(consumers, 'restrict <partition> <consumer> <tokens...>')
+    .description('let only these tokens (IDs or names), and the cluster secret, run a consumer')
     .addHelpText('after', examples('mendlog consumers restrict logs billing 3f9a1c0b7d2e'))
     .action((partition, name, tokens, options) =>
       exec(async (signal) =>

@@ -66,6 +66,8 @@ function addressesIn(layout: Layout | undefined): Set<string> {
 const REPLICA_SETS_CACHED_MAX = 65_536;
 const RETRY_MS = 50;
 const RETIRED_MS = 10_000;
+/** How long all reachable nodes may be behind before the cluster counts as replaced. */
+const REPLACED_MS = 2000;
 const OTHERS_MS = 500;
 const READ_ATTEMPTS_MAX = 3;
 /** The node did not execute the call, for a reason that other nodes may not share, such as a restart. */
@@ -98,9 +100,10 @@ export class NodePool {
   readonly #refreshing = new Map<NodeConnection, boolean>();
   /** The open connections whose node has announced an epoch. */
   readonly #noticed = new WeakSet<NodeConnection>();
-  /** The last layout that each open connection has reported. */
-  readonly #reported = new WeakMap<NodeConnection, Layout>();
+  /** The last epoch that each open connection has reported. */
+  readonly #reported = new WeakMap<NodeConnection, number>();
   #ready: Promise<void> | undefined;
+  #replacementTimer: Timer | undefined;
   #closed = false;
 
   constructor(
@@ -184,10 +187,8 @@ export class NodePool {
     // If every circuit is open, use a node anyway: its error is the best explanation.
     const best = this.#anyOpen(allows) ?? this.#anyOpen();
     if (best !== undefined) return best;
-    const strangers = this.#open;
-    for (const connection of strangers) void this.#refresh(connection);
     throw this.#noneOpen(
-      strangers.length === 0
+      this.#open.length === 0
         ? 'no node can be reached'
         : 'no node can be reached that knows the last membership change (if the cluster was replaced by a single node, create a new client)',
     );
@@ -297,6 +298,7 @@ export class NodePool {
 
   close(): void {
     this.#closed = true;
+    this.runtime.clearTimeout(this.#replacementTimer);
     for (const timer of this.#retired.values()) this.runtime.clearTimeout(timer);
     for (const connection of [...this.#connections.values(), ...this.#retired.keys()]) connection.close();
   }
@@ -358,11 +360,12 @@ export class NodePool {
         connect,
         onOpen: () => {
           resolve();
-          if (this.epoch > 0) void this.#refresh(connection);
+          this.#watchForReplacement();
         },
         onClose: () => {
           this.#noticed.delete(connection);
           this.#reported.delete(connection);
+          this.#watchForReplacement();
           resolve();
         },
         onNotice: () => {
@@ -405,20 +408,36 @@ export class NodePool {
     if (isInFlight) return;
     const layout = await connection.call.cluster.layout.query(undefined).catch(() => undefined);
     if (layout !== undefined) {
-      this.#reported.set(connection, layout);
+      this.#reported.set(connection, layout.epoch ?? 0);
       this.#follow(layout);
-      this.#followReplacement();
     }
     const isOutdated = this.#refreshing.get(connection);
     this.#refreshing.delete(connection);
     if (isOutdated) await this.#refresh(connection);
   }
 
+  get #isAheadOfAll(): boolean {
+    const open = this.#closed ? [] : this.#open;
+    return open.length > 0 && open.every((connection) => (this.#reported.get(connection) ?? 0) < this.epoch);
+  }
+
+  #watchForReplacement(): void {
+    if (this.#replacementTimer !== undefined || !this.#isAheadOfAll) return;
+    const check = async (): Promise<void> => {
+      if (this.#isAheadOfAll) await this.#followReplacement();
+      this.#replacementTimer = undefined;
+      this.#watchForReplacement();
+    };
+    this.#replacementTimer = this.runtime.setTimeout(() => void check(), REPLACED_MS).unref();
+  }
+
   /** The former members stay connected, so that the client returns to their epoch if they were only down. */
-  #followReplacement(): void {
-    const reports = this.#open.map((connection) => this.#reported.get(connection));
-    const layout = this.#layout && replacementOf(this.#layout, reports);
-    if (layout === undefined || this.#closed) return;
+  async #followReplacement(): Promise<void> {
+    const layouts = await Promise.all(
+      this.#open.map(({ call }) => call.cluster.layout.query(undefined).catch(() => [])),
+    );
+    const layout = this.#layout && replacementOf(this.#layout, layouts.flat());
+    if (layout === undefined || !this.#isAheadOfAll) return;
     this.#layout = undefined;
     this.#follow(layout);
   }

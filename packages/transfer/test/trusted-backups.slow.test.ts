@@ -37,6 +37,10 @@ test.each(['this release', 'an earlier release'])(
     await production.own.partition('orders').trim(3);
     await backUp(production);
     expect((await verifyClusterBackup({ from: to })).id).toMatch(/^000003-/);
+    if (release !== 'this release') return;
+    await backupCluster(staging.own, { to, newCluster: true });
+    for (const former of [production, restored])
+      await expect(backUp(former)).rejects.toThrow('another cluster');
   },
 );
 
@@ -100,7 +104,9 @@ test.each([{ maxAgeMs: 1 }, { maxRecords: 0 }, { maxBytes: 1 }])(
       expect.stringContaining('retention deletes 2 of the 2 restored records of api'),
     ]);
     await using kept = await single();
-    expect((await restoreCluster(kept.own, { from: folder.path, retention: false })).warnings).toEqual([]);
+    expect((await restoreCluster(kept.own, { from: folder.path, retention: false })).warnings).toEqual([
+      expect.stringContaining('api has no retention'),
+    ]);
     expect((await kept.own.partition('api').details())?.retention).toBeUndefined();
   },
 );

@@ -1,5 +1,6 @@
 /** `mendlog consumers`: lists, resets and removes consumers. */
-import type { Consumer } from '@mendlog/client';
+import type { Client, Consumer } from '@mendlog/client';
+import { MendlogError } from '@mendlog/core';
 import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
 import { foundPartition } from '../require-partition.js';
 import { printRows } from '../table.js';
@@ -47,10 +48,37 @@ export async function runRestrict(
   signal: AbortSignal,
 ): Promise<number> {
   await using cluster = await runningCluster(options, signal);
-  await cluster.client.consumers.restrict(partition, name, { tokens, signal });
-  const who = tokens === null ? 'any reader' : `only ${['the cluster secret', ...tokens].join(', ')}`;
+  const { client } = cluster;
+  const ids = tokens && (await tokenIds(client, tokens, signal));
+  await client.consumers.restrict(partition, name, { tokens: ids, signal });
+  const who = ids === null ? 'any reader' : `only the tokens ${ids.join(', ')}, and with the cluster secret`;
   process.stderr.write(`consumer ${name} of ${partition} can be run by ${who}\n`);
+  await warnIfUnknown(client, [partition, name], signal);
   return 0;
+}
+
+/** Takes IDs or names. An administrator of a partition may be unable to list tokens, so an unknown ID is only a warning. */
+async function tokenIds(client: Client, given: readonly string[], signal: AbortSignal): Promise<string[]> {
+  const valid = (await client.tokens({ signal }).catch(() => [])).filter(({ state }) => state === 'valid');
+  return given.map((text) => {
+    const [only, other] = valid.filter(({ id, name }) => id === text || name === text);
+    if (only !== undefined && other === undefined) return only.id;
+    const problem = `${text} is not exactly one of the valid tokens that "mendlog token" lists`;
+    if (!/^[0-9a-f]{12}$/.test(text)) throw new MendlogError('BAD_REQUEST', problem);
+    process.stderr.write(`warning: ${problem}\n`);
+    return text;
+  });
+}
+
+/** It may be created later, or be a typing mistake. */
+export async function warnIfUnknown(
+  client: Client,
+  [partition, name]: Named,
+  signal: AbortSignal,
+): Promise<void> {
+  const known = await client.consumers.list({ partition, signal }).catch(() => undefined);
+  if (known?.some((consumer) => consumer.name === name) === false)
+    process.stderr.write(`warning: ${partition} has no consumer ${name} yet\n`);
 }
 
 export async function runRemove(

@@ -1,4 +1,5 @@
 /** `mendlog partitions`: lists and manages partitions. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Partition, PartitionDetails, PartitionTotals } from '@mendlog/client';
 import { type ConsistencyLevel, MendlogError } from '@mendlog/core';
@@ -7,6 +8,7 @@ import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
 import { counted } from '../format-numbers.js';
 import { foundPartition } from '../require-partition.js';
 import { printRows } from '../table.js';
+import { warnIfUnknown } from './consumers.js';
 
 export interface SettingsCommandOptions extends ClusterOptions {
   readonly replicas?: number;
@@ -98,6 +100,7 @@ export async function runUpdate(
     signal,
   });
   printDetails(details, options);
+  if (waitFor) await warnIfUnknown(cluster.client, [name, waitFor], signal);
   return 0;
 }
 

@@ -11,14 +11,11 @@ export interface EpochReport {
  */
 export function replacementOf<Report extends EpochReport>(
   known: EpochReport,
-  reports: readonly (Report | undefined)[],
+  reports: readonly Report[],
 ): Report | undefined {
   const epochOf = ({ epoch = 0 }: EpochReport): number => epoch;
-  const behind = reports.flatMap((report) =>
-    report !== undefined && epochOf(report) < epochOf(known) ? [report] : [],
-  );
-  if (behind.length < reports.length) return undefined;
-  return behind
+  if (reports.some((report) => epochOf(report) >= epochOf(known))) return undefined;
+  return [...reports]
     .sort((a, b) => epochOf(b) - epochOf(a))
     .find((report) => epochOf(report) > 0 || report.nodes.length > 1 || known.nodes.length === 1);
 }

@@ -139,7 +139,11 @@ class Restore {
     cluster: { nodes: number; replicationFactor: number },
   ): PartitionOptions | undefined {
     if (options === undefined) return undefined;
-    let fitted = this.#options.retention === false ? { ...options, retention: undefined } : options;
+    let fitted = options;
+    if (this.#options.retention === false && options.retention !== undefined) {
+      fitted = { ...fitted, retention: undefined };
+      this.#warnings.push(`${name} has no retention instead of ${JSON.stringify(options.retention)}`);
+    }
     if ((options.replicationFactor ?? 0) > cluster.nodes) {
       fitted = { ...fitted, replicationFactor: cluster.nodes };
       this.#warnings.push(`${name} has ${cluster.nodes} replicas instead of ${options.replicationFactor}`);
@@ -195,7 +199,7 @@ class Restore {
     const when = settings.waitFor === undefined ? 'now' : `once ${settings.waitFor} has handled them`;
     if (expired.count > 0)
       this.#warnings.push(
-        `retention deletes ${expired.count} of the ${expired.records} restored records of ${partition} ${when}: to keep them, restore with --no-retention (retention: false)`,
+        `retention deletes ${expired.count} of the ${expired.records} restored records of ${partition} ${when}: to keep them, restore into another empty cluster with --no-retention (retention: false)`,
       );
     if (options !== undefined)
       await calls.retried(() => this.#client.partition(partition).configure(settings));

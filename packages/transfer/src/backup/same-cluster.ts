@@ -1,11 +1,12 @@
 /** Decides whether a cluster may continue the backups of a location. */
+
 import type { LogRecord } from '@mendlog/core';
 import { readFrame, toMendlogError } from '@mendlog/core';
 import type { ClusterCalls } from '../cluster/cluster-calls.js';
 import { PartitionSource } from '../cluster/partition-source.js';
 import type { ObjectStore } from '../stores/object-store.js';
 import { readChunk } from './chunks.js';
-import { backupIds, type Manifest } from './manifest.js';
+import { backupIds, type Manifest, readManifest } from './manifest.js';
 import type { RestoreMarkers } from './restore-markers.js';
 
 interface Compared {
@@ -34,7 +35,14 @@ export async function continues(previous: Manifest, compared: Compared): Promise
   const { calls, store, markers, founders } = compared;
   const { founders: known = [] } = previous;
   if (founders.some((founder) => known.includes(founder))) return true;
-  if ((await backupIds(store, calls.signal)).includes((await markers.finished()) ?? '')) return true;
+  const id = await markers.finished();
+  if (id !== undefined && (await backupIds(store, calls.signal)).includes(id)) {
+    // The location may have been handed over since.
+    const { founders: source = [] } =
+      (await readManifest(store, { id, signal: calls.signal }).catch(() => undefined)) ?? {};
+    if (source.length === 0 || known.length === 0 || source.some((founder) => known.includes(founder)))
+      return true;
+  }
   return (known.length === 0 || founders.length === 0) && (await sharesRecords(previous, compared));
 }
 

@@ -82,7 +82,7 @@ export class Comparisons {
       isBrief,
       ignoresReplaced,
     }).catch((thrown: unknown) => {
-      const mayPull = onlyNeedsPull && toMendlogError(thrown).code === 'DISK_FULL';
+      const mayPull = onlyNeedsPull && toMendlogError(thrown).details.isPeerFull === true;
       if (preview || !(mayPull || needsListing(thrown))) throw thrown;
       return this.#copy(partition, peer);
     });

@@ -74,13 +74,13 @@ export async function runSession(
         const theirs = withRetried ? await peer.retriedAppends.query({ partition }) : undefined;
         await adoptTrim(store, { partition, counter, retried: theirs?.packed });
         const ours = withRetried ? store.retriedAppends(partition) : undefined;
-        await peer.trim.mutate({ partition, counter, retried: ours });
+        await peer.trim.mutate({ partition, counter, retried: ours }).catch(blamePeer);
         step = session.raised();
         break;
       }
       case 'purge': {
         adopted += (await replicas.purges?.raise(partition, step.purgeTo)) ?? 0;
-        await peer.purge.mutate({ partition, counter: step.purgeTo });
+        await peer.purge.mutate({ partition, counter: step.purgeTo }).catch(blamePeer);
         step = session.raised();
         break;
       }
@@ -138,6 +138,15 @@ export async function runSession(
         };
     }
   }
+}
+
+/** Rethrows. A full disk is marked as the peer's, since this node can still fetch from it. */
+function blamePeer(cause: unknown): never {
+  if (!(cause instanceof MendlogError) || cause.code !== 'DISK_FULL') throw cause;
+  throw new MendlogError(cause.code, cause.message, {
+    details: { ...cause.details, isPeerFull: true },
+    cause,
+  });
 }
 
 /** The bytes that a transfer used, and how many of its records could not be transferred. */
@@ -207,7 +216,7 @@ async function push(replicas: SessionPeers, { partition, items, purgedTo }: Move
     const served = serveItems(replicas.store, partition, items.slice(at, at + LIMITS.recordItemsMax));
     const packed = encodePacked([packItems(partition, served.frames)]);
     if (served.frames.length > 0)
-      await replicas.peer.call.peer.store.mutate({ packed, source: { purgedTo } });
+      await replicas.peer.call.peer.store.mutate({ packed, source: { purgedTo } }).catch(blamePeer);
     total.sent += packed.length;
     total.unread += served.answered - served.vanished - served.frames.length;
     total.vanished += served.vanished;

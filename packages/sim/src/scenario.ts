@@ -23,7 +23,15 @@ export type PartitionKind =
 /** How replicas get what they lack. With hints alone, no fault may lose a hint. */
 export const HEALINGS = ['hints and anti-entropy', 'hints alone', 'anti-entropy alone'] as const;
 
-export const SIMULATIONS = ['records', 'partitions', 'retention', 'search', 'members', 'consumers'] as const;
+export const SIMULATIONS = [
+  'records',
+  'partitions',
+  'retention',
+  'search',
+  'members',
+  'retries',
+  'consumers',
+] as const;
 export type Simulation = (typeof SIMULATIONS)[number];
 
 /** The bounds within which operators change the members, so that the other faults stay survivable. */
@@ -35,11 +43,13 @@ export interface MemberChanges {
   readonly factorMin: number;
   /** Nodes are lost for good, and removed as gone. */
   readonly losesNodes: boolean;
+  /** Clients mostly use ALL, whose meaning changes with every epoch. */
+  readonly prefersAll?: boolean;
 }
 
 export interface Scenario {
   /** Selects the workload. The `members` simulation runs one of the others while the members change. */
-  readonly simulation: Exclude<Simulation, 'members'>;
+  readonly simulation: Exclude<Simulation, 'members' | 'retries'>;
   readonly nodeIds: readonly string[];
   readonly members?: MemberChanges;
   readonly node: Partial<NodeOptions> & { readonly replicationFactor: number };
@@ -210,6 +220,30 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       faults: random.between(0, 6),
       blocked: [],
       wrongClocks: [],
+      epilogue: 'no epilogue',
+    };
+  },
+
+  /** So many appends time out that the lookups of their retries are in flight when an epoch ends. */
+  retries(random) {
+    const base = recordsScenario(random, 'anti-entropy alone');
+    return {
+      ...base,
+      nodeIds: NODE_IDS.slice(0, 4),
+      members: { founders: 3, zones: {}, sizeMin: 3, factorMin: 1, losesNodes: false, prefersAll: true },
+      node: { ...base.node, replicationFactor: random.between(1, 3), tombstones: { purgeIntervalMs: 0 } },
+      limits: {},
+      clients: 8,
+      partitions: ['loose-1'],
+      keys: ['u', 'v', 'w', 'x', 'y', 'z'],
+      thinkMsMax: 20,
+      callsMax: 1000,
+      durationMs: 3000,
+      hasScans: false,
+      areHintsSafe: false,
+      faultKinds: ['connections reset', 'slow disk', 'slow network', 'disk full'],
+      faults: 10,
+      blocked: [],
       epilogue: 'no epilogue',
     };
   },

@@ -27,7 +27,6 @@ export class Faults {
     rmSync(this.#snapshot, { recursive: true, force: true });
   }
 
-  /** Ends with flipped bits, so that readers meet them before anything else has repaired them. */
   async round(): Promise<void> {
     const seeded = this.#seeded;
     const left: Kind[] = [
@@ -36,7 +35,10 @@ export class Faults {
       hasMounts ? 'full-disk' : 'kill',
     ];
     while (left.length > 0) await this.#inject(left.splice(seeded.below(left.length), 1)[0] as Kind);
-    await this.#inject('flip');
+  }
+
+  flip(): Promise<void> {
+    return this.#inject('flip');
   }
 
   async #inject(kind: Kind): Promise<void> {

@@ -22,13 +22,13 @@ export function flipBits(dataDir: string, seeded: Seeded): string {
   const isDense = seeded.percent(60);
   const name = isDense ? files.reduce((a, b) => (b[1] > a[1] ? b : a))[0] : seeded.weighted(files);
   const bytes = readFileSync(join(dataDir, name));
-  const wanted = isDense ? seeded.between(20, 200) : seeded.between(1, 20);
+  const wanted = isDense ? seeded.between(20, 2000) : seeded.between(1, 20);
   let flipped = 0;
   for (let tries = 0; tries < 200 * wanted && flipped < wanted; tries++) {
     const start = seeded.below(bytes.length - WINDOW_BYTES);
     if (
-      new Set(bytes.subarray(start, start + WINDOW_BYTES)).size <
-      (isDense && tries < 190 * wanted ? DENSE_VALUES_MIN : 2)
+      distinctValues(bytes.subarray(start, start + WINDOW_BYTES)) <
+      (isDense && (flipped > 0 || tries < 200 * wanted - 50) ? DENSE_VALUES_MIN : 2)
     )
       continue;
     const at = start + WINDOW_BYTES / 2;
@@ -37,4 +37,10 @@ export function flipBits(dataDir: string, seeded: Seeded): string {
   }
   writeFileSync(join(dataDir, name), bytes);
   return `${flipped} bits of ${name}`;
+}
+
+function distinctValues(window: Uint8Array): number {
+  const seen = new Uint8Array(256);
+  for (let i = 0; i < window.length; i++) seen[window[i] as number] = 1;
+  return seen.reduce((sum, one) => sum + one, 0);
 }

@@ -20,7 +20,7 @@ import { CONSUMER, Stream, type StreamPlan } from './stream.js';
 
 const PLANS: readonly StreamPlan[] = [
   // Long enough to be compressed.
-  { name: 'logs', options: { retention: { maxRecords: 60_000 } }, batchRecords: 200, handlerMs: 0 },
+  { name: 'logs', options: { retention: { maxRecords: 60_000 } }, batchRecords: 300, handlerMs: 0 },
   // Both consumers fall behind retention.
   { name: 'brief', options: { retention: { maxRecords: 500 } }, batchRecords: 50, handlerMs: 8000 },
   {
@@ -105,11 +105,15 @@ class Combined {
       ...streams.map((stream) => this.#repeat(() => stream.checkSearch(), 7000)),
     ];
     await faults.round();
-    this.#run.say('the faults have stopped');
     const stopped = Promise.all(beside.map((stop) => stop()));
+    // Last, so that consumers meet it before a search or backup has repaired it.
+    await faults.flip();
+    this.#run.say('the faults have stopped');
     for (const stream of streams) stream.isHurried = true;
     await members.healthy();
-    await Promise.all(streams.map((stream) => stream.checkNewConsumer()));
+    // The old client may not have reconnected to the victim yet.
+    await using client = createClient({ nodes: members.founders.map(({ url }) => url) });
+    await Promise.all(streams.map((stream) => stream.checkNewConsumer(client)));
     await members.finishChange();
     await this.#run.until('a backup and a search to end', () => stopped);
     await this.#checkAll();

@@ -54,7 +54,7 @@ export class Stream {
 
   /** Now and then it is a few puts, which keep the appends around them from being indexed as a run. */
   async writeBatch(): Promise<void> {
-    const isKeyed = ++this.#batches % 20 === 0;
+    const isKeyed = ++this.#batches % 5 === 0;
     const lines = Array.from({ length: isKeyed ? 3 : this.#plan.batchRecords }, () => lineOf(this.#next++));
     const results = await (isKeyed
       ? this.#partition.putMany(lines.map((line) => [`key${line.n}`, line]))
@@ -81,14 +81,15 @@ export class Stream {
   }
 
   /** A new consumer has every record at the moment when it is told that it has caught up. */
-  async checkNewConsumer(): Promise<void> {
+  async checkNewConsumer(client: Client): Promise<void> {
     const [run, acknowledged, reading] = [this.#run, this.acknowledged, new Reading()];
     await run.until(`a reset in ${this.name}`, () =>
       this.#client.consumers.reset(this.name, 'new', { to: 'start' }),
     );
     await this.#excuseTrimmed(reading, this.#client);
     const done = new AbortController();
-    const consuming = this.#partition
+    const consuming = client
+      .partition(this.name, LINES)
       .consume(
         'new',
         (records) => {

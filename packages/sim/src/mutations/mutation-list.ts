@@ -775,7 +775,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'level-outlives-joint-phase',
     breaks: 'a retried append keeps the level that it had in the joint phase',
     change: { condition: 'false' },
-    simulation: 'members',
+    simulation: 'retries',
     invariants: ['I1'],
   },
   {

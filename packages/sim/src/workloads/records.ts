@@ -186,7 +186,11 @@ export class RecordsWorkload implements Workload {
     // The replication factor changes, so only the levels that any number of replicas can meet are used.
     if (scenario.members !== undefined) {
       const isWeak = kindOfPartition(name) === 'loose' && !losesData(scenario);
-      return world.random.weighted({ QUORUM: 6, ALL: 1, ONE: isWeak ? 6 : 0 });
+      return world.random.weighted({
+        QUORUM: 6,
+        ALL: scenario.members?.prefersAll ? 200 : 1,
+        ONE: isWeak ? 6 : 0,
+      });
     }
     const all = scenario.node.replicationFactor;
     const majority = Math.floor(all / 2) + 1;

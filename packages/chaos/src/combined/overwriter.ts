@@ -1,8 +1,13 @@
 /** Keeps overwriting a few keys, so that the nodes are never idle. */
+
 import type { Partition } from '@mendlog/client';
+import { type Client, jsonCodec } from '@mendlog/client';
 import type { Run } from './run.js';
 
-const KEYS = 20;
+const KEYS = 40;
+/** The batches of one partition would be written in step, with pauses between them. */
+const PARTITIONS = 6;
+const NUMBERS = { codec: jsonCodec<number>() };
 
 export class Overwriter {
   readonly #partition: Partition<number>;
@@ -12,9 +17,9 @@ export class Overwriter {
   #written = 0;
   #acknowledged = 0;
 
-  constructor(partition: Partition<number>, number: number) {
-    this.#partition = partition;
-    this.#keys = Array.from({ length: KEYS }, (_, i) => `${number}/${i}`);
+  constructor(client: Client, number: number) {
+    this.#partition = client.partition(`keys${number % PARTITIONS}`, NUMBERS);
+    this.#keys = Array.from({ length: KEYS }, (_, i) => `${i}/${number}`);
   }
 
   async writeBatch(): Promise<void> {
@@ -25,9 +30,10 @@ export class Overwriter {
   }
 
   /** Returns a check that the partition, or a restored copy, has at least what is acknowledged now. */
-  checker(run: Run): (partition: Partition<number>) => Promise<void> {
+  checker(run: Run): (client: Client) => Promise<void> {
     const least = this.#acknowledged;
-    return async (partition) => {
+    return async (client) => {
+      const partition = client.partition(this.#partition.name, NUMBERS);
       const found = await run.until('some keys', () =>
         Promise.all(this.#keys.map((key) => partition.get(key))),
       );

@@ -6,7 +6,7 @@
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Client, createClient, jsonCodec } from '@mendlog/client';
+import { type Client, createClient } from '@mendlog/client';
 import { Seeded } from '@mendlog/core/conformance';
 import { freePort } from '@mendlog/node/free-ports';
 import { backupCluster, restoreCluster } from '@mendlog/transfer';
@@ -30,8 +30,6 @@ const PLANS: readonly StreamPlan[] = [
     handlerMs: 8000,
   },
 ];
-const KEYS = 'keys';
-const NUMBERS = { codec: jsonCodec<number>() };
 const BATCH_PAUSE_MS = 300;
 const ROUNDS_PER_CLUSTER = 6;
 
@@ -58,10 +56,7 @@ class Combined {
     this.#options = options;
     this.#seeded = new Seeded(options.seed);
     this.#streams = PLANS.map((plan) => new Stream(run, client, plan));
-    this.#overwriters = Array.from(
-      { length: options.clients },
-      (_, i) => new Overwriter(client.partition(KEYS, NUMBERS), i),
-    );
+    this.#overwriters = Array.from({ length: options.clients }, (_, i) => new Overwriter(client, i));
     this.#backups = join(run.folder, 'backups');
   }
 
@@ -126,7 +121,7 @@ class Combined {
     const checkers = this.#overwriters.map((one) => one.checker(run));
     const checkContents = async (client: Client): Promise<void> => {
       for (const { stream, acknowledged } of before) await stream.checkScan(acknowledged, client);
-      for (const check of checkers) await check(client.partition(KEYS, NUMBERS));
+      for (const check of checkers) await check(client);
     };
     await using copy = new ServedNode(run, { id: 'copy', port: await freePort() });
     await Promise.all([copy.start(), run.until('a backup', () => this.#backUp())]);

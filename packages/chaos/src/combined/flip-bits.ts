@@ -15,6 +15,7 @@ const FILE_BYTES_MIN = 64 * 1024;
  */
 export function flipBits(dataDir: string, seeded: Seeded): string {
   const files = readdirSync(dataDir, { recursive: true, encoding: 'utf8' })
+    .filter((name) => !name.startsWith('set-aside'))
     .sort()
     .map((name) => [name, statSync(join(dataDir, name)).size] as const)
     .filter(([, size]) => size >= FILE_BYTES_MIN);

@@ -4,6 +4,9 @@ import { freePort, freePorts } from '@mendlog/node/free-ports';
 import type { Run } from './run.js';
 import { ServedNode } from './served-node.js';
 
+/** A change takes four epochs, and three more if a busy node makes it start over once. */
+const EPOCHS_MAX = 7;
+
 export class Members implements AsyncDisposable {
   readonly founders: readonly ServedNode[];
   readonly client: Client;
@@ -63,7 +66,13 @@ export class Members implements AsyncDisposable {
   }
 
   async finishChange(): Promise<void> {
+    const epochOf = async () =>
+      (await this.#run.until('the members', () => this.client.cluster.status())).epoch;
+    const first = await epochOf();
     await this.#run.until('a membership change', () => this.advance());
+    const epochs = (await epochOf()) - first;
+    if (epochs > EPOCHS_MAX)
+      throw new Error(`a membership change kept starting over without a fault, for ${epochs} epochs`);
     this.#run.count('membership changes');
     if (!this.#isAdding) await this.#dismissExtra();
   }

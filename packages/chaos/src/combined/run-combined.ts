@@ -108,8 +108,7 @@ class Combined {
     await members.healthy();
     // The old client may not have reconnected to the victim yet.
     await using client = createClient({ nodes: members.founders.map(({ url }) => url) });
-    await Promise.all(streams.map((stream) => stream.checkNewConsumer(client)));
-    await members.finishChange();
+    await Promise.all([members.finishChange(), ...streams.map((stream) => stream.checkNewConsumer(client))]);
     await this.#run.until('a backup and a search to end', () => stopped);
     await this.#checkAll();
     this.#run.count('rounds');

@@ -19,8 +19,8 @@ const NEEDS_OWN_PROCESS =
 
 export const COMMON: TestUserConfig = {
   pool: 'forks',
-  // Most tests wait for processes and disks part of the time: a small machine runs more files than it has cores.
-  maxWorkers: Math.max(Math.min(3, availableParallelism() + 1), availableParallelism() - 1),
+  // Most tests wait for processes and disks part of the time: two files share even a single core.
+  maxWorkers: Math.max(2, availableParallelism() - 1),
   // Little test code runs long enough to repay the optimizer's most expensive step.
   execArgv: ['--no-turbo-inlining'],
   // Tests bring their own certificates, and Node.js 20 takes longer to load the machine's than to start.

@@ -1,6 +1,8 @@
 // What compression saves, when it runs, and what happens to a corrupt pack.
+
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import type { TailPage } from '@mendlog/core';
 import { appendKey, frameCounter, frameVersion, itemsOf, rangeOfCounters } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { open } from 'lmdb';
@@ -309,7 +311,7 @@ test.for([
   { range: 'packed', lines: LINES },
   { range: 'not yet packed', lines: 1900 },
 ])(
-  'compression: a tail marks the records of a corrupt block for repair (range=$range)',
+  'compression: a tail names and marks the records of a corrupt block for repair (range=$range)',
   async ({ lines }) => {
     await using opened = new TestStore();
     await writeLines(opened.store, 'p', lines);
@@ -322,7 +324,13 @@ test.for([
       lmdbOf(opened)
         .damaged()[0]
         ?.versions.map(({ counter }) => counter);
-    await expect.poll(marked, { timeout: 15_000 }).toEqual(missed);
+    const named: number[] = [];
+    for (let page: TailPage | undefined; page?.atEnd !== true; ) {
+      page = opened.store.tail({ recordsMax: 100, bytesMax: 1e6, ...(page && { after: page.cursor }) });
+      for (const { versions } of page.unreadable ?? []) named.push(...versions.map(({ counter }) => counter));
+    }
+    expect(named).toEqual(missed);
+    expect(marked()).toEqual(missed);
   },
 );
 

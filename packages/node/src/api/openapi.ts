@@ -142,6 +142,11 @@ function problemResponses(route: Route, successContent: JsonSchema): JsonSchema 
 }
 
 function jsonSchema(schema: z.ZodType, io: 'input' | 'output'): JsonSchema {
-  const { $schema: _dialect, ...rest } = z.toJSONSchema(schema, { io, unrepresentable: 'any' });
+  const { $schema: _dialect, ...rest } = z.toJSONSchema(schema, {
+    io,
+    unrepresentable: 'any',
+    // To zod it means an immutable type. To OpenAPI it means that a request must leave the property out.
+    override: ({ jsonSchema }) => delete jsonSchema.readOnly,
+  });
   return rest;
 }

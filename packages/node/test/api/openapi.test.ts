@@ -117,3 +117,9 @@ test('openapi: a gateway refuses a cursor that no page of hints ended with', asy
   const response = await fetch(`${gateway.urls[0]}/api/hints/pending?cursor=n2/n1:1:1`);
   expect(response.status).toBe(400);
 });
+
+test('openapi: no property of a request is read-only, which would tell clients to leave it out', () => {
+  const bodies = JSON.stringify(operations.map(({ operation }) => operation.requestBody));
+  expect(bodies).toContain('"tokens"');
+  expect(bodies).not.toContain('"readOnly"');
+});

@@ -126,9 +126,9 @@ describe('load test', () => {
       const options = ['--seconds', '4', '--base-port', String(basePort), '--json'];
       await using command = mendlog(['load-test', ...options]);
       await eventually(
-        'the first live line',
+        'the first acknowledged writes',
         () => command.stdout + command.stderr,
-        (said) => said.includes(' writes/s, '),
+        (said) => / [1-9][0-9]* writes\/s, /.test(said),
       );
       await nodes.kill();
       const ending = await command.ended;

@@ -177,8 +177,10 @@ describe('anti-entropy', () => {
     const jobs = await jobsOf(cluster.node('n1').service, (all) =>
       all.some(({ recordsRepaired, waitingFor }) => recordsRepaired > 0 && waitingFor === 'n3 to be alive'),
     );
+    // The schedule and the divergence detector both find it, in either order.
+    const reason = expect.stringMatching(/^(scheduled|divergence)$/);
     expect(jobs.filter(({ recordsRepaired }) => recordsRepaired > 0)).toMatchObject([
-      { reason: 'scheduled', recordsRepaired: 3, nodes: expect.arrayContaining(['n3']) },
+      { reason, recordsRepaired: 3, nodes: expect.arrayContaining(['n3']) },
     ]);
     await cluster.start('n3');
     await cluster.allSeen();

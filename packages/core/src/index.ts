@@ -435,6 +435,7 @@ export {
   compareClaims,
   type KeyClaim,
   keyText,
+  PUT_NAMESPACE,
   putKey,
   type RecordKey,
 } from './record-key.js';

@@ -27,6 +27,8 @@ import {
   type Scenario,
   type Simulation,
 } from './scenario.js';
+import { differenceOfStores } from './storage/compare-stores.js';
+import { runStorage } from './storage/run-storage.js';
 import { ConsumersWorkload } from './workloads/consumers.js';
 import { MembersWorkload } from './workloads/members.js';
 import { PartitionsWorkload } from './workloads/partitions.js';
@@ -76,13 +78,16 @@ export async function runSeed(
   if (!trace) Error.stackTraceLimit = 0;
   process.on('unhandledRejection', onThrown);
   world.trace.note('fault', JSON.stringify(scenario));
-  await world.scheduler.drive(run(world, scenario), EVENTS_MAX).catch(onThrown);
+  const isCluster = scenario.simulation !== 'storage';
+  await world.scheduler
+    .drive(isCluster ? run(world, scenario) : runStorage(world), EVENTS_MAX)
+    .catch(onThrown);
   process.off('unhandledRejection', onThrown);
   Error.stackTraceLimit = stackTraceLimit;
   Object.assign(LIMITS, defaults);
   Object.assign(DIGEST_LAYOUT, layout);
   const kinds = { [scenario.healing]: 1, [`${scenario.node.replicationFactor} replicas`]: 1 };
-  const counts = { ...world.counts, ...kinds, events: world.scheduler.events };
+  const counts = { ...world.counts, ...(isCluster && kinds), events: world.scheduler.events };
   return { seed, counts, violations: [...world.violations], trace: world.trace };
 }
 
@@ -198,6 +203,11 @@ async function unconverged({ cluster, monitors }: WorkloadContext): Promise<stri
 }
 
 function checkDisks({ cluster, monitors, recorder }: WorkloadContext): void {
+  for (const { id, blockStore, disk } of cluster.members) {
+    const difference =
+      blockStore && differenceOfStores(blockStore, disk.flushed, { mayBeCorrupt: disk.hasFlippedBits });
+    if (difference !== undefined) cluster.world.violated('I22', `${id}: ${difference}`);
+  }
   monitors.catalog.checkEnd();
   monitors.retention.checkEnd();
   checkKeysKept(cluster, recorder.histories.strict.history());

@@ -31,6 +31,8 @@ export const SIMULATIONS = [
   'members',
   'retries',
   'consumers',
+  'storage',
+  'blocks',
 ] as const;
 export type Simulation = (typeof SIMULATIONS)[number];
 
@@ -49,7 +51,9 @@ export interface MemberChanges {
 
 export interface Scenario {
   /** Selects the workload. The `members` simulation runs one of the others while the members change. */
-  readonly simulation: Exclude<Simulation, 'members' | 'retries'>;
+  readonly simulation: Exclude<Simulation, 'members' | 'retries' | 'blocks'>;
+  /** The nodes run the block store on simulated files, instead of a MemoryStore. */
+  readonly hasBlockStore?: boolean;
   readonly nodeIds: readonly string[];
   readonly members?: MemberChanges;
   readonly node: Partial<NodeOptions> & { readonly replicationFactor: number };
@@ -261,6 +265,31 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       partitions: ['held-1'],
       areHintsSafe: false,
       epilogue: 'no epilogue',
+    };
+  },
+
+  /** It runs one store and no cluster, so only the limits and the layout apply. */
+  storage: (random) => ({
+    ...recordsScenario(random),
+    simulation: 'storage',
+    limits: { trimmedAppendsMax: random.of([10, 1000]) },
+    digestLayout: { segmentSize: random.of([5, 20, 250]), fanout: 4 },
+  }),
+
+  blocks(random) {
+    const base =
+      SCENARIOS[
+        random.weighted({ records: 4, partitions: 1, retention: 1, search: 1, members: 1, consumers: 1 })
+      ](random);
+    // A snapshot would bring flipped bits back, so a run has either.
+    const omitted: readonly FaultKind[] = random.chance(0.5)
+      ? DATA_LOSS_FAULTS
+      : ['corrupt metadata', 'corrupt records'];
+    return {
+      ...base,
+      hasBlockStore: true,
+      faultKinds: base.faultKinds.map((kind) => (omitted.includes(kind) ? 'crash' : kind)),
+      epilogue: base.epilogue === 'lost record' ? 'no epilogue' : base.epilogue,
     };
   },
 };

@@ -155,6 +155,7 @@ export class MemoryStore implements Store {
     groups: readonly PackedGroup[],
     hints: readonly HintBatch[],
     source: RecordSource = 'write',
+    adopting: ReadonlyMap<string, number> = this.#adopting,
   ): ApplyResult {
     const checked = groups.filter(({ ends }) => ends.length > 0).map((group) => this.#checked(group, source));
     this.#checkOpen();
@@ -165,7 +166,7 @@ export class MemoryStore implements Store {
     let added = 0;
     for (const { partition, records } of checked) {
       const known = this.#made(partition);
-      const purgedTo = Math.max(known.purgedTo, this.#adopting.get(partition) ?? 0);
+      const purgedTo = Math.max(known.purgedTo, adopting.get(partition) ?? 0);
       const fencedTo = Math.max(known.fencedTo, purgedTo);
       for (const record of records) {
         const { counter } = record.version;

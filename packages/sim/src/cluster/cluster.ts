@@ -52,7 +52,14 @@ export class Cluster {
         zone: members?.zones[id],
         secret: SECRET,
       };
-      return new Machine({ world, network, node, callsMax, isRemoved: () => this.isRemoved(id) });
+      return new Machine({
+        world,
+        network,
+        node,
+        callsMax,
+        hasBlockStore: scenario.hasBlockStore,
+        isRemoved: () => this.isRemoved(id),
+      });
     });
     this.membership = this.#membership;
   }

@@ -18,6 +18,7 @@ import {
 } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import type { MembershipNote } from '@mendlog/node';
+import { BlockVolume } from '../storage/block-volume.js';
 import type { SimProcess } from '../world/process.js';
 import type { World } from '../world/world.js';
 
@@ -69,6 +70,9 @@ export class Disk {
   isStale = false;
   /** When another disk replaced it. */
   lostMs = Number.POSITIVE_INFINITY;
+  /** Set if its node runs the block store. `contents` then mirrors it. */
+  volume: BlockVolume | undefined;
+  hasFlippedBits = false;
   isFull = false;
   /** What a slow disk adds to a flush, at most. */
   slowMsMax = 0;
@@ -83,6 +87,7 @@ export class Disk {
     this.#world = world;
     this.meta = meta;
     this.contents = source?.contents.copy() ?? new MemoryDisk();
+    this.volume = source?.volume && new BlockVolume(world, source.volume);
     this.storeOptions = {
       get storeId() {
         return meta.storeId;
@@ -110,6 +115,8 @@ export class Disk {
   renew(): void {
     this.isStale = false;
     Object.assign(this.meta, { storeId: this.#world.random.uuid(), isRenewed: true, recoveryOrigins: [] });
+    // The block store does it with its next command.
+    if (this.volume !== undefined) return;
     for (const partition of this.contents.partitions.values()) partition.fencedTo = partition.purgedTo;
   }
 
@@ -127,8 +134,12 @@ export class Disk {
       if (process.hasExited) return;
       this.#pending.push({ apply, acknowledge: () => resolve(apply(store)) });
       this.#flush(process);
-      for (const waiter of this.#waiters.splice(0)) waiter();
+      this.announceWrite();
     });
+  }
+
+  announceWrite(): void {
+    for (const waiter of this.#waiters.splice(0)) waiter();
   }
 
   /** Resolves when a write begins to wait for its flush. */
@@ -138,6 +149,7 @@ export class Disk {
 
   /** The process has died. The first `kept` pending writes turn out to be on disk. */
   crash(kept: number): void {
+    this.volume?.crash(kept === 0);
     for (const { apply } of this.#pending.splice(0).slice(0, kept)) apply(this.flushed).catch(() => {});
     this.#isFlushing = false;
   }

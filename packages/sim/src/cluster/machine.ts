@@ -1,8 +1,10 @@
 /** A machine that runs the production node on fake ports. It keeps its disk and its clock when the process ends. */
+
 import { inspect } from 'node:util';
 import { toMendlogError } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
 import type { Log, NodeOptions } from '@mendlog/node';
+import type { BlockStore } from '@mendlog/node/internal';
 import {
   NO_DISK,
   type NodeHandlers,
@@ -10,9 +12,11 @@ import {
   type RunningNode,
   startNode,
 } from '@mendlog/node/internal';
+import { BlockVolume } from '../storage/block-volume.js';
 import type { Network } from '../world/network.js';
 import { type ClockError, SimProcess } from '../world/process.js';
 import type { World } from '../world/world.js';
+import { openMirrored } from './block-store.js';
 import { Disk, kernel } from './disk.js';
 import { notesOf, SimLineage } from './metadata.js';
 import { createServer } from './server.js';
@@ -31,6 +35,7 @@ export interface MachineOptions {
   readonly node: NodeOptions;
   /** Calls in flight on one connection. */
   readonly callsMax: number;
+  readonly hasBlockStore: boolean | undefined;
   /** Whether the cluster has removed it, so that it must not start. */
   readonly isRemoved: () => boolean;
 }
@@ -47,6 +52,7 @@ export class Machine {
   process: SimProcess | undefined;
   /** Set once the process has started. */
   node: RunningNode | undefined;
+  blockStore: BlockStore | undefined;
   /** No fault may start it. */
   isHeldDown = false;
   readonly #options: MachineOptions;
@@ -70,13 +76,20 @@ export class Machine {
     const process = new SimProcess(world, this.id, this.clock);
     this.process = process;
     const store = new SimStore(disk, process, observer);
+    if (this.#options.hasBlockStore) disk.volume ??= new BlockVolume(world);
+    const blockStore = disk.volume && openMirrored(disk.volume, { world, disk, process, observer });
+    this.blockStore = blockStore;
     const storage = {
-      store,
+      store: blockStore ?? store,
       notes: notesOf(disk, store),
       lineage: new SimLineage(disk, store, world.random.uuid()),
       disk: NO_DISK,
       place: this.id,
-      close: () => store.writeMetadata({}).catch(() => {}),
+      close: () =>
+        store.writeMetadata({}).then(
+          () => blockStore?.close(),
+          () => {},
+        ),
     };
     const starting = startNode(
       { ...node, log: this.#log() },
@@ -117,6 +130,7 @@ export class Machine {
     if (process === undefined) return;
     this.#options.world.trace.note('fault', `${this.id} exits`);
     this.process = undefined;
+    this.blockStore = undefined;
     this.node = undefined;
     process.exit();
     this.disk.crash(kept);

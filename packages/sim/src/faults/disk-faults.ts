@@ -2,10 +2,15 @@
  * Slow, full, corrupt and lost disks, restores and rollbacks. They stay within what Mendlog promises to survive: a node
  * loses data only while all others are in sync, and every record keeps an intact copy.
  */
+
 import { hasPassed, majorityOf } from '@mendlog/core';
 import type { Cluster } from '../cluster/cluster.js';
 import { Disk, recordName, type StoredRecord } from '../cluster/disk.js';
 import type { Machine } from '../cluster/machine.js';
+import { BlockVolume } from '../storage/block-volume.js';
+import { withFlippedBit } from '../storage/sim-drive.js';
+import { findingsOf } from '../storage/store-damage.js';
+import { SimProcess } from '../world/process.js';
 import { canTakeOut, type Fault, type FaultContext, isolate, lasting, type Snapshot } from './fault.js';
 import type { DATA_LOSS_FAULTS } from './fault-kinds.js';
 
@@ -41,6 +46,7 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
         });
         if (candidates.length === 0 || !cluster.members.every(({ disk }) => disk.isInSync)) return false;
         if (cluster.membership.move !== undefined) return false;
+        if (cluster.scenario.hasBlockStore) return flipBitOfBlock(cluster, machine);
         const record = random.of(candidates);
         machine.disk.corrupt.set(recordName(record), record);
         trace.note('fault', `${recordName(record)} is corrupt on ${machine.id}`);
@@ -146,6 +152,39 @@ async function loseData(context: FaultContext, replacement: () => Disk): Promise
     await starting;
   }
   for (const disk of slowed) disk.slowMsMax = 0;
+}
+
+/** Restarts a node with a flipped bit in a segment file, unless that would cost too many copies of a record. */
+function flipBitOfBlock(cluster: Cluster, machine: Machine): boolean {
+  const { world } = cluster;
+  const { disk } = machine;
+  const names = disk.volume?.files.names('.segment') ?? [];
+  if (names.length === 0 || !canTakeOut(cluster, machine)) return false;
+  machine.crash();
+  const damaged = new BlockVolume(world, disk.volume);
+  damaged.files.damage(world.random.of(names), (bytes) => withFlippedBit(bytes, world.random));
+  const process = new SimProcess(world, 'probe');
+  const probe = new BlockVolume(world, damaged).open({
+    process,
+    condition: disk,
+    store: disk.storeOptions,
+    hasPeers: false,
+    onLoss() {},
+    onCommand() {},
+  });
+  const corrupt = findingsOf(probe).filter((finding) => finding.kind === 'record');
+  process.exit();
+  const isSurvivable = corrupt.every((record) => {
+    const { intact, others } = copiesOf(cluster, machine, record);
+    return intact > 0 && others - intact < majorityOf(others + 1);
+  });
+  if (isSurvivable) {
+    Object.assign(disk, { volume: damaged, hasFlippedBits: true });
+    for (const record of corrupt) disk.corrupt.set(recordName(record), record);
+    world.trace.note('fault', `${corrupt.map(recordName)} are corrupt on ${machine.id}`);
+  }
+  void machine.start();
+  return isSurvivable;
 }
 
 function canLoseData(cluster: Cluster, machine: Machine): boolean {

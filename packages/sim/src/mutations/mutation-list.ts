@@ -1,4 +1,5 @@
 /** Planted bugs in production code, each of which the simulator must find. */
+
 import type { Mutation } from './mutation.js';
 import {
   all,
@@ -18,6 +19,7 @@ import {
   twoCoordinators,
   wrongClocks,
 } from './needs.js';
+import { STORAGE_MUTATIONS } from './storage-mutations.js';
 
 export const MUTATIONS: readonly Mutation[] = [
   {
@@ -792,4 +794,5 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'members',
     invariants: ['I16'],
   },
+  ...STORAGE_MUTATIONS,
 ];

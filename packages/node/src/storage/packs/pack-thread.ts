@@ -7,15 +7,19 @@ import { MendlogError, messageOf } from '@mendlog/core';
 import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { ThreadCalls } from '../../common/thread-calls.js';
-import { jobOf, type PackJob, type PackRequest, type PackResult, runPackJob } from './pack-job.js';
+import type { EncodedBlock } from '../engine/encoding/block-encoding.js';
+import { compressBlocks } from '../engine/encoding/brotli-encoding.js';
+import type { Frames } from '../engine/encoding/frames.js';
+import { jobOf, type PackRequest, type PackResult, runPackJob } from './pack-job.js';
 
 /** A smaller pack takes a few milliseconds, which is not worth a thread. */
 const THREAD_BYTES_MIN = 512 * 1024;
+const THREAD_BLOCKS_MIN = 32;
 const IDLE_MS = 60_000;
 
 interface Thread {
   readonly worker: Worker;
-  readonly calls: ThreadCalls<{ runPackJob: typeof runPackJob }>;
+  readonly calls: ThreadCalls<{ runPackJob: typeof runPackJob; compressBlocks: typeof compressBlocks }>;
 }
 
 export class PackThread {
@@ -36,11 +40,33 @@ export class PackThread {
     const job = jobOf(request);
     if (job.entries.bytes.length < THREAD_BYTES_MIN) return await runPackJob(job);
     try {
-      return await this.#send(job);
+      return await this.#send((calls) =>
+        calls.call('runPackJob', job, [job.entries.bytes.buffer as ArrayBuffer]),
+      );
     } catch (cause) {
       const result = await runPackJob(jobOf(request));
       this.#warnOnce(cause);
       return result;
+    }
+  }
+
+  /** Like `build`, for the blocks of a BlockStore. */
+  async compress(blocks: readonly Frames[]): Promise<EncodedBlock[]> {
+    const size = blocks.reduce((sum, { bytes }) => sum + bytes.length, 0);
+    if (size < THREAD_BYTES_MIN && blocks.length < THREAD_BLOCKS_MIN) return compressBlocks(blocks);
+    // Sending a view would copy all of its buffer.
+    const copies = blocks.map(({ bytes, ends }) => ({ bytes: new Uint8Array(bytes), ends }));
+    try {
+      return await this.#send((calls) =>
+        calls.call(
+          'compressBlocks',
+          copies,
+          copies.map(({ bytes }) => bytes.buffer),
+        ),
+      );
+    } catch (cause) {
+      this.#warnOnce(cause);
+      return compressBlocks(blocks);
     }
   }
 
@@ -51,15 +77,14 @@ export class PackThread {
     process.emitWarning(message, { code: 'MENDLOG_COMPRESSION_THREAD' });
   }
 
-  /** Takes the job's bytes away from the caller. */
-  async #send(job: PackJob): Promise<PackResult> {
+  async #send<Result>(call: (calls: Thread['calls']) => Promise<Result>): Promise<Result> {
     this.#thread ??= this.#start();
     const { worker, calls } = this.#thread;
     if (this.#idleTimer !== undefined) systemRuntime.clearTimeout(this.#idleTimer);
     this.#jobs++;
     worker.ref();
     try {
-      const result = await calls.call('runPackJob', job, [job.entries.bytes.buffer as ArrayBuffer]);
+      const result = await call(calls);
       this.built++;
       return result;
     } finally {

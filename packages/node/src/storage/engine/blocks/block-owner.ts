@@ -1,0 +1,15 @@
+/** A partition, as far as its blocks are concerned. */
+
+import type { Frames } from '../encoding/frames.js';
+import type { Rows } from '../tables/rows.js';
+import type { Block } from './block.js';
+
+export interface BlockOwner {
+  readonly blocks: Rows<number, Block>;
+  /** The encoded blocks that are stored in the database. */
+  readonly contents: Rows<number, Uint8Array>;
+  /** The frame bytes of each of those. */
+  readonly smallBlocks: Map<number, number>;
+  /** Returns the record hashes. */
+  readonly hash: (frames: Frames) => Uint8Array;
+}

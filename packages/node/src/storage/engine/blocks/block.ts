@@ -1,0 +1,140 @@
+/**
+ * A block holds records of one partition in arrival order. Its contents never change. Its row says which records they
+ * are and which of them are dead, so the records of a damaged or missing block are corrupt rather than absent.
+ */
+
+import {
+  frameAppendKeyAt,
+  frameHasKey,
+  frameIsTombstone,
+  type IndexRange,
+  type Version,
+} from '@mendlog/core';
+import type { BlockFormat } from '../encoding/block-encoding.js';
+
+export const RECORD_KINDS = ['plain', 'append', 'put', 'tombstone'] as const;
+export type RecordKind = (typeof RECORD_KINDS)[number];
+
+/** Records with consecutive counters and positions. As a version, it is that of the first. */
+export interface Run extends Version {
+  /** In the arrival order of the whole store. */
+  readonly position: number;
+  readonly kind: RecordKind;
+  records: number;
+  /** Set for a placeholder: the hash of the record that it stands for. */
+  readonly placeholder: Uint8Array | undefined;
+}
+
+export interface StoredBlock extends BlockFormat {
+  /** The number of its segment file, or IN_DATABASE. */
+  readonly file: number;
+  readonly offset: number;
+}
+
+export const IN_DATABASE = 0;
+
+export interface Block {
+  /** Unique in the store. It is at most its first position, and above all positions of the partition's previous block. */
+  readonly id: number;
+  readonly runs: Run[];
+  records: number;
+  frameBytes: number;
+  /** A bit for each place, up to the last dead one. */
+  dead: Uint8Array;
+  deadRecords: number;
+  /** An estimate, since records are trimmed without reading them. */
+  deadBytes: number;
+  /** Undefined until a checkpoint has written it. */
+  stored: StoredBlock | undefined;
+}
+
+/** A live record. It is valid until its block is rewritten, which takes an `await`. */
+export interface Located extends Version {
+  readonly block: Readonly<Block>;
+  readonly run: Readonly<Run>;
+  readonly place: number;
+}
+
+export const NONE_DEAD = new Uint8Array(0);
+const ALL_COUNTERS: IndexRange = { from: 0, to: Number.MAX_SAFE_INTEGER };
+
+export function emptyBlock(id: number): Block {
+  return {
+    id,
+    runs: [],
+    records: 0,
+    frameBytes: 0,
+    dead: NONE_DEAD,
+    deadRecords: 0,
+    deadBytes: 0,
+    stored: undefined,
+  };
+}
+
+export function kindOfFrame(bytes: Uint8Array, start: number): RecordKind {
+  if (!frameHasKey(bytes, start)) return 'plain';
+  if (frameAppendKeyAt(bytes, start) > 0) return 'append';
+  return frameIsTombstone(bytes, start) ? 'tombstone' : 'put';
+}
+
+export function hasPutKey({ kind }: Pick<Run, 'kind'>): boolean {
+  return kind === 'put' || kind === 'tombstone';
+}
+
+export function partOfRun(run: Readonly<Run>, skipped: number, records: number): Run {
+  const { counter, origin, position, kind, placeholder } = run;
+  return { counter: counter + skipped, origin, position: position + skipped, kind, records, placeholder };
+}
+
+export function addRun(block: Block, run: Run, frameBytes: number): void {
+  const last = block.runs.at(-1);
+  block.records += run.records;
+  block.frameBytes += frameBytes;
+  const continues =
+    last?.origin === run.origin &&
+    last.kind === run.kind &&
+    last.counter + last.records === run.counter &&
+    last.position + last.records === run.position &&
+    (last.placeholder ?? run.placeholder) === undefined;
+  if (continues) last.records += run.records;
+  else block.runs.push(run);
+}
+
+export function markDead(block: Block, place: number, frameBytes: number): void {
+  if (place >> 3 >= block.dead.length) block.dead = Buffer.concat([block.dead], Math.ceil(block.records / 8));
+  block.dead[place >> 3] = (block.dead[place >> 3] as number) | (1 << (place & 7));
+  block.deadRecords++;
+  block.deadBytes += frameBytes;
+}
+
+export function isMostlyDead({ records, frameBytes, deadRecords, deadBytes }: Readonly<Block>): boolean {
+  return 2 * deadRecords > records || 2 * deadBytes > frameBytes;
+}
+
+/** Adds the live records with these counters to `found`, in arrival order. */
+export function liveRecords(
+  block: Readonly<Block>,
+  { from, to }: IndexRange = ALL_COUNTERS,
+  found: Located[] = [],
+): Located[] {
+  const { runs, dead } = block;
+  let first = 0;
+  for (const run of runs) {
+    const end = Math.min(run.records, to - run.counter + 1);
+    for (let i = Math.max(0, from - run.counter); i < end; i++) {
+      const place = first + i;
+      const isDead = place >> 3 < dead.length && ((dead[place >> 3] as number) & (1 << (place & 7))) !== 0;
+      if (!isDead) found.push({ counter: run.counter + i, origin: run.origin, block, run, place });
+    }
+    first += run.records;
+  }
+  return found;
+}
+
+export function positionOf({ run, counter }: Located): number {
+  return run.position + (counter - run.counter);
+}
+
+export function versionOf({ counter, origin }: Version): Version {
+  return { counter, origin };
+}

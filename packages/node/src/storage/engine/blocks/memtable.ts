@@ -1,0 +1,116 @@
+/** The blocks that no checkpoint has written yet. Their contents are views of the journal's commands. */
+
+import { itemStart } from '@mendlog/core';
+import { lowerBound } from '../../bytes/lower-bound.js';
+import type { BlockContents } from '../encoding/block-encoding.js';
+import { type FrameSlice, frameAt, type HashedFrames, sliceBytes, tagAt } from '../encoding/frames.js';
+import { RAW_RECORD_BYTES } from '../encoding/raw-encoding.js';
+import { addRun, type Block, emptyBlock, partOfRun, type Run } from './block.js';
+import type { BlockOwner } from './block-owner.js';
+
+/** Bounds the row of a block of tiny records. */
+export const BLOCK_RECORDS_MAX = 2048;
+
+class MemoryBlock<Owner> implements BlockContents {
+  readonly owner: Owner;
+  readonly slices: {
+    readonly frames: HashedFrames;
+    readonly from: number;
+    to: number;
+    readonly place: number;
+  }[] = [];
+  readonly directory = this;
+
+  constructor(owner: Owner) {
+    this.owner = owner;
+  }
+
+  add({ frames, from, to }: FrameSlice): void {
+    const last = this.slices.at(-1);
+    if (last?.frames === frames && last.to === from) last.to = to;
+    else
+      this.slices.push({
+        frames,
+        from,
+        to,
+        place: last === undefined ? 0 : last.place + last.to - last.from,
+      });
+  }
+
+  frame(place: number): Uint8Array {
+    const slice = this.#sliceOf(place);
+    return frameAt(slice.frames, slice.from + place - slice.place);
+  }
+
+  tag(place: number): Uint8Array {
+    const slice = this.#sliceOf(place);
+    return tagAt(slice.frames.tags, slice.from + place - slice.place);
+  }
+
+  bytes(place: number): number {
+    return this.frame(place).length;
+  }
+
+  #sliceOf(place: number): PlacedSlice {
+    const { slices } = this;
+    return slices[
+      lowerBound(slices.length, (i) => (slices[i] as PlacedSlice).place <= place) - 1
+    ] as PlacedSlice;
+  }
+}
+
+type PlacedSlice = FrameSlice & { readonly place: number };
+
+export class Memtable<Owner extends BlockOwner> {
+  readonly blocks = new Map<number, MemoryBlock<Owner>>();
+  /** About what its blocks will take on disk without compression. */
+  bytes = 0;
+  /** The block of each partition that takes its next records. */
+  readonly #open = new Map<Owner, Block>();
+  readonly #blockBytes: number;
+
+  constructor(blockBytes: number) {
+    this.#blockBytes = blockBytes;
+  }
+
+  openBlock(owner: Owner): Readonly<Block> | undefined {
+    return this.#open.get(owner);
+  }
+
+  /** Adds as much of a run as one block takes, and at least one record. */
+  append(owner: Owner, run: Run, { frames, from, to }: FrameSlice): { block: number; added: FrameSlice } {
+    let block = this.#open.get(owner);
+    if (block === undefined || block.frameBytes >= this.#blockBytes || block.records >= BLOCK_RECORDS_MAX) {
+      block = this.create(owner, run.position);
+      this.#open.set(owner, block);
+    }
+    const fullAt = itemStart(frames, from) + this.#blockBytes - block.frameBytes;
+    const records = 1 + lowerBound(to - from - 1, (i) => (frames.ends[from + i] as number) < fullAt);
+    const added = { frames, from, to: from + records };
+    this.add(block, partOfRun(run, 0, records), added);
+    return { block: block.id, added };
+  }
+
+  create(owner: Owner, id: number): Block {
+    const block = emptyBlock(id);
+    owner.blocks.set(id, block);
+    this.blocks.set(id, new MemoryBlock(owner));
+    return block;
+  }
+
+  add(block: Block, run: Run, slice: FrameSlice): void {
+    this.bytes += sliceBytes(slice) + RAW_RECORD_BYTES * run.records;
+    this.blocks.get(block.id)?.add(slice);
+    addRun(block, run, sliceBytes(slice));
+  }
+
+  /** Later records go to new blocks. */
+  seal(): void {
+    this.#open.clear();
+  }
+
+  delete(owner: Owner, { id, records, frameBytes }: Readonly<Block>): void {
+    if (this.blocks.delete(id)) this.bytes -= frameBytes + RAW_RECORD_BYTES * records;
+    if (this.#open.get(owner)?.id === id) this.#open.delete(owner);
+  }
+}

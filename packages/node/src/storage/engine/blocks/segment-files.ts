@@ -1,0 +1,89 @@
+/**
+ * Accounts for the segment files, which hold encoded blocks and nothing else. The block rows are the only record of
+ * them: a file that no row refers to is unfinished or dead.
+ */
+
+import { storedBytesOf } from '../encoding/block-encoding.js';
+import type { StoredBlock } from './block.js';
+
+export interface SegmentFile<Owner> {
+  readonly number: number;
+  readonly bytes: number;
+  liveBytes: number;
+  /** Its live blocks, by ID. */
+  readonly blocks: Map<number, Owner>;
+  /** A block of it could not be read, so compaction leaves it alone until a block dies. */
+  isUnreadable: boolean;
+}
+
+const NAME = /^(\d+)\.segment$/;
+
+export function segmentName(number: number): string {
+  return `${String(number).padStart(10, '0')}.segment`;
+}
+
+export class SegmentFiles<Owner> {
+  liveBytes = 0;
+  readonly #files = new Map<number, SegmentFile<Owner>>();
+  readonly #withDeadBytes = new Set<SegmentFile<Owner>>();
+  #lastNumber = 0;
+
+  constructor(sizes: ReadonlyMap<string, number>) {
+    for (const [name, bytes] of sizes) {
+      const number = NAME.exec(name)?.[1];
+      if (number !== undefined) this.create(bytes, Number(number));
+    }
+  }
+
+  /** It counts as dead until blocks are added. */
+  create(bytes: number, number = this.#lastNumber + 1): SegmentFile<Owner> {
+    const file = { number, bytes, liveBytes: 0, blocks: new Map(), isUnreadable: false };
+    this.#lastNumber = Math.max(this.#lastNumber, number);
+    this.#files.set(number, file);
+    this.#withDeadBytes.add(file);
+    return file;
+  }
+
+  add(owner: Owner, id: number, stored: StoredBlock): void {
+    const file = this.#files.get(stored.file) ?? this.create(0, stored.file);
+    file.blocks.set(id, owner);
+    this.#count(file, storedBytesOf(stored));
+  }
+
+  release(id: number, stored: StoredBlock): void {
+    const file = this.#files.get(stored.file);
+    if (file?.blocks.delete(id) === true) this.#count(file, -storedBytesOf(stored));
+  }
+
+  /** The files without a live block. */
+  dead(): SegmentFile<Owner>[] {
+    return [...this.#withDeadBytes].filter(({ blocks }) => blocks.size === 0);
+  }
+
+  /** The files to compact, emptiest first, so that the others have at most this many dead bytes. */
+  sparse(deadBytesMax: number): SegmentFile<Owner>[] {
+    const files = [...this.#withDeadBytes].filter(
+      ({ blocks, isUnreadable }) => blocks.size > 0 && !isUnreadable,
+    );
+    files.sort((a, b) => a.liveBytes / a.bytes - b.liveBytes / b.bytes);
+    let deadBytes = 0;
+    const last = files.findLastIndex(({ bytes, liveBytes }) => {
+      deadBytes += bytes - liveBytes;
+      return deadBytes > deadBytesMax;
+    });
+    return files.slice(0, last + 1);
+  }
+
+  forget(file: SegmentFile<Owner>): void {
+    this.#files.delete(file.number);
+    this.#withDeadBytes.delete(file);
+  }
+
+  #count(file: SegmentFile<Owner>, bytes: number): void {
+    this.liveBytes += bytes;
+    file.liveBytes += bytes;
+    file.isUnreadable = false;
+    if (file.liveBytes < file.bytes || file.blocks.size === 0) this.#withDeadBytes.add(file);
+    else this.#withDeadBytes.delete(file);
+  }
+}

@@ -1,0 +1,153 @@
+/** Takes commands through the journal in group commits, and executes them once they are flushed. */
+
+import { codeOf, MendlogError } from '@mendlog/core';
+import { unknownOutcome } from '../lmdb/store-error.js';
+import { type Frames, totalBytes } from './encoding/frames.js';
+import type { StoreState } from './index/store-state.js';
+import { type Command, type DecodedCommand, decodeCommands, encodeCommand } from './journal/commands.js';
+import type { Journal } from './journal/journal.js';
+import type { Checkpointer } from './maintenance/checkpointer.js';
+import type { DiskReserve } from './maintenance/disk-reserve.js';
+import { execute, type HashedCommand, hashCommand, type Outcome } from './writes/execute.js';
+
+interface CommitQueueOptions {
+  readonly state: StoreState;
+  readonly journal: Journal;
+  readonly checkpointer: Checkpointer;
+  readonly reserve: DiskReserve;
+  readonly storeId: () => string;
+  readonly onExecuted: (command: HashedCommand, outcome: Outcome, index: number) => void;
+  /** The state is unusable. */
+  readonly onBroken: (cause: unknown) => void;
+}
+
+interface Waiting {
+  readonly encoded: Uint8Array;
+  readonly hasRecords: boolean;
+  readonly resolve: (outcome: Outcome) => void;
+  readonly reject: (cause: unknown) => void;
+}
+
+/** The memory of a waiting command beside its bytes. */
+const COMMAND_BYTES = 512;
+
+export class CommitQueue {
+  readonly #options: CommitQueueOptions;
+  #waiting: Waiting[] = [];
+  #waitingBytes = 0;
+  #draining: Promise<void> | undefined;
+  #failure: MendlogError | undefined;
+
+  constructor(options: CommitQueueOptions) {
+    this.#options = options;
+  }
+
+  /** Rejects like Store.apply(), or with OVERLOADED. */
+  submit(command: Command, groups?: readonly Frames[]): Promise<Outcome> {
+    return new Promise((resolve, reject) => {
+      if (this.#failure !== undefined) throw this.#failure;
+      if (this.#waitingBytes >= this.#options.state.settings.queueBytesMax)
+        throw new MendlogError('OVERLOADED', 'too many writes are waiting for the disk: nothing was written');
+      const encoded = encodeCommand(command, groups);
+      this.#waiting.push({ encoded, hasRecords: command.kind === 'apply', resolve, reject });
+      this.#waitingBytes += encoded.length + COMMAND_BYTES;
+      this.#draining ??= this.#drain();
+    });
+  }
+
+  /** Rejects the commands that are not in the journal yet, and all later ones. */
+  fail(failure: MendlogError): void {
+    this.#failure = failure;
+    for (const { reject } of this.#waiting.splice(0)) reject(failure);
+  }
+
+  async drained(): Promise<void> {
+    await this.#draining;
+  }
+
+  async #drain(): Promise<void> {
+    // Commands of the same turn share a flush.
+    await Promise.resolve();
+    while (this.#waiting.length > 0) {
+      let batch = this.#take();
+      try {
+        await this.#makeRoom(batch);
+      } catch (cause) {
+        // Trims and metadata may still fit.
+        for (const { hasRecords, reject } of batch) if (hasRecords) reject(cause);
+        batch = batch.filter(({ hasRecords }) => !hasRecords);
+      }
+      try {
+        if (batch.length > 0) await this.#commit(batch);
+      } catch (cause) {
+        for (const { reject } of batch) reject(cause);
+      }
+      this.#options.checkpointer.runIfFull();
+    }
+    this.#draining = undefined;
+  }
+
+  #take(): Waiting[] {
+    const bytesMax = this.#options.state.settings.checkpointBytes / 4;
+    let [count, bytes] = [0, 0];
+    while (count < this.#waiting.length && bytes < bytesMax)
+      bytes += (this.#waiting[count++] as Waiting).encoded.length;
+    this.#waitingBytes -= bytes + count * COMMAND_BYTES;
+    return this.#waiting.splice(0, count);
+  }
+
+  /** Rejects if the batch has records that cannot be accepted. */
+  async #makeRoom(batch: readonly Waiting[]): Promise<void> {
+    const { state, journal, checkpointer, reserve } = this.#options;
+    if (!batch.some(({ hasRecords }) => hasRecords)) return;
+    if (!reserve.admits(totalBytes(batch.map(({ encoded }) => encoded))))
+      throw new MendlogError('DISK_FULL', 'the disk is full: nothing was written');
+    while (!journal.hasRoom(true) || state.tables.changedRows >= 2 * state.settings.checkpointRows)
+      await checkpointer.run();
+  }
+
+  async #commit(batch: Waiting[]): Promise<void> {
+    const { state, journal, checkpointer, storeId, onExecuted, onBroken } = this.#options;
+    while (!journal.hasRoom(false)) await checkpointer.run();
+    if (this.#failure !== undefined) throw this.#failure;
+    if (state.row.storeId !== storeId()) {
+      const encoded = encodeCommand({ kind: 'renew', storeId: storeId() });
+      batch.unshift({ encoded, hasRecords: false, resolve: () => {}, reject: () => {} });
+    }
+    const [written, hashed] = await Promise.allSettled([this.#write(batch), this.#hash(batch)]);
+    if (written.status === 'rejected') throw written.reason;
+    try {
+      if (hashed.status === 'rejected') throw hashed.reason;
+      state.row.sequence = written.value;
+      for (const [i, command] of hashed.value.entries()) {
+        if (this.#failure !== undefined) throw this.#failure;
+        const outcome = execute(state, command);
+        batch[i]?.resolve(outcome);
+        onExecuted(command, outcome, i);
+      }
+    } catch (cause) {
+      onBroken(cause);
+      throw unknownOutcome(cause);
+    }
+  }
+
+  async #hash(batch: readonly Waiting[]): Promise<HashedCommand[]> {
+    return batch.map(({ encoded }) =>
+      hashCommand(this.#options.state, decodeCommands(encoded)[0] as DecodedCommand),
+    );
+  }
+
+  async #write(batch: readonly Waiting[]): Promise<number> {
+    const { journal, checkpointer, reserve } = this.#options;
+    const [commands, hasRecords] = [batch.map(({ encoded }) => encoded), batch.some((one) => one.hasRecords)];
+    try {
+      return await journal.write(commands, hasRecords);
+    } catch (cause) {
+      if (hasRecords || codeOf(cause) !== 'DISK_FULL') throw cause;
+      // After a checkpoint, the journal starts over in space that it already has.
+      await checkpointer.run();
+      await reserve.release();
+      return await journal.write(commands, hasRecords);
+    }
+  }
+}

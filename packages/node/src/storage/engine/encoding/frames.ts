@@ -1,0 +1,93 @@
+/** Consecutive frames in memory, with or without their record hashes. */
+
+import { crc32 } from 'node:zlib';
+import { checkFrame, itemStart, MendlogError, type PackedGroup, TAG_BYTES } from '@mendlog/core';
+import { viewOf } from '../../bytes/view-of.js';
+
+export type Frames = Pick<PackedGroup, 'bytes' | 'ends'>;
+
+export interface HashedFrames extends Frames {
+  readonly tags: Uint8Array;
+}
+
+/** The frames from `from` up to `to`. */
+export interface FrameSlice {
+  readonly frames: HashedFrames;
+  readonly from: number;
+  readonly to: number;
+}
+
+export function frameAt(frames: Frames, index: number): Uint8Array {
+  return frames.bytes.subarray(itemStart(frames, index), frames.ends[index]);
+}
+
+export function tagAt(tags: Uint8Array, index: number): Uint8Array {
+  return tags.subarray(index * TAG_BYTES, (index + 1) * TAG_BYTES);
+}
+
+export function sliceBytes({ frames, from, to }: FrameSlice): number {
+  return itemStart(frames, to) - itemStart(frames, from);
+}
+
+export function totalBytes(chunks: readonly Uint8Array[]): number {
+  return chunks.reduce((sum, { length }) => sum + length, 0);
+}
+
+export function checksumOf(chunks: readonly Uint8Array[], seed = 0): number {
+  // zlib resets the sum when it is given an empty buffer that has no memory.
+  return chunks.reduce((sum, chunk) => (chunk.length === 0 ? sum : crc32(chunk, sum)), seed);
+}
+
+/** Not zeroed. It is no Buffer, whose views are slower to create. */
+export function uninitialized(length: number): Uint8Array {
+  return plainView(Buffer.allocUnsafe(length));
+}
+
+export function plainView({ buffer, byteOffset, length }: Uint8Array): Uint8Array {
+  return new Uint8Array(buffer, byteOffset, length);
+}
+
+/** The result may be a view of the slices. */
+export function joinSlices(slices: readonly FrameSlice[]): HashedFrames {
+  const ends = new Uint32Array(slices.reduce((sum, { from, to }) => sum + to - from, 0));
+  const tags = new Uint8Array(ends.length * TAG_BYTES);
+  let [place, end] = [0, 0];
+  const chunks = slices.map(({ frames, from, to }) => {
+    const start = itemStart(frames, from);
+    tags.set(frames.tags.subarray(from * TAG_BYTES, to * TAG_BYTES), place * TAG_BYTES);
+    for (let i = from; i < to; i++) ends[place++] = end + (frames.ends[i] as number) - start;
+    end += itemStart(frames, to) - start;
+    return frames.bytes.subarray(start, itemStart(frames, to));
+  });
+  return { bytes: chunks.length === 1 ? (chunks[0] as Uint8Array) : Buffer.concat(chunks), ends, tags };
+}
+
+/** Copies frames into one allocation. */
+export function copyFrames(frames: readonly Uint8Array[]): Uint8Array[] {
+  const bytes = uninitialized(totalBytes(frames));
+  let end = 0;
+  return frames.map((frame) => {
+    bytes.set(frame, end);
+    end += frame.length;
+    return bytes.subarray(end - frame.length, end);
+  });
+}
+
+export function copyFrame(frame: Uint8Array): Uint8Array {
+  const copy = uninitialized(frame.length);
+  copy.set(frame);
+  return copy;
+}
+
+/** Returns the highest counter. Throws MALFORMED. */
+export function checkFrames({ bytes, ends }: Frames): number {
+  const view = viewOf(bytes);
+  let highest = 0;
+  for (let i = 0, start = 0; i < ends.length; start = ends[i++] as number) {
+    const end = ends[i] as number;
+    if (i === ends.length - 1 ? end !== bytes.length : end > bytes.length)
+      throw new MendlogError('MALFORMED', 'the frames of a group do not match its size');
+    highest = Math.max(highest, checkFrame(view, start, end));
+  }
+  return highest;
+}

@@ -1,0 +1,212 @@
+/**
+ * The claims on a partition's append keys. Trimmed keys stay, to recognize retries, until enough higher ones have been
+ * trimmed. Keys are strings with a character per byte, without their namespace.
+ */
+
+import {
+  type AppendClaim,
+  compareClaims,
+  findAppendClaim,
+  type IndexRange,
+  type KeyClaim,
+  LIMITS,
+  unpackAppendClaims,
+  VERSION_LOWEST,
+  type Version,
+} from '@mendlog/core';
+import { textOfKey } from '../../bytes/key-text.js';
+import { Rows } from '../tables/rows.js';
+import type { Tables } from '../tables/tables.js';
+import {
+  BUCKET_BYTES,
+  BUCKET_ROWS,
+  claimOfRun,
+  joinKeyRuns,
+  type KeyBucket,
+  type KeyRun,
+  keyOfRun,
+  keysWithin,
+  SUFFIX_AT,
+  sharesKey,
+  suffixOf,
+} from './key-runs.js';
+
+export interface TrimmedKeys {
+  /** How many the index still has. */
+  count: number;
+  highest: string;
+  /** Keys up to this one may have been forgotten. */
+  forgottenTo: string;
+  /** Buckets up to this one keep no trimmed keys. */
+  sweptTo: string;
+}
+
+interface AppendIndexOptions {
+  readonly partitionId: number;
+  /** Changed in place. */
+  readonly trimmed: TrimmedKeys;
+  readonly runsMax: number;
+}
+
+const FORGOTTEN: KeyClaim = { attempt: 0, version: VERSION_LOWEST };
+/** Keys are forgotten in batches of a tenth. */
+const SWEEP_FACTOR = 1.1;
+const SWEEP_BUCKETS_MAX = 16_384;
+
+export class AppendIndex {
+  readonly rows: Rows<string, KeyBucket>;
+  readonly #trimmed: TrimmedKeys;
+  readonly #runsMax: number;
+  #retried: Uint8Array = new Uint8Array(0);
+  #retriedBuckets: Set<string> | undefined;
+
+  constructor(tables: Tables, { partitionId, trimmed, runsMax }: AppendIndexOptions) {
+    this.rows = new Rows(tables, BUCKET_ROWS, partitionId);
+    this.#trimmed = trimmed;
+    this.#runsMax = runsMax;
+  }
+
+  /** See Store.retriedAppends(). */
+  get retried(): Uint8Array {
+    return this.#retried;
+  }
+
+  set retried(packed: Uint8Array) {
+    this.#retried = packed;
+    this.#retriedBuckets = new Set(
+      unpackAppendClaims(packed).map(({ id }) => textOfKey(id, 0, BUCKET_BYTES)),
+    );
+  }
+
+  /** The highest claim, live or trimmed. */
+  claim(key: string): KeyClaim | undefined {
+    const name = key.slice(0, BUCKET_BYTES);
+    const [number, suffix] = [key.charCodeAt(BUCKET_BYTES), key.slice(SUFFIX_AT)];
+    const { runs = [], hasOverflow } = this.rows.get(name) ?? {};
+    let highest = this.#retriedBuckets?.has(name)
+      ? findAppendClaim(this.#retried, Buffer.from(key, 'latin1'))
+      : (undefined as KeyClaim | undefined);
+    for (const run of hasOverflow ? runs.concat(this.rows.get(key)?.runs ?? []) : runs) {
+      const index = number - run.number;
+      if (index < 0 || index >= run.keys || suffixOf(run, index) !== suffix) continue;
+      const claim = claimOfRun(run, index);
+      if (highest === undefined || compareClaims(claim, highest) > 0) highest = claim;
+    }
+    return highest ?? (key <= this.#trimmed.forgottenTo ? FORGOTTEN : undefined);
+  }
+
+  /** False proves that no key of the run has a claim that could win. */
+  mayHold(name: string, run: KeyRun): boolean {
+    const { runs = [], hasOverflow = false } = this.rows.get(name) ?? {};
+    return (
+      hasOverflow || this.#retriedBuckets?.has(name) === true || runs.some((held) => sharesKey(held, run))
+    );
+  }
+
+  /** Returns the names of the rows that have taken the keys. */
+  add(name: string, run: KeyRun): string[] {
+    const bucket = this.rows.edit(name, emptyBucket);
+    const { runs } = bucket;
+    const last = runs.at(-1);
+    const joined = last && joinKeyRuns(last, run);
+    if (joined !== undefined || runs.length < this.#runsMax) {
+      runs[runs.length - (joined ? 1 : 0)] = joined ?? run;
+      return [name];
+    }
+    bucket.hasOverflow = true;
+    return Array.from({ length: run.keys }, (_, i) => {
+      const key = keyOfRun(name, run, i);
+      this.rows
+        .edit(key, emptyBucket)
+        .runs.push(...keysWithin(run, { from: run.counter + i, to: run.counter + i }));
+      return key;
+    });
+  }
+
+  /** The key of a record, which is in one of these rows. */
+  keyOf(
+    names: readonly string[],
+    version: Version,
+  ): { key: string; attempt: number; name: string } | undefined {
+    for (const name of names) {
+      const run = this.rows.get(name)?.runs.find((one) => hasVersion(one, version));
+      if (run !== undefined)
+        return { key: keyOfRun(name, run, version.counter - run.counter), attempt: run.attempt, name };
+    }
+    return undefined;
+  }
+
+  remove(names: readonly string[], version: Version): void {
+    const { name } = this.keyOf(names, version) ?? {};
+    if (name === undefined) return;
+    const below = { from: 0, to: version.counter - 1 };
+    this.#replace(name, (run) =>
+      hasVersion(run, version) ? [...keysWithin(run, below), ...keysAbove(run, version.counter)] : [run],
+    );
+  }
+
+  /** Counts the keys with these counters as trimmed, after all lower ones. Returns those that were retries. */
+  trim(names: readonly string[], counters: IndexRange): AppendClaim[] {
+    const trimmed = this.#trimmed;
+    const retries: AppendClaim[] = [];
+    for (const name of names) {
+      for (const run of this.#runsWithin(name, counters)) {
+        trimmed.count += run.keys;
+        trimmed.highest = higherKey(trimmed.highest, keyOfRun(name, run, run.keys - 1));
+        for (let i = 0; run.attempt > 0 && i < run.keys; i++)
+          retries.push({ id: Buffer.from(keyOfRun(name, run, i), 'latin1'), ...claimOfRun(run, i) });
+      }
+      if (name <= trimmed.sweptTo) this.#forget(name, counters.to);
+    }
+    return retries;
+  }
+
+  /** Forgets the lowest trimmed keys, if there are too many. */
+  sweep(cleanedTo: number): void {
+    const trimmed = this.#trimmed;
+    if (trimmed.count <= SWEEP_FACTOR * LIMITS.trimmedAppendsMax) return;
+    let left = SWEEP_BUCKETS_MAX;
+    for (const [name] of this.rows.entries(trimmed.sweptTo)) {
+      const keys = this.#runsWithin(name, { from: 0, to: cleanedTo }).reduce((sum, run) => sum + run.keys, 0);
+      if (left-- === 0 || trimmed.count - keys < LIMITS.trimmedAppendsMax) return;
+      this.#forget(name, cleanedTo);
+      trimmed.sweptTo = name;
+    }
+  }
+
+  #forget(name: string, cleanedTo: number): void {
+    const trimmed = this.#trimmed;
+    const runs = this.#runsWithin(name, { from: 0, to: cleanedTo });
+    for (const run of runs) {
+      trimmed.count -= run.keys;
+      trimmed.forgottenTo = higherKey(trimmed.forgottenTo, keyOfRun(name, run, run.keys - 1));
+    }
+    if (runs.length > 0) this.#replace(name, (run) => keysAbove(run, cleanedTo));
+  }
+
+  #runsWithin(name: string, counters: IndexRange): KeyRun[] {
+    return this.rows.get(name)?.runs.flatMap((run) => keysWithin(run, counters)) ?? [];
+  }
+
+  #replace(name: string, kept: (run: KeyRun) => KeyRun[]): void {
+    const bucket = this.rows.edit(name);
+    bucket.runs = bucket.runs.flatMap(kept);
+    if (bucket.runs.length === 0 && !bucket.hasOverflow) this.rows.delete(name);
+  }
+}
+
+export function higherKey(a: string, b: string): string {
+  return a > b ? a : b;
+}
+
+function emptyBucket(): KeyBucket {
+  return { runs: [], hasOverflow: false };
+}
+
+function hasVersion(run: KeyRun, { counter, origin }: Version): boolean {
+  return counter >= run.counter && counter < run.counter + run.keys && origin === run.origin;
+}
+
+function keysAbove(run: KeyRun, counter: number): KeyRun[] {
+  return keysWithin(run, { from: counter + 1, to: Number.MAX_SAFE_INTEGER });
+}

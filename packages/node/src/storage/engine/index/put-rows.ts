@@ -1,0 +1,47 @@
+/** The record that holds each put key. With its hash and size, replacing it reads no block. */
+
+import { frameKeyAt, readVersion, TAG_BYTES, VERSION_BYTES, type Version, writeVersion } from '@mendlog/core';
+import { textOfKey } from '../../bytes/key-text.js';
+import { TEXT_KEYS } from '../tables/row-format.js';
+import type { RowsFormat } from '../tables/rows.js';
+import { TABLES } from '../tables/schema.js';
+
+export interface PutRow extends Version {
+  readonly tag: Uint8Array;
+  readonly bytes: number;
+}
+
+const BYTES_AT = VERSION_BYTES + TAG_BYTES;
+/** One buffer serves all rows, since a view costs more than a copy. */
+const scratch = new Uint8Array(BYTES_AT + 4);
+const view = new DataView(scratch.buffer);
+
+/** version 16 | record hash 16 | frame bytes u32 */
+export const PUT_ROWS: RowsFormat<string, PutRow> = {
+  table: TABLES.puts,
+  keys: TEXT_KEYS,
+  values: {
+    encode(row) {
+      writeVersion(view, 0, row);
+      scratch.set(row.tag, VERSION_BYTES);
+      view.setUint32(BYTES_AT, row.bytes);
+      return scratch;
+    },
+    decode(bytes) {
+      scratch.set(bytes);
+      const { counter, origin } = readVersion(view, 0);
+      return {
+        counter,
+        origin,
+        tag: scratch.slice(VERSION_BYTES, BYTES_AT),
+        bytes: view.getUint32(BYTES_AT),
+      };
+    },
+  },
+};
+
+/** The key of the keyed frame at `start`, as both key indexes name it. */
+export function keyNameOf(bytes: Uint8Array, start = 0): string {
+  const { from, to } = frameKeyAt(bytes, start);
+  return textOfKey(bytes, from, to);
+}

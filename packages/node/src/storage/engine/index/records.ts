@@ -1,0 +1,119 @@
+/** Finds a partition's records through its digest rows, and reads their frames and hashes. */
+
+import {
+  compareVersions,
+  formatVersion,
+  type IndexRange,
+  packItems,
+  segmentCounters,
+  TAG_BYTES,
+  type Version,
+  type VersionRange,
+} from '@mendlog/core';
+import { type Located, liveRecords, versionOf } from '../blocks/block.js';
+import type { Access } from '../blocks/block-reader.js';
+import { type DigestSum, sumOfTags } from './digest-sum.js';
+import { overlapOf, segmentOf } from './digest-tree.js';
+import type { Partition } from './partition.js';
+
+export interface RecordHashes {
+  readonly tags: Uint8Array;
+  readonly frameBytes: number;
+  /** Some are unknown, and count as zero. Any intact copy has a higher hash, and so replaces them. */
+  readonly isPartial: boolean;
+}
+
+/** Frames hashed per call of the kernel. */
+const HASH_BYTES = 256 * 1024;
+/** Further stale segments are found again by the next read or scrub. */
+const STALE_SEGMENTS_MAX = 1024;
+
+/** The records of a segment with these counters, in arrival order. Includes trimmed ones that await removal. */
+export function recordsOfSegment(
+  { digests, blocks }: Partition,
+  segment: number,
+  counters?: IndexRange,
+): Located[] {
+  const all = segmentCounters(segment);
+  const wanted = counters === undefined ? all : overlapOf(all, counters);
+  const found: Located[] = [];
+  for (const id of digests.segments.get(segment)?.blocks ?? []) liveRecords(blocks.expect(id), wanted, found);
+  return found;
+}
+
+export function findRecord(partition: Partition, { counter, origin }: Version): Located | undefined {
+  if (counter <= partition.row.trimmedTo) return undefined;
+  return recordsOfSegment(partition, segmentOf(counter), { from: counter, to: counter }).find(
+    (one) => one.origin === origin,
+  );
+}
+
+/** The records of a range in its order, a segment at a time. Ignores its limit. */
+export function* recordsWithin(
+  partition: Partition,
+  { from, to, descending }: VersionRange,
+): Generator<Located[]> {
+  const counters = overlapOf(partition.visible, { from: from.counter, to: to.counter });
+  for (const [segment] of partition.digests.within(counters, descending ? -1 : 1)) {
+    const records = recordsOfSegment(partition, segment, counters)
+      .filter((record) => compareVersions(record, from) >= 0 && compareVersions(record, to) <= 0)
+      .sort(compareVersions);
+    yield descending ? records.reverse() : records;
+  }
+}
+
+/** Returns a view. Marks the record as corrupt if there is none. */
+export function frameOf(partition: Partition, record: Located, access: Access): Uint8Array | undefined {
+  const { storage, corrupt, staleSegments } = partition;
+  const frame = record.run.placeholder
+    ? undefined
+    : storage.contents(partition, record.block, access).frame(record.place);
+  if ((frame === undefined) === corrupt.has(record)) return frame;
+  if (frame === undefined) corrupt.add(versionOf(record));
+  else corrupt.delete(record);
+  if (staleSegments.size < STALE_SEGMENTS_MAX) staleSegments.add(segmentOf(record.counter));
+  return frame;
+}
+
+export function hashesOf(partition: Partition, records: readonly Located[]): RecordHashes {
+  const tags = new Uint8Array(records.length * TAG_BYTES);
+  const unhashed: Uint8Array[] = [];
+  let [frameBytes, hashedBytes, isPartial] = [0, 0, false];
+  const hashUpTo = (end: number): void => {
+    if (unhashed.length > 0)
+      tags.set(partition.hash(packItems('', unhashed)), (end - unhashed.length) * TAG_BYTES);
+    unhashed.length = 0;
+    hashedBytes = frameBytes;
+  };
+  for (let i = 0; i < records.length; i++) {
+    const record = records[i] as Located;
+    const { block, run, place } = record;
+    const directory = run.placeholder
+      ? undefined
+      : partition.storage.contents(partition, block, 'point').directory;
+    const frame = directory ? undefined : frameOf(partition, record, 'point');
+    if (unhashed.length > 0 && (frame === undefined || frameBytes - hashedBytes >= HASH_BYTES)) hashUpTo(i);
+    frameBytes += frame?.length ?? directory?.bytes(place) ?? 0;
+    const tag = run.placeholder ?? directory?.tag(place);
+    if (tag !== undefined) tags.set(tag, i * TAG_BYTES);
+    else if (frame !== undefined) unhashed.push(frame);
+    else isPartial = true;
+  }
+  hashUpTo(records.length);
+  return { tags, frameBytes, isPartial };
+}
+
+export function sumOfHashes({ tags, frameBytes }: RecordHashes): DigestSum {
+  return sumOfTags(tags, { from: 0, to: tags.length / TAG_BYTES }, frameBytes);
+}
+
+/** The put keys of these versions, by formatVersion(). It reads all keys, so it is only for corrupt records. */
+export function putKeysOf({ puts }: Partition, versions: readonly Version[]): Map<string, string> {
+  const wanted = new Set(versions.map(formatVersion));
+  const keys = new Map<string, string>();
+  for (const [key, row] of wanted.size === 0 ? [] : puts.entries('')) {
+    if (wanted.has(formatVersion(row))) keys.set(formatVersion(row), key);
+    if (keys.size === wanted.size) break;
+  }
+  return keys;
+}

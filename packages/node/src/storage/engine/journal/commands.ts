@@ -1,0 +1,105 @@
+/**
+ * Everything that changes the store is a command. It is journaled as it was requested, and its outcome is decided
+ * after the flush, in journal order. So a replay decides the same, and a failed write leaves nothing to undo.
+ *
+ *   length of the fields u32 | records u32 | fields (MessagePack) | ends u32 | frames
+ */
+
+import type { HintBatch, RecordKey, RecordSource, StoredHintBatch, Version } from '@mendlog/core';
+import { viewOf } from '../../bytes/view-of.js';
+import { type Frames, uninitialized } from '../encoding/frames.js';
+import { objectFormat } from '../tables/row-format.js';
+
+export interface CommandGroup {
+  readonly partition: string;
+  /** The index after its last frame. */
+  readonly to: number;
+  /** The purge watermark that was being adopted, or 0. */
+  readonly adopting: number;
+}
+
+export type DocumentKind = 'jobs' | 'catalog' | 'votes' | 'corrupt';
+
+export type Command =
+  | ApplyCommand
+  | {
+      readonly kind: 'trim';
+      readonly partition: string;
+      readonly counter: number;
+      readonly retried: Uint8Array;
+    }
+  /** Unconditional without `purgedTo`. */
+  | {
+      readonly kind: 'fence';
+      readonly partition: string;
+      readonly counter: number;
+      readonly purgedTo?: number;
+    }
+  | { readonly kind: 'purge'; readonly partition: string; readonly counter: number }
+  | { readonly kind: 'remove'; readonly partition: string; readonly versions: readonly Version[] }
+  | { readonly kind: 'discard'; readonly partition: string }
+  | { readonly kind: 'forgetKeys'; readonly partition: string; readonly upTo: RecordKey }
+  | { readonly kind: 'putHint'; readonly hint: StoredHintBatch }
+  | { readonly kind: 'deleteHints'; readonly hints: readonly Pick<StoredHintBatch, 'target' | 'sequence'>[] }
+  /** A value of null deletes the document. */
+  | {
+      readonly kind: 'documents';
+      readonly of: DocumentKind;
+      readonly entries: readonly (readonly [string, unknown])[];
+    }
+  /** The store has taken this ID. */
+  | { readonly kind: 'renew'; readonly storeId: string };
+
+export interface ApplyCommand {
+  readonly kind: 'apply';
+  readonly groups: readonly CommandGroup[];
+  readonly hints: readonly HintBatch[];
+  readonly source: RecordSource;
+  /** Set if the frames are placeholders: the hashes that they stand for. */
+  readonly tags?: Uint8Array;
+}
+
+export interface DecodedCommand {
+  readonly command: Command;
+  /** A view of the encoded command. */
+  readonly frames: Frames;
+}
+
+const HEAD_BYTES = 8;
+const FIELDS = objectFormat<Command>();
+
+/** Copies everything, so that the caller may reuse its buffers. */
+export function encodeCommand(command: Command, groups: readonly Frames[] = []): Uint8Array {
+  const fields = FIELDS.encode(command);
+  const records = groups.reduce((sum, { ends }) => sum + ends.length, 0);
+  let endAt = HEAD_BYTES + fields.length;
+  const framesAt = endAt + 4 * records;
+  const out = uninitialized(groups.reduce((sum, { bytes }) => sum + bytes.length, framesAt));
+  const view = viewOf(out);
+  view.setUint32(0, fields.length);
+  view.setUint32(4, records);
+  out.set(fields, HEAD_BYTES);
+  let start = 0;
+  for (const { bytes, ends } of groups) {
+    for (let i = 0; i < ends.length; i++, endAt += 4) view.setUint32(endAt, start + (ends[i] as number));
+    out.set(bytes, framesAt + start);
+    start += bytes.length;
+  }
+  return out;
+}
+
+/** Decodes consecutive commands, whose checksum was verified. */
+export function decodeCommands(encoded: Uint8Array): DecodedCommand[] {
+  const view = viewOf(encoded);
+  const commands: DecodedCommand[] = [];
+  for (let at = 0; at < encoded.length; ) {
+    const endsAt = at + HEAD_BYTES + view.getUint32(at);
+    const command = FIELDS.decode(encoded.subarray(at + HEAD_BYTES, endsAt));
+    const ends = new Uint32Array(view.getUint32(at + 4));
+    for (let i = 0; i < ends.length; i++) ends[i] = view.getUint32(endsAt + 4 * i);
+    const framesAt = endsAt + ends.byteLength;
+    at = framesAt + (ends.at(-1) ?? 0);
+    commands.push({ command, frames: { bytes: encoded.subarray(framesAt, at), ends } });
+  }
+  return commands;
+}

@@ -1,0 +1,94 @@
+/**
+ * The write-ahead log: two files that take turns. While one is written, a checkpoint makes the other unnecessary. They
+ * are filled with zeros ahead of the commits and then reused, so that a flush changes no file system metadata.
+ */
+
+import { unknownOutcome } from '../../lmdb/store-error.js';
+import { totalBytes } from '../encoding/frames.js';
+import type { Files } from '../ports/files.js';
+import { encodeCommit, type JournalLayout, wholePages, zeros } from './journal-format.js';
+import type { JournalFile, RecoveredJournal } from './recover-journal.js';
+
+interface JournalOptions extends JournalLayout {
+  readonly files: Files;
+  readonly checkpointBytes: number;
+  readonly checkpointed: number;
+}
+
+/** Pages that records leave free, for trims on a full disk. */
+const SPARE_PAGES = 16;
+
+export class Journal {
+  /** The last commit that the database includes. */
+  checkpointed: number;
+  readonly #options: JournalOptions;
+  #active: JournalFile;
+  #other: JournalFile;
+  #sequence: number;
+  /** A failed commit may be on disk, so the next one has to overwrite it. */
+  #isInDoubt = false;
+
+  constructor({ files, sequence }: RecoveredJournal, options: JournalOptions) {
+    this.checkpointed = options.checkpointed;
+    this.#options = options;
+    this.#active = files[0] as JournalFile;
+    this.#other = files[1] as JournalFile;
+    this.#sequence = sequence;
+  }
+
+  get needsCheckpoint(): boolean {
+    return this.#other.sequence > this.checkpointed;
+  }
+
+  /** Whether a commit fits without a checkpoint. */
+  hasRoom(hasRecords: boolean): boolean {
+    const { checkpointBytes, pageBytes } = this.#options;
+    return (
+      !this.needsCheckpoint ||
+      this.#active.end < (hasRecords ? checkpointBytes : this.#active.bytes - pageBytes)
+    );
+  }
+
+  /** One at a time. Resolves to the commit's sequence. Rejects with WRITE_TIMEOUT if a crash could revive it. */
+  async write(commands: readonly Uint8Array[], hasRecords: boolean): Promise<number> {
+    const { files, pageBytes } = this.#options;
+    const file = this.#nextFile();
+    const chunks = encodeCommit(this.#sequence + 1, commands, this.#options);
+    const end = file.end + totalBytes(chunks);
+    const bytesMin = end + pageBytes * (hasRecords ? SPARE_PAGES : 1);
+    if (file.bytes < bytesMin) await this.#grow(file, bytesMin);
+    this.#isInDoubt = true;
+    try {
+      await files.write(file.name, file.end, chunks);
+    } catch (cause) {
+      // @mutation failed-commit-not-erased
+      await files.write(file.name, file.end, zeros(pageBytes)).catch(() => {
+        throw unknownOutcome(cause);
+      });
+      this.#isInDoubt = false;
+      throw cause;
+    }
+    this.#isInDoubt = false;
+    file.end = end;
+    file.sequence = ++this.#sequence;
+    return file.sequence;
+  }
+
+  #nextFile(): JournalFile {
+    const { checkpointBytes, pageBytes } = this.#options;
+    if (this.#isInDoubt) return this.#active;
+    if (this.#active.sequence <= this.checkpointed) this.#active.end = pageBytes;
+    if (this.#active.end >= checkpointBytes && !this.needsCheckpoint) {
+      [this.#active, this.#other] = [this.#other, this.#active];
+      this.#active.end = pageBytes;
+    }
+    return this.#active;
+  }
+
+  async #grow(file: JournalFile, bytesMin: number): Promise<void> {
+    const { files, checkpointBytes } = this.#options;
+    const bytes = wholePages(bytesMin + Math.min(file.bytes, checkpointBytes / 8), this.#options);
+    await files.write(file.name, file.bytes, zeros(bytes - file.bytes));
+    file.bytes = bytes;
+  }
+}

@@ -1,0 +1,77 @@
+/** Reads the journal when the engine opens, and decides whether acknowledged commits are missing. */
+
+import type { Files } from '../ports/files.js';
+import { type JournalCommit, type JournalLayout, journalTitle, scanJournal } from './journal-format.js';
+
+export const JOURNAL_FILES = ['journal-0', 'journal-1'] as const;
+
+export interface JournalFile {
+  readonly name: string;
+  /** Its size. All of it is allocated. */
+  bytes: number;
+  /** The end and the sequence of its last commit that may still be needed. */
+  end: number;
+  sequence: number;
+}
+
+export interface RecoveredJournal {
+  /** The one with the last commit comes first. */
+  readonly files: readonly JournalFile[];
+  readonly commits: readonly JournalCommit[];
+  readonly sequence: number;
+  /** A commit is missing before a later one. */
+  readonly hasGap: boolean;
+}
+
+interface RecoveryOptions extends JournalLayout {
+  /** The last commit that the database includes. */
+  readonly checkpointed: number;
+  /** A broken last commit is either torn, or acknowledged and corrupt. With peers to recover from, assume the worse. */
+  readonly hasPeers: boolean;
+  /** Called while a crash would still leave the evidence. */
+  readonly onLoss: (what: string) => void;
+}
+
+export function createJournal(files: Files, layout: JournalLayout): void {
+  for (const name of JOURNAL_FILES)
+    files.writeSync(name, 0, Buffer.concat([journalTitle(layout)], 2 * layout.pageBytes));
+}
+
+export function recoverJournal(files: Files, options: RecoveryOptions): RecoveredJournal {
+  const { checkpointed, pageBytes } = options;
+  const sizes = files.list();
+  const scans = JOURNAL_FILES.map((name) => {
+    const bytes = sizes.get(name) ?? 0;
+    return { name, bytes, ...scanJournal(files.read(name, 0, bytes), checkpointed, options) };
+  });
+  const commits = scans.flatMap((scan) => scan.commits).sort(bySequence);
+  const last = commits.at(-1)?.sequence ?? checkpointed;
+  const begun = scans
+    .flatMap(({ broken }) => broken)
+    .flatMap((stamps) => stamps.filter((sequence) => sequence === last + 1 || stamps[0] === stamps[1]))
+    .reduce((a, b) => Math.max(a, b), last);
+  // @mutation journal-gap-unnoticed
+  const hasGap = last - checkpointed > commits.length;
+  const hasLoss =
+    hasGap || begun - last > (options.hasPeers ? 0 : 1) || scans.some(({ isWhole }) => !isWhole);
+  if (hasLoss) options.onLoss('the journal is damaged or missing: some of the last records may be lost');
+
+  const found = scans.map(({ name, bytes, bytesMin, isWhole, commits: own }): JournalFile => {
+    if (bytes < bytesMin) files.writeSync(name, bytes, new Uint8Array(bytesMin - bytes));
+    // This also flushes a commit that a killed process had only written.
+    // @mutation replayed-commit-not-flushed
+    if (!isWhole || own.length > 0) files.writeSync(name, 0, journalTitle(options));
+    const { end = pageBytes, sequence = 0 } = own.at(-1) ?? {};
+    return { name, bytes: Math.max(bytes - (bytes % pageBytes), bytesMin), end, sequence };
+  });
+  return {
+    files: found.sort((a, b) => bySequence(b, a) || b.bytes - a.bytes),
+    commits,
+    hasGap,
+    sequence: hasLoss ? begun : last,
+  };
+}
+
+function bySequence(a: { sequence: number }, b: { sequence: number }): number {
+  return a.sequence - b.sequence;
+}

@@ -1,0 +1,76 @@
+/** Recovery: verifies and repairs the tables, and replays the journal on top of the last checkpoint. */
+
+import { MendlogError } from '@mendlog/core';
+import { allValues, namedRows } from './index/metadata.js';
+import { STORE_ROW_KEY, type StoreRow, StoreState } from './index/store-state.js';
+import { decodeCommands } from './journal/commands.js';
+import { Journal } from './journal/journal.js';
+import { createJournal, JOURNAL_FILES, recoverJournal } from './journal/recover-journal.js';
+import { rebuildIndex } from './maintenance/rebuild-index.js';
+import type { Files } from './ports/files.js';
+import { framesOfVersions } from './reads/range-reads.js';
+import type { BlockStoreOptions } from './store-options.js';
+import { repairTables } from './tables/repair-tables.js';
+import { Tables } from './tables/tables.js';
+import { execute, hashCommand } from './writes/execute.js';
+
+export interface LoadedState {
+  readonly state: StoreState;
+  readonly journal: Journal;
+}
+
+/** Throws LOG_DAMAGED if it is unknown what the store has held. `onCorrupt` is told of rows that turn out corrupt later. */
+export function loadState(options: BlockStoreOptions, onCorrupt: (error: MendlogError) => void): LoadedState {
+  const { database, files, settings, onRepair = () => {} } = options;
+  const corrupt = repairTables(database, onRepair);
+  const tables = new Tables({ database, cacheBytes: settings.cacheBytes, onCorrupt });
+  const saved = namedRows<StoreRow>(tables, 'store').get(STORE_ROW_KEY);
+  const state = new StoreState(saved ?? createStore(options), { ...options, tables });
+  if (saved === undefined) state.saveSync();
+  // @mutation interrupted-rebuild-not-resumed
+  if (corrupt.length > 0 || state.row.isRebuilding) {
+    rebuildIndex(state, corrupt);
+    onRepair('the index was corrupt, and was rebuilt from the blocks');
+  }
+
+  const journalOptions = { ...options, ...settings, salt: state.row.salt, checkpointed: state.row.sequence };
+  const recovered = recoverJournal(files, journalOptions);
+  for (const { commands, sequence } of recovered.commits)
+    for (const [index, command] of decodeCommands(commands).entries()) {
+      execute(state, hashCommand(state, command));
+      options.onCommand?.(command, sequence, index);
+    }
+  state.row.sequence = recovered.sequence;
+  // Peers take what a store lacks below its purge watermark to be deleted.
+  if (recovered.hasGap) for (const name of state.partitions.keys()) state.change(name).row.purgedTo = 0;
+  // Reading marks those that are still corrupt.
+  for (const { partition: name, versions } of allValues(state.documents.corrupt).flat()) {
+    const partition = state.partitions.get(name);
+    if (partition !== undefined) for (const version of versions) framesOfVersions(partition, [version], 1);
+  }
+  return { state, journal: new Journal(recovered, journalOptions) };
+}
+
+function createStore({ runtime, files, settings: { pageBytes }, storeId }: BlockStoreOptions): StoreRow {
+  if (!isUnused(files, pageBytes))
+    throw new MendlogError('LOG_DAMAGED', 'the store has files, but its database is missing or empty');
+  const salt = (runtime.randomBytes(4).readUInt32BE() | 0x0101_0101) >>> 0;
+  createJournal(files, { salt, pageBytes });
+  return {
+    salt,
+    sequence: 0,
+    nextPosition: 1,
+    lastPosition: 0,
+    nextPartition: 1,
+    nextHint: 1,
+    storeId: storeId(),
+    isRebuilding: false,
+  };
+}
+
+/** A crash while the store was created leaves at most its empty journal. */
+function isUnused(files: Files, pageBytes: number): boolean {
+  return [...files.list()].every(
+    ([name, bytes]) => JOURNAL_FILES.some((one) => one === name) && bytes <= 2 * pageBytes,
+  );
+}

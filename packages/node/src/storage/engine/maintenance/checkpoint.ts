@@ -1,0 +1,212 @@
+/**
+ * Writes the memtable and the changed rows, while commands go on. Each step is durable before the next begins:
+ *
+ *   segment files --> their names --> one database commit --> the journal may be reused, and dead files deleted
+ *
+ * A failure at any step leaves the journal and the memtable as they were.
+ */
+
+import { codeOf } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { IN_DATABASE, type StoredBlock } from '../blocks/block.js';
+import { type SegmentFile, segmentName } from '../blocks/segment-files.js';
+import { type EncodedBlock, storedBytesOf } from '../encoding/block-encoding.js';
+import { isWorthCompressing } from '../encoding/brotli-encoding.js';
+import { type FrameSlice, type Frames, joinSlices, totalBytes } from '../encoding/frames.js';
+import { encodeRaw } from '../encoding/raw-encoding.js';
+import type { Partition } from '../index/partition.js';
+import type { StoreState } from '../index/store-state.js';
+import type { Journal } from '../journal/journal.js';
+import type { RowChange } from '../ports/database.js';
+import type { Files } from '../ports/files.js';
+import type { FrozenRows } from '../tables/tables.js';
+import {
+  type EncodedPending,
+  inParts,
+  type PendingBlock,
+  placeBlocks,
+  SMALL_BLOCKS_MAX,
+} from './place-blocks.js';
+
+export type Compress = (blocks: readonly Frames[]) => Promise<EncodedBlock[]>;
+
+export interface CheckpointOptions {
+  readonly runtime: Runtime;
+  readonly files: Files;
+  readonly state: StoreState;
+  readonly journal: Journal;
+  /** Without it, blocks stay uncompressed. */
+  readonly compress: Compress | undefined;
+}
+
+type UnencodedBlock = PendingBlock & { readonly slices: readonly FrameSlice[] };
+type WrittenBlock = EncodedPending & { readonly stored: StoredBlock };
+
+/** Work per turn of the event loop. */
+const TURN_BYTES = 1024 * 1024;
+const TURN_ROWS = 1024;
+/** The fixed cost of a block, as bytes. */
+const BLOCK_COST = 4096;
+
+/** Also copies the live blocks of the files in `compacted`, and deletes those. */
+export async function writeCheckpoint(
+  options: CheckpointOptions,
+  compacted: readonly SegmentFile<Partition>[],
+): Promise<void> {
+  const { state, journal } = options;
+  const { memtable, segments } = state.storage;
+  const { sequence } = state.row;
+  const dead = segments.dead();
+  const fresh = Array.from(memtable.blocks, ([id, { owner, slices }]) => ({
+    partition: owner,
+    block: owner.blocks.expect(id),
+    slices,
+  }));
+  // Editing a row makes it part of the frozen state.
+  const moving = new Map(
+    compacted.map((file) => [
+      file,
+      Array.from(file.blocks, ([id, partition]) => ({ partition, block: partition.blocks.edit(id) })),
+    ]),
+  );
+  // @mutation journal-reused-before-checkpoint
+  const frozen = state.freeze();
+  const created: SegmentFile<Partition>[] = [];
+  let written: WrittenBlock[];
+  try {
+    const encoded = await encodeBlocks(options, fresh);
+    for (const [file, blocks] of moving) {
+      const copies = await readBlocks(options, blocks);
+      file.isUnreadable = copies.length < blocks.length;
+      // @mutation unreadable-file-deleted
+      if (file.isUnreadable) continue;
+      encoded.push(...copies);
+      dead.push(file);
+    }
+    written = await writeBlocks(options, encoded, created);
+    // @mutation files-deleted-before-commit
+    await commitRows(options, frozen, written);
+  } catch (cause) {
+    frozen.end(false);
+    // A commit that a crash could revive refers to the new files. They go after the next checkpoint.
+    // @mutation files-of-doubtful-commit-deleted
+    if (codeOf(cause) !== 'WRITE_TIMEOUT') await deleteFiles(options, created);
+    throw cause;
+  }
+  frozen.end(true);
+  journal.checkpointed = sequence;
+  for (const block of written) adopt(state, block);
+  // @mutation files-deleted-before-their-checkpoint
+  await deleteFiles(options, dead);
+}
+
+async function encodeBlocks(
+  { runtime, compress }: CheckpointOptions,
+  blocks: readonly UnencodedBlock[],
+): Promise<EncodedPending[]> {
+  const encoded: EncodedPending[] = [];
+  for (const part of inParts(blocks, TURN_BYTES, ({ block }) => block.frameBytes + BLOCK_COST)) {
+    await runtime.nextIteration();
+    const joined = part.map(({ partition, block, slices }) => ({
+      partition,
+      block,
+      frames: joinSlices(slices),
+    }));
+    // A filter would let a search skip a placeholder, and so hide that its record is lost.
+    const wanted = joined.filter(
+      ({ block, frames }) =>
+        compress && isWorthCompressing(frames) && block.runs.every((run) => !run.placeholder),
+    );
+    const results = wanted.length === 0 ? [] : await compress?.(wanted.map(({ frames }) => frames));
+    const compressed = new Map(wanted.map(({ block }, i) => [block, results?.[i]]));
+    for (const { partition, block, frames } of joined)
+      encoded.push({ partition, block, ...(compressed.get(block) ?? encodeRaw(frames, block.id)) });
+  }
+  return encoded;
+}
+
+/** Leaves out those that cannot be read. */
+async function readBlocks(
+  { runtime, state }: CheckpointOptions,
+  blocks: readonly PendingBlock[],
+): Promise<EncodedPending[]> {
+  await runtime.nextIteration();
+  return blocks.flatMap(({ partition, block }) => {
+    const encoded = state.storage.reader.encoded(partition, block);
+    return encoded === undefined ? [] : [{ partition, block, ...encoded }];
+  });
+}
+
+async function writeBlocks(
+  { files, state }: CheckpointOptions,
+  blocks: readonly EncodedPending[],
+  created: SegmentFile<Partition>[],
+): Promise<WrittenBlock[]> {
+  const { inDatabase, inFiles } = placeBlocks(blocks, state.settings);
+  const written = inDatabase.map((one) => ({
+    ...one,
+    stored: { ...one.format, file: IN_DATABASE, offset: 0 },
+  }));
+  for (const own of inFiles) {
+    const chunks = own.flatMap((one) => one.chunks);
+    const file = state.storage.segments.create(totalBytes(chunks));
+    created.push(file);
+    let offset = 0;
+    for (const one of own) {
+      written.push({ ...one, stored: { ...one.format, file: file.number, offset } });
+      offset += storedBytesOf(one.format);
+    }
+    // @mutation commit-before-file-is-flushed
+    await files.create(segmentName(file.number), chunks);
+  }
+  // @mutation file-names-not-flushed
+  if (inFiles.length > 0) await files.flushNames();
+  return written;
+}
+
+async function commitRows(
+  { runtime, state }: CheckpointOptions,
+  frozen: FrozenRows,
+  written: readonly WrittenBlock[],
+): Promise<void> {
+  const changes: RowChange[] = [];
+  for (const source of [frozen.changes(), changesOfBlocks(written)])
+    for (const change of source) if (changes.push(change) % TURN_ROWS === 0) await runtime.nextIteration();
+  await state.tables.database.commit(changes);
+}
+
+/** These replace the frozen rows, which do not have the new locations. */
+function* changesOfBlocks(written: readonly WrittenBlock[]): Generator<RowChange> {
+  for (const { partition, block, stored, chunks } of written) {
+    yield* partition.blocks.changesOf(block.id, { ...block, stored });
+    if (stored.file === IN_DATABASE) yield* partition.contents.changesOf(block.id, Buffer.concat(chunks));
+  }
+}
+
+/** Switches to a block's new location. Its row may have changed or gone during the checkpoint. */
+function adopt({ storage, settings }: StoreState, { partition, block, stored }: WrittenBlock): void {
+  const { blocks, smallBlocks } = partition;
+  storage.release(partition, block);
+  storage.register(partition, { ...block, stored });
+  // @mutation moved-block-keeps-old-location
+  if (blocks.isChanged(block.id)) {
+    if (blocks.get(block.id) === undefined) storage.release(partition, { ...block, stored });
+    else blocks.edit(block.id).stored = stored;
+  }
+  if (stored.file !== IN_DATABASE) return;
+  const smallBytes = [...smallBlocks.values()].reduce((sum, bytes) => sum + bytes, 0);
+  if (smallBlocks.size >= SMALL_BLOCKS_MAX || smallBytes >= settings.smallBytes)
+    for (const id of smallBlocks.keys()) storage.toRewrite.set(id, partition);
+}
+
+/** A file that cannot be deleted now, as on Windows while another program has it open, stays dead for the next time. */
+async function deleteFiles(
+  { files, state }: CheckpointOptions,
+  dead: readonly SegmentFile<Partition>[],
+): Promise<void> {
+  for (const file of dead)
+    await files.remove(segmentName(file.number)).then(
+      () => state.storage.segments.forget(file),
+      () => {},
+    );
+}

@@ -1,0 +1,162 @@
+/** Decides when to write a checkpoint, and how much compaction goes with it. */
+
+import { codeOf, MendlogError } from '@mendlog/core';
+import type { SegmentFile } from '../blocks/segment-files.js';
+import type { Partition } from '../index/partition.js';
+import { type CheckpointOptions, writeCheckpoint } from './checkpoint.js';
+import type { DiskReserve } from './disk-reserve.js';
+import { rewriteBlock } from './rewrite-blocks.js';
+
+export interface CheckpointerOptions extends CheckpointOptions {
+  readonly reserve: DiskReserve;
+  /** Nothing is lost, and it is retried. */
+  readonly onFailure: (cause: unknown) => void;
+}
+
+/** Dead bytes that segment files may keep, as a share of the live ones. */
+const DEAD_SHARE_MAX = 0.05;
+const RETRY_MS = 1000;
+
+export class Checkpointer {
+  readonly #options: CheckpointerOptions;
+  #running: Promise<void> | undefined;
+  #endedMs: number;
+  #failure: { readonly cause: unknown } | undefined;
+  #isStopped = false;
+
+  constructor(options: CheckpointerOptions) {
+    this.#options = options;
+    this.#endedMs = options.runtime.now();
+  }
+
+  get isRunning(): boolean {
+    return this.#running !== undefined;
+  }
+
+  /** Joins the running checkpoint or starts one. Soon after a failure, it rejects with that failure instead. */
+  run(): Promise<void> {
+    if (this.#running !== undefined) return this.#running;
+    if (this.#isStopped) return Promise.reject(new MendlogError('CLOSED', 'the store is closed'));
+    if (this.#failure !== undefined && this.#idleMs < RETRY_MS) return Promise.reject(this.#failure.cause);
+    this.#running = this.#cycle();
+    return this.#running;
+  }
+
+  /** Call after each commit. */
+  runIfFull(): void {
+    const { journal, state } = this.#options;
+    if (journal.needsCheckpoint || state.tables.changedRows >= state.settings.checkpointRows) this.#start();
+  }
+
+  /** Call every second. */
+  runIfDue(): void {
+    const { state, reserve } = this.#options;
+    const isOld = this.#hasChanges && (this.#idleMs >= state.settings.checkpointMs || this.#isShort);
+    if (isOld || this.#failure !== undefined || reserve.isMisfit || this.#hasGarbage) this.#start();
+  }
+
+  /** With `saves`, a last checkpoint spares the next start a replay. Never rejects. */
+  async stop(saves: boolean): Promise<void> {
+    this.#isStopped = true;
+    await this.#running?.catch(() => {});
+    if (saves && this.#hasChanges) await writeCheckpoint(this.#options, []).catch(this.#options.onFailure);
+  }
+
+  get #idleMs(): number {
+    return this.#options.runtime.now() - this.#endedMs;
+  }
+
+  get #hasChanges(): boolean {
+    const { state, journal } = this.#options;
+    return state.row.sequence > journal.checkpointed || state.tables.changedRows > 0;
+  }
+
+  get #isShort(): boolean {
+    return !this.#options.reserve.admits(this.#options.state.settings.checkpointBytes);
+  }
+
+  /** A few blocks to rewrite wait for a regular checkpoint: overwriting puts makes some all the time. */
+  get #hasGarbage(): boolean {
+    const { storage, settings } = this.#options.state;
+    const { size } = storage.toRewrite;
+    const isMany = size * settings.blockBytes >= settings.checkpointBytes;
+    if (size > 0 && (isMany || this.#isShort || this.#idleMs >= settings.checkpointMs)) return true;
+    return storage.segments.dead().length > 0 || this.#filesToCompact().length > 0;
+  }
+
+  #start(): void {
+    if (this.#running === undefined) this.run().catch(() => {});
+  }
+
+  async #cycle(): Promise<void> {
+    const { runtime, files, state, reserve, onFailure } = this.#options;
+    let compacted: SegmentFile<Partition>[] = [];
+    try {
+      await this.#rewriteBlocks();
+      const neededBytes =
+        state.storage.memtable.bytes + this.#budgetBytes + state.settings.checkpointBytes / 4;
+      if (files.freeBytes() < neededBytes || codeOf(this.#failure?.cause) === 'DISK_FULL')
+        await reserve.release();
+      // A failed command may have left the state half changed.
+      if (this.#isStopped) return;
+      compacted = this.#filesToCompact();
+      await writeCheckpoint(this.#options, compacted);
+      this.#failure = undefined;
+      await reserve.adjust();
+    } catch (cause) {
+      // Whatever became of the checkpoint, the commands that wait for it were not written.
+      const isDoubtful = codeOf(cause) === 'WRITE_TIMEOUT';
+      this.#failure = {
+        cause: isDoubtful
+          ? new MendlogError('DISK_FAILED', 'the disk refuses writes: nothing was written', { cause })
+          : cause,
+      };
+      onFailure(cause);
+      throw this.#failure.cause;
+    } finally {
+      this.#running = undefined;
+      this.#endedMs = runtime.now();
+    }
+    if (compacted.length > 0 && this.#filesToCompact().length > 0) this.#start();
+    else this.runIfFull();
+  }
+
+  /** What compaction may add to a checkpoint. After a failure, the checkpoint is tried alone. */
+  get #budgetBytes(): number {
+    const { reserve, state } = this.#options;
+    const { checkpointBytes } = state.settings;
+    return this.#failure === undefined
+      ? Math.max(0, Math.min(2 * checkpointBytes, reserve.roomBytes - checkpointBytes / 4))
+      : 0;
+  }
+
+  async #rewriteBlocks(): Promise<void> {
+    const { runtime, state } = this.#options;
+    const { toRewrite, memtable } = state.storage;
+    let [leftBytes, turnBytes] = [this.#budgetBytes, 0];
+    for (const [id, partition] of [...toRewrite]) {
+      if (leftBytes <= 0 || this.#isStopped) return;
+      if (!toRewrite.has(id)) continue;
+      const before = memtable.bytes;
+      rewriteBlock(state, partition, id);
+      leftBytes -= memtable.bytes - before;
+      turnBytes += memtable.bytes - before + state.settings.smallBytes;
+      if (turnBytes < state.settings.blockBytes) continue;
+      turnBytes = 0;
+      await runtime.nextIteration();
+    }
+  }
+
+  #filesToCompact(): SegmentFile<Partition>[] {
+    const { storage, settings } = this.#options.state;
+    const { segments } = storage;
+    let leftBytes = this.#budgetBytes;
+    return segments
+      .sparse(this.#isShort ? 0 : DEAD_SHARE_MAX * segments.liveBytes + settings.checkpointBytes)
+      .filter(({ liveBytes }) => {
+        if (liveBytes > leftBytes) return false;
+        leftBytes -= liveBytes;
+        return true;
+      });
+  }
+}

@@ -1,0 +1,68 @@
+/** Decides where the blocks of a checkpoint go. */
+
+import type { Block } from '../blocks/block.js';
+import { type EncodedBlock, storedBytesOf } from '../encoding/block-encoding.js';
+import type { Partition } from '../index/partition.js';
+import type { EngineSettings } from '../ports/engine-settings.js';
+
+export interface PendingBlock {
+  readonly partition: Partition;
+  readonly block: Readonly<Block>;
+}
+
+export type EncodedPending = PendingBlock & EncodedBlock;
+
+export interface BlockPlan {
+  readonly inDatabase: readonly EncodedPending[];
+  readonly inFiles: readonly (readonly EncodedPending[])[];
+}
+
+/** A partition with this share of a checkpoint gets files of its own, which a trim deletes without copying. */
+const OWN_FILE_SHARE = 1 / 8;
+/** When a partition has this many blocks in the database, they are merged. Those that cannot be go to a file. */
+export const SMALL_BLOCKS_MAX = 8;
+
+export function placeBlocks(
+  blocks: readonly EncodedPending[],
+  { smallBytes, checkpointBytes }: EngineSettings,
+): BlockPlan {
+  const byPartition = new Map<Partition, EncodedPending[]>();
+  for (const one of blocks) {
+    const own = byPartition.get(one.partition) ?? [];
+    byPartition.set(one.partition, own);
+    own.push(one);
+  }
+  const inDatabase: EncodedPending[] = [];
+  const shared: EncodedPending[] = [];
+  const streams = [shared];
+  for (const own of byPartition.values()) {
+    const bytes = own.reduce((sum, { block }) => sum + block.frameBytes, 0);
+    if (bytes < smallBytes && own.length < SMALL_BLOCKS_MAX / 2) inDatabase.push(...own);
+    else if (bytes < OWN_FILE_SHARE * checkpointBytes) shared.push(...own);
+    else streams.push(own);
+  }
+  // The reserve has to cover copying any one file.
+  const inFiles = streams.flatMap((stream) =>
+    inParts(stream, checkpointBytes / 2, ({ format }) => storedBytesOf(format)),
+  );
+  return { inDatabase, inFiles };
+}
+
+/** Cuts a list after each item that brings a part to `partSize`. */
+export function inParts<Item>(
+  items: readonly Item[],
+  partSize: number,
+  sizeOf: (item: Item) => number,
+): Item[][] {
+  const parts: Item[][] = [];
+  let size = partSize;
+  for (const item of items) {
+    if (size >= partSize) {
+      parts.push([]);
+      size = 0;
+    }
+    parts.at(-1)?.push(item);
+    size += sizeOf(item);
+  }
+  return parts;
+}

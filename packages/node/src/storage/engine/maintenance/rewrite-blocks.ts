@@ -1,0 +1,58 @@
+/**
+ * Merges small blocks and drops dead records, by reading blocks back into the memtable. The next checkpoint then
+ * writes them like any other. Records keep their positions, so cursors stay valid and nothing is journaled.
+ */
+
+import { packItems } from '@mendlog/core';
+import { type Block, type Located, liveRecords, partOfRun } from '../blocks/block.js';
+import { BLOCK_RECORDS_MAX } from '../blocks/memtable.js';
+import { totalBytes } from '../encoding/frames.js';
+import { segmentOf } from '../index/digest-tree.js';
+import type { Partition } from '../index/partition.js';
+import type { StoreState } from '../index/store-state.js';
+import { linkBlock } from '../writes/add-records.js';
+import { removeBlock } from '../writes/remove-records.js';
+
+const MERGED_MAX = 16;
+
+/** Rewrites a block together with the small ones that follow it. */
+export function rewriteBlock({ storage, settings }: StoreState, partition: Partition, id: number): void {
+  const merged: { block: Readonly<Block>; records: Located[]; frames: Uint8Array[] }[] = [];
+  let [bytes, count] = [0, 0];
+  storage.toRewrite.delete(id);
+  if (partition.blocks.get(id) === undefined) return;
+  for (const next of partition.blocks.keys(id, MERGED_MAX)) {
+    const block = partition.blocks.expect(next);
+    const isWanted = next === id || storage.toRewrite.has(next) || block.frameBytes < settings.smallBytes;
+    if (
+      !isWanted ||
+      block.stored === undefined ||
+      bytes >= settings.blockBytes / 2 ||
+      count >= BLOCK_RECORDS_MAX / 2
+    )
+      break;
+    const records = liveRecords(block);
+    const contents = storage.contents(partition, block, 'scan');
+    const frames = records.map(({ place }) => contents.frame(place));
+    // A corrupt record stays where it is until it is repaired or removed: it may become readable again.
+    if (!frames.every((frame) => frame !== undefined)) break;
+    merged.push({ block, records, frames });
+    bytes += totalBytes(frames);
+    count += records.length;
+  }
+  if (merged.length === 0) return;
+
+  const packed = packItems(
+    '',
+    merged.flatMap(({ frames }) => frames),
+  );
+  const frames = { bytes: packed.bytes, ends: packed.ends, tags: partition.hash(packed) };
+  for (const { block } of merged) removeBlock(partition, block);
+  const block = storage.memtable.create(partition, id);
+  for (const [i, { run, counter }] of merged.flatMap(({ records }) => records).entries()) {
+    // @mutation rewrite-shifts-positions
+    const moved = partOfRun(run, counter - run.counter, 1);
+    storage.memtable.add(block, moved, { frames, from: i, to: i + 1 });
+    linkBlock(partition.digests.segments.edit(segmentOf(counter)), id);
+  }
+}

@@ -1,0 +1,88 @@
+/** Verifies everything on disk in small steps: every row, then every block and the digests of its records. */
+
+import type { IntegrityFinding, IntegrityStep } from '@mendlog/core';
+import { type Block, liveRecords, versionOf } from '../blocks/block.js';
+import { SUMMARY_RULES } from '../encoding/token-filter.js';
+import { segmentOf } from '../index/digest-tree.js';
+import type { Partition } from '../index/partition.js';
+import { frameOf, recordsOfSegment } from '../index/records.js';
+import type { StoreState } from '../index/store-state.js';
+import type { Database } from '../ports/database.js';
+import { originalKey, TABLES, type TableSchema } from '../tables/schema.js';
+import { recount } from '../writes/recount.js';
+
+const STEP_ROWS = 1024;
+
+export function* scrubSteps(state: StoreState): Generator<IntegrityStep> {
+  for (const table of Object.values(TABLES))
+    for (const name of table.copies) {
+      if (yield* scrubTable(state.tables.database, table, name)) continue;
+      yield {
+        records: 0,
+        bytes: 0,
+        findings: [{ kind: 'index', what: state.tables.corruption(name).message }],
+      };
+      return;
+    }
+  for (const partition of [...state.partitions.values()]) {
+    const { lastPosition } = partition.row;
+    for (const [id, block] of partition.blocks.entries(0)) {
+      if (id > lastPosition) break;
+      yield scrubBlock(state, partition, block);
+    }
+  }
+}
+
+/** Returns whether all rows are intact. */
+function* scrubTable(
+  database: Database,
+  table: TableSchema,
+  name: string,
+): Generator<IntegrityStep, boolean> {
+  for (let from = Buffer.alloc(1), rows = STEP_ROWS; rows === STEP_ROWS; ) {
+    let bytes = 0;
+    rows = 0;
+    for (const key of database.keys(name, from, 1)) {
+      const value = database.get(name, key);
+      if (value === undefined || key.compare(from) < 0 || table.unseal(key, value) === undefined)
+        return false;
+      if (table === TABLES.contents && !originalKey({ key, value }).equals(key)) return false;
+      from = Buffer.concat([key], key.length + 1);
+      bytes += value.length;
+      if (++rows === STEP_ROWS) break;
+    }
+    yield { records: 0, bytes, findings: [] };
+  }
+  return true;
+}
+
+function scrubBlock(state: StoreState, partition: Partition, block: Readonly<Block>): IntegrityStep {
+  const { reader, toRewrite } = state.storage;
+  const { name } = partition.row;
+  reader.evict(block.id);
+  const records = liveRecords(block, partition.visible);
+  const findings: IntegrityFinding[] = records
+    .filter((record) => frameOf(partition, record, 'scan') === undefined)
+    .map((record) => ({ kind: 'record', partition: name, version: versionOf(record) }));
+  // Rewriting clears damage that has spared the live records, and renews an outdated summary.
+  if (block.stored !== undefined) {
+    const isIntact =
+      reader.contents(partition, block, 'scan').all !== undefined &&
+      reader.filter(partition, block) !== undefined;
+    if (!isIntact || (block.stored.summary?.rules ?? SUMMARY_RULES) !== SUMMARY_RULES)
+      toRewrite.set(block.id, partition);
+  }
+  for (const segment of new Set(records.map(({ counter }) => segmentOf(counter)))) {
+    // Once per segment, after all its blocks.
+    if (
+      recordsOfSegment(partition, segment).at(-1)?.block.id !== block.id ||
+      recount(state, partition, segment)
+    )
+      continue;
+    findings.push({
+      kind: 'index',
+      what: `the digest of segment ${segment} of ${name} was wrong, and is corrected`,
+    });
+  }
+  return { records: records.length, bytes: block.frameBytes, findings };
+}

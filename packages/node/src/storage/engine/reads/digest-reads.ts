@@ -1,0 +1,71 @@
+/** Reads that need only digest rows. */
+
+import {
+  DIGEST_LAYOUT,
+  type IndexRange,
+  joinedRanges,
+  LIMITS,
+  rowIndexOf,
+  rowSpan,
+  segmentCounters,
+  type TimeRanges,
+  type TimeWindow,
+  tooManyRows,
+} from '@mendlog/core';
+import { addSum, type DigestSum, digestOf, emptySum } from '../index/digest-sum.js';
+import { overlapOf, rowsWithin, type SpanRow } from '../index/digest-tree.js';
+import type { Partition } from '../index/partition.js';
+import type { Rows } from '../tables/rows.js';
+
+export function digestRows(
+  { digests, row }: Partition,
+  level: number,
+  ranges: readonly IndexRange[],
+): Map<number, Uint8Array> {
+  const storedLevel = Math.min(level, 1);
+  const stored: Rows<number, SpanRow> = level === 0 ? digests.segments : digests.spans;
+  const held = { from: rowIndexOf(row.cleanedTo + 1, storedLevel), to: rowIndexOf(row.head, storedLevel) };
+  const width = DIGEST_LAYOUT.fanout ** (level - storedLevel);
+  const sums = new Map<number, DigestSum>();
+  for (const { from, to } of joinedRanges(
+    ranges.toSorted((a, b) => a.from - b.from),
+    (range) => range,
+  ))
+    for (const [child, { sum }] of rowsWithin(
+      stored,
+      overlapOf(held, { from: from * width, to: (to + 1) * width - 1 }),
+    )) {
+      const index = Math.floor(child / width);
+      sums.set(index, addSum(sums.get(index) ?? emptySum(), sum, 1));
+      if (sums.size > LIMITS.rowsMax) throw tooManyRows();
+    }
+  return new Map(Array.from(sums, ([index, sum]) => [index, digestOf(sum)]));
+}
+
+export function countersOfRow(level: number, index: number): IndexRange {
+  return { from: index * rowSpan(level), to: (index + 1) * rowSpan(level) - 1 };
+}
+
+export function rangesOfTime(
+  { digests, visible }: Partition,
+  time: TimeWindow,
+  { from, limit }: { from: number; limit: number },
+): TimeRanges {
+  const wanted = overlapOf(visible, { from, to: visible.to });
+  const overlaps = ({ fromMs, toMs }: TimeWindow): boolean => fromMs <= time.toMs && toMs >= time.fromMs;
+  const ranges: { from: number; to: number }[] = [];
+  for (const [span, times] of rowsWithin(digests.spans, {
+    from: rowIndexOf(wanted.from, 1),
+    to: rowIndexOf(wanted.to, 1),
+  })) {
+    if (!overlaps(times)) continue;
+    for (const [segment, row] of digests.within(overlapOf(wanted, countersOfRow(1, span)))) {
+      if (!overlaps(row)) continue;
+      const [counters, last] = [segmentCounters(segment), ranges.at(-1)];
+      if (last?.to === counters.from - 1) last.to = counters.to;
+      else if (ranges.length >= limit) return { ranges, next: counters.from };
+      else ranges.push({ ...counters });
+    }
+  }
+  return { ranges, next: undefined };
+}

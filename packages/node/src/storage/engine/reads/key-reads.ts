@@ -1,0 +1,57 @@
+/** Reads by key. */
+
+import { type KeyRange, type KeyState, PUT_NAMESPACE, type RecordKey, TAG_BYTES } from '@mendlog/core';
+import { textOfKey } from '../../bytes/key-text.js';
+import { versionOf } from '../blocks/block.js';
+import { higherKey } from '../index/append-index.js';
+import type { Partition } from '../index/partition.js';
+import { findRecord, frameOf, hashesOf } from '../index/records.js';
+
+export interface KeyRead {
+  readonly state: KeyState;
+  /** A view. */
+  readonly frame?: Uint8Array | undefined;
+}
+
+export const ABSENT_KEY: KeyRead = { state: 'absent' };
+const UNKNOWN: KeyRead = { state: 'unknown' };
+const TRIMMED_TAG = new Uint8Array(TAG_BYTES);
+
+export function readKey(partition: Partition, key: RecordKey, wantsFrame: boolean): KeyRead {
+  const name = textOfKey(key, 1, key.length);
+  return key[0] === PUT_NAMESPACE ? readPut(partition, name, wantsFrame) : readAppend(partition, name);
+}
+
+function readPut(partition: Partition, name: string, wantsFrame: boolean): KeyRead {
+  const put = partition.puts.get(name);
+  if (put === undefined || put.counter <= partition.row.trimmedTo) return ABSENT_KEY;
+  const state = { attempt: 0, version: versionOf(put), tag: put.tag };
+  // Only a placeholder has no bytes.
+  if (!wantsFrame && put.bytes > 0 && !partition.corrupt.has(put)) return { state };
+  const record = findRecord(partition, put);
+  const frame = record && frameOf(partition, record, 'point');
+  return frame === undefined ? UNKNOWN : { state, frame };
+}
+
+function readAppend(partition: Partition, name: string): KeyRead {
+  const claim = partition.appends.claim(name);
+  if (claim === undefined) return ABSENT_KEY;
+  const { attempt, version } = claim;
+  if (version.counter <= partition.row.trimmedTo) return { state: { attempt, version, tag: TRIMMED_TAG } };
+  const record = findRecord(partition, version);
+  const frame = record && frameOf(partition, record, 'point');
+  if (record === undefined || frame === undefined) return UNKNOWN;
+  return { state: { attempt, version, tag: hashesOf(partition, [record]).tags }, frame };
+}
+
+export function listPutKeys({ puts }: Partition, { prefix, after, limit }: KeyRange): RecordKey[] {
+  const start = textOfKey(prefix, 1, prefix.length);
+  return puts
+    .keys(after === undefined ? start : higherKey(start, `${textOfKey(after, 1, after.length)}\0`), limit)
+    .filter((name) => name.startsWith(start))
+    .map((name) => recordKeyOf(PUT_NAMESPACE, name));
+}
+
+export function recordKeyOf(namespace: number, name: string): RecordKey {
+  return new Uint8Array(Buffer.from(String.fromCharCode(namespace) + name, 'latin1'));
+}

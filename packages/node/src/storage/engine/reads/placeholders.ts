@@ -1,0 +1,33 @@
+/** Builds placeholders for corrupt records from the indexes alone. */
+
+import { encodeFrame, formatVersion, type Placeholder, type Version } from '@mendlog/core';
+import { hasPutKey } from '../blocks/block.js';
+import { tagAt } from '../encoding/frames.js';
+import { segmentOf } from '../index/digest-tree.js';
+import type { Partition } from '../index/partition.js';
+import { findRecord, hashesOf, putKeysOf } from '../index/records.js';
+
+const NO_VALUE = new Uint8Array(0);
+
+export function placeholdersOf(partition: Partition, versions: readonly Version[]): Placeholder[] {
+  const records = versions.flatMap((version) => findRecord(partition, version) ?? []);
+  const putKeys = putKeysOf(
+    partition,
+    records.filter(({ run }) => hasPutKey(run)),
+  );
+  const { tags } = hashesOf(partition, records);
+  return records.map((record, i) => {
+    // Its own time is lost. That of a neighbour keeps the time ranges narrow.
+    const { fromMs: timeMs, buckets } = partition.digests.segments.expect(segmentOf(record.counter));
+    const [put, append] = [putKeys.get(formatVersion(record)), partition.appends.keyOf(buckets, record)];
+    const frame = encodeFrame({
+      version: record,
+      timeMs,
+      value: NO_VALUE,
+      ...(append && { append: { id: Buffer.from(append.key, 'latin1'), attempt: append.attempt } }),
+      ...(put !== undefined && { key: Buffer.from(put, 'latin1').toString() }),
+      ...(put !== undefined && record.run.kind === 'tombstone' && { tombstone: true }),
+    });
+    return { frame, tag: tagAt(tags, i) };
+  });
+}

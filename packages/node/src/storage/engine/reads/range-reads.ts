@@ -1,0 +1,98 @@
+/** Reads by version. */
+
+import {
+  LISTING_ENTRY_BYTES,
+  type Listing,
+  TAG_BYTES,
+  type TombstoneTotals,
+  VERSION_BYTES,
+  type Version,
+  type VersionRange,
+  writeVersion,
+} from '@mendlog/core';
+import { viewOf } from '../../bytes/view-of.js';
+import { type Located, versionOf } from '../blocks/block.js';
+import { copyFrame } from '../encoding/frames.js';
+import type { Partition } from '../index/partition.js';
+import { findRecord, frameOf, hashesOf, recordsWithin } from '../index/records.js';
+
+/** Up to this many records are read one by one, where the encoding allows it. */
+const POINT_RECORDS_MAX = 8;
+
+/** Returns views, and skips corrupt records. `next` is the first record that was left out. */
+export function framesWithin(
+  partition: Partition,
+  range: VersionRange,
+  bytesMax: number,
+): { frames: Uint8Array[]; next: Version | undefined } {
+  const frames: Uint8Array[] = [];
+  let bytes = 0;
+  for (const records of recordsWithin(partition, range)) {
+    const access =
+      Math.min(range.limit, frames.length + records.length) > POINT_RECORDS_MAX ? 'scan' : 'point';
+    for (const record of records) {
+      if (frames.length >= range.limit || (frames.length > 0 && bytes >= bytesMax))
+        return { frames, next: versionOf(record) };
+      const frame = frameOf(partition, record, access);
+      if (frame === undefined) continue;
+      frames.push(frame);
+      bytes += frame.length;
+    }
+  }
+  return { frames, next: undefined };
+}
+
+export function framesOfVersions(
+  partition: Partition,
+  versions: readonly Version[],
+  bytesMax: number,
+): Uint8Array[] {
+  const frames: Uint8Array[] = [];
+  let [bytes, block, inBlock] = [0, 0, 0];
+  for (const version of versions) {
+    if (bytes >= bytesMax) break;
+    const record = findRecord(partition, version);
+    if (record === undefined) continue;
+    inBlock = record.block.id === block ? inBlock + 1 : 1;
+    block = record.block.id;
+    const frame = frameOf(partition, record, inBlock > POINT_RECORDS_MAX ? 'scan' : 'point');
+    if (frame === undefined) continue;
+    // A copy, because views could keep a decoded block in memory for each record.
+    frames.push(copyFrame(frame));
+    bytes += frame.length;
+  }
+  return frames;
+}
+
+export function listRange(partition: Partition, range: VersionRange): Listing {
+  const { records, next } = firstRecords(partition, range);
+  const entries = new Uint8Array(records.length * LISTING_ENTRY_BYTES);
+  const { tags } = hashesOf(partition, records);
+  const view = viewOf(entries);
+  for (let i = 0, at = 0; i < records.length; i++, at += LISTING_ENTRY_BYTES) {
+    writeVersion(view, at, records[i] as Located);
+    for (let byte = 0; byte < TAG_BYTES; byte++)
+      entries[at + VERSION_BYTES + byte] = tags[i * TAG_BYTES + byte] as number;
+  }
+  const { trimmedTo, head } = partition.row;
+  return { entries, truncated: next !== undefined, trimmedTo, head };
+}
+
+export function countTombstones(partition: Partition, range: VersionRange): TombstoneTotals {
+  const { records, next } = firstRecords(partition, range);
+  const tombstones = records.filter(({ run }) => run.kind === 'tombstone');
+  return { records: tombstones.length, bytes: hashesOf(partition, tombstones).frameBytes, next };
+}
+
+function firstRecords(
+  partition: Partition,
+  range: VersionRange,
+): { records: Located[]; next: Version | undefined } {
+  const records: Located[] = [];
+  for (const segment of recordsWithin(partition, range))
+    for (const record of segment) {
+      if (records.length >= range.limit) return { records, next: versionOf(record) };
+      records.push(record);
+    }
+  return { records, next: undefined };
+}

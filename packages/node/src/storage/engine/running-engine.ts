@@ -1,0 +1,82 @@
+/** A loaded state with the tasks that change it. It runs until the store closes or the state proves unusable. */
+
+import { MendlogError, messageOf } from '@mendlog/core';
+import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import { CommitQueue } from './commit-queue.js';
+import type { StoreState } from './index/store-state.js';
+import { loadState } from './load-state.js';
+import { Checkpointer } from './maintenance/checkpointer.js';
+import { Cleaner } from './maintenance/cleaner.js';
+import { DiskReserve } from './maintenance/disk-reserve.js';
+import type { BlockStoreOptions } from './store-options.js';
+import type { Applied } from './writes/apply-records.js';
+import type { HashedCommand, Outcome } from './writes/execute.js';
+import { recountStale } from './writes/recount.js';
+
+interface EngineEvents {
+  readonly onApplied: (applied: Applied) => void;
+  /** Called once. */
+  readonly onBroken: (cause: unknown) => void;
+}
+
+const TICK_MS = 1000;
+
+export class RunningEngine {
+  readonly state: StoreState;
+  readonly queue: CommitQueue;
+  readonly checkpointer: Checkpointer;
+  readonly cleaner: Cleaner;
+  /** Set once the state is unusable. */
+  failure: MendlogError | undefined;
+  readonly #runtime: Runtime;
+  readonly #events: EngineEvents;
+  readonly #timer: Timer | undefined;
+
+  constructor(options: BlockStoreOptions, events: EngineEvents) {
+    const { runtime, files, compress, storeId, onFailure = () => {} } = options;
+    const onBroken = (cause: unknown): void => this.#break(cause);
+    const { state, journal } = loadState(options, onBroken);
+    const reserve = new DiskReserve(files, state);
+    const checkpointer = new Checkpointer({ runtime, files, state, journal, reserve, compress, onFailure });
+    const onExecuted = (command: HashedCommand, outcome: Outcome, index: number): void => {
+      options.onCommand?.(command, state.row.sequence, index);
+      if (typeof outcome !== 'boolean') events.onApplied(outcome);
+      void this.cleaner.run();
+    };
+    this.state = state;
+    this.checkpointer = checkpointer;
+    this.cleaner = new Cleaner({ runtime, state, checkpointer, onBroken });
+    this.queue = new CommitQueue({ state, journal, checkpointer, reserve, storeId, onExecuted, onBroken });
+    this.#runtime = runtime;
+    this.#events = events;
+    const tick = (): void => {
+      try {
+        for (const partition of state.damaged) {
+          recountStale(state, partition);
+          if (partition.corrupt.size === 0) state.damaged.delete(partition);
+        }
+        checkpointer.runIfDue();
+      } catch (cause) {
+        onFailure(cause);
+      }
+    };
+    this.#timer = runtime.setInterval(tick, TICK_MS).unref();
+    void this.cleaner.run();
+  }
+
+  /** Resolves when it no longer writes. Never rejects. */
+  async stop(): Promise<void> {
+    this.#runtime.clearInterval(this.#timer);
+    await Promise.all([this.cleaner.stop(), this.queue.drained()]);
+    await this.checkpointer.stop(this.failure === undefined);
+  }
+
+  #break(cause: unknown): void {
+    // While the state loads, the error reaches the caller instead.
+    if (this.failure !== undefined || this.#timer === undefined) return;
+    this.failure = new MendlogError('DISK_FAILED', `the store is reloading: ${messageOf(cause)}`, { cause });
+    this.queue.fail(this.failure);
+    void this.checkpointer.stop(false);
+    this.#events.onBroken(cause);
+  }
+}

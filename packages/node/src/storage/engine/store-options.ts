@@ -1,0 +1,33 @@
+/** Options for BlockStore. */
+
+import type { DigestKernel } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { DecodedCommand } from './journal/commands.js';
+import type { Compress } from './maintenance/checkpoint.js';
+import type { Database } from './ports/database.js';
+import type { EngineSettings } from './ports/engine-settings.js';
+import type { Files } from './ports/files.js';
+
+export interface BlockStoreOptions {
+  readonly runtime: Runtime;
+  /** The store closes both, unless it fails to open. */
+  readonly files: Files;
+  readonly database: Database;
+  readonly settings: EngineSettings;
+  readonly kernel: DigestKernel;
+  readonly tagKeyOf: (partition: string) => Uint8Array;
+  /** Without it, new blocks stay uncompressed. */
+  readonly compress?: Compress | undefined;
+  /** It may change at any time, which lowers the fences to the purge watermarks. */
+  readonly storeId: () => string;
+  /** Whether a broken last commit of the journal counts as a loss, rather than as a torn write. */
+  readonly hasPeers: boolean;
+  /** Acknowledged writes may be lost. It must durably change the store ID before it returns. */
+  readonly onLoss: (what: string) => void;
+  /** Corruption was repaired without a loss. */
+  readonly onRepair?: (what: string) => void;
+  /** Background work has failed, and will be retried. */
+  readonly onFailure?: (cause: unknown) => void;
+  /** Called after each command with its place in the journal, in a replay too. The simulator checks the engine by it. */
+  readonly onCommand?: (command: DecodedCommand, sequence: number, index: number) => void;
+}

@@ -1,0 +1,161 @@
+/** The Files port on a real directory. Files are never renamed or mapped, and are closed before they are deleted. */
+
+import {
+  closeSync,
+  constants,
+  fdatasync,
+  fsyncSync,
+  openSync,
+  readdirSync,
+  readSync,
+  statSync,
+  writeSync,
+  writev,
+} from 'node:fs';
+import { open, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { codeOf, MendlogError } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { flushFolder, flushToDisk } from '../../data-dir/durable-file.js';
+import { diskError, freeBytes } from '../../lmdb/store-error.js';
+import { totalBytes } from '../encoding/frames.js';
+import type { Files } from '../ports/files.js';
+
+const writeChunks = promisify(writev);
+const flush = promisify(fdatasync);
+
+/** Windows has no O_DSYNC, and on macOS it may leave a write in the drive's cache. */
+const WRITES_FLUSH = process.platform === 'linux';
+const READERS_MAX = 256;
+/** Errors that say that the data is gone. Others, such as permissions, must not make records look corrupt. */
+const DATA_ERRORS: readonly unknown[] = ['ENOENT', 'EIO', 'EBADMSG', 'EUCLEAN'];
+/** With this much free, the disk is not asked for a while: even the fastest cannot fill it in that time. */
+const PLENTY_BYTES = 4 * 1024 ** 3;
+const PLENTY_MS = 100;
+
+export class SystemFiles implements Files {
+  readonly #folder: string;
+  readonly #readers = new Map<string, number>();
+  readonly #writers = new Map<string, number>();
+  #free = { bytes: 0, atMs: 0 };
+
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  list(): Map<string, number> {
+    return new Map(readdirSync(this.#folder).map((name) => [name, statSync(join(this.#folder, name)).size]));
+  }
+
+  read(name: string, offset: number, length: number): Buffer {
+    const bytes = Buffer.allocUnsafe(length);
+    let done = 0;
+    try {
+      for (let more = 1; done < length && more > 0; done += more)
+        more = readSync(this.#reader(name), bytes, done, length - done, offset + done);
+    } catch (cause) {
+      if (!DATA_ERRORS.includes(codeOf(cause))) throw cause;
+    }
+    return done === length ? bytes : bytes.subarray(0, done);
+  }
+
+  async create(name: string, chunks: readonly Uint8Array[]): Promise<void> {
+    try {
+      const file = await open(join(this.#folder, name), 'w', 0o664);
+      try {
+        await writeAll(file.fd, chunks, 0);
+        await file.datasync();
+      } finally {
+        await file.close();
+      }
+    } catch (cause) {
+      throw diskError(cause, this.#folder);
+    }
+  }
+
+  async flushNames(): Promise<void> {
+    await flushToDisk(this.#folder).catch((cause: unknown) => {
+      throw diskError(cause, this.#folder);
+    });
+  }
+
+  async write(name: string, offset: number, chunks: readonly Uint8Array[]): Promise<void> {
+    try {
+      const descriptor =
+        this.#writers.get(name) ??
+        openSync(join(this.#folder, name), constants.O_WRONLY | (WRITES_FLUSH ? constants.O_DSYNC : 0));
+      this.#writers.set(name, descriptor);
+      await writeAll(descriptor, chunks, offset);
+      if (!WRITES_FLUSH) await flush(descriptor);
+    } catch (cause) {
+      throw diskError(cause, this.#folder);
+    }
+  }
+
+  writeSync(name: string, offset: number, bytes: Uint8Array): void {
+    // The file may have been deleted while it was open.
+    this.#closeFile(name);
+    try {
+      const descriptor = openSync(join(this.#folder, name), constants.O_WRONLY | constants.O_CREAT, 0o664);
+      try {
+        for (let done = 0; done < bytes.length; )
+          done += writeSync(descriptor, bytes, done, bytes.length - done, offset + done);
+        fsyncSync(descriptor);
+      } finally {
+        closeSync(descriptor);
+      }
+      flushFolder(this.#folder);
+    } catch (cause) {
+      throw diskError(cause, this.#folder);
+    }
+  }
+
+  async remove(name: string): Promise<void> {
+    this.#closeFile(name);
+    await rm(join(this.#folder, name), { force: true }).catch((cause: unknown) => {
+      throw diskError(cause, this.#folder);
+    });
+  }
+
+  freeBytes(): number {
+    const atMs = systemRuntime.now();
+    if (this.#free.bytes < PLENTY_BYTES || atMs > this.#free.atMs + PLENTY_MS)
+      this.#free = { bytes: freeBytes(this.#folder), atMs };
+    return this.#free.bytes;
+  }
+
+  close(): void {
+    for (const name of [...this.#readers.keys(), ...this.#writers.keys()]) this.#closeFile(name);
+  }
+
+  #reader(name: string): number {
+    const known = this.#readers.get(name);
+    if (known !== undefined) return known;
+    const [oldest] = this.#readers.keys();
+    if (oldest !== undefined && this.#readers.size >= READERS_MAX) closeIn(this.#readers, oldest);
+    const descriptor = openSync(join(this.#folder, name), 'r');
+    this.#readers.set(name, descriptor);
+    return descriptor;
+  }
+
+  #closeFile(name: string): void {
+    closeIn(this.#readers, name);
+    closeIn(this.#writers, name);
+  }
+}
+
+function closeIn(descriptors: Map<string, number>, name: string): void {
+  const descriptor = descriptors.get(name);
+  descriptors.delete(name);
+  if (descriptor !== undefined) closeSync(descriptor);
+}
+
+/** After a short write, writing the rest yields the reason. */
+async function writeAll(descriptor: number, chunks: readonly Uint8Array[], offset: number): Promise<void> {
+  const { bytesWritten } = await writeChunks(descriptor, chunks, offset);
+  if (bytesWritten === totalBytes(chunks)) return;
+  if (bytesWritten === 0)
+    throw new MendlogError('DISK_FAILED', 'the disk refuses writes: nothing was written');
+  await writeAll(descriptor, [Buffer.concat(chunks).subarray(bytesWritten)], offset + bytesWritten);
+}

@@ -1,0 +1,58 @@
+/**
+ * Verifies every row when the engine opens. A lookup cannot do that: a corrupt key makes its row, and possibly its
+ * neighbours, look absent. For the same reason a table is repaired by writing all of it again.
+ */
+
+import { MendlogError } from '@mendlog/core';
+import type { Database, StoredRow } from '../ports/database.js';
+import { INDEX_TABLES, originalKey, TABLES, type TableSchema } from './schema.js';
+
+/** Returns the index tables that have to be rebuilt. Throws LOG_DAMAGED if both copies of a row are corrupt. */
+export function repairTables(database: Database, onRepair: (what: string) => void): TableSchema[] {
+  for (const table of [TABLES.metadata, TABLES.blocks]) {
+    if (isIntact(database, table)) continue;
+    rewrite(database, table, mergeCopies(database, table));
+    onRepair(`a corrupt row of the table "${table.copies[0]}" was restored from its second copy`);
+  }
+  const [contents] = TABLES.contents.copies;
+  if (count(database.rows(contents), (row) => originalKey(row).equals(row.key)) === undefined) {
+    const rows = Array.from(database.rows(contents), (row) => ({ ...row, key: originalKey(row) }));
+    rewrite(database, TABLES.contents, rows);
+    onRepair(`a corrupt key of the table "${contents}" was restored from its second copy`);
+  }
+  return INDEX_TABLES.filter((table) => !isIntact(database, table));
+}
+
+function isIntact(database: Database, { copies, unseal }: TableSchema): boolean {
+  const counts = copies.map((name) =>
+    count(database.rows(name), ({ key, value }) => unseal(key, value) !== undefined),
+  );
+  return counts.every((rows) => rows !== undefined && rows === counts[0]);
+}
+
+/** Undefined unless all are valid. */
+function count(rows: Iterable<StoredRow>, isValid: (row: StoredRow) => boolean): number | undefined {
+  let valid = 0;
+  for (const row of rows) {
+    if (!isValid(row)) return undefined;
+    valid++;
+  }
+  return valid;
+}
+
+function mergeCopies(database: Database, { copies, unseal }: TableSchema): StoredRow[] {
+  const all = copies.map((name) => [...database.rows(name)]);
+  const intact = new Map<string, StoredRow>();
+  for (const row of all.flat())
+    if (unseal(row.key, row.value) !== undefined) intact.set(row.key.toString('latin1'), row);
+  if (all.every(({ length }) => length > intact.size))
+    throw new MendlogError('LOG_DAMAGED', `both copies of a row of the table "${copies[0]}" are corrupt`);
+  return [...intact.values()];
+}
+
+function rewrite(database: Database, { copies }: TableSchema, rows: readonly StoredRow[]): void {
+  database.commitSync(
+    copies.flatMap((table) => rows.map((row) => ({ table, ...row }))),
+    copies,
+  );
+}

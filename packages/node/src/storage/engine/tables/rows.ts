@@ -1,0 +1,181 @@
+/**
+ * The rows of one scope of a table. Changes are visible at once, and reach the database with the next checkpoint.
+ *
+ *   get() --> changed --> frozen for the running checkpoint --> cached --> database
+ */
+
+import type { RowChange } from '../ports/database.js';
+import { compareRowKeys, RowChanges } from './row-changes.js';
+import { type KeyFormat, type RowKey, scopeOf, type ValueFormat } from './row-format.js';
+import type { TableSchema } from './schema.js';
+import type { FrozenRows, Tables } from './tables.js';
+
+export interface RowsFormat<Key extends RowKey, Value> {
+  readonly table: TableSchema;
+  readonly keys: KeyFormat<Key>;
+  readonly values: ValueFormat<Value>;
+  /** Estimates the memory of a decoded row. Without it, rows are not cached. */
+  cachedBytes?(value: Value): number;
+}
+
+export class Rows<Key extends RowKey, Value> {
+  readonly #tables: Tables;
+  readonly #format: RowsFormat<Key, Value>;
+  readonly #scope: number;
+  // Allocated on demand, because most partitions are idle.
+  #changed: RowChanges<Key, Value> | undefined;
+  #frozen: RowChanges<Key, Value> | undefined;
+  #cached: Map<Key, Value> | undefined;
+
+  constructor(tables: Tables, format: RowsFormat<Key, Value>, scope: number) {
+    this.#tables = tables;
+    this.#format = format;
+    this.#scope = scope;
+  }
+
+  /** Use `edit` to change the result. Throws LOG_DAMAGED. */
+  get(key: Key): Readonly<Value> | undefined {
+    const pending = this.#pending(key);
+    if (pending !== undefined) return pending ?? undefined;
+    return this.#cached?.get(key) ?? this.#load(key);
+  }
+
+  /** For a key that was listed, or that another row refers to. */
+  expect(key: Key): Readonly<Value> {
+    return this.get(key) ?? this.#throwCorrupt();
+  }
+
+  /** Returns a row to change in place before the next `await`. Without `create`, it must exist. */
+  edit(key: Key, create?: () => Value): Value {
+    const changed = this.#changed?.values.get(key);
+    if (changed) return changed;
+    const { values } = this.#format;
+    let value: Value = this.get(key) ?? create?.() ?? this.#throwCorrupt();
+    // @mutation checkpoint-sees-later-changes
+    if (value === this.#frozen?.values.get(key)) value = values.decode(values.encode(value));
+    this.set(key, value);
+    return value;
+  }
+
+  set(key: Key, value: Value): void {
+    this.#change(key, value);
+  }
+
+  delete(key: Key): void {
+    this.#change(key, null);
+  }
+
+  isChanged(key: Key): boolean {
+    return this.#changed?.values.has(key) === true;
+  }
+
+  /** The first `limit` keys from `from`, inclusive. */
+  keys(from: Key, limit: number, direction: 1 | -1 = 1): Key[] {
+    const found = new Set<Key>();
+    for (const keys of [
+      this.#changed?.keys(from, direction) ?? [],
+      this.#frozen?.keys(from, direction) ?? [],
+      this.#storedKeys(from, direction),
+    ]) {
+      let left = limit;
+      for (const key of keys) {
+        if (this.#pending(key) === null) continue;
+        found.add(key);
+        if (--left <= 0) break;
+      }
+    }
+    return [...found].sort((a, b) => direction * compareRowKeys(a, b)).slice(0, limit);
+  }
+
+  /** Ascends from `from`. Rows may change between steps. */
+  *entries(from: Key): Generator<[Key, Readonly<Value>]> {
+    let last: Key | undefined;
+    for (let limit = 4; ; limit = Math.min(1024, 4 * limit)) {
+      const keys = this.keys(last ?? from, limit);
+      for (const key of keys) {
+        const value = key === last ? undefined : this.get(key);
+        if (value !== undefined) yield [key, value];
+      }
+      if (keys.length < limit) return;
+      last = keys.at(-1);
+    }
+  }
+
+  /** The changes that write a row, or delete it. */
+  changesOf(key: Key, value: Value | null): RowChange[] {
+    const { table, keys, values } = this.#format;
+    const bytes = keys.encode(this.#scope, key);
+    const sealed = value === null ? undefined : table.seal(bytes, values.encode(value));
+    return table.copies.map((name) => ({ table: name, key: bytes, value: sealed }));
+  }
+
+  freeze(): FrozenRows {
+    const frozen = this.#changed ?? new RowChanges();
+    this.#frozen = frozen;
+    this.#changed = undefined;
+    return {
+      changes: () => this.#encode(frozen),
+      end: (isCommitted) => {
+        this.#frozen = undefined;
+        // @mutation failed-checkpoint-forgets-rows
+        if (isCommitted) return;
+        for (const [key, value] of frozen.values) if (!this.isChanged(key)) this.#change(key, value);
+      },
+    };
+  }
+
+  clearCache(): void {
+    this.#cached = undefined;
+  }
+
+  *#encode({ values }: RowChanges<Key, Value>): Generator<RowChange> {
+    for (const [key, value] of values) yield* this.changesOf(key, value);
+  }
+
+  #change(key: Key, value: Value | null): void {
+    this.#changed ??= new RowChanges();
+    if (!this.#changed.set(key, value)) return;
+    this.#cached?.delete(key);
+    this.#tables.countChange(this);
+  }
+
+  #pending(key: Key): Value | null | undefined {
+    const changed = this.#changed?.values.get(key);
+    return changed === undefined ? this.#frozen?.values.get(key) : changed;
+  }
+
+  #load(key: Key): Value | undefined {
+    const { table, keys, values, cachedBytes } = this.#format;
+    const bytes = keys.encode(this.#scope, key);
+    let isCorrupt = false;
+    for (const name of table.copies) {
+      const stored = this.#tables.database.get(name, bytes);
+      const intact = stored && table.unseal(bytes, stored);
+      isCorrupt ||= stored !== undefined;
+      if (intact === undefined) continue;
+      const value = values.decode(intact);
+      if (cachedBytes === undefined) return value;
+      this.#cached ??= new Map();
+      this.#cached.set(key, value);
+      this.#tables.countCached(this, cachedBytes(value));
+      return value;
+    }
+    return isCorrupt ? this.#throwCorrupt() : undefined;
+  }
+
+  *#storedKeys(from: Key, direction: 1 | -1): Generator<Key> {
+    const { table, keys } = this.#format;
+    for (const key of this.#tables.database.keys(
+      table.copies[0],
+      keys.encode(this.#scope, from),
+      direction,
+    )) {
+      if (scopeOf(key) !== this.#scope) return;
+      yield keys.decode(key);
+    }
+  }
+
+  #throwCorrupt(): never {
+    throw this.#tables.corruption(this.#format.table.copies[0]);
+  }
+}

@@ -1,0 +1,60 @@
+/**
+ * The engine's tables, and how each survives a corrupt row:
+ *
+ *   metadata, blocks                 have a second copy
+ *   segments, spans, appends, puts   are rebuilt from the blocks
+ *   contents                         holds small blocks and hinted records, which have checksums of their own
+ */
+
+import { RowChecksum } from '../../lmdb/row-checksum.js';
+import type { StoredRow } from '../ports/database.js';
+import { NUMBER_KEY_BYTES } from './row-format.js';
+
+export interface TableSchema {
+  /** The names of its copies in the database. */
+  readonly copies: readonly [string, ...string[]];
+  seal(key: Buffer, value: Uint8Array): Buffer;
+  /** Returns a view of the value, or undefined if the row is corrupt. */
+  unseal(key: Buffer, stored: Buffer): Buffer | undefined;
+}
+
+function checked(...copies: [string, ...string[]]): TableSchema {
+  const checksum = new RowChecksum(copies[0]);
+  return {
+    copies,
+    seal: (key, value) => checksum.append(key, value),
+    unseal: (key, stored) => checksum.verify(key, stored),
+  };
+}
+
+const KEY_CHECKSUM = new RowChecksum('contents');
+const KEY_COPY_BYTES = NUMBER_KEY_BYTES + 4;
+
+export const TABLES = {
+  metadata: checked('metadata', 'metadata copy'),
+  blocks: checked('blocks', 'blocks copy'),
+  segments: checked('segments'),
+  spans: checked('spans'),
+  appends: checked('appends'),
+  puts: checked('puts'),
+  /** A value begins with a copy of its key, so that a corrupt key does not lose a block. */
+  contents: {
+    copies: ['contents'],
+    seal: (key, value) => Buffer.concat([KEY_CHECKSUM.append('', key), value]),
+    unseal: (_key, stored) => stored.subarray(KEY_COPY_BYTES, stored.length),
+  } satisfies TableSchema,
+} as const;
+
+export const INDEX_TABLES: readonly TableSchema[] = [
+  TABLES.segments,
+  TABLES.spans,
+  TABLES.appends,
+  TABLES.puts,
+];
+
+export const TABLE_NAMES: readonly string[] = Object.values(TABLES).flatMap(({ copies }) => copies);
+
+/** The key that a row of `contents` was written under. */
+export function originalKey({ key, value }: StoredRow): Buffer {
+  return KEY_CHECKSUM.verify('', value.subarray(0, KEY_COPY_BYTES)) ?? key;
+}

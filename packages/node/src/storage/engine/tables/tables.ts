@@ -1,0 +1,74 @@
+/** What all tables share: the database, the budget of their caches, and the changes for the next checkpoint. */
+
+import { MendlogError } from '@mendlog/core';
+import type { Database, RowChange } from '../ports/database.js';
+
+/** Changes that no longer change, so that they can be written while commands go on. */
+export interface FrozenRows {
+  changes(): Iterable<RowChange>;
+  /** If they were not committed, they become part of the next checkpoint. */
+  end(isCommitted: boolean): void;
+}
+
+interface TrackedRows {
+  freeze(): FrozenRows;
+  clearCache(): void;
+}
+
+interface TablesOptions {
+  readonly database: Database;
+  readonly cacheBytes: number;
+  readonly onCorrupt: (error: MendlogError) => void;
+}
+
+export class Tables {
+  readonly database: Database;
+  /** Rows that the next checkpoint will write. */
+  changedRows = 0;
+  readonly #options: TablesOptions;
+  readonly #changed = new Set<TrackedRows>();
+  readonly #caching = new Set<TrackedRows>();
+  #cachedBytes = 0;
+
+  constructor(options: TablesOptions) {
+    this.database = options.database;
+    this.#options = options;
+  }
+
+  countChange(rows: TrackedRows): void {
+    this.changedRows++;
+    this.#changed.add(rows);
+  }
+
+  /** Empties all caches when they are full, so that a hit needs no bookkeeping. */
+  countCached(rows: TrackedRows, bytes: number): void {
+    this.#caching.add(rows);
+    this.#cachedBytes += bytes;
+    if (this.#cachedBytes <= this.#options.cacheBytes) return;
+    for (const one of this.#caching) one.clearCache();
+    this.#caching.clear();
+    this.#cachedBytes = 0;
+  }
+
+  /** The previous result must have ended. */
+  freeze(): FrozenRows {
+    const all = [...this.#changed].map((rows) => rows.freeze());
+    this.#changed.clear();
+    this.changedRows = 0;
+    return {
+      *changes() {
+        for (const frozen of all) yield* frozen.changes();
+      },
+      end(isCommitted) {
+        for (const frozen of all) frozen.end(isCommitted);
+      },
+    };
+  }
+
+  /** Reports a row that is corrupt or missing, and returns the error to throw. */
+  corruption(table: string): MendlogError {
+    const error = new MendlogError('LOG_DAMAGED', `a row of the table "${table}" is corrupt`);
+    this.#options.onCorrupt(error);
+    return error;
+  }
+}

@@ -1,0 +1,56 @@
+/** Adds records that have won their version and key to the memtable and the indexes. */
+
+import { itemStart } from '@mendlog/core';
+import { hasPutKey, partOfRun } from '../blocks/block.js';
+import { sliceBytes, tagAt } from '../encoding/frames.js';
+import { sumOfTags } from '../index/digest-sum.js';
+import { type SegmentRow, segmentOf } from '../index/digest-tree.js';
+import type { Partition } from '../index/partition.js';
+import { keyNameOf } from '../index/put-rows.js';
+import type { FrameRun } from './frame-runs.js';
+
+export function storeRun(partition: Partition, added: FrameRun): void {
+  const { frames, run, to } = added;
+  const row = indexRun(partition, added);
+  for (let { from } = added; from < to; ) {
+    const rest = partOfRun(run, from - added.from, to - from);
+    const appended = partition.storage.memtable.append(partition, rest, { frames, from, to });
+    linkBlock(row, appended.block);
+    from = appended.added.to;
+  }
+  partition.row.lastPosition = run.position + run.records - 1;
+}
+
+/** Returns the row of its segment, which the caller links to the block. */
+export function indexRun(partition: Partition, added: FrameRun): SegmentRow {
+  const { frames, from, run, timeMs, appends } = added;
+  const { counter, origin } = run;
+  const bytes = run.placeholder ? 0 : sliceBytes(added);
+  const row = partition.digests.add(segmentOf(counter), sumOfTags(frames.tags, added, bytes), {
+    fromMs: timeMs,
+    toMs: timeMs,
+  });
+  row.hasHadTombstones ||= run.kind === 'tombstone';
+  if (appends !== undefined)
+    for (const name of partition.appends.add(appends.bucket, appends.keys))
+      if (row.buckets.lastIndexOf(name) < 0) row.buckets.push(name);
+  if (hasPutKey(run))
+    partition.puts.set(keyNameOf(frames.bytes, itemStart(frames, from)), {
+      counter,
+      origin,
+      tag: tagAt(frames.tags, from),
+      bytes,
+    });
+  return row;
+}
+
+export function linkBlock({ blocks }: SegmentRow, id: number): void {
+  const last = blocks.at(-1) ?? 0;
+  if (id > last) blocks.push(id);
+  else if (id < last && !blocks.includes(id))
+    blocks.splice(
+      blocks.findIndex((other) => other > id),
+      0,
+      id,
+    );
+}

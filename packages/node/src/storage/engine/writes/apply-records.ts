@@ -1,0 +1,225 @@
+/**
+ * Decides which records of a command are stored, by the rules of Store.apply(). A run that no watermark, version or key
+ * stands in the way of is stored whole. Late, repeated and retried records and puts are decided one by one.
+ */
+
+import {
+  type ApplyResult,
+  compareClaims,
+  compareTags,
+  compareVersions,
+  itemStart,
+  type KeyClaim,
+  type RecordSource,
+  rangeOfCounters,
+} from '@mendlog/core';
+import { hasPutKey, type Located, type Run, versionOf } from '../blocks/block.js';
+import { type HashedFrames, tagAt } from '../encoding/frames.js';
+import { segmentOf } from '../index/digest-tree.js';
+import { keyOfRun } from '../index/key-runs.js';
+import type { Partition } from '../index/partition.js';
+import { keyNameOf } from '../index/put-rows.js';
+import {
+  findRecord,
+  frameOf,
+  hashesOf,
+  type RecordHashes,
+  recordsOfSegment,
+  recordsWithin,
+} from '../index/records.js';
+import type { StoreState } from '../index/store-state.js';
+import type { ApplyCommand } from '../journal/commands.js';
+import { storeRun } from './add-records.js';
+import { type FrameRun, FrameRuns } from './frame-runs.js';
+import { recountStale } from './recount.js';
+import { markRemoved, removeKeys, removeRecords } from './remove-records.js';
+
+export interface Applied {
+  readonly result: ApplyResult;
+  /** The partitions that have received records. */
+  readonly partitions: readonly Partition[];
+}
+
+export function applyRecords(state: StoreState, command: ApplyCommand, frames: HashedFrames): Applied {
+  const runs = new FrameRuns(frames, state.row.nextPosition, command.tags !== undefined);
+  state.row.nextPosition += frames.ends.length;
+  const writes = new Map<Partition, PartitionWrite>();
+  let from = 0;
+  for (const group of command.groups) {
+    const partition = state.change(group.partition);
+    const write = writes.get(partition) ?? new PartitionWrite(partition, command.source, group.adopting);
+    writes.set(partition, write);
+    while (from < group.to) {
+      const run = runs.at(from, group.to);
+      if (run.to === from + 1) write.contest(run);
+      else if (write.isUncontested(run)) write.add(run);
+      else for (let i = from; i < run.to; i++) write.contest(runs.at(i, i + 1));
+      from = run.to;
+    }
+  }
+  for (const hint of command.hints) state.hints.put({ ...hint, sequence: state.row.nextHint++ });
+
+  const all = [...writes.values()];
+  const partitions = all.filter(({ hasStored }) => hasStored).map(({ partition }) => partition);
+  for (const write of all) {
+    write.raiseHead();
+    recountStale(state, write.partition);
+    state.row.lastPosition = Math.max(state.row.lastPosition, write.partition.row.lastPosition);
+  }
+  const result = {
+    added: all.reduce((sum, { added }) => sum + added, 0),
+    trimmed: all.map(({ trimmed }) => trimmed).filter((one) => one !== undefined),
+    fenced: all.map(({ fenced }) => fenced).filter((one) => one !== undefined),
+    purged: all.map(({ purged }) => purged).filter((one) => one !== undefined),
+  };
+  return { result, partitions };
+}
+
+interface KeyContest {
+  readonly attempt: number;
+  readonly held: KeyClaim | undefined;
+  /** Of the record that holds the key, if the index has them. */
+  readonly hashes?: RecordHashes;
+}
+
+const UNCLAIMED: KeyContest = { attempt: 0, held: undefined };
+
+/** What one command does to one partition. */
+class PartitionWrite {
+  readonly partition: Partition;
+  added = 0;
+  hasStored = false;
+  trimmed: ApplyResult['trimmed'][number] | undefined;
+  fenced: ApplyResult['fenced'][number] | undefined;
+  purged: ApplyResult['purged'][number] | undefined;
+  readonly #source: RecordSource;
+  readonly #fencedTo: number;
+  readonly #purgedTo: number;
+  /** No record has a higher counter. */
+  #highest: number;
+  #hasReplacedHighest = false;
+
+  constructor(partition: Partition, source: RecordSource, adopting: number) {
+    this.partition = partition;
+    this.#source = source;
+    this.#purgedTo = Math.max(partition.row.purgedTo, adopting);
+    this.#fencedTo = Math.max(partition.row.fencedTo, this.#purgedTo);
+    this.#highest = partition.row.head;
+  }
+
+  isUncontested({ run, appends }: FrameRun): boolean {
+    const { partition } = this;
+    const { counter, origin, records } = run;
+    if (counter <= partition.row.trimmedTo || this.#isFenced(run) || this.#isPurged(run)) return false;
+    // @mutation run-skips-key-check
+    if (appends !== undefined && partition.appends.mayHold(appends.bucket, appends.keys)) return false;
+    if (counter > this.#highest) return true;
+    const held = recordsOfSegment(partition, segmentOf(counter), {
+      from: counter,
+      to: counter + records - 1,
+    });
+    return held.every((record) => record.origin !== origin);
+  }
+
+  add(run: FrameRun): void {
+    this.added += run.to - run.from;
+    this.#store(run);
+  }
+
+  /** For a run of one record. */
+  contest(record: FrameRun): void {
+    const { partition } = this;
+    const { name, trimmedTo } = partition.row;
+    const { run } = record;
+    if (run.counter <= trimmedTo) {
+      this.trimmed = { partition: name, trimmedTo };
+      return;
+    }
+    const present = run.counter > this.#highest ? undefined : findRecord(partition, run);
+    const key = this.#keyContest(record);
+    if (key.held !== undefined && compareClaims(key.held, { attempt: key.attempt, version: run }) > 0) {
+      // A rebuilt index does not know the key of a corrupt record, so the record may have outlived its key.
+      if (
+        present !== undefined &&
+        this.#isCorrupt(present) &&
+        compareVersions(present, key.held.version) !== 0
+      )
+        removeRecords(partition, [present]);
+    } else if (present !== undefined) {
+      if (this.#beats(record, present)) this.#replace(record, key, present);
+    } else if (this.#isFenced(run)) this.fenced = { partition: name, fencedTo: this.#fencedTo };
+    else if (this.#isPurged(run)) this.purged = { partition: name, purgedTo: this.#purgedTo };
+    else this.#replace(record, key, undefined);
+  }
+
+  /** A record that was superseded within the command does not count. */
+  raiseHead(): void {
+    const { row } = this.partition;
+    const before = row.head;
+    row.head = this.#highest;
+    if (!this.#hasReplacedHighest) return;
+    const [last] = recordsWithin(this.partition, {
+      ...rangeOfCounters({ from: before, to: row.head }),
+      descending: true,
+    });
+    row.head = last?.[0]?.counter ?? before;
+  }
+
+  #replace(record: FrameRun, { held, hashes }: KeyContest, present: Located | undefined): void {
+    const { partition } = this;
+    const holder = held && findRecord(partition, held.version);
+    const other = holder && present && compareVersions(holder, present) === 0 ? undefined : present;
+    if (present === undefined) this.added++;
+    else partition.rewrites++;
+    if (other !== undefined) removeKeys(partition, [other]);
+    if (holder?.run.kind === 'append') removeKeys(partition, [holder]);
+    // Before the removals, so that overwriting the only record of the open block does not end that block.
+    this.#store(record);
+    if (other !== undefined) markRemoved(partition, [other]);
+    if (holder !== undefined) markRemoved(partition, [holder], hashes);
+    if (record.run.placeholder !== undefined) partition.corrupt.add(versionOf(record.run));
+    this.#hasReplacedHighest ||= holder?.counter === this.#highest;
+  }
+
+  #store(stored: FrameRun): void {
+    storeRun(this.partition, stored);
+    this.hasStored = true;
+    this.#highest = Math.max(this.#highest, stored.run.counter + stored.run.records - 1);
+  }
+
+  #keyContest({ frames, from, run, appends }: FrameRun): KeyContest {
+    if (appends !== undefined) {
+      const held = this.partition.appends.claim(keyOfRun(appends.bucket, appends.keys, 0));
+      return { attempt: appends.keys.attempt, held };
+    }
+    const put = hasPutKey(run)
+      ? this.partition.puts.get(keyNameOf(frames.bytes, itemStart(frames, from)))
+      : undefined;
+    if (put === undefined) return UNCLAIMED;
+    return {
+      attempt: 0,
+      held: { attempt: 0, version: put },
+      hashes: { tags: put.tag, frameBytes: put.bytes, isPartial: false },
+    };
+  }
+
+  /** The higher hash wins, and with equal hashes the intact copy. A placeholder replaces no intact record. */
+  #beats({ frames, from, run }: FrameRun, present: Located): boolean {
+    const order = compareTags(tagAt(frames.tags, from), hashesOf(this.partition, [present]).tags);
+    if (run.placeholder !== undefined) return order > 0 && this.#isCorrupt(present);
+    return order > 0 || (order === 0 && this.#isCorrupt(present));
+  }
+
+  #isCorrupt(record: Located): boolean {
+    return frameOf(this.partition, record, 'scan') === undefined;
+  }
+
+  #isFenced({ counter }: Run): boolean {
+    return counter <= this.#fencedTo && this.#source === 'write';
+  }
+
+  #isPurged({ counter, kind }: Run): boolean {
+    if (counter > this.#purgedTo) return false;
+    return kind === 'tombstone' || typeof this.#source === 'string' || this.#source.purgedTo < this.#purgedTo;
+  }
+}

@@ -1,0 +1,110 @@
+/** Executes a journaled command, for the first time or in a replay. */
+
+import { KEY_BYTES, TAG_BYTES } from '@mendlog/core';
+import { textOfKey } from '../../bytes/key-text.js';
+import { type HashedFrames, uninitialized } from '../encoding/frames.js';
+import { higherKey } from '../index/append-index.js';
+import { rowName } from '../index/metadata.js';
+import { findRecord } from '../index/records.js';
+import type { StoreState } from '../index/store-state.js';
+import type { Command, DecodedCommand } from '../journal/commands.js';
+import type { Rows } from '../tables/rows.js';
+import { type Applied, applyRecords } from './apply-records.js';
+import { purgePartition, raiseFence } from './purges.js';
+import { recountStale } from './recount.js';
+import { removeRecords } from './remove-records.js';
+import { adoptRetried, discardPartition, trimPartition } from './trims.js';
+
+export interface HashedCommand {
+  readonly command: Command;
+  readonly frames: HashedFrames;
+}
+
+/** A fence results in whether it was accepted. */
+export type Outcome = Applied | boolean;
+
+const NO_TAGS = new Uint8Array(0);
+
+/** It changes nothing, so it can run while the journal is flushed. */
+export function hashCommand(
+  state: StoreState,
+  { command, frames: { bytes, ends } }: DecodedCommand,
+): HashedCommand {
+  if (command.kind !== 'apply' || ends.length === 0)
+    return { command, frames: { bytes, ends, tags: NO_TAGS } };
+  if (command.tags !== undefined) return { command, frames: { bytes, ends, tags: command.tags } };
+  const { groups } = command;
+  const [keys, groupEnds] = [new Uint8Array(groups.length * KEY_BYTES), new Uint32Array(groups.length)];
+  for (const [i, { partition, to }] of groups.entries()) {
+    keys.set(state.partitions.get(partition)?.tagKey ?? state.tagKeyOf(partition), i * KEY_BYTES);
+    groupEnds[i] = to;
+  }
+  const tags = uninitialized(ends.length * TAG_BYTES);
+  state.kernel.groupTags(keys, groupEnds, bytes, ends, tags);
+  return { command, frames: { bytes, ends, tags } };
+}
+
+/** If it throws, the state is unusable. */
+export function execute(state: StoreState, { command, frames }: HashedCommand): Outcome {
+  switch (command.kind) {
+    case 'apply':
+      return applyRecords(state, command, frames);
+    case 'putHint':
+      state.hints.put(command.hint);
+      return true;
+    case 'deleteHints':
+      for (const hint of command.hints) state.hints.delete(hint);
+      return true;
+    case 'documents': {
+      const rows: Rows<string, unknown> = state.documents[command.of];
+      for (const [name, value] of command.entries)
+        if (value === null) rows.delete(rowName(name));
+        else rows.set(rowName(name), value);
+      return true;
+    }
+    case 'renew':
+      // A fence promises that the store has every write below it, which only the store that has set it can know.
+      for (const [name, { row }] of state.partitions) state.change(name).row.fencedTo = row.purgedTo;
+      state.row.storeId = command.storeId;
+      return true;
+    default:
+      return changePartition(state, command);
+  }
+}
+
+function changePartition(state: StoreState, command: Extract<Command, { partition: string }>): boolean {
+  const { purgedTo = 0, trimmedTo = 0 } = state.partitions.get(command.partition)?.row ?? {};
+  if (command.kind === 'fence' && (command.purgedTo ?? purgedTo) !== purgedTo) return false;
+  if (command.kind === 'trim' && command.counter <= trimmedTo && command.retried.length === 0) return false;
+  const partition = state.change(command.partition);
+  switch (command.kind) {
+    case 'trim':
+      trimPartition(state, partition, command.counter);
+      adoptRetried(state, partition, command.retried);
+      break;
+    case 'fence':
+      raiseFence(partition, command.counter);
+      break;
+    case 'purge':
+      purgePartition(partition, command.counter);
+      break;
+    case 'remove':
+      for (const version of command.versions) {
+        const record = findRecord(partition, version);
+        if (record !== undefined) removeRecords(partition, [record]);
+      }
+      break;
+    case 'discard':
+      discardPartition(state, partition);
+      break;
+    case 'forgetKeys': {
+      const { trimmedKeys } = partition.row;
+      trimmedKeys.forgottenTo = higherKey(
+        trimmedKeys.forgottenTo,
+        textOfKey(command.upTo, 1, command.upTo.length),
+      );
+    }
+  }
+  recountStale(state, partition);
+  return true;
+}

@@ -1,0 +1,102 @@
+/** Cuts valid frames into runs, which the engine decides on and indexes as a whole. */
+
+import {
+  APPEND_KEY_BYTES,
+  DIGEST_LAYOUT,
+  FRAME_HEADER_BYTES,
+  FRAME_TIME_AT,
+  FRAME_VERSION_AT,
+  itemStart,
+  readCounter,
+  readVersion,
+} from '@mendlog/core';
+import { hasPutKey, kindOfFrame, type Run } from '../blocks/block.js';
+import { type FrameSlice, type HashedFrames, tagAt } from '../encoding/frames.js';
+import { BUCKET_BYTES, type KeyRun, SUFFIX_AT, SUFFIX_BYTES } from '../index/key-runs.js';
+
+/** It lies in one segment and one bucket, and has one write time. A record with a put key is a run of its own. */
+export interface FrameRun extends FrameSlice {
+  readonly run: Run;
+  readonly timeMs: number;
+  readonly appends: { readonly bucket: string; readonly keys: KeyRun } | undefined;
+}
+
+const COUNTER_LOW_AT = FRAME_VERSION_AT + 4;
+const ATTEMPT_AT = FRAME_HEADER_BYTES;
+const KEY_AT = ATTEMPT_AT + 1;
+
+export class FrameRuns {
+  readonly #frames: HashedFrames;
+  readonly #view: DataView;
+  readonly #text: Buffer;
+  readonly #position: number;
+  readonly #arePlaceholders: boolean;
+
+  /** `position` is that of the first frame. */
+  constructor(frames: HashedFrames, position: number, arePlaceholders = false) {
+    const { buffer, byteOffset, length } = frames.bytes;
+    this.#frames = frames;
+    this.#view = new DataView(buffer, byteOffset, length);
+    this.#text = Buffer.from(buffer, byteOffset, length);
+    this.#position = position;
+    this.#arePlaceholders = arePlaceholders;
+  }
+
+  /** The longest run that starts at `from` and ends by `end`. */
+  at(from: number, end: number): FrameRun {
+    const [frames, view] = [this.#frames, this.#view];
+    const start = itemStart(frames, from);
+    const { counter, origin } = readVersion(view, start + FRAME_VERSION_AT);
+    const kind = kindOfFrame(frames.bytes, start);
+    const placeholder = this.#arePlaceholders ? tagAt(frames.tags, from) : undefined;
+    const run = { counter, origin, position: this.#position + from, kind, records: 1, placeholder };
+    const { segmentSize } = DIGEST_LAYOUT;
+    const recordsMax =
+      hasPutKey(run) || placeholder ? 1 : Math.min(end - from, segmentSize - (counter % segmentSize));
+    for (; run.records < recordsMax; run.records++) {
+      const next = itemStart(frames, from + run.records);
+      if (!this.#continuesHeader(start, next, run.records)) break;
+      if (kind === 'append' && !this.#continuesKey(start, next, run.records)) break;
+    }
+    const timeMs = readCounter(view, start + FRAME_TIME_AT);
+    const appends = kind === 'append' ? this.#appendsOf(run, from) : undefined;
+    return { frames, from, to: from + run.records, run, timeMs, appends };
+  }
+
+  #appendsOf({ counter, origin, records: keys }: Run, from: number): FrameRun['appends'] {
+    const text = this.#text;
+    const keyAt = itemStart(this.#frames, from) + KEY_AT;
+    const suffixAt = (i: number): number => itemStart(this.#frames, from + i) + KEY_AT + SUFFIX_AT;
+    let isShared = true;
+    for (let i = 1; i < keys && isShared; i++) isShared = this.#isSame64(keyAt + SUFFIX_AT, suffixAt(i));
+    const key = text.toString('latin1', keyAt, keyAt + APPEND_KEY_BYTES);
+    let suffixes = key.slice(SUFFIX_AT);
+    for (let i = 1; i < keys && !isShared; i++)
+      suffixes += text.toString('latin1', suffixAt(i), suffixAt(i) + SUFFIX_BYTES);
+    const [attempt, number] = [text[keyAt - 1] as number, key.charCodeAt(BUCKET_BYTES)];
+    return { bucket: key.slice(0, BUCKET_BYTES), keys: { counter, origin, number, keys, attempt, suffixes } };
+  }
+
+  #continuesHeader(first: number, next: number, distance: number): boolean {
+    const view = this.#view;
+    return (
+      view.getUint32(next + COUNTER_LOW_AT) === view.getUint32(first + COUNTER_LOW_AT) + distance &&
+      view.getUint16(next) === view.getUint16(first) &&
+      view.getInt32(next + FRAME_VERSION_AT) === view.getInt32(first + FRAME_VERSION_AT) &&
+      this.#isSame64(first + FRAME_VERSION_AT + 8, next + FRAME_VERSION_AT + 8) &&
+      this.#isSame64(first + FRAME_TIME_AT, next + FRAME_TIME_AT)
+    );
+  }
+
+  /** The attempt and the bucket are the eight bytes before the number. */
+  #continuesKey(first: number, next: number, distance: number): boolean {
+    const numberAt = KEY_AT + BUCKET_BYTES;
+    const isNext = this.#view.getUint8(next + numberAt) === this.#view.getUint8(first + numberAt) + distance;
+    return isNext && this.#isSame64(first + ATTEMPT_AT, next + ATTEMPT_AT);
+  }
+
+  #isSame64(a: number, b: number): boolean {
+    const view = this.#view;
+    return view.getInt32(a) === view.getInt32(b) && view.getInt32(a + 4) === view.getInt32(b + 4);
+  }
+}

@@ -1,0 +1,46 @@
+/** Fences and purges: see Store.fence() and Store.purge(). */
+
+import { segmentCounters } from '@mendlog/core';
+import { overlapOf } from '../index/digest-tree.js';
+import type { Partition } from '../index/partition.js';
+import { recordsOfSegment } from '../index/records.js';
+import { removeRecords } from './remove-records.js';
+
+/** Passing over a row without tombstones costs about this share of purging one. */
+const PASSED_ROW_COST = 1 / 64;
+
+export function raiseFence({ row }: Partition, counter: number): void {
+  row.fencedTo = Math.max(row.fencedTo, counter);
+  row.head = Math.max(row.head, counter);
+}
+
+export function purgePartition(partition: Partition, counter: number): void {
+  const { row, digests } = partition;
+  if (counter <= row.purgedTo) return;
+  const knowsAll = row.fencedTo >= counter;
+  const counters = overlapOf(partition.visible, { from: knowsAll ? row.purgedTo + 1 : 0, to: counter });
+  for (const [segment, { hasHadTombstones }] of digests.within(counters)) {
+    if (knowsAll && !hasHadTombstones) continue;
+    const records = recordsOfSegment(partition, segment, counters);
+    removeRecords(partition, knowsAll ? records.filter(({ run }) => run.kind === 'tombstone') : records);
+  }
+  raiseFence(partition, counter);
+  row.purgedTo = counter;
+}
+
+/** How far one command should purge. The proof that allows a purge also allows every lower one. */
+export function purgeStepEnd(
+  { row, digests, visible }: Partition,
+  counter: number,
+  stepRows: number,
+): number {
+  if (row.fencedTo < counter) return counter;
+  let cost = 0;
+  for (const [segment, { hasHadTombstones }] of digests.within(
+    overlapOf(visible, { from: row.purgedTo + 1, to: counter }),
+  )) {
+    cost += hasHadTombstones ? 1 : PASSED_ROW_COST;
+    if (cost >= stepRows) return Math.min(counter, segmentCounters(segment).to);
+  }
+  return counter;
+}

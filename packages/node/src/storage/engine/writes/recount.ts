@@ -1,0 +1,29 @@
+/**
+ * Recomputes digest rows from their records. The hash of a corrupt record may be unknown, and then counts as zero. So
+ * the digests show what a listing shows, and differ from those of an intact replica.
+ */
+
+import { addSum } from '../index/digest-sum.js';
+import type { Partition } from '../index/partition.js';
+import { hashesOf, recordsOfSegment, sumOfHashes } from '../index/records.js';
+import type { StoreState } from '../index/store-state.js';
+
+/** Returns false if the row was wrong although no corrupt record explains it. */
+export function recount(state: StoreState, partition: Partition, segment: number): boolean {
+  const { digests, staleSegments } = partition;
+  const hashes = hashesOf(partition, recordsOfSegment(partition, segment));
+  staleSegments.delete(segment);
+  const row = digests.segments.get(segment);
+  if (row === undefined) return true;
+  const excess = addSum([...row.sum], sumOfHashes(hashes), -1);
+  if (row.isPartial === hashes.isPartial && excess.every((number) => number === 0)) return true;
+  const isExplained = row.isPartial || hashes.isPartial;
+  digests.segments.edit(segment).isPartial = hashes.isPartial;
+  digests.subtract(segment, excess);
+  state.changed(partition);
+  return isExplained;
+}
+
+export function recountStale(state: StoreState, partition: Partition): void {
+  for (const segment of partition.staleSegments) recount(state, partition, segment);
+}

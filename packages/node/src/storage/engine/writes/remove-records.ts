@@ -1,0 +1,81 @@
+/** Takes records out of the indexes, and marks them as dead in their blocks. */
+
+import { compareVersions } from '@mendlog/core';
+import { type Block, hasPutKey, isMostlyDead, type Located, markDead } from '../blocks/block.js';
+import { SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.js';
+import { segmentOf } from '../index/digest-tree.js';
+import type { Partition } from '../index/partition.js';
+import { keyNameOf } from '../index/put-rows.js';
+import { frameOf, hashesOf, putKeysOf, type RecordHashes, sumOfHashes } from '../index/records.js';
+
+/** Removes records of one segment with their keys. */
+export function removeRecords(partition: Partition, records: readonly Located[]): void {
+  removeKeys(partition, records);
+  markRemoved(partition, records);
+}
+
+export function removeKeys(partition: Partition, records: readonly Located[]): void {
+  const { digests, appends, puts } = partition;
+  for (const record of records)
+    if (record.run.kind === 'append')
+      appends.remove(digests.segments.expect(segmentOf(record.counter)).buckets, record);
+  for (const key of putKeysOf(partition, removePutKeys(partition, records)).values()) puts.delete(key);
+}
+
+/** Returns the puts that are corrupt, whose keys remain. */
+export function removePutKeys(partition: Partition, records: readonly Located[]): Located[] {
+  const unread: Located[] = [];
+  for (const record of records) {
+    if (!hasPutKey(record.run)) continue;
+    const frame = frameOf(partition, record, 'scan');
+    if (frame === undefined) {
+      unread.push(record);
+      continue;
+    }
+    const key = keyNameOf(frame);
+    const holder = partition.puts.get(key);
+    if (holder !== undefined && compareVersions(holder, record) === 0) partition.puts.delete(key);
+  }
+  return unread;
+}
+
+/** Removes records of one segment, except for their keys. If they are all that it has, it reads no block. */
+export function markRemoved(partition: Partition, records: readonly Located[], known?: RecordHashes): void {
+  const { digests, blocks, storage } = partition;
+  if (records[0] === undefined) return;
+  const segment = segmentOf(records[0].counter);
+  const row = digests.segments.edit(segment);
+  let { sum } = row;
+  if (records.length < sum[SUM_RECORDS]) {
+    const hashes = known ?? hashesOf(partition, records);
+    sum = sumOfHashes(hashes);
+    row.isPartial ||= hashes.isPartial;
+    if (row.isPartial) partition.staleSegments.add(segment);
+  }
+  const meanBytes = Math.max(0, Math.floor(sum[SUM_BYTES] / records.length));
+  digests.subtract(segment, sum);
+  let block: Block | undefined;
+  for (const [i, record] of records.entries()) {
+    if (block?.id !== record.block.id) block = blocks.edit(record.block.id);
+    markDead(block, record.place, meanBytes);
+    partition.corrupt.delete(record);
+    if (records[i + 1]?.block.id === block.id) continue;
+    if (block.deadRecords === block.records) removeBlock(partition, block);
+    else if (isMostlyDead(block)) storage.toRewrite.set(block.id, partition);
+  }
+}
+
+export function removeBlock(partition: Partition, block: Readonly<Block>): void {
+  const { segments } = partition.digests;
+  const covered = new Set<number>();
+  for (const { counter, records } of block.runs)
+    for (let segment = segmentOf(counter); segment <= segmentOf(counter + records - 1); segment++)
+      covered.add(segment);
+  for (const segment of covered) {
+    const at = segments.get(segment)?.blocks.indexOf(block.id) ?? -1;
+    if (at >= 0) segments.edit(segment).blocks.splice(at, 1);
+  }
+  partition.blocks.delete(block.id);
+  partition.storage.toRewrite.delete(block.id);
+  partition.storage.release(partition, block);
+}

@@ -1,0 +1,80 @@
+/** Trims and discards. The watermark rises at once, and the records leave in steps of whole digest rows. */
+
+import {
+  APPEND_KEY_BYTES,
+  type AppendClaim,
+  compareClaims,
+  DIGEST_LAYOUT,
+  segmentCounters,
+  unpackAppendClaims,
+} from '@mendlog/core';
+import { textOfKey } from '../../bytes/key-text.js';
+import { overlapOf } from '../index/digest-tree.js';
+import type { Partition } from '../index/partition.js';
+import { findRecord, recordsOfSegment } from '../index/records.js';
+import type { StoreState } from '../index/store-state.js';
+import { recountStale } from './recount.js';
+import { markRemoved, removePutKeys, removeRecords } from './remove-records.js';
+
+export function trimPartition(state: StoreState, partition: Partition, counter: number): void {
+  const { row } = partition;
+  row.trimmedTo = Math.max(row.trimmedTo, counter);
+  row.head = Math.max(row.head, counter);
+  state.uncleaned.add(partition);
+  cleanStep(state, partition);
+}
+
+/** Adopts another replica's trimmed retries, and removes their earlier attempts. */
+export function adoptRetried(state: StoreState, partition: Partition, retried: Uint8Array): void {
+  const claims = unpackAppendClaims(retried).filter(
+    ({ version }) => version.counter <= partition.row.trimmedTo,
+  );
+  for (const claim of claims) {
+    const held = partition.appends.claim(textOfKey(claim.id, 0, APPEND_KEY_BYTES));
+    const loser = held !== undefined && compareClaims(claim, held) > 0 && findRecord(partition, held.version);
+    if (loser) removeRecords(partition, [loser]);
+  }
+  state.addRetried(partition, claims);
+}
+
+export function discardPartition(state: StoreState, partition: Partition): void {
+  state.partitions.delete(partition.row.name);
+  partition.row.isDiscarded = true;
+  trimPartition(state, partition, partition.row.head);
+}
+
+/** It changes no decision about later commands, so it is not journaled. */
+export function cleanStep(state: StoreState, partition: Partition): void {
+  const { row, digests, appends } = partition;
+  const uncleaned = { from: row.cleanedTo + 1, to: row.trimmedTo };
+  const retries: AppendClaim[][] = [];
+  row.cleanedTo = row.trimmedTo;
+  for (const [segment, { buckets }] of digests.within(uncleaned)) {
+    const counters = overlapOf(uncleaned, segmentCounters(segment));
+    if (retries.length === state.settings.stepRows) {
+      row.cleanedTo = counters.from - 1;
+      break;
+    }
+    const records = recordsOfSegment(partition, segment, counters);
+    retries.push(appends.trim(buckets, counters));
+    // The key of a corrupt put stays, and is harmless because its version is trimmed.
+    removePutKeys(partition, records);
+    markRemoved(partition, records);
+  }
+  state.addRetried(partition, retries.flat());
+  appends.sweep(row.cleanedTo);
+  recountStale(state, partition);
+  state.changed(partition);
+  if (row.cleanedTo < row.trimmedTo || (row.isDiscarded && deleteSomeKeys(state, partition))) return;
+  state.uncleaned.delete(partition);
+  if (row.isDiscarded) state.forget(partition);
+}
+
+/** Returns false if there were none. */
+function deleteSomeKeys({ settings }: StoreState, { appends, puts }: Partition): boolean {
+  return [appends.rows, puts].some((rows) => {
+    const keys = rows.keys('', settings.stepRows * DIGEST_LAYOUT.segmentSize);
+    for (const key of keys) rows.delete(key);
+    return keys.length > 0;
+  });
+}

@@ -1,0 +1,54 @@
+/** Runs a node on the block store. The disk's MemoryStore follows its commands, for the checks to read. */
+
+import { frameVersion, itemsOf } from '@mendlog/core';
+import type { BlockStore, DecodedCommand } from '@mendlog/node/internal';
+import type { BlockVolume } from '../storage/block-volume.js';
+import { groupsOf, mirrorCommand } from '../storage/mirror-command.js';
+import type { SimProcess } from '../world/process.js';
+import type { World } from '../world/world.js';
+import { type Disk, recordName } from './disk.js';
+import type { StoreObserver } from './store.js';
+
+interface NodeContext {
+  readonly world: World;
+  readonly disk: Disk;
+  readonly process: SimProcess;
+  readonly observer: StoreObserver;
+}
+
+export function openMirrored(volume: BlockVolume, context: NodeContext): BlockStore {
+  const { world, disk, process } = context;
+  return volume.open({
+    process,
+    condition: disk,
+    store: disk.storeOptions,
+    // No journal is corrupted here, so a broken last commit is torn.
+    hasPeers: false,
+    onLoss: (what) => world.violated('I22', `${process.host}: ${what}`),
+    onCommand: (command) => follow(context, command),
+  });
+}
+
+function follow({ disk, process, observer }: NodeContext, decoded: DecodedCommand): void {
+  const { command } = decoded;
+  const wasInSync = disk.isInSync;
+  disk.meta.changes++;
+  if ('partition' in command) disk.meta.partitionChangedMs = process.wallMs();
+  if (command.kind === 'discard') observer.discarded(disk, command.partition);
+  const onRemoved =
+    command.kind === 'purge' || command.kind === 'remove'
+      ? observer.removing(disk, command.partition)
+      : undefined;
+  mirrorCommand(disk, decoded);
+  onRemoved?.();
+  if (command.kind === 'apply') {
+    const groups = groupsOf(decoded);
+    for (const group of groups)
+      for (const frame of itemsOf(group))
+        disk.corrupt.delete(recordName({ partition: group.partition, version: frameVersion(frame) }));
+    observer.stored(disk, groups);
+  }
+  if (command.kind === 'documents' && command.of === 'catalog') observer.catalogStored(disk);
+  if (!wasInSync && disk.isInSync) observer.inSyncStored(disk);
+  disk.announceWrite();
+}

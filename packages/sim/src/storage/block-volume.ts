@@ -1,0 +1,93 @@
+/** All that a block store keeps on a simulated drive, with tiny thresholds that a seed has chosen. */
+
+import { kernel } from '../cluster/disk.js';
+import { type MemoryStoreOptions, MendlogError } from '@mendlog/core';
+import {
+  BlockStore,
+  type BlockStoreOptions,
+  compressBlocks,
+  type DecodedCommand,
+  type EngineSettings,
+} from '@mendlog/node/internal';
+import type { SimProcess } from '../world/process.js';
+import type { Random } from '../world/random.js';
+import type { World } from '../world/world.js';
+import { SimDatabase } from './sim-database.js';
+import { type DriveCondition, driveAccess } from './sim-drive.js';
+import { SimFiles } from './sim-files.js';
+
+interface OpenOptions extends Pick<BlockStoreOptions, 'onLoss' | 'hasPeers'> {
+  readonly process: SimProcess;
+  readonly condition: DriveCondition;
+  readonly store: MemoryStoreOptions;
+  /** Called once for each command that takes effect, however often it is replayed. */
+  readonly onCommand: (command: DecodedCommand) => void;
+}
+
+export class BlockVolume {
+  readonly files: SimFiles;
+  readonly database: SimDatabase;
+  readonly settings: EngineSettings;
+  readonly compresses: boolean;
+  readonly #world: World;
+  #reported = { sequence: 0, index: 0 };
+
+  constructor(world: World, source?: BlockVolume) {
+    this.#world = world;
+    this.files = new SimFiles(source?.files);
+    this.database = new SimDatabase(source?.database);
+    this.settings = source?.settings ?? tinySettings(world.random);
+    this.compresses = source?.compresses ?? world.random.chance(0.5);
+    if (source !== undefined) this.#reported = source.#reported;
+  }
+
+  open({ process, condition, store, onCommand, onLoss, hasPeers }: OpenOptions): BlockStore {
+    const world = this.#world;
+    const access = driveAccess(world, process, condition);
+    return new BlockStore({
+      runtime: process,
+      files: this.files.port(access),
+      database: this.database.port(access),
+      settings: this.settings,
+      kernel: store.kernel,
+      tagKeyOf: store.tagKeyOf,
+      compress: this.compresses ? async (blocks) => compressBlocks(blocks) : undefined,
+      storeId: () => store.storeId,
+      hasPeers,
+      onLoss,
+      onRepair: () => world.count('table repaired'),
+      onFailure(cause) {
+        world.trace.note(process.host, `background work has failed: ${cause}`);
+        if (!(cause instanceof MendlogError) || cause.code === 'INTERNAL')
+          world.violated('I8', `${(cause as Error).stack}`);
+      },
+      onCommand: (command, sequence, index) => {
+        if ((sequence - this.#reported.sequence || index - this.#reported.index) <= 0) return;
+        this.#reported = { sequence, index };
+        onCommand(command);
+      },
+    });
+  }
+
+  /** The process has died. Its unflushed writes stay in the page cache unless the power is cut. */
+  crash(isPowerCut: boolean): void {
+    this.database.crash(this.#world);
+    if (isPowerCut) this.files.cutPower(this.#world);
+  }
+}
+
+function tinySettings(random: Random): EngineSettings {
+  return {
+    pageBytes: 128,
+    checkpointBytes: random.of([2048, 4096, 16_384]),
+    checkpointRows: random.of([12, 60, 1000]),
+    checkpointMs: random.of([500, 2000]),
+    blockBytes: random.of([200, 500]),
+    smallBytes: random.of([1, 100, 200]),
+    stepRows: random.of([1, 3]),
+    bucketRunsMax: random.of([2, 512]),
+    cacheBytes: random.of([1, 10_000, 2 ** 20]),
+    queueBytesMax: 2 ** 24,
+    plentyBytes: 2 ** 20,
+  };
+}

@@ -1,0 +1,133 @@
+/**
+ * The `storage` simulation: one block store, concurrent calls, and every fault of a drive.
+ *
+ *   calls, crashes and corruption --> healing --> a damaged journal, or reclaiming space on a full disk
+ */
+
+import type { World } from '../world/world.js';
+import { textOf } from './compare-stores.js';
+import { STORE_PARTITIONS } from './store-calls.js';
+import { damageBlock, damagedFile, damageRow, findingsOf, heal } from './store-damage.js';
+import { StoreRig } from './store-rig.js';
+
+/** What an uncompressed block adds to a frame, if it has only that one. */
+const RECORD_OVERHEAD_BYTES = 32;
+
+export async function runStorage(world: World): Promise<void> {
+  const { random, scheduler } = world;
+  // With an unknown hash, a corrupt record could lose to another of its version.
+  const hasCollisions = random.chance(0.25);
+  const rig = new StoreRig(world, hasCollisions);
+  const often = (weight: number): number => (random.chance(0.7) ? weight : 0);
+  const weights = {
+    write: 50,
+    other: random.of([4, 15]),
+    check: 2,
+    crash: often(4),
+    shutdown: often(0.5),
+    drive: often(3),
+    renew: often(0.3),
+    row: often(1),
+    block: hasCollisions ? 0 : often(1.5),
+  };
+  rig.check();
+  for (let steps = random.between(60, 250); steps > 0 && world.violations.length === 0; steps--) {
+    await step(rig, random.weighted(weights));
+    await scheduler.sleep(random.unit() * random.of([0, 2, 10, 10, 30, 300]));
+  }
+  if (world.violations.length > 0) return;
+  await heal(rig);
+  rig.check();
+  await (random.chance(0.4) ? damageJournal(rig) : reclaimSpace(rig));
+}
+
+async function step(
+  rig: StoreRig,
+  kind: 'write' | 'other' | 'check' | 'crash' | 'shutdown' | 'drive' | 'renew' | 'row' | 'block',
+): Promise<void> {
+  const { random } = rig.world;
+  switch (kind) {
+    case 'write':
+      return void rig.write();
+    case 'other':
+      return void rig.calls.other(rig.store).catch((cause: unknown) => rig.failed(cause));
+    case 'check':
+      return rig.check();
+    case 'crash':
+      rig.crash();
+      return rig.check();
+    case 'shutdown':
+      await rig.store.close();
+      rig.crash();
+      return rig.check();
+    case 'drive':
+      Object.assign(rig.condition, {
+        failureRate: random.of([0, 0, 0.05, 0.3]),
+        isFull: random.chance(0.15),
+        slowMsMax: random.of([0, 0, 40]),
+      });
+      return rig.world.trace.note('fault', textOf(rig.condition));
+    case 'renew':
+      await heal(rig);
+      rig.mirror.meta.storeId = random.uuid();
+      return await rig.store.deleteJobs([]);
+    default:
+      if (rig.damage !== undefined) await heal(rig);
+      else if (kind === 'row') damageRow(rig);
+      else damageBlock(rig);
+  }
+}
+
+/** The store either has everything, or says that it may not. */
+async function damageJournal(rig: StoreRig): Promise<void> {
+  const { random } = rig.world;
+  for (let writes = random.between(1, 6); writes > 0; writes--) await rig.write();
+  rig.crash();
+  rig.damage = 'journal';
+  const { files } = rig.volume;
+  const kind = random.weighted({ flipped: 6, truncated: 2, missing: 1 });
+  files.damage(random.of(files.names('journal')), (bytes) => {
+    // The last commits are near the start.
+    const end = random.of([1500, bytes.length]);
+    const start = damagedFile(bytes.subarray(0, end), kind, random);
+    return start && kind === 'flipped' ? Buffer.concat([start, bytes.subarray(end)]) : start;
+  });
+  const findings = findingsOf(rig.store);
+  if (findings.length > 0)
+    rig.world.violated('I22', `after a damaged journal, the scrub finds ${textOf(findings[0])}`);
+  rig.note(rig.hasReportedLoss ? 'journal loss reported' : 'journal damage harmless');
+  if (!rig.hasReportedLoss) rig.check();
+}
+
+/** Another program fills the disk. Drops still work, and return the space of their records. */
+async function reclaimSpace(rig: StoreRig): Promise<void> {
+  const { world, volume, mirror, store } = rig;
+  const { files, database, settings } = volume;
+  files.capacityBytes = files.bytes() + 6 * settings.checkpointBytes;
+  await world.scheduler.sleep(2000);
+  for (let writes = world.random.below(20); writes > 0; writes--) await rig.write();
+  files.capacityBytes = files.bytes();
+  for (const partition of STORE_PARTITIONS) {
+    await store.handover.discard(partition);
+    const liveBytes = mirror.flushed
+      .partitions()
+      .reduce((sum, { bytes, records }) => sum + bytes + RECORD_OVERHEAD_BYTES * records, 0);
+    // Up to half of a block may be dead, and with space to spare, some of a file.
+    const bytesMax = liveBytes === 0 ? 0 : 2.1 * liveBytes + settings.checkpointBytes + settings.blockBytes;
+    await world.eventually('I22', () =>
+      files.bytes('.segment') > bytesMax
+        ? `${files.bytes('.segment')} bytes of files hold ${liveBytes}`
+        : undefined,
+    );
+    await world.scheduler.sleep(1500);
+    rig.check();
+  }
+  await store.deleteHints(store.hints({ limit: 1000 }));
+  await world.eventually('I22', () => {
+    const [name] =
+      [...database.tables].find(([table, { length }]) => length > (table.startsWith('metadata') ? 2 : 0)) ??
+      [];
+    return name && `an empty store has rows in the table ${name}`;
+  });
+  rig.note('space reclaimed');
+}

@@ -1,0 +1,48 @@
+/** The delays and failures of a simulated drive, which its files and its database share. */
+
+import { MendlogError } from '@mendlog/core';
+import type { SimProcess } from '../world/process.js';
+import type { Random } from '../world/random.js';
+import type { World } from '../world/world.js';
+
+/** What a fault may change at any time. */
+export interface DriveCondition {
+  /** What a slow drive adds to a flush, at most. */
+  readonly slowMsMax: number;
+  readonly isFull: boolean;
+  /** The share of writes that fail. */
+  readonly failureRate?: number;
+}
+
+/** How a process reaches the drive. */
+export interface DriveAccess {
+  readonly world: World;
+  readonly condition: DriveCondition;
+  /** The time of half a write. It never ends if the process dies. */
+  delay(): Promise<void>;
+  fails(): boolean;
+}
+
+export function driveAccess(world: World, process: SimProcess, condition: DriveCondition): DriveAccess {
+  const { random, scheduler } = world;
+  return {
+    world,
+    condition,
+    delay: () =>
+      new Promise((resolve) => {
+        scheduler.after(0.05 + random.unit() * (3 + condition.slowMsMax / 2), () => process.run(resolve));
+      }),
+    fails: () => (condition.failureRate ?? 0) > 0 && random.chance(condition.failureRate ?? 0),
+  };
+}
+
+export function driveFailure(): MendlogError {
+  return new MendlogError('DISK_FAILED', 'the disk refuses writes: nothing was written');
+}
+
+/** Returns a copy. */
+export function withFlippedBit(bytes: Buffer, random: Random): Buffer {
+  const [copy, at] = [Buffer.from(bytes), random.below(bytes.length)];
+  copy[at] = (copy[at] as number) ^ (1 << random.below(8));
+  return copy;
+}

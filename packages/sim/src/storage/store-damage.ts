@@ -1,0 +1,103 @@
+/** Corrupts a block store, one place at a time, and heals it as the scrub and a peer would. */
+
+import { type IntegrityFinding, packItems } from '@mendlog/core';
+import type { BlockStore } from '@mendlog/node/internal';
+import type { Random } from '../world/random.js';
+import { textOf } from './compare-stores.js';
+import { withFlippedBit } from './sim-drive.js';
+import type { StoreRig } from './store-rig.js';
+
+const ROW_TABLES = [
+  'metadata',
+  'metadata copy',
+  'blocks',
+  'blocks copy',
+  'segments',
+  'spans',
+  'appends',
+  'puts',
+];
+/** No random write has this source. */
+const FROM_PEER = { purgedTo: 0 };
+
+export function findingsOf(store: BlockStore): IntegrityFinding[] {
+  return Array.from({ [Symbol.iterator]: () => store.integrity.checkSteps() }).flatMap(
+    ({ findings }) => findings,
+  );
+}
+
+/** Keys are corrupted only while the store is down, since only a start verifies their order. */
+export function damageRow(rig: StoreRig): void {
+  const { random } = rig.world;
+  const part = random.of(['key', 'value'] as const);
+  if (part === 'key') rig.crash();
+  if (
+    !rig.volume.database.flipBit(
+      random.of(part === 'key' ? [...ROW_TABLES, 'contents'] : ROW_TABLES),
+      part,
+      random,
+    )
+  )
+    return;
+  rig.damage = 'row';
+  rig.note(`corrupt row ${part}`);
+}
+
+export function damageBlock(rig: StoreRig): void {
+  const { world, volume } = rig;
+  const { random } = world;
+  const names = volume.files.names('.segment');
+  const kind =
+    names.length === 0
+      ? 'small block'
+      : random.of(['small block', 'flipped', 'flipped', 'truncated', 'missing', 'unreadable'] as const);
+  rig.damage = 'block';
+  rig.note(`corrupt block: ${kind}`);
+  if (kind === 'small block') volume.database.flipBit('contents', 'value', random);
+  else if (kind === 'unreadable') for (const name of names) volume.files.unreadable.add(name);
+  else volume.files.damage(random.of(names), (bytes) => damagedFile(bytes, kind, random));
+  if (volume.compresses || (kind !== 'flipped' && kind !== 'small block') || random.chance(0.5)) return;
+  const { length } = findingsOf(rig.store);
+  if (length > 1) world.violated('I22', `a flipped bit has cost ${length} uncompressed records`);
+}
+
+export function damagedFile(
+  bytes: Buffer,
+  kind: 'flipped' | 'truncated' | 'missing',
+  random: Random,
+): Buffer | undefined {
+  if (kind === 'missing') return undefined;
+  return kind === 'flipped' ? withFlippedBit(bytes, random) : bytes.subarray(0, random.below(bytes.length));
+}
+
+/** Ends all faults of the drive. Afterwards nothing on it is corrupt. */
+export async function heal(rig: StoreRig): Promise<void> {
+  const { world, volume, mirror } = rig;
+  // Only a damaged block may need a peer.
+  const hasPeer = rig.damage === 'block' && volume.files.unreadable.size === 0;
+  Object.assign(rig.condition, { failureRate: 0, isFull: false, slowMsMax: 0 });
+  volume.files.unreadable.clear();
+  rig.note('healing');
+  const attempt = async (): Promise<string | undefined> => {
+    const { store } = rig;
+    await store.deleteHints(store.hints({ limit: 1000 }).filter(({ isDamaged }) => isDamaged && hasPeer));
+    await store.cleaned();
+    const findings = findingsOf(store);
+    for (const finding of findings) {
+      if (finding.kind === 'index' && rig.damage !== 'row') world.violated('I22', finding.what);
+      if (finding.kind !== 'record' || !hasPeer) continue;
+      const { partition, version } = finding;
+      await store.apply(
+        [packItems(partition, mirror.flushed.readVersions(partition, [version], 1))],
+        [],
+        FROM_PEER,
+      );
+      world.count('record repaired');
+    }
+    // The first may follow a failure, and then compacts nothing.
+    for (let i = 0; i < 2; i++) await store.checkpoint();
+    return findings.length > 0 ? `the scrub finds ${textOf(findings[0])}` : undefined;
+  };
+  await world.eventually('I22', () => attempt().catch((cause: unknown) => `a call fails: ${cause}`), 15_000);
+  rig.damage = undefined;
+}

@@ -1,0 +1,179 @@
+/** One block store on a simulated drive, beside the MemoryStore that says what it has to hold. */
+
+import {
+  type ApplyResult,
+  type ArrivalCursor,
+  codeOf,
+  decodeFrame,
+  formatVersion,
+  frameVersion,
+  itemsOf,
+  type TailRecord,
+} from '@mendlog/core';
+import type { BlockStore } from '@mendlog/node/internal';
+import { Disk } from '../cluster/disk.js';
+import { SimProcess } from '../world/process.js';
+import type { World } from '../world/world.js';
+import { BlockVolume } from './block-volume.js';
+import { differenceOfStores, textOf } from './compare-stores.js';
+import { groupsOf, mirrorCommand } from './mirror-command.js';
+import { StoreCalls } from './store-calls.js';
+
+const NOTHING_WRITTEN: readonly unknown[] = ['DISK_FULL', 'DISK_FAILED', 'CLOSED', 'OVERLOADED'];
+
+export class StoreRig {
+  readonly world: World;
+  readonly volume: BlockVolume;
+  readonly mirror: Disk;
+  readonly calls: StoreCalls;
+  readonly condition = { slowMsMax: 0, isFull: false, failureRate: 0 };
+  /** What is damaged and not yet healed. */
+  damage: 'block' | 'row' | 'journal' | undefined;
+  hasReportedLoss = false;
+  #running: { readonly store: BlockStore; readonly process: SimProcess } | undefined;
+  /** The writes that have not been acknowledged, by their contents. */
+  readonly #writes = new Map<string, { isRefused: boolean; result?: ApplyResult | undefined }>();
+  /** A reader that keeps its cursor through everything, and the places at which it has seen each record. */
+  #cursor: ArrivalCursor | undefined;
+  readonly #tailed = new Set<string>();
+
+  constructor(world: World, hasCollisions: boolean) {
+    this.world = world;
+    this.volume = new BlockVolume(world);
+    this.mirror = new Disk(world);
+    this.calls = new StoreCalls(world.random, this.mirror.flushed, hasCollisions);
+  }
+
+  /** Opens it if necessary, which a failing drive may interrupt. */
+  get store(): BlockStore {
+    while (this.#running === undefined) {
+      const process = new SimProcess(this.world, 'store');
+      try {
+        this.#running = { process, store: this.#open(process) };
+      } catch (cause) {
+        if (this.condition.failureRate === 0 || codeOf(cause) !== 'DISK_FAILED') throw cause;
+        this.world.count('start interrupted');
+      }
+    }
+    return this.#running.store;
+  }
+
+  crash(isPowerCut = this.world.random.chance(0.6)): void {
+    this.note(isPowerCut ? 'power cut' : 'crash');
+    this.#running?.process.exit();
+    this.#running = undefined;
+    this.volume.crash(isPowerCut);
+  }
+
+  note(event: string): void {
+    this.world.count(event);
+    this.world.trace.note('fault', event);
+  }
+
+  /** Resolves to whether it was acknowledged. */
+  async write(): Promise<boolean> {
+    const { groups, hints, source } = this.calls.write();
+    const name = textOf([groups, source]);
+    if (this.#writes.has(name)) return false;
+    const write: { isRefused: boolean; result?: ApplyResult } = { isRefused: false };
+    this.#writes.set(name, write);
+    try {
+      const result = await this.store.apply(groups, hints, source);
+      this.#writes.delete(name);
+      this.world.count('write ok');
+      const [actual, expected] = [result, write.result].map(
+        (one) =>
+          one && [one.added, ...[...one.trimmed, ...one.fenced, ...one.purged].map(textOf).sort()].join(),
+      );
+      if (actual !== expected)
+        this.world.violated('I22', `a write resulted in ${actual} instead of ${expected}`);
+      return true;
+    } catch (cause) {
+      this.failed(cause);
+      write.isRefused = NOTHING_WRITTEN.includes(codeOf(cause));
+      if (write.isRefused && write.result !== undefined)
+        this.world.violated('I22', 'a stored write was refused');
+      return false;
+    }
+  }
+
+  failed(cause: unknown): void {
+    const code = codeOf(cause);
+    this.world.count(`call failed: ${code}`);
+    if (
+      !NOTHING_WRITTEN.includes(code) &&
+      code !== 'WRITE_TIMEOUT' &&
+      !(code === 'LOG_DAMAGED' && this.damage === 'row')
+    )
+      this.world.violated('I22', `a call has failed: ${(cause as Error).stack}`);
+  }
+
+  check(): void {
+    const { store } = this;
+    try {
+      const comparison = { mayBeCorrupt: this.damage === 'block', keys: this.calls.someKeys() };
+      const difference = differenceOfStores(store, this.mirror.flushed, comparison) ?? this.#checkTail(store);
+      if (difference !== undefined) this.world.violated('I22', difference);
+      this.world.count('store compared');
+    } catch (cause) {
+      if (this.damage !== 'row') throw cause;
+      this.failed(cause);
+    }
+  }
+
+  /** Every record is where the reader has seen it, so it has skipped none and its cursors stay valid. */
+  #checkTail(store: BlockStore): string | undefined {
+    if (this.damage === 'block') return undefined;
+    const placeOf = ({ partition, frame, arrival, ordinal }: TailRecord): string =>
+      `${partition}/${formatVersion(frameVersion(frame))} at ${arrival}.${ordinal}`;
+    for (let atEnd = false; !atEnd; ) {
+      const after = this.#cursor && { after: { ...this.#cursor, storeId: store.storeId } };
+      const page = store.tail({ ...after, recordsMax: this.world.random.of([3, 40]), bytesMax: 2000 });
+      for (const place of page.records.map(placeOf)) {
+        if (this.#tailed.has(place)) return `a tail repeats ${place}`;
+        this.#tailed.add(place);
+      }
+      this.#cursor = page.cursor;
+      atEnd = page.atEnd;
+    }
+    const all = store.tail({ recordsMax: 2 ** 20, bytesMax: 2 ** 30 }).records.map(placeOf);
+    const expected = this.mirror.flushed.partitions().reduce((sum, { records }) => sum + records, 0);
+    if (all.length !== expected) return `a tail has ${all.length} of ${expected} records`;
+    const missed = all.find((place) => !this.#tailed.has(place));
+    return missed && `a tail has missed ${missed}`;
+  }
+
+  #open(process: SimProcess): BlockStore {
+    const { world, mirror, condition } = this;
+    return this.volume.open({
+      process,
+      condition,
+      store: mirror.storeOptions,
+      hasPeers: this.damage === 'journal',
+      onLoss: (what) => {
+        this.hasReportedLoss = true;
+        if (this.damage !== 'journal') world.violated('I22', what);
+      },
+      onCommand: (decoded) => {
+        const { command } = decoded;
+        if (world.trace.isOn)
+          world.trace.note(
+            'store',
+            textOf([
+              command,
+              groupsOf(decoded).map((group) =>
+                [...itemsOf(group)].map((frame) => ({ ...decodeFrame(frame), value: undefined })),
+              ),
+            ]),
+          );
+        const result = mirrorCommand(mirror, decoded);
+        const write =
+          command.kind === 'apply'
+            ? this.#writes.get(textOf([groupsOf(decoded), command.source]))
+            : undefined;
+        if (write?.isRefused) world.violated('I22', 'a refused write was stored');
+        if (write !== undefined) write.result = result;
+      },
+    });
+  }
+}

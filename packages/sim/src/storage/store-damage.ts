@@ -52,6 +52,7 @@ export function damageBlock(rig: StoreRig): void {
       ? 'small block'
       : random.of(['small block', 'flipped', 'flipped', 'truncated', 'missing', 'unreadable'] as const);
   rig.damage = 'block';
+  rig.mayHaveMoved = true;
   rig.note(`corrupt block: ${kind}`);
   if (kind === 'small block') volume.database.flipBit('contents', 'value', random);
   else if (kind === 'unreadable') for (const name of names) volume.files.unreadable.add(name);

@@ -30,6 +30,7 @@ export class StoreRig {
   /** What is damaged and not yet healed. */
   damage: 'block' | 'row' | 'journal' | undefined;
   hasReportedLoss = false;
+  mayHaveMoved = false;
   #running: { readonly store: BlockStore; readonly process: SimProcess } | undefined;
   /** The writes that have not been acknowledged, by their contents. */
   readonly #writes = new Map<string, { isRefused: boolean; result?: ApplyResult | undefined }>();
@@ -139,7 +140,11 @@ export class StoreRig {
     const all = store.tail({ recordsMax: 2 ** 20, bytesMax: 2 ** 30 }).records.map(placeOf);
     const expected = this.mirror.flushed.partitions().reduce((sum, { records }) => sum + records, 0);
     if (all.length !== expected) return `a tail has ${all.length} of ${expected} records`;
-    const missed = all.find((place) => !this.#tailed.has(place));
+    // A replay that finds a record corrupt stores a duplicate that it had ignored, so that record moves.
+    const nameOf = (place: string): string =>
+      this.mayHaveMoved ? place.slice(0, place.indexOf(' ')) : place;
+    const tailed = new Set([...this.#tailed].map(nameOf));
+    const missed = all.find((place) => !tailed.has(nameOf(place)));
     return missed && `a tail has missed ${missed}`;
   }
 

@@ -33,6 +33,7 @@ import { versionOf } from './blocks/block.js';
 import { checkFrames, type Frames } from './encoding/frames.js';
 import { higherKey } from './index/append-index.js';
 import type { Partition } from './index/partition.js';
+import { corruptPositions } from './index/records.js';
 import type { StoreState } from './index/store-state.js';
 import type { ApplyCommand, Command, DocumentKind } from './journal/commands.js';
 import { scrubSteps } from './maintenance/scrub.js';
@@ -255,7 +256,7 @@ export class BlockStore extends StoreReads implements Store {
 
   async #apply(
     all: readonly PackedGroup[],
-    fields: Omit<ApplyCommand, 'kind' | 'groups'>,
+    fields: Omit<ApplyCommand, 'kind' | 'groups' | 'repairs'>,
   ): Promise<ApplyResult> {
     const packed = all.filter(({ ends }) => ends.length > 0);
     let to = 0;
@@ -266,7 +267,9 @@ export class BlockStore extends StoreReads implements Store {
       to += ends.length;
       return { partition, to, adopting: this.#adopting.get(partition) ?? 0 };
     });
-    return ((await this.#submit({ kind: 'apply', groups, ...fields }, packed)) as Applied).result;
+    const { partitions } = this.state;
+    const repairs = packed.flatMap((group) => corruptPositions(partitions.get(group.partition), group));
+    return ((await this.#submit({ kind: 'apply', groups, repairs, ...fields }, packed)) as Applied).result;
   }
 
   #put(of: DocumentKind, entries: readonly (readonly [string, unknown])[]): Promise<void> {

@@ -138,15 +138,15 @@ export class CommitQueue {
   }
 
   async #write(batch: readonly Waiting[]): Promise<number> {
-    const { journal, checkpointer, reserve } = this.#options;
+    const { state, journal, checkpointer, reserve } = this.#options;
     const [commands, hasRecords] = [batch.map(({ encoded }) => encoded), batch.some((one) => one.hasRecords)];
     try {
       return await journal.write(commands, hasRecords);
     } catch (cause) {
       if (hasRecords || codeOf(cause) !== 'DISK_FULL') throw cause;
       // After a checkpoint, the journal starts over in space that it already has.
-      await checkpointer.run();
-      await reserve.release();
+      await checkpointer.run().catch(() => {});
+      await reserve.free(totalBytes(commands) + state.settings.checkpointBytes / 4);
       return await journal.write(commands, hasRecords);
     }
   }

@@ -26,6 +26,7 @@ export class SegmentFiles<Owner> {
   liveBytes = 0;
   readonly #files = new Map<number, SegmentFile<Owner>>();
   readonly #withDeadBytes = new Set<SegmentFile<Owner>>();
+  readonly #pinned = new Set<number>();
   #lastNumber = 0;
 
   constructor(sizes: ReadonlyMap<string, number>) {
@@ -72,6 +73,20 @@ export class SegmentFiles<Owner> {
       return deadBytes > deadBytesMax;
     });
     return files.slice(0, last + 1);
+  }
+
+  /** Until the next checkpoint, a crash could bring back blocks of this file that no journaled command removes. */
+  pin(number: number): void {
+    this.#pinned.add(number);
+  }
+
+  isPinned({ number }: SegmentFile<Owner>): boolean {
+    // @mutation rewritten-file-deleted-early
+    return this.#pinned.has(number);
+  }
+
+  unpinAll(): void {
+    this.#pinned.clear();
   }
 
   forget(file: SegmentFile<Owner>): void {

@@ -3,14 +3,17 @@
 import {
   compareVersions,
   formatVersion,
+  frameVersion,
   type IndexRange,
+  itemsOf,
+  type PackedGroup,
   packItems,
   segmentCounters,
   TAG_BYTES,
   type Version,
   type VersionRange,
 } from '@mendlog/core';
-import { type Located, liveRecords, versionOf } from '../blocks/block.js';
+import { type Located, liveRecords, positionOf, versionOf } from '../blocks/block.js';
 import type { Access } from '../blocks/block-reader.js';
 import { type DigestSum, sumOfTags } from './digest-sum.js';
 import { overlapOf, segmentOf } from './digest-tree.js';
@@ -116,4 +119,13 @@ export function putKeysOf({ puts }: Partition, versions: readonly Version[]): Ma
     if (keys.size === wanted.size) break;
   }
   return keys;
+}
+
+/** The positions of the records that are marked as corrupt and have the version of one of these frames. */
+export function corruptPositions(partition: Partition | undefined, group: PackedGroup): number[] {
+  if (partition === undefined || partition.corrupt.size === 0) return [];
+  return Array.from(itemsOf(group), frameVersion)
+    .filter((version) => partition.corrupt.has(version))
+    .flatMap((version) => findRecord(partition, version) ?? [])
+    .map(positionOf);
 }

@@ -55,6 +55,8 @@ export interface ApplyCommand {
   readonly groups: readonly CommandGroup[];
   readonly hints: readonly HintBatch[];
   readonly source: RecordSource;
+  /** The positions of the corrupt records that it repairs. A replay may find them readable, but must replace them too. */
+  readonly repairs: readonly number[];
   /** Set if the frames are placeholders: the hashes that they stand for. */
   readonly tags?: Uint8Array;
 }

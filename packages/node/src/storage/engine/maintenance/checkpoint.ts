@@ -20,6 +20,7 @@ import type { Journal } from '../journal/journal.js';
 import type { RowChange } from '../ports/database.js';
 import type { Files } from '../ports/files.js';
 import type { FrozenRows } from '../tables/tables.js';
+import type { DiskReserve } from './disk-reserve.js';
 import {
   type EncodedPending,
   inParts,
@@ -35,6 +36,7 @@ export interface CheckpointOptions {
   readonly files: Files;
   readonly state: StoreState;
   readonly journal: Journal;
+  readonly reserve: DiskReserve;
   /** Without it, blocks stay uncompressed. */
   readonly compress: Compress | undefined;
 }
@@ -88,13 +90,21 @@ export async function writeCheckpoint(
     await commitRows(options, frozen, written);
   } catch (cause) {
     frozen.end(false);
-    // A commit that a crash could revive refers to the new files. They go after the next checkpoint.
+    // A commit that a crash could revive refers to the new files.
     // @mutation files-of-doubtful-commit-deleted
     if (codeOf(cause) !== 'WRITE_TIMEOUT') await deleteFiles(options, created);
+    else for (const file of created) segments.pin(file.number);
+    // A replay would find their records corrupt, and then remove them again. So a drop makes room for the checkpoint.
+    if (codeOf(cause) === 'DISK_FULL')
+      await deleteFiles(
+        options,
+        segments.dead().filter((file) => !segments.isPinned(file)),
+      );
     throw cause;
   }
   frozen.end(true);
   journal.checkpointed = sequence;
+  segments.unpinAll();
   for (const block of written) adopt(state, block);
   // @mutation files-deleted-before-their-checkpoint
   await deleteFiles(options, dead);
@@ -138,7 +148,7 @@ async function readBlocks(
 }
 
 async function writeBlocks(
-  { files, state }: CheckpointOptions,
+  { files, state, reserve }: CheckpointOptions,
   blocks: readonly EncodedPending[],
   created: SegmentFile<Partition>[],
 ): Promise<WrittenBlock[]> {
@@ -156,6 +166,7 @@ async function writeBlocks(
       written.push({ ...one, stored: { ...one.format, file: file.number, offset } });
       offset += storedBytesOf(one.format);
     }
+    await reserve.free(file.bytes + state.settings.pageBytes);
     // @mutation commit-before-file-is-flushed
     await files.create(segmentName(file.number), chunks);
   }
@@ -165,13 +176,15 @@ async function writeBlocks(
 }
 
 async function commitRows(
-  { runtime, state }: CheckpointOptions,
+  { runtime, state, reserve }: CheckpointOptions,
   frozen: FrozenRows,
   written: readonly WrittenBlock[],
 ): Promise<void> {
   const changes: RowChange[] = [];
   for (const source of [frozen.changes(), changesOfBlocks(written)])
     for (const change of source) if (changes.push(change) % TURN_ROWS === 0) await runtime.nextIteration();
+  // The database copies each page that it changes.
+  await reserve.free(2 * changes.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0));
   await state.tables.database.commit(changes);
 }
 

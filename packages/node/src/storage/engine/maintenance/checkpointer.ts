@@ -4,11 +4,9 @@ import { codeOf, MendlogError } from '@mendlog/core';
 import type { SegmentFile } from '../blocks/segment-files.js';
 import type { Partition } from '../index/partition.js';
 import { type CheckpointOptions, writeCheckpoint } from './checkpoint.js';
-import type { DiskReserve } from './disk-reserve.js';
 import { rewriteBlock } from './rewrite-blocks.js';
 
 export interface CheckpointerOptions extends CheckpointOptions {
-  readonly reserve: DiskReserve;
   /** Nothing is lost, and it is retried. */
   readonly onFailure: (cause: unknown) => void;
 }
@@ -52,7 +50,7 @@ export class Checkpointer {
   runIfDue(): void {
     const { state, reserve } = this.#options;
     const isOld = this.#hasChanges && (this.#idleMs >= state.settings.checkpointMs || this.#isShort);
-    if (isOld || this.#failure !== undefined || reserve.isMisfit || this.#hasGarbage) this.#start();
+    if (isOld || this.#failure !== undefined || reserve.needsAdjusting || this.#hasGarbage) this.#start();
   }
 
   /** With `saves`, a last checkpoint spares the next start a replay. Never rejects. */
@@ -89,14 +87,10 @@ export class Checkpointer {
   }
 
   async #cycle(): Promise<void> {
-    const { runtime, files, state, reserve, onFailure } = this.#options;
+    const { runtime, reserve, onFailure } = this.#options;
     let compacted: SegmentFile<Partition>[] = [];
     try {
       await this.#rewriteBlocks();
-      const neededBytes =
-        state.storage.memtable.bytes + this.#budgetBytes + state.settings.checkpointBytes / 4;
-      if (files.freeBytes() < neededBytes || codeOf(this.#failure?.cause) === 'DISK_FULL')
-        await reserve.release();
       // A failed command may have left the state half changed.
       if (this.#isStopped) return;
       compacted = this.#filesToCompact();

@@ -13,11 +13,9 @@ interface CleanerOptions {
   readonly onBroken: (cause: unknown) => void;
 }
 
-const RETRY_MS = 1000;
-
 export class Cleaner {
   readonly #options: CleanerOptions;
-  readonly #stopping = new AbortController();
+  #isStopped = false;
   #running: Promise<void> | undefined;
 
   constructor(options: CleanerOptions) {
@@ -31,20 +29,20 @@ export class Cleaner {
   }
 
   async stop(): Promise<void> {
-    this.#stopping.abort();
+    this.#isStopped = true;
     await this.#running;
   }
 
   async #clean(): Promise<void> {
     const { runtime, state, checkpointer } = this.#options;
-    const { signal } = this.#stopping;
     while (state.uncleaned.size > 0)
       for (const partition of state.uncleaned) {
         await runtime.nextIteration();
-        if (signal.aborted) return;
+        // It goes on if that fails, because on a full disk only removals can make room.
         if (state.tables.changedRows >= state.settings.checkpointRows)
-          await checkpointer.run().catch(() => runtime.pause(RETRY_MS, signal));
-        else if (state.uncleaned.has(partition)) cleanStep(state, partition);
+          await checkpointer.run().catch(() => {});
+        if (this.#isStopped) return;
+        if (state.uncleaned.has(partition)) cleanStep(state, partition);
       }
     this.#running = undefined;
   }

@@ -47,7 +47,10 @@ export function rewriteBlock({ storage, settings }: StoreState, partition: Parti
     merged.flatMap(({ frames }) => frames),
   );
   const frames = { bytes: packed.bytes, ends: packed.ends, tags: partition.hash(packed) };
-  for (const { block } of merged) removeBlock(partition, block);
+  for (const { block } of merged) {
+    if (block.stored !== undefined) storage.segments.pin(block.stored.file);
+    removeBlock(partition, block);
+  }
   const block = storage.memtable.create(partition, id);
   for (const [i, { run, counter }] of merged.flatMap(({ records }) => records).entries()) {
     // @mutation rewrite-shifts-positions

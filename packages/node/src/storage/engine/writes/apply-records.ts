@@ -13,7 +13,7 @@ import {
   type RecordSource,
   rangeOfCounters,
 } from '@mendlog/core';
-import { hasPutKey, type Located, type Run, versionOf } from '../blocks/block.js';
+import { hasPutKey, type Located, positionOf, type Run, versionOf } from '../blocks/block.js';
 import { type HashedFrames, tagAt } from '../encoding/frames.js';
 import { segmentOf } from '../index/digest-tree.js';
 import { keyOfRun } from '../index/key-runs.js';
@@ -47,7 +47,7 @@ export function applyRecords(state: StoreState, command: ApplyCommand, frames: H
   let from = 0;
   for (const group of command.groups) {
     const partition = state.change(group.partition);
-    const write = writes.get(partition) ?? new PartitionWrite(partition, command.source, group.adopting);
+    const write = writes.get(partition) ?? new PartitionWrite(partition, command, group.adopting);
     writes.set(partition, write);
     while (from < group.to) {
       const run = runs.at(from, group.to);
@@ -93,13 +93,15 @@ class PartitionWrite {
   fenced: ApplyResult['fenced'][number] | undefined;
   purged: ApplyResult['purged'][number] | undefined;
   readonly #source: RecordSource;
+  readonly #repairs: readonly number[];
   readonly #fencedTo: number;
   readonly #purgedTo: number;
   /** No record has a higher counter. */
   #highest: number;
   #hasReplacedHighest = false;
 
-  constructor(partition: Partition, source: RecordSource, adopting: number) {
+  constructor(partition: Partition, { source, repairs }: ApplyCommand, adopting: number) {
+    this.#repairs = repairs;
     this.partition = partition;
     this.#source = source;
     this.#purgedTo = Math.max(partition.row.purgedTo, adopting);
@@ -207,7 +209,9 @@ class PartitionWrite {
   #beats({ frames, from, run }: FrameRun, present: Located): boolean {
     const order = compareTags(tagAt(frames.tags, from), hashesOf(this.partition, [present]).tags);
     if (run.placeholder !== undefined) return order > 0 && this.#isCorrupt(present);
-    return order > 0 || (order === 0 && this.#isCorrupt(present));
+    return (
+      order > 0 || (order === 0 && (this.#isCorrupt(present) || this.#repairs.includes(positionOf(present))))
+    );
   }
 
   #isCorrupt(record: Located): boolean {

@@ -80,6 +80,19 @@ const REPLICATION_LAYERS = [
   'assembly',
 ];
 
+const ENGINE_LAYERS = [
+  'ports',
+  'tables',
+  'encoding',
+  'journal',
+  'blocks',
+  'index',
+  'writes',
+  'reads',
+  'maintenance',
+  'system',
+];
+
 const words = { npm, 'node:*': '^node:|^[a-z0-9_/]+$' };
 
 module.exports = {
@@ -108,6 +121,16 @@ module.exports = {
     },
     ...layers('packages/node/src', NODE_LAYERS),
     ...layers('packages/node/src/replication', REPLICATION_LAYERS),
+    ...layers('packages/node/src/storage/engine', ENGINE_LAYERS),
+    {
+      name: 'engine-uses-only-ports',
+      comment: 'The simulator runs this code, so only engine/system reaches files, LMDB and the clock.',
+      severity: 'error',
+      from: { path: '^packages/node/src/storage/engine/(?!system/)' },
+      to: {
+        path: '^(fs|worker_threads|timers)(/|$)|node_modules/lmdb/|/engine/system/|/(system-runtime|environment)\\.',
+      },
+    },
     {
       name: 'replication-uses-only-ports',
       comment:

@@ -1,6 +1,5 @@
 /** All that a block store keeps on a simulated drive, with tiny thresholds that a seed has chosen. */
 
-import { kernel } from '../cluster/disk.js';
 import { type MemoryStoreOptions, MendlogError } from '@mendlog/core';
 import {
   BlockStore,
@@ -86,7 +85,7 @@ function tinySettings(random: Random): EngineSettings {
     smallBytes: random.of([1, 100, 200]),
     stepRows: random.of([1, 3]),
     bucketRunsMax: random.of([2, 512]),
-    cacheBytes: random.of([1, 10_000, 2 ** 20]),
+    cacheBytes: random.of([2000, 20_000, 2 ** 20]),
     queueBytesMax: 2 ** 24,
     plentyBytes: 2 ** 20,
   };

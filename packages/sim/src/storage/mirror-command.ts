@@ -20,8 +20,8 @@ export interface Mirror {
 export function groupsOf({ command, frames }: DecodedCommand): PackedGroup[] {
   if (command.kind !== 'apply') return [];
   const items = [...itemsOf({ partition: '', ...frames })];
-  return command.groups.map(({ partition, to }, i) =>
-    packItems(partition, items.slice(command.groups[i - 1]?.to ?? 0, to)),
+  return command.groups.map(([partition, to], i) =>
+    packItems(partition, items.slice(command.groups[i - 1]?.[1] ?? 0, to)),
   );
 }
 
@@ -33,7 +33,7 @@ export function mirrorCommand(
   const { command } = decoded;
   switch (command.kind) {
     case 'apply': {
-      const adopting = new Map(command.groups.map((group) => [group.partition, group.adopting]));
+      const adopting = new Map(command.groups.map(([partition, , counter]) => [partition, counter]));
       return flushed.applyNow(groupsOf(decoded), command.hints, command.source, adopting);
     }
     case 'trim':

@@ -101,6 +101,17 @@ export class SimFiles {
         this.#files.set(name, { ...this.#file(name), durable: this.#file(name).visible });
         this.#flushNames();
       },
+      truncate: async (name, bytes) => {
+        await delay();
+        if (fails()) throw driveFailure();
+        const file = this.#file(name);
+        this.#files.set(name, {
+          ...file,
+          visible: file.visible.subarray(0, bytes),
+          durable: file.durable.subarray(0, bytes),
+        });
+        world.count('journal shrunk');
+      },
       remove: async (name) => {
         await delay();
         if (fails()) throw driveFailure();

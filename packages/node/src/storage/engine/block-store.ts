@@ -35,7 +35,7 @@ import { higherKey } from './index/append-index.js';
 import type { Partition } from './index/partition.js';
 import { corruptPositions } from './index/records.js';
 import type { StoreState } from './index/store-state.js';
-import type { ApplyCommand, Command, DocumentKind } from './journal/commands.js';
+import type { ApplyCommand, Command, CommandGroup, DocumentKind } from './journal/commands.js';
 import { scrubSteps } from './maintenance/scrub.js';
 import { RootFingerprints } from './reads/fingerprints.js';
 import { recordKeyOf } from './reads/key-reads.js';
@@ -260,15 +260,18 @@ export class BlockStore extends StoreReads implements Store {
   ): Promise<ApplyResult> {
     const packed = all.filter(({ ends }) => ends.length > 0);
     let to = 0;
-    const groups = packed.map((group) => {
+    const groups = packed.map((group): CommandGroup => {
       const [{ partition, ends }, highest] = [group, checkFrames(group)];
       // Records from another replica were checked when first written, however far behind this one is.
       if (fields.source === 'write') checkCounterJump(this.head(partition), highest);
       to += ends.length;
-      return { partition, to, adopting: this.#adopting.get(partition) ?? 0 };
+      return [partition, to, this.#adopting.get(partition) ?? 0];
     });
-    const { partitions } = this.state;
-    const repairs = packed.flatMap((group) => corruptPositions(partitions.get(group.partition), group));
+    const { partitions, damaged } = this.state;
+    const repairs =
+      damaged.size === 0
+        ? []
+        : packed.flatMap((group) => corruptPositions(partitions.get(group.partition), group));
     return ((await this.#submit({ kind: 'apply', groups, repairs, ...fields }, packed)) as Applied).result;
   }
 

@@ -61,6 +61,10 @@ export class CommitQueue {
     for (const { reject } of this.#waiting.splice(0)) reject(failure);
   }
 
+  get isIdle(): boolean {
+    return this.#draining === undefined;
+  }
+
   async drained(): Promise<void> {
     await this.#draining;
   }

@@ -4,6 +4,7 @@ import { MendlogError, messageOf } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import { CommitQueue } from './commit-queue.js';
 import type { StoreState } from './index/store-state.js';
+import type { Journal } from './journal/journal.js';
 import { loadState } from './load-state.js';
 import { Checkpointer } from './maintenance/checkpointer.js';
 import { Cleaner } from './maintenance/cleaner.js';
@@ -28,6 +29,7 @@ export class RunningEngine {
   readonly cleaner: Cleaner;
   /** Set once the state is unusable. */
   failure: MendlogError | undefined;
+  readonly #journal: Journal;
   readonly #runtime: Runtime;
   readonly #events: EngineEvents;
   readonly #timer: Timer | undefined;
@@ -47,6 +49,7 @@ export class RunningEngine {
     this.checkpointer = checkpointer;
     this.cleaner = new Cleaner({ runtime, state, checkpointer, onBroken });
     this.queue = new CommitQueue({ state, journal, checkpointer, reserve, storeId, onExecuted, onBroken });
+    this.#journal = journal;
     this.#runtime = runtime;
     this.#events = events;
     const tick = (): void => {
@@ -56,6 +59,8 @@ export class RunningEngine {
           if (partition.corrupt.size === 0) state.damaged.delete(partition);
         }
         checkpointer.runIfDue();
+        if (this.queue.isIdle && checkpointer.idleMs >= state.settings.checkpointMs / 4)
+          void journal.shrink();
       } catch (cause) {
         onFailure(cause);
       }
@@ -69,6 +74,7 @@ export class RunningEngine {
     this.#runtime.clearInterval(this.#timer);
     await Promise.all([this.cleaner.stop(), this.queue.drained()]);
     await this.checkpointer.stop(this.failure === undefined);
+    await this.#journal.shrink();
   }
 
   #break(cause: unknown): void {

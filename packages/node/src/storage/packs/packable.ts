@@ -1,5 +1,7 @@
 /** Decides which entries are compressed. The others stay in the log as they are. */
+
 import { type DigestKernel, KEY_BYTES, TAG_BYTES } from '@mendlog/core';
+import { distinctBytes } from '../bytes/distinct-bytes.js';
 import { ENTRY_RECORDS_MAX, type LogEntry } from '../log/log-entry.js';
 import type { TagKeyOf } from './packed-entries.js';
 
@@ -17,18 +19,6 @@ export function isWorthPacking(entry: LogEntry): boolean {
   for (let place = 0; place < records; place++)
     if (entry.hasKey(place) && entry.appendKeyAt(place) === 0) return false;
   return true;
-}
-
-const seen = new Uint8Array(256);
-
-function distinctBytes(bytes: Uint8Array): number {
-  seen.fill(0);
-  let distinct = 0;
-  for (let i = 0; i < bytes.length; i++) {
-    distinct += 1 - (seen[bytes[i] as number] as number);
-    seen[bytes[i] as number] = 1;
-  }
-  return distinct;
 }
 
 /** A pack does not keep the record hashes, so a corrupt frame must not enter it. */

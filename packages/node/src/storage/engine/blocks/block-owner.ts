@@ -8,8 +8,8 @@ export interface BlockOwner {
   readonly blocks: Rows<number, Block>;
   /** The encoded blocks that are stored in the database. */
   readonly contents: Rows<number, Uint8Array>;
-  /** The frame bytes of each of those. */
-  readonly smallBlocks: Map<number, number>;
+  /** The small blocks after its last large one. */
+  readonly smallBlocks: Set<number>;
   /** Returns the record hashes. */
   readonly hash: (frames: Frames) => Uint8Array;
 }

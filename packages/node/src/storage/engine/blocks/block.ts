@@ -123,12 +123,33 @@ export function liveRecords(
     const end = Math.min(run.records, to - run.counter + 1);
     for (let i = Math.max(0, from - run.counter); i < end; i++) {
       const place = first + i;
-      const isDead = place >> 3 < dead.length && ((dead[place >> 3] as number) & (1 << (place & 7))) !== 0;
-      if (!isDead) found.push({ counter: run.counter + i, origin: run.origin, block, run, place });
+      if (!isDead(dead, place))
+        found.push({ counter: run.counter + i, origin: run.origin, block, run, place });
     }
     first += run.records;
   }
   return found;
+}
+
+export function findInBlock(block: Readonly<Block>, { counter, origin }: Version): Located | undefined {
+  let first = 0;
+  for (const run of block.runs) {
+    const place = first + counter - run.counter;
+    first += run.records;
+    if (counter >= run.counter && place < first && run.origin === origin && !isDead(block.dead, place))
+      return { counter, origin, block, run, place };
+  }
+  return undefined;
+}
+
+function isDead(dead: Uint8Array, place: number): boolean {
+  return place >> 3 < dead.length && ((dead[place >> 3] as number) & (1 << (place & 7))) !== 0;
+}
+
+/** The same block at another location. */
+export function storedAt(block: Readonly<Block>, stored: StoredBlock): Block {
+  const { id, runs, records, frameBytes, dead, deadRecords, deadBytes } = block;
+  return { id, runs, records, frameBytes, dead, deadRecords, deadBytes, stored };
 }
 
 export function positionOf({ run, counter }: Located): number {

@@ -1,6 +1,7 @@
 /** Where the contents of all blocks are: in the memtable, the database or a segment file. */
 
 import type { BlockContents } from '../encoding/block-encoding.js';
+import { storedBytesOf } from '../encoding/block-encoding.js';
 import type { EngineSettings } from '../ports/engine-settings.js';
 import type { Files } from '../ports/files.js';
 import { type Block, IN_DATABASE, isMostlyDead } from './block.js';
@@ -9,16 +10,24 @@ import { type Access, BlockReader } from './block-reader.js';
 import { Memtable } from './memtable.js';
 import { SegmentFiles } from './segment-files.js';
 
+/** A partition's small blocks are merged when it has this many in a row. */
+const SMALL_BLOCKS_MAX = 8;
+
 export class Blocks<Owner extends BlockOwner> {
   readonly memtable: Memtable<Owner>;
   readonly segments: SegmentFiles<Owner>;
   readonly reader: BlockReader;
   /** The blocks that compaction should write again, by ID. */
   readonly toRewrite = new Map<number, Owner>();
+  readonly #settings: EngineSettings;
+  readonly #inDatabase = new Map<number, Owner>();
+  #databaseBytes = 0;
 
-  constructor(files: Files, { blockBytes, cacheBytes }: EngineSettings) {
+  constructor(files: Files, settings: EngineSettings) {
+    const { blockBytes, cacheBytes, checkpointBytes } = settings;
+    this.#settings = settings;
     this.memtable = new Memtable(blockBytes);
-    this.segments = new SegmentFiles(files.list());
+    this.segments = new SegmentFiles(files.list(), checkpointBytes / 16);
     this.reader = new BlockReader(files, cacheBytes);
   }
 
@@ -26,23 +35,45 @@ export class Blocks<Owner extends BlockOwner> {
     return this.memtable.blocks.get(block.id) ?? this.reader.contents(owner, block, access);
   }
 
-  /** Counts the space that a stored block takes. */
+  /** Counts the space that a stored block takes, and notes what is worth rewriting. */
   register(owner: Owner, block: Readonly<Block>): void {
-    const { id, stored, frameBytes } = block;
-    if (stored?.file === IN_DATABASE) owner.smallBlocks.set(id, frameBytes);
-    else if (stored !== undefined) this.segments.add(owner, id, stored);
+    const { id, stored } = block;
+    if (stored === undefined) return;
+    if (stored.file !== IN_DATABASE) this.segments.add(owner, id, stored);
+    else {
+      this.#inDatabase.set(id, owner);
+      this.#databaseBytes += storedBytesOf(stored);
+    }
     if (isMostlyDead(block)) this.toRewrite.set(id, owner);
+    this.#trackSmall(owner, block);
   }
 
   /** Gives up a block's contents. Space on disk is reclaimed after the next checkpoint. */
   release(owner: Owner, block: Readonly<Block>): void {
     const { id, stored } = block;
     this.reader.evict(id);
+    owner.smallBlocks.delete(id);
     if (stored === undefined) this.memtable.delete(owner, block);
     else if (stored.file !== IN_DATABASE) this.segments.release(id, stored);
-    else {
+    else if (this.#inDatabase.delete(id)) {
       owner.contents.delete(id);
-      owner.smallBlocks.delete(id);
+      this.#databaseBytes -= storedBytesOf(stored);
     }
+  }
+
+  /** The database never shrinks, so its blocks move to a file once they would fill one. */
+  limitDatabase(): void {
+    if (this.#databaseBytes < this.#settings.checkpointBytes / 4) return;
+    for (const [id, owner] of this.#inDatabase) this.toRewrite.set(id, owner);
+  }
+
+  #trackSmall(owner: Owner, { id, frameBytes }: Readonly<Block>): void {
+    const { smallBlocks } = owner;
+    if (frameBytes < this.#settings.smallBytes) smallBlocks.add(id);
+    else for (const earlier of smallBlocks) if (earlier < id) smallBlocks.delete(earlier);
+    if (smallBlocks.size < SMALL_BLOCKS_MAX) return;
+    // A rewrite takes the small blocks that follow.
+    this.toRewrite.set(Math.min(...smallBlocks), owner);
+    smallBlocks.clear();
   }
 }

@@ -16,6 +16,7 @@ export interface SegmentFile<Owner> {
   isUnreadable: boolean;
 }
 
+const SMALL_FILES_MAX = 16;
 const NAME = /^(\d+)\.segment$/;
 
 export function segmentName(number: number): string {
@@ -27,9 +28,12 @@ export class SegmentFiles<Owner> {
   readonly #files = new Map<number, SegmentFile<Owner>>();
   readonly #withDeadBytes = new Set<SegmentFile<Owner>>();
   readonly #pinned = new Set<number>();
+  readonly #small = new Set<SegmentFile<Owner>>();
+  readonly #smallBytes: number;
   #lastNumber = 0;
 
-  constructor(sizes: ReadonlyMap<string, number>) {
+  constructor(sizes: ReadonlyMap<string, number>, smallBytes: number) {
+    this.#smallBytes = smallBytes;
     for (const [name, bytes] of sizes) {
       const number = NAME.exec(name)?.[1];
       if (number !== undefined) this.create(bytes, Number(number));
@@ -42,6 +46,7 @@ export class SegmentFiles<Owner> {
     this.#lastNumber = Math.max(this.#lastNumber, number);
     this.#files.set(number, file);
     this.#withDeadBytes.add(file);
+    if (bytes < this.#smallBytes) this.#small.add(file);
     return file;
   }
 
@@ -61,18 +66,17 @@ export class SegmentFiles<Owner> {
     return [...this.#withDeadBytes].filter(({ blocks }) => blocks.size === 0);
   }
 
-  /** The files to compact, emptiest first, so that the others have at most this many dead bytes. */
-  sparse(deadBytesMax: number): SegmentFile<Owner>[] {
-    const files = [...this.#withDeadBytes].filter(
-      ({ blocks, isUnreadable }) => blocks.size > 0 && !isUnreadable,
-    );
+  /** The emptiest files, so that the others have at most this many dead bytes, and small ones if there are many. */
+  toCompact(deadBytesMax: number): SegmentFile<Owner>[] {
+    const files = [...this.#withDeadBytes].filter(isMovable);
     files.sort((a, b) => a.liveBytes / a.bytes - b.liveBytes / b.bytes);
     let deadBytes = 0;
     const last = files.findLastIndex(({ bytes, liveBytes }) => {
       deadBytes += bytes - liveBytes;
       return deadBytes > deadBytesMax;
     });
-    return files.slice(0, last + 1);
+    const small = [...this.#small].filter(isMovable);
+    return [...new Set([...files.slice(0, last + 1), ...(small.length < SMALL_FILES_MAX ? [] : small)])];
   }
 
   /** Until the next checkpoint, a crash could bring back blocks of this file that no journaled command removes. */
@@ -91,6 +95,7 @@ export class SegmentFiles<Owner> {
 
   forget(file: SegmentFile<Owner>): void {
     this.#files.delete(file.number);
+    this.#small.delete(file);
     this.#withDeadBytes.delete(file);
   }
 
@@ -101,4 +106,8 @@ export class SegmentFiles<Owner> {
     if (file.liveBytes < file.bytes || file.blocks.size === 0) this.#withDeadBytes.add(file);
     else this.#withDeadBytes.delete(file);
   }
+}
+
+function isMovable({ blocks, isUnreadable }: SegmentFile<unknown>): boolean {
+  return blocks.size > 0 && !isUnreadable;
 }

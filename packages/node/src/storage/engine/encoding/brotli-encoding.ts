@@ -3,6 +3,7 @@
 import { brotliCompressSync, brotliDecompressSync, constants, crc32 } from 'node:zlib';
 import { frameAppendKeyAt, frameHasKey } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
+import { distinctBytes } from '../../bytes/distinct-bytes.js';
 import type { BlockEncoding, EncodedBlock } from './block-encoding.js';
 import { checksumOf, type Frames, frameAt } from './frames.js';
 import { joinHeaders, splitBytesMax, splitHeaders } from './header-prediction.js';
@@ -37,7 +38,7 @@ export const BROTLI_ENCODING: BlockEncoding = {
 export function isWorthCompressing(frames: Frames): boolean {
   const { bytes, ends } = frames;
   if (bytes.length > MEAN_FRAME_BYTES_MAX * ends.length) return false;
-  if (new Set(bytes.subarray(-SAMPLE_BYTES)).size > DISTINCT_MAX) return false;
+  if (distinctBytes(bytes.subarray(-SAMPLE_BYTES)) > DISTINCT_MAX) return false;
   let puts = 0;
   for (let i = 0, start = 0; i < ends.length; start = ends[i++] as number)
     if (frameHasKey(bytes, start) && frameAppendKeyAt(bytes, start) === 0) puts++;

@@ -1,8 +1,7 @@
 /** Consecutive frames in memory, with or without their record hashes. */
 
 import { crc32 } from 'node:zlib';
-import { checkFrame, itemStart, MendlogError, type PackedGroup, TAG_BYTES } from '@mendlog/core';
-import { viewOf } from '../../bytes/view-of.js';
+import { BufferViews, checkFrame, itemStart, MendlogError, type PackedGroup, TAG_BYTES } from '@mendlog/core';
 
 export type Frames = Pick<PackedGroup, 'bytes' | 'ends'>;
 
@@ -16,6 +15,9 @@ export interface FrameSlice {
   readonly from: number;
   readonly to: number;
 }
+
+/** The groups of a call usually share a buffer. */
+const views = new BufferViews();
 
 export function frameAt(frames: Frames, index: number): Uint8Array {
   return frames.bytes.subarray(itemStart(frames, index), frames.ends[index]);
@@ -47,27 +49,37 @@ export function plainView({ buffer, byteOffset, length }: Uint8Array): Uint8Arra
   return new Uint8Array(buffer, byteOffset, length);
 }
 
-/** The result may be a view of the slices. */
+/** The frames may be a view of the slices. */
 export function joinSlices(slices: readonly FrameSlice[]): HashedFrames {
   const ends = new Uint32Array(slices.reduce((sum, { from, to }) => sum + to - from, 0));
-  const tags = new Uint8Array(ends.length * TAG_BYTES);
+  const tags = uninitialized(ends.length * TAG_BYTES);
+  const chunks: Uint8Array[] = [];
   let [place, end] = [0, 0];
-  const chunks = slices.map(({ frames, from, to }) => {
+  for (const { frames, from, to } of slices) {
     const start = itemStart(frames, from);
     tags.set(frames.tags.subarray(from * TAG_BYTES, to * TAG_BYTES), place * TAG_BYTES);
     for (let i = from; i < to; i++) ends[place++] = end + (frames.ends[i] as number) - start;
     end += itemStart(frames, to) - start;
-    return frames.bytes.subarray(start, itemStart(frames, to));
-  });
-  return { bytes: chunks.length === 1 ? (chunks[0] as Uint8Array) : Buffer.concat(chunks), ends, tags };
+    chunks.push(frames.bytes.subarray(start, itemStart(frames, to)));
+  }
+  return { bytes: chunks.length === 1 ? (chunks[0] as Uint8Array) : joinChunks(chunks), ends, tags };
+}
+
+function joinChunks(chunks: readonly Uint8Array[]): Uint8Array {
+  const bytes = uninitialized(totalBytes(chunks));
+  let at = 0;
+  for (const chunk of chunks) {
+    bytes.set(chunk, at);
+    at += chunk.length;
+  }
+  return bytes;
 }
 
 /** Copies frames into one allocation. */
 export function copyFrames(frames: readonly Uint8Array[]): Uint8Array[] {
-  const bytes = uninitialized(totalBytes(frames));
+  const bytes = joinChunks(frames);
   let end = 0;
   return frames.map((frame) => {
-    bytes.set(frame, end);
     end += frame.length;
     return bytes.subarray(end - frame.length, end);
   });
@@ -81,13 +93,14 @@ export function copyFrame(frame: Uint8Array): Uint8Array {
 
 /** Returns the highest counter. Throws MALFORMED. */
 export function checkFrames({ bytes, ends }: Frames): number {
-  const view = viewOf(bytes);
+  const view = views.of({ bytes });
+  const base = bytes.byteOffset;
   let highest = 0;
   for (let i = 0, start = 0; i < ends.length; start = ends[i++] as number) {
     const end = ends[i] as number;
     if (i === ends.length - 1 ? end !== bytes.length : end > bytes.length)
       throw new MendlogError('MALFORMED', 'the frames of a group do not match its size');
-    highest = Math.max(highest, checkFrame(view, start, end));
+    highest = Math.max(highest, checkFrame(view, base + start, base + end));
   }
   return highest;
 }

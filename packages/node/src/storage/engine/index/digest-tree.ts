@@ -81,6 +81,12 @@ function emptySegment(): SegmentRow {
   };
 }
 
+function addToRow(row: SpanRow, sum: Readonly<DigestSum>, { fromMs, toMs }: TimeWindow): void {
+  addSum(row.sum, sum, 1);
+  if (fromMs < row.fromMs) row.fromMs = fromMs;
+  if (toMs > row.toMs) row.toMs = toMs;
+}
+
 export function segmentOf(counter: number): number {
   return Math.floor(counter / DIGEST_LAYOUT.segmentSize);
 }
@@ -102,13 +108,10 @@ export class DigestTree {
   }
 
   /** Returns the segment's row, to be changed further. */
-  add(segment: number, sum: Readonly<DigestSum>, { fromMs, toMs }: TimeWindow): SegmentRow {
+  add(segment: number, sum: Readonly<DigestSum>, times: TimeWindow): SegmentRow {
     const row = this.segments.edit(segment, emptySegment);
-    for (const one of [row, this.spans.edit(Math.floor(segment / DIGEST_LAYOUT.fanout), emptySpan)]) {
-      addSum(one.sum, sum, 1);
-      one.fromMs = Math.min(one.fromMs, fromMs);
-      one.toMs = Math.max(one.toMs, toMs);
-    }
+    addToRow(row, sum, times);
+    addToRow(this.spans.edit(Math.floor(segment / DIGEST_LAYOUT.fanout), emptySpan), sum, times);
     addSum(this.#root, sum, 1);
     return row;
   }

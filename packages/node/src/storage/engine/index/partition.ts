@@ -109,7 +109,7 @@ export class Partition implements BlockOwner {
   readonly storage: Blocks<Partition>;
   readonly blocks: Rows<number, Block>;
   readonly contents: Rows<number, Uint8Array>;
-  readonly smallBlocks = new Map<number, number>();
+  readonly smallBlocks = new Set<number>();
   readonly digests: DigestTree;
   readonly appends: AppendIndex;
   readonly puts: Rows<string, PutRow>;

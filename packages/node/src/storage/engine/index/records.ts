@@ -13,7 +13,7 @@ import {
   type Version,
   type VersionRange,
 } from '@mendlog/core';
-import { type Located, liveRecords, positionOf, versionOf } from '../blocks/block.js';
+import { findInBlock, type Located, liveRecords, positionOf, versionOf } from '../blocks/block.js';
 import type { Access } from '../blocks/block-reader.js';
 import { type DigestSum, sumOfTags } from './digest-sum.js';
 import { overlapOf, segmentOf } from './digest-tree.js';
@@ -44,11 +44,13 @@ export function recordsOfSegment(
   return found;
 }
 
-export function findRecord(partition: Partition, { counter, origin }: Version): Located | undefined {
-  if (counter <= partition.row.trimmedTo) return undefined;
-  return recordsOfSegment(partition, segmentOf(counter), { from: counter, to: counter }).find(
-    (one) => one.origin === origin,
-  );
+export function findRecord({ row, digests, blocks }: Partition, version: Version): Located | undefined {
+  if (version.counter <= row.trimmedTo) return undefined;
+  for (const id of digests.segments.get(segmentOf(version.counter))?.blocks ?? []) {
+    const record = findInBlock(blocks.expect(id), version);
+    if (record !== undefined) return record;
+  }
+  return undefined;
 }
 
 /** The records of a range in its order, a segment at a time. Ignores its limit. */
@@ -58,11 +60,18 @@ export function* recordsWithin(
 ): Generator<Located[]> {
   const counters = overlapOf(partition.visible, { from: from.counter, to: to.counter });
   for (const [segment] of partition.digests.within(counters, descending ? -1 : 1)) {
-    const records = recordsOfSegment(partition, segment, counters)
-      .filter((record) => compareVersions(record, from) >= 0 && compareVersions(record, to) <= 0)
-      .sort(compareVersions);
+    const records = recordsOfSegment(partition, segment, counters);
+    if (!hasAscendingCounters(records)) records.sort(compareVersions);
+    while (records.length > 0 && compareVersions(records[0] as Located, from) < 0) records.shift();
+    while (records.length > 0 && compareVersions(records.at(-1) as Located, to) > 0) records.pop();
     yield descending ? records.reverse() : records;
   }
+}
+
+function hasAscendingCounters(records: readonly Located[]): boolean {
+  for (let i = 1; i < records.length; i++)
+    if ((records[i] as Located).counter <= (records[i - 1] as Located).counter) return false;
+  return true;
 }
 
 /** Returns a view. Marks the record as corrupt if there is none. */

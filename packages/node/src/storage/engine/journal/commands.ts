@@ -10,13 +10,8 @@ import { viewOf } from '../../bytes/view-of.js';
 import { type Frames, uninitialized } from '../encoding/frames.js';
 import { objectFormat } from '../tables/row-format.js';
 
-export interface CommandGroup {
-  readonly partition: string;
-  /** The index after its last frame. */
-  readonly to: number;
-  /** The purge watermark that was being adopted, or 0. */
-  readonly adopting: number;
-}
+/** `to` is the index after its last frame, and `adopting` the purge watermark that was being adopted, or 0. */
+export type CommandGroup = readonly [partition: string, to: number, adopting: number];
 
 export type DocumentKind = 'jobs' | 'catalog' | 'votes' | 'corrupt';
 

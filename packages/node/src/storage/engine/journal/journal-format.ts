@@ -6,6 +6,7 @@
  *
  * The sequence tells a commit from what an earlier use of the file has left. The salt is a secret of the store, so that
  * a value cannot pose as a commit. The second stamp identifies a commit whose first stamp is corrupt.
+ * A commit without commands stands for one that a checkpoint has made unnecessary.
  */
 
 import { crc32 } from 'node:zlib';

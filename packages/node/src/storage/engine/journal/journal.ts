@@ -17,6 +17,7 @@ interface JournalOptions extends JournalLayout {
 
 /** Pages that records leave free, for trims on a full disk. */
 const SPARE_PAGES = 16;
+const IDLE_PAGES = 2 * SPARE_PAGES;
 
 export class Journal {
   /** The last commit that the database includes. */
@@ -27,6 +28,7 @@ export class Journal {
   #sequence: number;
   /** A failed commit may be on disk, so the next one has to overwrite it. */
   #isInDoubt = false;
+  #shrinking: Promise<void> | undefined;
 
   constructor({ files, sequence }: RecoveredJournal, options: JournalOptions) {
     this.checkpointed = options.checkpointed;
@@ -52,6 +54,7 @@ export class Journal {
   /** One at a time. Resolves to the commit's sequence. Rejects with WRITE_TIMEOUT if a crash could revive it. */
   async write(commands: readonly Uint8Array[], hasRecords: boolean): Promise<number> {
     const { files, pageBytes } = this.#options;
+    if (this.#shrinking !== undefined) await this.#shrinking;
     const file = this.#nextFile();
     const chunks = encodeCommit(this.#sequence + 1, commands, this.#options);
     const end = file.end + totalBytes(chunks);
@@ -72,6 +75,31 @@ export class Journal {
     file.end = end;
     file.sequence = ++this.#sequence;
     return file.sequence;
+  }
+
+  /** Returns the space of the files if no commit is needed any more. Not during a write. Never rejects. */
+  async shrink(): Promise<void> {
+    if (this.#isInDoubt || this.#sequence > this.checkpointed) return;
+    this.#shrinking ??= this.#truncate()
+      .catch(() => {})
+      .then(() => {
+        this.#shrinking = undefined;
+      });
+    await this.#shrinking;
+  }
+
+  async #truncate(): Promise<void> {
+    const { files, pageBytes } = this.#options;
+    const bytes = IDLE_PAGES * pageBytes;
+    // It reveals a database that has fallen back to an earlier checkpoint.
+    const marker = encodeCommit(this.#sequence, [], this.#options);
+    for (const file of [this.#active, this.#other]) {
+      if (file.bytes <= bytes) continue;
+      // A commit that the truncation cuts would look like damage.
+      await files.write(file.name, pageBytes, [...marker, ...zeros(bytes - 2 * pageBytes)]);
+      file.bytes = bytes;
+      await files.truncate(file.name, bytes);
+    }
   }
 
   #nextFile(): JournalFile {

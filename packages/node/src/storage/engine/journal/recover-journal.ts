@@ -51,7 +51,7 @@ export function recoverJournal(files: Files, options: RecoveryOptions): Recovere
     .flatMap((stamps) => stamps.filter((sequence) => sequence === last + 1 || stamps[0] === stamps[1]))
     .reduce((a, b) => Math.max(a, b), last);
   // @mutation journal-gap-unnoticed
-  const hasGap = last - checkpointed > commits.length;
+  const hasGap = last - checkpointed > commits.filter(({ commands }) => commands.length > 0).length;
   const hasLoss =
     hasGap || begun - last > (options.hasPeers ? 0 : 1) || scans.some(({ isWhole }) => !isWhole);
   if (hasLoss) options.onLoss('the journal is damaged or missing: some of the last records may be lost');

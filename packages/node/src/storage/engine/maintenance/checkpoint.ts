@@ -8,7 +8,7 @@
 
 import { codeOf } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { IN_DATABASE, type StoredBlock } from '../blocks/block.js';
+import { IN_DATABASE, type StoredBlock, storedAt } from '../blocks/block.js';
 import { type SegmentFile, segmentName } from '../blocks/segment-files.js';
 import { type EncodedBlock, storedBytesOf } from '../encoding/block-encoding.js';
 import { isWorthCompressing } from '../encoding/brotli-encoding.js';
@@ -21,13 +21,7 @@ import type { RowChange } from '../ports/database.js';
 import type { Files } from '../ports/files.js';
 import type { FrozenRows } from '../tables/tables.js';
 import type { DiskReserve } from './disk-reserve.js';
-import {
-  type EncodedPending,
-  inParts,
-  type PendingBlock,
-  placeBlocks,
-  SMALL_BLOCKS_MAX,
-} from './place-blocks.js';
+import { type EncodedPending, inParts, type PendingBlock, placeBlocks } from './place-blocks.js';
 
 export type Compress = (blocks: readonly Frames[]) => Promise<EncodedBlock[]>;
 
@@ -82,7 +76,7 @@ export async function writeCheckpoint(
       file.isUnreadable = copies.length < blocks.length;
       // @mutation unreadable-file-deleted
       if (file.isUnreadable) continue;
-      encoded.push(...copies);
+      for (const copy of copies) encoded.push(copy);
       dead.push(file);
     }
     written = await writeBlocks(options, encoded, created);
@@ -129,8 +123,10 @@ async function encodeBlocks(
     );
     const results = wanted.length === 0 ? [] : await compress?.(wanted.map(({ frames }) => frames));
     const compressed = new Map(wanted.map(({ block }, i) => [block, results?.[i]]));
-    for (const { partition, block, frames } of joined)
-      encoded.push({ partition, block, ...(compressed.get(block) ?? encodeRaw(frames, block.id)) });
+    for (const { partition, block, frames } of joined) {
+      const { format, chunks } = compressed.get(block) ?? encodeRaw(frames, block.id);
+      encoded.push({ partition, block, format, chunks });
+    }
   }
   return encoded;
 }
@@ -153,17 +149,14 @@ async function writeBlocks(
   created: SegmentFile<Partition>[],
 ): Promise<WrittenBlock[]> {
   const { inDatabase, inFiles } = placeBlocks(blocks, state.settings);
-  const written = inDatabase.map((one) => ({
-    ...one,
-    stored: { ...one.format, file: IN_DATABASE, offset: 0 },
-  }));
+  const written = inDatabase.map((one) => placed(one, IN_DATABASE, 0));
   for (const own of inFiles) {
     const chunks = own.flatMap((one) => one.chunks);
     const file = state.storage.segments.create(totalBytes(chunks));
     created.push(file);
     let offset = 0;
     for (const one of own) {
-      written.push({ ...one, stored: { ...one.format, file: file.number, offset } });
+      written.push(placed(one, file.number, offset));
       offset += storedBytesOf(one.format);
     }
     await reserve.free(file.bytes + state.settings.pageBytes);
@@ -175,13 +168,22 @@ async function writeBlocks(
   return written;
 }
 
+function placed(
+  { partition, block, format, chunks }: EncodedPending,
+  file: number,
+  offset: number,
+): WrittenBlock {
+  const { encoding, bytes, checksum, summary } = format;
+  return { partition, block, format, chunks, stored: { file, offset, encoding, bytes, checksum, summary } };
+}
+
 async function commitRows(
   { runtime, state, reserve }: CheckpointOptions,
   frozen: FrozenRows,
   written: readonly WrittenBlock[],
 ): Promise<void> {
   const changes: RowChange[] = [];
-  for (const source of [frozen.changes(), changesOfBlocks(written)])
+  for (const source of [frozen.changes(new Set(written.map(({ block }) => block))), changesOfBlocks(written)])
     for (const change of source) if (changes.push(change) % TURN_ROWS === 0) await runtime.nextIteration();
   // The database copies each page that it changes.
   await reserve.free(2 * changes.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0));
@@ -191,25 +193,21 @@ async function commitRows(
 /** These replace the frozen rows, which do not have the new locations. */
 function* changesOfBlocks(written: readonly WrittenBlock[]): Generator<RowChange> {
   for (const { partition, block, stored, chunks } of written) {
-    yield* partition.blocks.changesOf(block.id, { ...block, stored });
+    yield* partition.blocks.changesOf(block.id, storedAt(block, stored));
     if (stored.file === IN_DATABASE) yield* partition.contents.changesOf(block.id, Buffer.concat(chunks));
   }
 }
 
 /** Switches to a block's new location. Its row may have changed or gone during the checkpoint. */
-function adopt({ storage, settings }: StoreState, { partition, block, stored }: WrittenBlock): void {
-  const { blocks, smallBlocks } = partition;
+function adopt({ storage }: StoreState, { partition, block, stored }: WrittenBlock): void {
+  const { blocks } = partition;
   storage.release(partition, block);
-  storage.register(partition, { ...block, stored });
+  storage.register(partition, storedAt(block, stored));
   // @mutation moved-block-keeps-old-location
   if (blocks.isChanged(block.id)) {
-    if (blocks.get(block.id) === undefined) storage.release(partition, { ...block, stored });
+    if (blocks.get(block.id) === undefined) storage.release(partition, storedAt(block, stored));
     else blocks.edit(block.id).stored = stored;
   }
-  if (stored.file !== IN_DATABASE) return;
-  const smallBytes = [...smallBlocks.values()].reduce((sum, bytes) => sum + bytes, 0);
-  if (smallBlocks.size >= SMALL_BLOCKS_MAX || smallBytes >= settings.smallBytes)
-    for (const id of smallBlocks.keys()) storage.toRewrite.set(id, partition);
 }
 
 /** A file that cannot be deleted now, as on Windows while another program has it open, stays dead for the next time. */

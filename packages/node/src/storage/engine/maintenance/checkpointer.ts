@@ -35,7 +35,7 @@ export class Checkpointer {
   run(): Promise<void> {
     if (this.#running !== undefined) return this.#running;
     if (this.#isStopped) return Promise.reject(new MendlogError('CLOSED', 'the store is closed'));
-    if (this.#failure !== undefined && this.#idleMs < RETRY_MS) return Promise.reject(this.#failure.cause);
+    if (this.#failure !== undefined && this.idleMs < RETRY_MS) return Promise.reject(this.#failure.cause);
     this.#running = this.#cycle();
     return this.#running;
   }
@@ -49,7 +49,7 @@ export class Checkpointer {
   /** Call every second. */
   runIfDue(): void {
     const { state, reserve } = this.#options;
-    const isOld = this.#hasChanges && (this.#idleMs >= state.settings.checkpointMs || this.#isShort);
+    const isOld = this.#hasChanges && (this.idleMs >= state.settings.checkpointMs || this.#isShort);
     if (isOld || this.#failure !== undefined || reserve.needsAdjusting || this.#hasGarbage) this.#start();
   }
 
@@ -60,7 +60,8 @@ export class Checkpointer {
     if (saves && this.#hasChanges) await writeCheckpoint(this.#options, []).catch(this.#options.onFailure);
   }
 
-  get #idleMs(): number {
+  /** The time since the last checkpoint. */
+  get idleMs(): number {
     return this.#options.runtime.now() - this.#endedMs;
   }
 
@@ -78,7 +79,7 @@ export class Checkpointer {
     const { storage, settings } = this.#options.state;
     const { size } = storage.toRewrite;
     const isMany = size * settings.blockBytes >= settings.checkpointBytes;
-    if (size > 0 && (isMany || this.#isShort || this.#idleMs >= settings.checkpointMs)) return true;
+    if (size > 0 && (isMany || this.#isShort || this.idleMs >= settings.checkpointMs)) return true;
     return storage.segments.dead().length > 0 || this.#filesToCompact().length > 0;
   }
 
@@ -127,6 +128,7 @@ export class Checkpointer {
   async #rewriteBlocks(): Promise<void> {
     const { runtime, state } = this.#options;
     const { toRewrite, memtable } = state.storage;
+    state.storage.limitDatabase();
     let [leftBytes, turnBytes] = [this.#budgetBytes, 0];
     for (const [id, partition] of [...toRewrite]) {
       if (leftBytes <= 0 || this.#isStopped) return;
@@ -146,7 +148,7 @@ export class Checkpointer {
     const { segments } = storage;
     let leftBytes = this.#budgetBytes;
     return segments
-      .sparse(this.#isShort ? 0 : DEAD_SHARE_MAX * segments.liveBytes + settings.checkpointBytes)
+      .toCompact(this.#isShort ? 0 : DEAD_SHARE_MAX * segments.liveBytes + settings.checkpointBytes)
       .filter(({ liveBytes }) => {
         if (liveBytes > leftBytes) return false;
         leftBytes -= liveBytes;

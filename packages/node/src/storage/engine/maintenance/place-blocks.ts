@@ -19,8 +19,6 @@ export interface BlockPlan {
 
 /** A partition with this share of a checkpoint gets files of its own, which a trim deletes without copying. */
 const OWN_FILE_SHARE = 1 / 8;
-/** When a partition has this many blocks in the database, they are merged. Those that cannot be go to a file. */
-export const SMALL_BLOCKS_MAX = 8;
 
 export function placeBlocks(
   blocks: readonly EncodedPending[],
@@ -32,20 +30,19 @@ export function placeBlocks(
     byPartition.set(one.partition, own);
     own.push(one);
   }
-  const inDatabase: EncodedPending[] = [];
-  const shared: EncodedPending[] = [];
-  const streams = [shared];
-  for (const own of byPartition.values()) {
-    const bytes = own.reduce((sum, { block }) => sum + block.frameBytes, 0);
-    if (bytes < smallBytes && own.length < SMALL_BLOCKS_MAX / 2) inDatabase.push(...own);
-    else if (bytes < OWN_FILE_SHARE * checkpointBytes) shared.push(...own);
-    else streams.push(own);
-  }
+  const bytesOf = (own: readonly EncodedPending[]): number =>
+    own.reduce((sum, { format }) => sum + storedBytesOf(format), 0);
+  const isLarge = (own: readonly EncodedPending[]): boolean =>
+    bytesOf(own) >= OWN_FILE_SHARE * checkpointBytes;
+  const streams = [...byPartition.values()].filter(isLarge);
+  const shared = [...byPartition.values()].filter((own) => !isLarge(own)).flat();
+  const isWorthFile = bytesOf(shared) >= smallBytes;
+  if (isWorthFile) streams.push(shared);
   // The reserve has to cover copying any one file.
   const inFiles = streams.flatMap((stream) =>
     inParts(stream, checkpointBytes / 2, ({ format }) => storedBytesOf(format)),
   );
-  return { inDatabase, inFiles };
+  return { inDatabase: isWorthFile ? [] : shared, inFiles };
 }
 
 /** Cuts a list after each item that brings a part to `partSize`. */

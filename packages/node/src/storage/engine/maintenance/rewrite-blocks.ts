@@ -27,7 +27,7 @@ export function rewriteBlock({ storage, settings }: StoreState, partition: Parti
     if (
       !isWanted ||
       block.stored === undefined ||
-      bytes >= settings.blockBytes / 2 ||
+      bytes >= settings.blockBytes ||
       count >= BLOCK_RECORDS_MAX / 2
     )
       break;

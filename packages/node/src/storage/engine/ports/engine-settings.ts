@@ -11,7 +11,7 @@ export interface EngineSettings {
   readonly checkpointMs: number;
   /** Frame bytes at which a block ends. */
   readonly blockBytes: number;
-  /** A partition keeps about this much in the database before its blocks are merged into a file. */
+  /** Smaller blocks are merged with their neighbours. Blocks that would make a smaller file go to the database. */
   readonly smallBytes: number;
   /** Digest rows per step of a trim or purge. */
   readonly stepRows: number;

@@ -10,6 +10,8 @@ export interface Files {
   write(name: string, offset: number, chunks: readonly Uint8Array[]): Promise<void>;
   /** Creates the file if necessary, and flushes all of it and its name. */
   writeSync(name: string, offset: number, bytes: Uint8Array): void;
+  /** Need not be durable. */
+  truncate(name: string, bytes: number): Promise<void>;
   /** Does nothing if the file is missing. */
   remove(name: string): Promise<void>;
   freeBytes(): number;

@@ -34,12 +34,14 @@ export class RootFingerprints implements FingerprintSource {
     const { row, retriedTag } = partition;
     const { name, root, trimmedTo, cleanedTo, purgedTo } = row;
     if (cleanedTo < trimmedTo) return undefined;
+    const sum = root[0] + (root[1] & 0xffff) * 2 ** 32;
+    if (trimmedTo === 0 && purgedTo === 0) return sum;
     let hashed = this.#hashed.get(partition);
     if (hashed?.trimmedTo !== trimmedTo || hashed.purgedTo !== purgedTo || hashed.retriedTag !== retriedTag) {
       const watermarks = { name, trimmedTo, purgedTo, retriedTag };
       hashed = { ...watermarks, hash: watermarkHash(watermarks) };
       this.#hashed.set(partition, hashed);
     }
-    return add48(root[0] + (root[1] & 0xffff) * 2 ** 32, hashed.hash);
+    return add48(sum, hashed.hash);
   }
 }

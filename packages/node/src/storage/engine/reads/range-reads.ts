@@ -67,12 +67,12 @@ export function framesOfVersions(
 export function listRange(partition: Partition, range: VersionRange): Listing {
   const { records, next } = firstRecords(partition, range);
   const entries = new Uint8Array(records.length * LISTING_ENTRY_BYTES);
-  const { tags } = hashesOf(partition, records);
+  const tagView = viewOf(hashesOf(partition, records).tags);
   const view = viewOf(entries);
   for (let i = 0, at = 0; i < records.length; i++, at += LISTING_ENTRY_BYTES) {
     writeVersion(view, at, records[i] as Located);
-    for (let byte = 0; byte < TAG_BYTES; byte++)
-      entries[at + VERSION_BYTES + byte] = tags[i * TAG_BYTES + byte] as number;
+    for (let byte = 0; byte < TAG_BYTES; byte += 4)
+      view.setInt32(at + VERSION_BYTES + byte, tagView.getInt32(i * TAG_BYTES + byte));
   }
   const { trimmedTo, head } = partition.row;
   return { entries, truncated: next !== undefined, trimmedTo, head };

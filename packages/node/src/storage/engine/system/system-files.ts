@@ -12,7 +12,7 @@ import {
   writeSync,
   writev,
 } from 'node:fs';
-import { open, rm } from 'node:fs/promises';
+import { open, rm, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { codeOf, MendlogError } from '@mendlog/core';
@@ -109,6 +109,12 @@ export class SystemFiles implements Files {
     } catch (cause) {
       throw diskError(cause, this.#folder);
     }
+  }
+
+  async truncate(name: string, bytes: number): Promise<void> {
+    await truncate(join(this.#folder, name), bytes).catch((cause: unknown) => {
+      throw diskError(cause, this.#folder);
+    });
   }
 
   async remove(name: string): Promise<void> {

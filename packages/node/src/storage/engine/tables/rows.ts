@@ -114,7 +114,7 @@ export class Rows<Key extends RowKey, Value> {
     this.#frozen = frozen;
     this.#changed = undefined;
     return {
-      changes: () => this.#encode(frozen),
+      changes: (except) => this.#encode(frozen, except),
       end: (isCommitted) => {
         this.#frozen = undefined;
         // @mutation failed-checkpoint-forgets-rows
@@ -128,8 +128,8 @@ export class Rows<Key extends RowKey, Value> {
     this.#cached = undefined;
   }
 
-  *#encode({ values }: RowChanges<Key, Value>): Generator<RowChange> {
-    for (const [key, value] of values) yield* this.changesOf(key, value);
+  *#encode({ values }: RowChanges<Key, Value>, except?: ReadonlySet<unknown>): Generator<RowChange> {
+    for (const [key, value] of values) if (!except?.has(value)) yield* this.changesOf(key, value);
   }
 
   #change(key: Key, value: Value | null): void {

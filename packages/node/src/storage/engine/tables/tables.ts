@@ -5,7 +5,8 @@ import type { Database, RowChange } from '../ports/database.js';
 
 /** Changes that no longer change, so that they can be written while commands go on. */
 export interface FrozenRows {
-  changes(): Iterable<RowChange>;
+  /** Leaves out the rows with these values. */
+  changes(except?: ReadonlySet<unknown>): Iterable<RowChange>;
   /** If they were not committed, they become part of the next checkpoint. */
   end(isCommitted: boolean): void;
 }
@@ -56,8 +57,8 @@ export class Tables {
     this.#changed.clear();
     this.changedRows = 0;
     return {
-      *changes() {
-        for (const frozen of all) yield* frozen.changes();
+      *changes(except) {
+        for (const frozen of all) yield* frozen.changes(except);
       },
       end(isCommitted) {
         for (const frozen of all) frozen.end(isCommitted);

@@ -1,12 +1,8 @@
-/** Adds records that have won their version and key to the memtable and the indexes. */
-
-import { itemStart } from '@mendlog/core';
-import { hasPutKey, partOfRun } from '../blocks/block.js';
+import { partOfRun } from '../blocks/block.js';
 import { sliceBytes, tagAt } from '../encoding/frames.js';
 import { sumOfTags } from '../index/digest-sum.js';
 import { type SegmentRow, segmentOf } from '../index/digest-tree.js';
 import type { Partition } from '../index/partition.js';
-import { keyNameOf } from '../index/put-rows.js';
 import type { FrameRun } from './frame-runs.js';
 
 export function storeRun(partition: Partition, added: FrameRun): void {
@@ -23,7 +19,7 @@ export function storeRun(partition: Partition, added: FrameRun): void {
 
 /** Returns the row of its segment, which the caller links to the block. */
 export function indexRun(partition: Partition, added: FrameRun): SegmentRow {
-  const { frames, from, run, timeMs, appends } = added;
+  const { frames, from, run, timeMs, putName, appends } = added;
   const { counter, origin } = run;
   const bytes = run.placeholder ? 0 : sliceBytes(added);
   const row = partition.digests.add(segmentOf(counter), sumOfTags(frames.tags, added, bytes), {
@@ -34,8 +30,8 @@ export function indexRun(partition: Partition, added: FrameRun): SegmentRow {
   if (appends !== undefined)
     for (const name of partition.appends.add(appends.bucket, appends.keys))
       if (row.buckets.lastIndexOf(name) < 0) row.buckets.push(name);
-  if (hasPutKey(run))
-    partition.puts.set(keyNameOf(frames.bytes, itemStart(frames, from)), {
+  if (putName !== undefined)
+    partition.puts.set(putName, {
       counter,
       origin,
       tag: tagAt(frames.tags, from),

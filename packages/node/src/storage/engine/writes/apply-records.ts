@@ -8,17 +8,15 @@ import {
   compareClaims,
   compareTags,
   compareVersions,
-  itemStart,
   type KeyClaim,
   type RecordSource,
   rangeOfCounters,
 } from '@mendlog/core';
-import { hasPutKey, type Located, positionOf, type Run, versionOf } from '../blocks/block.js';
+import { type Located, positionOf, type Run, versionOf } from '../blocks/block.js';
 import { type HashedFrames, tagAt } from '../encoding/frames.js';
 import { segmentOf } from '../index/digest-tree.js';
 import { keyOfRun } from '../index/key-runs.js';
 import type { Partition } from '../index/partition.js';
-import { keyNameOf } from '../index/put-rows.js';
 import {
   findRecord,
   frameOf,
@@ -45,13 +43,13 @@ export function applyRecords(state: StoreState, command: ApplyCommand, frames: H
   state.row.nextPosition += frames.ends.length;
   const writes = new Map<Partition, PartitionWrite>();
   let from = 0;
-  for (const group of command.groups) {
-    const partition = state.change(group.partition);
-    const write = writes.get(partition) ?? new PartitionWrite(partition, command, group.adopting);
+  for (const [name, to, adopting] of command.groups) {
+    const partition = state.change(name);
+    const write = writes.get(partition) ?? new PartitionWrite(partition, command, adopting);
     writes.set(partition, write);
-    while (from < group.to) {
-      const run = runs.at(from, group.to);
-      if (run.to === from + 1) write.contest(run);
+    while (from < to) {
+      const run = runs.at(from, to);
+      if (run.putName !== undefined || run.run.placeholder !== undefined) write.contest(run);
       else if (write.isUncontested(run)) write.add(run);
       else for (let i = from; i < run.to; i++) write.contest(runs.at(i, i + 1));
       from = run.to;
@@ -189,14 +187,12 @@ class PartitionWrite {
     this.#highest = Math.max(this.#highest, stored.run.counter + stored.run.records - 1);
   }
 
-  #keyContest({ frames, from, run, appends }: FrameRun): KeyContest {
+  #keyContest({ putName, appends }: FrameRun): KeyContest {
     if (appends !== undefined) {
       const held = this.partition.appends.claim(keyOfRun(appends.bucket, appends.keys, 0));
       return { attempt: appends.keys.attempt, held };
     }
-    const put = hasPutKey(run)
-      ? this.partition.puts.get(keyNameOf(frames.bytes, itemStart(frames, from)))
-      : undefined;
+    const put = putName === undefined ? undefined : this.partition.puts.get(putName);
     if (put === undefined) return UNCLAIMED;
     return {
       attempt: 0,

@@ -7,7 +7,7 @@ import { higherKey } from '../index/append-index.js';
 import { rowName } from '../index/metadata.js';
 import { findRecord } from '../index/records.js';
 import type { StoreState } from '../index/store-state.js';
-import type { Command, DecodedCommand } from '../journal/commands.js';
+import type { Command, CommandGroup, DecodedCommand } from '../journal/commands.js';
 import type { Rows } from '../tables/rows.js';
 import { type Applied, applyRecords } from './apply-records.js';
 import { purgePartition, raiseFence } from './purges.js';
@@ -35,7 +35,8 @@ export function hashCommand(
   if (command.tags !== undefined) return { command, frames: { bytes, ends, tags: command.tags } };
   const { groups } = command;
   const [keys, groupEnds] = [new Uint8Array(groups.length * KEY_BYTES), new Uint32Array(groups.length)];
-  for (const [i, { partition, to }] of groups.entries()) {
+  for (let i = 0; i < groups.length; i++) {
+    const [partition, to] = groups[i] as CommandGroup;
     keys.set(state.partitions.get(partition)?.tagKey ?? state.tagKeyOf(partition), i * KEY_BYTES);
     groupEnds[i] = to;
   }

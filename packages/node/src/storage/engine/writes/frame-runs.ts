@@ -13,11 +13,13 @@ import {
 import { hasPutKey, kindOfFrame, type Run } from '../blocks/block.js';
 import { type FrameSlice, type HashedFrames, tagAt } from '../encoding/frames.js';
 import { BUCKET_BYTES, type KeyRun, SUFFIX_AT, SUFFIX_BYTES } from '../index/key-runs.js';
+import { keyNameOf } from '../index/put-rows.js';
 
 /** It lies in one segment and one bucket, and has one write time. A record with a put key is a run of its own. */
 export interface FrameRun extends FrameSlice {
   readonly run: Run;
   readonly timeMs: number;
+  readonly putName: string | undefined;
   readonly appends: { readonly bucket: string; readonly keys: KeyRun } | undefined;
 }
 
@@ -60,7 +62,8 @@ export class FrameRuns {
     }
     const timeMs = readCounter(view, start + FRAME_TIME_AT);
     const appends = kind === 'append' ? this.#appendsOf(run, from) : undefined;
-    return { frames, from, to: from + run.records, run, timeMs, appends };
+    const putName = hasPutKey(run) ? keyNameOf(this.#text, start) : undefined;
+    return { frames, from, to: from + run.records, run, timeMs, putName, appends };
   }
 
   #appendsOf({ counter, origin, records: keys }: Run, from: number): FrameRun['appends'] {

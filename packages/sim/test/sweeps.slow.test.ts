@@ -73,6 +73,27 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     expect(perRun('keys listed')).toBeGreaterThan(2);
   });
 
+  test('simulator: a block store keeps what it has acknowledged on a faulty drive (SPEC I8 I22)', async () => {
+    const perRun = await runSeeds('storage', 40);
+    for (const name of ['write ok', 'checkpoint', 'file deleted'])
+      expect(perRun(name), name).toBeGreaterThan(10);
+    for (const name of [
+      'power cut',
+      'call failed: DISK_FULL',
+      'record repaired',
+      'table repaired',
+      'space reclaimed',
+    ])
+      expect(perRun(name), name).toBeGreaterThan(0.2);
+    expect(perRun('journal loss reported')).toBeGreaterThan(0);
+  });
+
+  test('simulator: clusters on the block store (SPEC I1 I2 I3 I5 I8 I16 I22)', async () => {
+    const perRun = await runSeeds('blocks', 10);
+    expect(perRun(...of('ok'))).toBeGreaterThan(50);
+    expect(perRun('checkpoint')).toBeGreaterThan(10);
+  });
+
   test('simulator: a lost node is not removed while a partition change needs it', async () => {
     expect((await runSeed(5496, { simulation: 'members' })).violations).toEqual([]);
   });

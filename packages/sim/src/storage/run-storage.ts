@@ -54,6 +54,7 @@ async function step(
     case 'check':
       return rig.check();
     case 'crash':
+      if (random.chance(0.5)) await untilDelicate(rig);
       rig.crash();
       return rig.check();
     case 'shutdown':
@@ -75,6 +76,16 @@ async function step(
       if (rig.damage !== undefined) await heal(rig);
       else if (kind === 'row') damageRow(rig);
       else damageBlock(rig);
+  }
+}
+
+/** Makes calls for a while, until a file has just been deleted or a write has just failed. */
+async function untilDelicate(rig: StoreRig): Promise<void> {
+  const { counts, random, scheduler } = rig.world;
+  const event = random.of(['file deleted', 'file deleted', 'call failed: DISK_FAILED']);
+  for (let left = 40, before = counts[event]; left > 0 && counts[event] === before; left--) {
+    if (random.chance(0.15)) await step(rig, random.of(['write', 'other']));
+    await scheduler.sleep(2);
   }
 }
 

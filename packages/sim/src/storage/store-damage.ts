@@ -83,6 +83,8 @@ export async function heal(rig: StoreRig): Promise<void> {
     const { store } = rig;
     await store.deleteHints(store.hints({ limit: 1000 }).filter(({ isDamaged }) => isDamaged && hasPeer));
     await store.cleaned();
+    // The damage may be in a file that the running checkpoint has just written.
+    await store.checkpoint();
     const findings = findingsOf(store);
     for (const finding of findings) {
       if (finding.kind === 'index' && rig.damage !== 'row') world.violated('I22', finding.what);
@@ -95,8 +97,7 @@ export async function heal(rig: StoreRig): Promise<void> {
       );
       world.count('record repaired');
     }
-    // The first may follow a failure, and then compacts nothing.
-    for (let i = 0; i < 2; i++) await store.checkpoint();
+    await store.checkpoint();
     return findings.length > 0 ? `the scrub finds ${textOf(findings[0])}` : undefined;
   };
   await world.eventually('I22', () => attempt().catch((cause: unknown) => `a call fails: ${cause}`), 15_000);

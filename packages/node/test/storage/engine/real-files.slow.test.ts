@@ -1,0 +1,223 @@
+// The block store on real files and LMDB. The simulator covers crashes and failing disks.
+import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { allRows, parseQuery, putKey, type Store, unpackIndexedRows } from '@mendlog/core';
+import { loadKernel, loadMatcher, partitionKey } from '@mendlog/merkle';
+import { clusterSecret, createNode } from '@mendlog/node';
+import { expect, test } from 'vitest';
+import { BLOCK_ROWS } from '../../../src/storage/engine/blocks/block-rows.js';
+import type { StoredRow } from '../../../src/storage/engine/ports/database.js';
+import { LmdbDatabase } from '../../../src/storage/engine/system/lmdb-database.js';
+import { BlockDisk } from '../../support/block-store.js';
+import { eventually } from '../../support/eventually.js';
+import { counters, frame, frameOf, groupOf, version } from '../../support/records.js';
+import { seededBytes } from '../../support/seeded-bytes.js';
+import { EVERYTHING, expectDigestsOf, framesOf, hex } from '../../support/store-digests.js';
+import { TestCluster } from '../../support/test-cluster.js';
+
+const line = (counter: number) =>
+  frame(counter, `request r${counter} ${hex(seededBytes(counter, 20))} ${'done '.repeat(40)}`);
+const LINES = counters(1, 2000).map(line);
+const PAGE = { recordsMax: 4000, bytesMax: 1e7 };
+const scrub = (store: Store) =>
+  Array.from({ [Symbol.iterator]: () => store.integrity?.checkSteps() ?? [].values() }).flatMap(
+    ({ findings }) => findings,
+  );
+
+async function filled(disk: BlockDisk, frames = LINES) {
+  const store = disk.open();
+  await store.apply([groupOf('p', frames)], []);
+  await store.close();
+}
+
+function flip(path = '', at: (bytes: Buffer) => number = () => 100) {
+  const bytes = readFileSync(path);
+  const offset = at(bytes);
+  bytes.writeUInt8(bytes.readUInt8(offset) ^ 1, offset);
+  writeFileSync(path, bytes);
+}
+
+async function changeRows(
+  disk: BlockDisk,
+  tables: string[],
+  change: (row: StoredRow) => Buffer = () => Buffer.from('corrupt'),
+) {
+  const database = new LmdbDatabase(join(disk.folder.path, 'tables'));
+  database.commitSync(
+    tables.flatMap((table) =>
+      Array.from(database.rows(table), (row) => ({ table, key: row.key, value: change(row) })),
+    ),
+  );
+  await database.close();
+}
+
+/** The number of blocks that a search has to read; undefined if it cannot go by blocks. */
+function blocksFor(store: Store, word: string) {
+  const digest = unpackIndexedRows(store.rows('p', 1, [allRows(1)])).get(0) ?? new Uint8Array();
+  const tokens = loadMatcher().compile(parseQuery(word)).requiredTokens();
+  return store.compressedRanges?.('p', { level: 1, index: 0, digest }, tokens)[0]?.blocks.length;
+}
+
+test.each(['metadata', 'blocks', 'blocks copy', 'segments', 'spans', 'appends', 'puts'])(
+  'block store: a corrupt table is repaired without a peer (%s)',
+  async (table) => {
+    await using disk = new BlockDisk();
+    const [put, append] = [frameOf(301, 'v', { key: 'k' }), { id: new Uint8Array(16), attempt: 1 }];
+    const frames = [...LINES.slice(0, 300), put, frameOf(302, 'v', { append })];
+    await filled(disk, frames);
+    await changeRows(disk, [table]);
+    const store = disk.open();
+    expect([disk.repairs.length, disk.losses]).toEqual([1, []]);
+    expect(
+      (await store.apply([groupOf('p', [frameOf(303, 'v', { append: { ...append, attempt: 0 } })])], []))
+        .added,
+    ).toBe(0);
+    expect(store.readKeys('p', [putKey('k')], 1)).toEqual([put]);
+    expectDigestsOf(store, 'p', frames);
+    expect(scrub(store)).toEqual([]);
+  },
+);
+
+test.each(['both copies corrupt', 'missing'])(
+  'block store: without its tables it refuses to open, and keeps its files (%s)',
+  async (damage) => {
+    await using disk = new BlockDisk();
+    await filled(disk);
+    if (damage === 'missing') rmSync(join(disk.folder.path, 'tables'), { recursive: true });
+    else await changeRows(disk, ['blocks', 'blocks copy']);
+    expect(() => disk.open()).toThrow(expect.objectContaining({ code: 'LOG_DAMAGED' }));
+    expect(disk.segments()).toHaveLength(1);
+  },
+);
+
+test('block store: tables that have fallen back by a checkpoint are a reported loss', async () => {
+  await using disk = new BlockDisk();
+  const path = join(disk.folder.path, 'tables', 'data.mdb');
+  await filled(disk, LINES.slice(0, 1000));
+  const earlier = readFileSync(path);
+  await filled(disk, LINES.slice(1000));
+  writeFileSync(path, earlier);
+  expect(disk.open().head('p')).toBe(1000);
+  expect(disk.losses).toHaveLength(1);
+});
+
+test('block store: a tail that has passed a corrupt record gets its repair, even if a replay can read the old copy', async () => {
+  await using disk = new BlockDisk();
+  await using crashed = new BlockDisk();
+  await filled(disk);
+  const [path = ''] = disk.segments();
+  renameSync(path, `${path}.away`);
+  const store = disk.open();
+  const { records, cursor, unreadable = [] } = store.tail(PAGE);
+  expect([records.length, [...unreadable].flatMap(({ versions }) => versions).length]).toEqual([0, 2000]);
+  await store.apply([groupOf('p', [line(5)])], [], 'repair');
+  renameSync(`${path}.away`, path);
+  cpSync(disk.folder.path, crashed.folder.path, { recursive: true });
+  crashed.storeId = disk.storeId;
+  const replayed = crashed.open();
+  expect(replayed.tail({ ...PAGE, after: cursor }).records.map((record) => record.frame)).toEqual([line(5)]);
+  expectDigestsOf(replayed, 'p', LINES);
+});
+
+test('block store: a placeholder keeps the key and the digest of a lost record, until a copy turns up', async () => {
+  await using source = new BlockDisk({ compresses: false });
+  await using target = new BlockDisk();
+  const put = frameOf(1, 'precious'.repeat(4000), { key: 'ключ' });
+  await filled(source, [put]);
+  flip(source.segments()[0]);
+  const damaged = source.open();
+  let store = target.open();
+  await store.integrity.applyPlaceholders('p', damaged.integrity.placeholders('p', [version(1)]), 'repair');
+  await store.integrity.rememberDamaged();
+  await store.close();
+  store = target.open();
+  expect(store.integrity.damaged()).toEqual([{ partition: 'p', versions: [version(1)] }]);
+  expect(store.list('p', EVERYTHING)).toEqual(damaged.list('p', EVERYTHING));
+  expect([framesOf(store, 'p'), store.keyStates('p', [putKey('ключ')])]).toEqual([[], ['unknown']]);
+  await store.apply([groupOf('p', [put])], [], 'repair');
+  expectDigestsOf(store, 'p', [put]);
+  expect([store.integrity.damaged(), scrub(store)]).toEqual([[], []]);
+});
+
+test('block store: a corrupt or outdated filter skips nothing, and the scrub renews it', async () => {
+  await using disk = new BlockDisk();
+  const expectRenewed = async (before: number | undefined) => {
+    const store = disk.open();
+    expect(blocksFor(store, 'absent')).toBe(before);
+    expect(scrub(store)).toEqual([]);
+    await store.checkpoint();
+    expect([blocksFor(store, 'absent'), blocksFor(store, 'r77'), blocksFor(store, 'done')]).toEqual([
+      0, 1, 5,
+    ]);
+    await store.close();
+  };
+  await filled(disk);
+  flip(disk.segments()[0], ({ length }) => length - 1);
+  await expectRenewed(1);
+  const { table, values } = BLOCK_ROWS;
+  await changeRows(disk, [...table.copies], ({ key, value }) => {
+    const block = values.decode(table.unseal(key, value) ?? value);
+    Object.assign(block.stored?.summary ?? {}, { rules: 0 });
+    return table.seal(key, values.encode(block));
+  });
+  await expectRenewed(undefined);
+});
+
+test('block store: a drop returns its share of the files that it has in common with others', async () => {
+  await using disk = new BlockDisk({ compresses: false, settings: { checkpointBytes: 256 * 1024 } });
+  const store = disk.open();
+  const names = counters(1, 20).map((i) => `p${i}`);
+  for (let at = 0; at < 1000; at += 50)
+    await store.apply(
+      names.map((name) => groupOf(name, LINES.slice(at, at + 50))),
+      [],
+    );
+  await store.checkpoint();
+  const before = disk.segmentBytes();
+  expect(before).toBeGreaterThan(5e6);
+  for (const name of names.slice(2)) await store.trim(name, 1000);
+  await expect.poll(() => disk.segmentBytes(), { timeout: 30_000 }).toBeLessThan(0.11 * before + 256 * 1024);
+  expectDigestsOf(store, 'p1', LINES.slice(0, 1000));
+  expect([scrub(store), disk.failures]).toEqual([[], []]);
+});
+
+test('block store: a slow writer does not pile up small files', async () => {
+  await using disk = new BlockDisk({ compresses: false });
+  const store = disk.open();
+  for (let at = 0; at < 2000; at += 80) {
+    await store.apply([groupOf('p', LINES.slice(at, at + 80))], []);
+    await store.checkpoint();
+  }
+  expect(disk.segments().length).toBeLessThanOrEqual(16);
+  expect(framesOf(store, 'p').map(hex)).toEqual(LINES.map(hex));
+});
+
+test('block store: the queue of commands is bounded', async () => {
+  await using disk = new BlockDisk({ settings: { queueBytesMax: 10_000 } });
+  const store = disk.open();
+  const first = store.apply([groupOf('p', LINES.slice(0, 100))], []);
+  await expect(store.apply([groupOf('p', [line(101)])], [])).rejects.toMatchObject({ code: 'OVERLOADED' });
+  await first;
+  expect((await store.apply([groupOf('p', [line(101)])], [])).added).toBe(1);
+});
+
+test('block store: a node whose files are gone gets all its records back from a peer (records=6000)', async () => {
+  const tagKeyOf = (name: string) => partitionKey(loadKernel(), clusterSecret(undefined, '127.0.0.1'), name);
+  await using damaged = new BlockDisk({ tagKeyOf });
+  await using intact = new BlockDisk({ tagKeyOf });
+  for (const disk of [damaged, intact]) await filled(disk, counters(1, 6000).map(line));
+  for (const path of damaged.segments()) rmSync(path);
+  const [store, peer] = [damaged.open(), intact.open()];
+  expect(scrub(store)).toHaveLength(6000);
+  await using _cluster = await TestCluster.start(
+    2,
+    { replicationFactor: 2, reconciliation: { intervalMs: 200 } },
+    ({ dataDir: _, ...options }) => createNode({ ...options, store: options.id === 'n1' ? store : peer }),
+  );
+  await eventually(
+    { for: 'equal roots' },
+    () => new Set([store, peer].map((one) => `${one.summary('p')?.root}`)).size,
+    (roots) => roots === 1,
+  );
+  expect(scrub(store)).toEqual([]);
+});

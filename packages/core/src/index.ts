@@ -372,6 +372,7 @@ export {
   type VersionRange,
 } from './protocol/listing.js';
 export {
+  type DraftRun,
   decodeItems,
   decodePacked,
   encodeDrafts,
@@ -381,7 +382,9 @@ export {
   itemStart,
   itemsOf,
   type PackedGroup,
+  packedRunsBytes,
   packItems,
+  packRuns,
 } from './protocol/packed.js';
 export { packRecordItems, type RecordItem, unpackRecordItems } from './protocol/record-items.js';
 export {
@@ -425,6 +428,7 @@ export {
   type LogRecord,
   readFrame,
   unstampDraft,
+  writeDraft,
   writeDraftFloor,
   writeFrame,
 } from './record.js';

@@ -124,12 +124,14 @@ export function draftOf(record: Omit<LogRecord, 'version' | 'timeMs'>): Draft {
   return { flags: flagsOf(record), keyPart: keyPart(record), value };
 }
 
-/** Writes a draft at `offset` of a zeroed buffer and returns its end. */
+/** Writes a draft at `offset` and returns its end. */
 export function writeDraft(out: Uint8Array, offset: number, draft: Draft): number {
   const { flags, keyPart, value, keyOffset } = draft;
   out[offset] = FRAME_FORMAT;
   out[offset + 1] = flags;
   const keyAt = offset + FRAME_HEADER_BYTES;
+  // For so few bytes, a loop is faster than fill().
+  for (let at = offset + FRAME_VERSION_AT; at < keyAt; at++) out[at] = 0;
   if (keyPart.length > 0) out.set(keyPart, keyAt);
   if (keyOffset !== undefined) addToKey(out, keyAt + 1, keyOffset);
   out.set(value, keyAt + keyPart.length);

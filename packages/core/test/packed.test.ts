@@ -9,9 +9,11 @@ import {
   itemAt,
   itemsOf,
   type PackedGroup,
+  packedRunsBytes,
   packItems,
+  packRuns,
 } from '../src/protocol/packed.js';
-import { draftFloor, draftOf, encodeDraft } from '../src/record.js';
+import { type Draft, draftFloor, draftOf, encodeDraft, writeDraft } from '../src/record.js';
 import { fromHex, hex, utf8 } from './bytes.js';
 
 const GROUPS = [packItems('orders', [utf8('a'), new Uint8Array(0), utf8('bcd')]), packItems('x', [])];
@@ -54,6 +56,31 @@ describe('packed groups', () => {
         }));
         const frames = groups.map(([name, records]) => packItems(name, records.map(encodeDraft)));
         expect(hex(encodeDrafts(drafts))).toBe(hex(encodePacked(frames)));
+      }),
+    );
+  });
+
+  test('packed groups: runs in used buffers are encoded like their drafts (random runs)', () => {
+    const value = fc.uint8Array({ maxLength: 40 });
+    const draft = fc.oneof(fc.record({ value }), fc.record({ value, key: fc.constant('k') })).map(draftOf);
+    const group = fc.record({
+      partition: fc.stringMatching(/^[a-z]{1,30}$/),
+      lists: fc.array(fc.array(draft, { minLength: 1, maxLength: 5 }), { maxLength: 4 }),
+      floor: fc.nat(),
+    });
+    const usedBuffer = (bytes: number) => new Uint8Array(bytes + 3).fill(0xff).subarray(3);
+    const runOf = (drafts: readonly Draft[]) => {
+      const buffer = usedBuffer(512);
+      const ends: number[] = [];
+      for (const one of drafts) ends.push(writeDraft(buffer, ends.at(-1) ?? 0, one));
+      return { buffer, ends, bytes: ends.at(-1) ?? 0 };
+    };
+    fc.assert(
+      fc.property(fc.array(group, { maxLength: 4 }), (given) => {
+        const groups = given.map((one) => ({ ...one, runs: one.lists.map(runOf), drafts: one.lists.flat() }));
+        const expected = encodeDrafts(groups);
+        expect(packedRunsBytes(groups)).toBe(expected.length);
+        expect(hex(packRuns(groups, usedBuffer(expected.length + 9)))).toBe(hex(expected));
       }),
     );
   });

@@ -121,18 +121,70 @@ export function encodeDrafts(groups: readonly DraftGroup[]): Uint8Array {
       view.setUint32(at, draftBytes(draft));
       at += LENGTH_BYTES;
     }
-    if (floor > 0 && drafts.length > 0) writeDraftFloor(out, at, floor);
+    const firstAt = at;
     for (const draft of drafts) at = writeDraft(out, at, draft);
+    if (floor > 0 && drafts.length > 0) writeDraftFloor(out, firstAt, floor);
   }
   return out;
 }
 
+/** Encoded drafts, back to back in the first `bytes` of `buffer`: draft i ends at `ends[i]`. Never empty. */
+export interface DraftRun {
+  readonly buffer: Uint8Array;
+  readonly bytes: number;
+  readonly ends: readonly number[];
+}
+
+interface RunGroup extends Omit<DraftGroup, 'drafts'> {
+  readonly runs: readonly DraftRun[];
+}
+
+/** The size of the output of packRuns(). */
+export function packedRunsBytes(groups: readonly RunGroup[]): number {
+  let size = HEAD_BYTES;
+  for (const { partition, runs } of groups) {
+    size += groupHeadBytes(partition, 0);
+    for (const { ends, bytes } of runs) size += ends.length * LENGTH_BYTES + bytes;
+  }
+  return size;
+}
+
+/** Like encodeDrafts(), with one copy per run. Overwrites the start of `out`, and returns that part. */
+export function packRuns(groups: readonly RunGroup[], out: Uint8Array): Uint8Array {
+  const view = writeHead(out, groups.length);
+  let at = HEAD_BYTES;
+  for (const { partition, runs, floor } of groups) {
+    const drafts = runs.reduce((sum, { ends }) => sum + ends.length, 0);
+    at = writeGroupHead(view, at, partition, drafts);
+    for (const { ends } of runs) {
+      let start = 0;
+      for (const end of ends) {
+        view.setUint32(at, end - start);
+        at += LENGTH_BYTES;
+        start = end;
+      }
+    }
+    const firstAt = at;
+    for (const { buffer, bytes } of runs) {
+      out.set(buffer.subarray(0, bytes), at);
+      at += bytes;
+    }
+    if (floor > 0 && drafts > 0) writeDraftFloor(out, firstAt, floor);
+  }
+  return out.subarray(0, at);
+}
+
 function newPacked(size: number, groups: number): { out: Uint8Array; view: DataView } {
   const out = new Uint8Array(size);
-  const view = new DataView(out.buffer);
+  return { out, view: writeHead(out, groups) };
+}
+
+/** Writes the format and the group count. Returns a view of `out`. */
+function writeHead(out: Uint8Array, groups: number): DataView {
+  const view = new DataView(out.buffer, out.byteOffset, out.length);
   out[0] = PACKED_FORMAT;
   view.setUint32(1, groups);
-  return { out, view };
+  return view;
 }
 
 /** The size of a group's header, including its item lengths. */

@@ -5,20 +5,19 @@
  * its version, because the next version will be higher.
  */
 import {
-  appendKeyOf,
   type Backoff,
   backoffMs,
-  type Draft,
   draftOf,
   type ErrorCode,
+  frameKeyAt,
   type MendlogError,
-  newAppendDraft,
   type RetryBudget,
   toMendlogError,
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { PendingWrites } from './pending-writes.js';
-import type { WriteBatcher, WriteHow, WriteResult } from './write-batcher.js';
+import type { WriteBatcher } from './write-batcher.js';
+import type { FailedWrite, Retrier, WriteResult } from './write-run.js';
 
 export const SENDS_MAX = 4;
 const PAUSE: Backoff = { firstMs: 100, maxMs: Number.POSITIVE_INFINITY };
@@ -44,7 +43,7 @@ export async function pauseAfter(runtime: Runtime, sends: number, hintMs = 0): P
 }
 
 /** What all appends of a client share. */
-export interface AppendParts {
+interface AppendParts {
   readonly runtime: Runtime;
   readonly batcher: Pick<WriteBatcher, 'write'>;
   /** Limits retries after OVERLOADED. */
@@ -53,36 +52,29 @@ export interface AppendParts {
 }
 
 /**
- * Rejects with the node's error if nothing was written, and with WRITE_TIMEOUT, CONNECTION_LOST or INTERNAL
- * if the outcome remains unknown.
+ * The retrier for first attempts that have an append key. An append rejects with the node's error if nothing was
+ * written, and with WRITE_TIMEOUT, CONNECTION_LOST or INTERNAL if the outcome remains unknown.
  */
-export function appendOnce(
-  parts: AppendParts,
-  partition: string,
-  value: Uint8Array,
-  how: WriteHow,
-): Promise<WriteResult> {
-  // Only the draft is kept while the write is in flight: what lives that long costs the most to collect.
-  const first = newAppendDraft(parts.runtime, partition, value);
-  // Fast path: the first attempt usually succeeds, so it skips the retry loop.
-  return parts.batcher.write(partition, first, how).then(
-    (result) => {
-      parts.budget.earn();
-      return result;
+export function appendRetrier(parts: AppendParts): Retrier {
+  return {
+    acknowledged(writes) {
+      for (let i = 0; i < writes; i++) parts.budget.earn();
     },
-    (thrown) =>
-      parts.pending.track(retryAppend(parts, partition, { first, how, refusal: toMendlogError(thrown) })),
-  );
+    retry: (first) => parts.pending.track(retryAppend(parts, first)),
+  };
 }
 
 async function retryAppend(
   { runtime, batcher, budget }: AppendParts,
-  partition: string,
-  { first, how, refusal }: { readonly first: Draft; readonly how: WriteHow; readonly refusal: MendlogError },
+  first: FailedWrite,
 ): Promise<WriteResult> {
-  const { value } = first;
-  const id = appendKeyOf(first);
-  let error = refusal;
+  const { partition, frame } = first;
+  const key = frameKeyAt(frame, 0);
+  const id = frame.subarray(key.from, key.to);
+  const value = frame.subarray(key.to);
+  // This loop handles the outcomes of further attempts.
+  const how = { ...first.how, retrier: undefined };
+  let { error } = first;
   let unknown: MendlogError | undefined;
   let attempt = 0;
   for (let sends = 1; ; sends++) {

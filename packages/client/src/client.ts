@@ -5,6 +5,7 @@ import type { ConnectionKey } from '@mendlog/transport/connection';
 import { ownerProof, pskOf } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import { systemNetwork } from '@mendlog/transport/websocket';
+import { appendRetrier } from './append-retry.js';
 import type { CircuitEvent } from './circuit-breaker.js';
 import { ClusterAdmin } from './cluster-admin.js';
 import { type Codec, jsonCodec, type Schema } from './codec.js';
@@ -144,11 +145,11 @@ export function createClientOn(network: NetworkPorts, options: ClientOptions): C
   const batcher = new WriteBatcher(pool, seen, timeoutMs);
   const gets = new GetBatcher(pool, timeoutMs);
   const reads = new ReadBatcher(pool);
-  const budget = newRetryBudget();
   const ordered = new OrderedAppends(network.runtime, batcher, () => pool.ready());
   const changes = new PartitionChanges(pool);
   const pending = new PendingWrites(network.runtime, batcher);
-  const shared = { consistency, pool, batcher, ordered, pending, gets, reads, seen, budget, changes };
+  const retrier = appendRetrier({ runtime: network.runtime, batcher, budget: newRetryBudget(), pending });
+  const shared = { consistency, pool, batcher, ordered, pending, gets, reads, seen, retrier, changes };
 
   function partition(name: string): Partition<unknown>;
   function partition<T>(name: string, values: ValueOptions<T>): Partition<T>;

@@ -25,34 +25,15 @@ function asUtf8<T>(textOf: (value: T) => string): Codec<T>['encode'] {
 }
 
 /**
- * Like `codec.encode()`, but the bytes are the client's own: the application cannot change them while the
- * write is queued or retried. They come from a pool, because allocating a buffer per value would
- * be a quarter of the client's cost per write.
+ * Like `codec.encode()`, but text is encoded into Node's buffer pool, which saves an allocation per value. Other
+ * bytes may still belong to the application: copy them before returning to it.
  */
-export function encodePooled<T>(codec: Codec<T>, value: T): Uint8Array {
+export function encodeBorrowed<T>(codec: Codec<T>, value: T): Uint8Array {
   const stringifier = stringifiers.get(codec.encode);
   if (stringifier !== undefined) return Buffer.from(stringifier.textOf(value));
   const bytes = codec.encode(value);
   if (!types.isUint8Array(bytes)) throw new TypeError('encode() must return a Uint8Array');
-  return pooledCopy(bytes);
-}
-
-/** Node's own pool has slabs of 8 KiB, and collecting so many is a noticeable share of a write. */
-const SLAB_BYTES = 64 * 1024;
-let slab = new ArrayBuffer(0);
-let slabUsed = 0;
-
-function pooledCopy(bytes: Uint8Array): Uint8Array {
-  const { length } = bytes;
-  if (length > SLAB_BYTES / 4) return new Uint8Array(bytes);
-  if (slabUsed + length > slab.byteLength) {
-    slab = new ArrayBuffer(SLAB_BYTES);
-    slabUsed = 0;
-  }
-  const copy = new Uint8Array(slab, slabUsed, length);
-  slabUsed += length;
-  copy.set(bytes);
-  return copy;
+  return bytes;
 }
 
 /**

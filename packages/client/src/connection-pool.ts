@@ -277,7 +277,12 @@ export class NodePool {
   readonly #wouldAllow = (connection: NodeConnection): boolean =>
     this.#tripped(connection)?.wouldAllow(this.runtime.now()) ?? true;
 
-  /** The breaker, unless it is closed. Avoids a clock read on a path that every write takes twice. */
+  /** Whether the node's circuit is open or half-open. */
+  isTripped(connection: NodeConnection): boolean {
+    return this.#tripped(connection) !== undefined;
+  }
+
+  /** The breaker, unless it is closed. Avoids a clock read on a path that every run of writes takes. */
   #tripped(connection: NodeConnection): CircuitBreaker | undefined {
     const breaker = this.#breakers.get(connection);
     return breaker?.isClosed === false ? breaker : undefined;
@@ -385,7 +390,7 @@ export class NodePool {
 
   #replicaSetOf(partition: string): readonly NodeConnection[] {
     if (this.#layout === undefined) return [];
-    // Every write looks its partition up twice.
+    // A run of appends looks its partition up twice.
     if (partition === this.#lastPartition) return this.#lastReplicaSet;
     let connections = this.#replicaSets.get(partition);
     if (connections === undefined) {

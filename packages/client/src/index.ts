@@ -38,4 +38,4 @@ export type { ReadRecord } from './record-decoder.js';
 export type { CountOptions, CountResult, SearchHit, SearchOptions } from './search.js';
 export type { TailOptions } from './tail-options.js';
 export type { CreateTokenOptions, RevokedToken, Token } from './token-admin.js';
-export type { WriteResult } from './write-batcher.js';
+export type { WriteResult } from './write-run.js';

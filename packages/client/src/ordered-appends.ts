@@ -16,7 +16,9 @@ import {
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { isStaleVersion, isUnknown, pauseAfter, SENDS_MAX } from './append-retry.js';
-import type { WriteBatcher, WriteHow, WriteResult } from './write-batcher.js';
+import { BATCH_BYTES_TARGET } from './run-queue.js';
+import type { WriteBatcher } from './write-batcher.js';
+import type { WriteHow, WriteResult } from './write-run.js';
 
 interface PendingAppend {
   readonly value: Uint8Array;
@@ -44,7 +46,7 @@ export class OrderedAppends {
     this.#ready = ready;
   }
 
-  /** Rejects like `appendOnce`, or with OVERLOADED if the queue is full, in which case nothing was sent. */
+  /** Rejects like any append, or with OVERLOADED if the queue is full, in which case nothing was sent. */
   append(partition: string, value: Uint8Array, how: WriteHow): Promise<WriteResult> {
     return new Promise((resolve, reject) => {
       const id = newAppendKey(this.#runtime, partition);
@@ -111,7 +113,7 @@ function takeBatch(queue: PendingAppend[]): PendingAppend[] {
   let bytes = 0;
   let count = 0;
   for (const append of queue) {
-    const fits = bytes + append.bytes <= LIMITS.batchBytesTarget && count < LIMITS.batchRecordsMax;
+    const fits = bytes + append.bytes <= BATCH_BYTES_TARGET && count < LIMITS.batchRecordsMax;
     if (count > 0 && !fits) break;
     bytes += append.bytes;
     count++;

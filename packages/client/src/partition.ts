@@ -13,12 +13,12 @@ import {
   type Level,
   MendlogError,
   messageOf,
+  newAppendDraft,
   ORIGIN_HIGHEST,
   ORIGIN_LOWEST,
   parseRecordId,
   putKey,
   type RecordId,
-  type RetryBudget,
   toMendlogError,
   VERSION_HIGHEST,
   VERSION_LOWEST,
@@ -26,7 +26,6 @@ import {
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { TailCursor, TailedFrame } from '@mendlog/transport/tail';
 import { abortableIterator } from './abortable-iterator.js';
-import { type AppendParts, appendOnce } from './append-retry.js';
 import {
   type AppendOptions,
   type CallOptions,
@@ -36,7 +35,7 @@ import {
   type ScanOptions,
   type WriteOptions,
 } from './call-options.js';
-import { bytesCodec, type Codec, encodePooled } from './codec.js';
+import { bytesCodec, type Codec, encodeBorrowed } from './codec.js';
 import type { NodeConnection, NodePool } from './connection-pool.js';
 import type { ConsumeHandler } from './consumers/batch-delivery.js';
 import { consume } from './consumers/consume.js';
@@ -61,7 +60,8 @@ import { type ReadRecord, RecordReader } from './record-decoder.js';
 import { scanPages } from './scan-pages.js';
 import type { SeenCounters } from './seen-counters.js';
 import { TAIL_OPTION_NAMES, type TailOptions, tailPages } from './tail-options.js';
-import type { WriteBatcher, WriteHow, WriteResult } from './write-batcher.js';
+import type { WriteBatcher } from './write-batcher.js';
+import type { Retrier, WriteHow, WriteResult } from './write-run.js';
 
 /** A live key with its record. */
 export type Entry<T> = ReadRecord<T> & { readonly key: string };
@@ -97,7 +97,7 @@ export interface PartitionOptions<T> {
   readonly gets: GetBatcher;
   readonly reads: ReadBatcher;
   readonly seen: SeenCounters;
-  readonly budget: RetryBudget;
+  readonly retrier: Retrier;
   readonly changes: PartitionChanges;
 }
 
@@ -105,17 +105,21 @@ export class Partition<T> {
   readonly name: string;
   readonly #options: PartitionOptions<T>;
   readonly #defaultHow: WriteHow;
+  readonly #retriedHow: WriteHow;
   readonly #reader: RecordReader<T>;
-  readonly #appendParts: AppendParts;
 
   /** @internal */
   constructor(name: string, options: PartitionOptions<T>) {
     checkPartitionName(name);
     this.name = name;
     this.#options = options;
-    this.#defaultHow = { level: options.consistency, order: undefined };
-    const { pool, batcher, budget, pending } = options;
-    this.#appendParts = { runtime: pool.runtime, batcher, budget, pending };
+    this.#defaultHow = {
+      level: options.consistency,
+      order: undefined,
+      signal: undefined,
+      retrier: undefined,
+    };
+    this.#retriedHow = { ...this.#defaultHow, retrier: options.retrier };
     this.#reader = new RecordReader({ partition: name, codec: options.codec, seen: options.seen });
   }
 
@@ -135,13 +139,15 @@ export class Partition<T> {
       if (pool.isReady) batcher.checkCapacity(this.name);
       const bytes = encoded(codec, value);
       checkPipeline(options);
-      const how = this.#how(options);
-      if (options.idempotent === false) return this.#write(draftOf({ value: bytes }), how);
+      if (options.idempotent === false) return this.#write(draftOf({ value: bytes }), this.#how(options));
       if (options.pipeline === 'ordered') {
         pending.expectOpen();
-        return pending.track(ordered.append(this.name, bytes, how));
+        return pending.track(ordered.append(this.name, Buffer.from(bytes), this.#how(options)));
       }
-      return this.#whenReady(() => appendOnce(this.#appendParts, this.name, bytes, how));
+      const how = this.#how(options, this.#retriedHow);
+      return this.#whenReady(bytes, (value) =>
+        batcher.write(this.name, newAppendDraft(pool.runtime, this.name, value), how),
+      );
     });
   }
 
@@ -376,20 +382,24 @@ export class Partition<T> {
     return await this.#options.changes.drop(this.name, options);
   }
 
-  #write(draft: Draft, how: WriteHow): Promise<WriteResult> {
-    return this.#whenReady(() => this.#options.batcher.write(this.name, draft, how));
+  #write({ flags, keyPart, value }: Draft, how: WriteHow): Promise<WriteResult> {
+    const { batcher } = this.#options;
+    return this.#whenReady(value, (bytes) => batcher.write(this.name, { flags, keyPart, value: bytes }, how));
   }
 
-  #whenReady(write: () => Promise<WriteResult>): Promise<WriteResult> {
+  /** A write that has to wait gets a copy of the value, which the application may change meanwhile. */
+  #whenReady(value: Uint8Array, write: (value: Uint8Array) => Promise<WriteResult>): Promise<WriteResult> {
     const { pool, pending } = this.#options;
     pending.expectOpen();
-    return pool.isReady ? write() : pending.track(pool.ready().then(write));
+    if (pool.isReady) return write(value);
+    const copy = Buffer.from(value);
+    return pending.track(pool.ready().then(() => write(copy)));
   }
 
-  #how({ consistency, order, signal }: WriteOptions): WriteHow {
+  #how({ consistency, order, signal }: WriteOptions, defaults = this.#defaultHow): WriteHow {
     // Calls without options share one object, so the batcher can compare them by identity.
-    if (consistency === undefined && order === undefined && signal === undefined) return this.#defaultHow;
-    return { level: snapshot(consistency) ?? this.#options.consistency, order, signal };
+    if (consistency === undefined && order === undefined && signal === undefined) return defaults;
+    return { level: snapshot(consistency) ?? defaults.level, order, signal, retrier: defaults.retrier };
   }
 }
 
@@ -444,7 +454,7 @@ const NO_VALUE = new Uint8Array(0);
 
 function encoded<T>(codec: Codec<T>, value: T): Uint8Array {
   try {
-    return encodePooled(codec, value);
+    return encodeBorrowed(codec, value);
   } catch (cause) {
     const why = messageOf(cause);
     throw new MendlogError('BAD_REQUEST', `the codec cannot encode the value: ${why}`, { cause });

@@ -1,83 +1,55 @@
 /**
  * Batches writes: those issued in one event-loop iteration become one request per node, grouped by partition.
- * Each call costs one promise; all other work is per batch.
+ * Each call costs one promise and one copy; all other work is per run (write-run.ts) or per batch.
  *
  * Bounded: total queued bytes and, per node, queued records, queueing time and requests in flight. Writes
  * accumulate while a node has requests in flight and briefly afterwards, so batches grow with load
  * (request-pacer.ts). Under overload, new writes are rejected rather than sent after their callers have timed
- * out. Writes are sent in call order. Each retry forms its own group, because its result may be a record
- * stored by an earlier attempt.
+ * out. A partition's writes are sent in call order. Each retry forms its own group, because its result may be
+ * a record stored by an earlier attempt.
  *
  * A write that a node did not store, for a reason that others may not share, moves to another node's queue. It
  * keeps its deadline and its place in call order.
  */
 import {
-  BoundedQueue,
   type Draft,
   draftBytes,
-  encodeDrafts,
-  formatVersion,
   LIMITS,
   MendlogError,
+  packedRunsBytes,
+  packRuns,
   toMendlogError,
-  type WriteLevel,
-  type WriteOrder,
+  writeDraft,
 } from '@mendlog/core';
-import type { Span } from '@mendlog/transport/tracing';
-import { queueBounds, queueTimeout, timeLeftMs } from './backpressure.js';
+import { isTracing, type Span } from '@mendlog/transport/tracing';
+import { queueBounds, timeLeftMs } from './backpressure.js';
+import { acquireBuffer, releaseBuffer } from './buffer-pool.js';
 import type { NodeConnection, NodePool } from './connection-pool.js';
 import { RequestPacer } from './request-pacer.js';
+import { RunQueue } from './run-queue.js';
 import type { SeenCounters } from './seen-counters.js';
 import { traced, traceOf } from './tracing.js';
-import { RejectedWrites, type ReroutedWrite } from './write-failover.js';
-
-export interface WriteResult {
-  /** The record's permanent, unique identifier, such as `1042-0k3v9x2m7q1ab`. */
-  readonly version: string;
-  /** The counter part of the version. It identifies the record unless another has the same counter. */
-  readonly id: number;
-  /** Number of replicas that had flushed the record when the node responded. */
-  readonly acks: number;
-}
-
-interface PendingWrite extends ReroutedWrite {
-  /** Numbers the writes in call order. */
-  readonly sequence: number;
-  readonly partition: string;
-  readonly draft: Draft;
-  readonly bytes: number;
-  /** On the runtime's monotonic clock. */
-  readonly deadlineMs: number;
-  readonly how: WriteHow;
-  readonly span: Span | undefined;
-  readonly resolve: (result: WriteResult) => void;
-  readonly reject: (error: MendlogError) => void;
-}
-
-/** Write settings. Only writes with equal settings share a request. */
-export interface WriteHow {
-  readonly level: WriteLevel | undefined;
-  readonly order: WriteOrder | undefined;
-  /** An earlier attempt may have been stored, so this write needs its own result. */
-  readonly isRetry?: boolean;
-  /** A queued write is dropped once this aborts. */
-  readonly signal?: AbortSignal | undefined;
-}
+import { RejectedWrites } from './write-failover.js';
+import { type WriteHow, type WriteResult, WriteRun } from './write-run.js';
 
 interface Lane {
-  readonly queue: BoundedQueue<PendingWrite>;
+  readonly connection: NodeConnection;
+  readonly queue: RunQueue;
   readonly pacer: RequestPacer;
 }
 
-const NO_NODES: readonly NodeConnection[] = [];
+/** Fraction of its timeout that a write may lose by sharing the deadline of its run. */
+const DEADLINE_SLACK_SHARE = 0.001;
 
 export class WriteBatcher {
   readonly #pool: NodePool;
   readonly #seen: SeenCounters;
   readonly #timeoutMs: number;
   readonly #lanes = new Map<NodeConnection, Lane>();
-  readonly #inFlight = new Set<readonly PendingWrite[]>();
-  readonly #rejected: RejectedWrites<PendingWrite>;
+  /** The last run of each partition, until the end of the event-loop iteration. */
+  #open = new Map<string, { readonly run: WriteRun; readonly lane: Lane }>();
+  readonly #inFlight = new Set<readonly WriteRun[]>();
+  readonly #rejected: RejectedWrites<WriteRun>;
   #waiters: { readonly sequence: number; readonly resolve: () => void }[] = [];
   #sequence = 0;
   #waitingBytes = 0;
@@ -91,35 +63,69 @@ export class WriteBatcher {
     this.#rejected = new RejectedWrites(pool.runtime, () => this.#schedule());
   }
 
-  /** Rejects with the node's error or, if unsent, with OVERLOADED, REQUEST_TIMEOUT, UNREACHABLE or CLOSED. */
+  /**
+   * Copies the draft before it returns. Rejects with the node's error or, if unsent, with OVERLOADED,
+   * REQUEST_TIMEOUT, UNREACHABLE or CLOSED.
+   */
   write(partition: string, draft: Draft, how: WriteHow): Promise<WriteResult> {
-    return traced('write', partition, (span) => this.#write(partition, draft, how, span));
+    return isTracing() ? this.#writeTraced(partition, draft, how) : this.#write(partition, draft, how);
   }
 
-  #write(partition: string, draft: Draft, how: WriteHow, span: Span | undefined): Promise<WriteResult> {
-    return new Promise((resolve, reject) => {
+  /** Retries from a promise chain, which keeps the caller's asynchronous context and so its trace. */
+  #writeTraced(partition: string, draft: Draft, { retrier, ...how }: WriteHow): Promise<WriteResult> {
+    const written = traced('write', partition, (span) => this.#write(partition, draft, how, span));
+    if (retrier === undefined) return written;
+    const frame = Buffer.allocUnsafe(draftBytes(draft));
+    writeDraft(frame, 0, draft);
+    return written.then(
+      (result) => {
+        retrier.acknowledged(1);
+        return result;
+      },
+      (thrown) => retrier.retry({ partition, frame, how, error: toMendlogError(thrown) }),
+    );
+  }
+
+  #write(partition: string, draft: Draft, how: WriteHow, span?: Span): Promise<WriteResult> {
+    try {
       const bytes = draftBytes(draft);
-      const lane = this.#laneOf(this.#pool.pick(partition));
       const nowMs = this.#pool.runtime.now();
-      if (this.#waitingBytes + bytes > LIMITS.writeQueueBytesMax || !lane.queue.hasCapacity(bytes))
-        throw lane.queue.refusal(nowMs);
       const deadlineMs = nowMs + this.#timeoutMs;
-      const sequence = ++this.#sequence;
-      const tried = NO_NODES;
-      lane.queue.add(
-        { sequence, tried, partition, draft, bytes, deadlineMs, how, span, resolve, reject },
-        bytes,
-        nowMs,
-      );
-      this.#waitingBytes += bytes;
+      const open = span === undefined ? this.#open.get(partition) : undefined;
+      if (
+        open?.lane.connection.isResponsive &&
+        open.run.accepts(bytes, how) &&
+        deadlineMs - open.run.deadlineMs <= this.#timeoutMs * DEADLINE_SLACK_SHARE
+      ) {
+        this.#admit(open.lane, bytes, nowMs);
+        return open.lane.queue.extend(open.run, draft);
+      }
+      const lane = this.#laneOf(this.#pool.pick(partition));
+      this.#admit(lane, bytes, nowMs);
+      const run = new WriteRun({ sequence: ++this.#sequence, partition, how, deadlineMs, span }, bytes);
+      const result = run.add(draft);
+      lane.queue.add(run, nowMs);
+      // A circuit breaker's trial risks one write only.
+      if (this.#pool.isTripped(lane.connection)) this.#open.delete(partition);
+      else this.#open.set(partition, { run, lane });
       this.#schedule();
-    });
+      return result;
+    } catch (thrown) {
+      return Promise.reject(thrown);
+    }
+  }
+
+  #admit({ queue }: Lane, bytes: number, nowMs: number): void {
+    if (this.#waitingBytes + bytes > LIMITS.writeQueueBytesMax || !queue.hasCapacity)
+      throw queue.refusal(nowMs);
+    this.#waitingBytes += bytes;
   }
 
   /** Throws if a write would be rejected whatever its value, which saves encoding that value. */
   checkCapacity(partition: string): void {
+    if (this.#open.get(partition)?.lane.queue.hasCapacity) return;
     const { queue } = this.#laneOf(this.#pool.peek(partition));
-    if (!queue.hasCapacity(0)) throw queue.refusal(this.#pool.runtime.now());
+    if (!queue.hasCapacity) throw queue.refusal(this.#pool.runtime.now());
   }
 
   get isIdle(): boolean {
@@ -138,14 +144,14 @@ export class WriteBatcher {
       ...[...this.#inFlight].map((batch) => batch[0]),
       ...this.#rejected.firsts,
     ];
-    return firsts.reduce((oldest, write) => Math.min(oldest, write?.sequence ?? oldest), this.#sequence + 1);
+    return firsts.reduce((oldest, run) => Math.min(oldest, run?.sequence ?? oldest), this.#sequence + 1);
   }
 
   #laneOf(connection: NodeConnection): Lane {
     let lane = this.#lanes.get(connection);
     if (lane === undefined) {
-      const queue = new BoundedQueue<PendingWrite>(queueBounds('writes', this.#timeoutMs));
-      lane = { queue, pacer: this.#newPacer() };
+      const queue = new RunQueue(queueBounds('writes', this.#timeoutMs));
+      lane = { connection, queue, pacer: this.#newPacer() };
       this.#lanes.set(connection, lane);
     }
     return lane;
@@ -170,8 +176,9 @@ export class WriteBatcher {
     this.#scheduled = true;
     this.#pool.runtime.setImmediate(() => {
       this.#scheduled = false;
+      this.#open = new Map();
       this.#reroute();
-      for (const [connection, lane] of this.#lanes) this.#pump(connection, lane);
+      for (const lane of this.#lanes.values()) this.#pump(lane);
       if (this.#waiters.length === 0) return;
       const oldest = this.#oldestSequence();
       for (const { sequence, resolve } of this.#waiters) if (sequence < oldest) resolve();
@@ -179,42 +186,43 @@ export class WriteBatcher {
     });
   }
 
-  #failed(writes: readonly PendingWrite[], connection: NodeConnection, error: MendlogError): void {
-    if (!this.#rejected.add(writes, connection, error)) for (const { reject } of writes) reject(error);
+  #failed(runs: readonly WriteRun[], connection: NodeConnection, error: MendlogError): void {
+    if (!this.#rejected.add(runs, connection, error)) for (const run of runs) run.fail(error);
   }
 
   /** Moves rejected writes, and those queued for a closed connection, to other nodes. */
   #reroute(): void {
     for (const [connection, { queue }] of this.#lanes) {
-      if (queue.length === 0 || connection.isOpen) continue;
+      if (queue.isEmpty || connection.isOpen) continue;
       this.#waitingBytes -= queue.bytes;
       this.#rejected.addUnsent(queue.takeAll(), this.#pool.whyClosed(connection));
     }
     if (this.#rejected.isEmpty) return;
     const nowMs = this.#pool.runtime.now();
-    const moved = new Map<Lane, PendingWrite[]>();
+    const moved = new Map<Lane, WriteRun[]>();
     for (const rejected of this.#rejected.takeDue()) {
-      for (const write of rejected.writes) {
-        const other = write.deadlineMs > nowMs && this.#pool.pickOther(write.partition, write.tried);
+      for (const run of rejected.writes) {
+        const other = run.deadlineMs > nowMs && this.#pool.pickOther(run.partition, run.tried);
         if (!other) {
-          write.reject(rejected.error);
+          run.fail(rejected.error);
           continue;
         }
         const lane = this.#laneOf(other);
-        const writes = moved.get(lane) ?? lane.queue.takeAll();
-        moved.set(lane, writes);
-        writes.push(write);
-        this.#waitingBytes += write.bytes;
+        const runs = moved.get(lane) ?? lane.queue.takeAll();
+        moved.set(lane, runs);
+        runs.push(run);
+        this.#waitingBytes += run.bytes;
       }
     }
-    for (const [{ queue }, writes] of moved)
-      for (const write of writes.sort((a, b) => a.sequence - b.sequence))
-        queue.add(write, write.bytes, nowMs);
+    for (const [{ queue }, runs] of moved)
+      for (const run of runs.sort((a, b) => a.sequence - b.sequence)) queue.add(run, nowMs);
   }
 
-  #pump(connection: NodeConnection, { queue, pacer }: Lane): void {
-    while (queue.length > 0 && pacer.canSend(isFull(queue))) {
-      const batch = this.#takeBatch(queue);
+  #pump({ connection, queue, pacer }: Lane): void {
+    while (!queue.isEmpty && pacer.canSend(queue.hasFullBatch)) {
+      const queuedBytes = queue.bytes;
+      const batch = queue.takeBatch(this.#pool.runtime.now());
+      this.#waitingBytes -= queuedBytes - queue.bytes;
       if (batch.length === 0) continue;
       pacer.sent();
       this.#inFlight.add(batch);
@@ -226,66 +234,40 @@ export class WriteBatcher {
     queue.turned(this.#pool.runtime.now());
   }
 
-  /** Takes the longest prefix with equal settings that fits a batch, and rejects expired writes. */
-  #takeBatch(queue: BoundedQueue<PendingWrite>): PendingWrite[] {
-    const batch: PendingWrite[] = [];
-    const nowMs = this.#pool.runtime.now();
-    // Two halves keep client and nodes busy in parallel; a full batch and a small rest would not.
-    const target = LIMITS.batchBytesTarget;
-    const bytesMax = queue.bytes > target ? Math.min(target, queue.bytes / 2) : target;
-    let bytes = 0;
-    for (let write = queue.oldest; write !== undefined; write = queue.oldest) {
-      const isLate = write.deadlineMs <= nowMs || write.how.signal?.aborted === true;
-      const fits = bytes + write.bytes <= bytesMax && batch.length < LIMITS.batchRecordsMax;
-      if (!isLate && batch.length > 0 && !(fits && isAlike(write.how, (batch[0] as PendingWrite).how))) break;
-      queue.takeOldest();
-      this.#waitingBytes -= write.bytes;
-      if (isLate) write.reject(queueTimeout());
-      else {
-        bytes += write.bytes;
-        batch.push(write);
-      }
-    }
-    return batch;
-  }
-
-  async #send(connection: NodeConnection, batch: readonly PendingWrite[]): Promise<void> {
-    const { level, order } = (batch[0] as PendingWrite).how;
+  async #send(connection: NodeConnection, batch: readonly WriteRun[]): Promise<void> {
+    const { level, order } = (batch[0] as WriteRun).how;
     try {
-      const groups = grouped(batch);
-      const packed = encodeDrafts(
-        groups.map((writes) => {
-          const { partition } = writes[0] as PendingWrite;
-          // Always sent: only the node knows whether the level is below a majority.
-          const floor = this.#seen.of(partition);
-          return { partition, drafts: writes.map(({ draft }) => draft), floor };
-        }),
-      );
-      const input = { packed, consistency: level, order };
+      const groups = grouped(batch).map((runs) => {
+        const { partition } = runs[0] as WriteRun;
+        // Always sent: only the node knows whether the level is below a majority.
+        return { partition, runs, floor: this.#seen.of(partition) };
+      });
+      const buffer = acquireBuffer(packedRunsBytes(groups));
+      const input = { packed: packRuns(groups, buffer), consistency: level, order };
       const response = await connection.call.batches.write.mutate(input, {
         timeoutMs: timeLeftMs(this.#pool.runtime, batch),
         ...traceOf(batch),
       });
+      releaseBuffer(buffer);
       const { counters, acks, origins, originOf, refused } = response;
       const refusals = new Map(refused);
       const error = refused.length < groups.length ? undefined : refused[0]?.[1];
       this.#pool.recordOutcome({ connection, error: error && MendlogError.fromShape(error) });
-      for (const [i, writes] of groups.entries()) {
+      for (const [i, { partition, runs }] of groups.entries()) {
         const refusal = refusals.get(i);
         const firstCounter = counters[i];
         if (refusal !== undefined || firstCounter === undefined) {
           const error = refusal === undefined ? missingOutcome() : MendlogError.fromShape(refusal);
-          this.#failed(writes, connection, error);
+          this.#failed(runs, connection, error);
           continue;
         }
         const origin = origins[originOf[i] ?? 0] ?? '';
-        const replicas = acks[i] ?? 0;
-        this.#seen.note((writes[0] as PendingWrite).partition, firstCounter + writes.length - 1);
-        for (let offset = 0; offset < writes.length; offset++) {
-          const id = firstCounter + offset;
-          const version = formatVersion({ counter: id, origin });
-          (writes[offset] as PendingWrite).resolve({ version, id, acks: replicas });
+        let counter = firstCounter;
+        for (const run of runs) {
+          run.acknowledge({ counter, origin }, acks[i] ?? 0);
+          counter += run.records;
         }
+        this.#seen.note(partition, counter - 1);
       }
     } catch (thrown) {
       const error = toMendlogError(thrown);
@@ -299,29 +281,16 @@ export class WriteBatcher {
   }
 }
 
-/** Whether the queue is long enough that a larger batch would gain little. */
-function isFull({ bytes, length }: BoundedQueue<PendingWrite>): boolean {
-  return bytes >= LIMITS.batchBytesTarget / 2 || length >= LIMITS.batchRecordsMax;
-}
-
-/** Groups writes by partition, in order of first appearance. Each retry is its own group. */
-function grouped(batch: readonly PendingWrite[]): PendingWrite[][] {
-  if (batch[0]?.how.isRetry === true) return batch.map((write) => [write]);
-  const byPartition = new Map<string, PendingWrite[]>();
-  for (const write of batch) {
-    const group = byPartition.get(write.partition);
-    if (group === undefined) byPartition.set(write.partition, [write]);
-    else group.push(write);
+/** Groups runs by partition, in order of first appearance. Each retry is its own group. */
+function grouped(batch: readonly WriteRun[]): WriteRun[][] {
+  if (batch[0]?.how.isRetry === true) return batch.map((run) => [run]);
+  const byPartition = new Map<string, WriteRun[]>();
+  for (const run of batch) {
+    const group = byPartition.get(run.partition);
+    if (group === undefined) byPartition.set(run.partition, [run]);
+    else group.push(run);
   }
   return [...byPartition.values()];
-}
-
-function isAlike(a: WriteHow, b: WriteHow): boolean {
-  if (a === b) return true;
-  if (a.order !== b.order || a.isRetry !== b.isRetry) return false;
-  if (a.level === b.level) return true;
-  if (typeof a.level !== 'object' || typeof b.level !== 'object') return false;
-  return a.level.r === b.level.r && a.level.w === b.level.w;
 }
 
 function missingOutcome(): MendlogError {

@@ -5,7 +5,8 @@ import { Seeded } from '@mendlog/core/conformance';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { OrderedAppends } from '../src/ordered-appends.js';
-import type { WriteBatcher, WriteHow, WriteResult } from '../src/write-batcher.js';
+import type { WriteBatcher } from '../src/write-batcher.js';
+import type { WriteHow, WriteResult } from '../src/write-run.js';
 
 const HOW: WriteHow = { level: 'QUORUM', order: undefined };
 const ready = async () => {};

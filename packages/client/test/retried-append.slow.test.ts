@@ -1,11 +1,12 @@
 // The attempts of one append, against a batcher with scripted responses.
 
-import { appendKeyOf, type Draft, type ErrorCode, MendlogError } from '@mendlog/core';
+import { appendKeyOf, type Draft, type ErrorCode, MendlogError, newAppendDraft } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { describe, expect, test } from 'vitest';
-import { appendOnce } from '../src/append-retry.js';
+import { appendRetrier } from '../src/append-retry.js';
 import { newRetryBudget } from '../src/retry-budget.js';
-import type { WriteBatcher, WriteHow, WriteResult } from '../src/write-batcher.js';
+import type { WriteBatcher } from '../src/write-batcher.js';
+import { type WriteHow, type WriteResult, WriteRun } from '../src/write-run.js';
 
 const RESULT: WriteResult = { version: '7-0000000000001', id: 7, acks: 2 };
 const HOW: WriteHow = { level: 'QUORUM', order: undefined };
@@ -23,23 +24,31 @@ class ScriptedBatcher implements Pick<WriteBatcher, 'write'> {
     this.#answers = answers;
   }
 
-  async write(_: string, draft: Draft, how: WriteHow): Promise<WriteResult> {
+  write(partition: string, draft: Draft, how: WriteHow): Promise<WriteResult> {
     const answer = this.#answers[this.drafts.length] ?? this.#answers.at(-1) ?? 'done';
     this.drafts.push(draft);
     this.hows.push(how);
-    if (answer === 'done') return RESULT;
-    const [code, details] = answer === 'busy' ? (['OVERLOADED', { retryAfterMs: 1 }] as const) : [answer, {}];
-    throw new MendlogError(code, `attempt ${this.drafts.length - 1}`, { details });
+    const run = new WriteRun({ sequence: 0, partition, how, deadlineMs: 0, span: undefined }, 0);
+    const result = run.add(draft);
+    if (answer === 'done') run.acknowledge({ counter: 7, origin: '0000000000001' }, 2);
+    else {
+      const [code, details] =
+        answer === 'busy' ? (['OVERLOADED', { retryAfterMs: 1 }] as const) : [answer, {}];
+      run.fail(new MendlogError(code, `attempt ${this.drafts.length - 1}`, { details }));
+    }
+    return result;
   }
 }
 
-const append = (batcher: ScriptedBatcher, budget = newRetryBudget()) =>
-  appendOnce(
-    { batcher, budget, pending: { track: (retry) => retry }, runtime: systemRuntime },
-    'p',
-    Buffer.from('x'),
-    HOW,
-  );
+function append(batcher: ScriptedBatcher, budget = newRetryBudget()): Promise<WriteResult> {
+  const retrier = appendRetrier({
+    batcher,
+    budget,
+    pending: { track: (retry) => retry },
+    runtime: systemRuntime,
+  });
+  return batcher.write('p', newAppendDraft(systemRuntime, 'p', Buffer.from('x')), { ...HOW, retrier });
+}
 
 describe('retried append', () => {
   test('retried append: attempts of unknown outcome are followed by others of the same key, numbered (SPEC I9)', async () => {

@@ -30,7 +30,12 @@ class Nodes {
       this.#connections.set(partition, known);
       return known;
     };
-    return { runtime: systemRuntime, pick, recordOutcome: () => {} } as unknown as NodePool;
+    return {
+      runtime: systemRuntime,
+      pick,
+      isTripped: () => false,
+      recordOutcome: () => {},
+    } as unknown as NodePool;
   }
 
   async answer(): Promise<void> {

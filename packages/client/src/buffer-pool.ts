@@ -1,0 +1,28 @@
+/**
+ * Reuses the buffers of writes, because allocating and collecting one costs more than filling it. Sizes are
+ * powers of two. A buffer that is never released is garbage collected.
+ */
+
+const BYTES_MIN = 256;
+/** Idle bytes kept of each size, and so the largest size. All clients of a process keep 13 MiB at most. */
+const IDLE_BYTES_MAX = 1024 * 1024;
+
+/** Indexed by the logarithm of the size. */
+const idle = Array.from({ length: exponentOf(IDLE_BYTES_MAX) + 1 }, (): Uint8Array[] => []);
+
+/** Returns a buffer of at least this size, with arbitrary contents. */
+export function acquireBuffer(bytes: number): Uint8Array {
+  if (bytes > IDLE_BYTES_MAX) return new Uint8Array(bytes);
+  const exponent = exponentOf(bytes);
+  return idle[exponent]?.pop() ?? new Uint8Array(1 << exponent);
+}
+
+/** Takes back a buffer from `acquireBuffer()`. Neither it nor a view of it may be used afterwards. */
+export function releaseBuffer(buffer: Uint8Array): void {
+  const buffers = idle[exponentOf(buffer.length)];
+  if (buffers !== undefined && buffers.length * buffer.length < IDLE_BYTES_MAX) buffers.push(buffer);
+}
+
+function exponentOf(bytes: number): number {
+  return 32 - Math.clz32(Math.max(bytes, BYTES_MIN) - 1);
+}

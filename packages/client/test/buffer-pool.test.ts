@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest';
+import { acquireBuffer, releaseBuffer } from '../src/buffer-pool.js';
+
+const MIB = 1024 * 1024;
+
+test('buffer pool: sizes are rounded up to a power of two, up to 1 MiB', () => {
+  const sizes = [0, 256, 257, MIB, MIB + 1].map((bytes) => acquireBuffer(bytes).length);
+  expect(sizes).toEqual([256, 256, 512, MIB, MIB + 1]);
+});
+
+test.each([
+  [MIB / 4, 4],
+  [MIB, 1],
+  [MIB + 1, 0],
+])('buffer pool: it keeps 1 MiB of a size, and hands each buffer out once (bytes=%d)', (bytes, kept) => {
+  const acquireSix = () => Array.from({ length: 6 }, () => acquireBuffer(bytes));
+  const released = acquireSix();
+  for (const buffer of released) releaseBuffer(buffer);
+  const again = acquireSix();
+  expect(new Set(again).size).toBe(6);
+  expect(again.filter((buffer) => released.includes(buffer)).length).toBe(kept);
+});

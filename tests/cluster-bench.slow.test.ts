@@ -58,11 +58,11 @@ describe('cluster bench', () => {
   );
 
   test(
-    'cluster bench: runs that take turns have their windows in them, and can be compared (turn=1/2)',
+    'cluster bench: runs that take turns have their windows in them, and can be compared (turn=1/2, processes=2)',
     async () => {
       using folder = temporaryFolder();
       const args = ['--seconds', '10', '--warm-up', '0.5', '--outstanding', '2', '--partitions', '8'];
-      const { json, result } = await resultOf([...args, '--turn', '1/2'], folder.path);
+      const { json, result } = await resultOf([...args, '--turn', '1/2', '--processes', '2'], folder.path);
       const [{ records, windows }] = result.levels;
       expect(windows).toHaveLength(2);
       expect(records).toBeGreaterThan(0);

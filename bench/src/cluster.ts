@@ -9,9 +9,10 @@ import { join } from 'node:path';
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { type BareDisk, measureBareDisk } from './cluster/bare-disk.js';
-import { type LevelResult, measureLevel, VALUE_BYTES } from './cluster/measure-level.js';
+import { VALUE_BYTES } from './cluster/load-clients.js';
+import { type LevelResult, measureLevel } from './cluster/measure-level.js';
 import { measureRepair } from './cluster/measure-repair.js';
-import { MODES, type Mode } from './cluster/modes.js';
+import { modeNamed, REPAIR_MODE } from './cluster/modes.js';
 import { type ClusterBenchOptions, parseOptions, USAGE } from './cluster/options.js';
 import {
   bareDiskLine,
@@ -54,16 +55,15 @@ async function run(options: ClusterBenchOptions): Promise<void> {
     throw new MendlogError('UNAVAILABLE', 'CPU times are read from /proc: this needs Linux');
   const folder = folderOf(options);
   try {
-    const mode = MODES.get(options.mode);
-    await (mode === undefined ? runRepair(options, folder) : runLoad(mode, options, folder));
+    await (options.mode === REPAIR_MODE ? runRepair(options, folder) : runLoad(options, folder));
   } finally {
     if (options.folder === undefined) removeTemporary(folder);
   }
 }
 
-async function runLoad(mode: Mode, options: ClusterBenchOptions, folder: string): Promise<void> {
-  const { seconds, warmUpSeconds, partitions, clients, rate, turn } = options;
-  const machine = printHeader(mode.what, options);
+async function runLoad(options: ClusterBenchOptions, folder: string): Promise<void> {
+  const { mode, seconds, warmUpSeconds, partitions, clients, processes, rate, turn } = options;
+  const machine = printHeader(modeNamed(mode).what, options);
   const before = await bareDisk(options, folder, 'before');
   const levels: LevelResult[] = [];
   for (const outstanding of options.outstanding) {
@@ -76,6 +76,7 @@ async function runLoad(mode: Mode, options: ClusterBenchOptions, folder: string)
         warmUpSeconds,
         partitions,
         clients,
+        processes,
         rate,
         turn,
         folder: data,

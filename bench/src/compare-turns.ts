@@ -13,6 +13,8 @@ const MEASURES: Readonly<Record<string, (window: Window) => number>> = {
   'nodes, CPU a record': ({ cpu: { client: _, ...nodes }, recordsPerSecond }) =>
     Object.values(nodes).reduce((sum, used) => sum + used, 0) / recordsPerSecond,
   'client, CPU a record': ({ cpu, recordsPerSecond }) => (cpu.client ?? 0) / recordsPerSecond,
+  'total, CPU a record': ({ cpu, recordsPerSecond }) =>
+    Object.values(cpu).reduce((sum, used) => sum + used, 0) / recordsPerSecond,
 };
 
 const [first, second, ...rest] = process.argv.slice(2);

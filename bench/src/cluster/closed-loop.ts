@@ -13,6 +13,8 @@ const PAUSE_AFTER_ERROR_MS = 20;
 export class ClosedLoop {
   readonly latencies = new LatencyHistogram();
   readonly errors = new Map<string, number>();
+  /** Receives the latency of each successful call. */
+  onLatency = (latencyMs: number): void => this.latencies.record(latencyMs);
   readonly #call: Call;
   readonly #outstanding: number;
   readonly #turn: Turn | undefined;
@@ -50,7 +52,7 @@ export class ClosedLoop {
       const startedMs = performance.now();
       try {
         await this.#call();
-        this.latencies.record(performance.now() - startedMs);
+        this.onLatency(performance.now() - startedMs);
       } catch (thrown) {
         const { code } = toMendlogError(thrown);
         this.errors.set(code, (this.errors.get(code) ?? 0) + 1);

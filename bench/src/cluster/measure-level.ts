@@ -1,28 +1,28 @@
 /** Measures throughput, latency and CPU use at one concurrency level, on a fresh cluster. */
-import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { bytesCodec, createClient } from '@mendlog/client';
 import { ClientProfile } from './client-profile.js';
 import { ClosedLoop } from './closed-loop.js';
 import { ClusterNodes } from './cluster-nodes.js';
 import { type Gauges, gaugesBehind } from './gauges.js';
-import { type LoopContext, type LoopResult, measureLoop } from './measure-loop.js';
-import type { Call, Mode } from './modes.js';
+import { LoadClients } from './load-clients.js';
+import { type Loop, type LoopContext, type LoopResult, measureLoop } from './measure-loop.js';
+import { type Call, modeNamed } from './modes.js';
 import { OpenLoop } from './open-loop.js';
 import type { Rate } from './options.js';
 import type { Turn } from './turns.js';
 import type { Window } from './windows.js';
-
-export const VALUE_BYTES = 256;
+import { WriterProcesses } from './writer-processes.js';
 
 export interface LevelOptions {
-  readonly mode: Mode;
+  /** A name of `MODES`. */
+  readonly mode: string;
   readonly outstanding: number;
   readonly seconds: number;
   readonly warmUpSeconds: number;
   readonly partitions: number;
   readonly clients: number;
+  readonly processes: number;
   readonly rate: Rate | undefined;
   readonly turn: Turn | undefined;
   /** For the nodes' data. */
@@ -54,41 +54,41 @@ export interface LevelResult extends LoopResult {
 
 /** If `stopping` aborts, stops all processes and rejects with its reason. */
 export async function measureLevel(options: LevelOptions): Promise<LevelResult> {
-  const { folder, profiles, stopping, outstanding } = options;
+  const { folder, profiles, stopping, mode, outstanding, partitions, clients, processes, turn } = options;
   const { signal } = stopping;
   mkdirSync(folder, { recursive: true });
   if (profiles !== undefined) mkdirSync(profiles, { recursive: true });
-  await using nodes = await ClusterNodes.start({
-    folder,
-    profiles,
-    signal,
-    onLost: (why) => stopping.abort(why),
-  });
-  const clients = Array.from({ length: options.clients }, () =>
-    createClient({ nodes: nodes.urls, consistency: 'QUORUM' }),
-  );
-  await using _clients: AsyncDisposable = {
-    async [Symbol.asyncDispose]() {
-      for (const client of clients) await client.close();
-    },
-  };
-  const partitions = clients.flatMap((client) =>
-    Array.from({ length: options.partitions }, (_, i) =>
-      client.partition(`bench-${i}`, { codec: bytesCodec }),
-    ),
-  );
-  const call = await options.mode.begin({ partitions, value: randomBytes(VALUE_BYTES) });
+  const onLost = (why: Error) => stopping.abort(why);
+  await using nodes = await ClusterNodes.start({ folder, profiles, signal, onLost });
+  const { urls, pids } = nodes;
+  const context = { ...options, signal, pids, name: `${outstanding} outstanding` };
+  if (processes > 1) {
+    const load = { urls, mode, outstanding, partitions, clients, turn };
+    await using writers = new WriterProcesses(processes, load, onLost);
+    await writers.started(signal);
+    return { outstanding, ...(await measureClosed(writers, urls, context)), offered: undefined };
+  }
+  await using target = new LoadClients(urls, options);
+  const call = await modeNamed(mode).begin(target);
   const profile = profiles === undefined ? undefined : new ClientProfile();
   await profile?.start();
-  const readGauges = () => Promise.all(nodes.urls.map((url) => gaugesBehind(url, signal)));
+  const result = await measureClosed(new ClosedLoop(call, outstanding, turn), urls, context);
+  const offered =
+    options.rate === undefined ? undefined : await measureOffered(call, options.rate, result, context);
+  if (profiles !== undefined) await profile?.writeTo(join(profiles, 'client.cpuprofile'));
+  return { outstanding, ...result, offered };
+}
 
-  const closed = new ClosedLoop(call, outstanding, options.turn);
+async function measureClosed(
+  closed: Loop,
+  urls: readonly string[],
+  context: LoopContext,
+): Promise<Omit<LevelResult, 'outstanding' | 'offered'>> {
+  const readGauges = () => Promise.all(urls.map((url) => gaugesBehind(url, context.signal)));
   let gaugesAfterWarmUp: readonly Gauges[] = [];
   let gaugesAtEnd: readonly Gauges[] = [];
-  const context = { ...options, signal, pids: nodes.pids };
   const result = await measureLoop(closed, {
     ...context,
-    name: `${outstanding} outstanding`,
     async onWarm() {
       gaugesAfterWarmUp = await readGauges();
     },
@@ -96,10 +96,7 @@ export async function measureLevel(options: LevelOptions): Promise<LevelResult> 
       gaugesAtEnd = await readGauges();
     },
   });
-  const offered =
-    options.rate === undefined ? undefined : await measureOffered(call, options.rate, result, context);
-  if (profiles !== undefined) await profile?.writeTo(join(profiles, 'client.cpuprofile'));
-  return { outstanding, ...result, offered, gaugesAfterWarmUp, gaugesAtEnd };
+  return { ...result, gaugesAfterWarmUp, gaugesAtEnd };
 }
 
 async function measureOffered(

@@ -20,7 +20,9 @@ export interface LoopResult {
   readonly windows: readonly Window[];
 }
 
-interface Loop {
+export interface Loop {
+  /** Other processes that make the calls. Their CPU counts as the client's. */
+  readonly pids?: readonly number[];
   readonly latencies: LatencyHistogram;
   readonly errors: ReadonlyMap<string, number>;
   run(): Promise<void>;
@@ -50,7 +52,7 @@ export async function measureLoop(loop: Loop, context: LoopContext): Promise<Loo
   const read = (): Reading => ({
     atMs: performance.now(),
     records: loop.latencies.count,
-    cpuSeconds: { client: clientSeconds(), ...nodeSeconds(context.pids) },
+    cpuSeconds: { client: clientSeconds(loop), ...nodeSeconds(context.pids) },
     machineSeconds: machineSeconds(),
   });
   try {
@@ -92,9 +94,9 @@ export async function measureLoop(loop: Loop, context: LoopContext): Promise<Loo
   }
 }
 
-function clientSeconds(): number {
+function clientSeconds({ pids = [] }: Loop): number {
   const { user, system } = process.cpuUsage();
-  return (user + system) / 1e6;
+  return pids.reduce((sum, pid) => sum + processSeconds(pid), (user + system) / 1e6);
 }
 
 function nodeSeconds(pids: Readonly<Record<string, number>>): Record<string, number> {

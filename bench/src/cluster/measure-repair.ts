@@ -7,7 +7,7 @@ import { bytesCodec, createClient } from '@mendlog/client';
 import { LatencyHistogram, MendlogError } from '@mendlog/core';
 import { ClusterNodes } from './cluster-nodes.js';
 import { readCounts } from './gauges.js';
-import { VALUE_BYTES } from './measure-level.js';
+import { VALUE_BYTES } from './load-clients.js';
 import { StaleReplicas } from './stale-replicas.js';
 
 const KEYS = 10_000;

@@ -18,7 +18,7 @@ export const REPAIR_MODE = 'repair';
 /** One call, which the load awaits; it counts as one record. */
 export type Call = () => Promise<unknown>;
 
-export interface Mode {
+interface Mode {
   readonly what: string;
   /** Prepares the cluster and returns the call to measure. */
   begin(target: ModeTarget): Promise<Call>;
@@ -80,6 +80,13 @@ export const MODES: ReadonlyMap<string, Mode> = new Map<string, Mode>([
     },
   ],
 ]);
+
+/** Throws a TypeError for a name that is not in `MODES`. */
+export function modeNamed(name: string): Mode {
+  const mode = MODES.get(name);
+  if (mode === undefined) throw new TypeError(`there is no mode ${name}`);
+  return mode;
+}
 
 function anyKey(): number {
   return Math.floor(Math.random() * KEYS);

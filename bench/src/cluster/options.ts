@@ -10,8 +10,10 @@ export interface ClusterBenchOptions {
   /** Measured one after another, each with a cluster of its own. */
   readonly outstanding: readonly number[];
   readonly partitions: number;
-  /** Clients that the calls are spread over, all in this process. */
+  /** Clients that the calls are spread over, in each process. */
   readonly clients: number;
+  /** Processes that share the outstanding calls. If 1, this process makes them. */
+  readonly processes: number;
   /** The rate of an open loop to run after the closed one, if any. */
   readonly rate: Rate | undefined;
   /** This run's time slot, if it is interleaved with other runs. */
@@ -32,13 +34,14 @@ const KNOWN_MODES = [...MODES.keys(), REPAIR_MODE];
 
 export const USAGE =
   'node bench/dist/cluster.js [--seconds 60] [--warm-up 10] [--outstanding 1,64,1024] [--partitions 256] [--clients 1] ' +
-  `[--rate 2x|20000] [--turn 1/2] [--mode ${KNOWN_MODES.join('|')}] [--folder DIR] [--json FILE] [--profile]`;
+  `[--processes 1] [--rate 2x|20000] [--turn 1/2] [--mode ${KNOWN_MODES.join('|')}] [--folder DIR] [--json FILE] [--profile]`;
 
 const SECONDS_MAX = 86_400;
 const OUTSTANDING_MAX = 100_000;
 const PARTITIONS_MAX = 100_000;
 const LEVELS_MAX = 20;
 const CLIENTS_MAX = 1000;
+const PROCESSES_MAX = 64;
 const RATE_MAX = 10_000_000;
 const TIMES_PEAK_MAX = 100;
 const TURNS_MAX = 9;
@@ -65,12 +68,21 @@ export function parseOptions(args: readonly string[]): ClusterBenchOptions {
     );
   if (given.turn !== undefined && (given.mode === REPAIR_MODE || given.rate !== undefined))
     throw new MendlogError('BAD_CONFIG', `--turn takes no --mode ${REPAIR_MODE} and no --rate`);
+  const processes = integer('--processes', given.processes, PROCESSES_MAX);
+  if (processes > 1 && (given.mode === REPAIR_MODE || given.rate !== undefined))
+    throw new MendlogError('BAD_CONFIG', `--processes takes no --mode ${REPAIR_MODE} and no --rate`);
+  if (outstanding.some((level) => level < processes))
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `--processes ${processes} needs --outstanding of at least ${processes}`,
+    );
   return {
     seconds: number('--seconds', given.seconds, { min: 0.1, max: SECONDS_MAX }),
     warmUpSeconds: number('--warm-up', given['warm-up'], { min: 0, max: SECONDS_MAX }),
     outstanding,
     partitions: integer('--partitions', given.partitions, PARTITIONS_MAX),
     clients: integer('--clients', given.clients, CLIENTS_MAX),
+    processes,
     rate: given.rate === undefined ? undefined : parseRate(given.rate),
     turn: given.turn === undefined ? undefined : parseTurn(given.turn),
     mode: given.mode,
@@ -90,6 +102,7 @@ function parsed(args: readonly string[]) {
         outstanding: { type: 'string', default: '1,64,1024' },
         partitions: { type: 'string', default: '256' },
         clients: { type: 'string', default: '1' },
+        processes: { type: 'string', default: '1' },
         rate: { type: 'string' },
         turn: { type: 'string' },
         mode: { type: 'string', default: 'append' },

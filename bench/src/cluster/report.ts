@@ -1,7 +1,8 @@
 /** The figures of the cluster benchmark as lines and tables. */
 import type { BareDisk } from './bare-disk.js';
 import type { Gauges } from './gauges.js';
-import { type LevelResult, VALUE_BYTES } from './measure-level.js';
+import { VALUE_BYTES } from './load-clients.js';
+import type { LevelResult } from './measure-level.js';
 import type { RepairResult } from './measure-repair.js';
 import type { Window } from './windows.js';
 

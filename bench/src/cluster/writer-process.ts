@@ -1,0 +1,27 @@
+/**
+ * A writer process of the cluster benchmark: `writer-process.js LOAD`, with a WriterLoad as JSON. Runs a closed
+ * loop, reports its calls to writer-processes.ts, and exits on SIGTERM or when the parent disconnects.
+ */
+import { ClosedLoop } from './closed-loop.js';
+import { LoadClients } from './load-clients.js';
+import { modeNamed } from './modes.js';
+import type { WriterLoad, WriterReport } from './writer-processes.js';
+
+const REPORT_MS = 50;
+
+process.once('disconnect', () => process.exit());
+const load: WriterLoad = JSON.parse(process.argv[2] ?? '{}');
+const call = await modeNamed(load.mode).begin(new LoadClients(load.urls, load));
+
+const latenciesMs: number[] = [];
+const loop = new ClosedLoop(call, load.outstanding, load.turn);
+loop.onLatency = (latencyMs) => latenciesMs.push(latencyMs);
+setInterval(() => {
+  const report: WriterReport = {
+    latenciesMs: new Float64Array(latenciesMs.splice(0)),
+    errors: [...loop.errors],
+  };
+  loop.errors.clear();
+  process.send?.(report);
+}, REPORT_MS);
+await loop.run();

@@ -101,7 +101,7 @@ describe('overload', () => {
     const partition = client.partition('p', { codec: bytesCodec });
     await partition.details();
     // One request each, all in one event-loop iteration, so no response frees a slot in between.
-    const value = new Uint8Array(LIMITS.batchBytesTarget);
+    const value = new Uint8Array(LIMITS.valueBytesMax / 2);
     // All get the same deadline, however long their values take to copy.
     const now = vi.spyOn(systemRuntime, 'now').mockReturnValue(systemRuntime.now());
     const calls = Array.from({ length: 4 * IN_FLIGHT_MAX }, () => partition.append(value, ONCE));

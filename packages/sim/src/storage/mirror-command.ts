@@ -61,6 +61,8 @@ export function mirrorCommand(
       return void flushed.deleteHints(
         contents.hints.filter(({ sequence }) => command.hints.some((one) => one.sequence === sequence)),
       );
+    case 'clean':
+      return undefined;
     case 'renew':
       for (const partition of contents.partitions.values()) partition.fencedTo = partition.purgedTo;
       return undefined;

@@ -36,6 +36,7 @@ import type { Partition } from './index/partition.js';
 import { corruptPositions } from './index/records.js';
 import type { StoreState } from './index/store-state.js';
 import type { ApplyCommand, Command, CommandGroup, DocumentKind } from './journal/commands.js';
+import { checkNames } from './journal/commands.js';
 import { scrubSteps } from './maintenance/scrub.js';
 import { RootFingerprints } from './reads/fingerprints.js';
 import { recordKeyOf } from './reads/key-reads.js';
@@ -285,6 +286,7 @@ export class BlockStore extends StoreReads implements Store {
 
   #submit(command: Command, groups?: readonly Frames[]): Promise<Outcome> {
     this.#closing.signal.throwIfAborted();
+    checkNames(command);
     return this.#engine.queue.submit(command, groups);
   }
 
@@ -298,13 +300,17 @@ export class BlockStore extends StoreReads implements Store {
   }
 
   #start(): RunningEngine {
-    return new RunningEngine(this.#options, {
-      onApplied: ({ partitions }) => this.#announce(partitions),
-      onBroken: (cause) => {
-        this.#options.onFailure?.(cause);
-        this.#reloading = this.#reload();
+    return new RunningEngine(
+      this.#options,
+      {
+        onApplied: ({ partitions }) => this.#announce(partitions),
+        onBroken: (cause) => {
+          this.#options.onFailure?.(cause);
+          this.#reloading = this.#reload();
+        },
       },
-    });
+      this.#reloading !== undefined,
+    );
   }
 
   #announce(partitions: readonly Partition[]): void {

@@ -20,9 +20,13 @@ export interface LoadedState {
 }
 
 /** Throws LOG_DAMAGED if it is unknown what the store has held. `onCorrupt` is told of rows that turn out corrupt later. */
-export function loadState(options: BlockStoreOptions, onCorrupt: (error: MendlogError) => void): LoadedState {
+export function loadState(
+  options: BlockStoreOptions,
+  onCorrupt: (error: MendlogError) => void,
+  isReload: boolean,
+): LoadedState {
   const { database, files, settings, onRepair = () => {} } = options;
-  const corrupt = repairTables(database, onRepair);
+  const corrupt = repairTables(database, onRepair, isReload || database.mayHideRows === true);
   const tables = new Tables({ database, cacheBytes: settings.cacheBytes, onCorrupt });
   const saved = namedRows<StoreRow>(tables, 'store').get(STORE_ROW_KEY);
   const state = new StoreState(saved ?? createStore(options), { ...options, tables });

@@ -34,10 +34,10 @@ export class RunningEngine {
   readonly #events: EngineEvents;
   readonly #timer: Timer | undefined;
 
-  constructor(options: BlockStoreOptions, events: EngineEvents) {
+  constructor(options: BlockStoreOptions, events: EngineEvents, isReload: boolean) {
     const { runtime, files, compress, storeId, onFailure = () => {} } = options;
     const onBroken = (cause: unknown): void => this.#break(cause);
-    const { state, journal } = loadState(options, onBroken);
+    const { state, journal } = loadState(options, onBroken, isReload);
     const reserve = new DiskReserve(files, state);
     const checkpointer = new Checkpointer({ runtime, files, state, journal, reserve, compress, onFailure });
     const onExecuted = (command: HashedCommand, outcome: Outcome, index: number): void => {
@@ -47,7 +47,13 @@ export class RunningEngine {
     };
     this.state = state;
     this.checkpointer = checkpointer;
-    this.cleaner = new Cleaner({ runtime, state, checkpointer, onBroken });
+    this.cleaner = new Cleaner({
+      runtime,
+      state,
+      checkpointer,
+      onBroken,
+      submit: (command) => this.queue.submit(command),
+    });
     this.queue = new CommitQueue({ state, journal, checkpointer, reserve, storeId, onExecuted, onBroken });
     this.#journal = journal;
     this.#runtime = runtime;

@@ -221,3 +221,85 @@ test('block store: a node whose files are gone gets all its records back from a 
   );
   expect(scrub(store)).toEqual([]);
 });
+
+test.each([0, 1])('block store: either meta page of LMDB has the last checkpoint (page=%i)', async (page) => {
+  await using disk = new BlockDisk();
+  await filled(disk);
+  // This makes the page's transaction number the higher one.
+  flip(join(disk.folder.path, 'tables', 'data.mdb'), (bytes) => page * bytes.readUInt32LE(48) + 153);
+  expect([framesOf(disk.open(), 'p').length, disk.losses]).toEqual([2000, []]);
+});
+
+test('block store: a corrupt key in an inner page of LMDB hides no record', async () => {
+  await using disk = new BlockDisk();
+  const keys = counters(1, 600).map((counter) => `key-${1000 + counter}`);
+  await filled(
+    disk,
+    keys.map((key, i) => frameOf(i + 1, 'v', { key })),
+  );
+  flip(join(disk.folder.path, 'tables', 'data.mdb'), (bytes) => {
+    const pageBytes = bytes.readUInt32LE(48);
+    let at = bytes.indexOf('key-1');
+    while (bytes.readUInt16LE(at - (at % pageBytes) + 18) !== 1) at = bytes.indexOf('key-1', at + 1);
+    return at;
+  });
+  expect(disk.open().readKeys('p', keys.map(putKey), 1e6)).toHaveLength(600);
+  expect(disk.repairs).toHaveLength(1);
+});
+
+test('block store: a rebuild gives a key back to its highest version', async () => {
+  await using disk = new BlockDisk();
+  const latest = frameOf(150, 'new', { key: 'k' });
+  await filled(disk, [latest]);
+  const database = new LmdbDatabase(join(disk.folder.path, 'tables'));
+  database.commitSync([], ['puts']);
+  await database.close();
+  await filled(disk, [frameOf(5, 'old', { key: 'k' })]);
+  await changeRows(disk, ['puts']);
+  const store = disk.open();
+  expect(store.readKeys('p', [putKey('k')], 1)).toEqual([latest]);
+  expectDigestsOf(store, 'p', [latest]);
+});
+
+test('block store: a broken last commit is reported once, however often the node crashes', async () => {
+  await using first = new BlockDisk();
+  await using second = new BlockDisk({ hasPeers: true });
+  await using third = new BlockDisk({ hasPeers: true });
+  await first.open().apply([groupOf('p', [line(1)])], []);
+  cpSync(first.folder.path, second.folder.path, { recursive: true });
+  flip(join(second.folder.path, 'blocks', 'journal-0'), (bytes) => bytes.indexOf('request'));
+  await second.open().apply([groupOf('p', [line(2)])], []);
+  cpSync(second.folder.path, third.folder.path, { recursive: true });
+  expect(framesOf(third.open(), 'p')).toEqual([line(2)]);
+  expect([second.losses.length, third.losses.length]).toEqual([1, 0]);
+});
+
+test('block store: the scrub notices a file that was deleted while it was open', async () => {
+  await using disk = new BlockDisk();
+  await filled(disk);
+  const store = disk.open();
+  expect(scrub(store)).toEqual([]);
+  for (const path of disk.segments()) rmSync(path);
+  await expect.poll(() => scrub(store).length, { timeout: 30_000 }).toBe(2000);
+});
+
+test('block store: the highest counters work, and a name that is too long is refused', async () => {
+  await using disk = new BlockDisk();
+  const store = disk.open();
+  const versions = counters(0, 99).map((i) => version(Number.MAX_SAFE_INTEGER - i));
+  const frames = versions.map(({ counter }) => frame(counter));
+  await store.apply(
+    [
+      groupOf(
+        'p',
+        frames.toReversed().filter((_, i) => i % 2 === 0),
+      ),
+      groupOf('p', frames),
+    ],
+    [],
+    'repair',
+  );
+  await expect(store.deleteJobs(['x'.repeat(2000)])).rejects.toMatchObject({ code: 'TOO_LARGE' });
+  await store.checkpoint();
+  expect(store.readVersions('p', versions, 1e6)).toEqual(frames);
+});

@@ -134,7 +134,7 @@ export function liveRecords(
 export function findInBlock(block: Readonly<Block>, { counter, origin }: Version): Located | undefined {
   let first = 0;
   for (const run of block.runs) {
-    const place = first + counter - run.counter;
+    const place = first + (counter - run.counter);
     first += run.records;
     if (counter >= run.counter && place < first && run.origin === origin && !isDead(block.dead, place))
       return { counter, origin, block, run, place };

@@ -6,6 +6,7 @@
  */
 
 import type { HintBatch, RecordKey, RecordSource, StoredHintBatch, Version } from '@mendlog/core';
+import { LIMITS, MendlogError } from '@mendlog/core';
 import { viewOf } from '../../bytes/view-of.js';
 import { type Frames, uninitialized } from '../encoding/frames.js';
 import { objectFormat } from '../tables/row-format.js';
@@ -42,6 +43,8 @@ export type Command =
       readonly of: DocumentKind;
       readonly entries: readonly (readonly [string, unknown])[];
     }
+  /** One step of removing trimmed records. */
+  | { readonly kind: 'clean'; readonly partitionId: number }
   /** The store has taken this ID. */
   | { readonly kind: 'renew'; readonly storeId: string };
 
@@ -99,4 +102,13 @@ export function decodeCommands(encoded: Uint8Array): DecodedCommand[] {
     commands.push({ command, frames: { bytes: encoded.subarray(framesAt, at), ends } });
   }
   return commands;
+}
+
+/** Throws TOO_LARGE for a name that cannot be a key: once it is journaled, every checkpoint would fail. */
+export function checkNames(command: Command): void {
+  const hints = command.kind === 'putHint' ? [command.hint] : 'hints' in command ? command.hints : [];
+  const names =
+    command.kind === 'documents' ? command.entries.map(([name]) => name) : hints.map(({ target }) => target);
+  if (names.some((name) => Buffer.byteLength(name) > LIMITS.keyBytesMax))
+    throw new MendlogError('TOO_LARGE', `a name is longer than ${LIMITS.keyBytesMax} bytes`);
 }

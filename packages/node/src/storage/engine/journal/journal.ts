@@ -26,24 +26,28 @@ export class Journal {
   #active: JournalFile;
   #other: JournalFile;
   #sequence: number;
+  /** No commit may follow damage until a checkpoint has passed it, or the next replay would stumble over it again. */
+  readonly #damagedTo: number;
   /** A failed commit may be on disk, so the next one has to overwrite it. */
   #isInDoubt = false;
   #shrinking: Promise<void> | undefined;
 
-  constructor({ files, sequence }: RecoveredJournal, options: JournalOptions) {
+  constructor({ files, sequence, hasLoss }: RecoveredJournal, options: JournalOptions) {
     this.checkpointed = options.checkpointed;
     this.#options = options;
     this.#active = files[0] as JournalFile;
     this.#other = files[1] as JournalFile;
     this.#sequence = sequence;
+    this.#damagedTo = hasLoss ? sequence : 0;
   }
 
   get needsCheckpoint(): boolean {
-    return this.#other.sequence > this.checkpointed;
+    return Math.max(this.#other.sequence, this.#damagedTo) > this.checkpointed;
   }
 
   /** Whether a commit fits without a checkpoint. */
   hasRoom(hasRecords: boolean): boolean {
+    if (this.#damagedTo > this.checkpointed) return false;
     const { checkpointBytes, pageBytes } = this.#options;
     return (
       !this.needsCheckpoint ||

@@ -19,6 +19,7 @@ export interface RecoveredJournal {
   readonly files: readonly JournalFile[];
   readonly commits: readonly JournalCommit[];
   readonly sequence: number;
+  readonly hasLoss: boolean;
   /** A commit is missing before a later one. */
   readonly hasGap: boolean;
 }
@@ -67,6 +68,7 @@ export function recoverJournal(files: Files, options: RecoveryOptions): Recovere
   return {
     files: found.sort((a, b) => bySequence(b, a) || b.bytes - a.bytes),
     commits,
+    hasLoss,
     hasGap,
     sequence: hasLoss ? begun : last,
   };

@@ -1,7 +1,8 @@
-/** Removes trimmed records in the background, a step per turn of the event loop. */
+/** Removes trimmed records in the background, a step per commit. */
 
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { StoreState } from '../index/store-state.js';
+import type { Command } from '../journal/commands.js';
 import { cleanStep } from '../writes/trims.js';
 import type { Checkpointer } from './checkpointer.js';
 
@@ -9,6 +10,7 @@ interface CleanerOptions {
   readonly runtime: Runtime;
   readonly state: StoreState;
   readonly checkpointer: Checkpointer;
+  readonly submit: (command: Command) => Promise<unknown>;
   /** The state is unusable. */
   readonly onBroken: (cause: unknown) => void;
 }
@@ -34,15 +36,17 @@ export class Cleaner {
   }
 
   async #clean(): Promise<void> {
-    const { runtime, state, checkpointer } = this.#options;
+    const { runtime, state, checkpointer, submit } = this.#options;
     while (state.uncleaned.size > 0)
       for (const partition of state.uncleaned) {
         await runtime.nextIteration();
-        // It goes on if that fails, because on a full disk only removals can make room.
+        // It goes on if the checkpoint or the journal fails, because on a full disk only removals can make room.
         if (state.tables.changedRows >= state.settings.checkpointRows)
           await checkpointer.run().catch(() => {});
         if (this.#isStopped) return;
-        if (state.uncleaned.has(partition)) cleanStep(state, partition);
+        await submit({ kind: 'clean', partitionId: partition.id }).catch(() => {
+          if (!this.#isStopped && state.uncleaned.has(partition)) cleanStep(state, partition);
+        });
       }
     this.#running = undefined;
   }

@@ -1,16 +1,17 @@
 /** Rebuilds the digests and key indexes from the blocks, before the journal is replayed. A crash starts it over. */
 
-import { packItems, type TimeWindow } from '@mendlog/core';
+import { compareVersions, packItems, type TimeWindow, type Version } from '@mendlog/core';
 import { type Block, type Located, liveRecords, versionOf } from '../blocks/block.js';
 import type { HashedFrames } from '../encoding/frames.js';
 import { higherKey } from '../index/append-index.js';
 import { segmentOf } from '../index/digest-tree.js';
 import type { Partition } from '../index/partition.js';
-import { hashesOf, sumOfHashes } from '../index/records.js';
+import { findRecord, hashesOf, sumOfHashes } from '../index/records.js';
 import type { StoreState } from '../index/store-state.js';
 import { INDEX_TABLES, TABLES, type TableSchema } from '../tables/schema.js';
 import { indexRun, linkBlock } from '../writes/add-records.js';
 import { FrameRuns } from '../writes/frame-runs.js';
+import { markRemoved } from '../writes/remove-records.js';
 
 /** The write time of a corrupt record is unknown, so every time range has to include it. */
 const ANY_TIME: TimeWindow = { fromMs: 0, toMs: Number.MAX_SAFE_INTEGER };
@@ -26,9 +27,14 @@ export function rebuildIndex(state: StoreState, corrupt: readonly TableSchema[])
     trimmedKeys.count = 0;
     // @mutation rebuild-denies-trimmed-keys
     trimmedKeys.forgottenTo = higherKey(trimmedKeys.forgottenTo, trimmedKeys.highest);
+    const superseded: Version[] = [];
     for (const [, block] of partition.blocks.entries(0)) {
-      indexBlock(partition, block);
+      indexBlock(partition, block, superseded);
       if (state.tables.changedRows >= state.settings.checkpointRows) state.saveSync();
+    }
+    for (const version of superseded) {
+      const record = findRecord(partition, version);
+      if (record !== undefined) markRemoved(partition, [record]);
     }
     state.changed(partition);
   }
@@ -36,13 +42,18 @@ export function rebuildIndex(state: StoreState, corrupt: readonly TableSchema[])
   state.saveSync();
 }
 
-function indexBlock(partition: Partition, block: Readonly<Block>): void {
+/** A write that has missed a corrupt key row has left two records of that key. The lower is added to `superseded`. */
+function indexBlock(partition: Partition, block: Readonly<Block>, superseded: Version[]): void {
   const contents = partition.storage.contents(partition, block, 'scan');
   const indexFrames = (frames: HashedFrames, arePlaceholders: boolean): void => {
     const runs = new FrameRuns(frames, 0, arePlaceholders);
     for (let from = 0; from < frames.ends.length; ) {
       const run = runs.at(from, frames.ends.length);
-      linkBlock(indexRun(partition, run), block.id);
+      const { putName } = run;
+      const holder = putName === undefined ? undefined : partition.puts.get(putName);
+      const order = holder === undefined ? 0 : compareVersions(holder, run.run);
+      if (holder !== undefined && order !== 0) superseded.push(versionOf(order > 0 ? run.run : holder));
+      linkBlock(indexRun(partition, order > 0 ? { ...run, putName: undefined } : run), block.id);
       from = run.to;
     }
   };

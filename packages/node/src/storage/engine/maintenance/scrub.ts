@@ -8,7 +8,7 @@ import type { Partition } from '../index/partition.js';
 import { frameOf, recordsOfSegment } from '../index/records.js';
 import type { StoreState } from '../index/store-state.js';
 import type { Database } from '../ports/database.js';
-import { originalKey, TABLES, type TableSchema } from '../tables/schema.js';
+import { isIntactRow, TABLES, type TableSchema } from '../tables/schema.js';
 import { recount } from '../writes/recount.js';
 
 const STEP_ROWS = 1024;
@@ -44,9 +44,7 @@ function* scrubTable(
     rows = 0;
     for (const key of database.keys(name, from, 1)) {
       const value = database.get(name, key);
-      if (value === undefined || key.compare(from) < 0 || table.unseal(key, value) === undefined)
-        return false;
-      if (table === TABLES.contents && !originalKey({ key, value }).equals(key)) return false;
+      if (value === undefined || key.compare(from) < 0 || !isIntactRow(table, { key, value })) return false;
       from = Buffer.concat([key], key.length + 1);
       bytes += value.length;
       if (++rows === STEP_ROWS) break;

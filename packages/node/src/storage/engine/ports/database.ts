@@ -13,6 +13,8 @@ export interface RowChange {
 }
 
 export interface Database {
+  /** Keys were out of order when it opened, so a lookup may miss even an intact row. */
+  readonly mayHideRows?: boolean;
   /** The next call may overwrite the result. */
   get(table: string, key: Buffer): Buffer | undefined;
   /** Starts at `from`, inclusive. The iteration must end in the same turn of the event loop. */

@@ -5,6 +5,7 @@ import { Environment } from '../../lmdb/environment.js';
 import { diskError } from '../../lmdb/store-error.js';
 import type { Table } from '../../lmdb/table.js';
 import { makeLmdbFileSafe } from '../../lmdb/validate-file.js';
+import type { TableChecks } from '../../lmdb/validate-pages.js';
 import type { Database, RowChange, StoredRow } from '../ports/database.js';
 import { TABLE_NAMES } from '../tables/schema.js';
 
@@ -13,22 +14,20 @@ const PROBE_TABLE = 'probe';
 const PROBE = Buffer.from('probe');
 
 export class LmdbDatabase implements Database {
+  readonly mayHideRows: boolean;
   readonly #environment: Environment;
   readonly #tables = new Map<string, Table<Buffer, Buffer>>();
 
   /** Throws LOG_DAMAGED if the file has pages that LMDB would crash on. */
   constructor(folder: string) {
     const names = [...TABLE_NAMES, PROBE_TABLE];
-    try {
-      makeLmdbFileSafe(folder, new Map(names.map((name) => [name, {}])));
-    } catch (cause) {
-      if (codeOf(cause) !== 'MALFORMED') throw cause;
-      throw new MendlogError('LOG_DAMAGED', messageOf(cause), { cause });
-    }
+    this.mayHideRows = damageOf(folder, names, { isOrdered: true }) !== undefined;
+    const cause = this.mayHideRows ? damageOf(folder, names, {}) : undefined;
+    if (cause !== undefined) throw new MendlogError('LOG_DAMAGED', messageOf(cause), { cause });
     this.#environment = new Environment(folder, {
       lmdb: { maxDbs: names.length, overlappingSync: false, eventTurnBatching: false },
       afterFailure: 'undone',
-      touch: () => this.#table(PROBE_TABLE).put(PROBE, PROBE),
+      touch: () => this.#touch(),
     });
     for (const name of names)
       this.#tables.set(name, this.#environment.table({ name, keyEncoding: 'binary', encoding: 'binary' }));
@@ -46,8 +45,10 @@ export class LmdbDatabase implements Database {
     return this.#table(table).getRange({ start: Buffer.alloc(1) });
   }
 
-  commit(changes: readonly RowChange[]): Promise<void> {
-    return this.#environment.commit(() => this.#apply(changes));
+  async commit(changes: readonly RowChange[]): Promise<void> {
+    await this.#environment.commit(() => this.#apply(changes));
+    // With a corrupt meta page, LMDB opens the previous transaction, whose files are about to be deleted.
+    await this.#environment.commit(() => this.#touch()).catch(() => {});
   }
 
   commitSync(changes: readonly RowChange[], cleared: readonly string[] = []): void {
@@ -65,6 +66,10 @@ export class LmdbDatabase implements Database {
     return this.#environment.close();
   }
 
+  #touch(): void {
+    this.#table(PROBE_TABLE).put(PROBE, PROBE);
+  }
+
   #apply(changes: readonly RowChange[]): void {
     for (const { table, key, value } of changes)
       if (value === undefined) this.#table(table).remove(key);
@@ -75,5 +80,15 @@ export class LmdbDatabase implements Database {
     const table = this.#tables.get(name);
     if (table === undefined) throw new TypeError(`unknown table ${name}`);
     return table;
+  }
+}
+
+function damageOf(folder: string, tables: readonly string[], checks: TableChecks): unknown {
+  try {
+    makeLmdbFileSafe(folder, new Map(tables.map((name) => [name, checks])));
+    return undefined;
+  } catch (cause) {
+    if (codeOf(cause) !== 'MALFORMED') throw cause;
+    return cause;
   }
 }

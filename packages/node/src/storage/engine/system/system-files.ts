@@ -28,6 +28,8 @@ const flush = promisify(fdatasync);
 /** Windows has no O_DSYNC, and on macOS it may leave a write in the drive's cache. */
 const WRITES_FLUSH = process.platform === 'linux';
 const READERS_MAX = 256;
+/** Files are opened again after this time, to notice one that was deleted or replaced. */
+const READERS_MS = 1000;
 /** Errors that say that the data is gone. Others, such as permissions, must not make records look corrupt. */
 const DATA_ERRORS: readonly unknown[] = ['ENOENT', 'EIO', 'EBADMSG', 'EUCLEAN'];
 /** With this much free, the disk is not asked for a while: even the fastest cannot fill it in that time. */
@@ -38,6 +40,7 @@ export class SystemFiles implements Files {
   readonly #folder: string;
   readonly #readers = new Map<string, number>();
   readonly #writers = new Map<string, number>();
+  #readersUntilMs = 0;
   #free = { bytes: 0, atMs: 0 };
 
   constructor(folder: string) {
@@ -136,6 +139,11 @@ export class SystemFiles implements Files {
   }
 
   #reader(name: string): number {
+    const nowMs = systemRuntime.now();
+    if (nowMs > this.#readersUntilMs) {
+      for (const opened of this.#readers.keys()) closeIn(this.#readers, opened);
+      this.#readersUntilMs = nowMs + READERS_MS;
+    }
     const known = this.#readers.get(name);
     if (known !== undefined) return known;
     const [oldest] = this.#readers.keys();

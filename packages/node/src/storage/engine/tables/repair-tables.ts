@@ -5,28 +5,41 @@
 
 import { MendlogError } from '@mendlog/core';
 import type { Database, StoredRow } from '../ports/database.js';
-import { INDEX_TABLES, originalKey, TABLES, type TableSchema } from './schema.js';
+import { INDEX_TABLES, isIntactRow, originalKey, TABLES, type TableSchema } from './schema.js';
 
-/** Returns the index tables that have to be rebuilt. Throws LOG_DAMAGED if both copies of a row are corrupt. */
-export function repairTables(database: Database, onRepair: (what: string) => void): TableSchema[] {
+/**
+ * Returns the index tables that have to be rebuilt. Throws LOG_DAMAGED if both copies of a row are corrupt. With
+ * `isSuspect` it also looks up each row, which finds corrupt keys in the inner pages of a tree.
+ */
+export function repairTables(
+  database: Database,
+  onRepair: (what: string) => void,
+  isSuspect: boolean,
+): TableSchema[] {
+  const isSound = (table: TableSchema): boolean =>
+    isIntact(database, table) && (!isSuspect || isReachable(database, table));
   for (const table of [TABLES.metadata, TABLES.blocks]) {
-    if (isIntact(database, table)) continue;
+    if (isSound(table)) continue;
     rewrite(database, table, mergeCopies(database, table));
     onRepair(`a corrupt row of the table "${table.copies[0]}" was restored from its second copy`);
   }
   const [contents] = TABLES.contents.copies;
-  if (count(database.rows(contents), (row) => originalKey(row).equals(row.key)) === undefined) {
+  if (!isSound(TABLES.contents)) {
     const rows = Array.from(database.rows(contents), (row) => ({ ...row, key: originalKey(row) }));
     rewrite(database, TABLES.contents, rows);
     onRepair(`a corrupt key of the table "${contents}" was restored from its second copy`);
   }
-  return INDEX_TABLES.filter((table) => !isIntact(database, table));
+  return INDEX_TABLES.filter((table) => !isSound(table));
 }
 
-function isIntact(database: Database, { copies, unseal }: TableSchema): boolean {
-  const counts = copies.map((name) =>
-    count(database.rows(name), ({ key, value }) => unseal(key, value) !== undefined),
+function isReachable(database: Database, { copies }: TableSchema): boolean {
+  return copies.every(
+    (name) => count(database.rows(name), ({ key }) => database.get(name, key) !== undefined) !== undefined,
   );
+}
+
+function isIntact(database: Database, table: TableSchema): boolean {
+  const counts = table.copies.map((name) => count(database.rows(name), (row) => isIntactRow(table, row)));
   return counts.every((rows) => rows !== undefined && rows === counts[0]);
 }
 

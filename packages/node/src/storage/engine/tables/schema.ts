@@ -58,3 +58,9 @@ export const TABLE_NAMES: readonly string[] = Object.values(TABLES).flatMap(({ c
 export function originalKey({ key, value }: StoredRow): Buffer {
   return KEY_CHECKSUM.verify('', value.subarray(0, KEY_COPY_BYTES)) ?? key;
 }
+
+export function isIntactRow(table: TableSchema, row: StoredRow): boolean {
+  return table === TABLES.contents
+    ? originalKey(row).equals(row.key)
+    : table.unseal(row.key, row.value) !== undefined;
+}

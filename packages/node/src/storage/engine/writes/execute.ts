@@ -13,7 +13,7 @@ import { type Applied, applyRecords } from './apply-records.js';
 import { purgePartition, raiseFence } from './purges.js';
 import { recountStale } from './recount.js';
 import { removeRecords } from './remove-records.js';
-import { adoptRetried, discardPartition, trimPartition } from './trims.js';
+import { adoptRetried, cleanStep, discardPartition, trimPartition } from './trims.js';
 
 export interface HashedCommand {
   readonly command: Command;
@@ -61,6 +61,11 @@ export function execute(state: StoreState, { command, frames }: HashedCommand): 
       for (const [name, value] of command.entries)
         if (value === null) rows.delete(rowName(name));
         else rows.set(rowName(name), value);
+      return true;
+    }
+    case 'clean': {
+      const partition = state.partitionsById.get(command.partitionId);
+      if (partition !== undefined) cleanStep(state, partition);
       return true;
     }
     case 'renew':

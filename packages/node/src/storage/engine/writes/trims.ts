@@ -9,6 +9,8 @@ import {
   unpackAppendClaims,
 } from '@mendlog/core';
 import { textOfKey } from '../../bytes/key-text.js';
+import { hasPutKey } from '../blocks/block.js';
+import { SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.js';
 import { overlapOf } from '../index/digest-tree.js';
 import type { Partition } from '../index/partition.js';
 import { findRecord, recordsOfSegment } from '../index/records.js';
@@ -43,23 +45,31 @@ export function discardPartition(state: StoreState, partition: Partition): void 
   trimPartition(state, partition, partition.row.head);
 }
 
-/** It changes no decision about later commands, so it is not journaled. */
+/** It may forget append keys, which changes the decisions about later attempts. */
 export function cleanStep(state: StoreState, partition: Partition): void {
   const { row, digests, appends } = partition;
   const uncleaned = { from: row.cleanedTo + 1, to: row.trimmedTo };
   const retries: AppendClaim[][] = [];
+  const { stepRows, blockBytes } = state.settings;
+  let putBytesLeft = stepRows * blockBytes;
   row.cleanedTo = row.trimmedTo;
-  for (const [segment, { buckets }] of digests.within(uncleaned)) {
-    const counters = overlapOf(uncleaned, segmentCounters(segment));
-    if (retries.length === state.settings.stepRows) {
-      row.cleanedTo = counters.from - 1;
-      break;
-    }
-    const records = recordsOfSegment(partition, segment, counters);
-    retries.push(appends.trim(buckets, counters));
+  for (const [segment, { buckets, sum }] of digests.within(uncleaned)) {
+    const { from, to } = overlapOf(uncleaned, segmentCounters(segment));
+    const all = recordsOfSegment(partition, segment, { from, to });
+    // Puts are read for their keys, so large ones take several steps.
+    const putBytes = all.some(({ run }) => hasPutKey(run))
+      ? Math.max(1, sum[SUM_BYTES] / sum[SUM_RECORDS])
+      : 0;
+    const last = Math.min(to, from + Math.floor(putBytesLeft / putBytes));
+    const records = last === to ? all : all.filter(({ counter }) => counter <= last);
+    putBytesLeft -= putBytes * records.length;
+    retries.push(appends.trim(buckets, { from, to: last }));
     // The key of a corrupt put stays, and is harmless because its version is trimmed.
     removePutKeys(partition, records);
     markRemoved(partition, records);
+    if (last === to && putBytesLeft > 0 && retries.length < stepRows) continue;
+    row.cleanedTo = last;
+    break;
   }
   state.addRetried(partition, retries.flat());
   appends.sweep(row.cleanedTo);

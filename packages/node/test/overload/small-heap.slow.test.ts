@@ -176,6 +176,9 @@ describe.each(['node', 'gateway'] as const)('small heap (%s)', (kind) => {
     const sockets = Array.from({ length: 12 }, () =>
       connect(Number(new URL(scan).port), '127.0.0.1').on('error', () => {}),
     );
+    const served = sockets.map(
+      (socket) => new Promise((resolve) => socket.on('readable', () => resolve(0)).on('close', resolve)),
+    );
     const batch = `/trpc/${Array(10).fill('records.scan')}?batch=1&input=${encodeURIComponent(JSON.stringify({ ...Array(10).fill({ partitionId: 'wide' }) }))}`;
     for (const [i, socket] of sockets.entries())
       socket.write(i < 6 ? request.replace('/api/scan/wide', batch) : request.repeat(20));
@@ -185,6 +188,8 @@ describe.each(['node', 'gateway'] as const)('small heap (%s)', (kind) => {
       return response.status;
     };
     await eventually({ for: 'a rejection' }, status, (seen) => seen === 503);
+    // Connections that it has not accepted yet would keep the node busy during the next test.
+    await Promise.all(served);
     for (const socket of sockets) socket.destroy();
     await eventually({ for: 'a page' }, status, (seen) => seen === 200);
   });

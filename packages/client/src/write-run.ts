@@ -75,6 +75,8 @@ export class WriteRun implements DraftRun, ReroutedWrite {
   bytes = 0;
   tried = NO_NODES;
   #resolvers: ((result: WriteResult | Promise<WriteResult>) => void)[] = [];
+  /** Empty if a retrier takes the failures. */
+  #rejecters: ((error: MendlogError) => void)[] = [];
 
   constructor({ sequence, partition, how, deadlineMs, span }: RunOptions, firstBytes: number) {
     this.sequence = sequence;
@@ -107,7 +109,8 @@ export class WriteRun implements DraftRun, ReroutedWrite {
     }
     this.bytes = writeDraft(this.buffer, this.bytes, draft);
     this.ends = pushed(this.ends, end);
-    return new Promise((resolve) => {
+    return new Promise((resolve, reject) => {
+      if (this.how.retrier === undefined) this.#rejecters = pushed(this.#rejecters, reject);
       this.#resolvers = pushed(this.#resolvers, resolve);
     });
   }
@@ -129,7 +132,8 @@ export class WriteRun implements DraftRun, ReroutedWrite {
     const { partition, how, buffer, ends } = this;
     for (const [i, resolve] of this.#resolvers.splice(0).entries()) {
       const frame = buffer.subarray(ends[i - 1] ?? 0, ends[i]);
-      resolve(how.retrier?.retry({ partition, frame, how, error }) ?? Promise.reject(error));
+      if (how.retrier === undefined) this.#rejecters[i]?.(error);
+      else resolve(how.retrier.retry({ partition, frame, how, error }));
     }
   }
 }

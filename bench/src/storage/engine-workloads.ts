@@ -17,7 +17,7 @@ import {
 import { loadMatcher } from '@mendlog/merkle';
 import type { OpenEngine } from './engines.js';
 
-export interface Trial extends OpenEngine {
+interface Trial extends OpenEngine {
   /** Records the CPU time of all threads, in microseconds per unit. */
   cost(name: string, units: number, work: () => unknown): Promise<void>;
   /** Records the size of the directory. */

@@ -1,12 +1,12 @@
 /** I22: a block store holds what the commands that it has executed give in a MemoryStore. */
 
-import { listingEntries } from '@mendlog/core';
 import {
   allRows,
   formatVersion,
   frameVersion,
   itemsOf,
   type KeyState,
+  listingEntries,
   type MemoryStore,
   packItems,
   packKeyStates,
@@ -88,7 +88,9 @@ function* pairsOf(store: BlockStore, oracle: MemoryStore, comparison: Comparison
       one.purgedTo(partition),
     ]);
     yield both(`the versions of ${partition}`, (one) =>
-      listingEntries(one.list(partition, EVERYTHING), EVERYTHING).map(({ version }) => formatVersion(version)),
+      listingEntries(one.list(partition, EVERYTHING), EVERYTHING).map(({ version }) =>
+        formatVersion(version),
+      ),
     );
     yield* pairsOfRecords(store, oracle, { ...comparison, partition });
     if (comparison.mayBeCorrupt) continue;

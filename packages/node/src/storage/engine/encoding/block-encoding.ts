@@ -32,7 +32,7 @@ export interface BlockEncoding {
 }
 
 /** What lets a search skip a block. */
-export interface SearchSummary {
+interface SearchSummary {
   /** The version of the rules that found its tokens and event times. */
   readonly rules: number;
   readonly times: TimeWindow;

@@ -64,7 +64,7 @@ async function step(
     case 'drive':
       Object.assign(rig.condition, {
         failureRate: random.of([0, 0, 0.05, 0.3]),
-        isFull: random.chance(0.15),
+        isFull: rig.mayFillUp && random.chance(0.25),
         slowMsMax: random.of([0, 0, 40]),
       });
       return rig.world.trace.note('fault', textOf(rig.condition));

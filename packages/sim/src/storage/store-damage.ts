@@ -7,16 +7,7 @@ import { textOf } from './compare-stores.js';
 import { withFlippedBit } from './sim-drive.js';
 import type { StoreRig } from './store-rig.js';
 
-const ROW_TABLES = [
-  'metadata',
-  'metadata copy',
-  'blocks',
-  'blocks copy',
-  'segments',
-  'spans',
-  'appends',
-  'puts',
-];
+const ROW_TABLES = ['metadata', 'metadata copy', 'blocks', 'blocks copy', 'segments', 'spans', 'puts'];
 /** No random write has this source. */
 const FROM_PEER = { purgedTo: 0 };
 
@@ -31,14 +22,13 @@ export function damageRow(rig: StoreRig): void {
   const { random } = rig.world;
   const part = random.of(['key', 'value'] as const);
   if (part === 'key') rig.crash();
-  if (
-    !rig.volume.database.flipBit(
-      random.of(part === 'key' ? [...ROW_TABLES, 'contents'] : ROW_TABLES),
-      part,
-      random,
-    )
-  )
-    return;
+  // On a full disk, trimmed blocks may be deleted early. A key that is in neither its block nor its row is lost.
+  const tables = [
+    ...ROW_TABLES,
+    ...(part === 'key' ? ['contents'] : []),
+    ...(rig.mayFillUp ? [] : ['appends', 'appends']),
+  ];
+  if (!rig.volume.database.flipBit(random.of(tables), part, random)) return;
   rig.damage = 'row';
   rig.note(`corrupt row ${part}`);
 }

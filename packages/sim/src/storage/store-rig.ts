@@ -29,6 +29,7 @@ export class StoreRig {
   readonly condition = { slowMsMax: 0, isFull: false, failureRate: 0 };
   /** What is damaged and not yet healed. */
   damage: 'block' | 'row' | 'journal' | undefined;
+  readonly mayFillUp: boolean;
   hasReportedLoss = false;
   mayHaveMoved = false;
   #running: { readonly store: BlockStore; readonly process: SimProcess } | undefined;
@@ -40,6 +41,7 @@ export class StoreRig {
 
   constructor(world: World, hasCollisions: boolean) {
     this.world = world;
+    this.mayFillUp = world.random.chance(0.6);
     this.volume = new BlockVolume(world);
     this.mirror = new Disk(world);
     this.calls = new StoreCalls(world.random, this.mirror.flushed, hasCollisions);

@@ -32,7 +32,7 @@ export function loadState(
   const state = new StoreState(saved ?? createStore(options), { ...options, tables });
   if (saved === undefined) state.saveSync();
   // @mutation interrupted-rebuild-not-resumed
-  if (corrupt.length > 0 || state.row.isRebuilding) {
+  if (corrupt.length > 0 || state.row.rebuilding.length > 0) {
     rebuildIndex(state, corrupt);
     onRepair('the index was corrupt, and was rebuilt from the blocks');
   }
@@ -68,7 +68,7 @@ function createStore({ runtime, files, settings: { pageBytes }, storeId }: Block
     nextPartition: 1,
     nextHint: 1,
     storeId: storeId(),
-    isRebuilding: false,
+    rebuilding: [],
   };
 }
 

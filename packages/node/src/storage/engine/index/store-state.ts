@@ -32,7 +32,8 @@ export interface StoreRow {
   nextHint: number;
   /** The store that has set the fences. */
   storeId: string;
-  isRebuilding: boolean;
+  /** The tables that a rebuild has emptied, until it is complete. */
+  rebuilding: readonly string[];
 }
 
 interface StateOptions extends Pick<PartitionContext, 'tables' | 'settings' | 'kernel' | 'tagKeyOf'> {

@@ -5,10 +5,11 @@ import { type Block, type Located, liveRecords, versionOf } from '../blocks/bloc
 import type { HashedFrames } from '../encoding/frames.js';
 import { higherKey } from '../index/append-index.js';
 import { segmentOf } from '../index/digest-tree.js';
+import type { KeyBucket } from '../index/key-runs.js';
 import type { Partition } from '../index/partition.js';
 import { findRecord, hashesOf, sumOfHashes } from '../index/records.js';
 import type { StoreState } from '../index/store-state.js';
-import { INDEX_TABLES, TABLES, type TableSchema } from '../tables/schema.js';
+import { TABLES, type TableSchema } from '../tables/schema.js';
 import { indexRun, linkBlock } from '../writes/add-records.js';
 import { FrameRuns } from '../writes/frame-runs.js';
 import { markRemoved } from '../writes/remove-records.js';
@@ -16,21 +17,32 @@ import { markRemoved } from '../writes/remove-records.js';
 /** The write time of a corrupt record is unknown, so every time range has to include it. */
 const ANY_TIME: TimeWindow = { fromMs: 0, toMs: Number.MAX_SAFE_INTEGER };
 
+/** A key table is kept unless it is corrupt, since the keys of corrupt and trimmed records are nowhere else. */
 export function rebuildIndex(state: StoreState, corrupt: readonly TableSchema[]): void {
-  state.row.isRebuilding = true;
-  // Put keys are kept if they can be, since those of corrupt records are nowhere else.
-  const cleared = INDEX_TABLES.filter((table) => table !== TABLES.puts || corrupt.includes(table));
-  state.saveSync(cleared.flatMap(({ copies }) => copies));
+  const names = [TABLES.segments, TABLES.spans, ...corrupt].flatMap(({ copies }) => copies);
+  state.row.rebuilding = [...new Set([...state.row.rebuilding, ...names])];
+  state.saveSync(state.row.rebuilding);
+  const keepsAppends = !state.row.rebuilding.includes(TABLES.appends.copies[0]);
+  const saveIfFull = (): void => {
+    if (state.tables.changedRows >= state.settings.checkpointRows) state.saveSync();
+  };
   for (const partition of state.partitionsById.values()) {
     const { root, trimmedKeys } = partition.row;
-    root.fill(0);
-    trimmedKeys.count = 0;
-    // @mutation rebuild-denies-trimmed-keys
-    trimmedKeys.forgottenTo = higherKey(trimmedKeys.forgottenTo, trimmedKeys.highest);
     const superseded: Version[] = [];
+    root.fill(0);
     for (const [, block] of partition.blocks.entries(0)) {
-      indexBlock(partition, block, superseded);
-      if (state.tables.changedRows >= state.settings.checkpointRows) state.saveSync();
+      indexBlock(partition, block, { keepsAppends, superseded });
+      saveIfFull();
+    }
+    if (keepsAppends)
+      for (const [name, bucket] of partition.appends.rows.entries('')) {
+        linkBucket(partition, name, bucket);
+        saveIfFull();
+      }
+    else {
+      trimmedKeys.count = 0;
+      // @mutation rebuild-denies-trimmed-keys
+      trimmedKeys.forgottenTo = higherKey(trimmedKeys.forgottenTo, trimmedKeys.highest);
     }
     for (const version of superseded) {
       const record = findRecord(partition, version);
@@ -38,12 +50,22 @@ export function rebuildIndex(state: StoreState, corrupt: readonly TableSchema[])
     }
     state.changed(partition);
   }
-  state.row.isRebuilding = false;
+  state.row.rebuilding = [];
   state.saveSync();
 }
 
+function linkBucket({ digests }: Partition, name: string, { runs }: Readonly<KeyBucket>): void {
+  for (const { counter, keys } of runs)
+    for (const [segment, { buckets }] of digests.within({ from: counter, to: counter + keys - 1 }))
+      if (buckets.at(-1) !== name) digests.segments.edit(segment).buckets.push(name);
+}
+
 /** A write that has missed a corrupt key row has left two records of that key. The lower is added to `superseded`. */
-function indexBlock(partition: Partition, block: Readonly<Block>, superseded: Version[]): void {
+function indexBlock(
+  partition: Partition,
+  block: Readonly<Block>,
+  { keepsAppends, superseded }: { keepsAppends: boolean; superseded: Version[] },
+): void {
   const contents = partition.storage.contents(partition, block, 'scan');
   const indexFrames = (frames: HashedFrames, arePlaceholders: boolean): void => {
     const runs = new FrameRuns(frames, 0, arePlaceholders);
@@ -53,7 +75,11 @@ function indexBlock(partition: Partition, block: Readonly<Block>, superseded: Ve
       const holder = putName === undefined ? undefined : partition.puts.get(putName);
       const order = holder === undefined ? 0 : compareVersions(holder, run.run);
       if (holder !== undefined && order !== 0) superseded.push(versionOf(order > 0 ? run.run : holder));
-      linkBlock(indexRun(partition, order > 0 ? { ...run, putName: undefined } : run), block.id);
+      const keys = {
+        putName: order > 0 ? undefined : putName,
+        appends: keepsAppends ? undefined : run.appends,
+      };
+      linkBlock(indexRun(partition, { ...run, ...keys }), block.id);
       from = run.to;
     }
   };

@@ -108,11 +108,6 @@ const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change'>[] = [
     breaks: 'a rebuilt index reports trimmed keys as never used',
     change: { statement: '' },
   },
-  {
-    name: 'rewritten-file-deleted-early',
-    breaks: 'a full disk deletes a file whose live records are only in memory',
-    change: { value: 'false' },
-  },
 ];
 
 export const STORAGE_MUTATIONS: readonly Mutation[] = BUGS.map((bug) => ({

@@ -1,13 +1,15 @@
 // The block store on real files and LMDB. The simulator covers crashes and failing disks.
+
 import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { allRows, parseQuery, putKey, type Store, unpackIndexedRows } from '@mendlog/core';
+import { allRows, MendlogError, parseQuery, putKey, type Store, unpackIndexedRows } from '@mendlog/core';
 import { loadKernel, loadMatcher, partitionKey } from '@mendlog/merkle';
 import { clusterSecret, createNode } from '@mendlog/node';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { BLOCK_ROWS } from '../../../src/storage/engine/blocks/block-rows.js';
 import type { StoredRow } from '../../../src/storage/engine/ports/database.js';
 import { LmdbDatabase } from '../../../src/storage/engine/system/lmdb-database.js';
+import { SystemFiles } from '../../../src/storage/engine/system/system-files.js';
 import { BlockDisk } from '../../support/block-store.js';
 import { eventually } from '../../support/eventually.js';
 import { counters, frame, frameOf, groupOf, version } from '../../support/records.js';
@@ -302,4 +304,20 @@ test('block store: the highest counters work, and a name that is too long is ref
   await expect(store.deleteJobs(['x'.repeat(2000)])).rejects.toMatchObject({ code: 'TOO_LARGE' });
   await store.checkpoint();
   expect(store.readVersions('p', versions, 1e6)).toEqual(frames);
+});
+
+test('block store: a checkpoint that does not fit deletes trimmed files, but none that it was rewriting', async () => {
+  await using disk = new BlockDisk({ compresses: false });
+  await filled(disk, LINES.slice(0, 300));
+  await filled(disk, LINES.slice(300, 600));
+  const [, rewritten] = disk.segments();
+  const store = disk.open();
+  using _full = vi
+    .spyOn(SystemFiles.prototype, 'create')
+    .mockRejectedValue(new MendlogError('DISK_FULL', 'full'));
+  await store.trim('p', 500);
+  await expect(store.checkpoint()).rejects.toMatchObject({ code: 'DISK_FULL' });
+  expect(disk.segments()).toEqual([rewritten]);
+  await store.close();
+  expectDigestsOf(disk.open(), 'p', LINES.slice(500, 600));
 });

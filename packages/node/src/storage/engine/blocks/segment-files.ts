@@ -85,7 +85,6 @@ export class SegmentFiles<Owner> {
   }
 
   isPinned({ number }: SegmentFile<Owner>): boolean {
-    // @mutation rewritten-file-deleted-early
     return this.#pinned.has(number);
   }
 

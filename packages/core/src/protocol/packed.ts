@@ -44,7 +44,7 @@ export function itemStart({ ends }: Pick<PackedGroup, 'ends'>, index: number): n
   return index === 0 ? 0 : (ends[index - 1] as number);
 }
 
-export function itemAt(group: PackedGroup, index: number): Uint8Array {
+export function itemAt(group: Pick<PackedGroup, 'bytes' | 'ends'>, index: number): Uint8Array {
   return group.bytes.subarray(itemStart(group, index), group.ends[index]);
 }
 

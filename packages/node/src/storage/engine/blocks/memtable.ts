@@ -1,9 +1,9 @@
 /** The blocks that no checkpoint has written yet. Their contents are views of the journal's commands. */
 
-import { itemStart } from '@mendlog/core';
+import { itemAt, itemStart } from '@mendlog/core';
 import { lowerBound } from '../../bytes/lower-bound.js';
 import type { BlockContents } from '../encoding/block-encoding.js';
-import { type FrameSlice, frameAt, type HashedFrames, sliceBytes, tagAt } from '../encoding/frames.js';
+import { type FrameSlice, type HashedFrames, sliceBytes, tagAt } from '../encoding/frames.js';
 import { RAW_RECORD_BYTES } from '../encoding/raw-encoding.js';
 import { addRun, type Block, emptyBlock, partOfRun, type Run } from './block.js';
 import type { BlockOwner } from './block-owner.js';
@@ -39,7 +39,7 @@ class MemoryBlock<Owner> implements BlockContents {
 
   frame(place: number): Uint8Array {
     const slice = this.#sliceOf(place);
-    return frameAt(slice.frames, slice.from + place - slice.place);
+    return itemAt(slice.frames, slice.from + place - slice.place);
   }
 
   tag(place: number): Uint8Array {

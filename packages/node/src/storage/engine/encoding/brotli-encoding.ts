@@ -1,11 +1,11 @@
 /** Compressed blocks: predicted headers and whole values in one Brotli stream. Record hashes are not stored. */
 
 import { brotliCompressSync, brotliDecompressSync, constants, crc32 } from 'node:zlib';
-import { frameAppendKeyAt, frameHasKey } from '@mendlog/core';
+import { frameAppendKeyAt, frameHasKey, itemAt } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
 import { distinctBytes } from '../../bytes/distinct-bytes.js';
 import type { BlockEncoding, EncodedBlock } from './block-encoding.js';
-import { checksumOf, type Frames, frameAt } from './frames.js';
+import { checksumOf, type Frames } from './frames.js';
 import { joinHeaders, splitBytesMax, splitHeaders } from './header-prediction.js';
 import { buildFilter, SUMMARY_RULES } from './token-filter.js';
 
@@ -31,7 +31,7 @@ export const BROTLI_ENCODING: BlockEncoding = {
       records,
       frameBytes,
     );
-    return { all, frame: (place) => frameAt(all, place) };
+    return { all, frame: (place) => itemAt(all, place) };
   },
 };
 

@@ -19,10 +19,6 @@ export interface FrameSlice {
 /** The groups of a call usually share a buffer. */
 const views = new BufferViews();
 
-export function frameAt(frames: Frames, index: number): Uint8Array {
-  return frames.bytes.subarray(itemStart(frames, index), frames.ends[index]);
-}
-
 export function tagAt(tags: Uint8Array, index: number): Uint8Array {
   return tags.subarray(index * TAG_BYTES, (index + 1) * TAG_BYTES);
 }

@@ -7,10 +7,10 @@
  */
 
 import { crc32 } from 'node:zlib';
-import { compareTags, itemStart, TAG_BYTES } from '@mendlog/core';
+import { compareTags, itemAt, itemStart, TAG_BYTES } from '@mendlog/core';
 import { viewOf } from '../../bytes/view-of.js';
 import { type BlockContents, type BlockEncoding, type EncodedBlock, UNREADABLE } from './block-encoding.js';
-import { checksumOf, frameAt, type HashedFrames, tagAt, totalBytes } from './frames.js';
+import { checksumOf, type HashedFrames, tagAt, totalBytes } from './frames.js';
 
 const CRC_BYTES = 4;
 /** What a record takes beside its frame. */
@@ -22,7 +22,7 @@ export const RAW_ENCODING: BlockEncoding = {
   decode(encoded, { records, frameBytes }) {
     const start = directoryBytes(records);
     const all = { bytes: encoded.subarray(start, start + frameBytes), ends: endsOf(encoded, records) };
-    return { all, frame: (place) => frameAt(all, place), directory: directoryOf(encoded, all.ends) };
+    return { all, frame: (place) => itemAt(all, place), directory: directoryOf(encoded, all.ends) };
   },
 
   open({ id, records, frameBytes, read, hash }) {

@@ -25,7 +25,7 @@ export interface PartitionRow {
   cleanedTo: number;
   fencedTo: number;
   purgedTo: number;
-  /** Of the record that was stored last. */
+  /** The position of the most recently stored record. */
   lastPosition: number;
   /** It has given up its name, and goes once its records are gone. */
   isDiscarded: boolean;

@@ -20,13 +20,13 @@ import {
 } from './partition.js';
 
 export interface StoreRow {
-  /** Of the journal. */
+  /** The random number that identifies this store's journal commits. */
   readonly salt: number;
   /** The last journal commit that was executed. */
   sequence: number;
   /** Every journaled record takes a position, stored or not, so that a replay cannot shift them. */
   nextPosition: number;
-  /** Of the record that was stored last. */
+  /** The position of the most recently stored record. */
   lastPosition: number;
   nextPartition: number;
   nextHint: number;

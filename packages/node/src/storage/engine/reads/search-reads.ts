@@ -7,6 +7,7 @@ import {
   candidatesFor,
   type IndexRange,
   isSameDigest,
+  itemAt,
   joinTimes,
   type PackedGroup,
   packItems,
@@ -15,7 +16,6 @@ import {
   type TimeWindow,
 } from '@mendlog/core';
 import { type Block, liveRecords } from '../blocks/block.js';
-import { frameAt } from '../encoding/frames.js';
 import { mayHaveToken, SUMMARY_RULES } from '../encoding/token-filter.js';
 import { SUM_RECORDS } from '../index/digest-sum.js';
 import { overlapOf } from '../index/digest-tree.js';
@@ -39,9 +39,8 @@ export function searchableRanges(
   { level, index, digest }: AgreedRow,
   tokens: RequiredTokens,
 ): CompressedRange[] {
-  const isAgreed = (): boolean =>
-    isSameDigest(digest, digestRows(partition, level, [{ from: index, to: index }]).get(index));
-  if (!isAgreed()) return [];
+  const held = digestRows(partition, level, [{ from: index, to: index }]).get(index);
+  if (!isSameDigest(digest, held)) return [];
   const hasToken = (token: number, { block }: Candidate): boolean => {
     const filter = partition.storage.reader.filter(partition, block);
     return filter === undefined || mayHaveToken(filter, token);
@@ -98,7 +97,7 @@ function readable(
       ? { partition: name, ...all }
       : packItems(
           name,
-          liveRecords(block, counters).map(({ place }) => frameAt(all, place)),
+          liveRecords(block, counters).map(({ place }) => itemAt(all, place)),
         );
   };
   return { counters, times, read };

@@ -76,7 +76,7 @@ export function applyRecords(state: StoreState, command: ApplyCommand, frames: H
 interface KeyContest {
   readonly attempt: number;
   readonly held: KeyClaim | undefined;
-  /** Of the record that holds the key, if the index has them. */
+  /** The hash and size of the record that holds the key, if the index has them. */
   readonly hashes?: RecordHashes;
 }
 

@@ -27,7 +27,12 @@ const nextLine = async () => String((await once(child.stdout, 'data'))[0]).trim(
 beforeAll(async () => {
   const script = `const node = await (await import('${ENTRY}')).createNode(${JSON.stringify({ dataDir: folder.path })});
     console.log(node.url);
-    process.stdin.on('end', process.exit).on('data', () => console.log(String(process.resourceUsage().maxRSS / 1024)));`;
+    const { readFileSync } = await import('node:fs');
+    // On Linux, maxRSS starts at the size of the parent process.
+    const peakKib = () => process.platform === 'linux'
+      ? parseInt(readFileSync('/proc/self/status', 'utf8').split('VmHWM:')[1])
+      : process.resourceUsage().maxRSS;
+    process.stdin.on('end', process.exit).on('data', () => console.log(String(peakKib() / 1024)));`;
   child = spawn(process.execPath, ['--max-old-space-size=128', '--input-type=module', '-e', script]);
   child.stderr.pipe(process.stderr);
   url = await nextLine();

@@ -80,6 +80,19 @@ const REPLICATION_LAYERS = [
   'assembly',
 ];
 
+const STORAGE_LAYERS = [
+  'bytes',
+  'system',
+  'data-dir',
+  'lmdb',
+  'engine',
+  'compression',
+  'backup',
+  'store',
+  'legacy',
+  'conversion',
+];
+
 const ENGINE_LAYERS = [
   'ports',
   'tables',
@@ -121,6 +134,7 @@ module.exports = {
     },
     ...layers('packages/node/src', NODE_LAYERS),
     ...layers('packages/node/src/replication', REPLICATION_LAYERS),
+    ...layers('packages/node/src/storage', STORAGE_LAYERS),
     ...layers('packages/node/src/storage/engine', ENGINE_LAYERS),
     {
       name: 'engine-uses-only-ports',

@@ -30,7 +30,7 @@ const SEPARATE = { 'embedded/index': 'embedded/dist/index', 'merkle/locate': 'me
 const PROGRAMS = {
   'cli/main': 'cli/dist/main',
   'node/chunks/worker-main': 'node/dist/worker-main',
-  'storage/packs/pack-thread-main': 'node/dist/storage/packs/pack-thread-main',
+  'storage/compression/thread-main': 'node/dist/storage/compression/thread-main',
 };
 const ASSETS = {
   page: 'node/page',

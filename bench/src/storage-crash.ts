@@ -1,19 +1,18 @@
 /**
- * How long a store takes to open after a crash with a full overlay, 64 MiB that the index does not have yet.
+ * How long a store takes to open after a crash with a journal that is due for a checkpoint.
  * `npm run build && node bench/dist/storage-crash.js [ROUNDS] [PARTITIONS ...]`
  *
- * A process writes 256-byte records, 1,024 per commit, until its overlay is full, and is killed with SIGKILL.
- * This process blocks its indexing meanwhile by holding an index transaction. The store is then opened here,
+ * A process writes 256-byte records, 1,024 per commit, until then, and is killed with SIGKILL.
+ * The store is then opened here,
  * with its files in the page cache, and must have every acknowledged record.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadKernel } from '@mendlog/merkle';
 import { LmdbStore } from '@mendlog/node/storage';
-import { open } from 'lmdb';
 import { milliseconds } from './records.js';
 import type { CommitShape } from './storage/commits.js';
 
@@ -33,18 +32,9 @@ async function fillAndDie(dataDir: string, shape: CommitShape): Promise<Filled> 
     JSON.stringify(shape),
   ]);
   const exited = once(child, 'exit');
-  await message(child);
-  const index = join(dataDir, 'index');
-  const env = open({ path: join(index, readdirSync(index)[0] ?? '') });
-  // The child's index waits for this transaction to end.
-  const filled = await env.transaction(async () => {
-    child.send('fill');
-    const last = await message(child);
-    child.kill('SIGKILL');
-    await exited;
-    return last;
-  });
-  await env.close();
+  const filled = await message(child);
+  child.kill('SIGKILL');
+  await exited;
   return filled;
 }
 
@@ -79,7 +69,7 @@ for (const keys of [undefined, 'append'] as const) {
       keys: keys ?? 'none',
       rounds,
       records: Math.round(results.reduce((sum, { records }) => sum + records, 0) / rounds),
-      'overlay MiB': Math.round(Math.min(...results.map(({ lagBytes }) => lagBytes)) / 2 ** 20),
+      'journal MiB': Math.round(Math.min(...results.map(({ lagBytes }) => lagBytes)) / 2 ** 20),
       'p50 ms': Math.round(times[Math.floor((rounds - 1) / 2)] ?? 0),
       'max ms': Math.round(times.at(-1) ?? 0),
     });

@@ -134,12 +134,4 @@ const [, openMs] = milliseconds(() => {
 });
 console.log(`opened in ${openMs.toFixed(0)} ms`);
 await store.close();
-rmSync(join(dataDir, 'index'), { recursive: true });
-const [, rebuildMs] = milliseconds(() => {
-  store = open();
-});
-console.log(
-  `opened in ${rebuildMs.toFixed(0)} ms without its index: ${Math.round((256 * records) / rebuildMs / 1000)} MB of values a second`,
-);
-await store.close();
 rmSync(folder, { recursive: true });

@@ -8,7 +8,7 @@
  * random one of KEYS keys per partition. --no-plain skips the plain loop.
  *
  * Records have 256 bytes. A commit holds --records records in at most --groups partitions, and four commits
- * are in flight. The store's figure includes the time for its index to catch up. The Merkle rows, which are
+ * are in flight. The store's figure includes its last checkpoint. The Merkle rows, which are
  * part of the index, are also reported as a share of the value bytes.
  */
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
@@ -108,7 +108,7 @@ async function plainLoop(path: string, partitions: number) {
 /** Size of the pages that store an index's digest rows. */
 async function rowBytes(path: string): Promise<number> {
   const env = open({ path, readOnly: true });
-  const rows = env.openDB({ name: 'rows', encoding: 'binary', keyEncoding: 'binary' });
+  const rows = env.openDB({ name: 'segments', encoding: 'binary', keyEncoding: 'binary' });
   const stats: Record<string, unknown> = { ...rows.getStats() };
   await env.close();
   const { pageSize, treeBranchPageCount, treeLeafPageCount } = stats;
@@ -127,11 +127,17 @@ for (const partitions of partitionCounts) {
   const ours = await perSecond(
     partitions,
     (groups) => store.apply(groups, []),
-    () => store.cleaned(),
+    () => store.checkpoint(),
   );
   await store.close();
-  const indexPath = join(folder, 'store', 'index', readdirSync(join(folder, 'store', 'index'))[0] ?? '');
-  const bytesPerRecord = (path: string) => Math.round(statSync(join(path, 'data.mdb')).size / ours.records);
+  const log = join(folder, 'store', 'log');
+  const bytesPerRecord = (pattern: RegExp) =>
+    Math.round(
+      readdirSync(log).reduce(
+        (sum, name) => sum + (pattern.test(name) ? statSync(join(log, name)).size : 0),
+        0,
+      ) / ours.records,
+    );
 
   const plain = flags.plain ? await plainLoop(join(folder, 'plain'), partitions) : undefined;
   table.push({
@@ -145,11 +151,9 @@ for (const partitions of partitionCounts) {
     'index behind ms': Math.round(ours.lagMs),
     'records/partition': Math.round(ours.records / partitions),
     'value B': VALUE_BYTES,
-    'log B/record': bytesPerRecord(join(folder, 'store', 'log')),
-    'index B/record': bytesPerRecord(indexPath),
-    'Merkle rows, % of values': ((100 * (await rowBytes(indexPath))) / (ours.records * VALUE_BYTES)).toFixed(
-      3,
-    ),
+    'log B/record': bytesPerRecord(/segment$/),
+    'index B/record': bytesPerRecord(/^data/),
+    'Merkle rows, % of values': ((100 * (await rowBytes(log))) / (ours.records * VALUE_BYTES)).toFixed(3),
   });
   rmSync(folder, { recursive: true });
   console.log(JSON.stringify(table.at(-1)));

@@ -15,9 +15,12 @@ import {
   unpackIndexedRows,
 } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
-import type { OpenEngine } from './engines.js';
+import type { LmdbStore } from '@mendlog/node/storage';
 
-interface Trial extends OpenEngine {
+interface Trial {
+  readonly store: LmdbStore;
+  /** Resolves when the background work for everything written is done. */
+  settle(): Promise<void>;
   /** Records the CPU time of all threads, in microseconds per unit. */
   cost(name: string, units: number, work: () => unknown): Promise<void>;
   /** Records the size of the directory. */

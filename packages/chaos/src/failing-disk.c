@@ -1,8 +1,8 @@
 /**
  * Preloaded into a node: makes database writes fail while the file MENDLOG_CHAOS_DISK exists. The file
- * describes the fault. "log 5 head once" gives the database, the errno, the part of a commit that fails (its
- * pages, their flush, or the meta page at the head of the file), and whether it fails only once. Journal
- * writes count as pages of the log.
+ * describes the fault. "data.mdb 5 head once" gives the file, the errno, the part of a commit that fails (its
+ * pages, their flush, or the meta page at the head of the file), and whether it fails only once. Only LMDB has
+ * parts: any write to another file fails.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -20,17 +20,17 @@ static int is_refused(int fd, const char *part) {
   const char *path = getenv("MENDLOG_CHAOS_DISK");
   if (!path || access(path, F_OK) != 0) return 0;
   int before = errno, number = 0;
-  char database[16], wanted[16], times[16], name[4096], link[64], file[64];
+  char file[16], wanted[16], times[16], name[4096], link[64];
   FILE *order = fopen(path, "re");
-  int fields = order ? fscanf(order, "%15s %d %15s %15s", database, &number, wanted, times) : 0;
+  int fields = order ? fscanf(order, "%15s %d %15s %15s", file, &number, wanted, times) : 0;
   if (order) fclose(order);
   snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
   ssize_t length = readlink(link, name, sizeof name - 1);
   errno = before;
-  if (fields != 4 || length <= 0 || strcmp(wanted, part) != 0) return 0;
+  if (fields != 4 || length <= 0) return 0;
   name[length] = 0;
-  snprintf(file, sizeof file, "/%s/", database);
-  if (!strstr(name, file) || !(strstr(name, "/data.mdb") || strstr(name, "/journal"))) return 0;
+  if (!strstr(name, "/log/") || !strstr(name, file)) return 0;
+  if (strstr(name, "/data.mdb") && strcmp(wanted, part) != 0) return 0;
   if (strcmp(times, "once") == 0) unlink(path);
   errno = number;
   return 1;

@@ -36,9 +36,9 @@ export class FailingDisk {
     return { LD_PRELOAD: this.#library, MENDLOG_CHAOS_DISK: this.#controlFile };
   }
 
-  refuse({ error, database, what, isOnce }: DiskRefusal): void {
+  refuse({ error, file, what, isOnce }: DiskRefusal): void {
     const number = constants.errno[error];
-    writeFileSync(this.#controlFile, `${database} ${number} ${what} ${isOnce ? 'once' : 'always'}`);
+    writeFileSync(this.#controlFile, `${file} ${number} ${what} ${isOnce ? 'once' : 'always'}`);
   }
 
   work(): void {

@@ -62,8 +62,8 @@ export interface Fault {
 
 export interface DiskRefusal {
   readonly error: 'EIO' | 'ENOSPC' | 'EDQUOT';
-  /** Which of a node's two databases. */
-  readonly database: 'log' | 'index';
+  /** A part of the names of the files that fail. */
+  readonly file: 'data.mdb' | 'journal' | 'segment';
   /** The part of a commit that fails: its pages, their flush, or the meta page. */
   readonly what: 'pages' | 'flush' | 'head';
   readonly isOnce: boolean;
@@ -158,6 +158,6 @@ function detailsOf({ delayMs, shiftMs, refusal, folder }: Fault): string {
   if (shiftMs !== undefined) return `by ${shiftMs / 1000} s`;
   if (folder !== undefined) return `on ${folder}`;
   if (refusal === undefined) return '';
-  const { error, database, what, isOnce } = refusal;
-  return `with ${error} (${database}, ${what}${isOnce ? ', once' : ''})`;
+  const { error, file, what, isOnce } = refusal;
+  return `with ${error} (${file}, ${what}${isOnce ? ', once' : ''})`;
 }

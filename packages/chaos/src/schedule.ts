@@ -101,7 +101,7 @@ function subjectOf(seeded: Seeded, kind: FaultKind): Omit<Fault, 'kind' | 'atMs'
     case 'disk': {
       const refusal = {
         error: seeded.of(['EIO', 'ENOSPC', 'EDQUOT'] as const),
-        database: seeded.of(['log', 'index'] as const),
+        file: seeded.of(['data.mdb', 'journal', 'journal', 'segment'] as const),
         what: seeded.of(['pages', 'flush', 'head'] as const),
         isOnce: seeded.percent(50),
       };

@@ -8,13 +8,13 @@ import { type FolderOptions, openStoppedNode } from './stopped-node.js';
 /** Maximum number of findings to print. */
 const SHOWN_MAX = 20;
 
-/** Returns 1 if anything is corrupt. A corrupt index is marked, and rebuilt when the store is next opened. */
+/** Returns 1 if anything is corrupt. Opening the store rebuilds a corrupt index. */
 export async function runCheck(
   options: FolderOptions & { readonly partitions?: boolean },
   signal: AbortSignal,
 ): Promise<number> {
   const atOpening: string[] = [];
-  await using node = openStoppedNode(options, (what) => atOpening.push(what));
+  await using node = await openStoppedNode(options, (what) => atOpening.push(what));
   if (options.partitions === true) {
     for (const what of atOpening) process.stderr.write(`mendlog: ${what}\n`);
     for (const { partition, records } of node.store.partitions())

@@ -3,9 +3,14 @@
 import { downgradeStore } from '@mendlog/node/storage';
 import { type FolderOptions, storeOptionsOf } from './stopped-node.js';
 
-export async function runDowngrade(options: FolderOptions): Promise<number> {
+export async function runDowngrade(
+  options: FolderOptions & { readonly format?: '8' | '10' },
+): Promise<number> {
   const store = storeOptionsOf(options);
-  await downgradeStore(store);
-  process.stdout.write(`${store.dataDir} has store format 8: the previous release can open it\n`);
+  const format = await downgradeStore({
+    ...store,
+    format: options.format && (options.format === '8' ? 8 : 10),
+  });
+  process.stdout.write(`${store.dataDir} has store format ${format}: the previous release can open it\n`);
   return 0;
 }

@@ -76,8 +76,22 @@ program
   .action((options) => run(async (signal) => await (await import('./check.js')).runCheck(options, signal)));
 
 program
+  .command('migrate')
+  .description('convert the data of a stopped node to the current store format, as its start would')
+  .option('--data <dir>', 'data directory of the node')
+  .option('--to <dir>', 'write to this empty directory, and leave the original as it is')
+  .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
+  .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
+  .action((options) =>
+    run(async (signal) => await (await import('./migrate.js')).runMigrate(options, signal)),
+  );
+
+program
   .command('downgrade')
   .description('convert the data of a stopped node for the previous release')
+  .addOption(
+    new Option('--format <number>', 'store format (default: the oldest possible)').choices(['8', '10']),
+  )
   .option('--data <dir>', 'data directory of the node')
   .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
   .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')

@@ -1,9 +1,17 @@
 /** Opens the store of a stopped node, for offline commands. */
+
 import { MendlogError, messageOf } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { dataDirOf } from '@mendlog/node/config';
-import { LmdbStore, type LmdbStoreOptions, readMeta, secretOfFolder } from '@mendlog/node/storage';
+import {
+  type LmdbStore,
+  type MigrationOptions,
+  openMigrated,
+  readMeta,
+  secretOfFolder,
+} from '@mendlog/node/storage';
 import { readConfig } from './config.js';
+import { Narrator } from './message-printer.js';
 import { readSecretsOfData } from './secret.js';
 
 export interface FolderOptions {
@@ -18,10 +26,10 @@ export interface StoppedNode extends AsyncDisposable {
 }
 
 /** Throws BAD_CONFIG for a missing data directory or a wrong secret, and DATA_DIR_LOCKED if it is in use. */
-export function openStoppedNode(options: FolderOptions, onDamage = warn): StoppedNode {
+export async function openStoppedNode(options: FolderOptions, onDamage = warn): Promise<StoppedNode> {
   const storeOptions = storeOptionsOf(options, onDamage);
   const { format } = readMeta(storeOptions.dataDir);
-  const store = LmdbStore.open(storeOptions);
+  const store = await openMigrated(storeOptions);
   if (readMeta(storeOptions.dataDir).format !== format)
     warn(
       `${storeOptions.dataDir} was converted from store format ${format}; run mendlog downgrade before an earlier release opens it`,
@@ -30,7 +38,7 @@ export function openStoppedNode(options: FolderOptions, onDamage = warn): Stoppe
 }
 
 /** For a command that can use a running cluster instead. Throws like openStoppedNode(). */
-export function openInsteadOfCluster(options: FolderOptions): StoppedNode {
+export function openInsteadOfCluster(options: FolderOptions): Promise<StoppedNode> {
   if (readConfig({ dataDir: options.data }, options.config).dataDir !== undefined)
     return openStoppedNode(options);
   throw new MendlogError(
@@ -39,16 +47,25 @@ export function openInsteadOfCluster(options: FolderOptions): StoppedNode {
   );
 }
 
-export function storeOptionsOf(options: FolderOptions, onDamage = warn): LmdbStoreOptions {
+export function storeOptionsOf(options: FolderOptions, onDamage = warn): MigrationOptions {
   const config = readConfig({ dataDir: options.data, secretFile: options.secretFile }, options.config);
   const dataDir = dataDirOf(config);
   const secrets = readSecretsOfData(config);
   const { nodeId } = readMeta(dataDir);
   const kernel = loadKernel();
   const secret = secretOfFolder(dataDir, { kernel, secrets }) ?? secrets.meant;
-  const onJournalFailure = (cause: unknown) =>
-    warn(`the journal could not be written or removed: ${messageOf(cause)}`);
-  return { dataDir, nodeId, kernel, secret, onDamage, onJournalFailure };
+  const narrator = new Narrator(process.stderr);
+  return {
+    dataDir,
+    nodeId,
+    kernel,
+    secret,
+    ...(config.compression === 'none' && { compresses: false }),
+    onDamage,
+    onFailure: (cause) => warn(`storage maintenance failed: ${messageOf(cause)}`),
+    onMigration: async () => ({ [Symbol.asyncDispose]: async () => narrator.clear() }),
+    onProgress: ({ step, share }) => narrator.progress(`migrating: ${step}, ${Math.floor(100 * share)}%`),
+  };
 }
 
 function warn(what: string): void {

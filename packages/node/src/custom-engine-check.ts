@@ -12,7 +12,7 @@ import {
 } from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
 import type { Log } from './common/log.js';
-import { isIntactFrame } from './storage/integrity/verify-frame.js';
+import { isIntactFrame } from './storage/bytes/verify-frame.js';
 
 interface HashKeys {
   readonly kernel: DigestKernel;

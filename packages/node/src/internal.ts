@@ -15,4 +15,3 @@ export type { Database, RowChange, StoredRow } from './storage/engine/ports/data
 export type { EngineSettings } from './storage/engine/ports/engine-settings.js';
 export type { Files } from './storage/engine/ports/files.js';
 export type { BlockStoreOptions } from './storage/engine/store-options.js';
-export { openBlockStore } from './storage/open-block-store.js';

@@ -5,11 +5,13 @@
  */
 
 import { type DigestKernel, MendlogError, type SecretReadings, type Store } from '@mendlog/core';
+import { credentialsOf } from './access/credentials.js';
 import { connectionKey, longEnough } from './common/cluster-secret.js';
 import type { DiskTrouble } from './common/disk-trouble.js';
 import type { Log } from './common/log.js';
 import type { NodeOptions } from './config/node-options.js';
 import { checkStoreTags } from './custom-engine-check.js';
+import { migrationNotices } from './migration-notices.js';
 import { NO_NOTES, type NodeNotes } from './replication/ports/node-metadata.js';
 import type { StoragePorts } from './replication/ports/ports.js';
 import { type ChosenSecrets, chooseSecrets, correctGuess } from './startup/choose-secret.js';
@@ -24,7 +26,7 @@ interface StoreDisk {
   readonly isIndexCorrupt: boolean;
   /** Why the disk rejects writes, or undefined while it is writable. */
   readonly diskTrouble: DiskTrouble | undefined;
-  /** Bytes that are flushed and not indexed yet. */
+  /** Bytes that are in the journal, and not in blocks yet. */
   readonly indexLagBytes: number;
   /** The disk space that records take, by form: compressed or uncompressed. */
   readonly storedBytes: Readonly<Record<string, number>>;
@@ -61,14 +63,15 @@ export async function openNodeStore(options: NodeOptions, context: StorageContex
 
 async function storeInFolder(
   dataDir: string,
-  { id, recover, compression }: NodeOptions,
+  options: NodeOptions,
   { kernel, secrets: given, previous, peerUrls, seeds, address, log }: StorageContext,
 ): Promise<NodeStore> {
+  const { id, recover, compression } = options;
   const readings = { kernel, secrets: given, previous };
   let secrets = await chooseSecrets({ dataDir, peerUrls, seeds }, readings);
   await expectSameCluster(dataDir, peerUrls, connectionKey(kernel, secrets.accepted[0]));
   const onDamage = (what: string): void => log.warn('detected corruption in the store', { what });
-  const open = ({ hashSecret, sealed }: ChosenSecrets) =>
+  const open = ({ hashSecret, sealed, accepted }: ChosenSecrets) =>
     openStore({
       dataDir,
       nodeId: id,
@@ -79,23 +82,22 @@ async function storeInFolder(
       recover,
       compresses: compression !== 'none',
       onDamage,
-      onJournalFailure: (error) =>
-        log.warn('the journal could not be written or removed', { error, folder: dataDir }),
-      onCompressionFailure: (error) =>
-        log.warn('records could not be compressed; it will be tried again', { error, folder: dataDir }),
+      ...migrationNotices(options, credentialsOf(kernel, accepted).server.psk, log),
+      onFailure: (error) =>
+        log.warn('storage maintenance failed; it will be tried again', { error, folder: dataDir }),
       onDiskTrouble: (reason) => {
         if (reason === undefined) log.info('the disk accepts writes again');
         else log.warn('the disk refuses writes', { reason, folder: dataDir });
       },
     });
-  let store = open(secrets);
+  let store = await open(secrets);
   if (isUnused(store)) {
     const corrected = await correctGuess(secrets, [...peerUrls, ...seeds], readings).catch(() => undefined);
     if (corrected !== undefined) {
       await store.close();
       const place = setAsideUnused(dataDir, id);
       log.warn('the empty store was keyed differently from those of its peers, and is replaced', { place });
-      [store, secrets] = [open(corrected), corrected];
+      [store, secrets] = [await open(corrected), corrected];
     }
   }
   await store.ready();
@@ -111,13 +113,15 @@ async function storeInFolder(
     areTokensPartial: () => storedTokens().isPartial,
     putTokens: (tokens, isPartial = false) => saveTokens(dataDir, { tokens, isPartial }),
   };
-  const close = async (): Promise<void> => {
-    // The index keeps a record's key even if its frame is later corrupted. On failure, the next start indexes
-    // the rest.
-    await store.indexed().catch(() => undefined);
-    await store.close();
+  return {
+    store,
+    disk: store,
+    lineage: store.lineage,
+    notes,
+    place: dataDir,
+    secrets,
+    close: () => store.close(),
   };
-  return { store, disk: store, lineage: store.lineage, notes, place: dataDir, secrets, close };
 }
 
 /** The ID of the node that is using each custom store. */

@@ -15,7 +15,7 @@ import { openStoppedNode } from '../stopped-node.js';
 export type ReplicaRecords = ReadonlyMap<string, string>;
 
 export async function readReplica(dataDir: string, partitions: readonly string[]): Promise<ReplicaRecords> {
-  await using node = openStoppedNode({ data: dataDir });
+  await using node = await openStoppedNode({ data: dataDir });
   const records = new Map<string, string>();
   for (const partition of partitions) {
     let from = VERSION_LOWEST;

@@ -10,6 +10,7 @@ import { isMajorityAlive } from '../replication/membership/live-majority.js';
 export type Readiness =
   | 'ready'
   | 'starting'
+  | 'migrating its store'
   | 'waiting to be added'
   | 'removed from the cluster'
   | 'cannot rejoin its cluster'

@@ -48,8 +48,8 @@ export async function copyBackup(options: CopyOptions): Promise<void> {
     // The backup's files may be read-only.
     chmodSync(copy, 0o644);
     await flushToDisk(copy);
-    await flushToDisk(dirname(copy));
   }
-  for (const path of [join(to, 'index'), to, dirname(resolve(to))]) await flushToDisk(path);
+  const folders = new Set(manifest.files.flatMap(({ path }) => [dirname(path), dirname(dirname(path))]));
+  for (const folder of [...folders, '..']) await flushToDisk(resolve(to, folder));
   writeMeta(to, meta);
 }

@@ -15,7 +15,7 @@ import { checkFiles, type FileWork } from '../storage/backup/check-backup-files.
 import type { BackedUpPartition, BackupManifest } from '../storage/backup/manifest.js';
 import { dataDirError } from '../storage/data-dir/make-data-dir.js';
 import { checkSecret, peekMeta } from '../storage/data-dir/meta-file.js';
-import { LmdbStore } from '../storage/lmdb-store.js';
+import { openMigrated } from '../storage/open-store.js';
 import { copyBackup } from './copy-backup.js';
 import { recordPages } from './record-pages.js';
 
@@ -61,7 +61,7 @@ export async function verifyBackup(folder: string, options: VerifyOptions): Prom
       signal,
       onProgress: onProgress && ((path) => onProgress({ step: 'copying', path })),
     });
-    const faults = await faultsOf(LmdbStore.open({ dataDir, nodeId, kernel, secret }), manifest, {
+    const faults = await faultsOf(await openMigrated({ dataDir, nodeId, kernel, secret, signal }), manifest, {
       ...options,
       secret,
     });

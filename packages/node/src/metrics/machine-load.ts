@@ -1,6 +1,6 @@
 /** CPU usage and free disk space, sampled on demand. */
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { freeBytes } from '../storage/lmdb/store-error.js';
+import { freeBytes } from '../storage/system/store-error.js';
 
 export interface MachineLoad {
   /** CPU cores used since the previous sample; 0.5 is half a core. */

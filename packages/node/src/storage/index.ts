@@ -1,8 +1,10 @@
 export type { IntegrityFinding } from '@mendlog/core';
+export { downgradeStore } from './conversion/downgrade-store.js';
+export { type MigrationOptions, migrateStore } from './conversion/migrate-store.js';
 export { type DataDirLock, lockDataDir } from './data-dir/data-dir-lock.js';
 export { readMeta, type StoreMeta } from './data-dir/meta-file.js';
 export { secretOfFolder } from './data-dir/stored-secret.js';
-export { downgradeStore } from './downgrade-store.js';
-export type { IntegrityReport } from './integrity/integrity-report.js';
-export { LmdbStore } from './lmdb-store.js';
-export type { LmdbStoreOptions } from './store-options.js';
+export { openMigrated } from './open-store.js';
+export type { IntegrityReport } from './store/integrity-report.js';
+export { LmdbStore } from './store/lmdb-store.js';
+export type { LmdbStoreOptions } from './store/store-options.js';

@@ -6,18 +6,24 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
+import { type MigrationOptions, migrateStore } from './conversion/migrate-store.js';
 import { lockDataDir } from './data-dir/data-dir-lock.js';
 import { renamePatiently } from './data-dir/durable-file.js';
-import { LmdbStore } from './lmdb-store.js';
-import type { LmdbStoreOptions } from './store-options.js';
+import { LmdbStore, type ReplaceStore } from './store/lmdb-store.js';
 
 /** Limit on stores set aside in one directory. Repeated log loss points to a deeper fault. */
 const SET_ASIDE_MAX = 3;
 const SET_ASIDE_FOLDER = 'set-aside';
 
-/** Throws like LmdbStore.open(), and LOG_DAMAGED if too many stores are set aside. */
-export function openStore(options: LmdbStoreOptions): LmdbStore {
-  return LmdbStore.open(options, (damage) => {
+/** Migrates an earlier store format first. Rejects like migrateStore() and LmdbStore.open(). */
+export async function openMigrated(options: MigrationOptions, replace?: ReplaceStore): Promise<LmdbStore> {
+  await migrateStore(options, replace);
+  return LmdbStore.open(options, replace);
+}
+
+/** Rejects like openMigrated(), and with LOG_DAMAGED only if too many stores are set aside. */
+export function openStore(options: MigrationOptions): Promise<LmdbStore> {
+  return openMigrated(options, (damage) => {
     const place = setAside(options.dataDir, damage);
     options.onDamage?.(`${damage.message}; it is set aside in ${place}, and this node starts empty`);
   });

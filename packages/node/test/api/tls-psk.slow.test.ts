@@ -13,7 +13,7 @@ import { isLoopback, pskClientOptions, pskOf } from '@mendlog/transport/psk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
-import { LmdbStore } from '../../src/storage/lmdb-store.js';
+import { LmdbStore } from '../../src/storage/store/lmdb-store.js';
 import { eventually } from '../support/eventually.js';
 import { Neighbour } from '../support/neighbour.js';
 import { sendRaw } from '../support/raw-http.js';

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { clusterSecrets } from '../../src/common/cluster-secret.js';
 import { chooseSecrets } from '../../src/startup/choose-secret.js';
-import { LmdbStore } from '../../src/storage/lmdb-store.js';
+import { LmdbStore } from '../../src/storage/store/lmdb-store.js';
 import { eventually } from '../support/eventually.js';
 import { frame, groupOf } from '../support/records.js';
 

@@ -1,7 +1,7 @@
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { fakeTimersOf } from '../../../transport/test/fake-timers.js';
-import { DiskSpace } from '../../src/storage/disk-space.js';
+import { DiskSpace } from '../../src/storage/lmdb/disk-space.js';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 
@@ -17,8 +17,8 @@ vi.mock('../../src/storage/lmdb/preallocate.js', () => ({
     file.room += more;
   },
 }));
-vi.mock('../../src/storage/lmdb/store-error.js', async (load) => ({
-  ...(await load<typeof import('../../src/storage/lmdb/store-error.js')>()),
+vi.mock('../../src/storage/system/store-error.js', async (load) => ({
+  ...(await load<typeof import('../../src/storage/system/store-error.js')>()),
   freeBytes: () => {
     disk.looks++;
     return disk.free;

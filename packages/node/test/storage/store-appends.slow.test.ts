@@ -11,7 +11,7 @@ import {
   type Store,
 } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import type { LmdbStore } from '../../src/storage/lmdb-store.js';
+import type { LmdbStore } from '../../src/storage/store/lmdb-store.js';
 import { groupOf, version } from '../support/records.js';
 import { seededNumbers } from '../support/seeded-bytes.js';
 import { framesOf, hex } from '../support/store-digests.js';

@@ -2,7 +2,7 @@
 // overlay, in the index or moving between them, and after restarts, crashes and index rebuilds.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { LmdbStore } from '../../src/storage/lmdb-store.js';
+import type { LmdbStore } from '../../src/storage/store/lmdb-store.js';
 import { anyCommands, anyManner } from '../support/store-commands.js';
 import { Oracle } from '../support/store-oracle.js';
 import { TestStore } from '../support/test-store.js';

@@ -7,7 +7,7 @@ import { DIGEST_LAYOUT, encodeFrame, listingEntries, ROW_BYTES } from '@mendlog/
 import { expect, test, vi } from 'vitest';
 import { ContestedRecords } from '../../src/storage/index/contested-records.js';
 import { PIECE_RECORDS } from '../../src/storage/index/work-slices.js';
-import type { LmdbStore } from '../../src/storage/lmdb-store.js';
+import type { LmdbStore } from '../../src/storage/store/lmdb-store.js';
 import { fillDiskWhere } from '../support/full-disk.js';
 import { counters, frameOf, groupOf, version } from '../support/records.js';
 import { seededNumbers } from '../support/seeded-bytes.js';

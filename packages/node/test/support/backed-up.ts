@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { encodeFrame, type Store } from '@mendlog/core';
 import { type TemporaryFolder, temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import type { BackupManifest } from '../../src/backup/index.js';
-import type { LmdbStore } from '../../src/storage/lmdb-store.js';
+import type { LmdbStore } from '../../src/storage/store/lmdb-store.js';
 import { counters, frame, groupOf, version } from './records.js';
 import { framesOf, hex } from './store-digests.js';
 import { openStore } from './test-store.js';

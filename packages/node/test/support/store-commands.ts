@@ -16,7 +16,7 @@ import {
 } from '@mendlog/core';
 import fc from 'fast-check';
 import { expect } from 'vitest';
-import type { LmdbStore } from '../../src/storage/lmdb-store.js';
+import type { LmdbStore } from '../../src/storage/store/lmdb-store.js';
 import { groupOf, version } from './records.js';
 import type { Deed, Oracle } from './store-oracle.js';
 import { arrivedIn, expectTimesFound, type SnapshotScope, snapshotOf } from './store-snapshot.js';

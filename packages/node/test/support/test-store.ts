@@ -2,8 +2,8 @@
 import type { Store } from '@mendlog/core';
 import { loadKernel, partitionKey } from '@mendlog/merkle';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
-import { LmdbStore } from '../../src/storage/lmdb-store.js';
 import { EntrySlabs } from '../../src/storage/log/entry-slabs.js';
+import { LmdbStore } from '../../src/storage/store/lmdb-store.js';
 import { copyAsCrashed } from './crash-image.js';
 
 // Released buffers are overwritten immediately, so that every store test detects a use after release.

@@ -82,6 +82,7 @@ function tinySettings(random: Random): EngineSettings {
     checkpointRows: random.of([12, 60, 1000]),
     checkpointMs: random.of([500, 2000]),
     blockBytes: random.of([200, 500]),
+    inlineBytes: random.of([1, 100, 200]),
     smallBytes: random.of([1, 100, 200]),
     stepRows: random.of([1, 3]),
     bucketRunsMax: random.of([2, 512]),

@@ -61,6 +61,9 @@ export function mirrorCommand(
       return void flushed.deleteHints(
         contents.hints.filter(({ sequence }) => command.hints.some((one) => one.sequence === sequence)),
       );
+    case 'restorePartition':
+    case 'restoreCounters':
+      throw new TypeError('a simulated store is never migrated');
     case 'clean':
       return undefined;
     case 'renew':

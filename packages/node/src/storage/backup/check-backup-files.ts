@@ -63,11 +63,11 @@ export async function describeFiles(
 export async function checkFiles(folder: string, work: FileWork = {}): Promise<BackupManifest> {
   const manifest = readManifest(folder);
   const paths = manifest.files.map(({ path }) => path);
-  const there = pathsBelow(folder);
+  const [listed, there] = [new Set(paths), new Set(pathsBelow(folder))];
   for (const path of there)
-    if (!paths.includes(path)) throw invalid(folder, `${path} is not listed in the manifest`);
+    if (!listed.has(path)) throw invalid(folder, `${path} is not listed in the manifest`);
   for (const { path, bytes } of manifest.files) {
-    if (!there.includes(path)) throw invalid(folder, `${path} is missing`);
+    if (!there.has(path)) throw invalid(folder, `${path} is missing`);
     const stat = lstatSync(join(folder, path));
     if (!stat.isFile()) throw invalid(folder, `${path} is not a file`);
     if (stat.size !== bytes) throw invalid(folder, `${path} has ${stat.size} bytes instead of ${bytes}`);

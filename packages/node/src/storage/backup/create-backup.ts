@@ -1,30 +1,43 @@
 /**
  * Takes an online backup of a store.
  *
- *   copy the index --> copy the log --> open the copy and index the log's tail --> close it
- *                 --> flush and hash the files --> write the manifest, last
+ *   copy the journal --> the database --> the segment files --> open the copy, checkpoint and close it
+ *                    --> flush and hash the files --> write the manifest, last
  *
- * Each copy is a snapshot of its environment. The log is copied second, so it contains everything that the
- * copied index lacks. Meanwhile log entries are neither removed nor rewritten, because the older index points
- * to them.
+ * The database is a snapshot, and at least as new as the checkpoint that the copied journal continues. No segment
+ * file is deleted meanwhile, so all that it refers to are there. The store itself writes nothing for a backup.
  */
 
 import { randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
+import {
+  constants,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { copyFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import { type ClusterIdentity, MendlogError, type PartitionSummary, type Store } from '@mendlog/core';
+import { type ClusterIdentity, MendlogError, type PartitionSummary } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { flushToDisk } from '../data-dir/durable-file.js';
 import { dataDirError } from '../data-dir/make-data-dir.js';
-import { STORE_FORMAT, writeMeta } from '../data-dir/meta-file.js';
+import { peekMeta, STORE_FORMAT, writeMeta } from '../data-dir/meta-file.js';
 import { peekTokens, saveTokens } from '../data-dir/tokens-file.js';
-import { freeBytes } from '../lmdb/store-error.js';
+import type { BlockStore } from '../engine/block-store.js';
+import { isSegmentName } from '../engine/blocks/segment-files.js';
+import { JOURNAL_FILES } from '../engine/journal/recover-journal.js';
+import { RESERVE_FILES } from '../engine/maintenance/disk-reserve.js';
+import { freeBytes } from '../system/store-error.js';
 import { type BytesDone, describeFiles, type FileWork, pathsBelow } from './check-backup-files.js';
 import { type BackedUpPartition, type BackupManifest, writeManifest } from './manifest.js';
 import { TargetDirectory } from './target-directory.js';
 
 const PROGRESS_MS = 200;
-/** Disk space needed on top of the copies, for indexing the log's tail and for metadata files. */
+/** Disk space needed on top of the copies, for a checkpoint and for metadata files. */
 const RESERVE_BYTES = 16 * 1024 * 1024;
 
 export interface BackupProgress extends BytesDone {
@@ -47,11 +60,9 @@ export interface BackupSource {
   readonly cluster?: ClusterIdentity | undefined;
   /** The store was in sync when the backup began. */
   readonly complete?: boolean;
-  holdEntries(): Promise<() => void>;
-  copyIndex(to: string): Promise<void>;
-  copyLog(to: string): Promise<void>;
+  copyDatabase(to: string): Promise<void>;
   /** Opens the copy as a store, and reports any corruption to `onDamage`. */
-  openCopy(onDamage: (what: string) => void): Store;
+  openCopy(onDamage: (what: string) => void): BlockStore;
 }
 
 export async function backUpStore(
@@ -72,21 +83,19 @@ export async function backUpStore(
   });
   try {
     refuse('holds an incomplete backup; remove it and take another');
-    await copyEnvironments(source, folder, progressOf('copying'));
+    await copyLog(source, folder, progressOf('copying'));
     writeMeta(folder, { format: STORE_FORMAT, nodeId, storeId: randomUUID() });
     const damage: string[] = [];
     const partitions = await settle(source.openCopy((what) => damage.push(what)));
-    if (damage.length > 0) throw new MendlogError('LOG_DAMAGED', damage.join('; '));
+    if (peekMeta(folder).isRenewed === true) throw new MendlogError('LOG_DAMAGED', damage.join('; '));
     refuse(
       'is a backup, which a node must not modify; restore it into another directory with mendlog restore',
     );
     copyTokens(source.dataDir, folder);
-    // Lock files hold process state, not data.
-    for (const path of pathsBelow(folder)) if (path.endsWith('/lock.mdb')) rmSync(join(folder, path));
+    for (const name of ['lock.mdb', ...RESERVE_FILES]) rmSync(join(folder, 'log', name), { force: true });
     signal?.throwIfAborted();
     const paths = pathsBelow(folder);
-    const folders = ['log', `index/${logId}`, 'index', '.'];
-    for (const path of [...paths, ...folders]) await flushToDisk(join(folder, path));
+    for (const path of [...paths, 'log', '.']) await flushToDisk(join(folder, path));
     const files = await describeFiles(folder, paths, progressOf('hashing'));
     const manifest = {
       nodeId,
@@ -123,38 +132,43 @@ function checkIsOutside(dataDir: string, folder: string): void {
   );
 }
 
-async function copyEnvironments(
+async function copyLog(
   source: BackupSource,
   folder: string,
   { signal, onProgress }: FileWork,
 ): Promise<void> {
-  const logFile = 'log/data.mdb';
-  const indexFile = `index/${source.logId}/data.mdb`;
-  const sizeOf = (at: string) => bytesOf(join(at, indexFile)) + bytesOf(join(at, logFile));
-  const bytesInAll = sizeOf(source.dataDir);
+  const [from, to] = [join(source.dataDir, 'log'), join(folder, 'log')];
+  const segments = (): string[] => readdirSync(from).filter(isSegmentName);
+  const bytesInAll = ['data.mdb', ...JOURNAL_FILES, ...segments()].reduce(
+    (sum, name) => sum + bytesOf(join(from, name)),
+    0,
+  );
   checkDiskSpace(folder, bytesInAll);
-  const timer =
-    onProgress &&
-    systemRuntime.setInterval(() => onProgress({ bytes: sizeOf(folder), bytesInAll }), PROGRESS_MS);
-  const release = await source.holdEntries();
+  mkdirSync(to);
+  // Synchronously, so that at most one commit is being written, as in a crash.
+  for (const name of JOURNAL_FILES) writeFileSync(join(to, name), readFileSync(join(from, name)));
+  let bytes = 0;
+  const timer = systemRuntime.setInterval(
+    () => onProgress?.({ bytes: bytes + bytesOf(join(to, 'data.mdb')), bytesInAll }),
+    PROGRESS_MS,
+  );
   try {
-    for (const [file, copy] of [
-      [indexFile, source.copyIndex],
-      [logFile, source.copyLog],
-    ] as const) {
-      const to = dirname(join(folder, file));
-      mkdirSync(to, { recursive: true });
-      await copy(to);
+    await source.copyDatabase(to);
+    for (const name of segments()) {
       signal?.throwIfAborted();
+      await copyFile(join(from, name), join(to, name), constants.COPYFILE_FICLONE).catch((cause: unknown) => {
+        // Its deletion had begun before the backup.
+        if (existsSync(join(from, name))) throw cause;
+      });
+      bytes += bytesOf(join(to, name));
     }
   } finally {
-    release();
     systemRuntime.clearInterval(timer);
   }
 }
 
 function bytesOf(path: string): number {
-  return existsSync(path) ? statSync(path).size : 0;
+  return statSync(path, { throwIfNoEntry: false })?.size ?? 0;
 }
 
 function checkDiskSpace(folder: string, bytes: number): void {
@@ -162,10 +176,11 @@ function checkDiskSpace(folder: string, bytes: number): void {
   if (missing > 0) throw new MendlogError('DISK_FULL', `it needs ${missing} more bytes of free disk space`);
 }
 
-/** Lets the copy's index catch up with its log, describes its partitions, and closes it. */
-async function settle(copy: Store): Promise<BackedUpPartition[]> {
+/** Removes what is dead in the copy, describes its partitions, and closes it. */
+async function settle(copy: BlockStore): Promise<BackedUpPartition[]> {
   try {
     await copy.cleaned();
+    await copy.checkpoint();
     return copy.partitions().map(described);
   } finally {
     await copy.close();

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import { z } from 'zod';
 import { writeDurably } from '../data-dir/durable-file.js';
-import { LEGACY_FORMAT, STORE_FORMAT } from '../data-dir/meta-file.js';
+import { OLDEST_FORMAT, STORE_FORMAT } from '../data-dir/meta-file.js';
 
 export const MANIFEST_FILE = 'manifest.json';
 const FORMAT = 1;
@@ -20,7 +20,11 @@ const Count = z.int().min(0);
 const Sha256 = z.string().regex(/^[0-9a-f]{64}$/);
 
 /** Allows only the paths of a backup, so that a manifest cannot point outside its directory. */
-const FilePath = z.string().regex(/^(?:(?:meta|tokens)\.json|(?:log|index\/[0-9a-f-]{36})\/data\.mdb)$/);
+const FilePath = z
+  .string()
+  .regex(
+    /^(?:(?:meta|tokens)\.json|(?:log|index\/[0-9a-f-]{36})\/data\.mdb|log\/(?:journal-[01]|\d+\.segment))$/,
+  );
 
 const File = z.strictObject({ path: FilePath, bytes: Count, sha256: Sha256 });
 
@@ -82,7 +86,7 @@ export function readManifest(folder: string): BackupManifest {
   const { sha256, ...manifest } = checked(Sealed, content, path);
   if (sha256 !== sha256Of(manifest)) throw damaged(path);
   const { storeFormat } = checked(Manifest, manifest, path);
-  if (storeFormat !== STORE_FORMAT && storeFormat !== LEGACY_FORMAT)
+  if (storeFormat < OLDEST_FORMAT || storeFormat > STORE_FORMAT)
     throw unknownFormat(folder, { what: 'store', format: storeFormat, known: STORE_FORMAT });
   return checked(Manifest, manifest, path);
 }

@@ -13,11 +13,11 @@ import { secretCheckText } from '../../common/cluster-secret.js';
 import { checkedJson, parseCheckedJson } from './checked-json.js';
 import { writeDurably } from './durable-file.js';
 
-export const STORE_FORMAT = 10;
-/** The format that earlier releases left after a clean stop and in backups. Converted on open. */
-export const LEGACY_FORMAT = 8;
-/** The legacy format with a journal. */
-const LEGACY_JOURNAL_FORMAT = 9;
+export const STORE_FORMAT = 11;
+/** Earlier formats are migrated: see storage/conversion. */
+export const OLDEST_FORMAT = 8;
+/** The first format with checksums on all metadata. */
+export const CHECKED_FORMAT = 10;
 const FILE = 'meta.json';
 const REMEDY = 'start the node once with --recover (createNode: recover) to rewrite that file';
 
@@ -25,7 +25,7 @@ const Meta = z.object({
   format: z.int(),
   nodeId: z.string(),
   storeId: z.string(),
-  /** The arrival log that the store ID refers to. Missing until the log exists. */
+  /** The log that the store ID refers to. Missing until the log exists. */
   logId: z.string().optional(),
   /** Identifies the cluster secret that keys the record hashes, without revealing it. */
   secretCheck: z.string().optional(),
@@ -33,12 +33,21 @@ const Meta = z.object({
   sealedSecret: z.array(z.string()).readonly().optional(),
   /** Why no store may open the directory: it is a backup, or incomplete. */
   refusal: z.string().optional(),
+  /** The log in `log/next` is complete and has this format. It replaces the current one. */
+  switchingTo: z.int().optional(),
+  /** A hint for the recovery of the journal, which comes before the members can be read. */
+  hasPeers: z.boolean().optional(),
+  /** The node runs with `compression: 'none'`, which offline commands follow. */
+  isUncompressed: z.boolean().optional(),
+  /** Only in format 10. */
   hasJournal: z.boolean().optional(),
   /** Set some time after the first write to any node: the cluster has data that it must not lose. */
   hasData: z.boolean().optional(),
   cluster: ClusterIdentityShape.optional(),
   /** The log holds the members of the cluster, which replace the peer list. */
   hasEpochs: z.boolean().optional(),
+  /** This file was lost, and the log has not confirmed the node ID yet. */
+  isRewritten: z.boolean().optional(),
   /** The store has taken a new id in place, after a loss or a rollback. */
   isRenewed: z.boolean().optional(),
   /** The version origins of the processes that have run since recovery began. */
@@ -48,7 +57,7 @@ const Meta = z.object({
   /** The backup that this store was restored from. */
   restoredFrom: z.object({ storeId: z.string(), madeAtMs: z.number() }).optional(),
 });
-const UncheckedMeta = Meta.refine(({ format }) => format !== STORE_FORMAT);
+const UncheckedMeta = Meta.refine(({ format }) => format < CHECKED_FORMAT || format > STORE_FORMAT);
 
 export type StoreMeta = z.infer<typeof Meta>;
 
@@ -77,23 +86,19 @@ export function checkNode(dataDir: string, meta: StoreMeta, nodeId: string): voi
     throw new MendlogError('BAD_CONFIG', `${dataDir} belongs to node ${meta.nodeId}, not to ${nodeId}`);
 }
 
-/** Replaces a missing or corrupt meta.json, and returns true if it did. The log supplies the rest. */
-export function rewriteLostMeta(dataDir: string, nodeId: string): boolean {
+/** Replaces a missing or corrupt meta.json. The log supplies the rest. */
+export function rewriteLostMeta(dataDir: string, nodeId: string, formatOfLog: () => number): void {
   try {
     peekMeta(dataDir);
-    return false;
   } catch {
-    writeMeta(dataDir, { format: STORE_FORMAT, nodeId, storeId: randomUUID(), isRenewed: true });
-    return true;
+    writeMeta(dataDir, {
+      format: formatOfLog(),
+      nodeId,
+      storeId: randomUUID(),
+      isRewritten: true,
+      isRenewed: true,
+    });
   }
-}
-
-/** Keeps earlier releases out, before the log is converted. */
-export function upgradeMeta(dataDir: string, meta: StoreMeta): StoreMeta {
-  if (meta.format === STORE_FORMAT) return meta;
-  const upgraded = { ...meta, format: STORE_FORMAT, hasJournal: meta.format === LEGACY_JOURNAL_FORMAT };
-  writeMeta(dataDir, upgraded);
-  return upgraded;
 }
 
 /** Reads meta.json to open a store. Throws FORMAT_UNKNOWN, or BAD_CONFIG if it is missing or forbids that. */
@@ -102,10 +107,10 @@ export function readMeta(dataDir: string): StoreMeta {
   if (!existsSync(path))
     throw new MendlogError('BAD_CONFIG', `${dataDir} is not a data directory: it has no meta.json`);
   const meta = parse(path);
-  if (meta.format < LEGACY_FORMAT || meta.format > STORE_FORMAT) {
+  if (meta.format < OLDEST_FORMAT || meta.format > STORE_FORMAT) {
     throw new MendlogError(
       'FORMAT_UNKNOWN',
-      `${dataDir} has store format ${meta.format}, but this version of Mendlog supports formats ${LEGACY_FORMAT} to ${STORE_FORMAT}`,
+      `${dataDir} has store format ${meta.format}, but this version of Mendlog supports formats ${OLDEST_FORMAT} to ${STORE_FORMAT}`,
     );
   }
   if (meta.refusal !== undefined) throw new MendlogError('BAD_CONFIG', `${dataDir} ${meta.refusal}`);
@@ -138,7 +143,7 @@ export function checkLogIsThere(dataDir: string, { logId }: StoreMeta): void {
 }
 
 /** Throws LOG_DAMAGED if the log is not the one recorded in meta.json. */
-export function checkLogIsSame(dataDir: string, meta: StoreMeta, logId: string): void {
+export function checkLogIsSame(dataDir: string, meta: StoreMeta, logId: string | undefined): void {
   if (meta.logId === undefined || meta.logId === logId) return;
   throw new MendlogError('LOG_DAMAGED', `the log in ${dataDir} belongs to a different store`);
 }

@@ -60,7 +60,7 @@ function copyIn(folder: string): z.infer<typeof Copy> | undefined {
   }
 }
 
-function metaOf(folder: string): StoreMeta | undefined {
+export function metaOf(folder: string): StoreMeta | undefined {
   try {
     return peekMeta(folder);
   } catch {

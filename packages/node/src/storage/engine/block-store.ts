@@ -1,5 +1,5 @@
 /**
- * A store of immutable blocks. docs/internals/block-store.md describes it.
+ * A store of immutable blocks. docs/internals/storage.md describes it.
  *
  *   command --> journal --flush--> memtable and rows in memory --checkpoint--> segment files, one database commit
  *                                  (acknowledged)
@@ -36,7 +36,7 @@ import type { Partition } from './index/partition.js';
 import { corruptPositions } from './index/records.js';
 import type { StoreState } from './index/store-state.js';
 import type { ApplyCommand, Command, CommandGroup, DocumentKind } from './journal/commands.js';
-import { checkNames } from './journal/commands.js';
+import { checkNames, NO_CHANGE } from './journal/commands.js';
 import { scrubSteps } from './maintenance/scrub.js';
 import { RootFingerprints } from './reads/fingerprints.js';
 import { recordKeyOf } from './reads/key-reads.js';
@@ -95,8 +95,8 @@ export class BlockStore extends StoreReads implements Store {
   };
 
   readonly handover: PartitionHandover = {
-    discard: (partition) => this.#run({ kind: 'discard', partition }),
-    forgetKeys: (partition, upTo) => this.#run({ kind: 'forgetKeys', partition, upTo }),
+    discard: (partition) => this.run({ kind: 'discard', partition }),
+    forgetKeys: (partition, upTo) => this.run({ kind: 'forgetKeys', partition, upTo }),
     highestTrimmedKey: (name) => {
       const { highest = '', forgottenTo = '' } = this.state.partitions.get(name)?.row.trimmedKeys ?? {};
       const key = higherKey(highest, forgottenTo);
@@ -104,14 +104,14 @@ export class BlockStore extends StoreReads implements Store {
     },
   };
 
-  readonly integrity: StoreIntegrity = {
-    checkSteps: () => this.#scrub(),
+  readonly integrity: Required<StoreIntegrity> = {
+    checkSteps: () => this.checkSteps(),
     damaged: () =>
       [...this.lastState.damaged]
         .filter(({ corrupt, row }) => corrupt.size > 0 && !row.isDiscarded)
         .map(({ corrupt, row }) => ({ partition: row.name, versions: corrupt.versions() })),
     rewrites: (name) => this.lastState.partitions.get(name)?.rewrites ?? 0,
-    rememberDamaged: () => this.#put('corrupt', [['all', this.integrity.damaged()]]),
+    rememberDamaged: () => this.putDocuments('corrupt', [['all', this.integrity.damaged()]]),
     placeholders: (name, versions) => {
       const partition = this.state.partitions.get(name);
       return partition === undefined ? [] : placeholdersOf(partition, versions);
@@ -142,7 +142,7 @@ export class BlockStore extends StoreReads implements Store {
   async trim(partition: string, counter: number, retried: Uint8Array = NO_CLAIMS): Promise<void> {
     checkCounterJump(this.head(partition), counter);
     unpackAppendClaims(retried);
-    await this.#run({ kind: 'trim', partition, counter, retried });
+    await this.run({ kind: 'trim', partition, counter, retried });
   }
 
   async fence(partition: string, counter: number, purgedTo: number): Promise<boolean> {
@@ -156,7 +156,7 @@ export class BlockStore extends StoreReads implements Store {
       const partition = this.state.partitions.get(name);
       reached =
         partition === undefined ? counter : purgeStepEnd(partition, counter, this.#options.settings.stepRows);
-      await this.#run({ kind: 'purge', partition: name, counter: reached });
+      await this.run({ kind: 'purge', partition: name, counter: reached });
     }
   }
 
@@ -172,11 +172,11 @@ export class BlockStore extends StoreReads implements Store {
     this.#adopting.set(partition, counter);
     try {
       // Waits for the writes that were queued before.
-      await this.#put('jobs', []);
+      await this.run(NO_CHANGE);
       await reconcile((versions) =>
-        this.#run({ kind: 'remove', partition, versions: versions.map(versionOf) }),
+        this.run({ kind: 'remove', partition, versions: versions.map(versionOf) }),
       );
-      await this.#run({ kind: 'fence', partition, counter });
+      await this.run({ kind: 'fence', partition, counter });
       await this.purge(partition, counter);
     } finally {
       this.#adopting.delete(partition);
@@ -198,45 +198,75 @@ export class BlockStore extends StoreReads implements Store {
     await checkpointer.run();
   }
 
+  /** Like `checkpoint`, but also compresses the small blocks that would wait for more. */
+  async compress(): Promise<void> {
+    await this.checkpoint();
+    this.state.storage.emptyDatabase();
+    await this.checkpoint();
+  }
+
+  /** A corrupt row was found, and the store has not reloaded yet. */
+  get isIndexCorrupt(): boolean {
+    return this.#engine.failure !== undefined;
+  }
+
+  /** Stores records from another store format. With `tags`, they are placeholders. */
+  async restoreRecords(
+    groups: readonly PackedGroup[],
+    fields: Pick<ApplyCommand, 'positions' | 'tags'>,
+  ): Promise<void> {
+    await this.#apply(groups, { hints: [], source: 'repair', ...fields });
+  }
+
+  /** A value of null deletes the document. */
+  putDocuments(of: DocumentKind, entries: readonly (readonly [string, unknown])[]): Promise<void> {
+    return this.run({ kind: 'documents', of, entries });
+  }
+
+  /** Resolves when the command is flushed and executed. */
+  async run(command: Command): Promise<void> {
+    await this.#submit(command);
+  }
+
   onArrival(listener: (arrived: Arrived) => void): () => void {
     return this.#listeners.add(listener);
   }
 
   putHint(hint: StoredHintBatch): Promise<void> {
-    return this.#run({ kind: 'putHint', hint });
+    return this.run({ kind: 'putHint', hint });
   }
 
   deleteHints(hints: readonly StoredHintBatch[]): Promise<void> {
-    return this.#run({
+    return this.run({
       kind: 'deleteHints',
       hints: hints.map(({ target, sequence }) => ({ target, sequence })),
     });
   }
 
   putJob(job: Job): Promise<void> {
-    return this.#put('jobs', [[job.id, job]]);
+    return this.putDocuments('jobs', [[job.id, job]]);
   }
 
   deleteJobs(ids: readonly string[]): Promise<void> {
-    return this.#put(
+    return this.putDocuments(
       'jobs',
       ids.map((id) => [id, null]),
     );
   }
 
   putVoteNote(note: VoteNote): Promise<void> {
-    return this.#put('votes', [[VOTE_NOTE, note]]);
+    return this.putDocuments('votes', [[VOTE_NOTE, note]]);
   }
 
   putCatalogEntries(entries: readonly CatalogSlot[]): Promise<void> {
-    return this.#put(
+    return this.putDocuments(
       'catalog',
       entries.map((entry) => [entry.partition, entry]),
     );
   }
 
   deleteCatalogEntries(partitions: readonly string[]): Promise<void> {
-    return this.#put(
+    return this.putDocuments(
       'catalog',
       partitions.map((partition) => [partition, null]),
     );
@@ -276,21 +306,17 @@ export class BlockStore extends StoreReads implements Store {
     return ((await this.#submit({ kind: 'apply', groups, repairs, ...fields }, packed)) as Applied).result;
   }
 
-  #put(of: DocumentKind, entries: readonly (readonly [string, unknown])[]): Promise<void> {
-    return this.#run({ kind: 'documents', of, entries });
-  }
-
-  async #run(command: Command): Promise<void> {
-    await this.#submit(command);
-  }
-
   #submit(command: Command, groups?: readonly Frames[]): Promise<Outcome> {
     this.#closing.signal.throwIfAborted();
     checkNames(command);
-    return this.#engine.queue.submit(command, groups);
+    return this.#engine.queue.submit(
+      'partition' in command ? { ...command, atMs: this.#options.runtime.wallMs() } : command,
+      groups,
+    );
   }
 
-  *#scrub(): Generator<IntegrityStep> {
+  /** See StoreIntegrity. */
+  *checkSteps(): Generator<IntegrityStep> {
     const engine = this.#engine;
     for (const step of scrubSteps(this.state)) {
       yield step;

@@ -1,13 +1,14 @@
 /** Takes commands through the journal in group commits, and executes them once they are flushed. */
 
-import { codeOf, MendlogError } from '@mendlog/core';
-import { unknownOutcome } from '../lmdb/store-error.js';
+import { codeOf, MendlogError, toMendlogError } from '@mendlog/core';
+import { unknownOutcome } from '../system/store-error.js';
 import { type Frames, totalBytes } from './encoding/frames.js';
 import type { StoreState } from './index/store-state.js';
 import { type Command, type DecodedCommand, decodeCommands, encodeCommand } from './journal/commands.js';
 import type { Journal } from './journal/journal.js';
 import type { Checkpointer } from './maintenance/checkpointer.js';
 import type { DiskReserve } from './maintenance/disk-reserve.js';
+import type { BlockStoreOptions } from './store-options.js';
 import { execute, type HashedCommand, hashCommand, type Outcome } from './writes/execute.js';
 
 interface CommitQueueOptions {
@@ -16,6 +17,7 @@ interface CommitQueueOptions {
   readonly checkpointer: Checkpointer;
   readonly reserve: DiskReserve;
   readonly storeId: () => string;
+  readonly watch: BlockStoreOptions['watch'];
   readonly onExecuted: (command: HashedCommand, outcome: Outcome, index: number) => void;
   /** The state is unusable. */
   readonly onBroken: (cause: unknown) => void;
@@ -32,6 +34,8 @@ interface Waiting {
 const COMMAND_BYTES = 512;
 
 export class CommitQueue {
+  /** The last write to the journal has failed. */
+  isRefused = false;
   readonly #options: CommitQueueOptions;
   #waiting: Waiting[] = [];
   #waitingBytes = 0;
@@ -104,8 +108,12 @@ export class CommitQueue {
   async #makeRoom(batch: readonly Waiting[]): Promise<void> {
     const { state, journal, checkpointer, reserve } = this.#options;
     if (!batch.some(({ hasRecords }) => hasRecords)) return;
-    if (!reserve.admits(totalBytes(batch.map(({ encoded }) => encoded))))
-      throw new MendlogError('DISK_FULL', 'the disk is full: nothing was written');
+    const bytes = totalBytes(batch.map(({ encoded }) => encoded));
+    if (!reserve.admits(bytes)) {
+      const error = new MendlogError('DISK_FULL', 'the disk is full: nothing was written');
+      this.#options.watch?.refused('reserve', error, () => reserve.admits(bytes));
+      throw error;
+    }
     while (!journal.hasRoom(true) || state.tables.changedRows >= 2 * state.settings.checkpointRows)
       await checkpointer.run();
   }
@@ -119,7 +127,15 @@ export class CommitQueue {
       batch.unshift({ encoded, hasRecords: false, resolve: () => {}, reject: () => {} });
     }
     const [written, hashed] = await Promise.allSettled([this.#write(batch), this.#hash(batch)]);
-    if (written.status === 'rejected') throw written.reason;
+    this.isRefused = written.status === 'rejected';
+    if (written.status === 'rejected') {
+      this.#options.watch?.refused(
+        'journal',
+        toMendlogError(written.reason),
+        () => !this.isRefused || this.#failure !== undefined,
+      );
+      throw written.reason;
+    }
     try {
       if (hashed.status === 'rejected') throw hashed.reason;
       state.row.sequence = written.value;

@@ -1,6 +1,8 @@
 /** Recovery: verifies and repairs the tables, and replays the journal on top of the last checkpoint. */
 
 import { MendlogError } from '@mendlog/core';
+import { ORDINALS } from './blocks/positions.js';
+import { isSegmentName } from './blocks/segment-files.js';
 import { allValues, namedRows } from './index/metadata.js';
 import { STORE_ROW_KEY, type StoreRow, StoreState } from './index/store-state.js';
 import { decodeCommands } from './journal/commands.js';
@@ -29,8 +31,10 @@ export function loadState(
   const corrupt = repairTables(database, onRepair, isReload || database.mayHideRows === true);
   const tables = new Tables({ database, cacheBytes: settings.cacheBytes, onCorrupt });
   const saved = namedRows<StoreRow>(tables, 'store').get(STORE_ROW_KEY);
-  const state = new StoreState(saved ?? createStore(options), { ...options, tables });
+  const identity = options.identify?.(saved?.identity);
+  const state = new StoreState({ ...(saved ?? createStore(options)), identity }, { ...options, tables });
   if (saved === undefined) state.saveSync();
+  if (identity !== undefined && !isReload) options.onIdentified?.(identity);
   // @mutation interrupted-rebuild-not-resumed
   if (corrupt.length > 0 || state.row.rebuilding.length > 0) {
     rebuildIndex(state, corrupt);
@@ -63,7 +67,11 @@ function createStore({ runtime, files, settings: { pageBytes }, storeId }: Block
   return {
     salt,
     sequence: 0,
-    nextPosition: 1,
+    identity: undefined,
+    changes: 0,
+    partitionChangedMs: 0,
+    nextPosition: ORDINALS,
+    arrivalBytes: 0,
     lastPosition: 0,
     nextPartition: 1,
     nextHint: 1,
@@ -74,7 +82,7 @@ function createStore({ runtime, files, settings: { pageBytes }, storeId }: Block
 
 /** A crash while the store was created leaves at most its empty journal. */
 function isUnused(files: Files, pageBytes: number): boolean {
-  return [...files.list()].every(
-    ([name, bytes]) => JOURNAL_FILES.some((one) => one === name) && bytes <= 2 * pageBytes,
+  return [...files.list()].every(([name, bytes]) =>
+    JOURNAL_FILES.some((one) => one === name) ? bytes <= 2 * pageBytes : !isSegmentName(name),
   );
 }

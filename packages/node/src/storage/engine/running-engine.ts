@@ -4,6 +4,7 @@ import { MendlogError, messageOf } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import { CommitQueue } from './commit-queue.js';
 import type { StoreState } from './index/store-state.js';
+import { NO_CHANGE } from './journal/commands.js';
 import type { Journal } from './journal/journal.js';
 import { loadState } from './load-state.js';
 import { Checkpointer } from './maintenance/checkpointer.js';
@@ -35,11 +36,20 @@ export class RunningEngine {
   readonly #timer: Timer | undefined;
 
   constructor(options: BlockStoreOptions, events: EngineEvents, isReload: boolean) {
-    const { runtime, files, compress, storeId, onFailure = () => {} } = options;
+    const { runtime, files, compress, storeId, watch, onFailure = () => {} } = options;
     const onBroken = (cause: unknown): void => this.#break(cause);
     const { state, journal } = loadState(options, onBroken, isReload);
     const reserve = new DiskReserve(files, state);
-    const checkpointer = new Checkpointer({ runtime, files, state, journal, reserve, compress, onFailure });
+    const checkpointer = new Checkpointer({
+      runtime,
+      files,
+      state,
+      journal,
+      reserve,
+      compress,
+      watch,
+      onFailure,
+    });
     const onExecuted = (command: HashedCommand, outcome: Outcome, index: number): void => {
       options.onCommand?.(command, state.row.sequence, index);
       if (typeof outcome !== 'boolean') events.onApplied(outcome);
@@ -54,7 +64,16 @@ export class RunningEngine {
       onBroken,
       submit: (command) => this.queue.submit(command),
     });
-    this.queue = new CommitQueue({ state, journal, checkpointer, reserve, storeId, onExecuted, onBroken });
+    this.queue = new CommitQueue({
+      state,
+      journal,
+      checkpointer,
+      reserve,
+      storeId,
+      watch,
+      onExecuted,
+      onBroken,
+    });
     this.#journal = journal;
     this.#runtime = runtime;
     this.#events = events;
@@ -65,6 +84,8 @@ export class RunningEngine {
           if (partition.corrupt.size === 0) state.damaged.delete(partition);
         }
         checkpointer.runIfDue();
+        // Finds out whether the disk has recovered, even if nothing else is written.
+        if (this.queue.isRefused && this.queue.isIdle) this.queue.submit(NO_CHANGE).catch(() => {});
         if (this.queue.isIdle && checkpointer.idleMs >= state.settings.checkpointMs / 4)
           void journal.shrink();
       } catch (cause) {

@@ -2,6 +2,8 @@
 
 import type { DigestKernel } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
+import type { DiskWatch } from '../system/disk-watch.js';
+import type { StoreIdentity } from './index/store-state.js';
 import type { DecodedCommand } from './journal/commands.js';
 import type { Compress } from './maintenance/checkpoint.js';
 import type { Database } from './ports/database.js';
@@ -20,6 +22,14 @@ export interface BlockStoreOptions {
   readonly compress?: Compress | undefined;
   /** It may change at any time, which lowers the fences to the purge watermarks. */
   readonly storeId: () => string;
+  /** Receives the stored identity before the journal is replayed, and throws or returns the one to store. */
+  readonly identify?: (stored: StoreIdentity | undefined) => StoreIdentity;
+  /** Called once, when a new log is durable or an existing one was accepted. */
+  readonly onIdentified?: (identity: StoreIdentity) => void;
+  /** While it returns true, no segment file is deleted. */
+  readonly areFilesHeld?: () => boolean;
+  /** Told when the disk refuses writes. */
+  readonly watch?: Pick<DiskWatch, 'refused'>;
   /** Whether a broken last commit of the journal counts as a loss, rather than as a torn write. */
   readonly hasPeers: boolean;
   /** Acknowledged writes may be lost. It must durably change the store ID before it returns. */

@@ -6,8 +6,8 @@
  * The commit is already in the file, so a failed flush cannot reject it. It is retried while callers wait.
  */
 import { flushToDisk } from '../data-dir/durable-file.js';
+import { unknownOutcome } from '../system/store-error.js';
 import { Attempts } from './retry-loop.js';
-import { unknownOutcome } from './store-error.js';
 
 export class DriveFlush {
   readonly #path: string;

@@ -5,10 +5,9 @@
  *   a commit fails --> the environment is reopened immediately: reads continue
  *                  --> an existing row is rewritten until the disk accepts it --> commits resume
  *
- * A failed log commit leaves nothing behind (`undone`): LMDB reverts, or is made to revert, to the previous
+ * A failed commit leaves nothing behind: LMDB reverts, or is made to revert, to the previous
  * transaction, and the next one overwrites its meta page. Until that is flushed a crash could revive the
- * commit, so a caller that waits too long gets an unknown outcome. The index can be rebuilt and need not be
- * flushed, so there a failed commit counts if it is readable afterwards (`kept`).
+ * commit, so a caller that waits too long gets an unknown outcome.
  */
 
 import { statSync } from 'node:fs';
@@ -18,27 +17,34 @@ import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { type Key, open, type RootDatabaseOptions } from 'lmdb';
 import { flushFile } from '../data-dir/durable-file.js';
-import { DiskSpace, type Purpose } from '../disk-space.js';
+import { DiskWatch } from '../system/disk-watch.js';
+import { diskError, unknownOutcome } from '../system/store-error.js';
 import { copyEnvironment } from './copy-environment.js';
-import { DiskWatch } from './disk-watch.js';
+import { DiskSpace } from './disk-space.js';
 import { DriveFlush } from './drive-flush.js';
 import { CommitFailure, OpenedEnvironment } from './opened-environment.js';
 import { bytesInUse } from './pages-in-use.js';
 import { Attempts } from './retry-loop.js';
-import { diskError, unknownOutcome } from './store-error.js';
 import { Table, type TableOptions } from './table.js';
 import { undoTransaction } from './validate-file.js';
 
 interface EnvironmentOptions {
-  readonly lmdb: RootDatabaseOptions;
-  readonly afterFailure: 'undone' | 'kept';
   /** Notified of rejected writes. */
-  readonly watch?: DiskWatch;
+  readonly watch?: DiskWatch | undefined;
   /** Inside a commit: rewrites an existing row. */
   readonly touch: () => void;
-  /** Called when readable data may be lost: a flush failed, and the disk will not report that again. */
-  readonly onDoubt?: () => void;
 }
+
+/**
+ * Two defaults of lmdb-js are turned off. With overlapping sync, a commit resolves before it is flushed. With event
+ * turn batching, a failed commit also rejects an unreachable promise, which kills the process.
+ */
+export const LMDB_OPTIONS: RootDatabaseOptions = {
+  maxDbs: 32,
+  noSubdir: false,
+  overlappingSync: false,
+  eventTurnBatching: false,
+};
 
 /** The unit of `blocks` in stat(2). */
 const BLOCK_BYTES = 512;
@@ -49,8 +55,6 @@ const OUTCOME_TIMEOUT_MS = 1000;
 interface Trouble {
   /** The error that commits get meanwhile. */
   refusal: MendlogError;
-  /** Whether the failed commit is readable. */
-  readonly isThere: boolean;
   /** Retries a write until the disk accepts it. */
   readonly attempts: Attempts;
 }
@@ -60,7 +64,7 @@ export class Environment {
   readonly #options: EnvironmentOptions;
   readonly #room: DiskSpace;
   readonly #watch: DiskWatch;
-  /** Set if commits must be durable, and LMDB does not wait for the drive. */
+  /** Set if LMDB does not wait for the drive. */
   readonly #drive: DriveFlush | undefined;
   readonly #tables: Pick<Table<unknown, string>, 'name' | 'openIn' | 'getStats'>[] = [];
   readonly #copies = new Set<Promise<void>>();
@@ -71,8 +75,6 @@ export class Environment {
   #isClosed = false;
   /** Whether commit() has been called. */
   #hasCommitted = false;
-  /** The size of the largest commit rejected for lack of disk space. */
-  #refusedBytes = 0;
 
   constructor(path: string, options: EnvironmentOptions) {
     this.path = path;
@@ -83,7 +85,7 @@ export class Environment {
       end: () => (this.#opened.failure === undefined ? this.#opened.end : 0),
       room: () => (this.#opened.failure === undefined ? this.#freeBytesInFile() : 0),
     });
-    if (options.afterFailure === 'undone' && process.platform !== 'linux')
+    if (process.platform !== 'linux')
       this.#drive = new DriveFlush(join(path, 'data.mdb'), (cause) =>
         this.#watch.refused(path, diskError(cause, path), () => this.#drive?.isFailing !== true),
       );
@@ -100,22 +102,20 @@ export class Environment {
   }
 
   /**
-   * Runs `write` in one transaction. `bytes` is the approximate size of the records; without it the commit is
-   * maintenance, which may use the reserve. Rejects with DISK_FULL, DISK_FAILED or CLOSED if nothing was
+   * Runs `write` in one transaction. Rejects with DISK_FULL, DISK_FAILED or CLOSED if nothing was
    * written, or with WRITE_TIMEOUT if the outcome is unknown.
    */
-  async commit(write: () => void, bytes?: number): Promise<void> {
+  async commit(write: () => void): Promise<void> {
     this.#hasCommitted = true;
-    const commit = this.#commit(write, bytes);
+    const commit = this.#commit(write);
     this.#commits.add(commit);
     await commit.finally(() => this.#commits.delete(commit));
   }
 
-  async #commit(write: () => void, bytes?: number): Promise<void> {
+  async #commit(write: () => void): Promise<void> {
     if (this.#trouble !== undefined) await isInTime(this.#trouble.attempts.next(), OUTCOME_TIMEOUT_MS);
     if (this.#trouble !== undefined || this.#isClosed) throw this.#refusal();
-    if (bytes === undefined) this.checkCapacity(0, 'upkeep');
-    else this.checkCapacity(bytes);
+    this.#room.check();
     try {
       await this.#opened.write(write);
     } catch (cause) {
@@ -129,18 +129,11 @@ export class Environment {
     if (this.#drive !== undefined) await this.#drive.flush();
   }
 
-  /** A synchronous maintenance commit. Throws LMDB's errors unchanged. */
+  /** A synchronous commit. Throws LMDB's errors unchanged. */
   commitSync(write: () => void): void {
-    this.checkCapacity(0, 'upkeep');
+    this.#room.check();
     this.#opened.root.transactionSync(write);
     if (this.#drive !== undefined) flushFile(join(this.path, 'data.mdb'));
-  }
-
-  /** Resolves when all commits are flushed. */
-  async flushed(): Promise<void> {
-    const opened = this.#opened;
-    await opened.root.flushed;
-    if (opened.failure !== undefined) throw diskError(opened.failure, this.path);
   }
 
   /** Copies a snapshot of the environment into an existing directory. Closing waits for the copy. */
@@ -168,47 +161,7 @@ export class Environment {
     await Promise.allSettled(this.#commits);
     this.#trouble?.attempts.stop();
     await this.#trouble?.attempts.over;
-    // Each transaction ends with a check for an LMDB panic, which is impossible once it is closing.
     await this.#opened.idle();
-  }
-
-  /** Whether disk space is low, so that maintenance should run in small steps. */
-  get isShort(): boolean {
-    return this.#room.isShort;
-  }
-
-  /**
-   * If disk space is low, commits a no-op write. LMDB reuses the pages freed by the second-to-last
-   * transaction, but not those freed by the last one.
-   */
-  async reuseFreed(): Promise<void> {
-    if (this.isShort) await this.commit(this.#options.touch);
-  }
-
-  /** Throws DISK_FULL if there is no disk space for about `bytes` of records, or for maintenance. */
-  checkCapacity(bytes: number, purpose: Purpose = 'records'): void {
-    try {
-      this.#room.check(bytes, purpose);
-    } catch (cause) {
-      this.#refusedBytes = Math.max(this.#refusedBytes, bytes);
-      this.#watch.refused(this.path, diskError(cause, this.path), () => {
-        const fits = this.#room.fits(this.#refusedBytes, 'records');
-        if (fits) this.#refusedBytes = 0;
-        return fits;
-      });
-      throw cause;
-    }
-  }
-
-  /** Whether a later commit of this size can be promised: the disk works, and space is not low. */
-  takesLater(bytes: number): boolean {
-    return this.#trouble === undefined && !this.#isClosed && this.#room.fitsWell(bytes);
-  }
-
-  /** Like checkCapacity(), for a backlog committed gradually. If it fits, an earlier rejection is cleared. */
-  checkRoomForAll(bytes: number): void {
-    this.checkCapacity(bytes);
-    this.#refusedBytes = 0;
   }
 
   /** Free pages, plus the space preallocated past the last page. */
@@ -230,21 +183,16 @@ export class Environment {
   }
 
   /** Settles a failed commit. */
-  async #outcome({ isThere, attempts, refusal }: Trouble): Promise<void> {
-    if (isThere && this.#options.afterFailure === 'kept') return;
-    const isKnown =
-      this.#options.afterFailure === 'kept' || (await isInTime(attempts.over, OUTCOME_TIMEOUT_MS));
+  async #outcome({ attempts, refusal }: Trouble): Promise<void> {
+    const isKnown = await isInTime(attempts.over, OUTCOME_TIMEOUT_MS);
     if (isKnown && !this.#isClosed) throw refusal;
     throw unknownOutcome(refusal);
   }
 
   #beginRecovery(cause: unknown): Trouble {
-    const { lastBefore } = this.#opened;
     this.#tryReopen();
-    const isThere = this.#opened.failure === undefined && this.#opened.lastTransaction > lastBefore;
-    if (isThere) this.#options.onDoubt?.();
     const refusal = this.#refuseWith(diskError(cause, this.path));
-    return { refusal, isThere, attempts: new Attempts(() => this.#tryAgain()) };
+    return { refusal, attempts: new Attempts(() => this.#tryAgain()) };
   }
 
   /** Returns true if the disk accepts a commit again. */
@@ -292,12 +240,12 @@ export class Environment {
     this.#opened = opened;
   }
 
-  /** Opens at transaction `lastBefore`, or at the next one if a failed commit may be kept. */
+  /** Opens at transaction `lastBefore`. */
   #openAfter(lastBefore: number): OpenedEnvironment {
     for (let isUndone = false; ; isUndone = true) {
       const opened = this.#openNow();
       const more = opened.lastTransaction - lastBefore;
-      if (more === 0 || (more === 1 && this.#options.afterFailure === 'kept')) return opened;
+      if (more === 0) return opened;
       opened.close();
       if (more !== 1 || isUndone)
         throw new Error(`${this.path} changed unexpectedly after the disk failed; restart the node`);
@@ -306,9 +254,7 @@ export class Environment {
   }
 
   #openNow(): OpenedEnvironment {
-    const { lmdb } = this.#options;
-    const { overlappingSync = true } = lmdb;
-    return new OpenedEnvironment(open({ path: this.path, ...lmdb }), { overlappingSync });
+    return new OpenedEnvironment(open({ path: this.path, ...LMDB_OPTIONS }));
   }
 }
 

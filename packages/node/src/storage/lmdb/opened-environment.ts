@@ -6,17 +6,12 @@
  * while one is in flight; if the first fails this way, the second never ends and keeps the lock that closing
  * needs. So here a transaction starts only after the previous one has ended, and includes all writes queued
  * meanwhile. Second, its close() waits for those stuck commits, so the native close is called directly.
- *
- * With overlapping sync, a commit may succeed and its flush fail silently. That is detected here too.
  */
 import { withRealImmediates } from '@mendlog/transport/system-runtime';
 import type { RootDatabase } from 'lmdb';
 
 /** The status of a transaction that is visible to readers but has not ended yet. */
 const IS_VISIBLE = 1;
-
-/** LMDB's error code for an environment that it has abandoned. */
-const MDB_PANIC = -30_795;
 
 /** The callback that lmdb-js gets a transaction's outcome with: 0, an errno, or an LMDB error code. */
 type StatusCallback = (status: number) => unknown;
@@ -41,7 +36,6 @@ export class CommitFailure extends Error {
 
 export class OpenedEnvironment {
   readonly root: RootDatabase;
-  readonly #overlappingSync: boolean;
   readonly #native: NativeEnvironment;
   readonly #waiting: (() => void)[] = [];
   readonly #inFlight = new Set<(cause: CommitFailure) => void>();
@@ -53,9 +47,8 @@ export class OpenedEnvironment {
   /** The ID of the transaction before the most recently started one. */
   #before = 0;
 
-  constructor(root: RootDatabase, { overlappingSync }: { readonly overlappingSync: boolean }) {
+  constructor(root: RootDatabase) {
     this.root = root;
-    this.#overlappingSync = overlappingSync;
     this.#native = nativeOf(root);
     const start = this.#native.startWriting.bind(this.#native);
     const begin = (address: number, onStatus: StatusCallback) => {
@@ -146,9 +139,8 @@ export class OpenedEnvironment {
     this.#native.close();
   }
 
-  #ended(ending: number, onStatus: StatusCallback): unknown {
+  #ended(status: number, onStatus: StatusCallback): unknown {
     this.#isWriting = false;
-    const status = ending === 0 && this.#overlappingSync && this.#hasPanicked() ? MDB_PANIC : ending;
     for (const read of this.#beforeNext.splice(0)) if (status === 0) read();
     // Start the next transaction first, to keep the disk busy.
     if (status === 0) this.#waiting.shift()?.();
@@ -158,17 +150,6 @@ export class OpenedEnvironment {
     if (status !== 0) this.#fail(new CommitFailure(status));
     if (!this.#isWriting) for (const resolve of this.#untilIdle.splice(0)) resolve();
     return result;
-  }
-
-  /** Detects an LMDB panic by starting a read transaction. */
-  #hasPanicked(): boolean {
-    try {
-      this.root.resetReadTxn();
-      this.root.doesExist('');
-      return false;
-    } catch {
-      return true;
-    }
   }
 
   /** Rejects the commits in flight, and drops the transactions that have not started. */

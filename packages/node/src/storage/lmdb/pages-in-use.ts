@@ -29,12 +29,6 @@ export function bytesInUse(tables: readonly Pick<Database, 'getStats'>[]): numbe
   return pages * first.pageSize;
 }
 
-/** The size of one table's pages. */
-export function tableBytes(table: Pick<Database, 'getStats'>): number {
-  const stats = table.getStats() as Stats;
-  return pagesOf(stats) * stats.pageSize;
-}
-
 function pagesOf({ treeBranchPageCount, treeLeafPageCount, overflowPages }: Counted): number {
   return treeBranchPageCount + treeLeafPageCount + overflowPages;
 }

@@ -19,10 +19,10 @@ export class RowChecksum {
   }
 
   /** Returns a view of the value without its checksum, or undefined if the row is corrupt. */
-  verify(key: string | Uint8Array, stored: Buffer, prefixOf = newPrefix): Buffer | undefined {
+  verify(key: string | Uint8Array, stored: Buffer): Buffer | undefined {
     const length = stored.length - CHECKSUM_BYTES;
     if (length < 0) return undefined;
-    const value = prefixOf(stored, length);
+    const value = stored.subarray(0, length);
     return stored.readUInt32BE(length) === this.#of(key, value) ? value : undefined;
   }
 
@@ -35,8 +35,4 @@ export class RowChecksum {
     // zlib resets the sum when it is given an empty buffer that has no memory.
     return value.length === 0 ? ofKey : crc32(value, ofKey);
   }
-}
-
-function newPrefix(bytes: Buffer, length: number): Buffer {
-  return bytes.subarray(0, length);
 }

@@ -1,5 +1,3 @@
-/** A table in an LMDB environment. Unlike LMDB's own handle, it survives reopening the environment. */
-import { codeOf } from '@mendlog/core';
 import type { Database, DatabaseOptions, Key, RangeIterable, RangeOptions, RootDatabase } from 'lmdb';
 
 export type TableOptions = DatabaseOptions & { readonly name: string };
@@ -29,21 +27,9 @@ export class Table<V, K extends Key> {
     this.#database = root?.openDB<V, K>(this.#options);
   }
 
-  get(key: K): V | undefined {
-    return this.#open().get(key);
-  }
-
   /** The next read overwrites the returned bytes. */
   getBinaryFast(key: K): Buffer | undefined {
     return this.#open().getBinaryFast(key);
-  }
-
-  getBinary(key: K): Buffer | undefined {
-    return this.#open().getBinary(key);
-  }
-
-  doesExist(key: K): boolean {
-    return this.#open().doesExist(key);
   }
 
   getKeys(options?: RangeOptions): RangeIterable<K> {
@@ -54,21 +40,6 @@ export class Table<V, K extends Key> {
     return this.#open().getRange(options);
   }
 
-  /** All rows up to the first key that is too corrupt to decode. */
-  *getReadableRange(): Generator<{ key: K; value: V }> {
-    const rows = this.getRange();
-    try {
-      yield* rows;
-    } catch (cause) {
-      // LMDB's own errors have a code, and say nothing about the key.
-      if (typeof codeOf(cause) === 'number') throw cause;
-    }
-  }
-
-  get count(): number {
-    return Number(Reflect.get(this.getStats(), 'entryCount'));
-  }
-
   /** Inside a commit. */
   put(key: K, value: V): void {
     void this.#open().put(key, value);
@@ -77,14 +48,6 @@ export class Table<V, K extends Key> {
   /** Inside a commit. */
   remove(key: K): void {
     void this.#open().remove(key);
-  }
-
-  putSync(key: K, value: V): void {
-    this.#open().putSync(key, value);
-  }
-
-  removeSync(key: K): void {
-    this.#open().removeSync(key);
   }
 
   clearSync(): void {

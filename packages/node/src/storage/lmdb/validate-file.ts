@@ -45,6 +45,30 @@ const FREE_FLAGS = { mask: 0x207f, integerKeys: 0x08 };
  */
 export function makeLmdbFileSafe(folder: string, schema: LmdbSchema): void {
   removeForeignLock(join(folder, 'lock.mdb'));
+  walkFile(folder, schema, false);
+}
+
+/** Reads a table without LMDB, from a file that may be corrupt elsewhere. Throws MALFORMED at its first corrupt page. */
+export function walkTable(folder: string, name: string, onRow: (key: Buffer, value: Buffer) => void): void {
+  const isIntact = (key: Buffer, value: Buffer): boolean => {
+    onRow(key, value);
+    return true;
+  };
+  walkFile(folder, new Map([[name, { isIntact }]]), true);
+}
+
+/** Like makeLmdbFileSafe(), but returns the corruption, if there is any. */
+export function corruptionIn(folder: string, schema: LmdbSchema): unknown {
+  try {
+    makeLmdbFileSafe(folder, schema);
+    return undefined;
+  } catch (cause) {
+    if (codeOf(cause) !== 'MALFORMED') throw cause;
+    return cause;
+  }
+}
+
+function walkFile(folder: string, schema: LmdbSchema, isPartial: boolean): void {
   const path = join(folder, 'data.mdb');
   let file: number;
   try {
@@ -60,7 +84,7 @@ export function makeLmdbFileSafe(folder: string, schema: LmdbSchema): void {
     const { snapshot, pageBytes, pages } = readMetaPages(file, path);
     if (size < pages * pageBytes) ftruncateSync(file, pages * pageBytes);
     checkPages(
-      { file, path, pageBytes, pages, schema, transaction: u64(snapshot, TRANSACTION_AT) },
+      { file, path, pageBytes, pages, schema, isPartial, transaction: u64(snapshot, TRANSACTION_AT) },
       snapshot,
       {
         free: FREE_PAGES_AT,

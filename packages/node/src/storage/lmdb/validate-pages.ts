@@ -51,6 +51,8 @@ interface TableWalk extends TableChecks {
 
 export interface LmdbFile {
   readonly schema: LmdbSchema;
+  /** Walks only the tables of the schema, and changes nothing. LMDB must not open the file on that basis. */
+  readonly isPartial: boolean;
   /** The snapshot's transaction. LMDB would treat a later page as dirty, and write to read-only memory. */
   readonly transaction: number;
   readonly file: number;
@@ -63,8 +65,9 @@ export interface LmdbFile {
 /** Throws MALFORMED if the tables described in a meta page are not safe for LMDB to open. */
 export function checkPages(lmdb: LmdbFile, meta: Buffer, places: { free: number; tables: number }): void {
   const walk = new PageWalk(lmdb);
-  walk.table(meta, places.free, { isIntact: (_, list) => walk.freePages(list) });
+  if (!lmdb.isPartial) walk.table(meta, places.free, { isIntact: (_, list) => walk.freePages(list) });
   walk.table(meta, places.tables, {});
+  if (lmdb.isPartial) return;
   // Only now is it certain that no other value owns these pages.
   for (const [number, header] of walk.repairs)
     writeSync(lmdb.file, header, 0, header.length, number * lmdb.pageBytes);
@@ -157,11 +160,12 @@ class PageWalk {
       if (isIntact?.(key, this.#bytes(first * page.length + PAGE_HEADER_BYTES, bytes)) === false)
         this.#fail('a corrupt row');
     } else if (kind === IS_TABLE) {
+      const checks = this.#lmdb.schema.get(key.toString('latin1').replace(/\0$/, ''));
+      if (checks === undefined && this.#lmdb.isPartial) return;
       // Mendlog's tables have no flags.
       const isTable = bytes === TABLE_BYTES && page.readUInt16LE(valueAt + 4) === 0;
       if (!isTable) this.#fail('a table of another kind');
-      const name = key.toString('latin1').replace(/\0$/, '');
-      this.table(page, valueAt, this.#lmdb.schema.get(name) ?? this.#fail('a table with an unknown name'));
+      this.table(page, valueAt, checks ?? this.#fail('a table with an unknown name'));
     } else if (kind === 0) {
       if (isIntact?.(key, page.subarray(valueAt, end)) === false) this.#fail('a corrupt row');
     } else {

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { ChangedPartitions } from '../../../src/replication/anti-entropy/changed-partitions.js';
 import type { HeldCursor } from '../../../src/replication/protocol/node-status.js';
 import { heldChanges } from '../../../src/replication/replica/partition-updates.js';
-import type { LmdbStore } from '../../../src/storage/lmdb-store.js';
+import type { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
 import { frame, groupOf } from '../../support/records.js';
 import { TestStore } from '../../support/test-store.js';
 

@@ -6,7 +6,7 @@ import { exportPartition } from '../../../src/backup/export-partition.js';
 import { importPartition } from '../../../src/backup/import-partition.js';
 import { clusterSecret } from '../../../src/common/cluster-secret.js';
 import { readMeta } from '../../../src/storage/data-dir/meta-file.js';
-import { LmdbStore } from '../../../src/storage/lmdb-store.js';
+import { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
 import { copyAsCrashed } from '../../support/crash-image.js';
 import { eventually } from '../../support/eventually.js';
 import { filesOf } from '../../support/files-of.js';

@@ -3,7 +3,7 @@ import { type Client, type ConsumeOptions, textCodec } from '@mendlog/client';
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret } from '@mendlog/node';
 import { expect, test, vi } from 'vitest';
-import { LmdbStore } from '../../../src/storage/lmdb-store.js';
+import { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
 import { spoilPack } from '../../support/log-lines.js';
 import { counters, frame, groupOf } from '../../support/records.js';
 import { spoilFrame, spoilTable } from '../../support/spoil-frame.js';

@@ -8,7 +8,7 @@ import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import { checkedJson } from '../../../src/storage/data-dir/checked-json.js';
 import { LEGACY_FORMAT, STORE_FORMAT } from '../../../src/storage/data-dir/meta-file.js';
-import { LmdbStore } from '../../../src/storage/lmdb-store.js';
+import { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
 import { filesOf } from '../../support/files-of.js';
 import { frame, groupOf } from '../../support/records.js';
 import { openStore } from '../../support/test-store.js';

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import { VersionIndex } from '../../../src/storage/index/version-index.js';
-import { DiskWatch } from '../../../src/storage/lmdb/disk-watch.js';
 import { EntryWriter } from '../../../src/storage/log/log-entry.js';
+import { DiskWatch } from '../../../src/storage/system/disk-watch.js';
 import { frame, groupOf } from '../../support/records.js';
 import { kernel, tagKeyOf } from '../../support/test-store.js';
 

@@ -3,7 +3,7 @@ import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { appendKey, putKey, type RecordKey } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import type { LmdbStore } from '../../../src/storage/lmdb-store.js';
+import type { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
 import { frameOf, groupOf } from '../../support/records.js';
 import { spoilFrame } from '../../support/spoil-frame.js';
 import { framesOf, hex, UNBOUNDED } from '../../support/store-digests.js';

@@ -11,7 +11,7 @@ import { Journal, REST_MS } from '../../../src/storage/journal/journal.js';
 import { BATCH_BYTES_MAX, BLOCK_BYTES } from '../../../src/storage/journal/journal-batch.js';
 import { JournalFile, RING_BYTES } from '../../../src/storage/journal/journal-file.js';
 import { Environment } from '../../../src/storage/lmdb/environment.js';
-import { LmdbStore } from '../../../src/storage/lmdb-store.js';
+import { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
 import { copyAsCrashed } from '../../support/crash-image.js';
 import { fillDiskWhere } from '../../support/full-disk.js';
 import { counters, frame, groupOf, hintFor } from '../../support/records.js';

@@ -3,7 +3,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { fakeTimersOf } from '../../../../transport/test/fake-timers.js';
 import type { DiskTrouble } from '../../../src/common/disk-trouble.js';
-import { DiskWatch } from '../../../src/storage/lmdb/disk-watch.js';
+import { DiskWatch } from '../../../src/storage/system/disk-watch.js';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 

@@ -3,7 +3,7 @@ import { type Client, type SearchOptions, textCodec } from '@mendlog/client';
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret } from '@mendlog/node';
 import { expect, test } from 'vitest';
-import { LmdbStore } from '../../../src/storage/lmdb-store.js';
+import { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
 import { eventually } from '../../support/eventually.js';
 import {
   keyedLineFrame,

@@ -12,7 +12,7 @@ import {
 } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
 import { expect, test } from 'vitest';
-import type { LmdbStore } from '../../../src/storage/lmdb-store.js';
+import type { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
 import {
   appendIdOf,
   arrivedAfter,

@@ -8,10 +8,10 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { open } from 'lmdb';
 import { afterEach, expect, test, vi } from 'vitest';
 import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
+import { packThread } from '../../../src/storage/compression/compression-thread.js';
 import { downgradeStore } from '../../../src/storage/downgrade-store.js';
-import type { LmdbStore } from '../../../src/storage/lmdb-store.js';
 import type { PackDirectory } from '../../../src/storage/packs/pack-directory.js';
-import { packThread } from '../../../src/storage/packs/pack-thread.js';
+import type { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
 import { eventually } from '../../support/eventually.js';
 import {
   appendIdOf,

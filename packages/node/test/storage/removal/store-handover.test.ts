@@ -1,7 +1,7 @@
 // What a store does when a partition moves away from it or to it, also across a crash.
 import { appendKey, VERSION_LOWEST } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import type { LmdbStore } from '../../../src/storage/lmdb-store.js';
+import type { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
 import { eventually } from '../../support/eventually.js';
 import { counters, frame, frameOf, groupOf } from '../../support/records.js';
 import { TestStore } from '../../support/test-store.js';

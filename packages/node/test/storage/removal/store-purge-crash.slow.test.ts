@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { decodeFrame } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
-import type { LmdbStore } from '../../../src/storage/lmdb-store.js';
+import type { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
 import { frame, frameOf, groupOf } from '../../support/records.js';
 import { seededNumbers } from '../../support/seeded-bytes.js';
 import { forkStore } from '../../support/store-child.js';

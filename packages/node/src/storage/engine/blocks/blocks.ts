@@ -2,9 +2,10 @@
 
 import type { BlockContents } from '../encoding/block-encoding.js';
 import { storedBytesOf } from '../encoding/block-encoding.js';
+import { RAW_ENCODING } from '../encoding/raw-encoding.js';
 import type { EngineSettings } from '../ports/engine-settings.js';
 import type { Files } from '../ports/files.js';
-import { type Block, IN_DATABASE, isMostlyDead } from './block.js';
+import { type Block, IN_DATABASE, isMostlyDead, type StoredBlock } from './block.js';
 import type { BlockOwner } from './block-owner.js';
 import { type Access, BlockReader } from './block-reader.js';
 import { Memtable } from './memtable.js';
@@ -19,15 +20,18 @@ export class Blocks<Owner extends BlockOwner> {
   readonly reader: BlockReader;
   /** The blocks that compaction should write again, by ID. */
   readonly toRewrite = new Map<number, Owner>();
+  /** The size of the stored blocks that have live records. */
+  readonly storedBytes = { compressed: 0, uncompressed: 0 };
   readonly #settings: EngineSettings;
   readonly #inDatabase = new Map<number, Owner>();
   #databaseBytes = 0;
+  #isEmptyingDatabase = false;
 
-  constructor(files: Files, settings: EngineSettings) {
+  constructor(files: Files, settings: EngineSettings, isHeld: () => boolean) {
     const { blockBytes, cacheBytes, checkpointBytes } = settings;
     this.#settings = settings;
     this.memtable = new Memtable(blockBytes);
-    this.segments = new SegmentFiles(files.list(), checkpointBytes / 16);
+    this.segments = new SegmentFiles(files.list(), checkpointBytes / 16, isHeld);
     this.reader = new BlockReader(files, cacheBytes);
   }
 
@@ -39,6 +43,7 @@ export class Blocks<Owner extends BlockOwner> {
   register(owner: Owner, block: Readonly<Block>): void {
     const { id, stored } = block;
     if (stored === undefined) return;
+    this.#count(stored, 1);
     if (stored.file !== IN_DATABASE) this.segments.add(owner, id, stored);
     else {
       this.#inDatabase.set(id, owner);
@@ -54,8 +59,10 @@ export class Blocks<Owner extends BlockOwner> {
     this.reader.evict(id);
     owner.smallBlocks.delete(id);
     if (stored === undefined) this.memtable.delete(owner, block);
-    else if (stored.file !== IN_DATABASE) this.segments.release(id, stored);
-    else if (this.#inDatabase.delete(id)) {
+    else if (stored.file !== IN_DATABASE) {
+      if (this.segments.release(id, stored)) this.#count(stored, -1);
+    } else if (this.#inDatabase.delete(id)) {
+      this.#count(stored, -1);
       owner.contents.delete(id);
       this.#databaseBytes -= storedBytesOf(stored);
     }
@@ -63,8 +70,24 @@ export class Blocks<Owner extends BlockOwner> {
 
   /** The database never shrinks, so its blocks move to a file once they would fill one. */
   limitDatabase(): void {
-    if (this.#databaseBytes < this.#settings.checkpointBytes / 4) return;
+    if (this.#databaseBytes >= this.#settings.checkpointBytes / 4) this.emptyDatabase();
+  }
+
+  emptyDatabase(): void {
+    this.#isEmptyingDatabase = true;
     for (const [id, owner] of this.#inDatabase) this.toRewrite.set(id, owner);
+  }
+
+  /** Whether the memtable goes to the database. Call once per checkpoint. */
+  takeInlineChoice(): boolean {
+    const isInline = !this.#isEmptyingDatabase && this.memtable.bytes < this.#settings.inlineBytes;
+    this.#isEmptyingDatabase = false;
+    return isInline;
+  }
+
+  #count(stored: StoredBlock, sign: 1 | -1): void {
+    const form = stored.encoding === RAW_ENCODING.version ? 'uncompressed' : 'compressed';
+    this.storedBytes[form] += sign * storedBytesOf(stored);
   }
 
   #trackSmall(owner: Owner, { id, frameBytes }: Readonly<Block>): void {

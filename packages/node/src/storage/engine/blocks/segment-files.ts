@@ -23,8 +23,14 @@ export function segmentName(number: number): string {
   return `${String(number).padStart(10, '0')}.segment`;
 }
 
+export function isSegmentName(name: string): boolean {
+  return NAME.test(name);
+}
+
 export class SegmentFiles<Owner> {
   liveBytes = 0;
+  /** While a backup copies the files, none may be deleted. */
+  readonly isHeld: () => boolean;
   readonly #files = new Map<number, SegmentFile<Owner>>();
   readonly #withDeadBytes = new Set<SegmentFile<Owner>>();
   readonly #pinned = new Set<number>();
@@ -32,7 +38,8 @@ export class SegmentFiles<Owner> {
   readonly #smallBytes: number;
   #lastNumber = 0;
 
-  constructor(sizes: ReadonlyMap<string, number>, smallBytes: number) {
+  constructor(sizes: ReadonlyMap<string, number>, smallBytes: number, isHeld: () => boolean) {
+    this.isHeld = isHeld;
     this.#smallBytes = smallBytes;
     for (const [name, bytes] of sizes) {
       const number = NAME.exec(name)?.[1];
@@ -56,18 +63,22 @@ export class SegmentFiles<Owner> {
     this.#count(file, storedBytesOf(stored));
   }
 
-  release(id: number, stored: StoredBlock): void {
+  /** Returns false if it was released before. */
+  release(id: number, stored: StoredBlock): boolean {
     const file = this.#files.get(stored.file);
-    if (file?.blocks.delete(id) === true) this.#count(file, -storedBytesOf(stored));
+    if (file?.blocks.delete(id) !== true) return false;
+    this.#count(file, -storedBytesOf(stored));
+    return true;
   }
 
-  /** The files without a live block. */
+  /** The files to delete: those without a live block. */
   dead(): SegmentFile<Owner>[] {
-    return [...this.#withDeadBytes].filter(({ blocks }) => blocks.size === 0);
+    return this.isHeld() ? [] : [...this.#withDeadBytes].filter(({ blocks }) => blocks.size === 0);
   }
 
   /** The emptiest files, so that the others have at most this many dead bytes, and small ones if there are many. */
   toCompact(deadBytesMax: number): SegmentFile<Owner>[] {
+    if (this.isHeld()) return [];
     const files = [...this.#withDeadBytes].filter(isMovable);
     files.sort((a, b) => a.liveBytes / a.bytes - b.liveBytes / b.bytes);
     let deadBytes = 0;

@@ -15,6 +15,8 @@ export const METADATA_SCOPES = {
   catalog: 5,
   votes: 6,
   corrupt: 7,
+  notes: 8,
+  history: 9,
 } as const;
 
 export function namedRows<Value>(tables: Tables, scope: keyof typeof METADATA_SCOPES): Rows<string, Value> {
@@ -33,6 +35,10 @@ export interface Documents {
   readonly votes: Rows<string, VoteNote>;
   /** Records to check when the store opens. */
   readonly corrupt: Rows<string, readonly CorruptVersions[]>;
+  /** The node's layout and membership. */
+  readonly notes: Rows<string, unknown>;
+  /** The store's runs, and the positions of its peers. */
+  readonly history: Rows<string, unknown>;
 }
 
 export function openDocuments(tables: Tables): Documents {
@@ -41,6 +47,8 @@ export function openDocuments(tables: Tables): Documents {
     catalog: namedRows(tables, 'catalog'),
     votes: namedRows(tables, 'votes'),
     corrupt: namedRows(tables, 'corrupt'),
+    notes: namedRows(tables, 'notes'),
+    history: namedRows(tables, 'history'),
   };
 }
 

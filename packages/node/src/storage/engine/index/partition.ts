@@ -1,7 +1,6 @@
 /** A partition: its watermarks, its rows in each table, and what is known about its corruption. */
 
 import { type DigestKernel, type IndexRange, TAG_BYTES } from '@mendlog/core';
-import { CorruptRecordSet } from '../../integrity/corrupt-record-set.js';
 import type { Block } from '../blocks/block.js';
 import type { BlockOwner } from '../blocks/block-owner.js';
 import { BLOCK_ROWS, CONTENT_ROWS } from '../blocks/block-rows.js';
@@ -13,6 +12,7 @@ import { Rows, type RowsFormat } from '../tables/rows.js';
 import { TABLES } from '../tables/schema.js';
 import type { Tables } from '../tables/tables.js';
 import { AppendIndex, type TrimmedKeys } from './append-index.js';
+import { CorruptRecordSet } from './corrupt-record-set.js';
 import { type DigestSum, emptySum } from './digest-sum.js';
 import { DigestTree } from './digest-tree.js';
 import { PUT_ROWS, type PutRow } from './put-rows.js';

@@ -3,6 +3,7 @@
 import { type AppendClaim, type DigestKernel, packAppendClaims, unpackAppendClaims } from '@mendlog/core';
 import { BLOCK_ROWS, CONTENT_ROWS } from '../blocks/block-rows.js';
 import { Blocks } from '../blocks/blocks.js';
+import type { PositionCounter } from '../blocks/positions.js';
 import type { EngineSettings } from '../ports/engine-settings.js';
 import type { Files } from '../ports/files.js';
 import { scopeOf } from '../tables/row-format.js';
@@ -19,13 +20,23 @@ import {
   type PartitionRow,
 } from './partition.js';
 
-export interface StoreRow {
+/** A second copy of these fields of meta.json, which ties the two together. */
+export interface StoreIdentity {
+  readonly logId: string;
+  readonly nodeId: string | undefined;
+  readonly secretCheck: string | undefined;
+}
+
+export interface StoreRow extends PositionCounter {
+  identity: StoreIdentity | undefined;
+  /** Counts the commands that peers may rely on. */
+  changes: number;
+  /** When a watermark last moved. */
+  partitionChangedMs: number;
   /** The random number that identifies this store's journal commits. */
   readonly salt: number;
   /** The last journal commit that was executed. */
   sequence: number;
-  /** Every journaled record takes a position, stored or not, so that a replay cannot shift them. */
-  nextPosition: number;
   /** The position of the most recently stored record. */
   lastPosition: number;
   nextPartition: number;
@@ -38,6 +49,7 @@ export interface StoreRow {
 
 interface StateOptions extends Pick<PartitionContext, 'tables' | 'settings' | 'kernel' | 'tagKeyOf'> {
   readonly files: Files;
+  readonly areFilesHeld?: () => boolean;
 }
 
 export const STORE_ROW_KEY = 'store';
@@ -64,13 +76,16 @@ export class StoreState implements PartitionContext {
   readonly #partitionRows: Rows<number, PartitionRow>;
   readonly #retriedRows: Rows<number, Uint8Array>;
 
-  constructor(row: StoreRow, { tables, files, settings, kernel, tagKeyOf }: StateOptions) {
+  constructor(
+    row: StoreRow,
+    { tables, files, settings, kernel, tagKeyOf, areFilesHeld = () => false }: StateOptions,
+  ) {
     this.row = row;
     this.tables = tables;
     this.settings = settings;
     this.kernel = kernel;
     this.tagKeyOf = tagKeyOf;
-    this.storage = new Blocks(files, settings);
+    this.storage = new Blocks(files, settings, areFilesHeld);
     this.documents = openDocuments(tables);
     this.hints = new HintRows(tables);
     this.#storeRows = namedRows(tables, 'store');

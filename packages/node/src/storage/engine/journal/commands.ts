@@ -6,7 +6,7 @@
  */
 
 import type { HintBatch, RecordKey, RecordSource, StoredHintBatch, Version } from '@mendlog/core';
-import { LIMITS, MendlogError } from '@mendlog/core';
+import { LIMITS, MendlogError, type PartitionSummary } from '@mendlog/core';
 import { viewOf } from '../../bytes/view-of.js';
 import { type Frames, uninitialized } from '../encoding/frames.js';
 import { objectFormat } from '../tables/row-format.js';
@@ -14,9 +14,12 @@ import { objectFormat } from '../tables/row-format.js';
 /** `to` is the index after its last frame, and `adopting` the purge watermark that was being adopted, or 0. */
 export type CommandGroup = readonly [partition: string, to: number, adopting: number];
 
-export type DocumentKind = 'jobs' | 'catalog' | 'votes' | 'corrupt';
+export type DocumentKind = 'jobs' | 'catalog' | 'votes' | 'corrupt' | 'notes' | 'history';
 
-export type Command =
+/** `atMs` is set for a change of a partition's watermarks. */
+export type Command = Change & { readonly atMs?: number };
+
+type Change =
   | ApplyCommand
   | {
       readonly kind: 'trim';
@@ -45,6 +48,12 @@ export type Command =
     }
   /** One step of removing trimmed records. */
   | { readonly kind: 'clean'; readonly partitionId: number }
+  /** Sets the watermarks of a partition that was copied from another store format. */
+  | ({ readonly kind: 'restorePartition'; readonly retried: Uint8Array } & Pick<
+      PartitionSummary,
+      'partition' | 'head' | 'trimmedTo' | 'fencedTo' | 'purgedTo'
+    >)
+  | ({ readonly kind: 'restoreCounters' } & StoreCounters)
   /** The store has taken this ID. */
   | { readonly kind: 'renew'; readonly storeId: string };
 
@@ -57,6 +66,16 @@ export interface ApplyCommand {
   readonly repairs: readonly number[];
   /** Set if the frames are placeholders: the hashes that they stand for. */
   readonly tags?: Uint8Array;
+  /** Set if the frames were copied from another store format. They ascend from the store's next position or later. */
+  readonly positions?: readonly number[];
+}
+
+/** The numbers that a store keeps when it is converted. */
+export interface StoreCounters {
+  readonly lastArrival: number;
+  readonly changes: number;
+  readonly nextHint: number;
+  readonly partitionChangedMs: number;
 }
 
 export interface DecodedCommand {
@@ -64,6 +83,8 @@ export interface DecodedCommand {
   /** A view of the encoded command. */
   readonly frames: Frames;
 }
+
+export const NO_CHANGE: Command = { kind: 'documents', of: 'history', entries: [] };
 
 const HEAD_BYTES = 8;
 const FIELDS = objectFormat<Command>();

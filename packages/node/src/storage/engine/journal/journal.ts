@@ -3,7 +3,7 @@
  * are filled with zeros ahead of the commits and then reused, so that a flush changes no file system metadata.
  */
 
-import { unknownOutcome } from '../../lmdb/store-error.js';
+import { unknownOutcome } from '../../system/store-error.js';
 import { totalBytes } from '../encoding/frames.js';
 import type { Files } from '../ports/files.js';
 import { encodeCommit, type JournalLayout, wholePages, zeros } from './journal-format.js';

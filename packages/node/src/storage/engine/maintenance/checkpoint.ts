@@ -65,12 +65,13 @@ export async function writeCheckpoint(
       Array.from(file.blocks, ([id, partition]) => ({ partition, block: partition.blocks.edit(id) })),
     ]),
   );
+  const isInline = compacted.length === 0 && state.storage.takeInlineChoice();
   // @mutation journal-reused-before-checkpoint
   const frozen = state.freeze();
   const created: SegmentFile<Partition>[] = [];
   let written: WrittenBlock[];
   try {
-    const encoded = await encodeBlocks(options, fresh);
+    const encoded = await encodeBlocks(isInline ? { ...options, compress: undefined } : options, fresh);
     for (const [file, blocks] of moving) {
       const copies = await readBlocks(options, blocks);
       file.isUnreadable = copies.length < blocks.length;
@@ -79,7 +80,9 @@ export async function writeCheckpoint(
       for (const copy of copies) encoded.push(copy);
       dead.push(file);
     }
-    written = await writeBlocks(options, encoded, created);
+    written = isInline
+      ? encoded.map((one) => placed(one, IN_DATABASE, 0))
+      : await writeBlocks(options, encoded, created);
     // @mutation files-deleted-before-commit
     await commitRows(options, frozen, written);
   } catch (cause) {
@@ -148,8 +151,8 @@ async function writeBlocks(
   blocks: readonly EncodedPending[],
   created: SegmentFile<Partition>[],
 ): Promise<WrittenBlock[]> {
-  const { inDatabase, inFiles } = placeBlocks(blocks, state.settings);
-  const written = inDatabase.map((one) => placed(one, IN_DATABASE, 0));
+  const inFiles = placeBlocks(blocks, state.settings);
+  const written: WrittenBlock[] = [];
   for (const own of inFiles) {
     const chunks = own.flatMap((one) => one.chunks);
     const file = state.storage.segments.create(totalBytes(chunks));
@@ -216,8 +219,9 @@ async function deleteFiles(
   dead: readonly SegmentFile<Partition>[],
 ): Promise<void> {
   for (const file of dead)
-    await files.remove(segmentName(file.number)).then(
-      () => state.storage.segments.forget(file),
-      () => {},
-    );
+    if (!state.storage.segments.isHeld())
+      await files.remove(segmentName(file.number)).then(
+        () => state.storage.segments.forget(file),
+        () => {},
+      );
 }

@@ -1,13 +1,15 @@
 /** Decides when to write a checkpoint, and how much compaction goes with it. */
 
-import { codeOf, MendlogError } from '@mendlog/core';
+import { codeOf, MendlogError, toMendlogError } from '@mendlog/core';
+import type { DiskWatch } from '../../system/disk-watch.js';
 import type { SegmentFile } from '../blocks/segment-files.js';
 import type { Partition } from '../index/partition.js';
 import { type CheckpointOptions, writeCheckpoint } from './checkpoint.js';
 import { rewriteBlock } from './rewrite-blocks.js';
 
 export interface CheckpointerOptions extends CheckpointOptions {
-  /** Nothing is lost, and it is retried. */
+  readonly watch: Pick<DiskWatch, 'refused'> | undefined;
+  /** Called for the first failure in a row. Nothing is lost, and it is retried. */
   readonly onFailure: (cause: unknown) => void;
 }
 
@@ -99,6 +101,7 @@ export class Checkpointer {
       this.#failure = undefined;
       await reserve.adjust();
     } catch (cause) {
+      if (this.#failure === undefined) onFailure(cause);
       // Whatever became of the checkpoint, the commands that wait for it were not written.
       const isDoubtful = codeOf(cause) === 'WRITE_TIMEOUT';
       this.#failure = {
@@ -106,7 +109,11 @@ export class Checkpointer {
           ? new MendlogError('DISK_FAILED', 'the disk refuses writes: nothing was written', { cause })
           : cause,
       };
-      onFailure(cause);
+      this.#options.watch?.refused(
+        'checkpoint',
+        toMendlogError(cause),
+        () => this.#failure === undefined || this.#isStopped,
+      );
       throw this.#failure.cause;
     } finally {
       this.#running = undefined;

@@ -9,7 +9,7 @@ import type { Files } from '../ports/files.js';
 
 const PREFIX = 'reserve-';
 /** Three checkpoints: two journals, and one for compacting a file and for the database. */
-const PARTS = Array.from({ length: 12 }, (_, i) => PREFIX + i);
+export const RESERVE_FILES = Array.from({ length: 12 }, (_, i) => PREFIX + i);
 const PARTS_PER_CHECKPOINT = 4;
 
 export class DiskReserve {
@@ -33,7 +33,7 @@ export class DiskReserve {
 
   /** Whether records of this size leave the reserve alone. They go to the journal, and then to a block. */
   admits(bytes: number): boolean {
-    return this.roomBytes - 2 * bytes >= PARTS.length * this.#partBytes;
+    return this.roomBytes - 2 * bytes >= RESERVE_FILES.length * this.#partBytes;
   }
 
   /** Whether `adjust` has anything to do. */
@@ -76,6 +76,6 @@ export class DiskReserve {
 
   #missingPart(): string | undefined {
     if (this.#files.freeBytes() < this.#partBytes) return undefined;
-    return PARTS.find((name) => (this.#held.get(name) ?? 0) < this.#partBytes);
+    return RESERVE_FILES.find((name) => (this.#held.get(name) ?? 0) < this.#partBytes);
   }
 }

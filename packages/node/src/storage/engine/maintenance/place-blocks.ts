@@ -1,4 +1,4 @@
-/** Decides where the blocks of a checkpoint go. */
+/** Divides the blocks of a checkpoint among files. */
 
 import type { Block } from '../blocks/block.js';
 import { type EncodedBlock, storedBytesOf } from '../encoding/block-encoding.js';
@@ -12,18 +12,13 @@ export interface PendingBlock {
 
 export type EncodedPending = PendingBlock & EncodedBlock;
 
-export interface BlockPlan {
-  readonly inDatabase: readonly EncodedPending[];
-  readonly inFiles: readonly (readonly EncodedPending[])[];
-}
-
 /** A partition with this share of a checkpoint gets files of its own, which a trim deletes without copying. */
 const OWN_FILE_SHARE = 1 / 8;
 
 export function placeBlocks(
   blocks: readonly EncodedPending[],
-  { smallBytes, checkpointBytes }: EngineSettings,
-): BlockPlan {
+  { checkpointBytes }: EngineSettings,
+): EncodedPending[][] {
   const byPartition = new Map<Partition, EncodedPending[]>();
   for (const one of blocks) {
     const own = byPartition.get(one.partition) ?? [];
@@ -36,13 +31,10 @@ export function placeBlocks(
     bytesOf(own) >= OWN_FILE_SHARE * checkpointBytes;
   const streams = [...byPartition.values()].filter(isLarge);
   const shared = [...byPartition.values()].filter((own) => !isLarge(own)).flat();
-  const isWorthFile = bytesOf(shared) >= smallBytes;
-  if (isWorthFile) streams.push(shared);
   // The reserve has to cover copying any one file.
-  const inFiles = streams.flatMap((stream) =>
+  return [...streams, shared].flatMap((stream) =>
     inParts(stream, checkpointBytes / 2, ({ format }) => storedBytesOf(format)),
   );
-  return { inDatabase: isWorthFile ? [] : shared, inFiles };
 }
 
 /** Cuts a list after each item that brings a part to `partSize`. */

@@ -11,8 +11,10 @@ export interface EngineSettings {
   readonly checkpointMs: number;
   /** Frame bytes at which a block ends. */
   readonly blockBytes: number;
-  /** Smaller blocks are merged with their neighbours. Blocks that would make a smaller file go to the database. */
+  /** Smaller blocks are merged with their neighbours. */
   readonly smallBytes: number;
+  /** A checkpoint with fewer bytes of blocks is not worth a file or compression. Its blocks wait in the database. */
+  readonly inlineBytes: number;
   /** Digest rows per step of a trim or purge. */
   readonly stepRows: number;
   /** Runs in a row of append keys. Further keys with its prefix get a row each. */
@@ -37,6 +39,7 @@ export function settingsForDisk(diskBytes: number): EngineSettings {
     checkpointMs: 30_000,
     blockBytes: 128 * KIB,
     smallBytes: 16 * KIB,
+    inlineBytes: 32 * KIB,
     stepRows: 32,
     bucketRunsMax: 512,
     cacheBytes: 32 * MIB,

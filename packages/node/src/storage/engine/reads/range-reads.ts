@@ -3,6 +3,7 @@
 import {
   LISTING_ENTRY_BYTES,
   type Listing,
+  type RecordArrivals,
   TAG_BYTES,
   type TombstoneTotals,
   VERSION_BYTES,
@@ -11,7 +12,8 @@ import {
   writeVersion,
 } from '@mendlog/core';
 import { viewOf } from '../../bytes/view-of.js';
-import { type Located, versionOf } from '../blocks/block.js';
+import { type Located, positionOf, versionOf } from '../blocks/block.js';
+import { arrivalAt } from '../blocks/positions.js';
 import { copyFrame } from '../encoding/frames.js';
 import type { Partition } from '../index/partition.js';
 import { findRecord, frameOf, hashesOf, recordsWithin } from '../index/records.js';
@@ -76,6 +78,11 @@ export function listRange(partition: Partition, range: VersionRange): Listing {
   }
   const { trimmedTo, head } = partition.row;
   return { entries, truncated: next !== undefined, trimmedTo, head };
+}
+
+export function arrivalsWithin(partition: Partition, range: VersionRange): RecordArrivals {
+  const { records, next } = firstRecords(partition, range);
+  return { arrivals: records.map((record) => arrivalAt(positionOf(record))), next };
 }
 
 export function countTombstones(partition: Partition, range: VersionRange): TombstoneTotals {

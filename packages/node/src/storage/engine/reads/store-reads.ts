@@ -20,6 +20,7 @@ import {
   packItems,
   packKeyStates,
   type RangeScan,
+  type RecordArrivals,
   type RecordId,
   type RecordKey,
   type RequiredTokens,
@@ -35,16 +36,20 @@ import {
   type VersionRange,
   type VoteNote,
 } from '@mendlog/core';
+import { arrivalAt, cursorAt } from '../blocks/positions.js';
 import { copyFrame, copyFrames } from '../encoding/frames.js';
 import { digestOf, emptySum, SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.js';
-import { allValues } from '../index/metadata.js';
+import { allValues, rowName } from '../index/metadata.js';
 import type { Partition } from '../index/partition.js';
+import { findRecord } from '../index/records.js';
 import type { StoreState } from '../index/store-state.js';
+import type { DocumentKind, StoreCounters } from '../journal/commands.js';
 import { digestRows, rangesOfTime } from './digest-reads.js';
+import { type DumpedBlock, dumpBlocks } from './dump.js';
 import { ABSENT_KEY, listPutKeys, readKey } from './key-reads.js';
-import { countTombstones, framesOfVersions, framesWithin, listRange } from './range-reads.js';
+import { arrivalsWithin, countTombstones, framesOfVersions, framesWithin, listRange } from './range-reads.js';
 import { searchableRanges } from './search-reads.js';
-import { cursorAt, readTail } from './tail-reads.js';
+import { readTail } from './tail-reads.js';
 
 const EMPTY_LISTING: Listing = { entries: new Uint8Array(0), truncated: false, trimmedTo: 0, head: 0 };
 export const VOTE_NOTE = 'vote';
@@ -113,6 +118,11 @@ export abstract class StoreReads {
   list(name: string, range: VersionRange): Listing {
     const partition = this.state.partitions.get(name);
     return partition === undefined ? EMPTY_LISTING : listRange(partition, range);
+  }
+
+  arrivalsOf(name: string, range: VersionRange): RecordArrivals {
+    const partition = this.state.partitions.get(name);
+    return partition === undefined ? { arrivals: [], next: undefined } : arrivalsWithin(partition, range);
   }
 
   tombstones(name: string, range: VersionRange): TombstoneTotals {
@@ -188,6 +198,44 @@ export abstract class StoreReads {
 
   voteNote(): VoteNote | undefined {
     return this.lastState.documents.votes.get(VOTE_NOTE);
+  }
+
+  document<Value>(kind: DocumentKind, name: string): Value | undefined {
+    return this.lastState.documents[kind].get(rowName(name)) as Value | undefined;
+  }
+
+  get counters(): StoreCounters {
+    const { nextPosition, changes, nextHint, partitionChangedMs } = this.lastState.row;
+    return { lastArrival: arrivalAt(nextPosition - 1), changes, nextHint, partitionChangedMs };
+  }
+
+  /** Records up to here were stored or rejected. */
+  get lastTakenPosition(): number {
+    return this.lastState.row.nextPosition - 1;
+  }
+
+  isPlaceholder(name: string, version: Version): boolean {
+    const partition = this.state.partitions.get(name);
+    return partition !== undefined && findRecord(partition, version)?.run.placeholder !== undefined;
+  }
+
+  get isEmpty(): boolean {
+    return this.lastState.partitionsById.size === 0;
+  }
+
+  get storedBytes(): Readonly<Record<string, number>> {
+    const { compressed, uncompressed } = this.lastState.storage.storedBytes;
+    return { compressed, uncompressed: uncompressed + this.indexLagBytes };
+  }
+
+  /** Bytes that only the journal has on disk. */
+  get indexLagBytes(): number {
+    return this.lastState.storage.memtable.bytes;
+  }
+
+  /** All live records, a block at a time. It must be consumed in one turn of the event loop. */
+  dump(): Iterable<DumpedBlock> {
+    return dumpBlocks(this.state);
   }
 
   #summaryOf({ row, retriedTag: retried }: Partition): PartitionSummary {

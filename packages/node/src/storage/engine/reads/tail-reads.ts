@@ -1,23 +1,22 @@
 /** Reads in arrival order. A partition's blocks ascend in it, so a tail never reads those of other partitions. */
 
 import {
-  type ArrivalCursor,
   type CorruptVersions,
   checkCursor,
   type IndexRange,
+  joinedRanges,
   LIMITS,
+  MendlogError,
   type TailPage,
   type TailRange,
 } from '@mendlog/core';
 import { type Block, type Located, liveRecords, positionOf, versionOf } from '../blocks/block.js';
+import { arrivalAt, cursorAt, ORDINALS, positionOfCursor } from '../blocks/positions.js';
 import { copyFrames } from '../encoding/frames.js';
 import { overlapOf } from '../index/digest-tree.js';
 import type { Partition } from '../index/partition.js';
 import { findRecord, frameOf } from '../index/records.js';
 import type { StoreState } from '../index/store-state.js';
-
-/** A cursor has a position in two parts. */
-const ORDINALS = 65_536;
 
 interface Arrival {
   readonly partition: Partition;
@@ -25,15 +24,22 @@ interface Arrival {
   readonly position: number;
 }
 
-export function cursorAt(storeId: string, position: number): ArrivalCursor {
-  return { storeId, arrival: Math.floor(position / ORDINALS), ordinal: position % ORDINALS };
-}
-
 export function readTail(state: StoreState, storeId: string, range: TailRange): TailPage {
   const { after, recordsMax, bytesMax } = range;
   checkCursor(storeId, after);
-  let position = after === undefined ? 0 : after.arrival * ORDINALS + after.ordinal;
-  const arrivals = nextArrivals(state, range, position);
+  let position = after === undefined ? 0 : positionOfCursor(after);
+  if (arrivalAt(position) > arrivalAt(state.row.nextPosition))
+    throw new MendlogError(
+      'BAD_REQUEST',
+      `the cursor is beyond the end of store ${storeId}, which may have been rolled back`,
+    );
+  // One more than a page, to tell whether it is the last.
+  let arrivals: Arrival[] = [];
+  for (const window of windowsOf(range, position))
+    if (arrivals.length <= recordsMax)
+      arrivals = arrivals.concat(
+        firstArrivals(state, { ...range, recordsMax: recordsMax + 1 - arrivals.length }, window),
+      );
   const intact: Arrival[] = [];
   const corrupt: Arrival[] = [];
   const frames: Uint8Array[] = [];
@@ -55,31 +61,53 @@ export function readTail(state: StoreState, storeId: string, range: TailRange): 
   const page = {
     records,
     atEnd,
-    cursor: cursorAt(storeId, atEnd ? Math.max(position, state.row.lastPosition) : position),
+    cursor: cursorAt(
+      storeId,
+      atEnd && range.arrivals === undefined ? Math.max(position, state.row.lastPosition) : position,
+    ),
   };
   return corrupt.length === 0
     ? page
     : { ...page, unreadable: { [Symbol.iterator]: () => stillHeld(corrupt) } };
 }
 
-/** One more than a page, to tell whether it is the last. */
-function nextArrivals(state: StoreState, { partitions, recordsMax }: TailRange, after: number): Arrival[] {
+/** The ranges of positions to read, ascending. */
+function windowsOf({ arrivals }: TailRange, after: number): IndexRange[] {
+  const all = { from: after + 1, to: Number.MAX_SAFE_INTEGER };
+  if (arrivals === undefined) return [all];
+  const positionsOf = (arrival: number): IndexRange => ({
+    from: arrival * ORDINALS,
+    to: (arrival + 1) * ORDINALS - 1,
+  });
+  return joinedRanges(arrivals, positionsOf).map((window) => overlapOf(all, window));
+}
+
+function firstArrivals(
+  state: StoreState,
+  { partitions, recordsMax }: TailRange,
+  { from, to }: IndexRange,
+): Arrival[] {
   let found: Arrival[] = [];
+  let horizon = to;
+  const keepFirst = (): void => {
+    found = found.sort((a, b) => a.position - b.position).slice(0, recordsMax);
+    horizon = found[recordsMax - 1]?.position ?? horizon;
+  };
   for (const name of partitions ?? state.partitions.keys()) {
     const partition = state.partitions.get(name);
-    if (partition === undefined || partition.row.lastPosition <= after) continue;
-    const [before, horizon] = [found.length, found[recordsMax]?.position ?? Number.POSITIVE_INFINITY];
-    for (const block of blocksAfter(partition, after)) {
+    if (partition === undefined || partition.row.lastPosition < from) continue;
+    const before = found.length;
+    for (const block of blocksAfter(partition, from - 1)) {
       if (block.id > horizon) break;
-      for (const record of liveRecords(block, countersAfter(partition, block, after))) {
+      for (const record of liveRecords(block, countersAt(partition, block, { from, to: horizon }))) {
         const position = positionOf(record);
-        if (position > after && position < horizon) found.push({ partition, record, position });
+        if (position >= from && position <= horizon) found.push({ partition, record, position });
       }
-      if (found.length - before > recordsMax) break;
+      if (found.length - before >= recordsMax) break;
     }
-    if (before > 0 && found.length > before)
-      found = found.sort((a, b) => a.position - b.position).slice(0, recordsMax + 1);
+    if (found.length >= 2 * recordsMax) keepFirst();
   }
+  keepFirst();
   return found;
 }
 
@@ -90,12 +118,15 @@ function* blocksAfter(partition: Partition, position: number): Generator<Readonl
   else for (const [, block] of blocks.entries(blocks.keys(position + 1, 1, -1)[0] ?? 0)) yield block;
 }
 
-/** Bounds the counters of the records after a position, so that a live tail looks only at the new ones. */
-function countersAfter({ visible }: Partition, { runs }: Readonly<Block>, after: number): IndexRange {
-  let from = Number.POSITIVE_INFINITY;
-  for (const { counter, position, records } of runs)
-    if (position + records > after + 1) from = Math.min(from, counter + Math.max(0, after + 1 - position));
-  return overlapOf(visible, { from, to: visible.to });
+/** Bounds the counters of the records at these positions, so that a live tail looks only at the new ones. */
+function countersAt({ visible }: Partition, { runs }: Readonly<Block>, positions: IndexRange): IndexRange {
+  let [from, to] = [Number.POSITIVE_INFINITY, 0];
+  for (const { counter, position, records } of runs) {
+    if (position + records <= positions.from || position > positions.to) continue;
+    from = Math.min(from, counter + Math.max(0, positions.from - position));
+    to = Math.max(to, counter + Math.min(records - 1, positions.to - position));
+  }
+  return overlapOf(visible, { from, to });
 }
 
 /** A record that was repaired meanwhile has a new position, where the tail will find it. */

@@ -1,34 +1,45 @@
 /** The Database port on an LMDB environment. */
 
-import { codeOf, MendlogError, messageOf } from '@mendlog/core';
+import { MendlogError, messageOf } from '@mendlog/core';
 import { Environment } from '../../lmdb/environment.js';
-import { diskError } from '../../lmdb/store-error.js';
 import type { Table } from '../../lmdb/table.js';
-import { makeLmdbFileSafe } from '../../lmdb/validate-file.js';
+import { corruptionIn } from '../../lmdb/validate-file.js';
 import type { TableChecks } from '../../lmdb/validate-pages.js';
+import type { DiskWatch } from '../../system/disk-watch.js';
+import { diskError } from '../../system/store-error.js';
 import type { Database, RowChange, StoredRow } from '../ports/database.js';
 import { TABLE_NAMES } from '../tables/schema.js';
+import { salvageTables } from './salvage-tables.js';
 
 /** Holds the row that the environment rewrites to probe a disk that has failed. */
 const PROBE_TABLE = 'probe';
 const PROBE = Buffer.from('probe');
+
+interface DatabaseOptions {
+  readonly watch?: DiskWatch | undefined;
+  readonly onRepair?: ((what: string) => void) | undefined;
+}
 
 export class LmdbDatabase implements Database {
   readonly mayHideRows: boolean;
   readonly #environment: Environment;
   readonly #tables = new Map<string, Table<Buffer, Buffer>>();
 
-  /** Throws LOG_DAMAGED if the file has pages that LMDB would crash on. */
-  constructor(folder: string) {
+  /** Throws LOG_DAMAGED if the file has pages that LMDB would crash on, and the other tables cannot replace them. */
+  constructor(folder: string, { watch, onRepair }: DatabaseOptions = {}) {
     const names = [...TABLE_NAMES, PROBE_TABLE];
-    this.mayHideRows = damageOf(folder, names, { isOrdered: true }) !== undefined;
-    const cause = this.mayHideRows ? damageOf(folder, names, {}) : undefined;
-    if (cause !== undefined) throw new MendlogError('LOG_DAMAGED', messageOf(cause), { cause });
-    this.#environment = new Environment(folder, {
-      lmdb: { maxDbs: names.length, overlappingSync: false, eventTurnBatching: false },
-      afterFailure: 'undone',
-      touch: () => this.#touch(),
-    });
+    const corruptionBy = (checks: TableChecks): unknown =>
+      corruptionIn(folder, new Map(names.map((name) => [name, checks])));
+    this.mayHideRows = corruptionBy({ isOrdered: true }) !== undefined;
+    const cause = this.mayHideRows ? corruptionBy({}) : undefined;
+    if (cause !== undefined) {
+      if (!salvageTables(folder))
+        throw new MendlogError('LOG_DAMAGED', `the log in ${folder} is damaged: ${messageOf(cause)}`, {
+          cause,
+        });
+      onRepair?.(`${messageOf(cause)}; its tables were copied to a new file`);
+    }
+    this.#environment = new Environment(folder, { watch, touch: () => this.#touch() });
     for (const name of names)
       this.#tables.set(name, this.#environment.table({ name, keyEncoding: 'binary', encoding: 'binary' }));
   }
@@ -62,6 +73,11 @@ export class LmdbDatabase implements Database {
     }
   }
 
+  /** Copies a snapshot into an existing directory. */
+  copyTo(folder: string, signal?: AbortSignal): Promise<void> {
+    return this.#environment.copyTo(folder, signal);
+  }
+
   close(): Promise<void> {
     return this.#environment.close();
   }
@@ -80,15 +96,5 @@ export class LmdbDatabase implements Database {
     const table = this.#tables.get(name);
     if (table === undefined) throw new TypeError(`unknown table ${name}`);
     return table;
-  }
-}
-
-function damageOf(folder: string, tables: readonly string[], checks: TableChecks): unknown {
-  try {
-    makeLmdbFileSafe(folder, new Map(tables.map((name) => [name, checks])));
-    return undefined;
-  } catch (cause) {
-    if (codeOf(cause) !== 'MALFORMED') throw cause;
-    return cause;
   }
 }

@@ -18,7 +18,7 @@ import { promisify } from 'node:util';
 import { codeOf, MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { flushFolder, flushToDisk } from '../../data-dir/durable-file.js';
-import { diskError, freeBytes } from '../../lmdb/store-error.js';
+import { diskError, freeBytes } from '../../system/store-error.js';
 import { totalBytes } from '../encoding/frames.js';
 import type { Files } from '../ports/files.js';
 
@@ -48,7 +48,12 @@ export class SystemFiles implements Files {
   }
 
   list(): Map<string, number> {
-    return new Map(readdirSync(this.#folder).map((name) => [name, statSync(join(this.#folder, name)).size]));
+    return new Map(
+      readdirSync(this.#folder).map((name) => [
+        name,
+        statSync(join(this.#folder, name), { throwIfNoEntry: false })?.size ?? 0,
+      ]),
+    );
   }
 
   read(name: string, offset: number, length: number): Buffer {

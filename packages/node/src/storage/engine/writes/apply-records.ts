@@ -13,6 +13,7 @@ import {
   rangeOfCounters,
 } from '@mendlog/core';
 import { type Located, positionOf, type Run, versionOf } from '../blocks/block.js';
+import { takePositions } from '../blocks/positions.js';
 import { type HashedFrames, tagAt } from '../encoding/frames.js';
 import { segmentOf } from '../index/digest-tree.js';
 import { keyOfRun } from '../index/key-runs.js';
@@ -39,8 +40,11 @@ export interface Applied {
 }
 
 export function applyRecords(state: StoreState, command: ApplyCommand, frames: HashedFrames): Applied {
-  const runs = new FrameRuns(frames, state.row.nextPosition, command.tags !== undefined);
-  state.row.nextPosition += frames.ends.length;
+  const runs = new FrameRuns(
+    frames,
+    takePositions(state.row, frames, command.positions),
+    command.tags !== undefined,
+  );
   const writes = new Map<Partition, PartitionWrite>();
   let from = 0;
   for (const [name, to, adopting] of command.groups) {

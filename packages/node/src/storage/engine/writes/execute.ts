@@ -2,12 +2,13 @@
 
 import { KEY_BYTES, TAG_BYTES } from '@mendlog/core';
 import { textOfKey } from '../../bytes/key-text.js';
+import { ORDINALS } from '../blocks/positions.js';
 import { type HashedFrames, uninitialized } from '../encoding/frames.js';
 import { higherKey } from '../index/append-index.js';
 import { rowName } from '../index/metadata.js';
 import { findRecord } from '../index/records.js';
-import type { StoreState } from '../index/store-state.js';
-import type { Command, CommandGroup, DecodedCommand } from '../journal/commands.js';
+import type { StoreRow, StoreState } from '../index/store-state.js';
+import type { Command, CommandGroup, DecodedCommand, StoreCounters } from '../journal/commands.js';
 import type { Rows } from '../tables/rows.js';
 import { type Applied, applyRecords } from './apply-records.js';
 import { purgePartition, raiseFence } from './purges.js';
@@ -47,6 +48,7 @@ export function hashCommand(
 
 /** If it throws, the state is unusable. */
 export function execute(state: StoreState, { command, frames }: HashedCommand): Outcome {
+  if (isCounted(command)) state.row.changes++;
   switch (command.kind) {
     case 'apply':
       return applyRecords(state, command, frames);
@@ -68,6 +70,9 @@ export function execute(state: StoreState, { command, frames }: HashedCommand): 
       if (partition !== undefined) cleanStep(state, partition);
       return true;
     }
+    case 'restoreCounters':
+      restoreCounters(state.row, command);
+      return true;
     case 'renew':
       // A fence promises that the store has every write below it, which only the store that has set it can know.
       for (const [name, { row }] of state.partitions) state.change(name).row.fencedTo = row.purgedTo;
@@ -78,12 +83,36 @@ export function execute(state: StoreState, { command, frames }: HashedCommand): 
   }
 }
 
+/** Bookkeeping does not count, or two idle nodes would advance each other's positions for ever. */
+function isCounted(command: Command): boolean {
+  if (command.kind !== 'documents') return command.kind !== 'clean' && command.kind !== 'renew';
+  return command.of !== 'history' && command.of !== 'corrupt';
+}
+
+function restoreCounters(
+  row: StoreRow,
+  { lastArrival, changes, nextHint, partitionChangedMs }: StoreCounters,
+): void {
+  const end = (lastArrival + 1) * ORDINALS;
+  Object.assign(row, { changes, nextHint, partitionChangedMs });
+  row.nextPosition = Math.max(row.nextPosition, end);
+  row.lastPosition = Math.max(row.lastPosition, end - 1);
+}
+
 function changePartition(state: StoreState, command: Extract<Command, { partition: string }>): boolean {
   const { purgedTo = 0, trimmedTo = 0 } = state.partitions.get(command.partition)?.row ?? {};
   if (command.kind === 'fence' && (command.purgedTo ?? purgedTo) !== purgedTo) return false;
   if (command.kind === 'trim' && command.counter <= trimmedTo && command.retried.length === 0) return false;
   const partition = state.change(command.partition);
+  state.row.partitionChangedMs = command.atMs ?? state.row.partitionChangedMs;
   switch (command.kind) {
+    case 'restorePartition':
+      partition.row.head = Math.max(partition.row.head, command.head);
+      partition.row.purgedTo = command.purgedTo;
+      raiseFence(partition, command.fencedTo);
+      trimPartition(state, partition, command.trimmedTo);
+      adoptRetried(state, partition, command.retried);
+      break;
     case 'trim':
       trimPartition(state, partition, command.counter);
       adoptRetried(state, partition, command.retried);

@@ -31,16 +31,15 @@ export class FrameRuns {
   readonly #frames: HashedFrames;
   readonly #view: DataView;
   readonly #text: Buffer;
-  readonly #position: number;
+  readonly #positions: readonly number[];
   readonly #arePlaceholders: boolean;
 
-  /** `position` is that of the first frame. */
-  constructor(frames: HashedFrames, position: number, arePlaceholders = false) {
+  constructor(frames: HashedFrames, positions: readonly number[], arePlaceholders = false) {
     const { buffer, byteOffset, length } = frames.bytes;
     this.#frames = frames;
     this.#view = new DataView(buffer, byteOffset, length);
     this.#text = Buffer.from(buffer, byteOffset, length);
-    this.#position = position;
+    this.#positions = positions;
     this.#arePlaceholders = arePlaceholders;
   }
 
@@ -51,12 +50,13 @@ export class FrameRuns {
     const { counter, origin } = readVersion(view, start + FRAME_VERSION_AT);
     const kind = kindOfFrame(frames.bytes, start);
     const placeholder = this.#arePlaceholders ? tagAt(frames.tags, from) : undefined;
-    const run = { counter, origin, position: this.#position + from, kind, records: 1, placeholder };
+    const run = { counter, origin, position: this.#positions[from] as number, kind, records: 1, placeholder };
     const { segmentSize } = DIGEST_LAYOUT;
     const recordsMax =
       hasPutKey(run) || placeholder ? 1 : Math.min(end - from, segmentSize - (counter % segmentSize));
     for (; run.records < recordsMax; run.records++) {
       const next = itemStart(frames, from + run.records);
+      if (this.#positions[from + run.records] !== run.position + run.records) break;
       if (!this.#continuesHeader(start, next, run.records)) break;
       if (kind === 'append' && !this.#continuesKey(start, next, run.records)) break;
     }

@@ -1,0 +1,177 @@
+/**
+ * Migrates a data directory from store formats 8 to 10. The old files are only read, so an earlier release can use
+ * them until the new log is complete and verified.
+ */
+
+import { randomUUID } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { MendlogError } from '@mendlog/core';
+import { type DataDirLock, lockDataDir } from '../data-dir/data-dir-lock.js';
+import { chownToDirOwner } from '../data-dir/dir-owner.js';
+import { writeDurably } from '../data-dir/durable-file.js';
+import { dataDirError, makeDataDir } from '../data-dir/make-data-dir.js';
+import {
+  CHECKED_FORMAT,
+  rewriteLostMeta,
+  STORE_FORMAT,
+  type StoreMeta,
+  writeMeta,
+} from '../data-dir/meta-file.js';
+import { discardNextLog, finishSwitch, switchLog } from '../data-dir/next-log.js';
+import { metaOf } from '../data-dir/stored-secret.js';
+import type { StoreIdentity } from '../engine/index/store-state.js';
+import { LegacyLog } from '../legacy/legacy-log.js';
+import { LegacyStore } from '../legacy/legacy-store.js';
+import { LEGACY_SCHEMA } from '../legacy/legacy-tables.js';
+import { corruptionIn } from '../lmdb/validate-file.js';
+import type { ReplaceStore } from '../store/lmdb-store.js';
+import { confirmIdentity, openMeta, setJournalAside } from '../store/store-identity.js';
+import { type NextLogOptions, writeNextLog } from './write-next-log.js';
+
+export interface MigrationOptions extends NextLogOptions {
+  /** Another data directory to write to. `dataDir` then keeps its format. */
+  readonly to?: string | undefined;
+  /** Called before the old log is read. The result is disposed of when the migration ends. */
+  readonly onMigration?: (format: number) => Promise<AsyncDisposable>;
+}
+
+const INCOMPLETE = 'holds an incomplete migration; run mendlog migrate again';
+
+/**
+ * Resolves to whether the directory had an earlier format. Rejects with LOG_DAMAGED only if the old log is unusable
+ * and there is no `replace`.
+ */
+export async function migrateStore(options: MigrationOptions, replace?: ReplaceStore): Promise<boolean> {
+  const { dataDir, nodeId, address } = options;
+  if (options.recover !== true && isCurrent(dataDir)) return false;
+  makeDataDir(dataDir);
+  let lock: DataDirLock | undefined;
+  try {
+    lock = lockDataDir(dataDir, { node: nodeId, address });
+    return await migrateLocked(options);
+  } catch (cause) {
+    options.signal?.throwIfAborted();
+    const error = dataDirError(dataDir, cause);
+    if (replace === undefined || error.code !== 'LOG_DAMAGED') throw error;
+    replace(error);
+    return false;
+  } finally {
+    lock?.release();
+  }
+}
+
+export async function migrateLocked(options: MigrationOptions): Promise<boolean> {
+  const { dataDir, nodeId, kernel } = options;
+  const folder = join(dataDir, 'log');
+  const hasLog = (statSync(join(folder, 'data.mdb'), { throwIfNoEntry: false })?.size ?? 0) > 0;
+  if (options.recover === true)
+    rewriteLostMeta(dataDir, nodeId, () =>
+      hasLog && corruptionIn(folder, LEGACY_SCHEMA) === undefined ? CHECKED_FORMAT : STORE_FORMAT,
+    );
+  finishSwitch(dataDir);
+  const meta = openMeta(options);
+  if (meta.current.format === STORE_FORMAT) return false;
+  if (!hasLog) {
+    meta.update({ format: STORE_FORMAT });
+    return false;
+  }
+  await using _notice = await options.onMigration?.(meta.current.format);
+  const log = LegacyLog.open(folder, meta.current, kernel);
+  let [source, lock]: [LegacyStore?, DataDirLock?] = [];
+  try {
+    const identity = confirmIdentity(meta, log.identity, options);
+    if (options.to !== undefined) lock = prepareTarget(options.to, meta.current, dataDir);
+    source = new LegacyStore(log, meta.current, options);
+    await convert(source, { ...meta.current, ...identity, nodeId }, options);
+    return true;
+  } finally {
+    await Promise.all([log.close(), source?.index?.close()]);
+    lock?.release();
+  }
+}
+
+async function convert(
+  source: LegacyStore,
+  meta: StoreMeta & StoreIdentity,
+  options: MigrationOptions,
+): Promise<void> {
+  const { dataDir, to: folder = dataDir, signal, onDamage } = options;
+  const { storeId, logId, nodeId, secretCheck } = meta;
+  try {
+    await writeNextLog(source, { folder, storeId, identity: { logId, nodeId, secretCheck } }, options);
+  } catch (cause) {
+    signal?.throwIfAborted();
+    discardNextLog(folder);
+    throw migrationFailure(dataDirError(folder, cause), dataDir);
+  } finally {
+    chownToDirOwner(folder);
+  }
+  // Windows cannot replace open files.
+  await Promise.all([source.log.close(), source.index?.close()]);
+  if (source.log.hasLoss) setJournalAside(dataDir, ['journal']);
+  // The store ID vouches for all acknowledged writes.
+  const renewal = source.losses.length > 0 && {
+    storeId: randomUUID(),
+    isRenewed: true,
+    recoveryOrigins: undefined,
+  };
+  switchLog(folder, {
+    ...meta,
+    ...renewal,
+    format: STORE_FORMAT,
+    hasJournal: undefined,
+    isUncompressed: options.compresses === false || undefined,
+  });
+  for (const what of source.losses) onDamage?.(what);
+}
+
+/** Opening the store reports a meta.json that cannot be read. */
+function isCurrent(dataDir: string): boolean {
+  const meta = metaOf(dataDir);
+  return (
+    meta === undefined ||
+    meta.refusal !== undefined ||
+    (meta.format === STORE_FORMAT && meta.switchingTo === undefined)
+  );
+}
+
+/** The directory must be empty, or hold an interrupted migration. */
+function prepareTarget(folder: string, meta: StoreMeta, dataDir: string): DataDirLock {
+  makeDataDir(folder);
+  const isEmpty = readdirSync(folder).every((name) => ['lost+found', 'LOCK', 'meta.json.new'].includes(name));
+  if (!isEmpty && metaOf(folder)?.refusal !== INCOMPLETE)
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `the directory ${folder} is not empty; choose an empty or new directory`,
+    );
+  const lock = lockDataDir(folder, { node: meta.nodeId });
+  try {
+    writeMeta(folder, { ...meta, format: STORE_FORMAT, refusal: INCOMPLETE });
+    for (const name of ['tokens.json', 'clock.json', 'secret.json'])
+      if (existsSync(join(dataDir, name)))
+        writeDurably(join(folder, name), readFileSync(join(dataDir, name), 'utf8'));
+    return lock;
+  } catch (cause) {
+    lock.release();
+    throw dataDirError(folder, cause);
+  }
+}
+
+function migrationFailure(cause: MendlogError, dataDir: string): MendlogError {
+  const start = `${dataDir} could not be migrated to store format ${STORE_FORMAT}, and the previous release can still open it`;
+  if (cause.code === 'DISK_FULL')
+    return new MendlogError(
+      'DISK_FULL',
+      `${start}: there is no room for a compressed copy of its live records. Free some space, or write the copy to another disk with: mendlog migrate --data ${dataDir} --to <dir>`,
+      { cause },
+    );
+  // LOG_DAMAGED would have the intact old log set aside.
+  if (cause.code === 'LOG_DAMAGED')
+    return new MendlogError(
+      'DISK_FAILED',
+      `${start}: the copy is corrupt (${cause.message}); check the disk, and try again`,
+      { cause },
+    );
+  return new MendlogError(cause.code, `${start}: ${cause.message}`, { cause });
+}

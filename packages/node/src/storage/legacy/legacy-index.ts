@@ -1,0 +1,162 @@
+/**
+ * Reads the index of store formats 8 to 10. Every key begins with a partition ID u32. Only format 10 has checksums,
+ * so only there does the index decide which records are live.
+ */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { APPEND_KEY_BYTES, type AppendClaim, type LogRecord, ROW_BYTES, readVersion } from '@mendlog/core';
+import { open, type RootDatabase } from 'lmdb';
+import { z } from 'zod';
+import { viewOf } from '../bytes/view-of.js';
+import type { StoredRow } from '../engine/ports/database.js';
+import { objectFormat } from '../engine/tables/row-format.js';
+import { RowChecksum } from '../lmdb/row-checksum.js';
+import { corruptionIn } from '../lmdb/validate-file.js';
+import type { LmdbSchema, TableChecks } from '../lmdb/validate-pages.js';
+import {
+  BLOCK_COUNTERS,
+  decodeAppendRow,
+  decodeBlockRow,
+  decodePartitionRow,
+  decodeRangeRow,
+  type IndexedPartition,
+  type IndexedRun,
+  RANGE_COUNTERS,
+} from './index-rows.js';
+import { type BinaryTable, binaryTable } from './legacy-tables.js';
+import { numberKey } from './log-entry.js';
+
+const COMMON_TABLES = ['blocks', 'rows', 'keys', 'partitions', 'live', 'outworn', 'meta'];
+const UNCHECKED_SCHEMA: LmdbSchema = new Map(
+  [...COMMON_TABLES, 'appends', 'trimmed appends'].map((name) => [name, { isOrdered: true }]),
+);
+const CHECKED_SCHEMA: LmdbSchema = new Map(
+  [...COMMON_TABLES, 'ranges', 'append runs', 'trimmed append runs'].map((name): [string, TableChecks] => {
+    const checksum = new RowChecksum(name);
+    return [name, { isOrdered: true, isIntact: (key, value) => checksum.verify(key, value) !== undefined }];
+  }),
+);
+
+export class LegacyIndex {
+  readonly hasChecksums: boolean;
+  /** The arrival number up to which all partitions are indexed. */
+  readonly applied: number;
+  readonly #root: RootDatabase;
+  readonly #tables = new Map<string, BinaryTable | undefined>();
+
+  /** Undefined if it is missing or corrupt, which earlier releases answer with a rebuild from the log. */
+  static open(path: string, hasChecksums: boolean): LegacyIndex | undefined {
+    if (!existsSync(join(path, 'data.mdb')) || existsSync(join(path, 'rebuild'))) return undefined;
+    if (corruptionIn(path, hasChecksums ? CHECKED_SCHEMA : UNCHECKED_SCHEMA) !== undefined) return undefined;
+    // With the options that wrote it, so that after a reboot LMDB falls back to the last flushed state.
+    return new LegacyIndex(open({ path, maxDbs: 16, eventTurnBatching: false }), hasChecksums);
+  }
+
+  private constructor(root: RootDatabase, hasChecksums: boolean) {
+    this.#root = root;
+    this.hasChecksums = hasChecksums;
+    const applied = this.#get('meta', Buffer.from('applied'));
+    this.applied =
+      applied === undefined ? 0 : hasChecksums ? Number(applied.readBigUInt64BE()) : packedNumber(applied);
+  }
+
+  partition(id: number): IndexedPartition {
+    const found = decodePartitionRow(
+      Buffer.concat([this.#get('partitions', idKey(id)) ?? Buffer.alloc(0)], 64),
+    );
+    return { ...found, applied: Math.max(found.applied, this.applied) };
+  }
+
+  /** The row that has this counter. */
+  runsAround(id: number, counter: number): IndexedRun[] {
+    const get = (table: string, number: number) =>
+      this.#get(table, Buffer.concat([idKey(id), numberKey(number)]));
+    const block = get('blocks', Math.floor(counter / BLOCK_COUNTERS));
+    if (block !== undefined) return decodeBlockRow(block);
+    const number = Math.floor(counter / RANGE_COUNTERS);
+    const range = get('ranges', number);
+    return range === undefined ? [] : decodeRangeRow(range, number);
+  }
+
+  /** All live records, a row at a time. */
+  *runs(id: number): Generator<IndexedRun[]> {
+    for (const { value } of this.#rows('blocks', id)) yield decodeBlockRow(value);
+    for (const { key, value } of this.#rows('ranges', id))
+      yield decodeRangeRow(value, Number(key.readBigUInt64BE()));
+  }
+
+  /** The digest of each segment. Its key is: level u8 | segment u64 */
+  *digests(id: number): Generator<[segment: number, digest: Uint8Array]> {
+    for (const { key, value } of this.#rows('rows', id))
+      if (key[0] === 0 && key.length === 9)
+        yield [Number(key.readBigUInt64BE(1)), value.subarray(0, ROW_BYTES)];
+  }
+
+  /** The keys of the live records, a row at a time. */
+  *keys(id: number): Generator<Pick<LogRecord, 'version' | 'key' | 'append'>[]> {
+    for (const { key, value } of this.#rows('keys', id))
+      yield [{ version: readVersion(viewOf(value), 0), key: key.toString('utf8', 1) }];
+    for (const { value } of this.#rows('append runs', id))
+      yield decodeAppendRow(value, true).map(({ version, ...append }) => ({ version, append }));
+  }
+
+  /** The append keys of trimmed records, and the highest that was forgotten, which may be empty. */
+  trimmedKeys(id: number): { claims: AppendClaim[]; forgottenTo: string } {
+    const rows = [...this.#rows(this.hasChecksums ? 'trimmed append runs' : 'trimmed appends', id)];
+    const claims = rows.flatMap(({ key, value }) => {
+      try {
+        return key.length === 0 ? [] : decodeAppendRow(value, this.hasChecksums);
+      } catch {
+        // Without checksums, a row may be corrupt.
+        return [];
+      }
+    });
+    return {
+      claims,
+      forgottenTo:
+        rows.find(({ key }) => key.length === 0)?.value.toString('latin1', 4, 4 + APPEND_KEY_BYTES) ?? '',
+    };
+  }
+
+  close(): Promise<void> {
+    return this.#root.close();
+  }
+
+  #get(name: string, key: Buffer): Buffer | undefined {
+    return this.#table(name)?.getBinary(key)?.subarray(0, this.#valueEnd);
+  }
+
+  /** Keys come without the partition ID. */
+  *#rows(name: string, id: number): Generator<StoredRow> {
+    for (const { key, value } of this.#table(name)?.getRange({ start: idKey(id), end: idKey(id + 1) }) ?? [])
+      yield { key: key.subarray(4), value: value.subarray(0, this.#valueEnd) };
+  }
+
+  /** The checksums were verified when the index was opened. */
+  get #valueEnd(): number | undefined {
+    return this.hasChecksums ? -4 : undefined;
+  }
+
+  #table(name: string): BinaryTable | undefined {
+    if (!this.#tables.has(name)) this.#tables.set(name, binaryTable(this.#root, name));
+    return this.#tables.get(name);
+  }
+}
+
+function idKey(id: number): Buffer {
+  return numberKey(id).subarray(4);
+}
+
+/** 0 if it is corrupt. */
+function packedNumber(bytes: Buffer): number {
+  try {
+    return z
+      .int()
+      .min(0)
+      .max(2 ** 40)
+      .parse(objectFormat().decode(bytes));
+  } catch {
+    return 0;
+  }
+}

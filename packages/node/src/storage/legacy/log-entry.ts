@@ -1,0 +1,138 @@
+/**
+ * An entry of the log of store formats 8 to 10 holds the records of one arrival number.
+ *
+ *   checksum 16 | format u8 | it has ordinals u8 | groups u16 | records u32
+ *   per group:  partition id u32 | records u32
+ *   per record: version 16 | record hash 16 | it has a key u1, it is a tombstone u1, end of its frame u30
+ *   per record: ordinal u16, if it has ordinals
+ *   frames
+ *
+ * The checksum covers everything before the frames. In entry format 4 it is XORed with the arrival number.
+ */
+
+import {
+  type DigestKernel,
+  FRAME_VERSION_AT,
+  frameHasKey,
+  frameIsTombstone,
+  readVersion,
+  TAG_BYTES,
+  VERSION_BYTES,
+  type Version,
+} from '@mendlog/core';
+import { ORDINALS } from '../engine/blocks/positions.js';
+import { plainView } from '../engine/encoding/frames.js';
+
+/** BLAKE3, keyed by the log's ID. */
+export type Checksum = (bytes: Uint8Array) => Uint8Array;
+
+export interface LoggedRecord {
+  readonly partitionId: number;
+  readonly position: number;
+  readonly frame: Uint8Array;
+}
+
+/** Its frame may be corrupt. The other fields are verified. */
+export interface EntryRecord extends LoggedRecord {
+  readonly version: Version;
+  readonly tag: Uint8Array;
+  readonly isTombstone: boolean;
+}
+
+/** Every release reads this one. */
+const UNNUMBERED_FORMAT = 3;
+const FORMAT_AT = TAG_BYTES;
+const HEADER_BYTES = FORMAT_AT + 8;
+const END_AT = VERSION_BYTES + TAG_BYTES;
+const ROW_BYTES = END_AT + 4;
+const KEY_BIT = 0x8000_0000;
+const TOMBSTONE_BIT = 0x4000_0000;
+
+export function logChecksum(kernel: DigestKernel, logId: string): Checksum {
+  const key = kernel.deriveKey('mendlog 2026-11 log entry v1', Buffer.from(logId));
+  return (bytes) => {
+    const checksum = new Uint8Array(TAG_BYTES);
+    kernel.tags(key, bytes, Uint32Array.of(bytes.length), checksum);
+    return checksum;
+  };
+}
+
+export function numberKey(number: number): Buffer {
+  const key = Buffer.alloc(8);
+  key.writeBigUInt64BE(BigInt(number));
+  return key;
+}
+
+/** Returns views, or undefined if the entry is corrupt before its frames. */
+export function decodeEntry(
+  stored: Uint8Array,
+  arrival: number,
+  checksum: Checksum,
+): EntryRecord[] | undefined {
+  if (stored.length < HEADER_BYTES) return undefined;
+  const [bytes, view] = [plainView(stored), new DataView(stored.buffer, stored.byteOffset, stored.length)];
+  const [hasOrdinals, count] = [bytes[FORMAT_AT + 1] === 1, view.getUint32(FORMAT_AT + 4)];
+  const rowsAt = HEADER_BYTES + 8 * view.getUint16(FORMAT_AT + 2);
+  const ordinalsAt = rowsAt + count * ROW_BYTES;
+  const framesAt = ordinalsAt + (hasOrdinals ? 2 * count : 0);
+  const mask = numberKey(bytes[FORMAT_AT] === UNNUMBERED_FORMAT ? 0 : arrival).reverse();
+  if (checksum(bytes.subarray(FORMAT_AT, framesAt)).some((byte, i) => (byte ^ (mask[i] ?? 0)) !== bytes[i]))
+    return undefined;
+  const records: EntryRecord[] = [];
+  for (let groupAt = HEADER_BYTES, start = framesAt; groupAt < rowsAt; groupAt += 8)
+    for (let left = view.getUint32(groupAt + 4); left > 0; left--) {
+      const at = rowsAt + records.length * ROW_BYTES;
+      const field = view.getUint32(at + END_AT);
+      const end = framesAt + (field % TOMBSTONE_BIT);
+      records.push({
+        partitionId: view.getUint32(groupAt),
+        position:
+          arrival * ORDINALS +
+          (hasOrdinals ? view.getUint16(ordinalsAt + 2 * records.length) : records.length),
+        frame: bytes.subarray(start, end),
+        version: readVersion(view, at),
+        tag: bytes.subarray(at + VERSION_BYTES, at + END_AT),
+        isTombstone: (field & TOMBSTONE_BIT) !== 0,
+      });
+      start = end;
+    }
+  return records;
+}
+
+/** The records ascend by position, and have valid frames. */
+export function encodeEntry(
+  records: readonly (LoggedRecord & Pick<EntryRecord, 'tag'>)[],
+  checksum: Checksum,
+): Buffer {
+  const groups = consecutive(records, ({ partitionId }) => partitionId);
+  const table = Buffer.alloc(HEADER_BYTES + 8 * groups.length + (ROW_BYTES + 2) * records.length);
+  table.set([UNNUMBERED_FORMAT, 1], FORMAT_AT);
+  let at = table.writeUInt32BE(records.length, table.writeUInt16BE(groups.length, FORMAT_AT + 2));
+  for (const [partitionId, { length }] of groups)
+    at = table.writeUInt32BE(length, table.writeUInt32BE(partitionId, at));
+  let end = 0;
+  for (const { frame, tag } of records) {
+    table.set(frame.subarray(FRAME_VERSION_AT, FRAME_VERSION_AT + VERSION_BYTES), at);
+    table.set(tag, at + VERSION_BYTES);
+    end += frame.length;
+    const flags = (frameHasKey(frame, 0) ? KEY_BIT : 0) + (frameIsTombstone(frame, 0) ? TOMBSTONE_BIT : 0);
+    at = table.writeUInt32BE(end + flags, at + END_AT);
+  }
+  for (const { position } of records) at = table.writeUInt16BE(position % ORDINALS, at);
+  table.set(checksum(table.subarray(FORMAT_AT)));
+  return Buffer.concat([table, ...records.map(({ frame }) => frame)]);
+}
+
+/** Groups the neighbours that have the same key. */
+export function consecutive<Item, Key>(
+  items: readonly Item[],
+  keyOfItem: (item: Item) => Key,
+): [Key, Item[]][] {
+  const groups: [Key, Item[]][] = [];
+  for (const item of items) {
+    const [last, key] = [groups.at(-1), keyOfItem(item)];
+    if (last?.[0] === key) last?.[1].push(item);
+    else groups.push([key, [item]]);
+  }
+  return groups;
+}

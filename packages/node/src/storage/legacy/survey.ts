@@ -1,0 +1,127 @@
+/** Verifies all checksums of a legacy store, and finds out from its index which records the corrupt parts held. */
+
+import { formatVersion, type LogRecord, type Version } from '@mendlog/core';
+import { isIntactFrame } from '../bytes/verify-frame.js';
+import { arrivalAt } from '../engine/blocks/positions.js';
+import type { LegacyIndex } from './legacy-index.js';
+import type { LegacyPartition, LegacyStore } from './legacy-store.js';
+import type { EntryRecord } from './log-entry.js';
+import { PACK_SLOTS } from './pack-block.js';
+
+/** What is known about a live record that may be unreadable. */
+export interface SuspectRecord {
+  readonly partitionId: number;
+  readonly position: number;
+  readonly version: Version;
+  readonly isTombstone: boolean;
+  readonly tag: Uint8Array | undefined;
+  keyed?: Pick<LogRecord, 'key' | 'append'>;
+}
+
+export class Survey {
+  /** By arrival number. */
+  readonly suspects = new Map<number, SuspectRecord[]>();
+  /** Entries and packs that are corrupt, and that the index does not describe. */
+  lostParts = 0;
+  readonly #store: LegacyStore;
+  /** By pack number, a bit for each arrival that is intact. */
+  readonly #intact = new Map<number, bigint>();
+
+  constructor(store: LegacyStore) {
+    this.#store = store;
+  }
+
+  /** Each stands for 256 arrival numbers, compressed or not. */
+  get packNumbers(): number[] {
+    return [...this.#intact.keys()].sort((a, b) => a - b);
+  }
+
+  isIntact(arrival: number): boolean {
+    return ((this.#intact.get(Math.floor(arrival / PACK_SLOTS)) ?? 0n) & bitOf(arrival)) !== 0n;
+  }
+
+  /** Yields between small steps. */
+  *run(): Generator<void> {
+    const { log, index, partitions } = this.#store;
+    const decidedTo = [...partitions.values()].reduce(
+      (lowest, one) => Math.min(lowest, one.decidedTo),
+      Number.POSITIVE_INFINITY,
+    );
+    for (const number of log.packNumbers()) {
+      const { arrivals = [], isWhole = false, isCorrupt = true } = log.pack(number) ?? {};
+      for (const arrival of arrivals) this.#note(arrival, isWhole);
+      if (isCorrupt && Math.min((number + 1) * PACK_SLOTS - 1, log.metadata.number('packed to')) > decidedTo)
+        this.lostParts++;
+      yield;
+    }
+    for (const arrival of log.entryArrivals()) {
+      const records = log.entry(arrival);
+      if (records !== undefined)
+        this.#note(
+          arrival,
+          records.every((record) => isIntactRecord(this.#store, record)),
+        );
+      else if (arrival > decidedTo) this.lostParts++;
+      yield;
+    }
+    for (const partition of partitions.values())
+      if (index !== undefined && partition.decidedTo > 0) yield* this.#findSuspects(index, partition);
+  }
+
+  *#findSuspects(index: LegacyIndex, { id, trimmedTo }: LegacyPartition): Generator<void> {
+    const byVersion = new Map<string, SuspectRecord>();
+    for (const runs of index.runs(id)) {
+      for (const { counter, origin, position, records, isTombstone, tag } of runs.filter(
+        (run) => !this.isIntact(arrivalAt(run.position)),
+      )) {
+        const own = this.suspects.get(arrivalAt(position)) ?? [];
+        this.suspects.set(arrivalAt(position), own);
+        this.#note(arrivalAt(position), false);
+        for (let i = Math.max(0, trimmedTo + 1 - counter); i < records; i++) {
+          const suspect = {
+            partitionId: id,
+            position: position + i,
+            version: { counter: counter + i, origin },
+            isTombstone,
+            tag,
+          };
+          own.push(suspect);
+          byVersion.set(formatVersion(suspect.version), suspect);
+        }
+      }
+      yield;
+    }
+    if (byVersion.size > 0) yield* addKeys(byVersion, index.keys(id));
+  }
+
+  #note(arrival: number, isIntact: boolean): void {
+    const number = Math.floor(arrival / PACK_SLOTS);
+    const bits = this.#intact.get(number) ?? 0n;
+    this.#intact.set(number, isIntact ? bits | bitOf(arrival) : bits & ~bitOf(arrival));
+  }
+}
+
+export function isIntactRecord(
+  { kernel, partitions }: LegacyStore,
+  { partitionId, frame, tag }: EntryRecord,
+): boolean {
+  const tagKey = partitions.get(partitionId)?.tagKey;
+  return tagKey === undefined || isIntactFrame(kernel, frame, { tagKey, tag });
+}
+
+function* addKeys(
+  byVersion: ReadonlyMap<string, SuspectRecord>,
+  rows: ReturnType<LegacyIndex['keys']>,
+): Generator<void> {
+  for (const row of rows) {
+    for (const keyed of row) {
+      const suspect = byVersion.get(formatVersion(keyed.version));
+      if (suspect !== undefined) suspect.keyed = keyed;
+    }
+    yield;
+  }
+}
+
+function bitOf(arrival: number): bigint {
+  return 1n << BigInt(arrival % PACK_SLOTS);
+}

@@ -1,0 +1,52 @@
+/** The engine's ports on a real directory. */
+
+import { mkdirSync, statfsSync } from 'node:fs';
+import { partitionKey } from '@mendlog/merkle';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { compressionThread } from '../compression/compression-thread.js';
+import { settingsForDisk } from '../engine/ports/engine-settings.js';
+import type { BlockStoreOptions } from '../engine/store-options.js';
+import { LmdbDatabase } from '../engine/system/lmdb-database.js';
+import { SystemFiles } from '../engine/system/system-files.js';
+import type { DiskWatch } from '../system/disk-watch.js';
+import type { LmdbStoreOptions } from './store-options.js';
+
+export interface SystemPorts
+  extends Pick<BlockStoreOptions, 'runtime' | 'files' | 'settings' | 'compress' | 'kernel' | 'tagKeyOf'> {
+  readonly database: LmdbDatabase;
+}
+
+type PortOptions = Pick<LmdbStoreOptions, 'kernel' | 'secret' | 'compresses' | 'settings' | 'onDamage'> & {
+  readonly watch?: DiskWatch;
+};
+
+/** Closes the ports if `create` throws. The caller has locked the directory. */
+export function withSystemPorts<Result>(
+  folder: string,
+  options: PortOptions,
+  create: (ports: SystemPorts) => Result,
+): Result {
+  const { kernel, secret, compresses = true, watch, onDamage } = options;
+  mkdirSync(folder, { recursive: true });
+  const disk = statfsSync(folder);
+  const settings = { ...settingsForDisk(disk.blocks * disk.bsize), ...options.settings };
+  const [files, database] = [
+    new SystemFiles(folder),
+    new LmdbDatabase(folder, { watch, onRepair: onDamage }),
+  ];
+  try {
+    return create({
+      runtime: systemRuntime,
+      files,
+      database,
+      settings,
+      kernel,
+      tagKeyOf: (partition) => partitionKey(kernel, secret, partition),
+      compress: compresses ? (blocks) => compressionThread.compress(blocks) : undefined,
+    });
+  } catch (cause) {
+    files.close();
+    void database.close();
+    throw cause;
+  }
+}

@@ -1,4 +1,4 @@
-// Bundles the node and the client of a built checkout into one file, for tests that run a release beside this build:
+// Bundles the node, its store and the client of a built checkout into one file, for tests that run a release beside this build:
 //
 //   node scripts/bundle-release.mjs CHECKOUT tests/fixtures/released-COMMIT.mjs.gz
 //
@@ -18,7 +18,7 @@ if (checkout === undefined || file === undefined) {
 const entry = path.join(path.resolve(checkout), 'packages', '.released.mjs');
 fs.writeFileSync(
   entry,
-  "export { createClient } from './client/dist/index.js';\nexport { createNode } from './node/dist/index.js';\n",
+  "export { createClient } from './client/dist/index.js';\nexport { createNode } from './node/dist/index.js';\nexport { LmdbStore } from './node/dist/storage/index.js';\n",
 );
 try {
   const bundle = await rolldown({

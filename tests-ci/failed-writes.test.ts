@@ -20,7 +20,7 @@ test.each([
   { what: 'log', errno: EDQUOT, outcomes: ['WRITE_TIMEOUT', 'DISK_FULL'] },
   // The failed write is visible in the page cache, and may or may not be on disk.
   { what: 'log', errno: EIO, outcomes: ['WRITE_TIMEOUT', 'DISK_FAILED'], isKept: true },
-  { what: 'index', errno: EIO, outcomes: ['ok', 'ok'] },
+  { what: 'log/data.mdb', errno: EIO, outcomes: ['ok', 'ok'] },
 ])(
   'failed writes: a node recovers when its disk does ($what, errno=$errno, kept=$isKept)',
   async (failing) => {
@@ -56,7 +56,7 @@ test.each([
         (error: unknown) => (error instanceof MendlogError ? error.code : String(error)),
       );
     expect(await put('before')).toBe('ok');
-    writeFileSync(order, `/${what}/ ${errno} ${isKept ? 'kept' : ''}`);
+    writeFileSync(order, `/${what} ${errno} ${isKept ? 'kept' : ''}`);
     expect([await put('first'), await put('second')]).toEqual(outcomes);
     // The write in the page cache is rolled back before any read.
     if (!isKept) expect((await partition.get('before'))?.value).toBe('before');

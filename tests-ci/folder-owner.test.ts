@@ -33,7 +33,7 @@ async function folderOfService(): Promise<TemporaryFolder> {
   return folder;
 }
 
-test.each(['log/lock.mdb', 'index'])(
+test.each(['log/lock.mdb', 'log/journal-1'])(
   'folder: what root has made in it is the service’s (made=%s)',
   async (name) => {
     using folder = await folderOfService();

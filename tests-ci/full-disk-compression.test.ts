@@ -14,17 +14,14 @@ test('full disk: compression loses nothing, and continues once there is space', 
   let store = openStore(dataDir);
   try {
     const written = joined(await writeLines(store, 'p', LINES));
-    await store.close();
-    store = openStore(dataDir);
     disk.fill();
-    // Depending on when the store last looked at the disk, it pauses or a commit fails.
+    // It succeeds if the store has already put its reserve aside.
     await store.compress().catch((error) => expect(error).toMatchObject({ code: 'DISK_FULL' }));
-    expect(rangesOf(store, 'p')[0]?.records ?? 0).toBeLessThan(29_999);
     expect(joined(framesOf(store, 'p'))).toBe(written);
 
     disk.free();
     const compressed = () => store.compress().then(() => rangesOf(store, 'p')[0]?.records);
-    await expect.poll(compressed, { timeout: 60_000, interval: 500 }).toBe(29_999);
+    await expect.poll(compressed, { timeout: 60_000, interval: 500 }).toBe(LINES);
     await store.close();
     store = openStore(dataDir);
     expect(joined(framesOf(store, 'p'))).toBe(written);

@@ -180,7 +180,7 @@ describe('backup', () => {
     await node.ended;
   });
 
-  test.each(['index', 'log/data.mdb', 'log/lock.mdb'])(
+  test.each(['log/journal-0', 'log/data.mdb', 'log/lock.mdb'])(
     'backup: killed while it is made, it is refused, and the data is as it was (moment=%s)',
     async (path) => {
       const moment = { made: 'cut', path: `cut/${path}`, signal: 'SIGKILL' } as const;

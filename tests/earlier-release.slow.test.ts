@@ -1,40 +1,22 @@
 // Nodes and clients of an earlier release beside those of this build: neighbouring releases work together.
 
 import { execFileSync } from 'node:child_process';
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { gunzipSync } from 'node:zlib';
+import { resolve } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { createGateway, createNode } from '@mendlog/node';
 import { readMeta } from '@mendlog/node/storage';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { copyAsCrashed } from '../packages/node/test/support/crash-image.js';
 import { eventually } from '../packages/node/test/support/eventually.js';
 import { type Create, TestCluster } from '../packages/node/test/support/test-cluster.js';
 import { statusOf } from '../packages/node/test/support/token-requests.js';
+import { loadRelease, type Release } from './support/releases.js';
 import { temporaryFolder } from './support/temporary-folder.js';
 
-interface Release {
-  readonly createClient: typeof createClient;
-  readonly createNode: Create;
-}
-
-const folder = temporaryFolder();
-afterAll(() => folder[Symbol.dispose]());
-
-symlinkSync(resolve(import.meta.dirname, '../packages/node/node_modules'), join(folder.path, 'node_modules'));
-/** Made by scripts/bundle-release.mjs, of the commit that its name tells. */
-const earlier = await load('released-1efed09.mjs.gz');
-const previous = await load('released-84d24d0.mjs.gz');
-const latest = await load('released-4378b67.mjs.gz');
+const earlier = await loadRelease('1efed09');
+const previous = await loadRelease('84d24d0');
+const latest = await loadRelease('4378b67');
 const today: Release = { createClient, createNode };
-
-async function load(name: string): Promise<Release> {
-  const file = join(folder.path, name.replace('.gz', ''));
-  writeFileSync(file, gunzipSync(readFileSync(resolve(import.meta.dirname, 'fixtures', name))));
-  return await import(pathToFileURL(file).href);
-}
 
 async function everyCall(release: Release, url: string, name: string): Promise<void> {
   await using client = release.createClient({ nodes: [url] });
@@ -119,8 +101,11 @@ function downgrade(dataDir: string): void {
   ]);
 }
 
-test('previous release: a rolling upgrade and downgrade under writes lose nothing', async () => {
-  let release = previous;
+test.each([
+  ['84d24d0', previous],
+  ['4378b67', latest],
+])('release %s: a rolling upgrade and downgrade under writes lose nothing', async (_, old) => {
+  let release = old;
   await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, (options) =>
     release.createNode(options),
   );
@@ -141,11 +126,11 @@ test('previous release: a rolling upgrade and downgrade under writes lose nothin
         );
   })();
   try {
-    for (const next of [today, previous, today]) {
+    for (const next of [today, old, today]) {
       release = next;
       for (const id of cluster.ids) {
         await cluster.stop(id);
-        if (next === previous) downgrade(cluster.dataDirOf(id));
+        if (next === old) downgrade(cluster.dataDirOf(id));
         await cluster.start(id);
         await cluster.allSeen();
         const before = acknowledged.length;
@@ -168,7 +153,7 @@ test('previous release: a rolling upgrade and downgrade under writes lose nothin
   expect(acknowledged.filter((value) => !found.has(value))).toEqual([]);
   const identity = metas()[0]?.cluster;
   expect(identity?.founders).toHaveLength(3);
-  expect(metas()).toMatchObject(storeIds.map((storeId) => ({ format: 10, storeId, cluster: identity })));
+  expect(metas()).toMatchObject(storeIds.map((storeId) => ({ format: 11, storeId, cluster: identity })));
 });
 
 test.each(['complete', 'half-filled'])(

@@ -2,31 +2,26 @@
  * Measures the CPU time and disk space of one store. --baseline names another built checkout, for interleaved rounds:
  * `npm run build && node bench/dist/engines.js --log FILE [--baseline DIR] [--records 200000] [--rounds 3] [--only PATTERN]`
  */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { loadKernel } from '@mendlog/merkle';
-import { LmdbStore } from '@mendlog/node/storage';
+import type { LmdbStore } from '@mendlog/node/storage';
 import { WORKLOADS } from './storage/engine-workloads.js';
 
 const { values } = parseArgs({
   options: {
     baseline: { type: 'string' },
+    trial: { type: 'string' },
     log: { type: 'string' },
     records: { type: 'string', default: '200000' },
     rounds: { type: 'string', default: '3' },
     only: { type: 'string', default: '' },
   },
 });
-const ENGINES: Record<'baseline' | 'current', typeof LmdbStore> = {
-  baseline:
-    values.baseline &&
-    (await import(pathToFileURL(join(values.baseline, 'packages/node/dist/storage/index.js')).href))
-      .LmdbStore,
-  current: LmdbStore,
-};
 const SECRET = Buffer.from('a secret for benchmarks only');
 const lines = (): Buffer[] =>
   readFileSync(values.log ?? '', 'utf8')
@@ -46,45 +41,67 @@ function megabytesOf(folder: string): number {
   );
 }
 
-const figures = new Map<string, Record<keyof typeof ENGINES, number[]>>();
-for (const [workload, prepare] of Object.entries(WORKLOADS)) {
-  const engines = (['baseline', 'current'] as const).filter(
-    (engine) => ENGINES[engine] !== undefined && `${engine} ${workload}`.match(values.only),
+/** Runs in a process of its own, because two copies of lmdb-js cannot share one. */
+async function runTrial(checkout: string, workload: string): Promise<Record<string, number>> {
+  const storage: { LmdbStore: typeof LmdbStore } = await import(
+    pathToFileURL(join(checkout, 'packages/node/dist/storage/index.js')).href
   );
-  if (engines.length === 0 || (workload === 'logs' && values.log === undefined)) continue;
-  const run = prepare({ records: Number(values.records), lines });
+  const run = WORKLOADS[workload]?.({ records: Number(values.records), lines });
+  const dataDir = mkdtempSync(join(tmpdir(), 'mendlog-engines-'));
+  const store = storage.LmdbStore.open({
+    dataDir,
+    nodeId: 'bench',
+    kernel: loadKernel(),
+    secret: SECRET,
+    compresses: true,
+  });
+  const found: Record<string, number> = {};
+  try {
+    await run?.({
+      store,
+      settle: () => store.cleaned().then(() => store.compress()),
+      disk(name) {
+        found[`${name}, MB`] = megabytesOf(dataDir);
+      },
+      async cost(name, units, work) {
+        const before = process.cpuUsage();
+        await work();
+        const { user, system } = process.cpuUsage(before);
+        found[`${name}, CPU µs`] = (user + system) / units;
+      },
+    });
+    await store.close();
+    return { ...found, 'disk after closing, MB': megabytesOf(dataDir) };
+  } finally {
+    await store.close();
+    rmSync(dataDir, { recursive: true });
+  }
+}
+
+if (values.trial !== undefined) {
+  writeSync(1, JSON.stringify(await runTrial(values.trial, values.only)));
+  process.exit();
+}
+
+const checkouts = { baseline: values.baseline, current: join(import.meta.dirname, '../..') };
+const figures = new Map<string, Record<keyof typeof checkouts, number[]>>();
+for (const workload of Object.keys(WORKLOADS)) {
+  if (!workload.match(values.only) || (workload === 'logs' && values.log === undefined)) continue;
   for (let round = 0; round < Number(values.rounds); round++)
-    for (const engine of engines) {
-      const record = (name: string, figure: number): void => {
+    for (const engine of ['baseline', 'current'] as const) {
+      const checkout = checkouts[engine];
+      if (checkout === undefined) continue;
+      const output = execFileSync(process.execPath, [
+        ...process.argv.slice(1),
+        '--trial',
+        checkout,
+        '--only',
+        workload,
+      ]);
+      for (const [name, figure] of Object.entries<number>(JSON.parse(String(output)))) {
         const row = figures.get(`${workload}: ${name}`) ?? { baseline: [], current: [] };
         figures.set(`${workload}: ${name}`, row);
         row[engine].push(figure);
-      };
-      const folder = mkdtempSync(join(tmpdir(), 'mendlog-engines-'));
-      const store = ENGINES[engine].open({
-        dataDir: folder,
-        nodeId: 'bench',
-        kernel: loadKernel(),
-        secret: SECRET,
-        compresses: true,
-      });
-      try {
-        await run({
-          store,
-          settle: () => store.cleaned().then(() => store.compress()),
-          disk: (name) => record(`${name}, MB`, megabytesOf(folder)),
-          async cost(name, units, work) {
-            const before = process.cpuUsage();
-            await work();
-            const { user, system } = process.cpuUsage(before);
-            record(`${name}, CPU µs`, (user + system) / units);
-          },
-        });
-        await store.close();
-        record('disk after closing, MB', megabytesOf(folder));
-      } finally {
-        await store.close();
-        rmSync(folder, { recursive: true });
       }
     }
 }

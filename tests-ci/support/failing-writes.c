@@ -1,7 +1,7 @@
 /*
  * A preloaded library that makes writes to LMDB's meta pages and to the journal fail.
  *
- * While the file FAILING_WRITES exists, these writes fail in directories whose path contains the file's first
+ * While the file FAILING_WRITES exists, these writes fail in files whose path contains the file's first
  * word, with its second word as errno. If there is a third word, the first write to be flushed reaches the
  * page cache before it fails, and LMDB cannot undo it.
  */
@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 #define META_BYTES 8192
@@ -58,4 +59,18 @@ ssize_t pwrite64(int file, const void *bytes, size_t length, off_t at) {
   static writes real;
   if (real == NULL) real = (writes)dlsym(RTLD_NEXT, "pwrite64");
   return write_or_fail(real, file, bytes, length, at);
+}
+
+ssize_t pwritev64(int file, const struct iovec *pieces, int count, off64_t at) {
+  size_t length = 0;
+  for (int i = 0; i < count; i++) length += pieces[i].iov_len;
+  char *bytes = malloc(length), *end = bytes;
+  for (int i = 0; i < count; i++) end = mempcpy(end, pieces[i].iov_base, pieces[i].iov_len);
+  ssize_t written = pwrite64(file, bytes, length, at);
+  free(bytes);
+  return written;
+}
+
+ssize_t pwritev(int file, const struct iovec *pieces, int count, off_t at) {
+  return pwritev64(file, pieces, count, at);
 }

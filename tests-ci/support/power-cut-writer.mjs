@@ -5,11 +5,16 @@ import { decodePacked } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { LmdbStore } from '@mendlog/node/storage';
 
-/** With several concurrent writes, many commits are too large for the store's journal. */
 const OUTSTANDING = 6;
 const [dataDir, batchesFile, acksFile, secret] = process.argv.slice(2);
 const batches = readFileSync(batchesFile, 'utf8').trimEnd().split('\n');
-const store = LmdbStore.open({ dataDir, nodeId: 'n1', kernel: loadKernel(), secret: Buffer.from(secret) });
+const store = LmdbStore.open({
+  dataDir,
+  nodeId: 'n1',
+  kernel: loadKernel(),
+  secret: Buffer.from(secret),
+  settings: { checkpointBytes: 256 * 1024 },
+});
 const acks = openSync(acksFile, 'w');
 let next = 0;
 const writer = async () => {

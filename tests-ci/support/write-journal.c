@@ -225,3 +225,17 @@ int ftruncate64(int fd, off64_t length) {
 }
 
 int ftruncate(int fd, off_t length) { return ftruncate64(fd, length); }
+
+ssize_t pwritev64(int file, const struct iovec *pieces, int count, off64_t at) {
+  size_t length = 0;
+  for (int i = 0; i < count; i++) length += pieces[i].iov_len;
+  char *bytes = malloc(length), *end = bytes;
+  for (int i = 0; i < count; i++) end = mempcpy(end, pieces[i].iov_base, pieces[i].iov_len);
+  ssize_t written = pwrite64(file, bytes, length, at);
+  free(bytes);
+  return written;
+}
+
+ssize_t pwritev(int file, const struct iovec *pieces, int count, off_t at) {
+  return pwritev64(file, pieces, count, at);
+}

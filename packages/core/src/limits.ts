@@ -85,8 +85,6 @@ export const LIMITS = {
   tokenEntriesOfOneMax: 4096,
   /** Requests that wait while a majority is asked for a token. */
   tokenLookupsMax: 4096,
-  /** Bytes of records flushed but not yet indexed. Above this, writes wait. */
-  overlayBytesMax: 64 * MIB,
   /** Arrival listeners per store. Each is called on every commit. */
   arrivalListenersMax: 1024,
   /** tRPC subscriptions that one process serves at once. */

@@ -22,12 +22,11 @@ import { frame } from '../support/records.js';
 import { spoilFrame } from '../support/spoil-frame.js';
 import { kernel, openStore, secret } from '../support/test-store.js';
 
-const FILES = ['log/data.mdb', 'index/data.mdb', 'meta.json'] as const;
+const FILES = ['log/data.mdb', 'log/journal-0', 'meta.json'] as const;
 
-/** The path of a file. The index directory is named after its log. */
+/** The path of a file. */
 function pathOf(made: BackedUp, file: string): string {
-  const { path } =
-    made.manifest.files.find((one) => one.path.replace(/^(index)\/[^/]+/, '$1') === file) ?? {};
+  const { path } = made.manifest.files.find((one) => one.path === file) ?? {};
   return join(made.at('backup'), path ?? file);
 }
 

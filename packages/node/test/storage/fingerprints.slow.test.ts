@@ -15,18 +15,21 @@ test.each([1, 249, 250, 63_999, 64_000, 70_000])(
     const fresh = counters(1, 50).map((i) => frameOf(2 ** 33 + i, 'new', { key: `k${i * 100}` }));
     await direct.trim('p', trimmedTo);
     await direct.apply([groupOf('p', [...old, ...fresh])], []);
-    const expected = direct.fingerprints.current('p');
+    const expected = direct.changeTracking.fingerprints.current('p');
 
     await stepwise.apply([groupOf('p', old)], []);
-    const first = stepwise.fingerprints.current('p') ?? 0;
+    const first = stepwise.changeTracking.fingerprints.current('p') ?? 0;
     await stepwise.apply([groupOf('p', fresh.slice(0, 25))], []);
     await stepwise.trim('p', trimmedTo);
-    expect(stepwise.fingerprints.current('p')).not.toBe(expected);
+    expect(stepwise.changeTracking.fingerprints.current('p')).not.toBe(expected);
     await stepwise.apply([groupOf('p', fresh.slice(25))], []);
-    expect(stepwise.fingerprints.current('p')).toBe(expected);
+    // A store has no fingerprint while it removes trimmed records.
+    expect([expected, undefined]).toContain(stepwise.changeTracking.fingerprints.current('p'));
     await stepwise.cleaned();
-    expect(stepwise.fingerprints.current('p')).toBe(expected);
-    expect([stepwise, direct].map(({ fingerprints }) => fingerprints.unknown([first]).size)).toEqual([0, 1]);
+    expect(stepwise.changeTracking.fingerprints.current('p')).toBe(expected);
+    expect(
+      [stepwise, direct].map(({ changeTracking: { fingerprints } }) => fingerprints.unknown([first]).size),
+    ).toEqual([0, 1]);
     await Promise.all([stepwise.close(), direct.close()]);
   },
 );

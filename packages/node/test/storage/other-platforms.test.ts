@@ -98,8 +98,8 @@ test.each([
 });
 
 function openLog(path: string, watch = new DiskWatch()) {
-  const options = { lmdb: { overlappingSync: false }, touch: () => undefined, watch };
-  const environment = new Environment(path, { ...options, afterFailure: 'undone' });
+  const options = { touch: () => undefined, watch };
+  const environment = new Environment(path, options);
   const table = environment.table<string, string>({ name: 'colours' });
   return { environment, table, put: (key: string) => environment.commit(() => void table.put(key, 'x')) };
 }
@@ -109,7 +109,7 @@ test('Windows: after a failed start, an environment is closed before its files a
   const { environment, table } = openLog(folder.path);
   environment.commitSync(() => void table.put('red', 'x'));
   void environment.close();
-  expect(() => table.get('red')).toThrow('closed');
+  expect(() => table.getBinaryFast('red')).toThrow('closed');
 });
 
 test.each(['darwin', 'win32'] as const)(

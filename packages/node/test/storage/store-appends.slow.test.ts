@@ -1,7 +1,3 @@
-// Appends as clients make them: their keys ascend but for retries and other clients' keys, which come in between. What
-// the store then takes without a look-up is held against the engine in memory.
-import { readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
 import {
   appendKey,
   encodeFrame,
@@ -11,9 +7,9 @@ import {
   type Store,
 } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import type { LmdbStore } from '../../src/storage/store/lmdb-store.js';
-import { groupOf, version } from '../support/records.js';
+import { counters, groupOf, version } from '../support/records.js';
 import { seededNumbers } from '../support/seeded-bytes.js';
+import { spoilIndex } from '../support/spoil-frame.js';
 import { framesOf, hex } from '../support/store-digests.js';
 import { kernel, TestStore, tagKeyOf } from '../support/test-store.js';
 
@@ -35,11 +31,12 @@ function holdersOf(store: Store, keys: readonly RecordKey[]): unknown[] {
   });
 }
 
-test(`appends: keys that ascend, repeat and come late are held as in memory (rounds=${ROUNDS}, seed=${seed}; MENDLOG_SEED=${seed} npx vitest run packages/node/test/storage/store-appends.slow.test.ts)`, async () => {
-  const numbers = seededNumbers(seed);
-  const random = () => numbers() / 2 ** 32;
-  const draw = (below: number) => Math.floor(random() * below);
-  for (let round = 0; round < ROUNDS; round++) {
+test.for(counters(seed, seed + ROUNDS - 1))(
+  `appends: keys that ascend, repeat and come late are held as in memory (MENDLOG_SEED=%i npx vitest run packages/node/test/storage/store-appends.slow.test.ts)`,
+  async (own) => {
+    const numbers = seededNumbers(own);
+    const random = () => numbers() / 2 ** 32;
+    const draw = (below: number) => Math.floor(random() * below);
     await using opened = new TestStore();
     const oracle = new MemoryStore({ storeId: 'oracle', kernel, tagKeyOf });
     let counter = 0;
@@ -81,20 +78,19 @@ test(`appends: keys that ascend, repeat and come late are held as in memory (rou
     for (const groups of batches) {
       const results = await Promise.all([opened.store.apply(groups, []), oracle.apply(groups, [])]);
       expect(results[0]).toEqual(results[1]);
-      if (random() < 0.2) await opened.store.cleaned();
+      if (random() < 0.2) await opened.store.checkpoint();
       if (random() < 0.4) expectAlike('before the index has all');
     }
-    await opened.store.cleaned();
+    await opened.store.checkpoint();
     expectAlike('from the index');
-    expect((await (opened.store as LmdbStore).verify()).findings).toEqual([]);
+    expect((await opened.store.verify()).findings).toEqual([]);
     await opened.reopen(() => {
-      const index = join(opened.dataDir, 'index');
-      for (const name of readdirSync(index)) rmSync(join(index, name), { recursive: true });
+      spoilIndex(opened.dataDir);
     });
     expectAlike('from a rebuilt index');
-    expect((await (opened.store as LmdbStore).verify()).findings).toEqual([]);
-  }
-});
+    expect((await opened.store.verify()).findings).toEqual([]);
+  },
+);
 
 const inRun = (n: number, at = -1) => {
   const id = Buffer.alloc(16, 7);
@@ -125,10 +121,10 @@ test.for<[string, (n: number) => { id?: Buffer; attempt?: number; counter?: numb
     const groups = [groupOf('p', part.map(encodeFrame))];
     await Promise.all([opened.store.apply(groups, []), oracle.apply(groups, [])]);
   }
-  await opened.store.cleaned();
+  await opened.store.checkpoint();
   // Around the end of a page, of the first batch, of the first run and of all.
   const sample = [1024, 1500, 1600, 2500].flatMap((n) => records.slice(n - 3, n + 3));
   const keys = [...sample.map(({ append }) => append.id), inRun(2502)].map(appendKey);
   expect(holdersOf(opened.store, keys)).toEqual(holdersOf(oracle, keys));
-  expect((await (opened.store as LmdbStore).verify()).findings).toEqual([]);
+  expect((await opened.store.verify()).findings).toEqual([]);
 });

@@ -1,28 +1,26 @@
 // Corrupt metadata is never acted on, and a purge watermark is true whenever it can be seen.
 
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { LISTING_ENTRY_BYTES, putKey, rangeOfCounters } from '@mendlog/core';
 import { open } from 'lmdb';
 import { expect, test, vi } from 'vitest';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
-import { readMeta } from '../../src/storage/data-dir/meta-file.js';
+import { TABLE_NAMES } from '../../src/storage/engine/tables/schema.js';
 import { makeLmdbFileSafe } from '../../src/storage/lmdb/validate-file.js';
-import { LOG_SCHEMA } from '../../src/storage/log/metadata-tables.js';
 import { LmdbStore } from '../../src/storage/store/lmdb-store.js';
 import { counters, frame, frameOf, groupOf } from '../support/records.js';
-import { spoilTable } from '../support/spoil-frame.js';
 import { kernel, openStore, secret, TestStore } from '../support/test-store.js';
 
 async function corrupt(dataDir: string, tables: string[], part: 'key' | 'value'): Promise<void> {
   const env = open({ path: join(dataDir, 'log'), maxDbs: 32, overlappingSync: false });
   for (const name of tables) {
-    const table = env.openDB<Buffer, string>({ name, encoding: 'binary' });
+    const table = env.openDB<Buffer, Buffer>({ name, keyEncoding: 'binary', encoding: 'binary' });
     for (const { key, value } of [...table.getRange({ limit: 1 })]) {
       table.removeSync(key);
       table.putSync(
-        part === 'key' ? `${key}x` : key,
+        part === 'key' ? Buffer.concat([key, Buffer.of(1)]) : key,
         part === 'key' ? value : Buffer.from(value.with(-5, 0x55)),
       );
     }
@@ -31,13 +29,12 @@ async function corrupt(dataDir: string, tables: string[], part: 'key' | 'value')
 }
 
 test.each([
-  { tables: ['partitions'], part: 'key', keepsId: true },
-  { tables: ['partitions'], part: 'value', keepsId: true },
-  { tables: ['meta mirror'], part: 'value', keepsId: true },
-  { tables: ['votes', 'votes mirror'], part: 'value', keepsId: false },
+  { tables: ['metadata'], part: 'key' },
+  { tables: ['metadata'], part: 'value' },
+  { tables: ['metadata copy'], part: 'value' },
 ] as const)(
   'metadata: a corrupt $part in $tables is reported once, and costs no record',
-  async ({ tables, part, keepsId }) => {
+  async ({ tables, part }) => {
     using folder = temporaryFolder();
     const first = openStore(folder.path);
     await first.apply([groupOf('p', [frame(1), frame(2)])], []);
@@ -49,7 +46,7 @@ test.each([
     for (const _ of [1, 2]) {
       const store = LmdbStore.open({ dataDir: folder.path, nodeId: 'n1', kernel, secret, onDamage });
       expect(store.partitions()).toMatchObject([{ partition: 'p', records: 1, trimmedTo: 1 }]);
-      expect(store.storeId === first.storeId).toBe(keepsId);
+      expect(store.storeId).toBe(first.storeId);
       await store.close();
     }
     expect(onDamage.mock.calls).toEqual([[expect.stringContaining('a corrupt row')]]);
@@ -60,19 +57,21 @@ test('metadata: a row of the index that becomes corrupt while the store is open 
   using folder = temporaryFolder();
   const store = openStore(folder.path);
   await store.apply([groupOf('p', [frameOf(1, 'v', { key: 'the key' })])], []);
-  await store.cleaned();
-  const path = join(folder.path, 'index', readMeta(folder.path).logId ?? '', 'data.mdb');
+  await store.checkpoint();
+  const path = join(folder.path, 'log/data.mdb');
   writeFileSync(path, readFileSync(path, 'latin1').replaceAll('the key\0', 'the key\x01'), {
     encoding: 'latin1',
     flag: 'r+',
   });
-  expect(() => store.keyStates('p', [putKey('the key')])).toThrow(/corrupt; restart/);
+  expect(() => store.keyStates('p', [putKey('the key')])).toThrow(/is corrupt/);
   expect(store.isIndexCorrupt).toBe(true);
+  await store.cleaned();
+  expect([store.isIndexCorrupt, store.readKeys('p', [putKey('the key')], 1).length]).toEqual([false, 1]);
   await store.close();
 });
 
 test('purge: at every moment, exactly the tombstones above the visible watermark are held', async () => {
-  await using opened = new TestStore();
+  await using opened = new TestStore({ settings: { stepRows: 4 } });
   const { store } = opened;
   const count = 4000;
   await store.apply(
@@ -99,19 +98,6 @@ test('purge: at every moment, exactly the tombstones above the visible watermark
   expect(seen.size).toBeGreaterThan(2);
 });
 
-test('purge: a store that has lost an entry gives its watermark up', async () => {
-  await using opened = new TestStore();
-  const lost = frameOf(1, 'a live record', { key: 'k' });
-  await opened.store.apply([groupOf('p', [lost])], []);
-  await opened.store.fence('p', 5, 0);
-  await opened.store.purge('p', 5);
-  await opened.reopen(() => {
-    spoilTable(opened.dataDir, lost, 'tag');
-    rmSync(join(opened.dataDir, 'index'), { recursive: true });
-  });
-  expect(opened.store.summary('p')).toMatchObject({ records: 0, head: 5, fencedTo: 0, purgedTo: 0 });
-});
-
 test.each([
   { field: 'flags of the free list', isMeta: true, at: 52, mask: 4 },
   { field: 'flags of the table of tables', isMeta: true, at: 100, mask: 2 },
@@ -129,14 +115,14 @@ test.each([
   expect(() => openStore(folder.path)).toThrow(expect.objectContaining({ code: 'LOG_DAMAGED' }));
 });
 
-test('metadata: the header of a large entry is repaired, since LMDB frees what it says', async () => {
+test('metadata: the header of a large row is repaired, since LMDB frees what it says', async () => {
   await using opened = new TestStore();
-  await opened.store.apply([groupOf('p', [frame(1, 'large'.repeat(8000))])], []);
+  await opened.store.apply([groupOf('p', [frame(1, 'large'.repeat(4000))])], []);
   await opened.store.close();
   const path = join(opened.dataDir, 'log/data.mdb');
   const intact = readFileSync(path);
   const at = intact.indexOf('largelarge');
   writeFileSync(path, intact.with(at - (at % intact.readUInt32LE(48)) + 23, 0x10));
-  makeLmdbFileSafe(dirname(path), LOG_SCHEMA);
+  makeLmdbFileSafe(dirname(path), new Map([...TABLE_NAMES, 'probe'].map((name) => [name, {}])));
   expect(readFileSync(path).subarray(0, intact.length).equals(intact)).toBe(true);
 });

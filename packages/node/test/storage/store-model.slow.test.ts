@@ -1,8 +1,7 @@
 // Model test: the LMDB engine and its in-memory oracle return the same results, whether data is in the
-// overlay, in the index or moving between them, and after restarts, crashes and index rebuilds.
+// journal, in blocks or moving between them, and after restarts, crashes and index rebuilds.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { LmdbStore } from '../../src/storage/store/lmdb-store.js';
 import { anyCommands, anyManner } from '../support/store-commands.js';
 import { Oracle } from '../support/store-oracle.js';
 import { TestStore } from '../support/test-store.js';
@@ -16,7 +15,7 @@ test(`store: the engine on LMDB and the one in memory answer alike, through cras
     fc.asyncProperty(anyCommands, anyManner, async (commands, manner) => {
       await using opened = new TestStore();
       await fc.asyncModelRun(() => ({ model: new Oracle(), real: { opened, manner } }), commands);
-      const { findings } = await (opened.store as LmdbStore).verify();
+      const { findings } = await opened.store.verify();
       expect(findings).toEqual([]);
     }),
     { numRuns: RUNS, seed: SEED },

@@ -1,31 +1,24 @@
-// Concurrent batches, trims, hints and checks, with commits failing as on a full disk. Listings always match
-// counts, no check flags an intact store, and restarts and index rebuilds change nothing.
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { DIGEST_LAYOUT, encodeFrame, listingEntries, ROW_BYTES } from '@mendlog/core';
-import { expect, test, vi } from 'vitest';
-import { ContestedRecords } from '../../src/storage/index/contested-records.js';
-import { PIECE_RECORDS } from '../../src/storage/index/work-slices.js';
+import { expect, test } from 'vitest';
 import type { LmdbStore } from '../../src/storage/store/lmdb-store.js';
 import { fillDiskWhere } from '../support/full-disk.js';
-import { counters, frameOf, groupOf, version } from '../support/records.js';
+import { groupOf, version } from '../support/records.js';
 import { seededNumbers } from '../support/seeded-bytes.js';
+import { spoilIndex } from '../support/spoil-frame.js';
 import { EVERYTHING, expectDigestsOf, framesOf, hex } from '../support/store-digests.js';
 import { TestStore } from '../support/test-store.js';
 
 const ROUNDS = Number(process.env.MENDLOG_RACE_ROUNDS ?? 30);
 const SEED = Number(process.env.MENDLOG_RACE_SEED ?? Date.now() % 2 ** 31);
 const REPLAY = `MENDLOG_RACE_SEED=${SEED} MENDLOG_RACE_ROUNDS=${ROUNDS} npx vitest run packages/node/test/storage/store-races.slow.test.ts`;
-/** With many partitions a step of the index is made in slices, which are worked out while others are written. */
 const MANNERS = [
   { partitions: 3, steps: 150, rounds: ROUNDS },
   { partitions: 80, steps: 60, rounds: Math.ceil(ROUNDS / 15) },
 ];
 const TOP_LEVEL = DIGEST_LAYOUT.levels - 1;
 
-const disk = { isFull: (_folder: string): boolean => false };
-fillDiskWhere((folder) => disk.isFull(folder));
+const disk = { isFull: (_part: string): boolean => false };
+fillDiskWhere((part) => disk.isFull(part));
 
 /** The record for a counter. Versions are never reused, so the counter determines all its fields. */
 function recordOf(counter: number): Uint8Array {
@@ -51,7 +44,7 @@ class Race {
     this.store = store;
     this.#partitions = partitions;
     this.#draw = draw;
-    disk.isFull = (folder) => draw(folder.includes('index') ? 8 : 15) === 0;
+    disk.isFull = (part) => draw(part === 'database' ? 8 : 15) === 0;
   }
 
   async step(): Promise<void> {
@@ -62,6 +55,7 @@ class Race {
     else if (kind === 9) for (const { findings } of this.store.checkSteps()) expect(findings).toEqual([]);
     else if (kind === 10) for (let turns = this.#draw(8); turns > 0; turns--) await Promise.resolve();
     else await new Promise((resolve) => setTimeout(resolve, this.#draw(3)));
+    if (this.#draw(25) === 0) this.#begin(this.store.checkpoint());
     if (this.#draw(25) === 0) await this.settled();
   }
 
@@ -116,7 +110,7 @@ class Race {
 
   /** Each may be refused, itself or with one that brought some of the same: the disk is full now and then. */
   #begin(call: Promise<unknown>): void {
-    const code = expect.stringMatching(/^(DISK_FULL|INTERNAL)$/);
+    const code = expect.stringMatching(/^DISK_FULL$/);
     this.#pending.push(call.catch((thrown: unknown) => expect(thrown).toMatchObject({ code })));
   }
 }
@@ -153,7 +147,7 @@ test.each(MANNERS)(
       const draw = (below: number) => Math.floor((numbers() / 2 ** 32) * below);
       await using opened = new TestStore();
       try {
-        const race = new Race(opened.store as LmdbStore, names, draw);
+        const race = new Race(opened.store, names, draw);
         for (let step = 0; step < steps; step++) {
           await race.step();
           race.expectCounts();
@@ -167,11 +161,11 @@ test.each(MANNERS)(
         const held = () => names.map((partition) => framesOf(opened.store, partition).map(hex).join());
         const heads = () => names.map((partition) => opened.store.head(partition));
         const [before, headsBefore] = [held(), heads()];
-        const loseIndex = () => rmSync(join(opened.dataDir, 'index'), { recursive: true });
+        const loseIndex = () => spoilIndex(opened.dataDir);
         for (const between of [() => undefined, loseIndex]) {
           for (const partition of names)
             expectDigestsOf(opened.store, partition, framesOf(opened.store, partition));
-          expect((await (opened.store as LmdbStore).verify()).findings).toEqual([]);
+          expect((await opened.store.verify()).findings).toEqual([]);
           await opened.reopen(between);
           await opened.store.cleaned();
           expect(held()).toEqual(before);
@@ -184,23 +178,3 @@ test.each(MANNERS)(
   },
   300_000,
 );
-
-test('store: reads, puts and a trim go on while the index works out many puts of one partition', async () => {
-  await using opened = new TestStore();
-  const { store } = opened;
-  const keys = 3 * PIECE_RECORDS;
-  const put = (counter: number) => frameOf(counter, '', { key: `key ${counter % keys}` });
-  const write = (from: number, to: number) => store.apply([groupOf('a', counters(from, to).map(put))], []);
-  await write(1, keys);
-  await store.cleaned();
-  await write(keys + 1, 2 * keys);
-  using taken = vi.spyOn(ContestedRecords.prototype, 'take');
-  const step = store.cleaned();
-  while (taken.mock.calls.length === 0) await nextTurn();
-  expect(taken.mock.calls.length).toBeLessThan(keys);
-  expectDigestsOf(store, 'a', counters(keys + 1, 2 * keys).map(put));
-  await Promise.all([write(2 * keys + 1, 2 * keys + 10), store.trim('a', keys + 20), step]);
-  await store.cleaned();
-  expectDigestsOf(store, 'a', counters(keys + 21, 2 * keys + 10).map(put));
-  expect((await (store as LmdbStore).verify()).findings).toEqual([]);
-});

@@ -1,9 +1,6 @@
-// Reading in the order of arrival over damage; what holds for every engine is in the conformance suite.
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { counters, frame, groupOf } from '../support/records.js';
-import { spoilFrame, spoilTables } from '../support/spoil-frame.js';
+import { spoilFrame, spoilFrames, spoilIndex } from '../support/spoil-frame.js';
 import { hex } from '../support/store-digests.js';
 import { TestStore } from '../support/test-store.js';
 
@@ -27,18 +24,18 @@ test('tail: a cursor finds new records after a full trim and an index rebuild', 
   const { cursor } = opened.store.tail(WIDE);
   await opened.store.trim('a', 50);
   await opened.store.cleaned();
-  await opened.reopen(() => rmSync(join(opened.dataDir, 'index'), { recursive: true }));
+  await opened.reopen(() => spoilIndex(opened.dataDir));
   for (const counter of counters(51, 60)) await opened.store.apply([groupOf('a', [frame(counter)])], []);
   const { records, atEnd } = opened.store.tail({ ...WIDE, after: cursor });
   expect({ records: records.length, atEnd }).toEqual({ records: 10, atEnd: true });
 });
 
-test('tail: a cursor passes entries that cannot be read, however many (entries=1100)', async () => {
-  await using opened = new TestStore();
+test('tail: a cursor passes records that cannot be read, however many (records=1100)', async () => {
+  await using opened = new TestStore({ compresses: false });
   const frames = counters(1, 1105).map((counter) => frame(counter, `value ${counter}.`));
   await Promise.all(frames.map((bytes) => opened.store.apply([groupOf('a', [bytes])], [])));
   await opened.store.cleaned();
-  await opened.reopen(() => spoilTables(opened.dataDir, frames.slice(0, 1100)));
+  await opened.reopen(() => spoilFrames(opened.dataDir, frames.slice(0, 1100), 30));
   const first = opened.store.tail(WIDE);
   expect({ records: first.records.length, atEnd: first.atEnd }).toEqual({ records: 0, atEnd: false });
   const second = opened.store.tail({ ...WIDE, after: first.cursor });

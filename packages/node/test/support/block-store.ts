@@ -1,11 +1,14 @@
 // A BlockStore on real files in a folder of its own.
+
 import { randomUUID } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
-import type { BlockStore } from '../../src/storage/engine/block-store.js';
-import { type OpenBlockStoreOptions, openBlockStore } from '../../src/storage/open-block-store.js';
-import { kernel, tagKeyOf } from './test-store.js';
+import { BlockStore } from '../../src/storage/engine/block-store.js';
+import type { BlockStoreOptions } from '../../src/storage/engine/store-options.js';
+import type { LmdbStoreOptions } from '../../src/storage/store/store-options.js';
+import { withSystemPorts } from '../../src/storage/store/system-ports.js';
+import { kernel, secret } from './test-store.js';
 
 export class BlockDisk implements AsyncDisposable {
   readonly folder = temporaryFolder();
@@ -13,34 +16,36 @@ export class BlockDisk implements AsyncDisposable {
   readonly repairs: string[] = [];
   readonly failures: unknown[] = [];
   storeId: string = randomUUID();
-  readonly #options: Partial<OpenBlockStoreOptions>;
+  readonly #options: Partial<LmdbStoreOptions & BlockStoreOptions>;
   #store: BlockStore | undefined;
 
-  constructor(options: Partial<OpenBlockStoreOptions> = {}) {
+  constructor(options: Partial<LmdbStoreOptions & BlockStoreOptions> = {}) {
     this.#options = options;
   }
 
   open(): BlockStore {
-    this.#store = openBlockStore({
-      folder: this.folder.path,
-      kernel,
-      tagKeyOf,
-      compresses: true,
-      hasPeers: false,
-      storeId: () => this.storeId,
-      onLoss: (what) => {
-        this.losses.push(what);
-        this.storeId = randomUUID();
-      },
-      onRepair: (what) => this.repairs.push(what),
-      onFailure: (cause) => this.failures.push(cause),
-      ...this.#options,
-    });
+    this.#store = withSystemPorts(
+      this.folder.path,
+      { kernel, secret, ...this.#options },
+      (ports) =>
+        new BlockStore({
+          hasPeers: false,
+          storeId: () => this.storeId,
+          onLoss: (what) => {
+            this.losses.push(what);
+            this.storeId = randomUUID();
+          },
+          onRepair: (what) => this.repairs.push(what),
+          onFailure: (cause) => this.failures.push(cause),
+          ...this.#options,
+          ...ports,
+        }),
+    );
     return this.#store;
   }
 
   segments(): string[] {
-    const blocks = join(this.folder.path, 'blocks');
+    const blocks = this.folder.path;
     return readdirSync(blocks)
       .filter((name) => name.endsWith('.segment'))
       .sort()

@@ -1,7 +1,9 @@
 // A crash image: the files of a store at one instant, including whatever LMDB's threads have written of the
 // commits in flight.
+
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { codeOf } from '@mendlog/core';
 
 /** Commits in flight finish soon, and then the files stop changing. */
 const READS_MAX = 10_000;
@@ -31,5 +33,11 @@ function readFiles(dataDir: string): Map<string, Buffer> {
   const names = readdirSync(dataDir, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && !/^lock/i.test(entry.name))
     .map((entry) => join(entry.parentPath, entry.name).slice(dataDir.length + 1));
-  return new Map(names.map((name) => [name, readFileSync(join(dataDir, name))]));
+  try {
+    return new Map(names.map((name) => [name, readFileSync(join(dataDir, name))]));
+  } catch (cause) {
+    // A checkpoint has deleted a file meanwhile.
+    if (codeOf(cause) !== 'ENOENT') throw cause;
+    return readFiles(dataDir);
+  }
 }

@@ -1,6 +1,3 @@
-// Records that look like a service's log, and helpers for stores that have compressed them.
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import {
   allRows,
   encodeFrame,
@@ -11,14 +8,10 @@ import {
   unpackIndexedRows,
 } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
-import { open } from 'lmdb';
-import { expect } from 'vitest';
-import { decodeDirectory, type PackDirectory } from '../../src/storage/packs/pack-directory.js';
 import { counters, groupOf, version } from './records.js';
 import { hex, UNBOUNDED } from './store-digests.js';
 
 export const START_MS = 1_798_000_000_000;
-const PIECE_BYTES = 4 * 4096 - 24;
 
 export const requestOf = (n: number) => `r0${(Math.imul(n, 0x9e3779b1) >>> 0).toString(16)}`;
 
@@ -67,25 +60,4 @@ export function rangesOf(store: Store, partition: string, query = '') {
   return [...unpackIndexedRows(store.rows(partition, 1, [allRows(1)]))].flatMap(
     ([index, digest]) => store.compressedRanges?.(partition, { level: 1, index, digest }, tokens) ?? [],
   );
-}
-
-/** Flips a bit in the first pack of a closed store: in its directory, its last filter row, or at an offset of its contents. */
-export async function spoilPack(
-  dataDir: string,
-  where: 'directory' | 'filter' | ((pack: PackDirectory) => number),
-) {
-  const root = open({ path: join(dataDir, 'log'), maxDbs: 32, readOnly: true });
-  const table = root.openDB<Buffer, Buffer>({ name: 'packs', keyEncoding: 'binary', encoding: 'binary' });
-  const [directory = Buffer.of(), ...pieces] = [...table.getRange()].map(({ value }) => Buffer.from(value));
-  await root.close();
-  const pack = decodeDirectory(0, directory.subarray(0, -4)) as PackDirectory;
-  const offset = typeof where === 'string' ? 40 : where(pack);
-  const piece = pieces.at(where === 'filter' ? -1 : Math.floor(offset / PIECE_BYTES)) as Buffer;
-  const row = where === 'directory' ? directory : piece;
-  const path = join(dataDir, 'log/data.mdb');
-  const file = readFileSync(path);
-  expect(file.includes(row)).toBe(true);
-  for (let at = file.indexOf(row); at >= 0; at = file.indexOf(row, at + 1))
-    file[at + (offset % PIECE_BYTES)] = (row[offset % PIECE_BYTES] as number) ^ 0x10;
-  writeFileSync(path, file);
 }

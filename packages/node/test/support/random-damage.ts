@@ -3,9 +3,8 @@
 import { readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Seeded } from '@mendlog/core/conformance';
-import { INDEX_SCHEMA } from '../../src/storage/index/index-tables.js';
+import { TABLE_NAMES } from '../../src/storage/engine/tables/schema.js';
 import { makeLmdbFileSafe } from '../../src/storage/lmdb/validate-file.js';
-import { LOG_SCHEMA } from '../../src/storage/log/metadata-tables.js';
 import { filesOf } from './files-of.js';
 
 /** Returns what it has done; the part before the colon is the kind of fault. */
@@ -22,7 +21,7 @@ export function damageAtRandom(dataDir: string, random: Seeded): string {
     ['remove', 1],
   ] as const);
   const path = random.of(fault === 'row' || fault === 'page' ? databases : files);
-  const kind = `${fault} ${path.slice(dataDir.length + 1).replace(/[0-9a-f-]{36}./, '')}`;
+  const kind = `${fault} ${path.slice(dataDir.length + 1).replace(/\d{10}/, 'N')}`;
   const bytes = readFileSync(path);
   const mask = 1 << random.below(8);
   const flip = (places: number[], what = '') => {
@@ -64,10 +63,10 @@ function liveRows(path: string) {
     rows.set(table, [...(rows.get(table) ?? []), { key, value }]);
     return true;
   };
-  const tables = [...LOG_SCHEMA.keys(), ...INDEX_SCHEMA.keys()];
+  const tables = [...TABLE_NAMES, 'probe'];
   makeLmdbFileSafe(
     dirname(path),
-    new Map(tables.map((table) => [table, { isIntact: collect(table.replace(' mirror', '')) }])),
+    new Map(tables.map((table) => [table, { isIntact: collect(table.replace(' copy', '')) }])),
   );
   return rows;
 }

@@ -1,44 +1,63 @@
 // Helpers that corrupt data on disk.
-import { readFileSync, writeFileSync } from 'node:fs';
+
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { BLOCK_ROWS } from '../../src/storage/engine/blocks/block-rows.js';
+import { isSegmentName, segmentName } from '../../src/storage/engine/blocks/segment-files.js';
+import { LmdbDatabase } from '../../src/storage/engine/system/lmdb-database.js';
+import { walkTable } from '../../src/storage/lmdb/validate-file.js';
 
-/** Changes a byte of a frame in the log's file, wherever LMDB has it. */
+/** Changes a byte of a frame in the blocks of a closed store. */
 export function spoilFrame(dataDir: string, bytes: Uint8Array, offset: number): void {
   spoilFrames(dataDir, [bytes], offset);
 }
 
-/** The same byte of each of these frames. */
+/** The same byte of each of these frames. LMDB leaves older copies of a page in its file. */
 export function spoilFrames(dataDir: string, frames: readonly Uint8Array[], offset: number): void {
-  const path = join(dataDir, 'log/data.mdb');
-  const file = readFileSync(path);
-  for (const bytes of frames) {
-    const places: number[] = [];
-    for (let at = file.indexOf(bytes); at >= 0; at = file.indexOf(bytes, at + 1)) places.push(at);
-    expect(places.length).toBeGreaterThan(0);
-    for (const at of places) file[at + offset] = (file[at + offset] as number) ^ 0x40;
+  const missing = new Set(frames);
+  for (const path of [join(dataDir, 'log/data.mdb'), ...segmentPaths(dataDir)]) {
+    const file = readFileSync(path);
+    for (const bytes of frames)
+      for (let at = file.indexOf(bytes); at >= 0; at = file.indexOf(bytes, at + 1)) {
+        file[at + offset] = (file[at + offset] as number) ^ 0x40;
+        missing.delete(bytes);
+      }
+    writeFileSync(path, file);
   }
-  writeFileSync(path, file);
+  expect(missing.size, 'frames that no uncompressed block has').toBe(0);
 }
 
-/** Flips a bit in the entry table row of this frame's record, which is found by its version. */
-export function spoilTable(dataDir: string, bytes: Uint8Array, part: 'version' | 'tag' | 'end'): void {
-  const path = join(dataDir, 'log/data.mdb');
-  const file = readFileSync(path);
-  const frameVersion = Buffer.from(bytes.subarray(2, 18));
-  // LMDB leaves older copies of a page in the file.
-  let copies = 0;
-  for (let frameAt = file.indexOf(bytes); frameAt >= 0; frameAt = file.indexOf(bytes, frameAt + 1)) {
-    // The same 16 bytes lie in the table before the frames, and once more in the frame.
-    const place = file.lastIndexOf(frameVersion, frameAt) + { version: 14, tag: 20, end: 35 }[part];
-    file[place] = (file[place] as number) ^ 1;
-    copies++;
-  }
-  expect(copies).toBeGreaterThan(0);
-  writeFileSync(path, file);
+export function segmentPaths(dataDir: string): string[] {
+  const log = join(dataDir, 'log');
+  return readdirSync(log)
+    .filter(isSegmentName)
+    .sort()
+    .map((name) => join(log, name));
 }
 
-/** Changes the tags of many records in the tables of their entries. */
-export function spoilTables(dataDir: string, frames: readonly Uint8Array[]): void {
-  for (const bytes of frames) spoilTable(dataDir, bytes, 'tag');
+/** Flips a bit in the second block of a closed store. */
+export function spoilBlock(dataDir: string): void {
+  const rows: Buffer[] = [];
+  walkTable(join(dataDir, 'log'), 'blocks', (_, value) => rows.push(value.subarray(0, -4)));
+  const { file = 0, offset = 0, bytes = 0 } = BLOCK_ROWS.values.decode(rows[1] as Buffer).stored ?? {};
+  const path = join(dataDir, 'log', segmentName(file));
+  const contents = readFileSync(path);
+  contents.writeUInt8(contents.readUInt8(offset + bytes - 100) ^ 0x10, offset + bytes - 100);
+  writeFileSync(path, contents);
+}
+
+export function loseSegments(dataDir: string): void {
+  expect(segmentPaths(dataDir)).not.toEqual([]);
+  for (const path of segmentPaths(dataDir)) rmSync(path);
+}
+
+/** Makes a closed store rebuild these tables from its blocks. */
+export function spoilIndex(dataDir: string, tables = ['segments', 'puts', 'appends']): void {
+  const database = new LmdbDatabase(join(dataDir, 'log'));
+  database.commitSync(
+    tables.map((table) => ({ table, key: Buffer.of(1), value: Buffer.from('corrupt') })),
+    tables,
+  );
+  void database.close();
 }

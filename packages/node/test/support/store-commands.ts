@@ -1,9 +1,3 @@
-// What the model test does to a store on LMDB and to its oracle in memory, command by command, and draws at random.
-//
-// A crash copies the store's files while work is in flight and continues from the copy. The oracle rolls back
-// to match: all acknowledged work, plus a prefix of the rest, with each batch applied atomically.
-import { readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import {
   appendKey,
@@ -18,6 +12,7 @@ import fc from 'fast-check';
 import { expect } from 'vitest';
 import type { LmdbStore } from '../../src/storage/store/lmdb-store.js';
 import { groupOf, version } from './records.js';
+import { spoilIndex } from './spoil-frame.js';
 import type { Deed, Oracle } from './store-oracle.js';
 import { arrivedIn, expectTimesFound, type SnapshotScope, snapshotOf } from './store-snapshot.js';
 import type { TestStore } from './test-store.js';
@@ -139,7 +134,7 @@ function command(name: string, perform: (oracle: Oracle, real: Real) => Promise<
   return {
     check: () => true,
     async run(oracle, real) {
-      trackedSummaries(real.opened.store as LmdbStore);
+      trackedSummaries(real.opened.store);
       await perform(oracle, real);
       const { store } = real.opened;
       expect(trackedSummaries(store as LmdbStore)).toEqual(PARTITIONS.map((name) => store.summary(name)));
@@ -151,16 +146,14 @@ function command(name: string, perform: (oracle: Oracle, real: Real) => Promise<
   };
 }
 
-const toIndex = command('index', (_, { opened }) => opened.store.cleaned());
+const toIndex = command('checkpoint', (_, { opened }) => opened.store.checkpoint());
 
 const toReopen = command('reopen', (_, { opened }) => opened.reopen());
 
 const toLoseIndex = command('lose the index', async (_, { opened }) => {
   await opened.reopen(() => {
-    const index = join(opened.dataDir, 'index');
-    for (const name of readdirSync(index)) rmSync(join(index, name), { recursive: true });
+    spoilIndex(opened.dataDir, ['segments', 'puts']);
   });
-  // What was trimmed or purged may be in the log still, and comes into the index to be removed again.
   await opened.store.cleaned();
 });
 
@@ -182,7 +175,7 @@ function toCrash(work: Work, isIndexing: boolean, turns: number): StoreCommand {
     const acknowledged = new Set<Deed>();
     const inFlight = Promise.allSettled([
       ...deeds.map((deed) => deed(opened.store).then(() => acknowledged.add(deed))),
-      isIndexing ? opened.store.cleaned() : undefined,
+      isIndexing ? opened.store.checkpoint() : undefined,
     ]);
     for (let turn = 0; turn < turns; turn++) await new Promise((resolve) => setImmediate(resolve));
     const sure = new Set(acknowledged);

@@ -1,43 +1,24 @@
-// A store on LMDB in a folder of its own, which can be closed and opened again, also as after a crash.
-import type { Store } from '@mendlog/core';
 import { loadKernel, partitionKey } from '@mendlog/merkle';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
-import { EntrySlabs } from '../../src/storage/log/entry-slabs.js';
 import { LmdbStore } from '../../src/storage/store/lmdb-store.js';
+import type { LmdbStoreOptions } from '../../src/storage/store/store-options.js';
 import { copyAsCrashed } from './crash-image.js';
-
-// Released buffers are overwritten immediately, so that every store test detects a use after release.
-const { give } = EntrySlabs.prototype;
-EntrySlabs.prototype.give = function (bytes) {
-  bytes.fill(0xff);
-  give.call(this, bytes);
-};
 
 export const kernel = loadKernel();
 export const secret = new TextEncoder().encode('a secret for tests only');
 /** The key of a partition's tags. */
 export const tagKeyOf = (partition: string) => partitionKey(kernel, secret, partition);
 
-export function openStore(
-  dataDir: string,
-  { nodeId = 'n1', overlayBytesMax }: { nodeId?: string; overlayBytesMax?: number } = {},
-): LmdbStore {
-  return LmdbStore.open({
-    dataDir,
-    nodeId,
-    kernel,
-    secret,
-    compresses: true,
-    ...(overlayBytesMax === undefined ? {} : { overlayBytesMax }),
-  });
+export function openStore(dataDir: string, options: Partial<LmdbStoreOptions> = {}): LmdbStore {
+  return LmdbStore.open({ dataDir, nodeId: 'n1', kernel, secret, ...options });
 }
 
 export class TestStore implements AsyncDisposable {
   #folder = temporaryFolder();
-  readonly #options: { readonly overlayBytesMax?: number };
-  #store: Store;
+  readonly #options: Partial<LmdbStoreOptions>;
+  #store: LmdbStore;
 
-  constructor(options: { readonly overlayBytesMax?: number } = {}) {
+  constructor(options: Partial<LmdbStoreOptions> = {}) {
     this.#options = options;
     this.#store = openStore(this.#folder.path, options);
   }
@@ -46,7 +27,7 @@ export class TestStore implements AsyncDisposable {
     return this.#folder.path;
   }
 
-  get store(): Store {
+  get store(): LmdbStore {
     return this.#store;
   }
 

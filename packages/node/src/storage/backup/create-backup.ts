@@ -5,7 +5,7 @@
  *                    --> flush and hash the files --> write the manifest, last
  *
  * The database is a snapshot, and at least as new as the checkpoint that the copied journal continues. No segment
- * file is deleted meanwhile, so all that it refers to are there. The store itself writes nothing for a backup.
+ * file is deleted meanwhile, so all that it refers to are there. It works on a full disk too, with a longer journal.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -60,6 +60,8 @@ export interface BackupSource {
   readonly cluster?: ClusterIdentity | undefined;
   /** The store was in sync when the backup began. */
   readonly complete?: boolean;
+  /** The changes that were acknowledged when the backup began. */
+  readonly changes: number;
   copyDatabase(to: string): Promise<void>;
   /** Opens the copy as a store, and reports any corruption to `onDamage`. */
   openCopy(onDamage: (what: string) => void): BlockStore;
@@ -86,7 +88,10 @@ export async function backUpStore(
     await copyLog(source, folder, progressOf('copying'));
     writeMeta(folder, { format: STORE_FORMAT, nodeId, storeId: randomUUID() });
     const damage: string[] = [];
-    const partitions = await settle(source.openCopy((what) => damage.push(what)));
+    const copy = source.openCopy((what) => damage.push(what));
+    const partitions = await settle(copy);
+    if (copy.counters.changes < source.changes)
+      throw new MendlogError('LOG_DAMAGED', 'the journal is corrupt');
     if (peekMeta(folder).isRenewed === true) throw new MendlogError('LOG_DAMAGED', damage.join('; '));
     refuse(
       'is a backup, which a node must not modify; restore it into another directory with mendlog restore',

@@ -325,7 +325,7 @@ export class BlockStore extends StoreReads implements Store {
     }
   }
 
-  #start(): RunningEngine {
+  #start(previous?: StoreState): RunningEngine {
     return new RunningEngine(
       this.#options,
       {
@@ -335,7 +335,7 @@ export class BlockStore extends StoreReads implements Store {
           this.#reloading = this.#reload();
         },
       },
-      this.#reloading !== undefined,
+      previous,
     );
   }
 
@@ -357,7 +357,7 @@ export class BlockStore extends StoreReads implements Store {
       await runtime.pause(Math.max(0, this.#reloadedMs + RELOAD_MS - runtime.now()), signal);
       if (signal.aborted) return;
       try {
-        this.#engine = this.#start();
+        this.#engine = this.#start(this.lastState);
       } catch (cause) {
         onFailure?.(cause);
       }

@@ -13,6 +13,7 @@ import type { Files } from './ports/files.js';
 import { framesOfVersions } from './reads/range-reads.js';
 import type { BlockStoreOptions } from './store-options.js';
 import { repairTables } from './tables/repair-tables.js';
+import { TABLES } from './tables/schema.js';
 import { Tables } from './tables/tables.js';
 import { execute, hashCommand } from './writes/execute.js';
 
@@ -25,10 +26,12 @@ export interface LoadedState {
 export function loadState(
   options: BlockStoreOptions,
   onCorrupt: (error: MendlogError) => void,
-  isReload: boolean,
+  previous: StoreState | undefined,
 ): LoadedState {
+  const isReload = previous !== undefined;
   const { database, files, settings, onRepair = () => {} } = options;
   const corrupt = repairTables(database, onRepair, isReload || database.mayHideRows === true);
+  if (previous?.needsRebuild === true) corrupt.push(TABLES.segments);
   const tables = new Tables({ database, cacheBytes: settings.cacheBytes, onCorrupt });
   const saved = namedRows<StoreRow>(tables, 'store').get(STORE_ROW_KEY);
   const identity = options.identify?.(saved?.identity);

@@ -35,10 +35,10 @@ export class RunningEngine {
   readonly #events: EngineEvents;
   readonly #timer: Timer | undefined;
 
-  constructor(options: BlockStoreOptions, events: EngineEvents, isReload: boolean) {
+  constructor(options: BlockStoreOptions, events: EngineEvents, previous: StoreState | undefined) {
     const { runtime, files, compress, storeId, watch, onFailure = () => {} } = options;
     const onBroken = (cause: unknown): void => this.#break(cause);
-    const { state, journal } = loadState(options, onBroken, isReload);
+    const { state, journal } = loadState(options, onBroken, previous);
     const reserve = new DiskReserve(files, state);
     const checkpointer = new Checkpointer({
       runtime,

@@ -144,7 +144,10 @@ export class LmdbStore extends BlockStore {
     options: { signal?: AbortSignal; onProgress?: (records: number) => void } = {},
   ): Promise<IntegrityReport> {
     await this.cleaned();
-    return await reportOf(this.checkSteps(), options);
+    const report = await reportOf(this.checkSteps(), options);
+    // A corrupt index is being rebuilt.
+    await this.cleaned();
+    return report;
   }
 
   /**
@@ -162,11 +165,14 @@ export class LmdbStore extends BlockStore {
       dataDir,
       logId: meta.current.logId ?? '',
       complete: this.voteNote()?.storeId === this.storeId,
+      changes: this.counters.changes,
       copyDatabase: (to) => ports.database.copyTo(to, signal),
       openCopy: (onDamage) =>
         LmdbStore.open({ dataDir: folder, nodeId, kernel, secret, compresses, onDamage }),
     };
-    const backup = backUpStore(source, folder, { ...options, signal });
+    const backup = this.checkpoint()
+      .catch(() => {})
+      .then(() => backUpStore(source, folder, { ...options, signal }));
     this.#backups.add(backup);
     return await backup.finally(() => this.#backups.delete(backup));
   }

@@ -11,7 +11,7 @@ import { TestStore } from '../../support/test-store.js';
 test('ledger: returns only changes, and everything for a cursor from an earlier start', async () => {
   await using opened = new TestStore();
   const store = opened.store as LmdbStore;
-  const ledger = new ChangedPartitions(store, () => store.takeChanged());
+  const ledger = new ChangedPartitions(store, () => store.changeTracking.takeChanged());
   const changesSince = (after: HeldCursor | undefined, process = 'first') =>
     heldChanges({ store, ledger, incarnation: process }, after);
   await store.apply([groupOf('p', [frame(1), frame(2)]), groupOf('q', [frame(1)])], []);

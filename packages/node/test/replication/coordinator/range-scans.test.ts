@@ -2,7 +2,7 @@
 import { itemsOf, type Store } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { counters, frame, frameOf, groupOf, version } from '../../support/records.js';
-import { spoilFrame, spoilTable } from '../../support/spoil-frame.js';
+import { spoilFrame } from '../../support/spoil-frame.js';
 import { EVERYTHING, hex, UNBOUNDED } from '../../support/store-digests.js';
 import { TestStore } from '../../support/test-store.js';
 
@@ -46,7 +46,7 @@ test('scan: a record larger than the reused buffer is returned whole', async () 
 
 test.each([
   ['value', (dataDir: string) => spoilFrame(dataDir, record(77), 40)],
-  ['length', (dataDir: string) => spoilTable(dataDir, record(77), 'end')],
+  ['format', (dataDir: string) => spoilFrame(dataDir, record(77), 0)],
 ])('scan: declines a range with a corrupt %s, and serves the others', async (_, spoil) => {
   await using opened = await filled();
   await opened.reopen(() => spoil(opened.dataDir));

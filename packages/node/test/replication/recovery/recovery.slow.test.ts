@@ -1,12 +1,8 @@
-// Recovery completes whatever the other replicas hold, and destroys nothing.
-
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { encodePacked, LIMITS } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { eventually } from '../../support/eventually.js';
 import { counters, frame, groupOf, version } from '../../support/records.js';
-import { spoilFrame } from '../../support/spoil-frame.js';
+import { spoilFrame, spoilIndex } from '../../support/spoil-frame.js';
 import { TestCluster } from '../../support/test-cluster.js';
 
 const ALL = { consistency: 'ALL' } as const;
@@ -144,7 +140,7 @@ test.concurrent('recovery: a restored replica discards deleted keys for good, an
   await cluster.start('n3');
   await cluster.allSeen();
   await cluster.stop('n3');
-  rmSync(join(cluster.dataDirOf('n3'), 'index'), { recursive: true });
+  spoilIndex(cluster.dataDirOf('n3'));
   await cluster.start('n3');
   await cluster.allSeen();
   expect(await cluster.contents('kv', 'ALL')).toEqual(['appended', ...survivors]);

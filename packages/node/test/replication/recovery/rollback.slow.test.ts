@@ -103,7 +103,7 @@ test.concurrent('rollback: crashes and restarts are not taken for one, and a cor
   for (const id of cluster.ids) copyAsCrashed(cluster.dataDirOf(id), cluster.dataDirOf(`crashed-${id}`));
   await cluster.stopAll();
   for (const id of cluster.ids) cluster.copy(`crashed-${id}`, id);
-  const path = join(cluster.dataDirOf('n1'), 'log/journal');
+  const path = join(cluster.dataDirOf('n1'), 'log/journal-0');
   writeFileSync(path, readFileSync(path, 'latin1').replace('the last commit', 'the lost commit'), 'latin1');
   await cluster.startAll();
   await cluster.allSeen();

@@ -1,12 +1,12 @@
 // A reader gets every record that any replica holds intact, and is told of all others.
+
 import { type Client, type ConsumeOptions, textCodec } from '@mendlog/client';
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret } from '@mendlog/node';
 import { expect, test, vi } from 'vitest';
 import { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
-import { spoilPack } from '../../support/log-lines.js';
 import { counters, frame, groupOf } from '../../support/records.js';
-import { spoilFrame, spoilTable } from '../../support/spoil-frame.js';
+import { loseSegments, spoilFrame } from '../../support/spoil-frame.js';
 import { TestCluster } from '../../support/test-cluster.js';
 
 const lineAt = (n: number) => frame(n, `line ${n}.`);
@@ -33,7 +33,7 @@ async function spoilCompressed(dataDir: string, nodeId: string) {
   });
   await store.compress();
   await store.close();
-  await spoilPack(dataDir, 'directory');
+  loseSegments(dataDir);
 }
 
 async function backlog(client: Client, options: ConsumeOptions = {}, name = 'billing') {
@@ -50,8 +50,8 @@ async function backlog(client: Client, options: ConsumeOptions = {}, name = 'bil
 }
 
 test.each([
-  ['a pack with more records than can be marked', 9000, spoilCompressed],
-  ['the table of an entry', 50, (dataDir: string) => spoilTable(dataDir, lineAt(7), 'tag')],
+  ['a file with more records than can be marked', 9000, spoilCompressed],
+  ['the version of a record', 50, (dataDir: string) => spoilFrame(dataDir, lineAt(7), 9)],
   ['a record', 50, (dataDir: string) => spoilFrame(dataDir, lineAt(7), lineAt(7).length - 1)],
 ])('corrupt tail: a consumer that has caught up has everything (%s)', async (_, records, spoil) => {
   await using cluster = await filled(3, records);
@@ -64,7 +64,7 @@ test.each([
     expect(await backlog(cluster.client(serving), {}, name)).toEqual({ handled: records, lost: [] });
 });
 
-test('corrupt tail: every record of a lost pack is reported once', async () => {
+test('corrupt tail: every record of a lost file is reported once', async () => {
   await using cluster = await filled(1, 6000);
   await spoilCompressed(cluster.dataDirOf('n1'), 'n1');
   await cluster.startAll();

@@ -44,7 +44,7 @@ async function changeRows(
   tables: string[],
   change: (row: StoredRow) => Buffer = () => Buffer.from('corrupt'),
 ) {
-  const database = new LmdbDatabase(join(disk.folder.path, 'tables'));
+  const database = new LmdbDatabase(disk.folder.path);
   database.commitSync(
     tables.flatMap((table) =>
       Array.from(database.rows(table), (row) => ({ table, key: row.key, value: change(row) })),
@@ -85,7 +85,7 @@ test.each(['both copies corrupt', 'missing'])(
   async (damage) => {
     await using disk = new BlockDisk();
     await filled(disk);
-    if (damage === 'missing') rmSync(join(disk.folder.path, 'tables'), { recursive: true });
+    if (damage === 'missing') rmSync(join(disk.folder.path, 'data.mdb'));
     else await changeRows(disk, ['blocks', 'blocks copy']);
     expect(() => disk.open()).toThrow(expect.objectContaining({ code: 'LOG_DAMAGED' }));
     expect(disk.segments()).toHaveLength(1);
@@ -94,7 +94,7 @@ test.each(['both copies corrupt', 'missing'])(
 
 test('block store: tables that have fallen back by a checkpoint are a reported loss', async () => {
   await using disk = new BlockDisk();
-  const path = join(disk.folder.path, 'tables', 'data.mdb');
+  const path = join(disk.folder.path, 'data.mdb');
   await filled(disk, LINES.slice(0, 1000));
   const earlier = readFileSync(path);
   await filled(disk, LINES.slice(1000));
@@ -124,7 +124,7 @@ test('block store: a tail that has passed a corrupt record gets its repair, even
 test('block store: a placeholder keeps the key and the digest of a lost record, until a copy turns up', async () => {
   await using source = new BlockDisk({ compresses: false });
   await using target = new BlockDisk();
-  const put = frameOf(1, 'precious'.repeat(4000), { key: 'ключ' });
+  const put = frameOf(1, 'precious'.repeat(5000), { key: 'ключ' });
   await filled(source, [put]);
   flip(source.segments()[0]);
   const damaged = source.open();
@@ -184,7 +184,7 @@ test('block store: a drop returns its share of the files that it has in common w
 });
 
 test('block store: a slow writer does not pile up small files', async () => {
-  await using disk = new BlockDisk({ compresses: false });
+  await using disk = new BlockDisk({ compresses: false, settings: { inlineBytes: 1 } });
   const store = disk.open();
   for (let at = 0; at < 2000; at += 80) {
     await store.apply([groupOf('p', LINES.slice(at, at + 80))], []);
@@ -228,7 +228,7 @@ test.each([0, 1])('block store: either meta page of LMDB has the last checkpoint
   await using disk = new BlockDisk();
   await filled(disk);
   // This makes the page's transaction number the higher one.
-  flip(join(disk.folder.path, 'tables', 'data.mdb'), (bytes) => page * bytes.readUInt32LE(48) + 153);
+  flip(join(disk.folder.path, 'data.mdb'), (bytes) => page * bytes.readUInt32LE(48) + 153);
   expect([framesOf(disk.open(), 'p').length, disk.losses]).toEqual([2000, []]);
 });
 
@@ -239,7 +239,7 @@ test('block store: a corrupt key in an inner page of LMDB hides no record', asyn
     disk,
     keys.map((key, i) => frameOf(i + 1, 'v', { key })),
   );
-  flip(join(disk.folder.path, 'tables', 'data.mdb'), (bytes) => {
+  flip(join(disk.folder.path, 'data.mdb'), (bytes) => {
     const pageBytes = bytes.readUInt32LE(48);
     let at = bytes.indexOf('key-1');
     while (bytes.readUInt16LE(at - (at % pageBytes) + 18) !== 1) at = bytes.indexOf('key-1', at + 1);
@@ -253,7 +253,7 @@ test('block store: a rebuild gives a key back to its highest version', async () 
   await using disk = new BlockDisk();
   const latest = frameOf(150, 'new', { key: 'k' });
   await filled(disk, [latest]);
-  const database = new LmdbDatabase(join(disk.folder.path, 'tables'));
+  const database = new LmdbDatabase(disk.folder.path);
   database.commitSync([], ['puts']);
   await database.close();
   await filled(disk, [frameOf(5, 'old', { key: 'k' })]);
@@ -269,7 +269,7 @@ test('block store: a broken last commit is reported once, however often the node
   await using third = new BlockDisk({ hasPeers: true });
   await first.open().apply([groupOf('p', [line(1)])], []);
   cpSync(first.folder.path, second.folder.path, { recursive: true });
-  flip(join(second.folder.path, 'blocks', 'journal-0'), (bytes) => bytes.indexOf('request'));
+  flip(join(second.folder.path, 'journal-0'), (bytes) => bytes.indexOf('request'));
   await second.open().apply([groupOf('p', [line(2)])], []);
   cpSync(second.folder.path, third.folder.path, { recursive: true });
   expect(framesOf(third.open(), 'p')).toEqual([line(2)]);

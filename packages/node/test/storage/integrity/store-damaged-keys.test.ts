@@ -1,11 +1,7 @@
-// Corrupt keys under a rebuilt index: a lookup never returns the record of another key.
-import { readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { appendKey, putKey, type RecordKey } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import type { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
 import { frameOf, groupOf } from '../../support/records.js';
-import { spoilFrame } from '../../support/spoil-frame.js';
+import { spoilFrame, spoilIndex } from '../../support/spoil-frame.js';
 import { framesOf, hex, UNBOUNDED } from '../../support/store-digests.js';
 import { TestStore } from '../../support/test-store.js';
 
@@ -28,8 +24,7 @@ const kinds = {
 async function spoilAndLoseTheIndex(opened: TestStore, bytes: Uint8Array, at: number): Promise<void> {
   await opened.reopen(() => {
     spoilFrame(opened.dataDir, bytes, at);
-    const index = join(opened.dataDir, 'index');
-    for (const name of readdirSync(index)) rmSync(join(index, name), { recursive: true });
+    spoilIndex(opened.dataDir);
   });
 }
 
@@ -55,6 +50,6 @@ test.each(['put', 'append'] as const)(
     await opened.store.cleaned();
     expect([held(own.key), held(other.key)]).toEqual([[hex(first)], [hex(second)]]);
     expect(framesOf(opened.store, 'p').map(hex)).toEqual([first, second].map(hex));
-    expect((await (opened.store as LmdbStore).verify()).findings).toEqual([]);
+    expect((await opened.store.verify()).findings).toEqual([]);
   },
 );

@@ -1,34 +1,17 @@
 // Corruption is detected, never returned to readers, and repaired or quarantined.
 
-import {
-  cpSync,
-  existsSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, existsSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  appendKey,
-  encodeFrame,
-  formatVersion,
-  packItems,
-  packKeyStates,
-  putKey,
-  type Store,
-} from '@mendlog/core';
+import { encodeFrame, packItems, packKeyStates, putKey, type Store } from '@mendlog/core';
 import { open } from 'lmdb';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
+import { LMDB_OPTIONS } from '../../../src/storage/lmdb/environment.js';
 import { RowChecksum } from '../../../src/storage/lmdb/row-checksum.js';
 import { openStore } from '../../../src/storage/open-store.js';
 import { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
-import { copyAsCrashed } from '../../support/crash-image.js';
 import { counters, frame, groupOf, version } from '../../support/records.js';
-import { spoilFrame, spoilTable } from '../../support/spoil-frame.js';
+import { segmentPaths, spoilFrame, spoilIndex } from '../../support/spoil-frame.js';
 import { EVERYTHING, expectDigestsOf, framesOf, hex, UNBOUNDED } from '../../support/store-digests.js';
 import { kernel, secret, TestStore } from '../../support/test-store.js';
 
@@ -56,32 +39,20 @@ async function fill(store: Store): Promise<void> {
   }
 }
 
-const lmdbStore = (opened: TestStore): LmdbStore => {
-  expect(opened.store).toBeInstanceOf(LmdbStore);
-  return opened.store as LmdbStore;
-};
 const summariesOf = (store: Store) => store.partitions().sort((a, b) => (a.partition < b.partition ? -1 : 1));
-const indexFolder = (dataDir: string) => {
-  const [name = ''] = readdirSync(join(dataDir, 'index'));
-  return join(dataDir, 'index', name);
-};
 const kindsOf = (findings: readonly { kind: string }[]) =>
   [...new Set(findings.map(({ kind }) => kind))].sort();
 
 describe('integrity: verify', () => {
   test('integrity: a store with records of every kind is intact, also after a restart and an index rebuild', async () => {
-    await using opened = new TestStore();
+    await using opened = new TestStore({ compresses: false });
     await fill(opened.store);
-    for (const spoil of [
-      undefined,
-      undefined,
-      () => rmSync(join(opened.dataDir, 'index'), { recursive: true }),
-    ]) {
-      const report = await lmdbStore(opened).verify();
+    for (const spoil of [undefined, undefined, () => spoilIndex(opened.dataDir)]) {
+      const report = await opened.store.verify();
       expect(report).toMatchObject({ isSound: true, findings: [], records: 480 + 40 + 30 });
       await opened.reopen(spoil);
     }
-    expect(lmdbStore(opened).damaged()).toEqual([]);
+    expect(opened.store.integrity.damaged()).toEqual([]);
   });
 
   test.each([
@@ -92,33 +63,33 @@ describe('integrity: verify', () => {
   ])(
     'integrity: a record with corruption in $where is detected, and intact once stored again',
     async ({ offset }) => {
-      await using opened = new TestStore();
+      await using opened = new TestStore({ compresses: false });
       await fill(opened.store);
       const bytes = keyed(4 * 40 + 17, 'key 17');
       await opened.reopen(() => spoilFrame(opened.dataDir, bytes, offset));
-      const store = lmdbStore(opened);
+      const store = opened.store;
       expect(await store.verify()).toMatchObject({
         isSound: false,
         findings: [{ kind: 'record', partition: 'keyed', version: version(177) }],
         counts: { record: 1, entry: 0, index: 0 },
       });
-      expect(store.damaged()).toEqual([{ partition: 'keyed', versions: [version(177)] }]);
+      expect(store.integrity.damaged()).toEqual([{ partition: 'keyed', versions: [version(177)] }]);
       expect(store.readKeys('keyed', [putKey('key 17')], UNBOUNDED)).toEqual([]);
       await store.apply([groupOf('keyed', [bytes])], []);
-      expect(store.damaged()).toEqual([]);
+      expect(store.integrity.damaged()).toEqual([]);
       expect(store.readKeys('keyed', [putKey('key 17')], UNBOUNDED).map(hex)).toEqual([hex(bytes)]);
       expect(await store.verify()).toMatchObject({ isSound: true, records: 550 });
       await opened.reopen();
-      expect(await lmdbStore(opened).verify()).toMatchObject({ isSound: true, records: 550 });
+      expect(await opened.store.verify()).toMatchObject({ isSound: true, records: 550 });
     },
   );
 
   test('integrity: who holds a key is unknown from the first look-up on that meets a changed record', async () => {
-    await using opened = new TestStore();
+    await using opened = new TestStore({ compresses: false });
     await fill(opened.store);
     const bytes = keyed(4 * 40 + 17, 'key 17');
     await opened.reopen(() => spoilFrame(opened.dataDir, bytes, 29));
-    const store = lmdbStore(opened);
+    const store = opened.store;
     const asked = [
       packItems('keyed', [putKey('key 17'), putKey('key 18')]),
       packItems('nowhere', [putKey('key 17')]),
@@ -128,61 +99,36 @@ describe('integrity: verify', () => {
     const sound = keyed(4 * 40 + 18, 'key 18');
     expect(store.keyHoldings(asked, UNBOUNDED)).toEqual({ states, frames: [undefined, sound, undefined] });
     expect(store.keyHoldings(asked, 0)).toEqual({ states, frames: [] });
-    expect(store.damaged()).toEqual([{ partition: 'keyed', versions: [version(177)] }]);
+    expect(store.integrity.damaged()).toEqual([{ partition: 'keyed', versions: [version(177)] }]);
     await store.apply([groupOf('keyed', [bytes])], []);
     expect(store.keyHoldings(asked, UNBOUNDED).frames).toEqual([bytes, sound, undefined]);
   });
 
   test('integrity: what is known of changed records is forgotten at a restart, and nothing is lost by it', async () => {
-    await using opened = new TestStore();
+    await using opened = new TestStore({ compresses: false });
     await fill(opened.store);
     const bytes = keyed(4 * 40 + 17, 'key 17');
     const found = [{ partition: 'keyed', versions: [version(177)] }];
     await opened.reopen(() => spoilFrame(opened.dataDir, bytes, 40));
-    await lmdbStore(opened).verify();
-    expect(lmdbStore(opened).damaged()).toEqual(found);
-    const listed = lmdbStore(opened).list('keyed', EVERYTHING);
+    await opened.store.verify();
+    expect(opened.store.integrity.damaged()).toEqual(found);
+    const listed = opened.store.list('keyed', EVERYTHING);
     await opened.reopen();
-    const store = lmdbStore(opened);
-    expect(store.damaged()).toEqual([]);
+    const store = opened.store;
+    expect(store.integrity.damaged()).toEqual([]);
     // The record is neither reported absent nor returned: a read detects the corruption.
     expect(store.list('keyed', EVERYTHING)).toEqual(listed);
     expect(store.readVersions('keyed', [version(177)], UNBOUNDED)).toEqual([]);
-    expect(store.damaged()).toEqual(found);
+    expect(store.integrity.damaged()).toEqual(found);
     await opened.reopen();
-    expect((await lmdbStore(opened).verify()).findings).toMatchObject([
-      { kind: 'record', partition: 'keyed' },
-    ]);
+    expect((await opened.store.verify()).findings).toMatchObject([{ kind: 'record', partition: 'keyed' }]);
     await opened.store.apply([groupOf('keyed', [bytes])], []);
     expect(opened.store.readVersions('keyed', [version(177)], UNBOUNDED).map(hex)).toEqual([hex(bytes)]);
   });
-
-  test.each(['version', 'tag', 'end'] as const)(
-    'integrity: a corrupt entry table is detected, and its records are not returned (in a %s)',
-    async (part) => {
-      await using opened = new TestStore();
-      await fill(opened.store);
-      const bytes = appended(4 * 30 + 11, 11, 2);
-      await opened.reopen(() => spoilTable(opened.dataDir, bytes, part));
-      const store = lmdbStore(opened);
-      const { findings, counts } = await store.verify();
-      expect(kindsOf(findings)).toEqual(['entry', 'record']);
-      expect(counts.entry).toBe(1);
-      const damaged = store.damaged().flatMap(({ versions }) => versions.map(formatVersion));
-      expect(damaged).toContain(formatVersion(version(131)));
-      const id = Uint8Array.from({ length: 16 }, (_, i) => (i === 15 ? 11 : 7));
-      for (const frames of [
-        store.readKeys('appended', [appendKey(id)], UNBOUNDED),
-        framesOf(store, 'appended'),
-      ]) {
-        for (const given of frames) expect(hex(given)).not.toBe(hex(bytes.fill(0)));
-      }
-    },
-  );
 });
 
 test('integrity: a superseded append is none that the index has lost once its successors are trimmed', async () => {
-  await using opened = new TestStore();
+  await using opened = new TestStore({ compresses: false });
   const large = (counter: number) => frame(counter, 'x'.repeat(1000));
   // The second takes the place of the first, and the third, which has a lower version, that of the second.
   for (const frames of [
@@ -194,12 +140,8 @@ test('integrity: a superseded append is none that the index has lost once its su
     await opened.store.cleaned();
   }
   await opened.store.trim('jobs', 12);
-  for (const between of [
-    () => undefined,
-    () => rmSync(join(opened.dataDir, 'index'), { recursive: true }),
-    () => undefined,
-  ]) {
-    expect(await lmdbStore(opened).verify()).toMatchObject({ findings: [], records: 2 });
+  for (const between of [() => undefined, () => spoilIndex(opened.dataDir), () => undefined]) {
+    expect(await opened.store.verify()).toMatchObject({ findings: [], records: 2 });
     await opened.reopen(between);
   }
 });
@@ -207,7 +149,7 @@ test('integrity: a superseded append is none that the index has lost once its su
 test.each([false, true])(
   'integrity: pages go on behind records that are all damaged (descending=%s)',
   async (descending) => {
-    await using opened = new TestStore();
+    await using opened = new TestStore({ compresses: false });
     const frames = counters(1, 30).map((counter) => frame(counter, `the value of ${counter}.`));
     await opened.store.apply([groupOf('orders', frames)], []);
     await opened.reopen(() => {
@@ -225,13 +167,13 @@ test.each([false, true])(
 );
 
 describe('integrity: an index that says something else than the log', () => {
-  type Table = 'blocks' | 'rows' | 'keys' | 'partitions' | 'live';
+  type Table = 'segments' | 'spans' | 'puts';
   const change = async (
     dataDir: string,
     name: Table,
     spoil: (key: Buffer, value: Buffer) => Buffer | undefined,
   ) => {
-    const env = open({ path: indexFolder(dataDir), maxDbs: 8 });
+    const env = open({ path: join(dataDir, 'log'), ...LMDB_OPTIONS });
     const table = env.openDB<Buffer, Buffer>({ name, encoding: 'binary', keyEncoding: 'binary' });
     const entry = [...table.getRange({ limit: 4 })].at(-1);
     expect(entry).toBeDefined();
@@ -248,145 +190,25 @@ describe('integrity: an index that says something else than the log', () => {
   };
 
   test.each([
-    { what: 'a version', table: 'blocks', spoil: flipped(15) },
-    { what: 'a tag', table: 'blocks', spoil: flipped(20) },
-    { what: 'an arrival', table: 'blocks', spoil: flipped(37) },
-    { what: 'an ordinal', table: 'blocks', spoil: flipped(39) },
-    { what: 'a length', table: 'blocks', spoil: flipped(43) },
-    { what: 'a lost block', table: 'blocks', spoil: () => undefined },
-    { what: 'a row', table: 'rows', spoil: flipped(3) },
-    { what: 'a lost row', table: 'rows', spoil: () => undefined },
-    { what: 'a key', table: 'keys', spoil: flipped(7) },
-    { what: 'a lost key', table: 'keys', spoil: () => undefined },
-    { what: 'a root', table: 'partitions', spoil: flipped(41) },
-    { what: 'how many records of an entry are live', table: 'live', spoil: flipped(3) },
-    { what: 'how many bytes of an entry are live', table: 'live', spoil: flipped(7) },
-    { what: 'how many bytes an entry has', table: 'live', spoil: flipped(11) },
-    { what: 'a lost share of an entry', table: 'live', spoil: () => undefined },
-  ] as const)(
-    'integrity: $what is detected, and the index is rebuilt at the next start',
-    async ({ table, spoil }) => {
-      await using opened = new TestStore();
-      await fill(opened.store);
-      const before = summariesOf(opened.store);
-      const folder = opened.dataDir;
-      await opened.store.close();
-      await change(folder, table, spoil);
-      await opened.reopen();
-      const { findings, isSound } = await lmdbStore(opened).verify();
-      expect(isSound).toBe(false);
-      expect(kindsOf(findings)).toContain('index');
-      await opened.reopen();
-      await opened.store.cleaned();
-      expect(await lmdbStore(opened).verify()).toMatchObject({ isSound: true, records: 550 });
-      expect(summariesOf(opened.store)).toEqual(before);
-    },
-  );
-
-  test.each(['blocks', 'rows', 'keys', 'partitions', 'live', 'meta'])(
-    'integrity: a corrupt row is never read, and the index is rebuilt when it opens (%s)',
-    async (name) => {
-      await using opened = new TestStore();
-      await fill(opened.store);
-      const before = summariesOf(opened.store);
-      await opened.store.close();
-      const env = open({ path: indexFolder(opened.dataDir), maxDbs: 8 });
-      const table = env.openDB<Buffer, Buffer>({ name, encoding: 'binary', keyEncoding: 'binary' });
-      for (const { key, value } of [...table.getRange({ limit: 1 })])
-        table.putSync(key, flipped(3)(key, value));
-      await env.close();
-      const onDamage = vi.fn();
-      const store = LmdbStore.open({ dataDir: opened.dataDir, nodeId: 'n1', kernel, secret, onDamage });
-      const report = await store.verify();
-      expect(summariesOf(store)).toEqual(before);
-      await store.close();
-      expect(report).toMatchObject({ isSound: true, records: 550 });
-      expect(onDamage.mock.calls).toEqual([[expect.stringMatching(/rebuilt.*corrupt row/)]]);
-    },
-  );
-
-  test('integrity: an index that cannot be read is a finding, and ends neither the check nor the process', async () => {
-    await using opened = new TestStore();
-    await fill(opened.store);
-    const folder = opened.dataDir;
-    await opened.store.close();
-    // A counter above all that there can be.
-    await change(folder, 'blocks', (_, value) => {
-      value[0] = 0x40;
-      return value;
-    });
-    await opened.reopen();
-    const { findings } = await lmdbStore(opened).verify();
-    expect(findings).toContainEqual({
-      kind: 'index',
-      what: expect.stringMatching(/cannot be read in the index/),
-    });
-    await opened.reopen();
-    await opened.store.cleaned();
-    expect(await lmdbStore(opened).verify()).toMatchObject({ isSound: true, records: 550 });
-  });
-
-  test('index: an entry of which it says that nothing is live stays, as long as it points there', async () => {
-    await using opened = new TestStore();
-    const frames = counters(1, 60).map((counter) => frame(counter, 'v'));
-    await opened.store.apply([groupOf('orders', frames)], []);
-    await opened.store.cleaned();
-    const folder = opened.dataDir;
-    await opened.store.close();
-    await change(folder, 'live', (_, value) => {
-      // As if five were dead already: the last of the others that goes seems to be the last one.
-      value.writeUInt32BE(value.readUInt32BE(0) - 5, 0);
-      return value;
-    });
-    await opened.reopen();
-    await opened.store.trim('orders', 55);
-    await opened.store.cleaned();
-    expect(framesOf(opened.store, 'orders')).toEqual(frames.slice(55));
-    await opened.store.trim('orders', 60);
-    await opened.store.cleaned();
-    expect(await lmdbStore(opened).verify()).toMatchObject({ isSound: true, records: 0 });
-  });
-
-  test.each([
-    ['blocks', (_: Buffer, value: Buffer) => value.subarray(0, value.length - 1)],
-    ['live', (_: Buffer, value: Buffer) => value.subarray(0, 4)],
-  ] as const)(
-    'index: it is rebuilt if the entries above its watermark cannot be applied (table=%s)',
-    async (table, spoil) => {
-      await using opened = new TestStore();
-      const frames = counters(1, 60).map((counter) => frame(counter, 'v'));
-      await opened.store.apply([groupOf('orders', frames)], []);
-      await opened.store.cleaned();
-      // All of these take the place of others, or give way, in the last block of the index.
-      const others = counters(50, 60).map((counter) => frame(counter, 'another'));
-      await opened.store.apply([groupOf('orders', others)], []);
-      const held = framesOf(opened.store, 'orders');
-      using image = temporaryFolder();
-      copyAsCrashed(opened.dataDir, image.path);
-      await change(image.path, table, spoil);
-      const reports: string[] = [];
-      const onDamage = (what: string) => void reports.push(what);
-      const store = LmdbStore.open({ dataDir: image.path, nodeId: 'n1', kernel, secret, onDamage });
-      try {
-        expect(reports).toEqual([expect.stringMatching(/cannot be updated and is rebuilt/)]);
-        expect(framesOf(store, 'orders')).toEqual(held);
-        expect(await store.verify()).toMatchObject({ isSound: true, records: 60 });
-      } finally {
-        await store.close();
-      }
-    },
-  );
-
-  test.each([0.3, 0.6, 0.9])('index: a truncated index is rebuilt (left=%d)', async (left) => {
-    await using opened = new TestStore();
+    { what: 'a digest', table: 'segments', spoil: flipped(5) },
+    { what: 'a lost digest', table: 'segments', spoil: () => undefined },
+    { what: 'a span', table: 'spans', spoil: flipped(5) },
+    { what: 'a lost span', table: 'spans', spoil: () => undefined },
+    { what: 'a lost key', table: 'puts', spoil: () => undefined },
+  ] as const)('integrity: $what is detected, and the index is rebuilt', async ({ table, spoil }) => {
+    await using opened = new TestStore({ compresses: false });
     await fill(opened.store);
     const before = summariesOf(opened.store);
-    await opened.reopen(() => {
-      const path = join(indexFolder(opened.dataDir), 'data.mdb');
-      truncateSync(path, Math.floor((statSync(path).size * left) / 4096) * 4096);
-    });
+    const folder = opened.dataDir;
+    await opened.store.close();
+    await change(folder, table, spoil);
+    await opened.reopen();
+    const { findings, isSound } = await opened.store.verify();
+    expect(isSound).toBe(false);
+    expect(kindsOf(findings)).toContain('index');
+    await opened.reopen();
     await opened.store.cleaned();
-    expect(await lmdbStore(opened).verify()).toMatchObject({ isSound: true });
+    expect(await opened.store.verify()).toMatchObject({ isSound: true, records: 550 });
     expect(summariesOf(opened.store)).toEqual(before);
   });
 });
@@ -412,7 +234,7 @@ describe('log: one that cannot be trusted', () => {
     'log: it is set aside, and the node begins without records under another store id (%s)',
     async (_, spoil) => {
       using folder = temporaryFolder();
-      const store = openStore(options(folder.path));
+      const store = await openStore(options(folder.path));
       const { storeId } = store;
       await fill(store);
       await store.close();
@@ -423,7 +245,7 @@ describe('log: one that cannot be trusted', () => {
         expect.objectContaining({ code: 'LOG_DAMAGED' }),
       );
       const reports: string[] = [];
-      const wiped = openStore(options(folder.path, reports));
+      const wiped = await openStore(options(folder.path, reports));
       expect(reports).toEqual([
         expect.stringMatching(/damaged.*set aside in .*store-1, and this node starts empty/),
       ]);
@@ -434,7 +256,7 @@ describe('log: one that cannot be trusted', () => {
       const kept = readFileSync(join(folder.path, 'set-aside/store-1/log/data.mdb'));
       expect(kept.subarray(0, spoilt.length).equals(spoilt)).toBe(true);
       // It goes on as the one that it is now.
-      const again = openStore(options(folder.path));
+      const again = await openStore(options(folder.path));
       expect(again.storeId).toBe(wiped.storeId);
       expect(framesOf(again, 'plain').map(hex)).toEqual([hex(frame(1))]);
       await again.close();
@@ -445,12 +267,12 @@ describe('log: one that cannot be trusted', () => {
     using folder = temporaryFolder();
     const spoil = () => writeFileSync(join(folder.path, 'log/data.mdb'), 'x'.repeat(9000));
     for (let times = 0; times < 3; times++) {
-      await openStore(options(folder.path)).close();
+      await (await openStore(options(folder.path))).close();
       spoil();
     }
-    await openStore(options(folder.path)).close();
+    await (await openStore(options(folder.path))).close();
     spoil();
-    expect(() => openStore(options(folder.path))).toThrow(
+    await expect(openStore(options(folder.path))).rejects.toThrow(
       expect.objectContaining({
         code: 'LOG_DAMAGED',
         message: expect.stringMatching(/3 stores are set aside/),
@@ -459,18 +281,16 @@ describe('log: one that cannot be trusted', () => {
     expect(existsSync(join(folder.path, 'log/data.mdb'))).toBe(true);
   });
 
-  test('log: where only the end of the file is cut, the records there are found to be damaged', async () => {
+  test('log: where only the end of a segment file is cut, the records there are found to be damaged', async () => {
     using folder = temporaryFolder();
-    const store = openStore(options(folder.path));
+    const store = await openStore(options(folder.path));
     const values = counters(1, 2000).map((counter) => frame(counter, `${counter} `.repeat(50)));
     for (let from = 0; from < values.length; from += 50) {
       await store.apply([groupOf('plain', values.slice(from, from + 50))], []);
-      // A transaction each: their tables then take pages that were freed, and only records lie at the end.
-      await store.cleaned();
     }
     await store.close();
-    cutTo(0.9)(join(folder.path, 'log/data.mdb'));
-    const reopened = openStore(options(folder.path));
+    cutTo(0.9)(segmentPaths(folder.path)[0] ?? '');
+    const reopened = await openStore(options(folder.path));
     const { counts } = await reopened.verify();
     expect(counts.record).toBeGreaterThan(0);
     const given = framesOf(reopened, 'plain').map(hex);
@@ -482,28 +302,6 @@ describe('log: one that cannot be trusted', () => {
     await reopened.close();
   });
 
-  test('log: an entry of unknown records is set aside, and the others stay, under another store id', async () => {
-    using folder = temporaryFolder();
-    const store = openStore(options(folder.path));
-    const { storeId } = store;
-    const frames = counters(1, 30).map((counter) => frame(counter, `the value of ${counter}.`));
-    for (const bytes of frames) await store.apply([groupOf('plain', [bytes])], []);
-    await store.close();
-    spoilTable(folder.path, frames[16] as Uint8Array, 'version');
-    rmSync(join(folder.path, 'index'), { recursive: true });
-    const reports: string[] = [];
-    const reopened = openStore(options(folder.path, reports));
-    expect(reports).toEqual([expect.stringMatching(/^1 entries of the log are lost/)]);
-    expect(reopened.storeId).not.toBe(storeId);
-    expect(framesOf(reopened, 'plain').map(hex)).toEqual(frames.filter((_, i) => i !== 16).map(hex));
-    expect(readdirSync(join(folder.path, 'set-aside'))).toEqual(['entry-17']);
-    const { storeId: renewed } = reopened;
-    await reopened.close();
-    const again = openStore(options(folder.path));
-    expect(again.storeId).toBe(renewed);
-    await again.close();
-  });
-
   test.each([
     ['no folder', (path: string) => rmSync(path, { recursive: true })],
     ['an empty file', (path: string) => truncateSync(join(path, 'data.mdb'), 0)],
@@ -511,7 +309,7 @@ describe('log: one that cannot be trusted', () => {
     'log: one that is gone takes the store id with it, and is not taken for an empty one (%s)',
     async (_, spoil) => {
       using folder = temporaryFolder();
-      const store = openStore(options(folder.path));
+      const store = await openStore(options(folder.path));
       await fill(store);
       await store.close();
       spoil(join(folder.path, 'log'));
@@ -523,7 +321,7 @@ describe('log: one that cannot be trusted', () => {
         }),
       );
       const reports: string[] = [];
-      const wiped = openStore(options(folder.path, reports));
+      const wiped = await openStore(options(folder.path, reports));
       expect(reports).toEqual([expect.stringMatching(/is gone.*starts empty$/)]);
       expect(wiped.storeId).not.toBe(store.storeId);
       expect(wiped.partitions()).toEqual([]);
@@ -535,7 +333,7 @@ describe('log: one that cannot be trusted', () => {
     using folder = temporaryFolder();
     using other = temporaryFolder();
     for (const path of [folder.path, other.path]) {
-      const store = openStore(options(path));
+      const store = await openStore(options(path));
       await fill(store);
       await store.close();
     }
@@ -547,11 +345,11 @@ describe('log: one that cannot be trusted', () => {
         message: expect.stringMatching(/belongs to a different store/),
       }),
     );
-    const wiped = openStore(options(folder.path));
+    const wiped = await openStore(options(folder.path));
     expect(wiped.partitions()).toEqual([]);
     await wiped.apply([groupOf('plain', [frame(1)])], []);
     await wiped.close();
-    const again = openStore(options(folder.path));
+    const again = await openStore(options(folder.path));
     expect(framesOf(again, 'plain').map(hex)).toEqual([hex(frame(1))]);
     await again.close();
   });

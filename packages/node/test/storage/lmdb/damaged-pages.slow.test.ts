@@ -1,9 +1,11 @@
 // Corrupt pages in LMDB's own trees. LMDB would read them unchecked and crash the process.
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import type { Store } from '@mendlog/core';
 import { open as openLmdb } from 'lmdb';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type TemporaryFolder, temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
@@ -29,14 +31,8 @@ const originalOf = (pageBytes: number) => originals.get(pageBytes)?.path ?? '';
 const open = (dataDir: string, reports: string[] = []) =>
   openStore({ dataDir, nodeId: 'n1', kernel, secret, onDamage: (what) => reports.push(what) });
 
-const heldIn = (store: ReturnType<typeof open>) =>
+const heldIn = (store: Store) =>
   PARTITIONS.map((partition) => framesOf(store, partition).map((bytes) => Buffer.from(bytes)));
-
-/** The folder of an environment in a data folder. */
-function folderOf(dataDir: string, which: 'index' | 'log'): string {
-  if (which === 'log') return join(dataDir, 'log');
-  return join(dataDir, 'index', readdirSync(join(dataDir, 'index'))[0] ?? '');
-}
 
 /** Where the pages of tables begin, in use or not. */
 function pagesIn(file: Buffer, pageBytes: number): number[] {
@@ -47,10 +43,10 @@ function pagesIn(file: Buffer, pageBytes: number): number[] {
 }
 
 /** A copy of the data folder whose file was changed. */
-function changed(which: 'index' | 'log', pageBytes: number, change: (file: Buffer) => void): TemporaryFolder {
+function changed(pageBytes: number, change: (file: Buffer) => void): TemporaryFolder {
   const folder = temporaryFolder();
   cpSync(originalOf(pageBytes), folder.path, { recursive: true });
-  const path = join(folderOf(folder.path, which), 'data.mdb');
+  const path = join(join(folder.path, 'log'), 'data.mdb');
   const file = readFileSync(path);
   change(file);
   writeFileSync(path, file);
@@ -65,10 +61,8 @@ async function createEnvironment(path: string, pageSize: number): Promise<void> 
 
 async function fill(dataDir: string, pageBytes: number): Promise<void> {
   ensureMeta(dataDir, 'n1');
-  await createEnvironment(folderOf(dataDir, 'log'), pageBytes);
-  await open(dataDir).close();
-  await createEnvironment(folderOf(dataDir, 'index'), pageBytes);
-  const store = open(dataDir);
+  await createEnvironment(join(dataDir, 'log'), pageBytes);
+  const store = await open(dataDir);
   // Enough for pages above others.
   const plain = counters(1, RECORDS).map((counter) => frame(counter, `${counter} `.repeat(20)));
   const keyed = counters(1, RECORDS).map((counter) => frameOf(counter, 'v', { key: `key ${counter % 300}` }));
@@ -85,21 +79,19 @@ afterAll(() => {
 });
 
 test.each(PAGE_SIZES)(
-  `index: after the loss of any page it is rebuilt with all records (pageBytes=%d, MENDLOG_PAGES_SEED=${SEED})`,
+  `log: the loss of any page of a table costs no record (pageBytes=%d)`,
   async (pageBytes) => {
-    const sound = open(originalOf(pageBytes));
+    const sound = await open(originalOf(pageBytes));
     const expected = heldIn(sound);
     await sound.close();
-    const pages = pagesIn(
-      readFileSync(join(folderOf(originalOf(pageBytes), 'index'), 'data.mdb')),
-      pageBytes,
-    );
-    const step = Math.min(4, Math.floor(pages.length / 4));
-    const some = pages.filter((_, i) => i % step === SEED % step);
+    const pages = pagesIn(readFileSync(join(join(originalOf(pageBytes), 'log'), 'data.mdb')), pageBytes);
+    const original = readFileSync(join(originalOf(pageBytes), 'log/data.mdb'));
+    // All but the page that names the tables.
+    const some = pages.filter((at) => !original.subarray(at, at + pageBytes).includes('blocks copy'));
     expect(some.length).toBeGreaterThan(3);
     for (const at of some) {
-      using folder = changed('index', pageBytes, (file) => file.fill(0, at, at + pageBytes));
-      const store = open(folder.path);
+      using folder = changed(pageBytes, (file) => file.fill(0, at, at + pageBytes));
+      const store = await open(folder.path);
       expect({ at, held: heldIn(store) }).toEqual({ at, held: expected });
       await store.close();
     }
@@ -107,26 +99,24 @@ test.each(PAGE_SIZES)(
   TIMEOUT_MS,
 );
 
-test.each(
-  PAGE_SIZES.flatMap((pageBytes) => (['index', 'log'] as const).map((which) => [which, pageBytes] as const)),
-)(
-  `%s: a store opens whatever changes in a page, and goes on (pageBytes=%d, changes=${CHANGES}, MENDLOG_PAGES_SEED=${SEED})`,
-  async (which, pageBytes) => {
+test.each(PAGE_SIZES)(
+  `log: a store opens whatever changes in a page, and goes on (pageBytes=%d, changes=${CHANGES}, MENDLOG_PAGES_SEED=${SEED})`,
+  async (pageBytes) => {
     const numbers = seededNumbers(SEED);
     const draw = (below: number) => Math.floor((numbers() / 2 ** 32) * below);
     for (let i = 0; i < CHANGES; i++) {
-      using folder = changed(which, pageBytes, (file) => {
+      using folder = changed(pageBytes, (file) => {
         const pages = pagesIn(file, pageBytes);
         const at = pages[draw(pages.length)] ?? 0;
         const bytes = i % 2 === 0 ? 1 : 512;
         const from = at + bytes * draw(pageBytes / bytes);
         for (let j = 0; j < bytes; j++) file[from + j] = draw(256);
       });
-      const store = open(folder.path);
+      const store = await open(folder.path);
       await store.verify();
       expect(await store.apply([groupOf('new', [frame(1)])], [])).toMatchObject({ added: 1 });
       await store.close();
-      const again = open(folder.path);
+      const again = await open(folder.path);
       expect(framesOf(again, 'new')).toHaveLength(1);
       await again.close();
     }
@@ -135,8 +125,8 @@ test.each(
 );
 
 test('log: what keeps LMDB from opening it, and is no damage, ends as that error, and nothing is set aside', async () => {
-  using folder = changed('log', 4096, () => {});
-  const path = folderOf(folder.path, 'log');
+  using folder = changed(4096, () => {});
+  const path = join(folder.path, 'log');
   // Another program has the environment open, and the file that the two share says something else.
   const program = `
     import { open } from 'lmdb';
@@ -153,7 +143,7 @@ test('log: what keeps LMDB from opening it, and is no damage, ends as that error
     await once(createInterface(other.stdout), 'line');
     const lock = readFileSync(join(path, 'lock.mdb'));
     writeFileSync(join(path, 'lock.mdb'), lock.fill(0xff, 0, 8));
-    expect(() => open(folder.path)).toThrow(
+    await expect(open(folder.path)).rejects.toThrow(
       expect.objectContaining({ code: 'BAD_CONFIG', message: expect.stringMatching(/cannot use .*: MDB_/) }),
     );
     expect(existsSync(join(folder.path, 'set-aside'))).toBe(false);
@@ -161,7 +151,7 @@ test('log: what keeps LMDB from opening it, and is no damage, ends as that error
     other.kill('SIGKILL');
     await once(other, 'exit');
   }
-  const store = open(folder.path);
+  const store = await open(folder.path);
   expect(framesOf(store, 'plain')).toHaveLength(RECORDS);
   await store.close();
 });

@@ -7,8 +7,6 @@ test('environment: what is being committed when it is closed is there afterwards
   using folder = temporaryFolder();
   const opened = () => {
     const environment = new Environment(folder.path, {
-      lmdb: {},
-      afterFailure: 'kept',
       touch: () => undefined,
     });
     return { environment, table: environment.table<string, string>({ name: 'colours' }) };

@@ -1,7 +1,7 @@
 // What a store does when a partition moves away from it or to it, also across a crash.
+
 import { appendKey, VERSION_LOWEST } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import type { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
 import { eventually } from '../../support/eventually.js';
 import { counters, frame, frameOf, groupOf } from '../../support/records.js';
 import { TestStore } from '../../support/test-store.js';
@@ -39,8 +39,7 @@ test('discarded partitions free their space in the background, while writes and 
   const frames = counters(1, 1000).map((counter) => frame(counter, 'x'.repeat(500)));
   for (const name of [...names, 'kept']) await store.apply([groupOf(name, frames)], []);
   await store.cleaned();
-  const storedBytes = () =>
-    Object.values((store as LmdbStore).storedBytes).reduce((sum, bytes) => sum + bytes);
+  const storedBytes = () => Object.values(store.storedBytes).reduce((sum, bytes) => sum + bytes);
   const before = storedBytes();
   for (const name of names) await store.handover?.discard(name);
   await store.trim('kept', 10);

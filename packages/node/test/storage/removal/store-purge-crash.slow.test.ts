@@ -1,14 +1,14 @@
 // A process is killed with SIGKILL while it deletes and purges. No deleted key comes back, with the existing
 // index or a rebuilt one. MENDLOG_CRASH_ROUNDS sets the number of kills.
+
 import { once } from 'node:events';
-import { readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { decodeFrame } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import type { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
 import { frame, frameOf, groupOf } from '../../support/records.js';
 import { seededNumbers } from '../../support/seeded-bytes.js';
+import { spoilIndex } from '../../support/spoil-frame.js';
 import { forkStore } from '../../support/store-child.js';
 import { expectDigestsOf, framesOf } from '../../support/store-digests.js';
 import { openStore } from '../../support/test-store.js';
@@ -69,9 +69,7 @@ class Story {
 
   /** Opens the store and compares. The outcome found for the operation in flight is expected from then on. */
   async check(dataDir: string, overNewIndex: boolean): Promise<void> {
-    if (overNewIndex)
-      for (const name of readdirSync(join(dataDir, 'index')))
-        rmSync(join(dataDir, 'index', name), { recursive: true });
+    if (overNewIndex) spoilIndex(dataDir);
     const store: LmdbStore = openStore(dataDir);
     try {
       await store.cleaned();

@@ -1,17 +1,12 @@
 // A purge in the store on LMDB: nothing that a tombstone had deleted comes back, though it lies in the log, whatever
 // becomes of the index, of the process and of the folder.
 
-import { readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { MendlogError, putKey } from '@mendlog/core';
 import { describe, expect, test, vi } from 'vitest';
 import { readMeta, writeMeta } from '../../../src/storage/data-dir/meta-file.js';
-import { VersionIndex } from '../../../src/storage/index/version-index.js';
-import { ArrivalLog } from '../../../src/storage/log/arrival-log.js';
-import { Compaction } from '../../../src/storage/removal/compaction.js';
-import type { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
+import { Journal } from '../../../src/storage/engine/journal/journal.js';
 import { counters, frame, frameOf, groupOf } from '../../support/records.js';
-import { spoilFrame } from '../../support/spoil-frame.js';
+import { spoilFrame, spoilIndex } from '../../support/spoil-frame.js';
 import { expectDigestsOf, framesOf, hex, UNBOUNDED } from '../../support/store-digests.js';
 import { TestStore } from '../../support/test-store.js';
 
@@ -40,8 +35,7 @@ async function fill({
 
 async function loseTheIndex(opened: TestStore): Promise<void> {
   await opened.reopen(() => {
-    const index = join(opened.dataDir, 'index');
-    for (const name of readdirSync(index)) rmSync(join(index, name), { recursive: true });
+    spoilIndex(opened.dataDir);
   });
   await opened.store.cleaned();
 }
@@ -54,13 +48,13 @@ async function expectPurged(opened: TestStore, held: readonly Uint8Array[]): Pro
     expect(framesOf(opened.store, 'orders').map(hex), when).toEqual(held.map(hex));
     expectDigestsOf(opened.store, 'orders', held);
     expect(opened.store.keyStates('orders', [putKey('k')]), when).toEqual(['absent']);
-    expect((await (opened.store as LmdbStore).verify()).findings, when).toEqual([]);
+    expect((await opened.store.verify()).findings, when).toEqual([]);
   }
 }
 
 describe('purge', () => {
   test('purge: deleted records stay deleted after an index rebuild, though their entries are live', async () => {
-    await using opened = new TestStore();
+    await using opened = new TestStore({ compresses: false });
     const { held, above, deletedAt } = await fill(opened);
     await opened.store.fence('orders', deletedAt, 0);
     await opened.store.purge('orders', deletedAt);
@@ -68,7 +62,7 @@ describe('purge', () => {
   });
 
   test('purge: a replica that had no part in the proof drops what lies in its log too', async () => {
-    await using opened = new TestStore();
+    await using opened = new TestStore({ compresses: false });
     const { held, above, deletedAt } = await fill(opened);
     await opened.store.purge('orders', deletedAt);
     await expectPurged(opened, above);
@@ -79,11 +73,11 @@ describe('purge', () => {
     await opened.store.apply([groupOf('orders', [put(1, 'k')])], [], { purgedTo: deletedAt });
     await loseTheIndex(opened);
     expect(framesOf(opened.store, 'orders').map(hex)).toEqual([put(1, 'k'), ...held, ...above].map(hex));
-    expect((await (opened.store as LmdbStore).verify()).findings).toEqual([]);
+    expect((await opened.store.verify()).findings).toEqual([]);
   });
 
   test('purge: an append that a dropped retry had superseded stays away, though its counter is above', async () => {
-    await using opened = new TestStore();
+    await using opened = new TestStore({ compresses: false });
     const append = (counter: number, attempt: number) =>
       frameOf(counter, `v${counter}`, { append: { id: new Uint8Array(16).fill(7), attempt } });
     const above = counters(200, 240).map(large);
@@ -94,7 +88,7 @@ describe('purge', () => {
   });
 
   test('purge: a corrupt tombstone is removed with its key', async () => {
-    await using opened = new TestStore();
+    await using opened = new TestStore({ compresses: false });
     const { held, above, deletedAt } = await fill(opened);
     await opened.store.fence('orders', deletedAt, 0);
     await opened.reopen(() => spoilFrame(opened.dataDir, tombstone(deletedAt, 'k'), 28));
@@ -104,7 +98,7 @@ describe('purge', () => {
   });
 
   test('fence: a store that is restored from a backup does not have it', async () => {
-    await using opened = new TestStore();
+    await using opened = new TestStore({ compresses: false });
     const { deletedAt } = await fill(opened);
     await opened.store.fence('orders', 50, 0);
     await opened.store.purge('orders', 50);
@@ -121,102 +115,18 @@ describe('purge', () => {
     });
   });
 
-  test('purge: while a backup is made nothing is purged, and what comes late stays away all the same', async () => {
-    await using opened = new TestStore();
+  test('purge: one that fails changes nothing, and can be repeated', async () => {
+    await using opened = new TestStore({ compresses: false });
     const { held, above, deletedAt } = await fill(opened);
     await opened.store.fence('orders', deletedAt, 0);
-    const isHeld = vi.spyOn(Compaction.prototype, 'isHeld', 'get').mockReturnValue(true);
-    await expect(opened.store.purge('orders', deletedAt)).rejects.toMatchObject({ code: 'OVERLOADED' });
-    isHeld.mockRestore();
-    const late = await opened.store.apply([groupOf('orders', [put(41, 'k'), put(1, 'new')])], [], 'repair');
-    expect(late).toMatchObject({ added: 0, purged: [{ partition: 'orders' }] });
-    expect(opened.store.summary('orders')).toMatchObject({ purgedTo: 0 });
+    const failure = new MendlogError('DISK_FAILED', 'the disk fails, says the test');
+    using _ = vi.spyOn(Journal.prototype, 'write').mockRejectedValueOnce(failure);
+    await expect(opened.store.purge('orders', deletedAt)).rejects.toBe(failure);
+    await loseTheIndex(opened);
+    expect(framesOf(opened.store, 'orders').map(hex)).toEqual(
+      [...held, tombstone(deletedAt, 'k'), ...above].map(hex),
+    );
     await opened.store.purge('orders', deletedAt);
     await expectPurged(opened, [...held, ...above]);
   });
-
-  test('purge: one that failed, and that another commit has written, is done whole by the next one', async () => {
-    const failure = new MendlogError('DISK_FULL', 'the disk is full, says the test');
-    for (let failing = 1; ; failing++) {
-      await using opened = new TestStore();
-      const { above, deletedAt } = await fill(opened);
-      const { commit } = ArrivalLog.prototype;
-      let commits = 0;
-      const spy = vi.spyOn(ArrivalLog.prototype, 'commit').mockImplementation(async function (
-        this: ArrivalLog,
-        write,
-        bytes,
-      ) {
-        if (++commits !== failing) return await commit.call(this, write, bytes);
-        await opened.store.trim('orders', 1);
-        throw failure;
-      });
-      const outcome = await opened.store.purge('orders', deletedAt).catch((cause: unknown) => cause);
-      spy.mockRestore();
-      if (outcome === undefined) {
-        expect(failing).toBeGreaterThan(1);
-        return;
-      }
-      expect(outcome).toBe(failure);
-      await opened.store.purge('orders', 50);
-      if (opened.store.summary('orders')?.purgedTo === 50) await opened.store.purge('orders', deletedAt);
-      await expectPurged(opened, above);
-    }
-  });
-
-  test.each(['log', 'index'] as const)(
-    'purge: wherever a commit fails nothing comes back, and it is made again (commits to the %s)',
-    async (which) => {
-      const failure = new MendlogError('DISK_FULL', 'the disk is full, says the test');
-      for (let failing = 1; ; failing++) {
-        await using opened = new TestStore();
-        const { held, above, deletedAt } = await fill(opened);
-        await opened.store.fence('orders', deletedAt, 0);
-        let commits = 0;
-        const fails = () => ++commits === failing;
-        const spy =
-          which === 'log'
-            ? failingCommit(ArrivalLog.prototype, fails, failure)
-            : failingRemoval(fails, failure);
-        const outcome = await opened.store.purge('orders', deletedAt).then(
-          () => 'purged',
-          (cause: unknown) => cause,
-        );
-        spy.mockRestore();
-        if (outcome === 'purged') {
-          expect(failing).toBeGreaterThan(1);
-          await expectPurged(opened, [...held, ...above]);
-          return;
-        }
-        expect(outcome).toBe(failure);
-        // As after a crash: the tombstone is there or gone, what it had deleted is gone.
-        await loseTheIndex(opened);
-        const there = framesOf(opened.store, 'orders').map(hex);
-        expect(
-          [above, [tombstone(deletedAt, 'k'), ...above]].map((frames) => [...held, ...frames].map(hex)),
-        ).toContainEqual(there);
-        await opened.store.purge('orders', deletedAt);
-        await expectPurged(opened, [...held, ...above]);
-      }
-    },
-  );
 });
-
-function failingCommit(prototype: ArrivalLog, fails: () => boolean, failure: Error) {
-  const { commit } = prototype;
-  return vi.spyOn(prototype, 'commit').mockImplementation(async function (this: ArrivalLog, write, bytes) {
-    if (fails()) throw failure;
-    await commit.call(this, write, bytes);
-  });
-}
-
-function failingRemoval(fails: () => boolean, failure: Error) {
-  const { purge } = VersionIndex.prototype;
-  return vi.spyOn(VersionIndex.prototype, 'purge').mockImplementation(async function (
-    this: VersionIndex,
-    ...call
-  ) {
-    if (fails()) throw failure;
-    return await purge.apply(this, call);
-  });
-}

@@ -7,6 +7,7 @@ import {
   type BlockEncoding,
   type BlockSource,
   type EncodedBlock,
+  type RareRecords,
   storedBytesOf,
   UNREADABLE,
 } from '../encoding/block-encoding.js';
@@ -21,6 +22,11 @@ import { segmentName } from './segment-files.js';
 /** Whether the caller wants many records of a block, or only a few or their hashes. */
 export type Access = 'scan' | 'point';
 
+export interface BlockFilters {
+  readonly common: Uint8Array;
+  readonly rare: Uint8Array | undefined;
+}
+
 const ENCODINGS = new Map([RAW_ENCODING, BROTLI_ENCODING].map((encoding) => [encoding.version, encoding]));
 /** The memory of a cache entry beside its bytes. */
 const ENTRY_BYTES = 800;
@@ -30,7 +36,7 @@ export class BlockReader {
   readonly #files: Files;
   readonly #decoded: LruCache<number, BlockContents>;
   readonly #opened: LruCache<number, BlockContents>;
-  readonly #filters: LruCache<number, Uint8Array>;
+  readonly #rare: LruCache<number, RareRecords>;
   /** Spares consecutive records of a block the lookup. */
   #last: { readonly id: number; readonly access: Access; readonly contents: BlockContents } | undefined;
 
@@ -38,7 +44,7 @@ export class BlockReader {
     this.#files = files;
     this.#decoded = new LruCache(cacheBytes);
     this.#opened = new LruCache(cacheBytes);
-    this.#filters = new LruCache(cacheBytes);
+    this.#rare = new LruCache(cacheBytes);
   }
 
   contents(owner: BlockOwner, block: Readonly<Block>, access: Access): BlockContents {
@@ -53,16 +59,25 @@ export class BlockReader {
     return this.#last.contents;
   }
 
-  /** Undefined if it is corrupt. */
-  filter(owner: BlockOwner, block: Readonly<Block>): Uint8Array | undefined {
-    const cached = this.#filters.get(block.id);
-    if (cached !== undefined) return cached;
+  /** Undefined if they are corrupt. */
+  filters(owner: BlockOwner, block: Readonly<Block>): BlockFilters | undefined {
     const { bytes, summary } = storedOf(block);
-    if (summary === undefined || summary.filterBytes === 0) return NO_BYTES;
-    const filter = new Uint8Array(this.#sourceOf(owner, block).read(bytes, summary.filterBytes));
-    if (checksumOf([filter]) !== summary.filterChecksum) return undefined;
-    this.#filters.set(block.id, filter, filter.length + ENTRY_BYTES / 4);
-    return filter;
+    const { filterBytes = 0, filterChecksum = 0, rare } = summary ?? {};
+    const both = new Uint8Array(this.#sourceOf(owner, block).read(bytes, filterBytes));
+    if (checksumOf([both]) !== filterChecksum) return undefined;
+    const rareAt = filterBytes - (rare?.[2] ?? 0);
+    return { common: both.subarray(0, rareAt), rare: rare && both.subarray(rareAt) };
+  }
+
+  /** Undefined if they are corrupt. */
+  rare(owner: BlockOwner, block: Readonly<Block>): RareRecords | undefined {
+    const cached = this.#rare.get(block.id);
+    if (cached !== undefined) return cached;
+    const [bytes = 0, checksum] = storedOf(block).summary?.rare ?? [];
+    const start = this.#sourceOf(owner, block).read(0, bytes);
+    const rare = crc32(start) === checksum ? encodingOf(block).decodeRare?.(start) : undefined;
+    if (rare !== undefined) this.#rare.set(block.id, rare, rare.bytes.length + 2 * ENTRY_BYTES);
+    return rare;
   }
 
   /** The block as it is stored, corrupt or not. Undefined if some of it cannot be read. */
@@ -75,7 +90,7 @@ export class BlockReader {
   evict(id: number): void {
     this.#decoded.delete(id);
     this.#opened.delete(id);
-    this.#filters.delete(id);
+    this.#rare.delete(id);
     this.#last = undefined;
   }
 

@@ -53,6 +53,7 @@ function packStored({ file, offset, encoding, bytes, checksum, summary }: Stored
       summary.times.toMs,
       summary.filterBytes,
       summary.filterChecksum,
+      summary.rare,
     ] as const);
   return [file, offset, encoding, bytes, checksum, packed] as const;
 }
@@ -61,8 +62,8 @@ function unpackStored([file, offset, encoding, bytes, checksum, packed]: ReturnT
   typeof packStored
 >): StoredBlock {
   if (packed === undefined) return { file, offset, encoding, bytes, checksum, summary: undefined };
-  const [rules, fromMs, toMs, filterBytes, filterChecksum] = packed;
-  const summary = { rules, times: { fromMs, toMs }, filterBytes, filterChecksum };
+  const [rules, fromMs, toMs, filterBytes, filterChecksum, rare] = packed;
+  const summary = { rules, times: { fromMs, toMs }, filterBytes, filterChecksum, rare };
   return { file, offset, encoding, bytes, checksum, summary };
 }
 

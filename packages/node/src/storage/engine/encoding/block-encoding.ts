@@ -29,6 +29,14 @@ export interface BlockEncoding {
   decode(encoded: Uint8Array, source: BlockSource): BlockContents;
   /** For an encoding that reads and verifies single records. It also reads what is left of a corrupt block. */
   open?(source: BlockSource): BlockContents;
+  /** Decodes the verified start of a block, which its summary calls rare. */
+  decodeRare?(start: Uint8Array): RareRecords;
+}
+
+/** The records of a block that have a word which few of the others have. A search for errors reads little else. */
+export interface RareRecords extends Frames {
+  /** Ascending. */
+  readonly places: readonly number[];
 }
 
 /** What lets a search skip a block. */
@@ -39,6 +47,8 @@ interface SearchSummary {
   /** The token filter follows the encoded records. 0 if there is none. */
   readonly filterBytes: number;
   readonly filterChecksum: number;
+  /** The size and CRC-32 of the start of the block that has its rare records, and their share at the end of the filter. */
+  readonly rare: readonly [bytes: number, checksum: number, filterBytes: number] | undefined;
 }
 
 export interface BlockFormat {

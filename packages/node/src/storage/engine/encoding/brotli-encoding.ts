@@ -1,12 +1,18 @@
-/** Compressed blocks: predicted headers and whole values in one Brotli stream. Record hashes are not stored. */
+/**
+ * Compressed blocks. Each of two Brotli streams has predicted headers and whole values. Record hashes are not stored.
+ *
+ *   rare records u16 | if any: their frame bytes u32, stream bytes u32, places u16, stream | stream of the others
+ */
 
 import { brotliCompressSync, brotliDecompressSync, constants, crc32 } from 'node:zlib';
-import { frameAppendKeyAt, frameHasKey, itemAt } from '@mendlog/core';
+import { frameAppendKeyAt, frameHasKey, itemAt, joinTimes, LIMITS } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
 import { distinctBytes } from '../../bytes/distinct-bytes.js';
-import type { BlockEncoding, EncodedBlock } from './block-encoding.js';
-import { checksumOf, type Frames } from './frames.js';
+import { viewOf } from '../../bytes/view-of.js';
+import type { BlockEncoding, EncodedBlock, RareRecords } from './block-encoding.js';
+import { checksumOf, type Frames, totalBytes } from './frames.js';
 import { joinHeaders, splitBytesMax, splitHeaders } from './header-prediction.js';
+import { interleave, separate } from './rare-records.js';
 import { buildFilter, SUMMARY_RULES } from './token-filter.js';
 
 const PARAMS = { [constants.BROTLI_PARAM_QUALITY]: 3, [constants.BROTLI_PARAM_LGWIN]: 17 };
@@ -18,21 +24,26 @@ const PUT_SHARE_MAX = 1 / 8;
 const SAMPLE_BYTES = 256;
 const DISTINCT_MAX = 128;
 
+const COUNT_BYTES = 2;
+const PLACES_AT = COUNT_BYTES + 8;
+
 const matcher = loadMatcher();
 
 export const BROTLI_ENCODING: BlockEncoding = {
   version: 2,
 
   decode(encoded, { records, frameBytes }) {
-    const maxOutputLength = splitBytesMax(records, frameBytes);
-    const chunkSize = maxOutputLength + constants.Z_MIN_CHUNK;
-    const all = joinHeaders(
-      brotliDecompressSync(encoded, { maxOutputLength, chunkSize }),
-      records,
-      frameBytes,
+    const rare = viewOf(encoded).getUint16(0) === 0 ? undefined : decodeRare(encoded);
+    const common = inflate(
+      encoded.subarray(rare?.end ?? COUNT_BYTES),
+      records - (rare?.ends.length ?? 0),
+      frameBytes - (rare?.bytes.length ?? 0),
     );
+    const all = rare === undefined ? common : interleave(common, rare);
     return { all, frame: (place) => itemAt(all, place) };
   },
+
+  decodeRare,
 };
 
 export function isWorthCompressing(frames: Frames): boolean {
@@ -48,19 +59,66 @@ export function isWorthCompressing(frames: Frames): boolean {
 /** Takes about a millisecond per block, so a node calls it in a worker thread. */
 export function compressBlocks(blocks: readonly Frames[]): EncodedBlock[] {
   return blocks.map((frames) => {
-    const split = splitHeaders(frames);
-    const params = { ...PARAMS, [constants.BROTLI_PARAM_SIZE_HINT]: split.length };
-    // A copy, because the output is a view of a larger buffer.
-    const body = new Uint8Array(brotliCompressSync(split, { params }));
-    const { tokens, times } = matcher.summarize(frames, { findsRare: false });
-    const filter = buildFilter(tokens, frames.bytes.length);
+    const common = matcher.summarize(frames, { findsRare: true });
+    const [others, rare] = common.isRare.includes(1) ? separate(frames, common.isRare) : [frames];
+    const ofRare = rare && matcher.summarize(rare, { findsRare: false });
+    const head = rare === undefined ? new Uint8Array(COUNT_BYTES) : encodeRare(rare);
+    const body = [head, deflate(others)];
+    const filters = [common, ...(ofRare ? [ofRare] : [])].map(({ tokens }) =>
+      buildFilter(tokens, frames.bytes.length),
+    );
     const summary = {
       rules: SUMMARY_RULES,
-      times,
-      filterBytes: filter.length,
-      filterChecksum: checksumOf([filter]),
+      times: ofRare === undefined ? common.times : joinTimes(common.times, ofRare.times),
+      filterBytes: totalBytes(filters),
+      filterChecksum: checksumOf(filters),
+      rare: filters[1] && ([head.length, crc32(head), filters[1].length] as const),
     };
-    const format = { encoding: BROTLI_ENCODING.version, bytes: body.length, checksum: crc32(body), summary };
-    return { format, chunks: [body, filter] };
+    const format = {
+      encoding: BROTLI_ENCODING.version,
+      bytes: totalBytes(body),
+      checksum: checksumOf(body),
+      summary,
+    };
+    // One copy, because the parts are views of larger buffers.
+    return { format, chunks: [new Uint8Array(Buffer.concat([...body, ...filters]))] };
   });
+}
+
+function encodeRare(rare: RareRecords): Uint8Array {
+  const stream = deflate(rare);
+  const head = Buffer.allocUnsafe(PLACES_AT + 2 * rare.places.length);
+  head.writeUInt32BE(
+    stream.length,
+    head.writeUInt32BE(rare.bytes.length, head.writeUInt16BE(rare.places.length)),
+  );
+  for (const [i, place] of rare.places.entries()) head.writeUInt16BE(place, PLACES_AT + 2 * i);
+  return Buffer.concat([head, stream]);
+}
+
+function decodeRare(encoded: Uint8Array): RareRecords & { readonly end: number } {
+  const view = new DataView(encoded.buffer, encoded.byteOffset, encoded.length);
+  const places: number[] = [];
+  for (let i = 0; i < view.getUint16(0); i++) places.push(view.getUint16(PLACES_AT + 2 * i));
+  const start = PLACES_AT + 2 * places.length;
+  const end = start + view.getUint32(COUNT_BYTES + 4);
+  const { bytes, ends } = inflate(
+    encoded.subarray(start, end),
+    places.length,
+    Math.min(view.getUint32(COUNT_BYTES), LIMITS.messageBytesMax),
+  );
+  return { bytes, ends, places, end };
+}
+
+function deflate(frames: Frames): Uint8Array {
+  const split = splitHeaders(frames);
+  return brotliCompressSync(split, {
+    params: { ...PARAMS, [constants.BROTLI_PARAM_SIZE_HINT]: split.length },
+  });
+}
+
+function inflate(stream: Uint8Array, records: number, frameBytes: number): Frames {
+  const maxOutputLength = splitBytesMax(records, frameBytes) + 1;
+  const chunkSize = maxOutputLength + constants.Z_MIN_CHUNK;
+  return joinHeaders(brotliDecompressSync(stream, { maxOutputLength, chunkSize }), records, frameBytes);
 }

@@ -47,18 +47,27 @@ export function plainView({ buffer, byteOffset, length }: Uint8Array): Uint8Arra
 
 /** The frames may be a view of the slices. */
 export function joinSlices(slices: readonly FrameSlice[]): HashedFrames {
+  const { bytes, ends } = joinFrames(slices);
+  return {
+    bytes,
+    ends,
+    tags: joinChunks(
+      slices.map(({ frames, from, to }) => frames.tags.subarray(from * TAG_BYTES, to * TAG_BYTES)),
+    ),
+  };
+}
+
+export function joinFrames(slices: readonly { frames: Frames; from: number; to: number }[]): Frames {
   const ends = new Uint32Array(slices.reduce((sum, { from, to }) => sum + to - from, 0));
-  const tags = uninitialized(ends.length * TAG_BYTES);
   const chunks: Uint8Array[] = [];
   let [place, end] = [0, 0];
   for (const { frames, from, to } of slices) {
     const start = itemStart(frames, from);
-    tags.set(frames.tags.subarray(from * TAG_BYTES, to * TAG_BYTES), place * TAG_BYTES);
     for (let i = from; i < to; i++) ends[place++] = end + (frames.ends[i] as number) - start;
     end += itemStart(frames, to) - start;
     chunks.push(frames.bytes.subarray(start, itemStart(frames, to)));
   }
-  return { bytes: chunks.length === 1 ? (chunks[0] as Uint8Array) : joinChunks(chunks), ends, tags };
+  return { bytes: chunks.length === 1 ? (chunks[0] as Uint8Array) : joinChunks(chunks), ends };
 }
 
 function joinChunks(chunks: readonly Uint8Array[]): Uint8Array {

@@ -71,6 +71,8 @@ export class StoreState implements PartitionContext {
   readonly uncleaned = new Set<Partition>();
   /** For ChangeTracking. */
   readonly changedNames = new Set<string>();
+  /** The index is wrong, although its rows are intact. */
+  needsRebuild = false;
   readonly #unsaved = new Set<Partition>();
   readonly #storeRows: Rows<string, StoreRow>;
   readonly #partitionRows: Rows<number, PartitionRow>;

@@ -60,6 +60,8 @@ export class Journal {
     const { files, pageBytes } = this.#options;
     if (this.#shrinking !== undefined) await this.#shrinking;
     const file = this.#nextFile();
+    // While the disk fails, only the first commit has an unknown outcome.
+    if (this.#isInDoubt) await files.write(file.name, file.end, zeros(pageBytes));
     const chunks = encodeCommit(this.#sequence + 1, commands, this.#options);
     const end = file.end + totalBytes(chunks);
     const bytesMin = end + pageBytes * (hasRecords ? SPARE_PAGES : 1);

@@ -1,10 +1,12 @@
 /** Verifies everything on disk in small steps: every row, then every block and the digests of its records. */
 
 import type { IntegrityFinding, IntegrityStep } from '@mendlog/core';
-import { type Block, liveRecords, versionOf } from '../blocks/block.js';
+import { type Block, hasPutKey, liveRecords, versionOf } from '../blocks/block.js';
 import { SUMMARY_RULES } from '../encoding/token-filter.js';
+import { addSum, type DigestSum } from '../index/digest-sum.js';
 import { segmentOf } from '../index/digest-tree.js';
 import type { Partition } from '../index/partition.js';
+import { keyNameOf } from '../index/put-rows.js';
 import { frameOf, recordsOfSegment } from '../index/records.js';
 import type { StoreState } from '../index/store-state.js';
 import type { Database } from '../ports/database.js';
@@ -28,9 +30,39 @@ export function* scrubSteps(state: StoreState): Generator<IntegrityStep> {
     const { lastPosition } = partition.row;
     for (const [id, block] of partition.blocks.entries(0)) {
       if (id > lastPosition) break;
-      yield scrubBlock(state, partition, block);
+      const step = scrubBlock(state, partition, block);
+      if (step.findings.some(({ kind }) => kind === 'index') || !isIndexed(partition, block))
+        return yield wrongIndex(state, partition);
+      yield step;
     }
+    if (!hasRightRoot(partition)) return yield wrongIndex(state, partition);
   }
+}
+
+/** No checksum reveals a row that is missing. */
+function isIndexed(partition: Partition, block: Readonly<Block>): boolean {
+  return liveRecords(block, partition.visible).every((record) => {
+    if (partition.digests.segments.get(segmentOf(record.counter))?.blocks.includes(block.id) !== true)
+      return false;
+    const frame = hasPutKey(record.run) ? frameOf(partition, record, 'scan') : undefined;
+    return frame === undefined || partition.puts.get(keyNameOf(frame)) !== undefined;
+  });
+}
+
+function hasRightRoot({ digests, row }: Partition): boolean {
+  const excess: DigestSum = [...row.root];
+  for (const [, { sum }] of digests.spans.entries(0)) addSum(excess, sum, -1);
+  return excess.every((number) => number === 0);
+}
+
+function wrongIndex(state: StoreState, { row }: Partition): IntegrityStep {
+  state.needsRebuild = true;
+  state.tables.corruption(TABLES.segments.copies[0]);
+  return {
+    records: 0,
+    bytes: 0,
+    findings: [{ kind: 'index', what: `the index of ${row.name} does not match its blocks` }],
+  };
 }
 
 /** Returns whether all rows are intact. */
@@ -66,7 +98,7 @@ function scrubBlock(state: StoreState, partition: Partition, block: Readonly<Blo
   if (block.stored !== undefined) {
     const isIntact =
       reader.contents(partition, block, 'scan').all !== undefined &&
-      reader.filter(partition, block) !== undefined;
+      reader.filters(partition, block) !== undefined;
     if (!isIntact || (block.stored.summary?.rules ?? SUMMARY_RULES) !== SUMMARY_RULES)
       toRewrite.set(block.id, partition);
   }
@@ -79,7 +111,7 @@ function scrubBlock(state: StoreState, partition: Partition, block: Readonly<Blo
       continue;
     findings.push({
       kind: 'index',
-      what: `the digest of segment ${segment} of ${name} was wrong, and is corrected`,
+      what: `the digest of segment ${segment} of ${name} is wrong`,
     });
   }
   return { records: records.length, bytes: block.frameBytes, findings };

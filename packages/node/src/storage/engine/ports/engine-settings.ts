@@ -19,7 +19,7 @@ export interface EngineSettings {
   readonly stepRows: number;
   /** Runs in a row of append keys. Further keys with its prefix get a row each. */
   readonly bucketRunsMax: number;
-  /** For each of the caches: rows, decoded blocks, block directories and filters. */
+  /** For each of the caches: rows, decoded blocks, block directories, rare records and search listings. */
   readonly cacheBytes: number;
   /** Bytes of commands that wait for the journal. */
   readonly queueBytesMax: number;

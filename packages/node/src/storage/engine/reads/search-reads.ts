@@ -7,15 +7,19 @@ import {
   candidatesFor,
   type IndexRange,
   isSameDigest,
+  isSameRow,
   itemAt,
   joinTimes,
+  LruCache,
   type PackedGroup,
   packItems,
   type RequiredTokens,
+  rowCount,
   segmentCounters,
   type TimeWindow,
 } from '@mendlog/core';
 import { type Block, liveRecords } from '../blocks/block.js';
+import type { BlockFilters } from '../blocks/block-reader.js';
 import { mayHaveToken, SUMMARY_RULES } from '../encoding/token-filter.js';
 import { SUM_RECORDS } from '../index/digest-sum.js';
 import { overlapOf } from '../index/digest-tree.js';
@@ -29,33 +33,87 @@ interface Stretch {
 }
 
 interface Candidate {
-  readonly block: Readonly<Block>;
+  readonly id: number;
+  /** Changes when the block is rewritten or loses a record. */
+  readonly revision: number;
   readonly times: TimeWindow;
   readonly counters: { readonly from: number; to: number };
 }
 
-export function searchableRanges(
-  partition: Partition,
-  { level, index, digest }: AgreedRow,
-  tokens: RequiredTokens,
-): CompressedRange[] {
-  const held = digestRows(partition, level, [{ from: index, to: index }]).get(index);
-  if (!isSameDigest(digest, held)) return [];
-  const hasToken = (token: number, { block }: Candidate): boolean => {
-    const filter = partition.storage.reader.filter(partition, block);
-    return filter === undefined || mayHaveToken(filter, token);
-  };
-  return stretchesOf(partition, countersOfRow(level, index)).map(({ counters, records, blocks }) => {
-    const all = [...blocks.values()];
-    const kept = candidatesFor(tokens, all, (token, left) => left.filter((one) => hasToken(token, one)));
-    const times = all.map((one) => one.times).reduce(joinTimes);
-    return {
-      counters,
-      records,
-      times,
-      blocks: kept.map((one) => readable(partition, one)).sort(latestFirst),
-    };
-  });
+/** The stretches of a row of the digest tree, with the filters of their blocks. */
+interface RowListing {
+  readonly digest: Uint8Array;
+  readonly stretches: readonly (Omit<CompressedRange, 'blocks'> & {
+    readonly candidates: readonly Filtered[];
+  })[];
+  /** A block has changed or turned out corrupt. */
+  isOutdated: boolean;
+}
+
+type Filtered = Candidate & BlockFilters;
+
+const NO_FILTERS: BlockFilters = { common: new Uint8Array(0), rare: undefined };
+/** The memory of a listed block beside its filters. */
+const CANDIDATE_BYTES = 600;
+
+export class SearchReads {
+  /** Rows whose records are all compressed. The digest proves a listing, so the index is not read again. */
+  readonly #listings: LruCache<string, RowListing>;
+
+  constructor(cacheBytes: number) {
+    this.#listings = new LruCache(cacheBytes);
+  }
+
+  ranges(partition: Partition, row: AgreedRow, tokens: RequiredTokens): CompressedRange[] {
+    const listing = this.#listingOf(partition, row);
+    if (listing === undefined) return [];
+    return listing.stretches.map(({ counters, records, times, candidates }) => {
+      const matching = (part: keyof BlockFilters): readonly Filtered[] =>
+        candidatesFor(tokens, candidates, (token, left) =>
+          left.filter((one) => one[part] !== undefined && mayHaveToken(one[part], token)),
+        );
+      const whole = new Set(matching('common'));
+      const blocks = Array.from(
+        new Set([...whole, ...matching('rare')]),
+        (one): CompressedBlock => ({
+          counters: one.counters,
+          times: one.times,
+          read() {
+            const frames = readCandidate(partition, one, whole.has(one));
+            listing.isOutdated ||= frames === undefined;
+            return frames;
+          },
+        }),
+      );
+      return { counters, records, times, blocks: blocks.sort(latestFirst) };
+    });
+  }
+
+  #listingOf(partition: Partition, { level, index, digest }: AgreedRow): RowListing | undefined {
+    const held = digestRows(partition, level, [{ from: index, to: index }]).get(index);
+    if (held === undefined || !isSameDigest(digest, held)) return undefined;
+    const [name, wanted] = [`${partition.id} ${level} ${index}`, countersOfRow(level, index)];
+    const isTrimming =
+      partition.row.cleanedTo < partition.row.trimmedTo && wanted.from <= partition.row.trimmedTo;
+    const cached = this.#listings.get(name);
+    if (cached?.isOutdated === false && !isTrimming && isSameRow(cached.digest, held)) return cached;
+    let [bytes, listed, isOutdated] = [0, 0, false];
+    const stretches = stretchesOf(partition, wanted).map(({ counters, records, blocks }) => {
+      const candidates = Array.from(blocks.values(), ({ id, revision, times, counters }): Filtered => {
+        const filters = partition.storage.reader.filters(partition, partition.blocks.expect(id));
+        // A corrupt filter excludes nothing.
+        const { common, rare } = filters ?? NO_FILTERS;
+        isOutdated ||= filters === undefined;
+        bytes += CANDIDATE_BYTES + common.buffer.byteLength;
+        return { id, revision, times, counters, common, rare };
+      });
+      listed += records;
+      return { counters, records, times: candidates.map((one) => one.times).reduce(joinTimes), candidates };
+    });
+    const listing = { digest: held, stretches, isOutdated };
+    if (listed === rowCount(held)) this.#listings.set(name, listing, bytes);
+    return listing;
+  }
 }
 
 /** Joins the consecutive segments all of whose blocks have a current summary. */
@@ -74,33 +132,47 @@ function stretchesOf({ digests, blocks, row, visible }: Partition, wanted: Index
     for (const block of own) {
       const [known, times] = [stretch.blocks.get(block.id), block.stored?.summary?.times];
       if (known !== undefined) known.counters.to = to;
-      else if (times !== undefined) stretch.blocks.set(block.id, { block, times, counters: { from, to } });
+      else if (times !== undefined)
+        stretch.blocks.set(block.id, {
+          id: block.id,
+          revision: revisionOf(block),
+          times,
+          counters: { from, to },
+        });
     }
   }
   return stretches;
 }
 
-function readable(
+function revisionOf({ stored, deadRecords }: Readonly<Block>): number {
+  return (stored?.checksum ?? -1) + deadRecords * 2 ** 32;
+}
+
+/** Only its rare records, unless `isWhole`. */
+function readCandidate(
   partition: Partition,
-  { block: { id, stored, deadRecords }, counters, times }: Candidate,
-): CompressedBlock {
-  const read = (): PackedGroup | undefined => {
-    const block = partition.blocks.get(id);
-    if (block?.deadRecords !== deadRecords || block.stored?.checksum !== stored?.checksum) return undefined;
-    const { all } = partition.storage.contents(partition, block, 'scan');
-    if (all === undefined) return undefined;
-    const { name } = partition.row;
-    const isWhole =
-      deadRecords === 0 &&
-      block.runs.every((run) => run.counter >= counters.from && run.counter + run.records - 1 <= counters.to);
-    return isWhole
-      ? { partition: name, ...all }
-      : packItems(
-          name,
-          liveRecords(block, counters).map(({ place }) => itemAt(all, place)),
-        );
-  };
-  return { counters, times, read };
+  { id, revision, counters }: Candidate,
+  isWhole: boolean,
+): PackedGroup | undefined {
+  const {
+    storage,
+    row: { name },
+  } = partition;
+  const block = partition.blocks.get(id);
+  if (block === undefined || revisionOf(block) !== revision) return undefined;
+  const rare = isWhole ? undefined : storage.reader.rare(partition, block);
+  const frames = rare ?? storage.contents(partition, block, 'scan').all;
+  if (frames === undefined) return undefined;
+  if (
+    block.deadRecords === 0 &&
+    block.runs.every((run) => run.counter >= counters.from && run.counter + run.records - 1 <= counters.to)
+  )
+    return { partition: name, bytes: frames.bytes, ends: frames.ends };
+  const live = new Set(liveRecords(block, counters).map(({ place }) => place));
+  return packItems(
+    name,
+    [...frames.ends.keys()].filter((i) => live.has(rare?.places[i] ?? i)).map((i) => itemAt(frames, i)),
+  );
 }
 
 function latestFirst(a: CompressedBlock, b: CompressedBlock): number {

@@ -48,7 +48,7 @@ import { digestRows, rangesOfTime } from './digest-reads.js';
 import { type DumpedBlock, dumpBlocks } from './dump.js';
 import { ABSENT_KEY, listPutKeys, readKey } from './key-reads.js';
 import { arrivalsWithin, countTombstones, framesOfVersions, framesWithin, listRange } from './range-reads.js';
-import { searchableRanges } from './search-reads.js';
+import { SearchReads } from './search-reads.js';
 import { readTail } from './tail-reads.js';
 
 const EMPTY_LISTING: Listing = { entries: new Uint8Array(0), truncated: false, trimmedTo: 0, head: 0 };
@@ -60,6 +60,7 @@ export abstract class StoreReads {
   protected abstract readonly state: StoreState;
   /** The same without that check, for what is held in memory. */
   protected abstract readonly lastState: StoreState;
+  #search: { readonly state: StoreState; readonly reads: SearchReads } | undefined;
 
   head(name: string): number {
     return this.lastState.partitions.get(name)?.row.head ?? 0;
@@ -112,7 +113,9 @@ export abstract class StoreReads {
 
   compressedRanges(name: string, row: AgreedRow, tokens: RequiredTokens): CompressedRange[] {
     const partition = this.state.partitions.get(name);
-    return partition === undefined ? [] : searchableRanges(partition, row, tokens);
+    if (this.#search?.state !== this.state)
+      this.#search = { state: this.state, reads: new SearchReads(2 * this.state.settings.cacheBytes) };
+    return partition === undefined ? [] : this.#search.reads.ranges(partition, row, tokens);
   }
 
   list(name: string, range: VersionRange): Listing {

@@ -1,157 +1,15 @@
-// The storage layout: log entries, a rebuildable index, and space reclamation.
-import { cpSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+// What a store does with corrupt records and failed commits, and how much room it takes.
+
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { LIMITS, LISTING_ENTRY_BYTES, MendlogError, packItems } from '@mendlog/core';
-import { partitionKey } from '@mendlog/merkle';
+import { LIMITS, LISTING_ENTRY_BYTES, MendlogError } from '@mendlog/core';
 import { open } from 'lmdb';
 import { describe, expect, test, vi } from 'vitest';
-import { ArrivalLog } from '../../src/storage/log/arrival-log.js';
-import { EntryWriter, LogEntry, planEntries } from '../../src/storage/log/log-entry.js';
-import { counters, frame, frameOf, groupOf } from '../support/records.js';
-import { spoilFrame } from '../support/spoil-frame.js';
+import { Journal } from '../../src/storage/engine/journal/journal.js';
+import { counters, frame, groupOf } from '../support/records.js';
+import { segmentPaths, spoilFrame, spoilIndex } from '../support/spoil-frame.js';
 import { EVERYTHING, expectDigestsOf, framesOf, hex, tagOfFrame } from '../support/store-digests.js';
-import { kernel, secret, TestStore } from '../support/test-store.js';
-
-const writer = new EntryWriter(kernel, 'a store');
-
-/** Groups of records whose values have these lengths. */
-function groupsOf(...lengths: number[][]) {
-  return lengths.map((ofGroup, partitionId) => {
-    const group = packItems(
-      `p${partitionId}`,
-      ofGroup.map((length, i) => frame(i + 1, 'v'.repeat(length))),
-    );
-    return { state: { id: partitionId, tagKey: partitionKey(kernel, secret, group.partition) }, group };
-  });
-}
-
-describe('log entry', () => {
-  test('log entry: what is written is read, group by group', () => {
-    const groups = groupsOf([0, 1, 300], [5000], [1, 2]);
-    const [parts = [], ...more] = planEntries(groups);
-    expect(more).toEqual([]);
-    const entry = new LogEntry(writer.write(parts, 7).bytes);
-    expect(entry.isWhole(writer, 7)).toBe(true);
-    expect([...entry.groups()]).toEqual([
-      { partitionId: 0, from: 0, to: 3 },
-      { partitionId: 1, from: 3, to: 4 },
-      { partitionId: 2, from: 4, to: 6 },
-    ]);
-    expect(hex(entry.frame(3))).toBe(hex(frame(1, 'v'.repeat(5000))));
-    expect(hex(entry.tag(5))).toBe(hex(tagOfFrame('p2', frame(2, 'vv'))));
-    expect([0, 5, 6].map((ordinal) => entry.placeOf(ordinal))).toEqual([0, 5, undefined]);
-  });
-
-  test.each([
-    ['many of one partition', [Array.from({ length: 500 }, () => 256)]],
-    ['one of each of many', Array.from({ length: 300 }, () => [256])],
-    ['tiny ones', [Array.from({ length: 4096 }, () => 0)]],
-    ['one above the target among small ones', [[10, 100_000, 10]]],
-  ])('log entry: batches are cut into entries of four pages, each record once (%s)', (_, lengths) => {
-    const groups = groupsOf(...lengths);
-    const entries = planEntries(groups).map((parts) => writer.write(parts, 7));
-    const frames = entries.flatMap((entry) => {
-      const { bytes } = entry;
-      expect(bytes.length <= 4 * 4096 - 16 || entry.records === 1).toBe(true);
-      return Array.from({ length: entry.records }, (_, place) => hex(entry.frame(place)));
-    });
-    expect(frames).toEqual(
-      groups.flatMap(({ group }) =>
-        Array.from(group.ends, (end, i) => hex(group.bytes.subarray(i === 0 ? 0 : group.ends[i - 1], end))),
-      ),
-    );
-  });
-
-  test('log entry: a rewritten entry keeps the ordinals of the remaining records', () => {
-    const [parts = []] = planEntries(groupsOf([3, 4, 5, 6], [7]));
-    const first = writer.write(parts, 7);
-    // The second frame is corrupt, and keeps its original hash.
-    first.frame(1).set([0], 27);
-    const entry = writer.rewrite(
-      first,
-      [
-        { partitionId: 0, places: [1, 3] },
-        { partitionId: 1, places: [4] },
-      ],
-      7,
-    );
-    expect(entry.isWhole(writer, 7)).toBe(true);
-    expect([0, 1, 2].map((place) => entry.ordinal(place))).toEqual([1, 3, 4]);
-    expect([0, 1, 2, 3, 4].map((ordinal) => entry.placeOf(ordinal))).toEqual([undefined, 0, undefined, 1, 2]);
-    for (const [place, ordinal] of [1, 3, 4].entries()) {
-      expect(hex(entry.frame(place))).toBe(hex(first.frame(ordinal)));
-      expect(hex(entry.tag(place))).toBe(hex(first.tag(ordinal)));
-      expect(entry.version(place)).toEqual(first.version(ordinal));
-    }
-  });
-
-  test('log entry: every change of a byte before the frames, every cut and every tail shows', () => {
-    const [parts = []] = planEntries(groupsOf([3, 4], [5]));
-    const { bytes } = writer.write(parts, 7);
-    const frameBytes = parts.reduce((sum, { of }) => sum + of.group.bytes.length, 0);
-    const isSound = (changed: Uint8Array) => {
-      try {
-        const entry = new LogEntry(changed);
-        return [...entry.groups()].length > 0 && entry.isWhole(writer, 7);
-      } catch (thrown) {
-        expect(thrown).toMatchObject({ code: 'MALFORMED' });
-        return false;
-      }
-    };
-    expect(isSound(bytes)).toBe(true);
-    for (let at = 0; at < bytes.length - frameBytes; at++) {
-      const changed = bytes.slice();
-      changed[at] = (changed[at] as number) ^ 1;
-      expect({ at, sound: isSound(changed) }).toEqual({ at, sound: false });
-    }
-    for (let length = 0; length < bytes.length; length++)
-      expect(isSound(bytes.subarray(0, length))).toBe(false);
-    expect(isSound(Buffer.concat([bytes, Buffer.from([0])]))).toBe(false);
-    expect(new LogEntry(bytes).isWhole(new EntryWriter(kernel, 'another store'), 7)).toBe(false);
-    for (const arrival of [6, 7 + 2 ** 40]) expect(new LogEntry(bytes).isWhole(writer, arrival)).toBe(false);
-  });
-});
-
-describe('index', () => {
-  test.each([
-    ['missing', (path: string) => rmSync(path, { recursive: true })],
-    [
-      'of another log',
-      (path: string, other: string) => {
-        rmSync(path, { recursive: true });
-        cpSync(other, path, { recursive: true });
-      },
-    ],
-    [
-      'no database',
-      (path: string) => writeFileSync(join(path, readdirSync(path)[0] ?? '', 'data.mdb'), 'x'.repeat(9000)),
-    ],
-  ])('index: one that is %s is rebuilt from the log', async (_, spoil) => {
-    await using opened = new TestStore();
-    await using other = new TestStore();
-    await other.store.apply([groupOf('others', [frame(1)]), groupOf('orders', [frame(9)])], []);
-    const frames = counters(1, 600).map((counter) => frame(counter, `v${counter}`));
-    for (let from = 0; from < frames.length; from += 50) {
-      await opened.store.apply(
-        [groupOf('orders', frames.slice(from, from + 50)), groupOf(`p${from}`, [frame(1)])],
-        [],
-      );
-    }
-    await opened.store.trim('orders', 100);
-    await opened.store.cleaned();
-    const partitions = () =>
-      new Map(opened.store.partitions().map((summary) => [summary.partition, summary]));
-    const before = partitions();
-    await opened.store.close();
-    await other.store.close();
-    spoil(join(opened.dataDir, 'index'), join(other.dataDir, 'index'));
-    await opened.reopen();
-    await opened.store.cleaned();
-    expect(partitions()).toEqual(before);
-    expect(framesOf(opened.store, 'orders').map(hex)).toEqual(frames.slice(100).map(hex));
-    expectDigestsOf(opened.store, 'orders', frames.slice(100));
-  });
-});
+import { TestStore } from '../support/test-store.js';
 
 test.each([1, 4])(
   'index: digest rows take at most a hundredth of the values (records=4096, bytes=256, partitions=%d)',
@@ -163,9 +21,8 @@ test.each([1, 4])(
         await opened.store.apply([groupOf(`p${p}`, frames.slice(from, from + 1024))], []);
     await opened.store.cleaned();
     await opened.store.close();
-    const index = join(opened.dataDir, 'index');
-    const env = open({ path: join(index, readdirSync(index)[0] ?? ''), readOnly: true });
-    const rows = env.openDB<Buffer, Buffer>({ name: 'rows', encoding: 'binary', keyEncoding: 'binary' });
+    const env = open({ path: join(opened.dataDir, 'log'), readOnly: true });
+    const rows = env.openDB<Buffer, Buffer>({ name: 'segments', encoding: 'binary', keyEncoding: 'binary' });
     const stats: Record<string, unknown> = { ...rows.getStats() };
     await env.close();
     // Whole pages: a small table fills less than one.
@@ -193,7 +50,7 @@ describe('store: a corrupt record', () => {
       await opened.store.cleaned();
       await opened.store.close();
       spoilFrame(opened.dataDir, frames[16] as Uint8Array, offset);
-      if (index === 'rebuilt') rmSync(join(opened.dataDir, 'index'), { recursive: true });
+      if (index === 'rebuilt') spoilIndex(opened.dataDir);
       await opened.reopen();
       const sound = frames.filter((_, i) => i !== 16).map(hex);
       expect(framesOf(opened.store, 'orders').map(hex)).toEqual(sound);
@@ -205,10 +62,10 @@ describe('store: a corrupt record', () => {
         added: 0,
         trimmed: [],
       });
-      for (const when of ['overlay', 'index', 'restart']) {
+      for (const when of ['journal', 'index', 'restart']) {
         expect(framesOf(opened.store, 'orders').map(hex)).toEqual(frames.map(hex));
         expectDigestsOf(opened.store, 'orders', frames);
-        if (when === 'overlay') await opened.store.cleaned();
+        if (when === 'journal') await opened.store.checkpoint();
         else if (when === 'index') await opened.reopen();
       }
       expect(opened.store.summary('orders')).toMatchObject({ records: 30 });
@@ -233,7 +90,7 @@ describe('store: a corrupt record', () => {
     expect(framesOf(opened.store, 'orders').map(hex)).toEqual([hex(high)]);
   });
 
-  test('store: it is preserved when its entry is rewritten', async () => {
+  test('store: it is preserved when its neighbours are trimmed', async () => {
     await using opened = new TestStore();
     const lasting = frame(1, 'a short value that stays');
     await opened.store.apply(
@@ -247,7 +104,7 @@ describe('store: a corrupt record', () => {
     await opened.store.trim('passing', 1);
     await opened.store.cleaned();
     await opened.store.close();
-    rmSync(join(opened.dataDir, 'index'), { recursive: true });
+    spoilIndex(opened.dataDir);
     await opened.reopen();
     expect(opened.store.list('lasting', EVERYTHING).entries).toHaveLength(LISTING_ENTRY_BYTES);
     expectDigestsOf(opened.store, 'lasting', [lasting]);
@@ -266,13 +123,13 @@ function deferred<Value>(): { promise: Promise<Value>; resolve: (value: Value) =
 describe('store: a commit that fails', () => {
   /** The next commits to the log: how each ends, in the order in which they are made. */
   function commitsEnd(...endings: ('fails' | 'holds' | Promise<'fails' | 'holds'>)[]) {
-    const commit = ArrivalLog.prototype.commit;
-    const spy = vi.spyOn(ArrivalLog.prototype, 'commit');
+    const commit = Journal.prototype.write;
+    const spy = vi.spyOn(Journal.prototype, 'write');
     for (const ending of endings) {
-      spy.mockImplementationOnce(async function (this: ArrivalLog, write) {
+      spy.mockImplementationOnce(async function (this: Journal, ...args) {
         if ((await ending) === 'fails')
-          throw new MendlogError('DISK_FULL', 'the disk is full, says the test');
-        await commit.call(this, write);
+          throw new MendlogError('DISK_FAILED', 'the disk fails, says the test');
+        return await commit.apply(this, args);
       });
     }
     return { [Symbol.dispose]: () => spy.mockRestore() };
@@ -283,7 +140,7 @@ describe('store: a commit that fails', () => {
     const { store } = opened;
     await store.apply([groupOf('orders', [frame(1)])], []);
     const late = deferred<'fails'>();
-    using _ = commitsEnd(late.promise, 'holds');
+    using _ = commitsEnd(late.promise);
     const record = groupOf('orders', [frame(2, 'x')]);
     const outcomes = Promise.allSettled([
       store.apply([record], []),
@@ -291,34 +148,15 @@ describe('store: a commit that fails', () => {
       store.apply([record], []),
     ]);
     late.resolve('fails');
-    expect((await outcomes).map(({ status }) => status)).toEqual(['rejected', 'fulfilled', 'rejected']);
-    const left = [frame(1), frame(3)];
+    expect((await outcomes).map(({ status }) => status)).toEqual(['rejected', 'rejected', 'rejected']);
+    const left = [frame(1)];
     expect(framesOf(store, 'orders').map(hex)).toEqual(left.map(hex));
     expectDigestsOf(store, 'orders', left);
     // It failed once, and no more: nothing of it sticks.
     expect(await store.apply([groupOf('orders', [frame(1)])], [])).toMatchObject({ added: 0, trimmed: [] });
     expect(await store.apply([record], [])).toMatchObject({ added: 1, trimmed: [] });
     await opened.reopen();
-    expectDigestsOf(opened.store, 'orders', [frame(1), frame(2, 'x'), frame(3)]);
-  });
-
-  test('store: a batch whose own records are stored does not say that nothing was', async () => {
-    await using opened = new TestStore();
-    const { store } = opened;
-    const late = deferred<'fails'>();
-    using _ = commitsEnd(late.promise, 'holds');
-    // One record of the second batch gives way to the newer one, which then gets lost.
-    const older = frameOf(4, 'older', { key: 'k' });
-    const outcomes = Promise.allSettled([
-      store.apply([groupOf('orders', [frameOf(9, 'newer', { key: 'k' })])], []),
-      store.apply([groupOf('orders', [older, frame(5)])], []),
-      store.apply([groupOf('orders', [older])], []),
-    ]);
-    late.resolve('fails');
-    expect(await outcomes).toMatchObject(
-      ['DISK_FULL', 'INTERNAL', 'DISK_FULL'].map((code) => ({ status: 'rejected', reason: { code } })),
-    );
-    expect(framesOf(store, 'orders').map(hex)).toEqual([hex(frame(5))]);
+    expectDigestsOf(opened.store, 'orders', [frame(1), frame(2, 'x')]);
   });
 
   test.each(['fails', 'holds'] as const)(
@@ -339,11 +177,11 @@ describe('store: a commit that fails', () => {
       end.resolve(ending);
       await outcome;
       const stays = ending === 'fails' ? low : high;
-      for (const when of ['overlay', 'index', 'restart']) {
+      for (const when of ['journal', 'index', 'restart']) {
         expect(framesOf(opened.store, 'orders').map(hex)).toEqual([hex(stays)]);
         expectDigestsOf(opened.store, 'orders', [stays]);
         expect(opened.store.summary('orders')).toMatchObject({ records: 1, bytes: stays.length });
-        if (when === 'overlay') await opened.store.cleaned();
+        if (when === 'journal') await opened.store.checkpoint();
         else if (when === 'index') await opened.reopen();
       }
     },
@@ -363,7 +201,7 @@ describe('store: a commit that fails', () => {
     );
     {
       using _ = commitsEnd('fails');
-      await expect(store.trim('orders', 5)).rejects.toMatchObject({ code: 'DISK_FULL' });
+      await expect(store.trim('orders', 5)).rejects.toMatchObject({ code: 'DISK_FAILED' });
     }
     expect(framesOf(store, 'orders')).toHaveLength(10);
     // The failed trim leaves no trace: records below it are accepted, and a smaller trim does not revive it.
@@ -376,32 +214,11 @@ describe('store: a commit that fails', () => {
     await opened.reopen();
     expect(opened.store.summary('orders')).toMatchObject({ trimmedTo: 5 });
   });
-
-  test('store: a failed trim that was persisted with later records takes effect with the next trim', async () => {
-    await using opened = new TestStore();
-    const { store } = opened;
-    const late = deferred<'fails'>();
-    {
-      using _ = commitsEnd(late.promise, 'holds', 'fails');
-      const trim = expect(store.trim('orders', 5)).rejects.toMatchObject({ code: 'DISK_FULL' });
-      await new Promise(setImmediate);
-      // The first records of a partition are written with it.
-      await store.apply([groupOf('orders', [frame(6)])], []);
-      late.resolve('fails');
-      await trim;
-      await expect(store.trim('orders', 6)).rejects.toMatchObject({ code: 'DISK_FULL' });
-    }
-    await store.trim('orders', 1);
-    const { trimmedTo, head } = store.summary('orders') ?? {};
-    expect({ trimmedTo, head }).toEqual({ trimmedTo: 5, head: 6 });
-    await opened.reopen();
-    expect(opened.store.summary('orders')).toMatchObject({ trimmedTo: 5, head: 6, records: 1 });
-  });
 });
 
-describe('overlay', () => {
-  test('overlay: where it is full writes wait for the index, and none is lost (limit=1 byte)', async () => {
-    await using opened = new TestStore({ overlayBytesMax: 1 });
+describe('journal', () => {
+  test('journal: where it is full writes wait for a checkpoint, and none is lost', async () => {
+    await using opened = new TestStore({ settings: { checkpointBytes: 4096 } });
     const all = counters(1, 40).map((i) =>
       counters(25 * i - 24, 25 * i).map((counter) => frame(counter, `v${counter}`)),
     );
@@ -417,7 +234,7 @@ describe('store: room', () => {
   const PARTITIONS = ['a', 'b', 'c', 'd'];
 
   test('store: ten times the records that are kept leave a log of a few times their size (partitions=4)', async () => {
-    await using opened = new TestStore();
+    await using opened = new TestStore({ compresses: false });
     const { store, dataDir } = opened;
     const per = KEPT / PARTITIONS.length;
     for (let step = 1; step <= 20; step++) {
@@ -431,23 +248,25 @@ describe('store: room', () => {
         );
       }
       for (const name of PARTITIONS) await store.trim(name, Math.max(0, (step * per) / 2 - per));
-      await store.cleaned();
+      await store.checkpoint();
     }
     const kept = PARTITIONS.reduce((sum, name) => sum + framesOf(store, name).length, 0);
     expect(kept).toBe(KEPT);
     const keptBytes = KEPT * frame(1, VALUE).length;
-    const logBytes = statSync(join(dataDir, 'log/data.mdb')).size;
+    const logBytes = [join(dataDir, 'log/data.mdb'), ...segmentPaths(dataDir)].reduce(
+      (sum, path) => sum + statSync(path).size,
+      0,
+    );
     expect(logBytes / keptBytes).toBeLessThan(4);
   });
 
-  test('store: the map grows by itself, to many times what it began with (written=64 MiB)', async () => {
+  test('store: large records go to files, and LMDB stays small (written=64 MiB)', async () => {
     await using opened = new TestStore();
     const mapBytes = () => statSync(join(opened.dataDir, 'log/data.mdb')).size;
-    const atFirst = mapBytes();
     const value = 'v'.repeat(LIMITS.valueBytesMax / 2);
     const written = counters(1, 128).map((counter) => frame(counter, value));
     for (const bytes of written) await opened.store.apply([groupOf('orders', [bytes])], []);
-    expect(mapBytes()).toBeGreaterThan(16 * atFirst);
+    expect(mapBytes()).toBeLessThan(1e6);
     await opened.reopen();
     for (const [i, bytes] of written.entries()) {
       const read = opened.store.read('orders', { counter: i + 1 });
@@ -455,7 +274,7 @@ describe('store: room', () => {
     }
   });
 
-  test('store: mostly dead entries are rewritten, and live records are kept (partitions=2)', async () => {
+  test('store: a trim keeps the records that were written in between (partitions=2)', async () => {
     await using opened = new TestStore();
     const lasting = counters(1, 500).map((counter) => frame(counter, `lasting ${counter}`));
     const passing = counters(1, 500).map((counter) => frame(counter, VALUE));
@@ -473,16 +292,15 @@ describe('store: room', () => {
       expectDigestsOf(opened.store, 'lasting', lasting);
       if (when === 'before') await opened.reopen();
     }
-    // Rebuild the index from the rewritten entries.
     await opened.store.close();
-    rmSync(join(opened.dataDir, 'index'), { recursive: true });
+    spoilIndex(opened.dataDir);
     await opened.reopen();
     expect(framesOf(opened.store, 'lasting').map(hex)).toEqual(lasting.map(hex));
     expect(opened.store.summary('passing')).toMatchObject({ records: 0, trimmedTo: 500 });
   });
 });
 
-test('store: a page is bounded by its records and its bytes also where the overlay holds it', async () => {
+test('store: a page is bounded by its records and its bytes also where the journal holds it', async () => {
   await using opened = new TestStore();
   const { store } = opened;
   const frames = counters(1, 100).map((counter) => frame(counter, 'v'.repeat(100)));

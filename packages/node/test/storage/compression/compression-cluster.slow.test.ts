@@ -1,19 +1,14 @@
 // Compressed records on three real nodes: search, repair of a corrupt block, and the refill of an empty node.
+
 import { type Client, type SearchOptions, textCodec } from '@mendlog/client';
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret } from '@mendlog/node';
 import { expect, test } from 'vitest';
 import { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
 import { eventually } from '../../support/eventually.js';
-import {
-  keyedLineFrame,
-  lineFrame,
-  lineOf,
-  requestOf,
-  START_MS,
-  spoilPack,
-} from '../../support/log-lines.js';
+import { keyedLineFrame, lineFrame, lineOf, requestOf, START_MS } from '../../support/log-lines.js';
 import { counters, groupOf, version } from '../../support/records.js';
+import { spoilBlock } from '../../support/spoil-frame.js';
 import { TestCluster } from '../../support/test-cluster.js';
 
 const LINES = 4500;
@@ -29,22 +24,10 @@ async function compressedCluster(): Promise<TestCluster> {
   );
   await Promise.all(cluster.ids.map((id) => cluster.storeOnlyOn(id, groups)));
   await cluster.stopAll();
-  for (const nodeId of cluster.ids) {
-    const secret = clusterSecret(undefined, '127.0.0.1');
-    const store = LmdbStore.open({
-      dataDir: cluster.dataDirOf(nodeId),
-      nodeId,
-      kernel: loadKernel(),
-      secret,
-    });
-    await store.compress();
-    await store.close();
-  }
   return cluster;
 }
 
-const spoil = (cluster: TestCluster, id: string) =>
-  spoilPack(cluster.dataDirOf(id), ({ blocks }) => (blocks[1]?.at ?? 0) + 100);
+const spoil = (cluster: TestCluster, id: string) => spoilBlock(cluster.dataDirOf(id));
 
 async function found(client: Client, query: string, options: SearchOptions = {}): Promise<number[]> {
   const ids: number[] = [];
@@ -89,7 +72,7 @@ test('compressed search: finds what is there, late records too, and reads little
 
 test('corrupt block: searches and reads stay complete, and the replica is repaired', async () => {
   await using cluster = await compressedCluster();
-  await spoil(cluster, 'n1');
+  spoil(cluster, 'n1');
   await cluster.startAll();
   await cluster.withClient(async (client) => {
     expect((await client.count('app', '', { consistency: 'ALL' })).total).toBe(LINES);
@@ -112,7 +95,7 @@ test.for([
   { corrupt: ['n1', 'n2'], lost: true },
 ])('corrupt block: an empty node is refilled (corrupt=$corrupt)', async ({ corrupt, lost }) => {
   await using cluster = await compressedCluster();
-  for (const id of corrupt) await spoil(cluster, id);
+  for (const id of corrupt) spoil(cluster, id);
   cluster.wipe('n3');
   await cluster.startAll({ reconciliation: { intervalMs: 500 } });
   // Partitions recover one by one, so only a read of this one shows that n3 counts for it.

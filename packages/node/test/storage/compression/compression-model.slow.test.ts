@@ -1,6 +1,3 @@
-// Model test: a store that compresses answers like the one in memory, whatever changes its compressed records.
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
 import {
   allRows,
   appendKey,
@@ -12,7 +9,6 @@ import {
 } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
 import { expect, test } from 'vitest';
-import type { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
 import {
   appendIdOf,
   arrivedAfter,
@@ -22,6 +18,7 @@ import {
   rangesOf,
 } from '../../support/log-lines.js';
 import { counters, groupOf, version } from '../../support/records.js';
+import { spoilIndex } from '../../support/spoil-frame.js';
 import { framesOf, hex, UNBOUNDED } from '../../support/store-digests.js';
 import { kernel, TestStore, tagKeyOf } from '../../support/test-store.js';
 
@@ -139,7 +136,7 @@ test.for(counters(SEED, SEED + RUNS - 1))(
     const random = new Seeded(seed);
     const oracle = new MemoryStore({ storeId: 'oracle', kernel, tagKeyOf });
     await using opened = new TestStore();
-    const store = () => opened.store as LmdbStore;
+    const store = () => opened.store;
     const changes = changesOf(random, oracle);
     for (const each of [store(), oracle])
       await each.apply(
@@ -166,7 +163,7 @@ test.for(counters(SEED, SEED + RUNS - 1))(
       const event = random.below(12);
       if (event === 0) await opened.crash();
       if (event === 1) await opened.reopen();
-      if (event === 2) await opened.reopen(() => rmSync(join(opened.dataDir, 'index'), { recursive: true }));
+      if (event === 2) await opened.reopen(() => spoilIndex(opened.dataDir));
       expect([undefined, 'CLOSED']).toContain(await compressing);
       if (step % 10 !== 0) continue;
 

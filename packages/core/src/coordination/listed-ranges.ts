@@ -146,7 +146,7 @@ export class ListedRanges {
     const keys = new Map<string, RecordKey>();
     // @mutation scan-keys-not-looked-up
     for (const { page, merged } of this.#listed)
-      for (const key of doubtfulKeys(page, merged.missing)) keys.set(String.fromCharCode(...key), key);
+      for (const key of doubtfulKeys(page, merged.doubted)) keys.set(String.fromCharCode(...key), key);
     return [...keys.values()];
   }
 
@@ -154,7 +154,7 @@ export class ListedRanges {
   replace(found: readonly { readonly key: RecordKey; readonly frame: Uint8Array | undefined }[]): void {
     for (const one of this.#listed) {
       const { task, page, next, merged } = one;
-      const doubted = new Set(doubtfulKeys(page, merged.missing).map((key) => String.fromCharCode(...key)));
+      const doubted = new Set(doubtfulKeys(page, merged.doubted).map((key) => String.fromCharCode(...key)));
       const concerned = found.filter(({ key }) => doubted.has(String.fromCharCode(...key)));
       if (concerned.length === 0) continue;
       const isInside = (version: Version) => isOnPage(version, task.range, next);

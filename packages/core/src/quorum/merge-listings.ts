@@ -36,6 +36,8 @@ export interface RangeReadResponse {
   readonly isKnown: boolean;
   /** Per replica, the resulting records that it lacks or holds with a losing hash. */
   readonly missing: ReadonlyMap<string, readonly Version[]>;
+  /** The same without the records that it lists as corrupt: it holds those, so nothing has superseded them there. */
+  readonly doubted: ReadonlyMap<string, readonly Version[]>;
   /** The replicas that hold the winning copy of a resulting record. */
   holders(version: Version): readonly string[];
 }
@@ -104,8 +106,22 @@ export function mergeListings(
     trimmedTo,
     isKnown: head > trimmedTo,
     missing,
+    doubted: new Map(
+      Array.from(missing, ([replica, versions]) => [
+        replica,
+        withoutCorrupt(versions, perReplica.get(replica) ?? []),
+      ]),
+    ),
     holders: (version) => holdersOf.get(formatVersion(version)) ?? [],
   };
+}
+
+/** A record that was lost with its block is listed with a zero hash. */
+function withoutCorrupt(versions: readonly Version[], listed: readonly ListingEntry[]): Version[] {
+  const corrupt = new Set(
+    listed.filter(({ tag }) => tag.every((byte) => byte === 0)).map(({ version }) => formatVersion(version)),
+  );
+  return versions.filter((version) => !corrupt.has(formatVersion(version)));
 }
 
 function entriesOf(replica: string, listing: Listing, range: VersionRange): ListingEntry[] {

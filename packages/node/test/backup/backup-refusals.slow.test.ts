@@ -13,13 +13,12 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { open } from 'lmdb';
 import { describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { restoreBackup, verifyBackup } from '../../src/backup/index.js';
 import { BackedUp, valueAt } from '../support/backed-up.js';
 import { frame } from '../support/records.js';
-import { spoilFrame } from '../support/spoil-frame.js';
+import { spoilFrame, spoilIndex } from '../support/spoil-frame.js';
 import { kernel, openStore, secret } from '../support/test-store.js';
 
 const FILES = ['log/data.mdb', 'log/journal-0', 'meta.json'] as const;
@@ -125,7 +124,7 @@ describe('backup', () => {
 
   test.each([
     ['format', 'has backup format 2, but this version of Mendlog supports format 1'],
-    ['storeFormat', 'has store format 11, but this version of Mendlog supports format 10'],
+    ['storeFormat', 'has store format 12, but this version of Mendlog supports format 11'],
   ])('backup: one of a later version is refused (%s)', async (what, message) => {
     await using made = await BackedUp.make();
     rewriteManifest(made, (manifest) => ({ ...manifest, [what]: Number(manifest[what]) + 1 }));
@@ -223,21 +222,10 @@ describe('backup', () => {
     );
   });
 
-  test('backup: an index that is known to be corrupt is rebuilt in the backup', async () => {
+  test('backup: a corrupt index is rebuilt in the backup', async () => {
     await using made = await BackedUp.make();
-    await made.store.close();
-    const index = made.at(`data/index/${made.manifest.logId}`);
-    const environment = open({ path: index, maxDbs: 8 });
-    const blocks = environment.openDB({ name: 'blocks', keyEncoding: 'binary', encoding: 'binary' });
-    const [first] = blocks.getKeys({ limit: 1 });
-    if (first !== undefined) await blocks.remove(first);
-    await environment.close();
-    const store = openStore(made.at('data'));
-    await store.backup(made.at('wrong'));
-    await expect(verifyBackup(made.at('wrong'), { kernel, secret })).rejects.toThrow(/records instead of/);
-    writeFileSync(join(index, 'rebuild'), '');
-    await store.backup(made.at('right'));
-    await store.close();
+    spoilIndex(made.at('data'));
+    await made.store.backup(made.at('right'));
     expect((await verifyBackup(made.at('right'), { kernel, secret })).partitions).toEqual(
       made.manifest.partitions,
     );

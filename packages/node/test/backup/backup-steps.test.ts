@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
+import { verifyBackup } from '../../src/backup/verify-backup.js';
 import { LmdbDatabase } from '../../src/storage/engine/system/lmdb-database.js';
 import { writeLines } from '../support/log-lines.js';
 import { segmentPaths } from '../support/spoil-frame.js';

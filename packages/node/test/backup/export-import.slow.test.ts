@@ -199,7 +199,7 @@ describe('export and import', () => {
     ['all', counters(1, 3000)],
   ])('export: corrupt records are counted, and the rest are exported (damaged=%s)', async (_, damaged) => {
     using folder = temporaryFolder();
-    let store = openStore(folder.path);
+    let store = openStore(folder.path, { compresses: false });
     const frames = counters(1, 3000).map((counter) => frame(counter, `value ${counter};`.padEnd(40)));
     await store.apply([groupOf('p', frames)], []);
     await store.close();

@@ -23,7 +23,7 @@ export class BackedUp implements AsyncDisposable {
 
   static async make(): Promise<BackedUp> {
     const folder = temporaryFolder();
-    const store = openStore(join(folder.path, 'data'));
+    const store = openStore(join(folder.path, 'data'), { compresses: false });
     await store.apply(
       ['a', 'b'].map((name) =>
         groupOf(

@@ -39,6 +39,7 @@ export class BlockDisk implements AsyncDisposable {
           onFailure: (cause) => this.failures.push(cause),
           ...this.#options,
           ...ports,
+          tagKeyOf: this.#options.tagKeyOf ?? ports.tagKeyOf,
         }),
     );
     return this.#store;

@@ -125,7 +125,7 @@ const followed = new WeakMap<Store, Map<string, unknown>>();
 function trackedSummaries(store: LmdbStore): unknown[] {
   const known = followed.get(store) ?? new Map<string, unknown>();
   followed.set(store, known);
-  for (const name of store.takeChanged()) known.set(name, store.summary(name));
+  for (const name of store.changeTracking.takeChanged()) known.set(name, store.summary(name));
   return PARTITIONS.map((name) => known.get(name));
 }
 

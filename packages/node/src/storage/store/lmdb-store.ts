@@ -1,7 +1,7 @@
 /** The store of a data directory: the engine on real files, with the directory's lock, identity and backups. */
 
 import { join } from 'node:path';
-import { type KnownLayout, MendlogError } from '@mendlog/core';
+import { type ApplyResult, type KnownLayout, MendlogError } from '@mendlog/core';
 import type { DiskTrouble } from '../../common/disk-trouble.js';
 import type { MembershipNote } from '../../replication/ports/node-metadata.js';
 import { type BackupOptions, type BackupSource, backUpStore } from '../backup/create-backup.js';
@@ -102,16 +102,17 @@ export class LmdbStore extends BlockStore {
     this.#backups = backups;
     this.lineage = new StoreLineage(this, meta);
     this.#notePeers();
-    const stop = this.onArrival(() => {
-      stop();
-      this.lineage.markHasData();
-    });
     chownToDirOwner(dataDir);
   }
 
   /** A node must not serve before this resolves. */
   ready(): Promise<void> {
     return this.lineage.begun;
+  }
+
+  override apply(...given: Parameters<BlockStore['apply']>): Promise<ApplyResult> {
+    this.lineage.markHasData();
+    return super.apply(...given);
   }
 
   /** Why the disk rejects writes, or undefined if it accepts them. */

@@ -143,7 +143,9 @@ test('compression: a search reads only the blocks that may have its words', asyn
       .flatMap(({ blocks }) => blocks.flatMap((block) => [...itemsOf(block.read() ?? groupOf('', []))]))
       .map(frameCounter);
   expect(read('')).toHaveLength(LINES);
-  expect(read('err:TIMEOUT')).toEqual(frames.map(frameCounter).filter((n) => n % 150 === 0));
+  expect(read('err:TIMEOUT').sort((a, b) => a - b)).toEqual(
+    frames.map(frameCounter).filter((n) => n % 150 === 0),
+  );
   expect(read(`request:${requestOf(77)}`)).toContain(77);
   expect(read(`request:${requestOf(77)}`).length).toBeLessThan(2000);
   expect(read('absent words')).toEqual([]);

@@ -94,7 +94,15 @@ async function answersOf(store: LmdbStore, { hasTrimmedKeys = false }) {
       cursors: crc32(cursors.map(({ arrival, ordinal }) => `${arrival}.${ordinal}`).join()),
     };
   });
-  return { partitions, storeId: store.storeId, hints: store.hints({ limit: 100 }) };
+  return {
+    partitions,
+    storeId: store.storeId,
+    hints: store.hints({ limit: 100 }).map((hint) => ({
+      ...hint,
+      payload: hint.payload && hex(hint.payload),
+      groups: hint.groups.map(({ partition, versions }) => partition + hex(versions)),
+    })),
+  };
 }
 
 test.for(counters(SEED, SEED + RUNS - 1))(

@@ -1,6 +1,5 @@
 // What a data folder is: of one node, one format and one secret.
 
-import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadKernel } from '@mendlog/merkle';
@@ -63,14 +62,12 @@ test('data folder: another cluster secret is refused, and the folder stays as it
   await again.close();
 });
 
-test('data folder: files of somebody else stay, also beside the index, which other logs leave', async () => {
+test('data folder: files of somebody else stay, also beside the blocks', async () => {
   using folder = temporaryFolder();
-  const index = join(folder.path, 'index');
-  const page = join(index, 'home.html');
-  const ofAnotherLog = join(index, randomUUID());
-  for (const path of [index, ofAnotherLog]) mkdirSync(path);
+  const log = join(folder.path, 'log');
+  const page = join(log, 'home.html');
+  mkdirSync(log);
   writeFileSync(page, 'welcome');
   for (let start = 1; start <= 2; start++) await openStore(folder.path).close();
   expect(readFileSync(page, 'utf8')).toBe('welcome');
-  expect(existsSync(ofAnotherLog)).toBe(false);
 });

@@ -307,7 +307,7 @@ test('block store: the highest counters work, and a name that is too long is ref
 });
 
 test('block store: a checkpoint that does not fit deletes trimmed files, but none that it was rewriting', async () => {
-  await using disk = new BlockDisk({ compresses: false });
+  await using disk = new BlockDisk({ compresses: false, settings: { inlineBytes: 1 } });
   await filled(disk, LINES.slice(0, 300));
   await filled(disk, LINES.slice(300, 600));
   const [, rewritten] = disk.segments();

@@ -105,7 +105,7 @@ test.each([
   ['84d24d0', previous],
   ['4378b67', latest],
 ])('release %s: a rolling upgrade and downgrade under writes lose nothing', async (_, old) => {
-  let release = old;
+  let release: Release = old;
   await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, (options) =>
     release.createNode(options),
   );
@@ -159,7 +159,7 @@ test.each([
 test.each(['complete', 'half-filled'])(
   'previous release: its backups restore, and only a complete one proves a deletion (%s)',
   async (third) => {
-    let release = previous;
+    let release: Release = previous;
     await using cluster = await TestCluster.start(3, {}, (options) => release.createNode(options));
     await cluster.withClient((client) =>
       client.partition('kv').putMany(

@@ -5,8 +5,8 @@ import { pathToFileURL } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import type { createClient } from '@mendlog/client';
 import type { createNode } from '@mendlog/node';
-import type { LmdbStore } from '@mendlog/node/storage';
 import { afterAll } from 'vitest';
+import type { LmdbStore } from '../../packages/node/src/storage/index.js';
 import { temporaryFolder } from './temporary-folder.js';
 
 export interface Release {

@@ -1,7 +1,7 @@
 /** The arithmetic of partition fingerprints, on which all storage engines must agree. */
 import { createHash } from 'node:crypto';
 
-export const FINGERPRINT_MODULUS = 2 ** 48;
+const FINGERPRINT_MODULUS = 2 ** 48;
 /** Covers how far a replica can be ahead of a peer's request. */
 const RECENT_MAX = 32_768;
 

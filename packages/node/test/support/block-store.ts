@@ -16,10 +16,10 @@ export class BlockDisk implements AsyncDisposable {
   readonly repairs: string[] = [];
   readonly failures: unknown[] = [];
   storeId: string = randomUUID();
-  readonly #options: Partial<LmdbStoreOptions & BlockStoreOptions>;
+  readonly #options: Partial<LmdbStoreOptions & Pick<BlockStoreOptions, 'hasPeers' | 'tagKeyOf'>>;
   #store: BlockStore | undefined;
 
-  constructor(options: Partial<LmdbStoreOptions & BlockStoreOptions> = {}) {
+  constructor(options: Partial<LmdbStoreOptions & Pick<BlockStoreOptions, 'hasPeers' | 'tagKeyOf'>> = {}) {
     this.#options = options;
   }
 

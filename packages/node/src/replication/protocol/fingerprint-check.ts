@@ -1,4 +1,4 @@
-/** Both ends of the request that compares fingerprints (storage/fingerprints.ts) with a peer. */
+/** Both ends of the request that compares fingerprints (common/fingerprint.ts) with a peer. */
 
 import type { FingerprintSource, ReplicaVerdict, Store } from '@mendlog/core';
 import { asBuffer } from '../../common/as-buffer.js';

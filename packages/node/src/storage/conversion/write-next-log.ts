@@ -15,7 +15,7 @@ import { isCorruptionError } from '../system/store-error.js';
 import { copyMetadata } from './copy-metadata.js';
 import { type CopyContext, copyRecords } from './copy-records.js';
 
-export interface MigrationProgress {
+interface MigrationProgress {
   readonly step: 'checking' | 'copying' | 'verifying';
   /** How much of the step is done, from 0 to 1. It stays 0 while checking. */
   readonly share: number;

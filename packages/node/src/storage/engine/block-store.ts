@@ -85,7 +85,7 @@ export class BlockStore extends StoreReads implements Store {
     return this.#engine.state;
   }
 
-  readonly changeTracking: ChangeTracking = {
+  readonly changeTracking: Required<ChangeTracking> = {
     fingerprints: this.#fingerprints,
     takeChanged: () => {
       const names = [...this.lastState.changedNames];

@@ -35,7 +35,7 @@ const CHECKSUM_AT = 47;
 const ROW_BYTES = 63;
 const DIRECTORY_CHECKSUM = new RowChecksum('packs');
 
-export function arrivalsOfPack(number: number): number[] {
+function arrivalsOfPack(number: number): number[] {
   return Array.from({ length: PACK_SLOTS }, (_, slot) => number * PACK_SLOTS + slot);
 }
 

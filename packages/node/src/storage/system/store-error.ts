@@ -20,7 +20,7 @@ const MDB_PANIC = -30_795;
 const FREE_BYTES_MIN = 1024 * 1024;
 
 /** Whether opening failed because the directory is unusable, rather than because of its contents. */
-export function isDirectoryError(thrown: unknown): boolean {
+function isDirectoryError(thrown: unknown): boolean {
   const code = codeOf(thrown);
   // System errors are positive numbers here, and LMDB errors negative.
   const isOfSystem = typeof code === 'number' ? code > 0 : /^E[A-Z]+$/.test(String(code));

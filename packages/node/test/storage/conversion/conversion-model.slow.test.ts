@@ -57,7 +57,9 @@ function change(store: LmdbStore, random: Seeded): Promise<unknown> {
     [() => store.trim(name, old), 2],
     [
       () =>
-        store.fence(name, old, store.purgedTo(name)).then(() => random.percent(60) && store.purge(name, old)),
+        store
+          .fence(name, old, store.purgedTo(name))
+          .then(() => (random.percent(60) ? store.purge(name, old) : undefined)),
       1,
     ],
     [() => (random.percent(70) ? store.purge(name, old) : store.handover.discard(name)), 1],

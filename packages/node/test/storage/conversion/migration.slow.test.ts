@@ -257,7 +257,7 @@ test('migration: a node answers its probes meanwhile, and logs its progress', as
     );
   });
   const info = vi.fn();
-  await using _node = await createNode({ ...options, log: { debug() {}, info, warn() {}, error() {} } });
+  await using _node = await createNode({ ...options, log: { debug() {}, info, warn() {} } });
   expect([...answers, await probe('/readyz')]).toEqual(['ok\n', 'migrating its store\n', 'closed', 'ok\n']);
   expect(JSON.stringify(info.mock.calls)).toContain('migrating the store');
 });

@@ -6,7 +6,7 @@ import { loadKernel } from '@mendlog/merkle';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import { checkedJson } from '../../../src/storage/data-dir/checked-json.js';
-import { LEGACY_FORMAT, STORE_FORMAT } from '../../../src/storage/data-dir/meta-file.js';
+import { OLDEST_FORMAT, STORE_FORMAT } from '../../../src/storage/data-dir/meta-file.js';
 import { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
 import { filesOf } from '../../support/files-of.js';
 import { frame, groupOf } from '../../support/records.js';
@@ -30,7 +30,7 @@ test('data folder: another node, an older or newer format and no meta at all are
   const expectedCode = (nodeId: string) => (nodeId === 'n1' ? 'FORMAT_UNKNOWN' : 'BAD_CONFIG');
   refusalOf(JSON.stringify(meta), 'n2');
   refusalOf(checkedJson('meta.json', { ...meta, checksum: undefined, format: STORE_FORMAT + 1 }));
-  refusalOf(JSON.stringify({ ...meta, checksum: undefined, format: LEGACY_FORMAT - 1 }));
+  refusalOf(JSON.stringify({ ...meta, checksum: undefined, format: OLDEST_FORMAT - 1 }));
   refusalOf(JSON.stringify({ ...meta, checksum: undefined }));
   refusalOf(JSON.stringify({ format: meta.format }));
   refusalOf('');

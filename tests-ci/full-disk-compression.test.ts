@@ -1,9 +1,11 @@
-// Compression on a disk that is really full.
+// Compression and migration on a disk that is really full.
+
 import { join } from 'node:path';
+import { downgradeStore, migrateStore } from '@mendlog/node/storage';
 import { expect, test } from 'vitest';
 import { joined, rangesOf, writeLines } from '../packages/node/test/support/log-lines.js';
 import { framesOf } from '../packages/node/test/support/store-digests.js';
-import { openStore } from '../packages/node/test/support/test-store.js';
+import { kernel, openStore, secret } from '../packages/node/test/support/test-store.js';
 import { smallDisk } from './support/small-disk.js';
 
 const LINES = 30_500;
@@ -29,4 +31,17 @@ test('full disk: compression loses nothing, and continues once there is space', 
   } finally {
     await store.close();
   }
+});
+
+test('full disk: a migration fails with advice, and the process survives', async () => {
+  using disk = smallDisk(64 * 1024 * 1024);
+  const options = { dataDir: join(disk.path, 'data'), nodeId: 'n1', kernel, secret };
+  const store = openStore(options.dataDir);
+  await writeLines(store, 'p', 1000);
+  await store.close();
+  await downgradeStore(options);
+  disk.fill();
+  await expect(migrateStore(options)).rejects.toThrow('mendlog migrate');
+  disk.free();
+  expect(await migrateStore(options)).toBe(true);
 });

@@ -5,7 +5,6 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { readMeta, writeMeta } from '../packages/node/src/storage/data-dir/meta-file.js';
 import { expectOneSentence } from './support/account.js';
 import { type Ending, MAIN, mendlog, runMendlog, startCommand } from './support/command.js';
 import { eventually } from './support/eventually.js';
@@ -35,7 +34,10 @@ beforeAll(async () => {
   const header = { mendlog: 'partition', format: 1, partition: 'events', head: RECORDS, trimmedTo: 0 };
   const lines = [header, ...records, { end: true, records: RECORDS }];
   writeFileSync(at('made.json'), lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
-  expect(await run('import', '--data', 'data', 'made.json')).toMatchObject({ status: 0 });
+  const uncompressed = { cwd: folder.path, env: { MENDLOG_COMPRESSION: 'none' } };
+  expect(await runMendlog(['import', '--data', 'data', 'made.json'], uncompressed)).toMatchObject({
+    status: 0,
+  });
 });
 afterAll(() => folder[Symbol.dispose]());
 
@@ -216,7 +218,7 @@ describe('backup', () => {
   );
 
   test.each([
-    ['backup', ['backup', '--data', 'data', '--to', 'cut'], 'cut/index'],
+    ['backup', ['backup', '--data', 'data', '--to', 'cut'], 'cut/log'],
     ['restore', ['restore', 'backup', '--to', 'cut'], 'cut'],
   ])(
     'backup: Ctrl-C leaves nothing (command=%s)',
@@ -413,7 +415,7 @@ describe('export', () => {
   test('check and backup: a journal that is missing after a crash is reported', async () => {
     await makeEmpty('crashed', 'node8');
     const loseJournal = () => {
-      writeMeta(at('crashed'), { ...readMeta(at('crashed')), hasJournal: true });
+      rmSync(at('crashed/log/journal-0'));
     };
     const warning = expect.stringContaining('the journal is damaged or missing');
     loseJournal();

@@ -8,8 +8,10 @@ import { readMeta } from '@mendlog/node/storage';
 import { expect, test } from 'vitest';
 import { copyAsCrashed } from '../packages/node/test/support/crash-image.js';
 import { eventually } from '../packages/node/test/support/eventually.js';
+import { spoilFrame } from '../packages/node/test/support/spoil-frame.js';
 import { type Create, TestCluster } from '../packages/node/test/support/test-cluster.js';
 import { statusOf } from '../packages/node/test/support/token-requests.js';
+import { runMendlog } from './support/command.js';
 import { loadRelease, type Release } from './support/releases.js';
 import { temporaryFolder } from './support/temporary-folder.js';
 
@@ -229,3 +231,58 @@ test('earlier release: a node that would ignore it prevents the restriction of a
   for (const release of [latest, today])
     await everyCall(release, cluster.urlOf('n1'), release === latest ? 'a' : 'b');
 });
+
+test('release 4378b67: a downgrade returns to it after a membership change, a new secret and waitFor', async () => {
+  let release = today;
+  await using cluster = await TestCluster.start(1, {}, (options) => release.createNode(options));
+  const client = cluster.client('n1');
+  await client.createPartition('log', { retention: { maxRecords: 1 }, waitFor: 'archive' });
+  await client.partition('log').appendMany(['a', 'b']);
+  await cluster.start('added');
+  await client.cluster.change({ add: ['added'] });
+  await cluster.stop('n1');
+  const [dataDir, secret] = [cluster.dataDirOf('n1'), 'a secret that was added to the directory later'];
+  await cluster.start('n1', { secret });
+  await cluster.stop('n1');
+  const run = (...args: string[]) =>
+    runMendlog(['downgrade', '--data', dataDir, ...args], { env: { MENDLOG_CLUSTER_SECRET: secret } });
+  expect((await run('--format', '8')).stderr).toContain('were changed online; use --format 10');
+  expect((await run()).stdout).toContain('has store format 10');
+  await cluster.stop('added');
+  await cluster.start('added', { secret });
+  release = latest;
+  const { url } = await cluster.start('n1', { secret });
+  await using reader = createClient({ nodes: [url], secret });
+  await expect.poll(() => reader.partition('log').read(1), { timeout: 30_000 }).toMatchObject({ value: 'a' });
+  expect(JSON.stringify(await reader.partition('log').details())).toContain('archive');
+  expect(readMeta(dataDir)).toMatchObject({ format: 10, hasEpochs: true, sealedSecret: expect.any(Array) });
+});
+
+test.each(['newest', 'overwritten'])(
+  'previous release: a corrupt put brings no older value back (corrupt=%s)',
+  async (corrupt) => {
+    using folder = temporaryFolder();
+    const options = { id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0' };
+    // The last start indexes the last put.
+    for (const value of ['overwritten', 'newest', undefined]) {
+      await using node = await previous.createNode(options);
+      await using client = createClient({ nodes: [node.url] });
+      if (value !== undefined)
+        await client.partition('kv').putMany([
+          ['key', `${value} value`],
+          [value, 'x'.repeat(500)],
+        ]);
+    }
+    spoilFrame(folder.path, Buffer.from(`${corrupt} value`), 1);
+    await using node = await createNode(options);
+    await using client = createClient({ nodes: [node.url] });
+    const found = await client
+      .partition('kv')
+      .get('key')
+      .then(
+        (record) => record?.value,
+        ({ code }) => code,
+      );
+    expect(found).toBe(corrupt === 'newest' ? 'READ_TIMEOUT' : 'newest value');
+  },
+);

@@ -9,7 +9,7 @@ export interface BackupCommandOptions extends FolderOptions {
 }
 
 export async function runBackup(options: BackupCommandOptions, signal: AbortSignal): Promise<number> {
-  await using node = await openInsteadOfCluster(options);
+  await using node = await openInsteadOfCluster({ ...options, signal });
   const narrator = new Narrator(process.stderr);
   const manifest = await node.store.backup(options.to, {
     signal,

@@ -14,7 +14,7 @@ export async function runCheck(
   signal: AbortSignal,
 ): Promise<number> {
   const atOpening: string[] = [];
-  await using node = await openStoppedNode(options, (what) => atOpening.push(what));
+  await using node = await openStoppedNode({ ...options, signal }, (what) => atOpening.push(what));
   if (options.partitions === true) {
     for (const what of atOpening) process.stderr.write(`mendlog: ${what}\n`);
     for (const { partition, records } of node.store.partitions())

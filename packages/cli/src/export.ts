@@ -31,7 +31,7 @@ export async function runExport(options: ExportCommandOptions, signal: AbortSign
     if (to === '-') return await writing;
     return await writing.catch(ifInterrupted(signal, `${to} is incomplete: delete it and export again`));
   }
-  await using node = await openInsteadOfCluster(options);
+  await using node = await openInsteadOfCluster({ ...options, signal });
   return await writeAll(
     (onProgress) => exportPartition(node.store, partition, { onProgress }),
     options,

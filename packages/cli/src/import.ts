@@ -36,7 +36,7 @@ export async function runImport(
   let result: ImportResult;
   if (options.cluster === undefined) {
     const chunks = await input();
-    await using node = await openInsteadOfCluster(options);
+    await using node = await openInsteadOfCluster({ ...options, signal });
     result = await importPartition(node.store, chunks, how);
   } else {
     await using cluster = await runningCluster(options, signal, TRANSFER_CLIENT);

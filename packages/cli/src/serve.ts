@@ -1,6 +1,8 @@
 /** `mendlog serve`: runs one node until it is stopped. */
+
 import { createNode, letHeapGrow } from '@mendlog/node';
 import { nodeOptionsOf, peersFromText } from '@mendlog/node/config';
+import { needsMigration } from '@mendlog/node/storage';
 import { readConfig } from './config.js';
 import { shownUrl } from './format-numbers.js';
 import { processLog } from './log.js';
@@ -41,6 +43,8 @@ export async function runServe(options: ServeOptions, signal: AbortSignal): Prom
   );
   const nodeOptions = nodeOptionsOf(config);
   letHeapGrow();
+  // A migration may take minutes, and the next start resumes it.
+  signal.addEventListener('abort', () => needsMigration(nodeOptions.dataDir ?? '') && process.exit(0));
   await using node = await createNode({
     ...nodeOptions,
     recover: options.recover,

@@ -18,6 +18,8 @@ export interface FolderOptions {
   readonly data?: string;
   readonly secretFile?: string;
   readonly config?: string;
+  /** Interrupts a migration. */
+  readonly signal?: AbortSignal;
 }
 
 export interface StoppedNode extends AsyncDisposable {
@@ -62,6 +64,7 @@ export function storeOptionsOf(options: FolderOptions, onDamage = warn): Migrati
     secret,
     ...(config.compression === 'none' && { compresses: false }),
     onDamage,
+    signal: options.signal,
     onFailure: (cause) => warn(`storage maintenance failed: ${messageOf(cause)}`),
     onMigration: async () => ({ [Symbol.asyncDispose]: async () => narrator.clear() }),
     onProgress: ({ step, share }) => narrator.progress(`migrating: ${step}, ${Math.floor(100 * share)}%`),

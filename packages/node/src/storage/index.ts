@@ -1,6 +1,6 @@
 export type { IntegrityFinding } from '@mendlog/core';
 export { downgradeStore } from './conversion/downgrade-store.js';
-export { type MigrationOptions, migrateStore } from './conversion/migrate-store.js';
+export { type MigrationOptions, migrateStore, needsMigration } from './conversion/migrate-store.js';
 export { type DataDirLock, lockDataDir } from './data-dir/data-dir-lock.js';
 export { readMeta, type StoreMeta } from './data-dir/meta-file.js';
 export { secretOfFolder } from './data-dir/stored-secret.js';

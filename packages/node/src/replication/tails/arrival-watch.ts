@@ -95,7 +95,9 @@ export class ArrivalWatch implements Disposable {
     if (!page.atEnd) return page;
     if (isLast) this.#plan = undefined;
     const arrival = isLast ? plan.end.arrival : (arrivals.at(-1) ?? 0);
-    return { ...page, cursor: { ...plan.end, arrival }, atEnd: false };
+    // The page may have gone further within that arrival, which can grow after the plan was made.
+    const ordinal = Math.max(plan.end.ordinal, page.cursor.arrival === arrival ? page.cursor.ordinal : 0);
+    return { ...page, cursor: { ...plan.end, arrival, ordinal }, atEnd: false };
   }
 
   #onArrival({ partitions, end }: Arrived): void {

@@ -26,7 +26,7 @@ export interface DowngradeOptions extends MigrationOptions {
 }
 
 /** What the log and its index take for each byte of a frame, and for each record. */
-const EXPANSION = 1.15;
+const EXPANSION = 1.3;
 const RECORD_BYTES = 90;
 
 /** Resolves to the new format. It is safe to interrupt and repeat. */
@@ -76,8 +76,10 @@ async function writeDowngraded(store: LmdbStore, options: DowngradeOptions): Pro
     await writeLegacyLog(store, nextLogOf(dataDir), { meta: { ...meta, format }, kernel });
     return format;
   } catch (cause) {
+    // While the disk is still full, because LMDB reports that as an I/O error.
+    const error = diskError(cause, join(dataDir, 'log'));
     discardNextLog(dataDir);
-    throw diskError(cause, dataDir);
+    throw error;
   }
 }
 

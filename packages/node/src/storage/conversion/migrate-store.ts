@@ -44,7 +44,7 @@ const INCOMPLETE = 'holds an incomplete migration; run mendlog migrate again';
  */
 export async function migrateStore(options: MigrationOptions, replace?: ReplaceStore): Promise<boolean> {
   const { dataDir, nodeId, address } = options;
-  if (options.recover !== true && isCurrent(dataDir)) return false;
+  if (options.recover !== true && !needsMigration(dataDir)) return false;
   makeDataDir(dataDir);
   let lock: DataDirLock | undefined;
   try {
@@ -127,13 +127,10 @@ async function convert(
 }
 
 /** Opening the store reports a meta.json that cannot be read. */
-function isCurrent(dataDir: string): boolean {
+export function needsMigration(dataDir: string): boolean {
   const meta = metaOf(dataDir);
-  return (
-    meta === undefined ||
-    meta.refusal !== undefined ||
-    (meta.format === STORE_FORMAT && meta.switchingTo === undefined)
-  );
+  if (meta === undefined || meta.refusal !== undefined) return false;
+  return meta.format !== STORE_FORMAT || meta.switchingTo !== undefined;
 }
 
 /** The directory must be empty, or hold an interrupted migration. */

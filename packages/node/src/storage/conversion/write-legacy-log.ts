@@ -1,15 +1,8 @@
 /** Writes a store as an uncompressed log of store format 8 or 10. The earlier release builds its index from that. */
 
 import { join } from 'node:path';
-import {
-  type DigestKernel,
-  encodeFrame,
-  MendlogError,
-  ORIGIN_LOWEST,
-  type StoredHintBatch,
-  TAG_BYTES,
-} from '@mendlog/core';
-import { open, type RootDatabase } from 'lmdb';
+import { type DigestKernel, MendlogError, type StoredHintBatch } from '@mendlog/core';
+import type { RootDatabase } from 'lmdb';
 import { textOfKey } from '../bytes/key-text.js';
 import { flushFile } from '../data-dir/durable-file.js';
 import { CHECKED_FORMAT, type StoreMeta } from '../data-dir/meta-file.js';
@@ -29,7 +22,7 @@ import {
   numberKey,
 } from '../legacy/log-entry.js';
 import { type HintKey, storedHint } from '../legacy/stored-hint.js';
-import { LMDB_OPTIONS } from '../lmdb/environment.js';
+import { openLmdb } from '../lmdb/open-lmdb.js';
 import type { LmdbStore } from '../store/lmdb-store.js';
 
 type HashedRecord = Parameters<typeof encodeEntry>[0][number];
@@ -45,12 +38,11 @@ export async function writeLegacyLog(
   path: string,
   { meta, kernel }: { meta: StoreMeta; kernel: DigestKernel },
 ): Promise<void> {
-  const root = open({ path, ...LMDB_OPTIONS });
+  const root = openLmdb(path);
   try {
     const checksum = logChecksum(kernel, meta.logId ?? '');
     const ids = new Map(store.partitions().map(({ partition }, i) => [partition, i + 1]));
     writeEntries(root, store, { ids, checksum });
-    keepLastArrival(root, store, checksum);
     writeHints(root, store, checksum);
     writeMetadata(root, metadataOf(store, meta, ids), meta.format === CHECKED_FORMAT);
   } finally {
@@ -91,25 +83,6 @@ function writeEntries(
     bytes = 0;
   }
   commit();
-}
-
-/**
- * Releases before format 10 number on from their last entry, so a cursor beyond it would skip their first records.
- * A trimmed record holds the place.
- */
-function keepLastArrival(root: RootDatabase, store: LmdbStore, checksum: Checksum): void {
-  const [table, { lastArrival }] = [binaryTable(root, 'entries') as BinaryTable, store.counters];
-  const partitionId = 1 + store.partitions().findIndex(({ trimmedTo }) => trimmedTo > 0);
-  if (partitionId === 0 || lastArrival === 0 || table.doesExist(numberKey(lastArrival))) return;
-  const frame = encodeFrame({
-    version: { counter: 1, origin: ORIGIN_LOWEST },
-    timeMs: 0,
-    value: new Uint8Array(0),
-  });
-  table.putSync(
-    numberKey(lastArrival),
-    encodeEntry([{ partitionId, position: 0, frame, tag: new Uint8Array(TAG_BYTES) }], checksum),
-  );
 }
 
 function writeHints(root: RootDatabase, store: LmdbStore, checksum: Checksum): void {

@@ -20,9 +20,14 @@ export function discardNextLog(dataDir: string): void {
 
 /** The next log must be closed, and its files flushed. `meta` describes the directory afterwards. */
 export function switchLog(dataDir: string, meta: StoreMeta): void {
-  flushNames(nextLogOf(dataDir));
-  // The current format keeps earlier releases out meanwhile.
-  writeMeta(dataDir, { ...meta, format: STORE_FORMAT, switchingTo: meta.format });
+  try {
+    flushNames(nextLogOf(dataDir));
+    // The current format keeps earlier releases out meanwhile.
+    writeMeta(dataDir, { ...meta, format: STORE_FORMAT, switchingTo: meta.format });
+  } catch (cause) {
+    if (peekMeta(dataDir).switchingTo === undefined) discardNextLog(dataDir);
+    throw cause;
+  }
   finishSwitch(dataDir);
 }
 

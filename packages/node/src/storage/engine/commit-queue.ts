@@ -4,7 +4,7 @@ import { codeOf, MendlogError, toMendlogError } from '@mendlog/core';
 import { unknownOutcome } from '../system/store-error.js';
 import { type Frames, totalBytes } from './encoding/frames.js';
 import type { StoreState } from './index/store-state.js';
-import { type Command, type DecodedCommand, decodeCommands, encodeCommand } from './journal/commands.js';
+import { type Command, type DecodedCommand, encodeCommand } from './journal/commands.js';
 import type { Journal } from './journal/journal.js';
 import type { Checkpointer } from './maintenance/checkpointer.js';
 import type { DiskReserve } from './maintenance/disk-reserve.js';
@@ -23,7 +23,7 @@ interface CommitQueueOptions {
   readonly onBroken: (cause: unknown) => void;
 }
 
-interface Waiting {
+interface Waiting extends DecodedCommand {
   readonly encoded: Uint8Array;
   readonly hasRecords: boolean;
   readonly resolve: (outcome: Outcome) => void;
@@ -52,8 +52,15 @@ export class CommitQueue {
       if (this.#failure !== undefined) throw this.#failure;
       if (this.#waitingBytes >= this.#options.state.settings.queueBytesMax)
         throw new MendlogError('OVERLOADED', 'too many writes are waiting for the disk: nothing was written');
-      const encoded = encodeCommand(command, groups);
-      this.#waiting.push({ encoded, hasRecords: command.kind === 'apply', resolve, reject });
+      const { encoded, command: own, frames } = encodeCommand(command, groups);
+      this.#waiting.push({
+        encoded,
+        command: own,
+        frames,
+        hasRecords: command.kind === 'apply',
+        resolve,
+        reject,
+      });
       this.#waitingBytes += encoded.length + COMMAND_BYTES;
       this.#draining ??= this.#drain();
     });
@@ -123,8 +130,8 @@ export class CommitQueue {
     while (!journal.hasRoom(false)) await checkpointer.run();
     if (this.#failure !== undefined) throw this.#failure;
     if (state.row.storeId !== storeId()) {
-      const encoded = encodeCommand({ kind: 'renew', storeId: storeId() });
-      batch.unshift({ encoded, hasRecords: false, resolve: () => {}, reject: () => {} });
+      const renewal = encodeCommand({ kind: 'renew', storeId: storeId() });
+      batch.unshift({ ...renewal, hasRecords: false, resolve: () => {}, reject: () => {} });
     }
     const [written, hashed] = await Promise.allSettled([this.#write(batch), this.#hash(batch)]);
     this.isRefused = written.status === 'rejected';
@@ -152,9 +159,7 @@ export class CommitQueue {
   }
 
   async #hash(batch: readonly Waiting[]): Promise<HashedCommand[]> {
-    return batch.map(({ encoded }) =>
-      hashCommand(this.#options.state, decodeCommands(encoded)[0] as DecodedCommand),
-    );
+    return batch.map((waiting) => hashCommand(this.#options.state, waiting));
   }
 
   async #write(batch: readonly Waiting[]): Promise<number> {

@@ -1,16 +1,17 @@
 /**
  * Reads the index of store formats 8 to 10. Every key begins with a partition ID u32. Only format 10 has checksums,
- * so only there does the index decide which records are live.
+ * so only there does the index decide which intact records are live.
  */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { APPEND_KEY_BYTES, type AppendClaim, type LogRecord, ROW_BYTES, readVersion } from '@mendlog/core';
-import { open, type RootDatabase } from 'lmdb';
+import type { RootDatabase } from 'lmdb';
 import { z } from 'zod';
 import { viewOf } from '../bytes/view-of.js';
 import type { StoredRow } from '../engine/ports/database.js';
 import { objectFormat } from '../engine/tables/row-format.js';
+import { openLmdb } from '../lmdb/open-lmdb.js';
 import { RowChecksum } from '../lmdb/row-checksum.js';
 import { corruptionIn } from '../lmdb/validate-file.js';
 import type { LmdbSchema, TableChecks } from '../lmdb/validate-pages.js';
@@ -50,7 +51,7 @@ export class LegacyIndex {
     if (!existsSync(join(path, 'data.mdb')) || existsSync(join(path, 'rebuild'))) return undefined;
     if (corruptionIn(path, hasChecksums ? CHECKED_SCHEMA : UNCHECKED_SCHEMA) !== undefined) return undefined;
     // With the options that wrote it, so that after a reboot LMDB falls back to the last flushed state.
-    return new LegacyIndex(open({ path, maxDbs: 16, eventTurnBatching: false }), hasChecksums);
+    return new LegacyIndex(openLmdb(path, { overlappingSync: process.platform !== 'win32' }), hasChecksums);
   }
 
   private constructor(root: RootDatabase, hasChecksums: boolean) {
@@ -82,7 +83,7 @@ export class LegacyIndex {
   /** All live records, a row at a time. */
   *runs(id: number): Generator<IndexedRun[]> {
     for (const { value } of this.#rows('blocks', id)) yield decodeBlockRow(value);
-    for (const { key, value } of this.#rows('ranges', id))
+    for (const { key, value } of this.hasChecksums ? this.#rows('ranges', id) : [])
       yield decodeRangeRow(value, Number(key.readBigUInt64BE()));
   }
 
@@ -97,8 +98,8 @@ export class LegacyIndex {
   *keys(id: number): Generator<Pick<LogRecord, 'version' | 'key' | 'append'>[]> {
     for (const { key, value } of this.#rows('keys', id))
       yield [{ version: readVersion(viewOf(value), 0), key: key.toString('utf8', 1) }];
-    for (const { value } of this.#rows('append runs', id))
-      yield decodeAppendRow(value, true).map(({ version, ...append }) => ({ version, append }));
+    for (const { value } of this.#rows(this.hasChecksums ? 'append runs' : 'appends', id))
+      yield decodeAppendRow(value, this.hasChecksums).map(({ version, ...append }) => ({ version, append }));
   }
 
   /** The append keys of trimmed records, and the highest that was forgotten, which may be empty. */

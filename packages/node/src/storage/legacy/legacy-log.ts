@@ -11,12 +11,12 @@ import {
   messageOf,
   type StoredHintBatch,
 } from '@mendlog/core';
-import { open, type RootDatabase } from 'lmdb';
+import type { RootDatabase } from 'lmdb';
 import type { MembershipNote } from '../../replication/ports/node-metadata.js';
 import { CHECKED_FORMAT, OLDEST_FORMAT, type StoreMeta } from '../data-dir/meta-file.js';
 import { ORDINALS } from '../engine/blocks/positions.js';
 import type { StoreIdentity } from '../engine/index/store-state.js';
-import { LMDB_OPTIONS } from '../lmdb/environment.js';
+import { openLmdb } from '../lmdb/open-lmdb.js';
 import { makeLmdbFileSafe } from '../lmdb/validate-file.js';
 import { hasPeersIn } from '../store/store-identity.js';
 import { readJournal } from './journal-batch.js';
@@ -52,7 +52,7 @@ export class LegacyLog {
     let root: RootDatabase | undefined;
     try {
       makeLmdbFileSafe(path, LEGACY_SCHEMA);
-      root = open({ path, ...LMDB_OPTIONS, readOnly: true });
+      root = openLmdb(path, { readOnly: true });
       const journal = join(path, 'journal');
       return new LegacyLog(root, {
         meta,

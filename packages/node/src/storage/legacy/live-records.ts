@@ -61,7 +61,9 @@ export class LiveRecords {
     const timeMs = intact[0] === undefined ? this.#timeMs : decodeFrame(intact[0].frame).timeMs;
     const suspects: readonly SuspectRecord[] = [
       ...(this.#survey.suspects.get(arrival) ?? []),
-      ...(entry ?? []),
+      ...(entry ?? []).filter(
+        ({ partitionId }) => arrival > (this.#store.partitions.get(partitionId)?.indexed?.applied ?? 0),
+      ),
     ];
     for (const { partitionId, position, version, isTombstone, tag, keyed } of suspects) {
       if (

@@ -27,6 +27,8 @@ export class Survey {
   /** By pack number, a bit for each arrival that is intact. */
   readonly #intact = new Map<number, bigint>();
 
+  readonly #withCorruptFrames = new Set<number>();
+
   constructor(store: LegacyStore) {
     this.#store = store;
   }
@@ -56,23 +58,29 @@ export class Survey {
     }
     for (const arrival of log.entryArrivals()) {
       const records = log.entry(arrival);
-      if (records !== undefined)
-        this.#note(
-          arrival,
-          records.every((record) => isIntactRecord(this.#store, record)),
-        );
+      const isIntact = records?.every((record) => isIntactRecord(this.#store, record));
+      if (isIntact === false) this.#withCorruptFrames.add(arrival);
+      if (isIntact !== undefined) this.#note(arrival, isIntact);
       else if (arrival > decidedTo) this.lostParts++;
       yield;
     }
     for (const partition of partitions.values())
-      if (index !== undefined && partition.decidedTo > 0) yield* this.#findSuspects(index, partition);
+      if (
+        index !== undefined &&
+        partition.indexed !== undefined &&
+        (index.hasChecksums || this.#withCorruptFrames.size > 0)
+      )
+        yield* this.#findSuspects(index, partition);
   }
 
   *#findSuspects(index: LegacyIndex, { id, trimmedTo }: LegacyPartition): Generator<void> {
     const byVersion = new Map<string, SuspectRecord>();
+    // An index without checksums is asked only about frames that are known to be corrupt.
+    const isSuspect = (arrival: number): boolean =>
+      index.hasChecksums ? !this.isIntact(arrival) : this.#withCorruptFrames.has(arrival);
     for (const runs of index.runs(id)) {
-      for (const { counter, origin, position, records, isTombstone, tag } of runs.filter(
-        (run) => !this.isIntact(arrivalAt(run.position)),
+      for (const { counter, origin, position, records, isTombstone, tag } of runs.filter((run) =>
+        isSuspect(arrivalAt(run.position)),
       )) {
         const own = this.suspects.get(arrivalAt(position)) ?? [];
         this.suspects.set(arrivalAt(position), own);

@@ -15,13 +15,14 @@ import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { type Key, open, type RootDatabaseOptions } from 'lmdb';
+import type { Key } from 'lmdb';
 import { flushFile } from '../data-dir/durable-file.js';
 import { DiskWatch } from '../system/disk-watch.js';
 import { diskError, unknownOutcome } from '../system/store-error.js';
 import { copyEnvironment } from './copy-environment.js';
 import { DiskSpace } from './disk-space.js';
 import { DriveFlush } from './drive-flush.js';
+import { openLmdb } from './open-lmdb.js';
 import { CommitFailure, OpenedEnvironment } from './opened-environment.js';
 import { bytesInUse } from './pages-in-use.js';
 import { Attempts } from './retry-loop.js';
@@ -34,17 +35,6 @@ interface EnvironmentOptions {
   /** Inside a commit: rewrites an existing row. */
   readonly touch: () => void;
 }
-
-/**
- * Two defaults of lmdb-js are turned off. With overlapping sync, a commit resolves before it is flushed. With event
- * turn batching, a failed commit also rejects an unreachable promise, which kills the process.
- */
-export const LMDB_OPTIONS: RootDatabaseOptions = {
-  maxDbs: 32,
-  noSubdir: false,
-  overlappingSync: false,
-  eventTurnBatching: false,
-};
 
 /** The unit of `blocks` in stat(2). */
 const BLOCK_BYTES = 512;
@@ -254,7 +244,7 @@ export class Environment {
   }
 
   #openNow(): OpenedEnvironment {
-    return new OpenedEnvironment(open({ path: this.path, ...LMDB_OPTIONS }));
+    return new OpenedEnvironment(openLmdb(this.path));
   }
 }
 

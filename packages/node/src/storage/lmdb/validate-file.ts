@@ -19,7 +19,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { codeOf, MendlogError } from '@mendlog/core';
-import { checkPages, type LmdbSchema, u64 } from './validate-pages.js';
+import { checkPages, type LmdbSchema, type TableChecks, u64 } from './validate-pages.js';
 
 const MAGIC = 0xbeefc0de;
 const DATA_VERSION = 2;
@@ -48,13 +48,31 @@ export function makeLmdbFileSafe(folder: string, schema: LmdbSchema): void {
   walkFile(folder, schema, false);
 }
 
-/** Reads a table without LMDB, from a file that may be corrupt elsewhere. Throws MALFORMED at its first corrupt page. */
-export function walkTable(folder: string, name: string, onRow: (key: Buffer, value: Buffer) => void): void {
-  const isIntact = (key: Buffer, value: Buffer): boolean => {
-    onRow(key, value);
-    return true;
+/**
+ * Reads what is left of a table in a corrupt file, without LMDB. Returns the number of rows that it should have, or
+ * undefined if the table cannot be found.
+ */
+export function walkTable(
+  folder: string,
+  name: string,
+  onRow: (key: Buffer, value: Buffer) => void,
+): number | undefined {
+  let expected: number | undefined;
+  const checks: TableChecks = {
+    isIntact(key, value) {
+      onRow(key, value);
+      return true;
+    },
+    onCount(rows) {
+      expected = rows;
+    },
   };
-  walkFile(folder, new Map([[name, { isIntact }]]), true);
+  try {
+    walkFile(folder, new Map([[name, checks]]), true);
+  } catch (cause) {
+    if (codeOf(cause) !== 'MALFORMED') throw cause;
+  }
+  return expected;
 }
 
 /** Like makeLmdbFileSafe(), but returns the corruption, if there is any. */

@@ -15,8 +15,9 @@
  * holds the first page, a transaction and the page count, u64 each. A free list holds its length, then page
  * numbers: a negative number is the length of a run that starts at the next number, and 0 is unused.
  */
+
 import { readSync, writeSync } from 'node:fs';
-import { MendlogError } from '@mendlog/core';
+import { codeOf, MendlogError } from '@mendlog/core';
 
 const PAGE_HEADER_BYTES = 24;
 const NODE_HEADER_BYTES = 8;
@@ -37,6 +38,8 @@ export interface TableChecks {
   /** Keys ascend bytewise. A key that is out of order, in a leaf or a branch, hides rows from lookups. */
   readonly isOrdered?: boolean;
   readonly isIntact?: (key: Buffer, value: Buffer) => boolean;
+  /** Receives the number of rows that the table should have. */
+  readonly onCount?: (rows: number) => void;
 }
 
 /** The tables that a file may have. LMDB would replace one whose name is corrupt with an empty table. */
@@ -51,7 +54,7 @@ interface TableWalk extends TableChecks {
 
 export interface LmdbFile {
   readonly schema: LmdbSchema;
-  /** Walks only the tables of the schema, and changes nothing. LMDB must not open the file on that basis. */
+  /** Walks only the tables of the schema, skips what is corrupt, and changes nothing. LMDB must not open the file on that basis. */
   readonly isPartial: boolean;
   /** The snapshot's transaction. LMDB would treat a later page as dirty, and write to read-only memory. */
   readonly transaction: number;
@@ -89,6 +92,7 @@ class PageWalk {
   table(bytes: Buffer, at: number, checks: TableChecks): void {
     const depth = bytes.readUInt16LE(at + 6);
     const nodes = u64(bytes, at + 32);
+    checks.onCount?.(nodes);
     if (depth > DEPTH_MAX) this.#fail(`a table of ${depth} levels`);
     const found = depth === 0 ? 0 : this.#nodesBelow(u64(bytes, at + 40), depth - 1, { ...checks });
     if (depth === 0 && i64(bytes, at + 40) !== NO_PAGE) this.#fail('an empty table with a root page');
@@ -118,24 +122,33 @@ class PageWalk {
     let lowest = page.length;
     for (let i = 0; i < count; i++) {
       const at = page.readUInt16LE(PAGE_HEADER_BYTES + 2 * i) + PAGE_HEADER_BYTES;
-      if (at + NODE_HEADER_BYTES > page.length) this.#fail('a node beyond its page');
       lowest = Math.min(lowest, at);
-      const keyEnd = at + NODE_HEADER_BYTES + page.readUInt16LE(at + 6);
-      if (keyEnd > page.length) this.#fail('a key beyond its page');
-      const key = page.subarray(at + NODE_HEADER_BYTES, keyEnd);
-      // LMDB ignores the first key of a branch.
-      if (table.isOrdered === true && (level === 0 || i > 0)) this.#checkOrder(table, key, level > 0);
-      if (level === 0) {
-        this.#checkValue({ page, at, key }, table);
-        nodes++;
-      } else {
-        const below = page.readUInt32LE(at) + page.readUInt16LE(at + 4) * 2 ** 32;
-        nodes += this.#nodesBelow(below, level - 1, table);
+      try {
+        nodes += this.#nodesAt({ page, at, isFirst: i === 0 }, level, table);
+      } catch (cause) {
+        if (!this.#lmdb.isPartial || codeOf(cause) !== 'MALFORMED') throw cause;
       }
     }
     // LMDB puts the next node below this offset, overwriting any node that is there.
     if (lowest !== PAGE_HEADER_BYTES + page.readUInt16LE(22)) this.#fail(`invalid data in page ${number}`);
     return nodes;
+  }
+
+  #nodesAt(
+    { page, at, isFirst }: { page: Buffer; at: number; isFirst: boolean },
+    level: number,
+    table: TableWalk,
+  ): number {
+    if (at + NODE_HEADER_BYTES > page.length) this.#fail('a node beyond its page');
+    const keyEnd = at + NODE_HEADER_BYTES + page.readUInt16LE(at + 6);
+    if (keyEnd > page.length) this.#fail('a key beyond its page');
+    const key = page.subarray(at + NODE_HEADER_BYTES, keyEnd);
+    // LMDB ignores the first key of a branch.
+    if (table.isOrdered === true && (level === 0 || !isFirst)) this.#checkOrder(table, key, level > 0);
+    if (level > 0)
+      return this.#nodesBelow(page.readUInt32LE(at) + page.readUInt16LE(at + 4) * 2 ** 32, level - 1, table);
+    this.#checkValue({ page, at, key }, table);
+    return 1;
   }
 
   #checkOrder(table: TableWalk, key: Buffer, isOfBranch: boolean): void {

@@ -21,14 +21,12 @@ const FINDINGS_MAX = 1000;
 export async function reportOf(
   steps: Iterable<IntegrityStep>,
   { signal, onProgress }: { signal?: AbortSignal; onProgress?: (records: number) => void },
-): Promise<IntegrityReport> {
+): Promise<Omit<IntegrityReport, 'bytes'>> {
   let records = 0;
-  let bytes = 0;
   const findings: IntegrityFinding[] = [];
   const counts = { record: 0, entry: 0, index: 0 };
   for (const step of steps) {
     records += step.records;
-    bytes += step.bytes;
     for (const finding of step.findings) {
       counts[finding.kind]++;
       if (findings.length < FINDINGS_MAX) findings.push(finding);
@@ -38,5 +36,5 @@ export async function reportOf(
     signal?.throwIfAborted();
   }
   const isSound = counts.record + counts.entry + counts.index === 0;
-  return { isSound, records, bytes, findings, counts };
+  return { isSound, records, findings, counts };
 }

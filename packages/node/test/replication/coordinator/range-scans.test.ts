@@ -15,7 +15,7 @@ function scanned(store: Store, range = EVERYTHING, bytesMax = UNBOUNDED) {
 
 /** Odd and even counters arrive apart and out of order, between the records of another partition. */
 async function filled(): Promise<TestStore> {
-  const opened = new TestStore();
+  const opened = new TestStore({ compresses: false });
   for (const part of [counters(201, 400), counters(1, 200)])
     for (const parity of [0, 1]) {
       const frames = part.filter((counter) => counter % 2 === parity).map(record);
@@ -37,7 +37,7 @@ test('scan: returns the records of a range in whatever order they arrived, and w
 });
 
 test('scan: a record larger than the reused buffer is returned whole', async () => {
-  await using opened = new TestStore();
+  await using opened = new TestStore({ compresses: false });
   const frames = [record(1), frame(2, 'x'.repeat(1_000_000)), record(3)];
   await opened.store.apply([groupOf('logs', frames)], []);
   await opened.reopen();
@@ -55,7 +55,7 @@ test.each([
 });
 
 test('scan: reads around the records that were replaced, before and after their entry is compacted', async () => {
-  await using opened = new TestStore();
+  await using opened = new TestStore({ compresses: false });
   const put = (counter: number, key: number) => frameOf(counter, 'value', { key: `key ${key}` });
   const first = counters(1, 30).map((key) => put(key, key));
   await opened.store.apply([groupOf('logs', first)], []);

@@ -1,10 +1,8 @@
-// The scrub finds corruption in records that are never read, and repairs it from another replica.
-import { rmSync } from 'node:fs';
 import { decodePacked, itemsOf } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { eventually } from '../../support/eventually.js';
 import { counters, frame, groupOf, version } from '../../support/records.js';
-import { spoilFrame } from '../../support/spoil-frame.js';
+import { spoilFrame, spoilIndex } from '../../support/spoil-frame.js';
 import { hex } from '../../support/store-digests.js';
 import { TestCluster } from '../../support/test-cluster.js';
 
@@ -61,7 +59,7 @@ test('scrub: a corrupt record with no intact copy stays flagged, and scrubbing c
   await cluster.stop('n1');
   spoilFrame(cluster.dataDirOf('n1'), FRAMES[16] as Uint8Array, 40);
   // Also after the index is rebuilt.
-  rmSync(`${cluster.dataDirOf('n1')}/index`, { recursive: true });
+  spoilIndex(cluster.dataDirOf('n1'));
   await cluster.start('n1');
   await eventually(
     { for: 'two walks to end' },

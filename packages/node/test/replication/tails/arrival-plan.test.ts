@@ -8,11 +8,11 @@ import { TestStore } from '../../support/test-store.js';
 
 const MINE = [5, 1, 9, 3, 7];
 
-/** Each of MINE arrives after 30 commits of another partition. */
+/** Each of MINE arrives after 30 records of another partition, which fill an arrival each. */
 async function fill(store: Store): Promise<void> {
   for (const [i, counter] of MINE.entries()) {
     for (let other = 1; other <= 30; other++)
-      await store.apply([packItems('other', [frame(30 * i + other)])], []);
+      await store.apply([packItems('other', [frame(30 * i + other, 'x'.repeat(33_000))])], []);
     await store.apply([packItems('mine', [frame(counter), frame(counter + 1)])], []);
   }
 }
@@ -46,4 +46,14 @@ test('a plan holds a bounded number of arrivals, and ends at the last of them', 
   expect(plan?.step()).toBe(true);
   expect(plan?.from(0, 10)).toEqual({ arrivals: [31, 62], isLast: true });
   expect(plan?.end.arrival).toBe(62);
+});
+
+test('a record that joins the last arrival of a plan is delivered once', async () => {
+  await using opened = new TestStore();
+  await fill(opened.store);
+  using watch = new ArrivalWatch(opened.store, 'mine', undefined);
+  const next = (recordsMax: number) => watch.next({ recordsMax, bytesMax: 1e6 }).records.length;
+  expect(next(1)).toBe(1);
+  await opened.store.apply([packItems('mine', [frame(11)])], []);
+  expect([next(100), next(100)]).toEqual([10, 0]);
 });

@@ -5,7 +5,6 @@ import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { appendKey, putKey } from '@mendlog/core';
-import { open } from 'lmdb';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { freeBasePort } from '../../../../../tests/support/ports.js';
 import { loadRelease } from '../../../../../tests/support/releases.js';
@@ -17,7 +16,7 @@ import { readMeta, writeMeta } from '../../../src/storage/data-dir/meta-file.js'
 import { BlockStore } from '../../../src/storage/engine/block-store.js';
 import type { StoredRow } from '../../../src/storage/engine/ports/database.js';
 import { SystemFiles } from '../../../src/storage/engine/system/system-files.js';
-import { LMDB_OPTIONS } from '../../../src/storage/lmdb/environment.js';
+import { openLmdb } from '../../../src/storage/lmdb/open-lmdb.js';
 import { RowChecksum } from '../../../src/storage/lmdb/row-checksum.js';
 import { openMigrated } from '../../../src/storage/open-store.js';
 import type { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
@@ -78,7 +77,7 @@ async function changeRow(
   place: number,
   change = (row: Buffer, _key: Buffer): Buffer => row.fill(7, 20, 22),
 ) {
-  const root = open({ path, ...LMDB_OPTIONS });
+  const root = openLmdb(path);
   const table = root.openDB<Buffer, Buffer>({ name, keyEncoding: 'binary', encoding: 'binary' });
   const { key, value } = [...table.getRange()].at(place) as StoredRow;
   table.putSync(key, change(value, key));

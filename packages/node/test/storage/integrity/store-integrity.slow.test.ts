@@ -3,10 +3,9 @@
 import { cpSync, existsSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeFrame, packItems, packKeyStates, putKey, type Store } from '@mendlog/core';
-import { open } from 'lmdb';
 import { describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
-import { LMDB_OPTIONS } from '../../../src/storage/lmdb/environment.js';
+import { openLmdb } from '../../../src/storage/lmdb/open-lmdb.js';
 import { RowChecksum } from '../../../src/storage/lmdb/row-checksum.js';
 import { openStore } from '../../../src/storage/open-store.js';
 import { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
@@ -173,7 +172,7 @@ describe('integrity: an index that says something else than the log', () => {
     name: Table,
     spoil: (key: Buffer, value: Buffer) => Buffer | undefined,
   ) => {
-    const env = open({ path: join(dataDir, 'log'), ...LMDB_OPTIONS });
+    const env = openLmdb(join(dataDir, 'log'));
     const table = env.openDB<Buffer, Buffer>({ name, encoding: 'binary', keyEncoding: 'binary' });
     const entry = [...table.getRange({ limit: 4 })].at(-1);
     expect(entry).toBeDefined();

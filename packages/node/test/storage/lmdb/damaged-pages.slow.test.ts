@@ -14,7 +14,7 @@ import { openStore } from '../../../src/storage/open-store.js';
 import { counters, frame, frameOf, groupOf } from '../../support/records.js';
 import { seededNumbers } from '../../support/seeded-bytes.js';
 import { framesOf } from '../../support/store-digests.js';
-import { kernel, secret } from '../../support/test-store.js';
+import { kernel, secret, TestStore } from '../../support/test-store.js';
 
 const SEED = Number(process.env.MENDLOG_PAGES_SEED ?? Date.now() % 2 ** 31);
 const CHANGES = Number(process.env.MENDLOG_PAGES_CHANGES ?? 6);
@@ -154,4 +154,28 @@ test('log: what keeps LMDB from opening it, and is no damage, ends as that error
   const store = await open(folder.path);
   expect(framesOf(store, 'plain')).toHaveLength(RECORDS);
   await store.close();
+});
+
+test('log: bad pages cost only the rows that have no other copy', async () => {
+  await using opened = new TestStore();
+  const names = counters(100, 299).map((n) => `partition-${n}`);
+  await opened.store.apply(
+    names.map((name, i) => groupOf(name, [frame(1, `value ${i}.`.padEnd(100))])),
+    [],
+  );
+  await opened.reopen(() => {
+    const path = join(opened.dataDir, 'log/data.mdb');
+    const file = readFileSync(path);
+    const pageBytes = file.readUInt32LE(48);
+    const pages = [
+      file.indexOf('partition-100'),
+      file.lastIndexOf('partition-299'),
+      file.indexOf('value 0.'),
+    ];
+    expect(file.lastIndexOf('partition-200') - file.indexOf('partition-200')).toBeGreaterThan(2 * pageBytes);
+    for (const at of pages) file.fill(0, at - (at % pageBytes), at - (at % pageBytes) + pageBytes);
+    writeFileSync(path, file);
+  });
+  const { records, counts } = await opened.store.verify();
+  expect([records, counts.record > 0, counts.record < 100]).toEqual([200, true, true]);
 });

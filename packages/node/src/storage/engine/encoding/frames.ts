@@ -48,13 +48,17 @@ export function plainView({ buffer, byteOffset, length }: Uint8Array): Uint8Arra
 /** The frames may be a view of the slices. */
 export function joinSlices(slices: readonly FrameSlice[]): HashedFrames {
   const { bytes, ends } = joinFrames(slices);
-  return {
-    bytes,
-    ends,
-    tags: joinChunks(
-      slices.map(({ frames, from, to }) => frames.tags.subarray(from * TAG_BYTES, to * TAG_BYTES)),
-    ),
-  };
+  const tags = uninitialized(ends.length * TAG_BYTES);
+  let at = 0;
+  for (const { frames, from, to } of slices) {
+    // For a few records, a view costs more than a loop.
+    if (to - from > 4) tags.set(frames.tags.subarray(from * TAG_BYTES, to * TAG_BYTES), at);
+    else
+      for (let i = 0; i < (to - from) * TAG_BYTES; i++)
+        tags[at + i] = frames.tags[from * TAG_BYTES + i] as number;
+    at += (to - from) * TAG_BYTES;
+  }
+  return { bytes, ends, tags };
 }
 
 export function joinFrames(slices: readonly { frames: Frames; from: number; to: number }[]): Frames {

@@ -48,6 +48,7 @@ interface AppendIndexOptions {
   readonly runsMax: number;
 }
 
+const NO_KEYS: KeyBucket = emptyBucket();
 const FORGOTTEN: KeyClaim = { attempt: 0, version: VERSION_LOWEST };
 /** Keys are forgotten in batches of a tenth. */
 const SWEEP_FACTOR = 1.1;
@@ -97,7 +98,7 @@ export class AppendIndex {
 
   /** False proves that no key of the run has a claim that could win. */
   mayHold(name: string, run: KeyRun): boolean {
-    const { runs = [], hasOverflow = false } = this.rows.get(name) ?? {};
+    const { runs, hasOverflow } = this.rows.get(name) ?? NO_KEYS;
     return (
       hasOverflow || this.#retriedBuckets?.has(name) === true || runs.some((held) => sharesKey(held, run))
     );

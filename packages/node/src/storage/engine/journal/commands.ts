@@ -9,7 +9,7 @@ import type { HintBatch, RecordKey, RecordSource, StoredHintBatch, Version } fro
 import { LIMITS, MendlogError, type PartitionSummary } from '@mendlog/core';
 import { viewOf } from '../../bytes/view-of.js';
 import { type Frames, uninitialized } from '../encoding/frames.js';
-import { objectFormat } from '../tables/row-format.js';
+import { tupleFormat } from '../tables/row-format.js';
 
 /** `to` is the index after its last frame, and `adopting` the purge watermark that was being adopted, or 0. */
 export type CommandGroup = readonly [partition: string, to: number, adopting: number];
@@ -87,26 +87,43 @@ export interface DecodedCommand {
 export const NO_CHANGE: Command = { kind: 'documents', of: 'history', entries: [] };
 
 const HEAD_BYTES = 8;
-const FIELDS = objectFormat<Command>();
+/** The groups of a write are JSON, which takes a fraction of the time for hundreds of short names. */
+const FIELDS = tupleFormat(
+  (command: Command) =>
+    command.kind === 'apply' ? { ...command, groups: JSON.stringify(command.groups) } : command,
+  (fields): Command => (fields.kind === 'apply' ? { ...fields, groups: JSON.parse(fields.groups) } : fields),
+);
 
 /** Copies everything, so that the caller may reuse its buffers. */
-export function encodeCommand(command: Command, groups: readonly Frames[] = []): Uint8Array {
+export function encodeCommand(
+  command: Command,
+  groups: readonly Frames[] = [],
+): DecodedCommand & { readonly encoded: Uint8Array } {
   const fields = FIELDS.encode(command);
-  const records = groups.reduce((sum, { ends }) => sum + ends.length, 0);
-  let endAt = HEAD_BYTES + fields.length;
-  const framesAt = endAt + 4 * records;
-  const out = uninitialized(groups.reduce((sum, { bytes }) => sum + bytes.length, framesAt));
-  const view = viewOf(out);
+  let [records, frameBytes] = [0, 0];
+  for (const { bytes, ends } of groups) {
+    records += ends.length;
+    frameBytes += bytes.length;
+  }
+  const endsAt = HEAD_BYTES + fields.length;
+  const framesAt = endsAt + 4 * records;
+  const encoded = uninitialized(framesAt + frameBytes);
+  const [view, allEnds] = [viewOf(encoded), new Uint32Array(records)];
   view.setUint32(0, fields.length);
   view.setUint32(4, records);
-  out.set(fields, HEAD_BYTES);
-  let start = 0;
+  encoded.set(fields, HEAD_BYTES);
+  let [place, start] = [0, 0];
   for (const { bytes, ends } of groups) {
-    for (let i = 0; i < ends.length; i++, endAt += 4) view.setUint32(endAt, start + (ends[i] as number));
-    out.set(bytes, framesAt + start);
+    for (let i = 0; i < ends.length; i++, place++) {
+      allEnds[place] = start + (ends[i] as number);
+      view.setUint32(endsAt + 4 * place, start + (ends[i] as number));
+    }
+    encoded.set(bytes, framesAt + start);
     start += bytes.length;
   }
-  return out;
+  // The fields of a plain write share nothing with the caller.
+  const own = command.kind === 'apply' && command.hints.length === 0 ? command : FIELDS.decode(fields);
+  return { encoded, command: own, frames: { bytes: encoded.subarray(framesAt), ends: allEnds } };
 }
 
 /** Decodes consecutive commands, whose checksum was verified. */

@@ -154,12 +154,14 @@ export class Checkpointer {
     const { storage, settings } = this.#options.state;
     const { segments } = storage;
     let leftBytes = this.#budgetBytes;
-    return segments
+    const files = segments
       .toCompact(this.#isShort ? 0 : DEAD_SHARE_MAX * segments.liveBytes + settings.checkpointBytes)
       .filter(({ liveBytes }) => {
         if (liveBytes > leftBytes) return false;
         leftBytes -= liveBytes;
         return true;
       });
+    // A small file has to be merged with another, or it would be copied for ever.
+    return files.length > 1 ? files : files.filter(({ bytes, liveBytes }) => liveBytes < bytes);
   }
 }

@@ -26,22 +26,23 @@ export function framesWithin(
   partition: Partition,
   range: VersionRange,
   bytesMax: number,
-): { frames: Uint8Array[]; next: Version | undefined } {
+): { frames: Uint8Array[]; next: Version | undefined; hasCorrupt: boolean } {
   const frames: Uint8Array[] = [];
-  let bytes = 0;
+  let [bytes, hasCorrupt] = [0, false];
   for (const records of recordsWithin(partition, range)) {
     const access =
       Math.min(range.limit, frames.length + records.length) > POINT_RECORDS_MAX ? 'scan' : 'point';
     for (const record of records) {
       if (frames.length >= range.limit || (frames.length > 0 && bytes >= bytesMax))
-        return { frames, next: versionOf(record) };
+        return { frames, hasCorrupt, next: versionOf(record) };
       const frame = frameOf(partition, record, access);
+      hasCorrupt ||= frame === undefined;
       if (frame === undefined) continue;
       frames.push(frame);
       bytes += frame.length;
     }
   }
-  return { frames, next: undefined };
+  return { frames, hasCorrupt, next: undefined };
 }
 
 export function framesOfVersions(

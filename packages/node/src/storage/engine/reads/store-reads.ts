@@ -107,8 +107,8 @@ export abstract class StoreReads {
 
   scanRange(name: string, range: VersionRange, bytesMax: number): RangeScan | undefined {
     const partition = this.state.partitions.get(name);
-    const { frames = [], next } = (partition && framesWithin(partition, range, bytesMax)) ?? {};
-    return { frames: packItems(name, frames), next };
+    const { frames = [], next, hasCorrupt } = (partition && framesWithin(partition, range, bytesMax)) ?? {};
+    return hasCorrupt === true ? undefined : { frames: packItems(name, frames), next };
   }
 
   compressedRanges(name: string, row: AgreedRow, tokens: RequiredTokens): CompressedRange[] {

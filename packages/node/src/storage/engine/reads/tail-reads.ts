@@ -11,7 +11,7 @@ import {
   type TailRange,
 } from '@mendlog/core';
 import { type Block, type Located, liveRecords, positionOf, versionOf } from '../blocks/block.js';
-import { arrivalAt, cursorAt, ORDINALS, positionOfCursor } from '../blocks/positions.js';
+import { cursorAt, ORDINALS, positionOfCursor } from '../blocks/positions.js';
 import { copyFrames } from '../encoding/frames.js';
 import { overlapOf } from '../index/digest-tree.js';
 import type { Partition } from '../index/partition.js';
@@ -28,7 +28,7 @@ export function readTail(state: StoreState, storeId: string, range: TailRange): 
   const { after, recordsMax, bytesMax } = range;
   checkCursor(storeId, after);
   let position = after === undefined ? 0 : positionOfCursor(after);
-  if (arrivalAt(position) > arrivalAt(state.row.nextPosition))
+  if (position >= state.row.nextPosition)
     throw new MendlogError(
       'BAD_REQUEST',
       `the cursor is beyond the end of store ${storeId}, which may have been rolled back`,

@@ -8,11 +8,12 @@ import type { TableChecks } from '../../lmdb/validate-pages.js';
 import type { DiskWatch } from '../../system/disk-watch.js';
 import { diskError } from '../../system/store-error.js';
 import type { Database, RowChange, StoredRow } from '../ports/database.js';
-import { TABLE_NAMES } from '../tables/schema.js';
+import { TABLE_NAMES, TABLES } from '../tables/schema.js';
 import { salvageTables } from './salvage-tables.js';
 
 /** Holds the row that the environment rewrites to probe a disk that has failed. */
 const PROBE_TABLE = 'probe';
+const SECOND_COPIES = new Set(Object.values(TABLES).flatMap(({ copies }) => copies.slice(1)));
 const PROBE = Buffer.from('probe');
 
 interface DatabaseOptions {
@@ -87,9 +88,13 @@ export class LmdbDatabase implements Database {
   }
 
   #apply(changes: readonly RowChange[]): void {
-    for (const { table, key, value } of changes)
-      if (value === undefined) this.#table(table).remove(key);
-      else this.#table(table).put(key, value);
+    // LMDB allocates pages in this order. Side by side, both copies of a row would be lost to one bad spot.
+    for (const isSecond of [false, true])
+      for (const { table, key, value } of changes.filter(
+        (change) => SECOND_COPIES.has(change.table) === isSecond,
+      ))
+        if (value === undefined) this.#table(table).remove(key);
+        else this.#table(table).put(key, value);
   }
 
   #table(name: string): Table<Buffer, Buffer> {

@@ -8,10 +8,19 @@ export class RowChanges<Key extends RowKey, Value> {
   readonly values = new Map<Key, Value | null>();
   readonly #keys: Key[] = [];
   #isSorted = true;
+  /** Appends change the newest row again and again. */
+  #lastKey: Key | undefined;
+  #lastValue: Value | null | undefined;
+
+  get(key: Key): Value | null | undefined {
+    return key === this.#lastKey ? this.#lastValue : this.values.get(key);
+  }
 
   /** Returns true if the key is new. */
   set(key: Key, value: Value | null): boolean {
     this.values.set(key, value);
+    this.#lastKey = key;
+    this.#lastValue = value;
     if (this.values.size === this.#keys.length) return false;
     this.#isSorted &&= key >= (this.#keys.at(-1) ?? key);
     this.#keys.push(key);

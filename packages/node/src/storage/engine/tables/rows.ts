@@ -47,12 +47,12 @@ export class Rows<Key extends RowKey, Value> {
 
   /** Returns a row to change in place before the next `await`. Without `create`, it must exist. */
   edit(key: Key, create?: () => Value): Value {
-    const changed = this.#changed?.values.get(key);
+    const changed = this.#changed?.get(key);
     if (changed) return changed;
     const { values } = this.#format;
     let value: Value = this.get(key) ?? create?.() ?? this.#throwCorrupt();
     // @mutation checkpoint-sees-later-changes
-    if (value === this.#frozen?.values.get(key)) value = values.decode(values.encode(value));
+    if (value === this.#frozen?.get(key)) value = values.decode(values.encode(value));
     this.set(key, value);
     return value;
   }
@@ -140,8 +140,8 @@ export class Rows<Key extends RowKey, Value> {
   }
 
   #pending(key: Key): Value | null | undefined {
-    const changed = this.#changed?.values.get(key);
-    return changed === undefined ? this.#frozen?.values.get(key) : changed;
+    const changed = this.#changed?.get(key);
+    return changed === undefined ? this.#frozen?.get(key) : changed;
   }
 
   #load(key: Key): Value | undefined {

@@ -61,21 +61,23 @@ export function applyRecords(state: StoreState, command: ApplyCommand, frames: H
   }
   for (const hint of command.hints) state.hints.put({ ...hint, sequence: state.row.nextHint++ });
 
-  const all = [...writes.values()];
-  const partitions = all.filter(({ hasStored }) => hasStored).map(({ partition }) => partition);
-  for (const write of all) {
+  const partitions: Partition[] = [];
+  const result: Tally = { added: 0, trimmed: [], fenced: [], purged: [] };
+  for (const write of writes.values()) {
+    const { partition, trimmed, fenced, purged } = write;
     write.raiseHead();
-    recountStale(state, write.partition);
-    state.row.lastPosition = Math.max(state.row.lastPosition, write.partition.row.lastPosition);
+    if (partition.staleSegments.size > 0) recountStale(state, partition);
+    state.row.lastPosition = Math.max(state.row.lastPosition, partition.row.lastPosition);
+    if (write.hasStored) partitions.push(partition);
+    result.added += write.added;
+    if (trimmed !== undefined) result.trimmed.push(trimmed);
+    if (fenced !== undefined) result.fenced.push(fenced);
+    if (purged !== undefined) result.purged.push(purged);
   }
-  const result = {
-    added: all.reduce((sum, { added }) => sum + added, 0),
-    trimmed: all.map(({ trimmed }) => trimmed).filter((one) => one !== undefined),
-    fenced: all.map(({ fenced }) => fenced).filter((one) => one !== undefined),
-    purged: all.map(({ purged }) => purged).filter((one) => one !== undefined),
-  };
   return { result, partitions };
 }
+
+type Tally = { added: number } & { [Key in 'trimmed' | 'fenced' | 'purged']: ApplyResult[Key][number][] };
 
 interface KeyContest {
   readonly attempt: number;

@@ -1,0 +1,32 @@
+/** Opens an LMDB environment in a directory, which it creates if necessary. */
+
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { open, type RootDatabase, type RootDatabaseOptions } from 'lmdb';
+
+/**
+ * Two defaults of lmdb-js are turned off. With overlapping sync, a commit resolves before it is flushed. With event
+ * turn batching, a failed commit also rejects an unreachable promise, which kills the process.
+ */
+const LMDB_OPTIONS: RootDatabaseOptions = {
+  maxDbs: 32,
+  noSubdir: false,
+  overlappingSync: false,
+  eventTurnBatching: false,
+};
+
+/** Enough for LMDB's default number of readers. */
+const LOCK_BYTES = 12 * 1024;
+
+export function openLmdb(path: string, options: RootDatabaseOptions = {}): RootDatabase {
+  const lock = join(path, 'lock.mdb');
+  mkdirSync(path, { recursive: true });
+  try {
+    // LMDB would map a sparse file, which on a full disk ends the process with SIGBUS.
+    if (!existsSync(lock)) writeFileSync(lock, new Uint8Array(LOCK_BYTES), { mode: 0o664 });
+  } catch (cause) {
+    rmSync(lock, { force: true });
+    throw cause;
+  }
+  return open({ path, ...LMDB_OPTIONS, ...options });
+}

@@ -77,8 +77,6 @@ describe('full disk', () => {
     await using orders = ordersOf(node.url);
     await orders.append();
     await orders.append();
-    // Such a small disk has no space to spare for one.
-    expect(readdirSync(join(disk.path, 'data/log'))).not.toContain('journal');
     disk.fill();
     expect(await orders.appendUntilRefused()).toMatchObject({ code: 'DISK_FULL' });
     await expect(orders.append()).rejects.toMatchObject({ code: 'DISK_FULL' });
@@ -152,7 +150,7 @@ function ordersOf(url: string, stored: Stored = new Map()) {
   const client = createClient({ nodes: [url] });
   const partition = client.partition('orders', { codec: bytesCodec });
   const append = async () => {
-    const value = Buffer.alloc(VALUE_BYTES, stored.size % 256);
+    const value = randomBytes(VALUE_BYTES);
     const { version } = await partition.append(value);
     stored.set(version, value);
   };

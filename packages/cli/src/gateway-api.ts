@@ -91,7 +91,13 @@ export class GatewayApi {
   /** Resumes repair jobs, triggers one per partition, and waits for all of them to finish. */
   async reconcile(onProgress: (left: number) => void): Promise<Job[]> {
     await this.#request('POST', '/api/coordinator/resume', {});
+    // A job that waits at a former leader would copy the same records as the triggered one.
+    await this.#endedJobs(0, onProgress);
     const { jobIds } = await this.#request<{ jobIds: string[] }>('POST', '/api/coordinator/trigger', {});
+    return await this.#endedJobs(jobIds.length, onProgress);
+  }
+
+  async #endedJobs(least: number, onProgress: (left: number) => void): Promise<Job[]> {
     return await this.#until('the jobs to end', async () => {
       const { jobs } = await this.#request<Jobs>('GET', '/api/coordinator/jobs?limit=1000');
       const own = jobs.filter((job) => job.createdAt >= this.#since);
@@ -100,7 +106,7 @@ export class GatewayApi {
       const failed = ended.find((job) => job.status !== 'COMPLETED');
       if (failed !== undefined)
         throw new MendlogError('INTERNAL', `job ${failed.id} ended as ${failed.status}: ${failed.error}`);
-      return ended.length === own.length && ended.length >= jobIds.length ? ended : undefined;
+      return ended.length === own.length && ended.length >= least ? ended : undefined;
     });
   }
 

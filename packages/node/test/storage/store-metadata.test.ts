@@ -8,10 +8,12 @@ import { open } from 'lmdb';
 import { expect, test, vi } from 'vitest';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { TABLE_NAMES } from '../../src/storage/engine/tables/schema.js';
-import { makeLmdbFileSafe } from '../../src/storage/lmdb/validate-file.js';
+import { corruptionIn, makeLmdbFileSafe } from '../../src/storage/lmdb/validate-file.js';
 import { LmdbStore } from '../../src/storage/store/lmdb-store.js';
 import { counters, frame, frameOf, groupOf } from '../support/records.js';
 import { kernel, openStore, secret, TestStore } from '../support/test-store.js';
+
+const SCHEMA = new Map([...TABLE_NAMES, 'probe'].map((name) => [name, {}]));
 
 async function corrupt(dataDir: string, tables: string[], part: 'key' | 'value'): Promise<void> {
   const env = open({ path: join(dataDir, 'log'), maxDbs: 32, overlappingSync: false });
@@ -112,7 +114,10 @@ test.each([
   for (const page of isMeta ? [0, 1] : counters(2, bytes.length / pageBytes - 1))
     bytes.writeUInt8(bytes.readUInt8(page * pageBytes + at) ^ mask, page * pageBytes + at);
   writeFileSync(path, bytes);
-  expect(() => openStore(folder.path)).toThrow(expect.objectContaining({ code: 'LOG_DAMAGED' }));
+  expect(corruptionIn(dirname(path), SCHEMA)).toMatchObject({ code: 'MALFORMED' });
+  // With all its rows readable, the file is salvaged.
+  if (at === 22) await openStore(folder.path).close();
+  else expect(() => openStore(folder.path)).toThrow(expect.objectContaining({ code: 'LOG_DAMAGED' }));
 });
 
 test('metadata: the header of a large row is repaired, since LMDB frees what it says', async () => {
@@ -123,6 +128,6 @@ test('metadata: the header of a large row is repaired, since LMDB frees what it 
   const intact = readFileSync(path);
   const at = intact.indexOf('largelarge');
   writeFileSync(path, intact.with(at - (at % intact.readUInt32LE(48)) + 23, 0x10));
-  makeLmdbFileSafe(dirname(path), new Map([...TABLE_NAMES, 'probe'].map((name) => [name, {}])));
+  makeLmdbFileSafe(dirname(path), SCHEMA);
   expect(readFileSync(path).subarray(0, intact.length).equals(intact)).toBe(true);
 });

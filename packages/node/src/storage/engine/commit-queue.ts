@@ -116,6 +116,7 @@ export class CommitQueue {
     const { state, journal, checkpointer, reserve } = this.#options;
     if (!batch.some(({ hasRecords }) => hasRecords)) return;
     const bytes = totalBytes(batch.map(({ encoded }) => encoded));
+    if (!reserve.admits(bytes)) await checkpointer.reclaim();
     if (!reserve.admits(bytes)) {
       const error = new MendlogError('DISK_FULL', 'the disk is full: nothing was written');
       this.#options.watch?.refused('reserve', error, () => reserve.admits(bytes));

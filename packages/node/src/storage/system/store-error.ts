@@ -41,7 +41,8 @@ export function diskError(cause: unknown, folder: string): MendlogError {
   if (cause instanceof MendlogError) return cause;
   const code = codeOf(cause);
   const name = systemErrorName(code);
-  if (name === 'EDQUOT')
+  // Node.js 20 has no name for it.
+  if (name === 'EDQUOT' || (cause as NodeJS.ErrnoException | undefined)?.errno === -constants.errno.EDQUOT)
     return diskFull('the disk quota is exceeded', { cause, details: { reason: 'quota' } });
   if (name === 'ENOSPC' || code === MDB_MAP_FULL || (name === 'EIO' && isNearlyFull(folder)))
     return diskFull('the disk is full', { cause });

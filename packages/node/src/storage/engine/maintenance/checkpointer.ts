@@ -42,6 +42,12 @@ export class Checkpointer {
     return this.#running;
   }
 
+  /** Frees the space of what was trimmed, without waiting for the next tick. Never rejects. */
+  async reclaim(): Promise<void> {
+    await this.#running?.catch(() => {});
+    if (this.#hasGarbage) await this.run().catch(() => {});
+  }
+
   /** Call after each commit. */
   runIfFull(): void {
     const { journal, state } = this.#options;

@@ -116,7 +116,7 @@ describe('full disk', () => {
         if (round > 0) {
           await orders.trim();
         }
-        for (let i = 0; i < 50; i++) await orders.append();
+        for (let i = 0; i < (round === 0 ? 100 : 50); i++) await orders.append();
         if (round === 0) disk.fill();
         expect(await orders.appendUntilRefused()).toMatchObject({ code: 'DISK_FULL' });
         node.kill('SIGKILL');
@@ -143,7 +143,7 @@ async function servedFrom(disk: SmallDisk): Promise<Served> {
 }
 
 /** Acknowledged records, by version. */
-type Stored = Map<string, Buffer>;
+type Stored = Map<string, string>;
 
 /** Returns helpers for the `orders` partition, which is expected to hold `stored`. */
 function ordersOf(url: string, stored: Stored = new Map()) {
@@ -152,7 +152,7 @@ function ordersOf(url: string, stored: Stored = new Map()) {
   const append = async () => {
     const value = randomBytes(VALUE_BYTES);
     const { version } = await partition.append(value);
-    stored.set(version, value);
+    stored.set(version, value.toString('base64'));
   };
   return {
     append,
@@ -166,8 +166,9 @@ function ordersOf(url: string, stored: Stored = new Map()) {
       }
     },
     expectAll: async () => {
-      const found: [string, Buffer][] = [];
-      for await (const { version, value } of partition.scan()) found.push([version, Buffer.from(value)]);
+      const found: [string, string][] = [];
+      for await (const { version, value } of partition.scan())
+        found.push([version, Buffer.from(value).toString('base64')]);
       expect(found).toEqual([...stored]);
     },
     /** Removes all records. Resolves once writes are accepted again. */

@@ -9,6 +9,7 @@ import { expect, test } from 'vitest';
 import { loadRelease } from '../../../../../tests/support/releases.js';
 import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import { downgradeStore } from '../../../src/storage/conversion/downgrade-store.js';
+import { positionOfCursor } from '../../../src/storage/engine/blocks/positions.js';
 import { openMigrated } from '../../../src/storage/open-store.js';
 import type { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
 import { copyAsCrashed } from '../../support/crash-image.js';
@@ -93,7 +94,7 @@ async function answersOf(store: LmdbStore, { hasTrimmedKeys = false }) {
       retried: hex(store.retriedAppends(name)),
       frames: crc32(joined(frames)),
       claims: claims.join(),
-      cursors: crc32(cursors.map(({ arrival, ordinal }) => `${arrival}.${ordinal}`).join()),
+      cursors: crc32(cursors.map((record) => positionOfCursor({ ...record, storeId: '' })).join()),
     };
   });
   return {

@@ -116,6 +116,8 @@ export class Partition implements BlockOwner {
   readonly corrupt: CorruptRecordSet;
   /** Segments whose sums have to be recomputed, because the hash of a record is or was unknown. */
   readonly staleSegments = new Set<number>();
+  /** The spans of the digest tree whose compressed blocks have not changed since a search listed them. */
+  readonly listedSpans = new Set<number>();
   /** The hash of `appends.retried`. */
   retriedTag: Uint8Array = new Uint8Array(0);
   /** See StoreIntegrity.rewrites(). */

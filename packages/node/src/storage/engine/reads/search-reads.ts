@@ -57,7 +57,7 @@ const NO_FILTERS: BlockFilters = { common: new Uint8Array(0), rare: undefined };
 const CANDIDATE_BYTES = 600;
 
 export class SearchReads {
-  /** Rows whose records are all compressed. The digest proves a listing, so the index is not read again. */
+  /** Spans whose records are all compressed. The digest proves a listing, so the index is not read again. */
   readonly #listings: LruCache<string, RowListing>;
 
   constructor(cacheBytes: number) {
@@ -95,7 +95,7 @@ export class SearchReads {
     const [name, wanted] = [`${partition.id} ${level} ${index}`, countersOfRow(level, index)];
     const isTrimming =
       partition.row.cleanedTo < partition.row.trimmedTo && wanted.from <= partition.row.trimmedTo;
-    const cached = this.#listings.get(name);
+    const cached = partition.listedSpans.has(index) ? this.#listings.get(name) : undefined;
     if (cached?.isOutdated === false && !isTrimming && isSameRow(cached.digest, held)) return cached;
     let [bytes, listed, isOutdated] = [0, 0, false];
     const stretches = stretchesOf(partition, wanted).map(({ counters, records, blocks }) => {
@@ -111,7 +111,10 @@ export class SearchReads {
       return { counters, records, times: candidates.map((one) => one.times).reduce(joinTimes), candidates };
     });
     const listing = { digest: held, stretches, isOutdated };
-    if (listed === rowCount(held)) this.#listings.set(name, listing, bytes);
+    if (level === 1 && listed === rowCount(held)) {
+      this.#listings.set(name, listing, bytes);
+      partition.listedSpans.add(index);
+    }
     return listing;
   }
 }

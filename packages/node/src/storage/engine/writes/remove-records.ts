@@ -1,6 +1,6 @@
 /** Takes records out of the indexes, and marks them as dead in their blocks. */
 
-import { compareVersions } from '@mendlog/core';
+import { compareVersions, rowIndexOf } from '@mendlog/core';
 import { type Block, hasPutKey, isMostlyDead, type Located, markDead } from '../blocks/block.js';
 import { SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.js';
 import { segmentOf } from '../index/digest-tree.js';
@@ -60,6 +60,7 @@ export function markRemoved(partition: Partition, records: readonly Located[], k
     markDead(block, record.place, meanBytes);
     partition.corrupt.delete(record);
     if (records[i + 1]?.block.id === block.id) continue;
+    outdateListings(partition, block);
     if (block.deadRecords === block.records) removeBlock(partition, block);
     else if (isMostlyDead(block)) storage.toRewrite.set(block.id, partition);
   }
@@ -75,7 +76,16 @@ export function removeBlock(partition: Partition, block: Readonly<Block>): void 
     const at = segments.get(segment)?.blocks.indexOf(block.id) ?? -1;
     if (at >= 0) segments.edit(segment).blocks.splice(at, 1);
   }
+  outdateListings(partition, block);
   partition.blocks.delete(block.id);
   partition.storage.toRewrite.delete(block.id);
   partition.storage.release(partition, block);
+}
+
+function outdateListings({ listedSpans }: Partition, { runs, stored }: Readonly<Block>): void {
+  if (listedSpans.size === 0 || stored?.summary === undefined) return;
+  for (const { counter, records } of runs) {
+    listedSpans.delete(rowIndexOf(counter, 1));
+    listedSpans.delete(rowIndexOf(counter + records - 1, 1));
+  }
 }

@@ -20,6 +20,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { flushFolder, flushToDisk } from '../../data-dir/durable-file.js';
 import { diskError, freeBytes } from '../../system/store-error.js';
 import { totalBytes } from '../encoding/frames.js';
+import { inParts } from '../maintenance/place-blocks.js';
 import type { Files } from '../ports/files.js';
 
 const writeChunks = promisify(writev);
@@ -27,6 +28,8 @@ const flush = promisify(fdatasync);
 
 /** Windows has no O_DSYNC, and on macOS it may leave a write in the drive's cache. */
 const WRITES_FLUSH = process.platform === 'linux';
+/** A file is flushed in slices, because the journal's flushes queue behind each. */
+const SLICE_BYTES = 512 * 1024;
 const READERS_MAX = 256;
 /** Files are opened again after this time, to notice one that was deleted or replaced. */
 const READERS_MS = 1000;
@@ -72,8 +75,12 @@ export class SystemFiles implements Files {
     try {
       const file = await open(join(this.#folder, name), 'w', 0o664);
       try {
-        await writeAll(file.fd, chunks, 0);
-        await file.datasync();
+        let offset = 0;
+        for (const slice of inParts(chunks, SLICE_BYTES, ({ length }) => length)) {
+          await writeAll(file.fd, slice, offset);
+          await file.datasync();
+          offset += totalBytes(slice);
+        }
       } finally {
         await file.close();
       }

@@ -34,11 +34,6 @@ const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change'>[] = [
     change: { statement: 'await deleteFiles(options, dead); $&' },
   },
   {
-    name: 'files-deleted-before-their-checkpoint',
-    breaks: 'files that died during a checkpoint are deleted after it',
-    change: { find: 'dead', replace: 'segments.dead()' },
-  },
-  {
     name: 'files-of-doubtful-commit-deleted',
     breaks: 'the files of a commit that a crash may revive are deleted',
     change: { condition: 'true' },

@@ -321,3 +321,21 @@ test('block store: a checkpoint that does not fit deletes trimmed files, but non
   await store.close();
   expectDigestsOf(disk.open(), 'p', LINES.slice(500, 600));
 });
+
+test('block store: a file that dies during a checkpoint stays until the next, because a replay reads it', async () => {
+  await using disk = new BlockDisk({ compresses: false });
+  await filled(disk);
+  const store = disk.open();
+  const { commit } = LmdbDatabase.prototype;
+  using _ = vi.spyOn(LmdbDatabase.prototype, 'commit').mockImplementationOnce(async function (
+    this: LmdbDatabase,
+    changes,
+  ) {
+    await store.trim('p', LINES.length);
+    await commit.call(this, changes);
+  });
+  await store.checkpoint();
+  expect(disk.segments()).toHaveLength(1);
+  await store.checkpoint();
+  expect(disk.segments()).toEqual([]);
+});

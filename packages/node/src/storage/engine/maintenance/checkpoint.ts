@@ -103,7 +103,6 @@ export async function writeCheckpoint(
   journal.checkpointed = sequence;
   segments.unpinAll();
   for (const block of written) adopt(state, block);
-  // @mutation files-deleted-before-their-checkpoint
   await deleteFiles(options, dead);
 }
 

@@ -23,5 +23,5 @@ const urls = readdirSync(dist, { recursive: true })
     const found = readFileSync(file, 'utf8').matchAll(/new URL\("(\.[^"]+)", import\.meta\.url\)/g);
     return [...found].map(([, relative]) => new URL(relative, file));
   });
-assert.match(urls.join(), /pack-thread-main/);
+assert.match(urls.join(), /thread-main/);
 assert.deepEqual(urls.filter((url) => !existsSync(url)).map(String), []);

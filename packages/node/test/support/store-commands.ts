@@ -157,12 +157,20 @@ const toLoseIndex = command('lose the index', async (_, { opened }) => {
   await opened.store.cleaned();
 });
 
+/** The port does not say in which order a result lists its partitions. */
+function inPartitionOrder(result: unknown): unknown {
+  if (Array.isArray(result)) return result.toSorted((a, b) => a.partition.localeCompare(b.partition));
+  if (typeof result !== 'object' || result === null) return result;
+  return Object.fromEntries(Object.entries(result).map(([name, value]) => [name, inPartitionOrder(value)]));
+}
+
 function toDo(work: Work): StoreCommand {
   return command(work.name, async (oracle, { opened, manner }) => {
     const deeds = work.deeds(oracle.store, manner);
     const expected = [];
     for (const deed of deeds) expected.push(await oracle.perform(deed));
-    expect(await Promise.all(deeds.map((deed) => deed(opened.store)))).toEqual(expected);
+    const results = await Promise.all(deeds.map((deed) => deed(opened.store)));
+    expect(results.map(inPartitionOrder)).toEqual(expected.map(inPartitionOrder));
     if (work.leavesWork) await opened.store.cleaned();
   });
 }

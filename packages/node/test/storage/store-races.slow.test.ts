@@ -69,7 +69,9 @@ class Race {
       const { records, trimmedTo = 0, cleanedTo, head = 0, root } = this.store.summary(partition) ?? {};
       if (trimmedTo !== cleanedTo || trimmedTo >= head) continue;
       const top = this.store.rows(partition, TOP_LEVEL, [{ from: 0, to: 0 }]);
-      expect({ partition, root: hex(top.subarray(-ROW_BYTES)) }).toEqual({
+      // A row without records is left out.
+      expect({ partition, hasRow: top.length > 0 }).toEqual({ partition, hasRow: records !== 0 });
+      expect({ partition, root: hex(Buffer.concat([top.subarray(-ROW_BYTES)], ROW_BYTES)) }).toEqual({
         partition,
         root: root && hex(root),
       });

@@ -30,6 +30,7 @@ export const SIMULATIONS = [
   'search',
   'members',
   'retries',
+  'removals',
   'consumers',
   'storage',
   'blocks',
@@ -51,7 +52,7 @@ export interface MemberChanges {
 
 export interface Scenario {
   /** Selects the workload. The `members` simulation runs one of the others while the members change. */
-  readonly simulation: Exclude<Simulation, 'members' | 'retries' | 'blocks'>;
+  readonly simulation: Exclude<Simulation, 'members' | 'retries' | 'removals' | 'blocks'>;
   /** The nodes run the block store on simulated files, instead of a MemoryStore. */
   readonly hasBlockStore?: boolean;
   readonly nodeIds: readonly string[];
@@ -252,6 +253,27 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     };
   },
 
+  /** Tiny clusters change so often that crashes and repair jobs meet the end of a move. */
+  removals(random) {
+    const base = recordsScenario(random, 'hints and anti-entropy');
+    return {
+      ...base,
+      nodeIds: NODE_IDS.slice(0, 4),
+      members: { founders: random.between(2, 4), zones: {}, sizeMin: 1, factorMin: 1, losesNodes: false },
+      node: { ...base.node, replicationFactor: 2, reconciliation: { intervalMs: 300 } },
+      limits: {},
+      clients: 1,
+      thinkMsMax: 100,
+      callsMax: 1000,
+      durationMs: 4000,
+      areHintsSafe: false,
+      faultKinds: ['slow disk', 'disk full', 'crash', 'power cut'],
+      faults: 12,
+      blocked: [],
+      epilogue: 'no epilogue',
+    };
+  },
+
   consumers(random) {
     const base = random.chance(0.25)
       ? SCENARIOS.members(random)
@@ -288,6 +310,8 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     return {
       ...base,
       hasBlockStore: true,
+      limits: { ...base.limits, streamedRecordsMin: 2 },
+      digestLayout: base.digestLayout ?? (random.chance(0.5) ? { segmentSize: 5, fanout: 4 } : {}),
       faultKinds: base.faultKinds.map((kind) => (omitted.includes(kind) ? 'crash' : kind)),
       epilogue: base.epilogue === 'lost record' ? 'no epilogue' : base.epilogue,
     };

@@ -784,7 +784,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'removed-voter-stays-away',
     breaks: 'a removed node stores its removal although the others may need its vote',
     change: { condition: 'false' },
-    simulation: 'members',
+    simulation: 'removals',
     invariants: ['I16'],
   },
   {

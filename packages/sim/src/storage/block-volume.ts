@@ -63,6 +63,7 @@ export class BlockVolume {
       onCommand: (command, sequence, index) => {
         if ((sequence - this.#reported.sequence || index - this.#reported.index) <= 0) return;
         this.#reported = { sequence, index };
+        if (command.shipped?.some(Boolean)) world.count('blocks shipped');
         onCommand(command);
       },
     });

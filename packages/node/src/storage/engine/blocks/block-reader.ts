@@ -30,6 +30,8 @@ export interface BlockFilters {
 const ENCODINGS = new Map([RAW_ENCODING, BROTLI_ENCODING].map((encoding) => [encoding.version, encoding]));
 /** The memory of a cache entry beside its bytes. */
 const ENTRY_BYTES = 800;
+/** Reading this many records one by one costs about twice as much as reading their whole block. */
+const POINT_READS_MAX = 16;
 const NO_BYTES = new Uint8Array(0);
 
 export class BlockReader {
@@ -98,9 +100,17 @@ export class BlockReader {
     const cached = this.#opened.get(block.id);
     if (cached !== undefined) return cached;
     const opened = encodingOf(block).open?.(this.#sourceOf(owner, block));
-    if (opened !== undefined)
-      this.#opened.set(block.id, opened, RAW_RECORD_BYTES * block.records + ENTRY_BYTES);
-    return opened;
+    if (opened === undefined) return undefined;
+    let reads = 0;
+    const counted: BlockContents = {
+      directory: opened.directory,
+      frame: (place) => {
+        const isHot = ++reads >= POINT_READS_MAX && block.records > POINT_READS_MAX;
+        return (isHot ? this.contents(owner, block, 'scan') : opened).frame(place);
+      },
+    };
+    this.#opened.set(block.id, counted, RAW_RECORD_BYTES * block.records + ENTRY_BYTES);
+    return counted;
   }
 
   #decode(owner: BlockOwner, block: Readonly<Block>): BlockContents {

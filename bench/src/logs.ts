@@ -6,19 +6,19 @@
  * systems understand. In each run the systems are loaded one after the other, and left alone for a minute. Then
  * they take turns with every search.
  */
+
 import { execFileSync } from 'node:child_process';
-import { createReadStream, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { freePorts } from '@mendlog/node/free-ports';
+import { bodiesOf, sendBody } from './logs/bodies.js';
 import { answerOf, type LogStore, mendlog, victoriaLogs } from './logs/stores.js';
 import { install } from './peers/kits.js';
 import { Processes } from './peers/processes.js';
 
-/** About 2,000 lines. */
-const BODY_BYTES = 450_000;
 const IN_FLIGHT = 4;
 const SETTLE_MS = 60_000;
 const SEARCHES = 7;
@@ -37,30 +37,14 @@ if (file === undefined) {
   process.exit(2);
 }
 
-/** Cuts the file at line ends. */
-async function* bodiesOf(path: string): AsyncGenerator<Buffer> {
-  let rest: Buffer = Buffer.of();
-  for await (const chunk of createReadStream(path, { highWaterMark: BODY_BYTES })) {
-    const bytes = Buffer.concat([rest, chunk]);
-    const end = bytes.lastIndexOf('\n') + 1;
-    rest = bytes.subarray(end);
-    yield bytes.subarray(0, end);
-  }
-  if (rest.length > 0) yield rest;
-}
-
 /** Returns the number of lines. */
 async function ingest(url: string, path: string): Promise<number> {
   const bodies = bodiesOf(path);
   let lines = 0;
   const send = async () => {
     for await (const body of bodies) {
-      for (let at = body.indexOf('\n'); at >= 0; at = body.indexOf('\n', at + 1)) lines++;
-      await answerOf(url, {
-        method: 'POST',
-        body: new Uint8Array(body),
-        headers: { 'content-type': 'application/x-ndjson' },
-      });
+      const sent = await sendBody(url, body);
+      lines += sent;
     }
   };
   await Promise.all(Array.from({ length: IN_FLIGHT }, send));

@@ -9,7 +9,7 @@ import { samplesIn } from '../cluster/gauges.js';
 const FILL_OUTSTANDING = 1024;
 const VALUE = Buffer.alloc(256, 'mendlog ');
 const OVERLOADED_MS = 100;
-const POLL_MS = 500;
+const POLL_MS = 200;
 
 export interface BackgroundOptions {
   readonly partitions: number;

@@ -33,7 +33,10 @@ export interface ClusterNodesOptions {
   /** Defaults to 3. */
   readonly count?: number;
   /** Additional node options. */
-  readonly node?: Pick<NodeOptions, 'access' | 'compression' | 'limits' | 'secret' | 'reconciliation'>;
+  readonly node?: Pick<
+    NodeOptions,
+    'access' | 'compression' | 'limits' | 'secret' | 'reconciliation' | 'retention'
+  >;
 }
 
 type NodeUrl = readonly [id: string, url: string];
@@ -142,10 +145,10 @@ export class ClusterNodes implements AsyncDisposable {
     return this.restart(id, () => {}, CHECKOUT);
   }
 
-  /** Starts a node of this checkout that waits to be added. */
-  async join(id: string): Promise<void> {
+  /** Starts a node that waits to be added. */
+  async join(id: string, checkout = CHECKOUT): Promise<void> {
     const [port] = await freePorts(1);
-    const started = this.#fork([id, `http://${HOST}:${port}`], CHECKOUT);
+    const started = this.#fork([id, `http://${HOST}:${port}`], checkout);
     this.#nodes.push(started);
     await untilListens(started, this.#options.signal);
   }

@@ -331,6 +331,7 @@ export type {
   TombstoneTotals,
 } from './ports/store.js';
 export type {
+  BlockShipping,
   ChangeTracking,
   CorruptVersions,
   FingerprintSource,
@@ -338,6 +339,8 @@ export type {
   IntegrityStep,
   PartitionHandover,
   Placeholder,
+  SegmentTotals,
+  Shipment,
   StoreIntegrity,
 } from './ports/store-extensions.js';
 export {

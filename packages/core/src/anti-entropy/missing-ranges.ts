@@ -15,14 +15,14 @@ import { recordsOfRows } from './rows-of-records.js';
 const LEVEL = 1;
 export const RANGE_ROWS = { level: LEVEL, ranges: [allRows(LEVEL)] } as const;
 
-/** Below this, a normal session is just as fast. */
-const RECORDS_MIN = 1000;
-
 /** The ascending counter ranges to stream, given both replicas' indexed rows for RANGE_ROWS. */
 export function missingRanges(here: Uint8Array, there: Uint8Array): IndexRange[] {
   const recordsHere = recordsOfRows(here);
   const missing = [...recordsOfRows(there)]
-    .filter(([index, records]) => records >= RECORDS_MIN && 2 * (recordsHere.get(index) ?? 0) <= records)
+    .filter(
+      ([index, records]) =>
+        records >= LIMITS.streamedRecordsMin && 2 * (recordsHere.get(index) ?? 0) <= records,
+    )
     .map(([index]) => index);
   const span = rowSpan(LEVEL);
   return joinedRanges(missing, (index) => ({ from: index * span, to: (index + 1) * span - 1 }));

@@ -6,10 +6,11 @@ import { versionsOfEntries } from '../protocol/listing.js';
 import { majorityOf } from '../quorum/consistency-levels.js';
 import { decodeFrame, frameIsTombstone } from '../record.js';
 import { compareVersions, VERSION_HIGHEST, VERSION_LOWEST } from '../version.js';
-import { type HeldTotals, type Retention, retentionCut } from './retention-policy.js';
+import { type HeldTotals, type Retention, retentionCut, segmentCut } from './retention-policy.js';
 
 /** Fits in the first step of a trim, so that the next page can be evaluated immediately. */
 const PAGE_RECORDS = LIMITS.trimStepRecords - 1;
+const PAGE_SEGMENTS = 256;
 const PAGE_BYTES_MAX = 4 * 1024 * 1024;
 
 /**
@@ -40,7 +41,7 @@ export interface RetentionPage {
  * the totals still include trimmed records, which would cause live ones to be trimmed in their place.
  */
 export function retentionPage(
-  store: Pick<Store, 'summary' | 'readRange' | 'list'>,
+  store: Pick<Store, 'summary' | 'readRange' | 'list' | 'oldestSegments'>,
   partition: string,
   {
     retention,
@@ -56,7 +57,13 @@ export function retentionPage(
 ): RetentionPage | undefined {
   const held = store.summary(partition);
   if (held === undefined || held.cleanedTo < held.trimmedTo) return undefined;
-  const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: PAGE_RECORDS };
+  const { records, bytes } = held;
+  const totals = { records, bytes, ...(tombstones === undefined ? {} : { tombstones }) };
+  const unread = segmentCut(store.oldestSegments?.(partition, PAGE_SEGMENTS) ?? [], totals, retention, nowMs);
+  if (unread !== undefined) return { cut: unread, isWhole: true, tombstones: { records: 0, bytes: 0 } };
+  const [first] = store.oldestSegments?.(partition, 1) ?? [];
+  const limit = Math.min(PAGE_RECORDS, (first?.records ?? PAGE_RECORDS) + 1);
+  const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit };
   const { frames } = store.readRange(partition, range, PAGE_BYTES_MAX);
   const oldest = frames.map((frame) => {
     const { timeMs, version } = decodeFrame(frame);
@@ -71,8 +78,6 @@ export function retentionPage(
     // @mutation corrupt-record-not-counted
     oldest.splice(gap, 0, { ...next, counter: corrupt.counter, bytes: 0, isTombstone: false });
   const last = corrupt?.counter ?? oldest.at(-1)?.counter;
-  const { records, bytes } = held;
-  const totals = { records, bytes, ...(tombstones === undefined ? {} : { tombstones }) };
   const expiredTo = retentionCut(oldest, totals, retention, nowMs);
   if (expiredTo === undefined || last === undefined) return undefined;
   const cut = Math.min(expiredTo, last);

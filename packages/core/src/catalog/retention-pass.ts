@@ -16,7 +16,10 @@ export interface RetentionPassPorts {
   readonly self: string;
   readonly partition: string;
   readonly primaries: readonly string[];
-  readonly store: Pick<Store, 'summary' | 'readRange' | 'list' | 'head' | 'tombstones' | 'purgedTo'>;
+  readonly store: Pick<
+    Store,
+    'summary' | 'readRange' | 'list' | 'head' | 'tombstones' | 'purgedTo' | 'oldestSegments'
+  >;
   /** The retention policy in the locally committed options. */
   retention(): Retention | undefined;
   /** Whether a node is up and in sync on the partition. */

@@ -3,6 +3,8 @@
  * watermark, so that all replicas discard the same ones.
  */
 
+import type { SegmentTotals } from '../ports/store-extensions.js';
+
 export interface Retention {
   /** Measured from each record's timestamp. */
   readonly maxAgeMs?: number | undefined;
@@ -60,4 +62,22 @@ export function retentionCut(
   const firstKept = oldest[expired];
   const cut = firstKept?.counter === last.counter ? last.counter - 1 : last.counter;
   return cut >= (oldest[0]?.counter ?? Infinity) ? cut : undefined;
+}
+
+/** Like retentionCut(), for whole segments without tombstones. */
+export function segmentCut(
+  oldest: Iterable<SegmentTotals>,
+  { records, bytes, tombstones = { records: 0, bytes: 0 } }: HeldTotals,
+  { maxAgeMs = Infinity, maxRecords = Infinity, maxBytes = Infinity }: Retention,
+  nowMs: number = Number.NEGATIVE_INFINITY,
+): number | undefined {
+  const left = { records: records - tombstones.records, bytes: bytes - tombstones.bytes };
+  let cut: number | undefined;
+  for (const segment of oldest) {
+    left.records -= segment.records;
+    left.bytes -= segment.bytes;
+    if (left.records < maxRecords && left.bytes < maxBytes && nowMs - segment.toMs <= maxAgeMs) break;
+    cut = segment.to;
+  }
+  return cut;
 }

@@ -1,5 +1,7 @@
 /** Optional parts of the storage port. They enable scrubbing, divergence detection and membership changes. */
 
+import type { IndexRange } from '../digest/layout.js';
+import type { PackedGroup } from '../protocol/packed.js';
 import type { RecordKey } from '../record-key.js';
 import type { Version } from '../version.js';
 import type { RecordSource } from './record-source.js';
@@ -73,4 +75,32 @@ export interface PartitionHandover {
   highestTrimmedKey(partition: string): RecordKey | undefined;
   /** Makes `keyStates` report absent append keys up to this one as possibly forgotten. Resolves once flushed. */
   forgetKeys(partition: string, upTo: RecordKey): Promise<void>;
+}
+
+/** A page of records, in the form that a store keeps them. */
+export interface Shipment {
+  readonly packed: Uint8Array;
+  /** The size of its frames. */
+  readonly recordBytes: number;
+  /** The counter to resume from; undefined at the end of the range. */
+  readonly next: number | undefined;
+}
+
+/** Lets a recovering or joining replica take over compressed blocks, instead of compressing their records again. */
+export interface BlockShipping {
+  /** Only stores of the same format ship to each other. */
+  readonly format: string;
+  /** The intact records at the start of a range, and possibly some later ones. Undefined if frames do as well. */
+  read(partition: string, counters: IndexRange): Shipment | undefined;
+  /** Returns groups to pass to Store.apply() unchanged. Throws MALFORMED. */
+  unpack(partition: string, packed: Uint8Array): PackedGroup[];
+}
+
+export interface SegmentTotals {
+  /** The highest counter of its records. */
+  readonly to: number;
+  readonly records: number;
+  readonly bytes: number;
+  /** No record of it was written later. */
+  readonly toMs: number;
 }

@@ -19,9 +19,11 @@ import type { RequiredTokens } from '../search/query/required-tokens.js';
 import type { RecordId, Version } from '../version.js';
 import type { RecordSource } from './record-source.js';
 import type {
+  BlockShipping,
   ChangeTracking,
   CorruptVersions,
   PartitionHandover,
+  SegmentTotals,
   StoreIntegrity,
 } from './store-extensions.js';
 
@@ -209,6 +211,7 @@ export interface Store {
   readonly changeTracking?: ChangeTracking;
   /** Without it, the members of the cluster cannot be changed online. */
   readonly handover?: PartitionHandover;
+  readonly shipping?: BlockShipping | undefined;
 
   /**
    * Stores frames and hints in one transaction.
@@ -329,6 +332,11 @@ export interface Store {
    */
   compressedRanges?(partition: string, row: AgreedRow, tokens: RequiredTokens): CompressedRange[];
   list(partition: string, range: VersionRange): Listing;
+  /**
+   * The totals of the partition's first segments, which let retention trim them unread. They end before the first
+   * segment that may have a tombstone or a record of unknown size.
+   */
+  oldestSegments?(partition: string, limit: number): Iterable<SegmentTotals>;
   /** Counts the tombstones in an ascending range, examining at most `range.limit` records. */
   tombstones(partition: string, range: VersionRange): TombstoneTotals;
   /**

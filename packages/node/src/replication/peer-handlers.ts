@@ -239,7 +239,9 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
       return { sides: snapshots.map(({ records }) => replicaSummary(store, records.partition)), taken };
     },
 
-    stretch({ partition, ...range }) {
+    stretch({ partition, format, ...range }) {
+      const shipment = store.shipping?.format === format ? store.shipping?.read(partition, range) : undefined;
+      if (shipment !== undefined) return { ...shipment, purgedTo: store.purgedTo(partition) };
       const { records, ...rest } = streamedPage(store, partition, range);
       return { packed: encodePacked([records]), ...rest };
     },

@@ -30,8 +30,14 @@ async function streamRange(
   { partition, from, to }: IndexRange & { readonly partition: string },
   moved: Moved,
 ): Promise<void> {
+  const { shipping } = store;
   const fetchPage = async (first: number): Promise<PackedRange> => {
-    const page = await call.peer.stretch.query({ partition, from: first, to });
+    const page = await call.peer.stretch.query({
+      partition,
+      from: first,
+      to,
+      ...(shipping && { format: shipping.format }),
+    });
     if (page.next !== undefined && (page.next <= first || page.next > to))
       throw new MendlogError(
         'MALFORMED',
@@ -41,11 +47,14 @@ async function streamRange(
   };
   let prefetched: Promise<PackedRange> | undefined = fetchPage(from);
   while (prefetched !== undefined) {
-    const { packed, purgedTo, next }: PackedRange = await prefetched;
+    const { packed, purgedTo, next, recordBytes }: PackedRange = await prefetched;
     prefetched = next === undefined ? undefined : fetchPage(next);
     // Avoids an unhandled rejection if storing fails and the prefetched page is never awaited.
     prefetched?.catch(() => undefined);
-    const groups = decodePacked(packed).filter((group) => group.partition === partition);
+    const groups =
+      shipping && recordBytes !== undefined
+        ? shipping.unpack(partition, packed)
+        : decodePacked(packed).filter((group) => group.partition === partition);
     const { added } = await store.apply(groups, [], { purgedTo });
     moved(added, packed.length);
   }

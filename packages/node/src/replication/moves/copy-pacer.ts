@@ -2,11 +2,13 @@
  * The connections of one copy. They stay in its epoch, and deliver records no faster than the move's rate. Without
  * a rate, the copy yields to requests: it pauses in proportion to the time a page took, which grows with the load.
  */
+
 import { MendlogError, type Move } from '@mendlog/core';
 import type { CallOptions } from '@mendlog/transport/calls';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { PeerConnection, Peers } from '../membership/failure-detector.js';
 import type { MembershipView } from '../membership/membership-view.js';
+import type { PackedRange } from '../protocol/packed-snapshots.js';
 
 interface CopyPacerOptions {
   readonly runtime: Runtime;
@@ -14,7 +16,7 @@ interface CopyPacerOptions {
   readonly peers: Pick<Peers, 'connectionTo'>;
 }
 
-type Fetch = (input: never, options?: CallOptions) => Promise<{ readonly packed: Uint8Array }>;
+type Fetch = (input: never, options?: CallOptions) => Promise<Pick<PackedRange, 'packed' | 'recordBytes'>>;
 
 const RECORD_CALLS = ['stretch', 'items', 'wholes', 'frames'] as const;
 /** Long waits are cut up, so that an abort or a shutdown is not held up. */
@@ -69,7 +71,10 @@ export class CopyPacer {
       this.#check();
       const startedMs = runtime.now();
       const response = await fetch(input, options);
-      const page = { bytes: response.packed.length, tookMs: runtime.now() - startedMs };
+      const page = {
+        bytes: response.recordBytes ?? response.packed.length,
+        tookMs: runtime.now() - startedMs,
+      };
       this.receivedBytes += page.bytes;
       this.#freeAtMs = Math.max(this.#freeAtMs, startedMs) + pageCostMs(page, view.current.move);
       for (; runtime.now() < this.#freeAtMs; this.#check())

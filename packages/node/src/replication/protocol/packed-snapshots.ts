@@ -10,7 +10,11 @@ import {
 } from '@mendlog/core';
 
 /** A page of one partition. */
-export type PackedRange = Omit<StreamedPage, 'records'> & { readonly packed: Uint8Array };
+export type PackedRange = Omit<StreamedPage, 'records'> & {
+  readonly packed: Uint8Array;
+  /** Set if the page is a Shipment. */
+  readonly recordBytes?: number;
+};
 
 /** Many partitions in one message. */
 export interface PackedSnapshots {

@@ -268,7 +268,14 @@ export const peer = {
   }>(),
 
   /** Range streaming: the first page of records in a counter range, and the counter to resume from. */
-  stretch: query(PartitionOnly.extend({ from: Counter, to: Counter })).returns<PackedRange>(),
+  stretch: query(
+    PartitionOnly.extend({
+      from: Counter,
+      to: Counter,
+      /** The caller's BlockShipping format. Earlier releases ignore it. */
+      format: z.string().max(100).optional(),
+    }),
+  ).returns<PackedRange>(),
 
   /** The records for the items of a session, as many as fit in a response. */
   items: query(z.object({ partition: PartitionId, items: Bytes })).returns<Packed<ItemsResponse>>(),

@@ -68,7 +68,7 @@ function writeEntries(
         const stored = table.getBinary(numberKey(arrival));
         const earlier = stored === undefined ? [] : decodeEntry(stored, arrival, checksum);
         if (earlier === undefined)
-          throw new MendlogError('DISK_FAILED', 'the disk has changed what was written');
+          throw new MendlogError('DISK_FAILED', 'an entry of the new log is corrupt');
         table.putSync(numberKey(arrival), encodeEntry([...earlier, ...records].sort(byPosition), checksum));
       }
     });

@@ -10,6 +10,7 @@ import {
   type ApplyResult,
   ArrivalListeners,
   type Arrived,
+  type BlockShipping,
   type CatalogSlot,
   type ChangeTracking,
   checkCounterJump,
@@ -41,6 +42,7 @@ import { scrubSteps } from './maintenance/scrub.js';
 import { RootFingerprints } from './reads/fingerprints.js';
 import { recordKeyOf } from './reads/key-reads.js';
 import { placeholdersOf } from './reads/placeholders.js';
+import { readShipment, SHIPMENT_FORMAT, unpackShipment } from './reads/shipments.js';
 import { StoreReads, VOTE_NOTE } from './reads/store-reads.js';
 import { RunningEngine } from './running-engine.js';
 import type { BlockStoreOptions } from './store-options.js';
@@ -103,6 +105,20 @@ export class BlockStore extends StoreReads implements Store {
       return key === '' ? undefined : recordKeyOf(APPEND_NAMESPACE, key);
     },
   };
+
+  get shipping(): BlockShipping | undefined {
+    const { compress, settings } = this.#options;
+    return (
+      compress && {
+        format: SHIPMENT_FORMAT,
+        read: (name, counters) => {
+          const partition = this.state.partitions.get(name);
+          return partition && readShipment(partition, counters, settings);
+        },
+        unpack: unpackShipment,
+      }
+    );
+  }
 
   readonly integrity: Required<StoreIntegrity> = {
     checkSteps: () => this.checkSteps(),

@@ -2,7 +2,8 @@
 
 import { codeOf, MendlogError, toMendlogError } from '@mendlog/core';
 import { unknownOutcome } from '../system/store-error.js';
-import { type Frames, totalBytes } from './encoding/frames.js';
+import type { ArrivingFrames } from './encoding/block-encoding.js';
+import { totalBytes } from './encoding/frames.js';
 import type { StoreState } from './index/store-state.js';
 import { type Command, type DecodedCommand, encodeCommand } from './journal/commands.js';
 import type { Journal } from './journal/journal.js';
@@ -47,7 +48,7 @@ export class CommitQueue {
   }
 
   /** Rejects like Store.apply(), or with OVERLOADED. */
-  submit(command: Command, groups?: readonly Frames[]): Promise<Outcome> {
+  submit(command: Command, groups?: readonly ArrivingFrames[]): Promise<Outcome> {
     return new Promise((resolve, reject) => {
       if (this.#failure !== undefined) throw this.#failure;
       if (this.#waitingBytes >= this.#options.state.settings.queueBytesMax)
@@ -57,6 +58,7 @@ export class CommitQueue {
         encoded,
         command: own,
         frames,
+        shipped: groups?.map((group) => group.encoded),
         hasRecords: command.kind === 'apply',
         resolve,
         reject,
@@ -116,8 +118,9 @@ export class CommitQueue {
     const { state, journal, checkpointer, reserve } = this.#options;
     if (!batch.some(({ hasRecords }) => hasRecords)) return;
     const bytes = totalBytes(batch.map(({ encoded }) => encoded));
-    if (!reserve.admits(bytes)) await checkpointer.reclaim();
-    if (!reserve.admits(bytes)) {
+    const isShort = !reserve.admits(bytes);
+    if (isShort) await checkpointer.reclaim();
+    if (isShort && !reserve.admits(bytes)) {
       const error = new MendlogError('DISK_FULL', 'the disk is full: nothing was written');
       this.#options.watch?.refused('reserve', error, () => reserve.admits(bytes));
       throw error;

@@ -111,7 +111,7 @@ export class LmdbStore extends BlockStore {
   }
 
   override apply(...given: Parameters<BlockStore['apply']>): Promise<ApplyResult> {
-    this.lineage.markHasData();
+    if (this.#closed === undefined) this.lineage.markHasData();
     return super.apply(...given);
   }
 

@@ -141,7 +141,7 @@ test('migration: it does not switch if the roots differ, and names a way that wo
   await expectWhole(openMigrated(options));
 });
 
-test('migration: it does not switch to a copy that the disk has changed, nor set the original aside', async () => {
+test('migration: it does not switch to a corrupt copy, nor set the original aside', async () => {
   using options = oldDirectory();
   const { create } = SystemFiles.prototype;
   vi.spyOn(SystemFiles.prototype, 'create').mockImplementation(function (this: SystemFiles, name, chunks) {

@@ -2,7 +2,7 @@
 
 import { itemAt, itemStart } from '@mendlog/core';
 import { lowerBound } from '../../bytes/lower-bound.js';
-import type { BlockContents } from '../encoding/block-encoding.js';
+import type { BlockContents, EncodedBlock } from '../encoding/block-encoding.js';
 import { type FrameSlice, type HashedFrames, sliceBytes, tagAt } from '../encoding/frames.js';
 import { RAW_RECORD_BYTES } from '../encoding/raw-encoding.js';
 import { addRun, type Block, emptyBlock, partOfRun, type Run } from './block.js';
@@ -20,6 +20,8 @@ class MemoryBlock<Owner> implements BlockContents {
     readonly place: number;
   }[] = [];
   readonly directory = this;
+  /** Set if it has arrived encoded. */
+  encoded: EncodedBlock | undefined;
 
   constructor(owner: Owner) {
     this.owner = owner;
@@ -102,6 +104,20 @@ export class Memtable<Owner extends BlockOwner> {
     this.bytes += sliceBytes(slice) + RAW_RECORD_BYTES * run.records;
     this.blocks.get(block.id)?.add(slice);
     addRun(block, run, sliceBytes(slice));
+  }
+
+  /** The partition's next record starts a block. */
+  close(owner: Owner): void {
+    this.#open.delete(owner);
+  }
+
+  /** Call after `close` and the records of a shipped block. Its encoding is kept if one block has taken them all. */
+  keepEncoding(owner: Owner, records: number, encoded: EncodedBlock): void {
+    const block = this.#open.get(owner);
+    const contents = block?.records === records ? this.blocks.get(block.id) : undefined;
+    if (contents === undefined) return;
+    contents.encoded = encoded;
+    this.close(owner);
   }
 
   /** Later records go to new blocks. */

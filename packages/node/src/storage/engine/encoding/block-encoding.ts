@@ -69,3 +69,8 @@ export const UNREADABLE: BlockContents = { frame: () => undefined };
 export function storedBytesOf({ bytes, summary }: BlockFormat): number {
   return bytes + (summary?.filterBytes ?? 0);
 }
+
+/** Frames to store, with the block that they came in if another replica has shipped it. */
+export interface ArrivingFrames extends Frames {
+  readonly encoded?: EncodedBlock;
+}

@@ -9,7 +9,7 @@ import { frameAppendKeyAt, frameHasKey, itemAt, joinTimes, LIMITS } from '@mendl
 import { loadMatcher } from '@mendlog/merkle';
 import { distinctBytes } from '../../bytes/distinct-bytes.js';
 import { viewOf } from '../../bytes/view-of.js';
-import type { BlockEncoding, EncodedBlock, RareRecords } from './block-encoding.js';
+import type { BlockEncoding, BlockSource, EncodedBlock, RareRecords } from './block-encoding.js';
 import { checksumOf, type Frames, totalBytes } from './frames.js';
 import { joinHeaders, splitBytesMax, splitHeaders } from './header-prediction.js';
 import { interleave, separate } from './rare-records.js';
@@ -32,19 +32,26 @@ const matcher = loadMatcher();
 export const BROTLI_ENCODING: BlockEncoding = {
   version: 2,
 
-  decode(encoded, { records, frameBytes }) {
-    const rare = viewOf(encoded).getUint16(0) === 0 ? undefined : decodeRare(encoded);
-    const common = inflate(
-      encoded.subarray(rare?.end ?? COUNT_BYTES),
-      records - (rare?.ends.length ?? 0),
-      frameBytes - (rare?.bytes.length ?? 0),
-    );
-    const all = rare === undefined ? common : interleave(common, rare);
+  decode(encoded, source) {
+    const all = decodeBrotli(encoded, source);
     return { all, frame: (place) => itemAt(all, place) };
   },
 
   decodeRare,
 };
+
+export function decodeBrotli(
+  encoded: Uint8Array,
+  { records, frameBytes }: Pick<BlockSource, 'records' | 'frameBytes'>,
+): Frames {
+  const rare = viewOf(encoded).getUint16(0) === 0 ? undefined : decodeRare(encoded);
+  const common = inflate(
+    encoded.subarray(rare?.end ?? COUNT_BYTES),
+    records - (rare?.ends.length ?? 0),
+    frameBytes - (rare?.bytes.length ?? 0),
+  );
+  return rare === undefined ? common : interleave(common, rare);
+}
 
 export function isWorthCompressing(frames: Frames): boolean {
   const { bytes, ends } = frames;
@@ -97,7 +104,7 @@ function encodeRare(rare: RareRecords): Uint8Array {
 }
 
 function decodeRare(encoded: Uint8Array): RareRecords & { readonly end: number } {
-  const view = new DataView(encoded.buffer, encoded.byteOffset, encoded.length);
+  const view = viewOf(encoded);
   const places: number[] = [];
   for (let i = 0; i < view.getUint16(0); i++) places.push(view.getUint16(PLACES_AT + 2 * i));
   const start = PLACES_AT + 2 * places.length;

@@ -8,6 +8,7 @@
 import type { HintBatch, RecordKey, RecordSource, StoredHintBatch, Version } from '@mendlog/core';
 import { LIMITS, MendlogError, type PartitionSummary } from '@mendlog/core';
 import { viewOf } from '../../bytes/view-of.js';
+import type { EncodedBlock } from '../encoding/block-encoding.js';
 import { type Frames, uninitialized } from '../encoding/frames.js';
 import { tupleFormat } from '../tables/row-format.js';
 
@@ -82,6 +83,8 @@ export interface DecodedCommand {
   readonly command: Command;
   /** A view of the encoded command. */
   readonly frames: Frames;
+  /** The block that each group came in. It is not journaled, since it only saves work. */
+  readonly shipped?: readonly (EncodedBlock | undefined)[] | undefined;
 }
 
 export const NO_CHANGE: Command = { kind: 'documents', of: 'history', entries: [] };

@@ -35,7 +35,10 @@ export interface CheckpointOptions {
   readonly compress: Compress | undefined;
 }
 
-type UnencodedBlock = PendingBlock & { readonly slices: readonly FrameSlice[] };
+type UnencodedBlock = PendingBlock & {
+  readonly slices: readonly FrameSlice[];
+  readonly encoded: EncodedBlock | undefined;
+};
 type WrittenBlock = EncodedPending & { readonly stored: StoredBlock };
 
 /** Work per turn of the event loop. */
@@ -53,10 +56,11 @@ export async function writeCheckpoint(
   const { memtable, segments } = state.storage;
   const { sequence } = state.row;
   const dead = segments.dead();
-  const fresh = Array.from(memtable.blocks, ([id, { owner, slices }]) => ({
+  const fresh = Array.from(memtable.blocks, ([id, { owner, slices, encoded }]) => ({
     partition: owner,
     block: owner.blocks.expect(id),
     slices,
+    encoded,
   }));
   // Editing a row makes it part of the frozen state.
   const moving = new Map(
@@ -110,8 +114,11 @@ async function encodeBlocks(
   { runtime, compress }: CheckpointOptions,
   blocks: readonly UnencodedBlock[],
 ): Promise<EncodedPending[]> {
-  const encoded: EncodedPending[] = [];
-  for (const part of inParts(blocks, TURN_BYTES, ({ block }) => block.frameBytes + BLOCK_COST)) {
+  const encoded = blocks.flatMap(({ partition, block, encoded: shipped }): EncodedPending[] =>
+    shipped === undefined ? [] : [{ partition, block, ...shipped }],
+  );
+  const unencoded = blocks.filter((one) => one.encoded === undefined);
+  for (const part of inParts(unencoded, TURN_BYTES, ({ block }) => block.frameBytes + BLOCK_COST)) {
     await runtime.nextIteration();
     const joined = part.map(({ partition, block, slices }) => ({
       partition,

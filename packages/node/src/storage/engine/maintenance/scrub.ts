@@ -1,7 +1,7 @@
 /** Verifies everything on disk in small steps: every row, then every block and the digests of its records. */
 
 import type { IntegrityFinding, IntegrityStep } from '@mendlog/core';
-import { type Block, hasPutKey, liveRecords, versionOf } from '../blocks/block.js';
+import { type Block, hasPutKey, type Located, liveRecords, versionOf } from '../blocks/block.js';
 import { SUMMARY_RULES } from '../encoding/token-filter.js';
 import { addSum, type DigestSum } from '../index/digest-sum.js';
 import { segmentOf } from '../index/digest-tree.js';
@@ -30,8 +30,9 @@ export function* scrubSteps(state: StoreState): Generator<IntegrityStep> {
     const { lastPosition } = partition.row;
     for (const [id, block] of partition.blocks.entries(0)) {
       if (id > lastPosition) break;
-      const step = scrubBlock(state, partition, block);
-      if (step.findings.some(({ kind }) => kind === 'index') || !isIndexed(partition, block))
+      const records = liveRecords(block, partition.visible);
+      const step = scrubBlock(partition, block, records);
+      if (!hasRightDigests(state, partition, records) || !isIndexed(partition, records))
         return yield wrongIndex(state, partition);
       yield step;
     }
@@ -40,9 +41,9 @@ export function* scrubSteps(state: StoreState): Generator<IntegrityStep> {
 }
 
 /** No checksum reveals a row that is missing. */
-function isIndexed(partition: Partition, block: Readonly<Block>): boolean {
-  return liveRecords(block, partition.visible).every((record) => {
-    if (partition.digests.segments.get(segmentOf(record.counter))?.blocks.includes(block.id) !== true)
+function isIndexed(partition: Partition, records: readonly Located[]): boolean {
+  return records.every((record) => {
+    if (partition.digests.segments.get(segmentOf(record.counter))?.blocks.includes(record.block.id) !== true)
       return false;
     const frame = hasPutKey(record.run) ? frameOf(partition, record, 'scan') : undefined;
     return frame === undefined || partition.puts.get(keyNameOf(frame)) !== undefined;
@@ -86,11 +87,14 @@ function* scrubTable(
   return true;
 }
 
-function scrubBlock(state: StoreState, partition: Partition, block: Readonly<Block>): IntegrityStep {
-  const { reader, toRewrite } = state.storage;
+function scrubBlock(
+  partition: Partition,
+  block: Readonly<Block>,
+  records: readonly Located[],
+): IntegrityStep {
+  const { reader, toRewrite } = partition.storage;
   const { name } = partition.row;
   reader.evict(block.id);
-  const records = liveRecords(block, partition.visible);
   const findings: IntegrityFinding[] = records
     .filter((record) => frameOf(partition, record, 'scan') === undefined)
     .map((record) => ({ kind: 'record', partition: name, version: versionOf(record) }));
@@ -102,17 +106,12 @@ function scrubBlock(state: StoreState, partition: Partition, block: Readonly<Blo
     if (!isIntact || (block.stored.summary?.rules ?? SUMMARY_RULES) !== SUMMARY_RULES)
       toRewrite.set(block.id, partition);
   }
-  for (const segment of new Set(records.map(({ counter }) => segmentOf(counter)))) {
-    // Once per segment, after all its blocks.
-    if (
-      recordsOfSegment(partition, segment).at(-1)?.block.id !== block.id ||
-      recount(state, partition, segment)
-    )
-      continue;
-    findings.push({
-      kind: 'index',
-      what: `the digest of segment ${segment} of ${name} is wrong`,
-    });
-  }
   return { records: records.length, bytes: block.frameBytes, findings };
+}
+
+/** Checks each segment once, with the records of its last block. */
+function hasRightDigests(state: StoreState, partition: Partition, records: readonly Located[]): boolean {
+  return [...new Set(records.map(({ counter }) => segmentOf(counter)))]
+    .filter((segment) => recordsOfSegment(partition, segment).at(-1)?.block.id === records[0]?.block.id)
+    .every((segment) => recount(state, partition, segment));
 }

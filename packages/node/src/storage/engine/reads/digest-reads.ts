@@ -1,4 +1,4 @@
-/** Reads that need only digest rows. */
+/** Reads that need digest rows, and no block's contents. */
 
 import {
   DIGEST_LAYOUT,
@@ -7,14 +7,16 @@ import {
   LIMITS,
   rowIndexOf,
   rowSpan,
+  type SegmentTotals,
   segmentCounters,
   type TimeRanges,
   type TimeWindow,
   tooManyRows,
 } from '@mendlog/core';
-import { addSum, type DigestSum, digestOf, emptySum } from '../index/digest-sum.js';
+import { addSum, type DigestSum, digestOf, emptySum, SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.js';
 import { overlapOf, rowsWithin, type SpanRow } from '../index/digest-tree.js';
 import type { Partition } from '../index/partition.js';
+import { recordsOfSegment } from '../index/records.js';
 import type { Rows } from '../tables/rows.js';
 
 export function digestRows(
@@ -68,4 +70,15 @@ export function rangesOfTime(
     }
   }
   return { ranges, next: undefined };
+}
+
+export function* oldestSegments(partition: Partition, limit: number): Generator<SegmentTotals> {
+  let left = limit;
+  for (const [segment, { sum, toMs, hasHadTombstones, isPartial }] of partition.digests.within(
+    partition.visible,
+  )) {
+    if (left-- === 0 || hasHadTombstones || isPartial) return;
+    const to = recordsOfSegment(partition, segment).reduce((last, { counter }) => Math.max(last, counter), 0);
+    yield { to, records: sum[SUM_RECORDS], bytes: sum[SUM_BYTES], toMs };
+  }
 }

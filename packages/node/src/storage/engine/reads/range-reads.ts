@@ -51,14 +51,12 @@ export function framesOfVersions(
   bytesMax: number,
 ): Uint8Array[] {
   const frames: Uint8Array[] = [];
-  let [bytes, block, inBlock] = [0, 0, 0];
+  let bytes = 0;
   for (const version of versions) {
     if (bytes >= bytesMax) break;
     const record = findRecord(partition, version);
     if (record === undefined) continue;
-    inBlock = record.block.id === block ? inBlock + 1 : 1;
-    block = record.block.id;
-    const frame = frameOf(partition, record, inBlock > POINT_RECORDS_MAX ? 'scan' : 'point');
+    const frame = frameOf(partition, record, 'point');
     if (frame === undefined) continue;
     // A copy, because views could keep a decoded block in memory for each record.
     frames.push(copyFrame(frame));
@@ -87,6 +85,9 @@ export function arrivalsWithin(partition: Partition, range: VersionRange): Recor
 }
 
 export function countTombstones(partition: Partition, range: VersionRange): TombstoneTotals {
+  // Each tombstone has a key, so a partition of appends needs no count.
+  if (partition.corrupt.size === 0 && partition.puts.keys('', 1).length === 0)
+    return { records: 0, bytes: 0, next: undefined };
   const { records, next } = firstRecords(partition, range);
   const tombstones = records.filter(({ run }) => run.kind === 'tombstone');
   return { records: tombstones.length, bytes: hashesOf(partition, tombstones).frameBytes, next };

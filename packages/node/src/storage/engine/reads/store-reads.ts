@@ -25,6 +25,7 @@ import {
   type RecordKey,
   type RequiredTokens,
   rangeOfCounters,
+  type SegmentTotals,
   type StoredHintBatch,
   type TailPage,
   type TailRange,
@@ -44,7 +45,7 @@ import type { Partition } from '../index/partition.js';
 import { findRecord } from '../index/records.js';
 import type { StoreState } from '../index/store-state.js';
 import type { DocumentKind, StoreCounters } from '../journal/commands.js';
-import { digestRows, rangesOfTime } from './digest-reads.js';
+import { digestRows, oldestSegments, rangesOfTime } from './digest-reads.js';
 import { type DumpedBlock, dumpBlocks } from './dump.js';
 import { ABSENT_KEY, listPutKeys, readKey } from './key-reads.js';
 import { arrivalsWithin, countTombstones, framesOfVersions, framesWithin, listRange } from './range-reads.js';
@@ -126,6 +127,11 @@ export abstract class StoreReads {
   arrivalsOf(name: string, range: VersionRange): RecordArrivals {
     const partition = this.state.partitions.get(name);
     return partition === undefined ? { arrivals: [], next: undefined } : arrivalsWithin(partition, range);
+  }
+
+  oldestSegments(name: string, limit: number): Iterable<SegmentTotals> {
+    const partition = this.state.partitions.get(name);
+    return partition === undefined ? [] : oldestSegments(partition, limit);
   }
 
   tombstones(name: string, range: VersionRange): TombstoneTotals {

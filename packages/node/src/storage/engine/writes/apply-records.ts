@@ -27,7 +27,7 @@ import {
   recordsWithin,
 } from '../index/records.js';
 import type { StoreState } from '../index/store-state.js';
-import type { ApplyCommand } from '../journal/commands.js';
+import type { ApplyCommand, DecodedCommand } from '../journal/commands.js';
 import { storeRun } from './add-records.js';
 import { type FrameRun, FrameRuns } from './frame-runs.js';
 import { recountStale } from './recount.js';
@@ -39,25 +39,28 @@ export interface Applied {
   readonly partitions: readonly Partition[];
 }
 
-export function applyRecords(state: StoreState, command: ApplyCommand, frames: HashedFrames): Applied {
+export function applyRecords(
+  state: StoreState,
+  command: ApplyCommand,
+  { frames, shipped }: { frames: HashedFrames; shipped: DecodedCommand['shipped'] },
+): Applied {
+  const { memtable } = state.storage;
   const runs = new FrameRuns(
     frames,
     takePositions(state.row, frames, command.positions),
     command.tags !== undefined,
   );
   const writes = new Map<Partition, PartitionWrite>();
-  let from = 0;
+  let [from, group] = [0, 0];
   for (const [name, to, adopting] of command.groups) {
     const partition = state.change(name);
     const write = writes.get(partition) ?? new PartitionWrite(partition, command, adopting);
     writes.set(partition, write);
-    while (from < to) {
-      const run = runs.at(from, to);
-      if (run.putName !== undefined || run.run.placeholder !== undefined) write.contest(run);
-      else if (write.isUncontested(run)) write.add(run);
-      else for (let i = from; i < run.to; i++) write.contest(runs.at(i, i + 1));
-      from = run.to;
-    }
+    const encoded = shipped?.[group++];
+    if (encoded !== undefined) memtable.close(partition);
+    write.addAll(runs, from, to);
+    if (encoded !== undefined) memtable.keepEncoding(partition, to - from, encoded);
+    from = to;
   }
   for (const hint of command.hints) state.hints.put({ ...hint, sequence: state.row.nextHint++ });
 
@@ -113,7 +116,17 @@ class PartitionWrite {
     this.#highest = partition.row.head;
   }
 
-  isUncontested({ run, appends }: FrameRun): boolean {
+  addAll(runs: FrameRuns, start: number, end: number): void {
+    for (let from = start; from < end; ) {
+      const run = runs.at(from, end);
+      if (run.putName !== undefined || run.run.placeholder !== undefined) this.#contest(run);
+      else if (this.#isUncontested(run)) this.#add(run);
+      else for (let i = from; i < run.to; i++) this.#contest(runs.at(i, i + 1));
+      from = run.to;
+    }
+  }
+
+  #isUncontested({ run, appends }: FrameRun): boolean {
     const { partition } = this;
     const { counter, origin, records } = run;
     if (counter <= partition.row.trimmedTo || this.#isFenced(run) || this.#isPurged(run)) return false;
@@ -127,13 +140,13 @@ class PartitionWrite {
     return held.every((record) => record.origin !== origin);
   }
 
-  add(run: FrameRun): void {
+  #add(run: FrameRun): void {
     this.added += run.to - run.from;
     this.#store(run);
   }
 
   /** For a run of one record. */
-  contest(record: FrameRun): void {
+  #contest(record: FrameRun): void {
     const { partition } = this;
     const { name, trimmedTo } = partition.row;
     const { run } = record;

@@ -16,8 +16,7 @@ import { recountStale } from './recount.js';
 import { removeRecords } from './remove-records.js';
 import { adoptRetried, cleanStep, discardPartition, trimPartition } from './trims.js';
 
-export interface HashedCommand {
-  readonly command: Command;
+export interface HashedCommand extends DecodedCommand {
   readonly frames: HashedFrames;
 }
 
@@ -29,7 +28,7 @@ const NO_TAGS = new Uint8Array(0);
 /** It changes nothing, so it can run while the journal is flushed. */
 export function hashCommand(
   state: StoreState,
-  { command, frames: { bytes, ends } }: DecodedCommand,
+  { command, frames: { bytes, ends }, shipped }: DecodedCommand,
 ): HashedCommand {
   if (command.kind !== 'apply' || ends.length === 0)
     return { command, frames: { bytes, ends, tags: NO_TAGS } };
@@ -43,15 +42,15 @@ export function hashCommand(
   }
   const tags = uninitialized(ends.length * TAG_BYTES);
   state.kernel.groupTags(keys, groupEnds, bytes, ends, tags);
-  return { command, frames: { bytes, ends, tags } };
+  return { command, frames: { bytes, ends, tags }, shipped };
 }
 
 /** If it throws, the state is unusable. */
-export function execute(state: StoreState, { command, frames }: HashedCommand): Outcome {
+export function execute(state: StoreState, { command, frames, shipped }: HashedCommand): Outcome {
   if (isCounted(command)) state.row.changes++;
   switch (command.kind) {
     case 'apply':
-      return applyRecords(state, command, frames);
+      return applyRecords(state, command, { frames, shipped });
     case 'putHint':
       state.hints.put(command.hint);
       return true;

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { createClient } from '@mendlog/client';
-import { cpuMeter, untilGauge } from './background/many-partitions.js';
+import { cpuMeter, gauge, untilGauge } from './background/many-partitions.js';
 import { ClusterNodes } from './cluster/cluster-nodes.js';
 import { bodiesOf, sendBody } from './logs/bodies.js';
 
@@ -73,8 +73,9 @@ async function measure(folder: string, checkout: string | undefined): Promise<Re
 
   await nodes.restart('node3', (dataDir) => rmSync(dataDir, { recursive: true }));
   await timed('refill', async () => {
+    const before = await gauge(last, 'mendlog_records', signal);
     await untilGauge(last, { name: 'mendlog_records', is: (held) => held >= 2 * half, signal });
-    return 2 * half;
+    return 2 * half - before;
   });
   await untilGauge(last, { name: 'mendlog_store_votes', is: (votes) => votes === 1, signal });
   await nodes.join('node4', checkout);

@@ -13,6 +13,8 @@ export interface RowChange {
 }
 
 export interface Database {
+  /** All rows were intact when it opened. */
+  readonly isVerified?: boolean;
   /** Keys were out of order when it opened, so a lookup may miss even an intact row. */
   readonly mayHideRows?: boolean;
   /** The next call may overwrite the result. */

@@ -1,5 +1,6 @@
 /** The Database port on an LMDB environment. */
 
+import { type TableSchema, isIntactRow } from '../tables/schema.js';
 import { MendlogError, messageOf } from '@mendlog/core';
 import { Environment } from '../../lmdb/environment.js';
 import type { Table } from '../../lmdb/table.js';
@@ -22,6 +23,7 @@ interface DatabaseOptions {
 }
 
 export class LmdbDatabase implements Database {
+  readonly isVerified: boolean;
   readonly mayHideRows: boolean;
   readonly #environment: Environment;
   readonly #tables = new Map<string, Table<Buffer, Buffer>>();
@@ -31,7 +33,8 @@ export class LmdbDatabase implements Database {
     const names = [...TABLE_NAMES, PROBE_TABLE];
     const corruptionBy = (checks: TableChecks): unknown =>
       corruptionIn(folder, new Map(names.map((name) => [name, checks])));
-    this.mayHideRows = corruptionBy({ isOrdered: true }) !== undefined;
+    this.isVerified = areAllRowsIntact(folder);
+    this.mayHideRows = !this.isVerified && corruptionBy({ isOrdered: true }) !== undefined;
     const cause = this.mayHideRows ? corruptionBy({}) : undefined;
     if (cause !== undefined) {
       if (!salvageTables(folder))
@@ -102,4 +105,22 @@ export class LmdbDatabase implements Database {
     if (table === undefined) throw new TypeError(`unknown table ${name}`);
     return table;
   }
+}
+
+/** Checks the pages and the rows in one pass, which is all that a healthy file needs. */
+function areAllRowsIntact(folder: string): boolean {
+  const tables: readonly TableSchema[] = Object.values(TABLES);
+  const counts = new Map<string, number>();
+  const schema = new Map<string, TableChecks>([[PROBE_TABLE, { isOrdered: true }]]);
+  for (const table of tables)
+    for (const name of table.copies)
+      schema.set(name, {
+        isOrdered: true,
+        isIntact: (key, value) => isIntactRow(table, { key, value }),
+        onCount: (rows) => counts.set(name, rows),
+      });
+  return (
+    corruptionIn(folder, schema) === undefined &&
+    tables.every(({ copies }) => copies.every((name) => counts.get(name) === counts.get(copies[0])))
+  );
 }

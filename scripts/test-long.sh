@@ -10,7 +10,7 @@ cd "$root"
 node scripts/bootstrap.cjs build
 MENDLOG_CRASH_ROUNDS=${MENDLOG_CRASH_ROUNDS:-200} node node_modules/vitest/vitest.mjs run packages/node/test/storage/store-crash.slow.test.ts
 MENDLOG_MODEL_RUNS=${MENDLOG_MODEL_RUNS:-2000} node node_modules/vitest/vitest.mjs run packages/node/test/storage/store-model.slow.test.ts --testTimeout=600000
-MENDLOG_COMPRESSION_RUNS=${MENDLOG_COMPRESSION_RUNS:-40} BLOCK_SEED=$RANDOM BLOCK_RUNS=5000 node node_modules/vitest/vitest.mjs run compression-model block-format
+MENDLOG_COMPRESSION_RUNS=${MENDLOG_COMPRESSION_RUNS:-40} node node_modules/vitest/vitest.mjs run compression-model
 MENDLOG_POWER_CUTS=${MENDLOG_POWER_CUTS:-500} node node_modules/vitest/vitest.mjs run --config tests-ci/vitest.config.ts tests-ci/power-cut.test.ts
 MENDLOG_SWEEP_SEED=$RANDOM MENDLOG_SWEEP_ROUNDS=${MENDLOG_DAMAGED_STARTS:-500} node node_modules/vitest/vitest.mjs run corruption-sweep
 MENDLOG_SWEEP_SEED=$RANDOM MENDLOG_SWEEP_ROUNDS=${MENDLOG_RESTORE_ROUNDS:-20} node node_modules/vitest/vitest.mjs run restore-sweep

@@ -7,7 +7,7 @@ const WINDOW_BYTES = 256;
 /** Random bytes have about 162 distinct values in a window, and text or tables far fewer. */
 const DENSE_VALUES_MIN = 140;
 /** Smaller files identify the directory, and need an operator if they are corrupt. */
-const FILE_BYTES_MIN = 64 * 1024;
+const FILE_BYTES_MIN = 16 * 1024;
 
 /**
  * Flips a few bits in any data of one file, or many in what looks compressed: that holds most records and takes
@@ -15,29 +15,33 @@ const FILE_BYTES_MIN = 64 * 1024;
  */
 export function flipBits(dataDir: string, seeded: Seeded): string {
   const files = readdirSync(dataDir, { recursive: true, encoding: 'utf8' })
-    .filter((name) => !name.startsWith('set-aside'))
-    .sort()
-    .map((name) => [name, statSync(join(dataDir, name)).size] as const)
-    .filter(([, size]) => size >= FILE_BYTES_MIN);
-  if (files.length === 0) return 'no file';
-  const isDense = seeded.percent(60);
-  const name = isDense ? files.reduce((a, b) => (b[1] > a[1] ? b : a))[0] : seeded.weighted(files);
-  const bytes = readFileSync(join(dataDir, name));
-  const wanted = isDense ? seeded.between(20, 2000) : seeded.between(1, 20);
-  let flipped = 0;
-  for (let tries = 0; tries < 200 * wanted && flipped < wanted; tries++) {
-    const start = seeded.below(bytes.length - WINDOW_BYTES);
-    if (
-      distinctValues(bytes.subarray(start, start + WINDOW_BYTES)) <
-      (isDense && (flipped > 0 || tries < 200 * wanted - 50) ? DENSE_VALUES_MIN : 2)
-    )
-      continue;
-    const at = start + WINDOW_BYTES / 2;
-    bytes[at] = (bytes[at] as number) ^ (1 << seeded.below(8));
-    flipped++;
+    .filter((name) => !name.startsWith('set-aside') && statSync(join(dataDir, name)).size >= FILE_BYTES_MIN)
+    .sort();
+  for (const isDense of seeded.percent(60) ? [true, false] : [false]) {
+    const targets = files
+      .map((name) => ({ name, windows: windowsOf(join(dataDir, name), isDense ? DENSE_VALUES_MIN : 2) }))
+      .filter(({ windows }) => windows.length > 0);
+    if (targets.length === 0) continue;
+    const { name, windows } = seeded.weighted(targets.map((one) => [one, one.windows.length] as const));
+    const bytes = readFileSync(join(dataDir, name));
+    const flips = isDense ? seeded.between(20, 2000) : seeded.between(1, 20);
+    for (let i = 0; i < flips; i++) {
+      const at = seeded.of(windows) + seeded.below(WINDOW_BYTES);
+      bytes[at] = (bytes[at] as number) ^ (1 << seeded.below(8));
+    }
+    writeFileSync(join(dataDir, name), bytes);
+    return `${flips} bits of ${name}`;
   }
-  writeFileSync(join(dataDir, name), bytes);
-  return `${flipped} bits of ${name}`;
+  return 'no file';
+}
+
+/** The offsets of the windows with this many distinct bytes. Space that is only reserved has none. */
+function windowsOf(path: string, valuesMin: number): number[] {
+  const bytes = readFileSync(path);
+  const starts: number[] = [];
+  for (let start = 0; start + WINDOW_BYTES <= bytes.length; start += WINDOW_BYTES)
+    if (distinctValues(bytes.subarray(start, start + WINDOW_BYTES)) >= valuesMin) starts.push(start);
+  return starts;
 }
 
 function distinctValues(window: Uint8Array): number {

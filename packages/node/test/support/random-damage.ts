@@ -20,7 +20,9 @@ export function damageAtRandom(dataDir: string, random: Seeded): string {
     ['truncate', 1],
     ['remove', 1],
   ] as const);
-  const path = random.of(fault === 'row' || fault === 'page' ? databases : files);
+  const segments = files.filter((path) => path.endsWith('.segment'));
+  const others = segments.length > 0 && random.percent(30) ? segments : files;
+  const path = random.of(fault === 'row' || fault === 'page' ? databases : others);
   const kind = `${fault} ${path.slice(dataDir.length + 1).replace(/\d{10}/, 'N')}`;
   const bytes = readFileSync(path);
   const mask = 1 << random.below(8);

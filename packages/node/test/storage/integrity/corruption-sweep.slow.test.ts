@@ -10,15 +10,27 @@ import { eventually } from '../../support/eventually.js';
 import { filesOf } from '../../support/files-of.js';
 import { damageAtRandom } from '../../support/random-damage.js';
 import { counters, frame, frameOf, groupOf } from '../../support/records.js';
+import { segmentPaths } from '../../support/spoil-frame.js';
 import { contentsOf, TestCluster } from '../../support/test-cluster.js';
 
 const SEED = Number(process.env.MENDLOG_SWEEP_SEED ?? 1);
 const ROUNDS = Number(process.env.MENDLOG_SWEEP_ROUNDS ?? 24);
 const ALL = { consistency: 'ALL' } as const;
-const PARTITIONS = ['events', 'keys', 'pair', 'dropped', 'retried'];
+const PARTITIONS = ['events', 'keys', 'pair', 'dropped', 'retried', 'compressed', 'raw'];
+const LINES = counters(1, 24).map((i) => `line ${i} `.repeat(100));
 
 /** Leaves the directories of a crash in crashed-ID, and of a clean stop in stopped-ID. n3 has missed the last changes. */
 async function build(cluster: TestCluster) {
+  await cluster.withClient(async (client) => {
+    await client.partition('compressed').appendMany(LINES, ALL);
+    await client.partition('raw').putMany(
+      LINES.map((line, i) => [`k${i}`, line]),
+      ALL,
+    );
+  });
+  await cluster.stopAll();
+  expect(segmentPaths(cluster.dataDirOf('n1'))).not.toEqual([]);
+  await cluster.startAll();
   const revoked = await cluster.withClient(async (client) => {
     const [events, keys] = [client.partition('events'), client.partition('keys')];
     await client.createPartition('pair', { replicationFactor: 2, retention: { maxRecords: 5000 } });
@@ -64,6 +76,8 @@ const EXPECTED = [
   texts(counters(1, 40)),
   [],
   ['2'],
+  texts(LINES),
+  texts(LINES.map((line, i) => `k${i}=${line}`)),
 ];
 
 /** What one node has by itself. */

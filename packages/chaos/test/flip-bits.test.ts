@@ -1,0 +1,17 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Seeded } from '@mendlog/core/conformance';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
+import { flipBits } from '../src/combined/flip-bits.js';
+
+test('flip: it changes data, however much larger the empty files are (seeds 1 to 10)', () => {
+  using folder = temporaryFolder();
+  const data = Buffer.alloc(20_000, 'a line\n');
+  writeFileSync(join(folder.path, 'reserve'), Buffer.alloc(500_000));
+  for (let seed = 1; seed <= 10; seed++) {
+    writeFileSync(join(folder.path, 'data'), data);
+    flipBits(folder.path, new Seeded(seed));
+    expect(readFileSync(join(folder.path, 'data')).equals(data)).toBe(false);
+  }
+});

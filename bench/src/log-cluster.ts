@@ -41,7 +41,7 @@ async function ingest(urls: readonly string[], wanted: number): Promise<number> 
   return lines;
 }
 
-async function measure(folder: string, checkout: string | undefined): Promise<Record<string, string>> {
+async function measure(folder: string, checkout: string | undefined): Promise<void> {
   const stopping = new AbortController();
   const { signal } = stopping;
   await using nodes = await ClusterNodes.start({
@@ -54,13 +54,13 @@ async function measure(folder: string, checkout: string | undefined): Promise<Re
   });
   await using client = createClient({ nodes: nodes.urls });
   const { urls } = nodes;
-  const row: Record<string, string> = {};
-  const timed = async (name: string, work: () => Promise<number>): Promise<number> => {
+  const timed = async (name: string, work: () => Promise<number>): Promise<void> => {
     const [cpu, startedMs] = [cpuMeter(nodes), performance.now()];
     const lines = await work();
     const cpuUs = (1e6 * Object.values(cpu(nodes)).reduce((a, b) => a + b)) / lines;
-    row[name] = `${Math.round((1000 * lines) / (performance.now() - startedMs))}/s, ${cpuUs.toFixed(1)} µs`;
-    return lines;
+    console.log(
+      `${checkout ?? 'this build'}, ${name}: ${Math.round((1000 * lines) / (performance.now() - startedMs))}/s, ${cpuUs.toFixed(1)} µs`,
+    );
   };
   const half = Number(values.lines) / 2;
   await ingest(urls, half);
@@ -83,16 +83,11 @@ async function measure(folder: string, checkout: string | undefined): Promise<Re
     await client.cluster.change({ add: ['node4'], replicationFactor: 4 });
     return 2 * half;
   });
-  return row;
 }
 
-const rows: Record<string, Record<string, string>> = {};
+console.log('Lines per second, and CPU of all nodes per line:');
 for (let round = 1; round <= Number(values.rounds); round++)
   for (const checkout of new Set([values.beside, undefined])) {
     const folder = mkdtempSync(join(tmpdir(), 'mendlog-bench-'));
-    rows[`${checkout ?? 'this build'} ${round}`] = await measure(folder, checkout).finally(() =>
-      rmSync(folder, { recursive: true }),
-    );
+    await measure(folder, checkout).finally(() => rmSync(folder, { recursive: true }));
   }
-console.log('Lines per second, and CPU of all nodes per line:');
-console.table(rows);

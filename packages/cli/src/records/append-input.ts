@@ -1,4 +1,5 @@
 /** Appends standard input: decodes it, splits it into lines, joins those of one event, and reports. */
+
 import { fstatSync } from 'node:fs';
 import type { Partition } from '@mendlog/client';
 import { MendlogError, messageOf, type WriteLevel } from '@mendlog/core';
@@ -9,6 +10,7 @@ import { decodedInput } from './decoded-input.js';
 import { inputLines } from './input-lines.js';
 import { BadLines } from './keep-going.js';
 import { LineAppender } from './line-appender.js';
+import { warnAboutLines } from './line-warnings.js';
 import { LineJoiner } from './multiline.js';
 import type { ValueFormat } from './value-format.js';
 
@@ -75,8 +77,11 @@ async function appendLines(
   const decoded = format === 'bytes' ? process.stdin : decodedInput(process.stdin, onZerosSkipped);
   const batches = inputLines(decoded, { keepGoing });
   using progress = new Progress('records');
+  let isJudged = format === 'bytes' || joiner !== undefined;
   try {
     for await (const lines of joiner && !stat.isFile() ? joiner.flushingWhenIdle(batches) : batches) {
+      if (!isJudged && lines[0] !== undefined) warnAboutLines(lines[0], warn);
+      isJudged ||= lines.length > 0;
       for (const line of lines) {
         if (appender.isFull) await appender.waitForCapacity();
         if (!appender.mayProceed) return;

@@ -49,6 +49,10 @@ export async function runDelete(
   await using cluster = await runningCluster(options, signal);
   const { consistency } = options;
   printWritten(await cluster.client.partition(name).delete(key, { consistency, signal }), options);
+  if (/^\d+-[0-9a-z]{13}$/.test(key))
+    process.stderr.write(
+      `${key} was taken as a key. A record with this version stays: only a trim or retention removes appended records\n`,
+    );
   return 0;
 }
 

@@ -41,7 +41,7 @@ export interface IngestProtocol {
   decode(body: Buffer, options: DecodeOptions): Promise<EventSource>;
   sendReport(response: ServerResponse, report: IngestReport, type: string): void | Promise<void>;
   /** Returns what sends an error, if the protocol has a format of its own for that. */
-  sendError?(type: string): Promise<((response: ServerResponse, error: ErrorShape) => void) | undefined>;
+  sendError?(type: string): Promise<(response: ServerResponse, error: ErrorShape) => void>;
 }
 
 const Query = z.strictObject({ consistency: WriteLevel.optional() });
@@ -73,9 +73,12 @@ const otlp: IngestProtocol = {
       return (await import('../ingest/otlp-json.js')).otlpJsonEvents(asText(body), partition);
     throw unsupported(`the content type must be ${PROTOBUF_TYPE} or ${JSON_TYPE}`);
   },
-  async sendReport(response, { rejected, errors = [] }, type) {
-    const partialSuccess = { rejectedLogRecords: String(rejected), errorMessage: errors.join('; ') };
-    const result = rejected === 0 ? {} : { partialSuccess };
+  async sendReport(response, { rejected, errors = [], warnings = [] }, type) {
+    const partialSuccess = {
+      rejectedLogRecords: String(rejected),
+      errorMessage: [...errors, ...warnings].join('; '),
+    };
+    const result = rejected + warnings.length === 0 ? {} : { partialSuccess };
     if (type === JSON_TYPE) sendJson(response, 200, result);
     else
       sendProtobuf(response, 200, (await import('../ingest/protobuf.js')).encode('ExportResponse', result));
@@ -83,7 +86,6 @@ const otlp: IngestProtocol = {
   async sendError(type) {
     if (type === JSON_TYPE)
       return (response, error) => sendJson(response, otlpStatusOf(error), rpcStatusOf(error));
-    if (type !== PROTOBUF_TYPE) return undefined;
     const { encode } = await import('../ingest/protobuf.js');
     return (response, error) =>
       sendProtobuf(response, otlpStatusOf(error), encode('Status', rpcStatusOf(error)));
@@ -108,7 +110,7 @@ const loki: IngestProtocol = {
     return lokiProtobufEvents(await uncompress(body, account), partition);
   },
   sendReport(response, report) {
-    if (report.rejected === 0) response.writeHead(204).end();
+    if (report.rejected === 0 && report.warnings === undefined) response.writeHead(204).end();
     else sendJson(response, 200, report);
   },
 };

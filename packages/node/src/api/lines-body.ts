@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { LIMITS } from '@mendlog/core';
 import { RECORD_OVERHEAD_BYTES } from '../ingest/limits.js';
-import { linesOf } from '../ingest/plain-events.js';
+import { linesOf } from '../ingest/lines.js';
 import type { BodyAccount } from '../overload/body-budget.js';
 import { asText, type Exchange, readLogBody } from './log-body.js';
 

@@ -35,7 +35,8 @@ export function readinessOf(
   return access.mode === 'open' || access.servesTokens ? 'ready' : 'tokens are not synced';
 }
 
-const PROBE = /^\/(livez|readyz)(?:\?|$)/;
+/** Loki's senders ask for /ready. */
+const PROBE = /^\/(livez|readyz?)(?:\?|$)/;
 
 /** Returns true if the request was a probe and has been served. */
 export function serveProbe(

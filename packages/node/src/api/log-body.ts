@@ -71,8 +71,9 @@ export async function readLogBody(
   }
 }
 
-/** Converts UTF-16 to UTF-8 and drops a byte order mark. Keeps all other bytes. Throws UNSUPPORTED_MEDIA_TYPE. */
-export function asText(body: Buffer): Buffer {
+/** Converts UTF-16 to UTF-8 and drops a byte order mark and leading zeros. Throws UNSUPPORTED_MEDIA_TYPE. */
+export function asText(sent: Buffer): Buffer {
+  const body = withoutHole(sent);
   const compression = compressionOf(body);
   if (compression !== undefined && !isUtf8(body))
     throw unsupported(`the body is compressed with ${compression}; use gzip or none`);
@@ -81,4 +82,12 @@ export function asText(body: Buffer): Buffer {
   const marked = { fffe: 'utf-16le', feff: 'utf-16be' }[body.toString('hex', 0, 2)];
   const text = marked === undefined ? textOf(body) : new TextDecoder(marked).decode(body);
   return text === undefined ? body : Buffer.from(text);
+}
+
+/** Rotation by copytruncate leaves zeros where the earlier lines were. */
+function withoutHole(body: Buffer): Buffer {
+  let start = 0;
+  while (start < body.length && body[start] === 0) start++;
+  // Fewer may be part of a character.
+  return start < 4 ? body : body.subarray(start);
 }

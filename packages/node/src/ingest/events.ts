@@ -9,7 +9,15 @@ export interface Rejection {
   readonly reason: string;
 }
 
-export type LogEvent = { readonly partition: string; readonly value: Uint8Array | string } | Rejection;
+/** Something that the sender should know, although no event was rejected for it. */
+interface Warning {
+  readonly warning?: string | undefined;
+}
+
+export type LogEvent =
+  | ({ readonly partition: string; readonly value: Uint8Array | string } & Warning)
+  | Rejection
+  | { readonly warning: string };
 
 /** `undefined` marks work that produced no event, so that the consumer can yield to the event loop. */
 export type Events = Iterable<LogEvent | undefined>;

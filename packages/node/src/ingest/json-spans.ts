@@ -91,6 +91,7 @@ export function* membersOf(
   bytes: Buffer,
   object: Span,
   names: readonly string[],
+  onOther?: (name: string) => void,
 ): Generator<undefined, (Span | undefined)[]> {
   const found = names.map((): Span | undefined => undefined);
   let key: Span | undefined;
@@ -99,10 +100,10 @@ export function* membersOf(
       key = child;
       continue;
     }
-    const index = names.indexOf(
-      bytes.toString('latin1', key.start + 1, Math.min(key.end - 1, key.start + 100)),
-    );
-    if (index !== -1 && bytes[child.start] !== 0x6e) found[index] = child;
+    const name = bytes.toString('latin1', key.start + 1, Math.min(key.end - 1, key.start + 100));
+    const index = names.indexOf(name);
+    if (index === -1) onOther?.(name);
+    else if (bytes[child.start] !== 0x6e) found[index] = child;
     key = undefined;
     yield;
   }

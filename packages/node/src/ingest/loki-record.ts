@@ -21,6 +21,7 @@ interface Entry {
 
 /** The fields that search reads an event's time from. */
 const TIME_FIELDS = ['time', 'timestamp', '@timestamp'];
+const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d:\d\d)$/;
 const PARTITION_LABELS = ['service_name', 'app', 'job'];
 
 export function streamOf(labels: unknown, partition: string | undefined): Stream {
@@ -31,7 +32,11 @@ export function streamOf(labels: unknown, partition: string | undefined): Stream
 }
 
 export function lokiEvent({ partition, labels }: Stream, { nanoseconds, line, metadata }: Entry): LogEvent {
-  const time = JSON.stringify(isoTimeOf(nanoseconds));
+  const time = JSON.stringify(timeOfEntry(String(nanoseconds)));
+  const warning =
+    time === undefined && !/^0?$/.test(String(nanoseconds ?? ''))
+      ? 'a timestamp is not a number of nanoseconds, and was ignored'
+      : undefined;
   const fields = fieldsOf(line);
   const isFree = (name: string) => fields === undefined || !Object.hasOwn(fields, name);
   const freeName = (name: string): string => (isFree(name) ? name : freeName(`_${name}`));
@@ -40,12 +45,26 @@ export function lokiEvent({ partition, labels }: Stream, { nanoseconds, line, me
     member(freeName('metadata'), JSON.stringify(metadata ?? {})) + member(freeName('labels'), labels);
   const own =
     fields === undefined
-      ? `${timeMember},"message":${JSON.stringify(line)}`
+      ? `,"message":${JSON.stringify(line)}`
       : `,${line
           .trim()
           .slice(1, -1)
-          .replace(/\p{Surrogate}/gu, (unit) => JSON.stringify(unit).slice(1, -1))}${timeMember}`;
-  return { partition, value: objectJson(own, added) };
+          .replace(/\p{Surrogate}/gu, (unit) => JSON.stringify(unit).slice(1, -1))}`;
+  // A search takes the first time. The sender knows the zone that a line leaves out.
+  const isTimeFirst = fields === undefined || TIME_FIELDS.some((name) => isLocalTime(fieldOf(fields, name)));
+  return { partition, value: objectJson(isTimeFirst ? timeMember + own : own + timeMember, added), warning };
+}
+
+function isLocalTime(value: unknown): boolean {
+  return typeof value === 'string' && /^\d{4}-\d\d-\d\d(?:[T ][\d:.,]+ ?)?$/i.test(value);
+}
+
+/** Also reads seconds, milliseconds and microseconds from 1973 on, as a search does, and RFC 3339. */
+function timeOfEntry(stamp: string): string | undefined {
+  const [, whole, fraction = ''] = /^([1-9]\d{8,19})(?:\.(\d+))?$/.exec(stamp) ?? [];
+  if (whole === undefined) return RFC_3339.test(stamp) && Date.parse(stamp) >= 0 ? stamp : undefined;
+  const digits = 18 + (whole.length % 3);
+  return isoTimeOf((whole + fraction).padEnd(digits, '0').slice(0, digits));
 }
 
 /** Parses a line that is a JSON object with at least one field. */

@@ -1,5 +1,6 @@
 /** Decodes an `ExportLogsServiceRequest` in OTLP/JSON. */
-import type { EventSource, Events } from './events.js';
+import type { EventSource, Events, LogEvent } from './events.js';
+import type { Span } from './json-spans.js';
 import { ARRAY, bytesOf, childrenOf, membersOf, rootOf } from './json-spans.js';
 import { parseExactly } from './json-text.js';
 import { otlpEvent, resourceOrigin, scopeOrigin } from './otlp-record.js';
@@ -7,13 +8,13 @@ import { otlpEvent, resourceOrigin, scopeOrigin } from './otlp-record.js';
 export function otlpJsonEvents(body: Buffer, partition: string | undefined): EventSource {
   function* events(): Events {
     if (body.length === 0) return;
-    const [resources] = yield* membersOf(body, rootOf(body), ['resourceLogs']);
+    const [resources] = yield* levelOf(body, rootOf(body), ['resourceLogs']);
     for (const resourceLogs of childrenOf(body, resources, ARRAY)) {
-      const [resource, scopes] = yield* membersOf(body, resourceLogs, ['resource', 'scopeLogs']);
+      const [scopes, resource] = yield* levelOf(body, resourceLogs, ['scopeLogs', 'resource']);
       const ofResource = resourceOrigin(bytesOf(body, resource), parseExactly, partition);
       yield;
       for (const scopeLogs of childrenOf(body, scopes, ARRAY)) {
-        const [scope, records] = yield* membersOf(body, scopeLogs, ['scope', 'logRecords']);
+        const [records, scope] = yield* levelOf(body, scopeLogs, ['logRecords', 'scope']);
         const origin = scopeOrigin(bytesOf(body, scope), parseExactly, ofResource);
         yield;
         for (const record of childrenOf(body, records, ARRAY))
@@ -22,4 +23,19 @@ export function otlpJsonEvents(body: Buffer, partition: string | undefined): Eve
     }
   }
   return { events, isEnvelope: true };
+}
+
+/** Like membersOf(). OTLP ignores unknown fields, but one that stands in place of the first name may hold the logs. */
+function* levelOf(
+  body: Buffer,
+  object: Span,
+  names: readonly string[],
+): Generator<LogEvent | undefined, (Span | undefined)[]> {
+  let unknown: string | undefined;
+  const found = yield* membersOf(body, object, [...names, 'schemaUrl'], (name) => {
+    unknown ??= name;
+  });
+  if (found[0] === undefined && unknown !== undefined)
+    yield { warning: `the field "${unknown}" was ignored: OTLP/JSON has its logs in "${names[0]}"` };
+  return found;
 }

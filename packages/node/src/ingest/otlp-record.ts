@@ -2,12 +2,16 @@
  * Converts OTLP log records to flat JSON. The input has the field names of OTLP/JSON, which the protobuf
  * decoder uses too. Functions throw for input that has another shape.
  */
+
 import { decodeOne, type LogEvent, partitionFrom, type Rejection } from './events.js';
 import { fieldOf, isoTimeOf, member, numberJson, objectJson, stringOf } from './json-text.js';
 import { INGEST_LIMITS } from './limits.js';
+import { pairsWarning, recordWarning } from './otlp-warnings.js';
 
 /** What the log records of a resource, or of one of its scopes, have in common. */
-export type Origin = { readonly partition: string; readonly members: string } | Rejection;
+export type Origin =
+  | { readonly partition: string; readonly members: string; readonly warning: string | undefined }
+  | Rejection;
 type Parse = (bytes: Buffer) => unknown;
 
 /** Each name covers four severity numbers, starting at 1. */
@@ -20,6 +24,7 @@ export function resourceOrigin(bytes: Buffer, parse: Parse, partition: string | 
     return {
       partition: partition ?? partitionFrom([stringOf(fieldOf(fieldOf(service, 'value'), 'stringValue'))]),
       members: member('resource', mapJson(attributes, 0)),
+      warning: pairsWarning(attributes),
     };
   });
 }
@@ -29,7 +34,11 @@ export function scopeOrigin(bytes: Buffer, parse: Parse, resource: Origin): Orig
   return decodeOne(bytes, () => {
     const scope = parse(bytes);
     const own = textMember(scope, 'name') + textMember(scope, 'version') + attributesMember(scope);
-    return { partition: resource.partition, members: member('scope', objectJson(own)) + resource.members };
+    return {
+      partition: resource.partition,
+      members: member('scope', objectJson(own)) + resource.members,
+      warning: resource.warning ?? pairsWarning(fieldOf(scope, 'attributes')),
+    };
   });
 }
 
@@ -57,7 +66,11 @@ export function otlpEvent(bytes: Buffer, parse: Parse, origin: Origin): LogEvent
       idMember(record, 'spanId') +
       (flags ? member('flags', numberJson(flags)) : '') +
       (observedTime === time ? '' : member('observedTime', JSON.stringify(observedTime)));
-    return { partition: origin.partition, value: objectJson(own, origin.members) };
+    return {
+      partition: origin.partition,
+      value: objectJson(own, origin.members),
+      warning: recordWarning(record) ?? origin.warning,
+    };
   });
 }
 

@@ -1,26 +1,19 @@
-/** Splits a body into events without changing their bytes: lines, or one JSON object or array. */
+/** Splits a body into events without changing their bytes: lines, JSON objects, or one JSON array. */
+
 import type { EventSource, Events } from './events.js';
 import { ARRAY, bytesOf, childrenOf, OBJECT, onOneLine, rootOf, skipSpace, valueEnd } from './json-spans.js';
+import { eventsOfStream } from './json-stream.js';
+import { linesOf } from './lines.js';
 
-const [LF, CR] = [0x0a, 0x0d];
 const LINES_TYPE = /ndjson|json-?l/;
-
-/** Yields the lines without their LF or CRLF. The last line ending is optional. */
-export function* linesOf(body: Buffer): Generator<Buffer> {
-  for (let start = 0; start < body.length; ) {
-    const lf = body.indexOf(LF, start);
-    const end = lf === -1 ? body.length : lf;
-    yield body.subarray(start, lf > start && body[lf - 1] === CR ? end - 1 : end);
-    start = end + 1;
-  }
-}
 
 /** The content decides the format, because senders label NDJSON as JSON, and JSON as text or form data. */
 export function plainEvents(body: Buffer, partition: string, mediaType: string): EventSource {
   function* events(): Events {
     const root = rootOf(body);
     if (LINES_TYPE.test(mediaType) || !(yield* isOneContainer(body, mediaType)))
-      for (const value of linesOf(body)) yield value.length === 0 ? undefined : { partition, value };
+      for (const value of body[root.start] === OBJECT ? eventsOfStream(body) : linesOf(body))
+        yield value?.length ? { partition, value } : undefined;
     else
       for (const span of body[root.start] === ARRAY ? childrenOf(body, root, ARRAY) : [root])
         yield { partition, value: onOneLine(bytesOf(body, span)) };

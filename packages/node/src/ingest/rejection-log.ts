@@ -17,10 +17,12 @@ export class RejectionLog {
   }
 
   /** Writes at most one line per interval. Its `total` counts all rejected events since startup. */
-  note({ rejected, errors }: IngestReport, fields: Readonly<Record<string, unknown>>): void {
+  note({ rejected, errors, warnings }: IngestReport, fields: Readonly<Record<string, unknown>>): void {
     this.#total += rejected;
-    if (rejected === 0 || this.#clock.now() < this.#nextMs) return;
+    if ((rejected === 0 && warnings === undefined) || this.#clock.now() < this.#nextMs) return;
     this.#nextMs = this.#clock.now() + INTERVAL_MS;
-    this.#log.warn('rejected log events', { ...fields, rejected, total: this.#total, reason: errors?.[0] });
+    if (rejected === 0) this.#log.warn('invalid log events', { ...fields, reason: warnings?.[0] });
+    else
+      this.#log.warn('rejected log events', { ...fields, rejected, total: this.#total, reason: errors?.[0] });
   }
 }

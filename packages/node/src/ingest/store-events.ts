@@ -16,6 +16,8 @@ export const IngestReport = z.object({
   rejected: z.int(),
   /** The reasons for the first rejections. */
   errors: z.array(z.string()).optional(),
+  /** What was ignored or invalid in the rest of the body. */
+  warnings: z.array(z.string()).optional(),
 });
 export type IngestReport = z.infer<typeof IngestReport>;
 
@@ -61,6 +63,7 @@ class BodyWriter {
   readonly #ports: Ports;
   readonly #batch = new Map<string, Uint8Array[]>();
   readonly #errors: string[] = [];
+  readonly #warnings = new Set<string>();
   #batchBytes = 0;
   #batchRecords = 0;
   #reservedBytes = 0;
@@ -95,6 +98,7 @@ class BodyWriter {
       records: this.#stored,
       rejected: this.#rejected,
       ...(this.#rejected > 0 && { errors: this.#errors }),
+      ...(this.#warnings.size > 0 && { warnings: [...this.#warnings] }),
     };
   }
 
@@ -132,8 +136,11 @@ class BodyWriter {
   }
 
   #add(event: LogEvent): Promise<void> | undefined {
+    if ('reason' in event) return this.#reject(1, `event ${++this.#position}: ${event.reason}`);
+    if (event.warning !== undefined && this.#warnings.size < INGEST_LIMITS.errorsMax)
+      this.#warnings.add(event.warning);
+    if (!('value' in event)) return undefined;
     this.#position++;
-    if ('reason' in event) return this.#reject(1, `event ${this.#position}: ${event.reason}`);
     const value = valueBytesOf(event.value);
     if (value === undefined) return this.#reject(1, `event ${this.#position}: ${TOO_LONG.reason}`);
     const values = this.#batch.get(event.partition);

@@ -75,6 +75,24 @@ describe('ingest: /api/ingest', () => {
       '[{"id":12345678901234567890123,"n":1.10}, "a ] line"]',
       ['{"id":12345678901234567890123,"n":1.10}', '"a ] line"'],
     ],
+    [
+      'objects without line breaks',
+      '{"a":1}{"a":"}{"} {"a":3}\n{"a":4}',
+      ['{"a":1}', '{"a":"}{"}', '{"a":3}', '{"a":4}'],
+    ],
+    [
+      'indented objects',
+      '{"a":0}\n{\r\n "a": {\n "b": 1}\n}\n{\n "a": 2\n}{\n "a": 3\n}\n text',
+      ['{"a":0}', '{"a":{"b":1}}', '{"a":2}', '{"a":3}', ' text'],
+    ],
+    [
+      'lines that start like objects',
+      '{"cut\n{"a":1} ok\n{"a":"}{"} \n{main}{x}\n{\nb\n}',
+      ['{"cut', '{"a":1} ok', '{"a":"}{"} ', '{main}{x}', '{', 'b', '}'],
+    ],
+    ['lines that end with CR', 'a\rb\r\rc\r', ['a', 'b', 'c']],
+    ['CR inside a line', 'a\rb\nc', ['a\rb', 'c']],
+    ['a file that was truncated in place', `${'\0'.repeat(2 * MIB)}a\nb`, ['a', 'b']],
     ['an empty array', '[]', []],
     ['nothing', '', []],
     ['a bad byte in a line', latin1('a\nJ\xfcrgen\nb'), ['a', latin1('J\xfcrgen'), 'b']],
@@ -174,6 +192,31 @@ describe('ingest: OTLP', () => {
       "scope":{"name":"db"}}],"resource":{"attributes":[{"key":"host","value":{"stringValue":"h"}}]}}]}`;
     const { status, answer, stored } = await send(OTLP, latin1(body), JSON_TYPE);
     expect({ status, answer, stored }).toEqual({ status: 200, answer: {}, stored: [RECORD] });
+  });
+
+  test.for([
+    ['{"resource_logs":[{}]}', 0, '"resource_logs" was ignored'],
+    ['{"resourceLogs":[{"instrumentationLibraryLogs":[{}]}]}', 0, 'in "scopeLogs"'],
+    [request('{"timeUnixNano":"2026-12-23"}'), 1, 'timeUnixNano is not'],
+    [request('{"timeUnixNano":1798019020123}'), 1, 'timeUnixNano is not'],
+    [request('{"traceId":"q6urq6urq6urq6urq6urqw=="}'), 1, 'traceId is not 16 bytes'],
+    [request('{"severity_text":"ERROR"}'), 1, '"severity_text" was ignored'],
+    [request('{"body":{"string_value":"a"}}'), 1, 'a value was ignored'],
+    [request('{"attributes":[{"key":"n","value":{"intValue":"9223372036854775808"}}]}'), 1, '64-bit'],
+  ] as const)('otlp: what is ignored or invalid is reported (%s)', async ([body, length, warning]) => {
+    const partialSuccess = { rejectedLogRecords: '0', errorMessage: expect.stringContaining(warning) };
+    expect(await send(OTLP, body, JSON_TYPE)).toMatchObject({
+      status: 200,
+      answer: { partialSuccess },
+      stored: { length },
+    });
+  });
+
+  test('otlp: another content type gets a Status message', async () => {
+    const { status, answer } = await send(OTLP, 'a', { 'content-type': 'text/plain' });
+    const message =
+      'UNSUPPORTED_MEDIA_TYPE: the content type must be application/x-protobuf or application/json';
+    expect([status, answer]).toEqual([415, Buffer.from(field(2, message))]);
   });
 
   test('otlp: the observed time stands in for a missing one', async () => {
@@ -369,5 +412,40 @@ describe('ingest: access', () => {
     const refused = await post(limited.urls[0] + path, body, headers);
     expect(refused.status).toBe(429);
     expect(Number(refused.headers.get('retry-after'))).toBeGreaterThan(10);
+  });
+});
+
+describe('ingest: the times of Loki entries', () => {
+  const push = (...entry: unknown[]) =>
+    send(LOKI, JSON.stringify({ streams: [{ values: [entry] }] }), JSON_TYPE);
+
+  test.for(['1798019020.5', 1798019020500, '1798019020500000', '2026-12-23T09:43:40.500Z'])(
+    'loki: the timestamp %s is understood',
+    async (stamp) => {
+      expect(await push(stamp, 'a')).toMatchObject({
+        status: 204,
+        stored: ['{"time":"2026-12-23T09:43:40.500Z","message":"a"}'],
+      });
+    },
+  );
+
+  test('loki: an invalid timestamp is reported', async () => {
+    expect(await push('yesterday', 'a')).toMatchObject({
+      status: 200,
+      answer: { records: 1, warnings: [expect.stringContaining('timestamp')] },
+    });
+  });
+
+  test.for(['time', 'timestamp'])(
+    'loki: a %s without a zone does not override the timestamp',
+    async (name) => {
+      const { partition } = await push(NS, JSON.stringify({ [name]: '2026-12-23 01:43:40' }));
+      const { records } = await (await fetch(`${url}/api/search?partition=${partition}`)).json();
+      expect(records).toMatchObject([{ eventTimeMs: Date.parse(TIME) }]);
+    },
+  );
+
+  test('loki: senders can check readiness', async () => {
+    expect((await fetch(`${url}/ready`)).status).toBe(200);
   });
 });

@@ -295,6 +295,10 @@ describe('search', () => {
   test.each([
     [['search', 'api-1', 'n=7'], 0, 'no matches: n=7 was searched as text; for a JSON field, write n:7'],
     [['search', 'api-1', 'n=7', '--count'], 0, 'no matches: n=7 was searched as text'],
+    [['search', 'api-1', 'db:5432'], 0, 'text with a colon'],
+    [['search', 'api-1', 'user:>=warn'], 0, 'alphabetical order'],
+    [['search', 'api-1', '--count', '--limit', '1'], 1, 'unless it groups'],
+    [['delete', 'named', '2-8xm5243e99292'], 0, 'was taken as a key'],
     [['search', 'reqId:r42'], 1, 'the partitions come before the query'],
     [['search', 'api-1', 'timed', 'out'], 1, 'put the whole query in quotes'],
     [['append', 'named', import.meta.filename], 0, "to store the file's lines, use <"],
@@ -303,6 +307,17 @@ describe('search', () => {
       status,
       stderr: expect.stringContaining(remedy),
     });
+  });
+
+  test('search: --limit keeps the largest groups', async () => {
+    expect(await search("'api*' --by level --limit 1")).toBe('50\t2\n');
+  });
+
+  test.for([
+    [String.raw`[\n {"a": 1}\n]\n`, 'indented JSON'],
+    [String.raw`a\rb\r`, 'carriage returns'],
+  ] as const)('append: warns that the lines of %s are not its events', async ([input, warning]) => {
+    expect((await runScript(`printf '${input}' | mendlog append misread`)).stderr).toContain(warning);
   });
 
   test('search -f: starts with at most 10,000 matches, and follows at most 256 partitions', async () => {

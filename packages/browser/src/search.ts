@@ -21,6 +21,8 @@ export interface CountOptions extends QueryOptions {
   readonly by?: string | undefined;
   /** Groups by intervals of event time. */
   readonly everyMs?: number | undefined;
+  /** Returns only this many of the largest groups, out of any number. */
+  readonly limit?: number | undefined;
 }
 
 export interface SearchHit extends BrowserRecord {
@@ -65,8 +67,8 @@ export function searchOver(caller: Caller): BrowserSearch {
         cursor = next;
       }
     },
-    async count(partition, q, { fromTimeMs, toTimeMs, by, everyMs: every, signal } = {}) {
-      const input = { partition, q, fromTime: fromTimeMs, toTime: toTimeMs, by, every };
+    async count(partition, q, { fromTimeMs, toTimeMs, by, everyMs: every, limit, signal } = {}) {
+      const input = { partition, q, fromTime: fromTimeMs, toTime: toTimeMs, by, every, limit };
       return (await caller.longQuery('search.count', input, signal)) as SearchCounts;
     },
   };

@@ -141,7 +141,7 @@ function addReads(program: Command): void {
 
 function addSearch(program: Command): void {
   const counting = (flags: string, description: string) =>
-    new Option(flags, description).implies({ count: true }).conflicts(['follow', 'limit', 'format']);
+    new Option(flags, description).implies({ count: true }).conflicts(['follow', 'format']);
 
   clusterCommand(program, 'search')
     .description('print the records that match a query, newest first by event time')
@@ -155,7 +155,7 @@ function addSearch(program: Command): void {
     .option('--to-time <time>', 'end time: a timestamp or an age', pastTimeMs)
     .option(
       '--limit <n>',
-      'maximum number of records (with -f: of earlier ones)',
+      'maximum number of records (with -f: of earlier ones; with --by: of groups)',
       integerFrom(0, Number.MAX_SAFE_INTEGER),
     )
     .addOption(

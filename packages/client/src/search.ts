@@ -48,12 +48,18 @@ export interface CountOptions extends QueryOptions {
   readonly by?: string | undefined;
   /** Groups by intervals of event time. */
   readonly everyMs?: number | undefined;
+  /** Returns only this many of the largest groups, out of any number. */
+  readonly limit?: number | undefined;
 }
 
 export interface CountResult {
   /** The partitions that match and exist. */
   readonly partitions: readonly string[];
   readonly total: number;
+  /** Set if there were too many groups to keep: each count may be too low by this much. */
+  readonly undercountMax?: number | undefined;
+  /** Parts of the query that probably do not mean what was intended. */
+  readonly warnings?: readonly string[] | undefined;
   /** The event times of the earliest and the latest match, if there is any. */
   readonly firstTimeMs?: number | undefined;
   readonly lastTimeMs?: number | undefined;
@@ -71,7 +77,7 @@ const SEARCH_OPTION_NAMES = namesOf<SearchOptions>({
   codec: true,
   onPartitions: true,
 });
-const COUNT_OPTION_NAMES = namesOf<CountOptions>({ ...QUERY_OPTIONS, by: true, everyMs: true });
+const COUNT_OPTION_NAMES = namesOf<CountOptions>({ ...QUERY_OPTIONS, by: true, everyMs: true, limit: true });
 /** How often a call checks that its node still responds to pings. */
 const CHECK_MS = 500;
 /** How long the first call waits for the nodes that were just discovered, so that it can choose among all. */
@@ -119,7 +125,14 @@ export class Searches {
   async count(partitions: Partitions, query: string, options: CountOptions = {}): Promise<CountResult> {
     checkNames('count', options, COUNT_OPTION_NAMES);
     checkScan(options);
-    const input = { ...this.#inputOf(partitions, query, options), by: options.by, every: options.everyMs };
+    const { by, everyMs: every, limit } = options;
+    // Nodes of earlier releases refuse a field that they do not know, even if it is undefined.
+    const input = {
+      ...this.#inputOf(partitions, query, options),
+      by,
+      every,
+      ...(limit !== undefined && { limit }),
+    };
     return await this.#call(input.partition, options.signal, (calls, how) => calls.count.query(input, how));
   }
 

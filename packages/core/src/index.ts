@@ -489,6 +489,7 @@ export {
   type FilterRequest,
   type FilterResponse,
   filterSegments,
+  SEARCH_RULES,
 } from './search/filter-segments.js';
 export { GroupCounts } from './search/group-counts.js';
 export { compareHits, formatSearchCursor, parseSearchCursor } from './search/hit-order.js';
@@ -505,6 +506,7 @@ export { noMatchHint } from './search/query/no-match-hint.js';
 export { parseQuery } from './search/query/parse-query.js';
 export { QUERY_LIMITS, type Query, queryError, type TextTerm } from './search/query/query.js';
 export { fieldEquals } from './search/query/query-reader.js';
+export { queryWarnings } from './search/query/query-warnings.js';
 export { candidatesFor, type RequiredTokens } from './search/query/required-tokens.js';
 export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.js';
 export { firstPositionOf, TopHits } from './search/top-hits.js';

@@ -102,7 +102,7 @@ export const LIMITS = {
   /** Ranges per read. */
   rangesMax: 1024,
   /** Partitions that one search covers. */
-  searchPartitionsMax: 1000,
+  searchPartitionsMax: 20_000,
   /** Hits per page of a search. */
   searchPageRecordsMax: 1000,
   /** Size at which a page of hits ends. Its last record may exceed it. */

@@ -6,6 +6,7 @@ import { noMatchHint } from '../src/search/query/no-match-hint.js';
 import { parseQuery } from '../src/search/query/parse-query.js';
 import { QUERY_LIMITS, type Query } from '../src/search/query/query.js';
 import { fieldEquals } from '../src/search/query/query-reader.js';
+import { queryWarnings } from '../src/search/query/query-warnings.js';
 
 const raw = String.raw;
 
@@ -92,7 +93,14 @@ test('query: any text is parsed into terms that are not empty, or refused at a p
 
 test('query: fieldEquals quotes any name and value', () => {
   const property = fc.property(pieces, fc.string({ unit: piece }), (field, value) => {
-    expect(parseQuery(fieldEquals(field, value))).toEqual({ kind: 'compare', field, operator: '=', value });
+    const term = fieldEquals(field, value);
+    expect(parseQuery(term)).toEqual({
+      kind: 'compare',
+      field,
+      operator: '=',
+      value,
+      isQuoted: term.endsWith('"') || undefined,
+    });
   });
   fc.assert(property, { seed: 1, numRuns: 500 });
 });
@@ -114,7 +122,21 @@ test.for([
   ["msg:'timed out'", 'double quotes'],
   ['status:5??', 'prefix*'],
   ['upstrem~', 'prefix*'],
-  ['error level:50 url:a=b /a=b/ err:* state:nowhere', undefined],
+  ['error level:50 url:a=b /a=b/ err:* state:nowhere', 'level was taken as the name of a JSON field'],
+  ['connect db:5432', 'text with a colon'],
+  ['exit code -1', 'records with 1 were excluded'],
+  [raw`"C:\temp"`, 'for a backslash'],
+  ['error level:>=50 /a=b/ err:* state:=nowhere', undefined],
 ] as const)('query: without matches, %s gets the hint %s', ([text, hint]) => {
   expect(noMatchHint(parseQuery(text))).toEqual(hint && expect.stringContaining(hint));
+});
+
+test.for([
+  ['level:>=warn', 1],
+  ['a OR NOT severity:<ERROR', 1],
+  ['took:[500ms TO 1m30s]', 2],
+  ['size:>1.5MiB', 1],
+  ['level:>=40 level:=warn took:500ms name:>m time:>2026-01-01', 0],
+] as const)('query: %s has %i comparisons that order by letters unexpectedly', ([text, count]) => {
+  expect(queryWarnings(parseQuery(text))).toHaveLength(count);
 });

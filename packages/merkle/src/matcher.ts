@@ -72,11 +72,12 @@ function unpack(result: Buffer, fieldCount: number): Matches {
   const { buffer, byteOffset } = result;
   const count = result.readUInt32LE(4);
   const [fromMs, toMs] = [result.readDoubleLE(8), result.readDoubleLE(16)];
-  const positionsAt = HEAD_BYTES + 8 * count;
+  const positionsAt = HEAD_BYTES + 12 * count;
   const spans = new Uint32Array(buffer, byteOffset + positionsAt + 4 * count, 2 * count * fieldCount);
   const texts = result.subarray(positionsAt + 4 * count + spans.byteLength);
   return {
     timesMs: new Float64Array(buffer, byteOffset + HEAD_BYTES, count),
+    nanos: new Uint32Array(buffer, byteOffset + HEAD_BYTES + 8 * count, count),
     positions: new Uint32Array(buffer, byteOffset + positionsAt, count),
     values: valuesOf(spans, texts, fieldCount),
     span: fromMs <= toMs ? { fromMs, toMs } : undefined,

@@ -5,6 +5,7 @@ import { MendlogError, QUERY_LIMITS, type Query } from '@mendlog/core';
 
 const KINDS = { and: 0, or: 1, not: 2, exists: 3, text: 4, regex: 5, compare: 6 } as const;
 const ORDERINGS = { '<': 1, '<=': 3, '=': 2, '>=': 6, '>': 4 } as const;
+const QUOTED = 8;
 
 /** Throws BAD_REQUEST if `fields` exceeds a limit. */
 export function encodeProgram(query: Query, fields: readonly string[]): Uint8Array {
@@ -32,7 +33,7 @@ function partsOf(query: Query): (number | string)[] {
     case 'regex':
       return [kind, query.field ?? '', query.source, Number(query.ignoresCase), query.offset];
     case 'compare':
-      return [kind, query.field, query.value, ORDERINGS[query.operator]];
+      return [kind, query.field, query.value, ORDERINGS[query.operator] + (query.isQuoted ? QUOTED : 0)];
   }
 }
 

@@ -39,6 +39,9 @@ const MARKS = [
   ':',
   '😀',
   '\x1b',
+  '\x1b[1;31m',
+  '{"',
+  '{\\"',
   '\\u0061',
   ' '.repeat(13),
   '":5',
@@ -103,7 +106,11 @@ const objectOf = (value: fc.Arbitrary<string>) =>
 const arrayOf = (value: fc.Arbitrary<string>) => joined(value, 0, 3, ', ').map((items) => `[${items}]`);
 const nested = (inner: fc.Arbitrary<string>) => fc.oneof(scalar, scalar, objectOf(inner), arrayOf(inner));
 const object = objectOf(nested(nested(scalar)));
-const line = fc.oneof(object, object, object, text, arrayOf(scalar));
+const enveloped = fc.oneof(
+  objectOf(quoted(object)),
+  object.map((json) => `stderr F ${json}`),
+);
+const line = fc.oneof(object, object, object, text, arrayOf(scalar), enveloped);
 const intact = fc.oneof(line, quoted(line)).map((value) => Buffer.from(value));
 /** Cut short, or with one byte replaced. */
 const damaged = fc
@@ -148,6 +155,7 @@ const term: fc.Arbitrary<Query> = fc.oneof(
     field,
     operator: of(['='] as const),
     value: of([...WORDS, ...NUMBERS, '']),
+    isQuoted: fc.boolean(),
   }),
   fc.record({
     kind: of(['compare'] as const),
@@ -181,9 +189,9 @@ test.for(MATCHERS)('matcher: agrees with the oracle ($kind, random records and q
         const frames = values.map((value) => frameOf(value));
         const records = values.map((value, position) => {
           const record = new OracleRecord(value);
-          return { record, position, timeMs: record.timeMs() ?? ARRIVAL_MS };
+          return { record, position, timeMs: ARRIVAL_MS, nanos: 0, ...record.time() };
         });
-        const times = records.map(({ timeMs }) => timeMs);
+        const times = records.flatMap(({ timeMs, nanos }) => [timeMs, timeMs + Math.sign(nanos)]);
         for (const { query, fields, window, wantsSpan } of searches) {
           const expected = records
             .filter(
@@ -191,9 +199,15 @@ test.for(MATCHERS)('matcher: agrees with the oracle ($kind, random records and q
             )
             .filter(({ record }) => record.matches(query));
           const found = matcher.compile(query, fields).match(packItems('p', frames), { window, wantsSpan });
-          expect({ ...found, positions: [...found.positions], timesMs: [...found.timesMs] }).toEqual({
+          expect({
+            ...found,
+            positions: [...found.positions],
+            timesMs: [...found.timesMs],
+            nanos: [...found.nanos],
+          }).toEqual({
             positions: expected.map(({ position }) => position),
             timesMs: expected.map(({ timeMs }) => timeMs),
+            nanos: expected.map(({ nanos }) => nanos),
             values: fields.map((name) => expected.map(({ record }) => record.field(name))),
             span: wantsSpan ? { fromMs: Math.min(...times), toMs: Math.max(...times) } : undefined,
           });

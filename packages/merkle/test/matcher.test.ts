@@ -6,6 +6,9 @@ import { OracleRecord } from './search-oracle.js';
 const raw = String.raw;
 const MIB = 1024 * 1024;
 
+const APP_LINE = raw`{"msg": "K\u00f6ln\nLookupError"}`;
+const wrapped = (log: string) => JSON.stringify({ log });
+
 /** A query, lines that match it, and lines that do not. */
 const CASES: readonly (readonly [string, readonly string[], readonly string[]])[] = [
   ['error', ['ERROR: x', '[Error]', '{"error":1}'], ['errors', 'no_error', 'error2', 'éerror', '']],
@@ -38,6 +41,26 @@ const CASES: readonly (readonly [string, readonly string[], readonly string[]])[
   [raw`/^\d+ ms\b/`, ['12 ms.'], ['x 12 ms', '12 MS', '12 msec']],
   ['m:/^é.$/i', ['{"m":"É😀"}'], ['{"m":"éab"}']],
   ['/^[А-Я]+ \\{"a":1\\}$/i', ['Ошибка {"A":1}'], ['error {"a":1}']],
+  [
+    '"error: paid"',
+    ['\x1b[31merror\x1b[39m: paid', raw`{"m":"\u001B[1;31merror\u001b[0m\u001b[K: paid"}`],
+    ['31merror: paid'],
+  ],
+  ['level:=error', [raw`{"level":"\u001b[31merror\u001b[39m"}`], [raw`{"level":"\u001b[31merrors"}`]],
+  [
+    'Köln LookupError',
+    [
+      APP_LINE,
+      `stderr F ${APP_LINE}`,
+      wrapped(APP_LINE),
+      wrapped(wrapped(APP_LINE)),
+      wrapped(`F ${APP_LINE}`),
+      wrapped(APP_LINE).slice(0, -3),
+    ],
+    [raw`K\u00f6ln\nLookupError`],
+  ],
+  ['v:="1.10"', ['{"v":"1.10"}', '{"v":1.1}'], ['{"v":"1.1"}', '{"v":"1.100"}']],
+  [fieldEquals('v', '007'), ['{"v":"007"}'], ['{"v":"7"}']],
   ['a OR b -c', ['a c', 'b'], ['b c', 'd']],
 ];
 
@@ -214,6 +237,12 @@ describe.for(MATCHERS)('matcher ($kind)', ({ matcher }) => {
     expect(() => compile(query)).toThrow(
       expect.objectContaining({ code: 'BAD_REQUEST', message: expect.stringMatching(message) }),
     );
+  });
+
+  test('a summary has room for the tokens of both forms of a record', () => {
+    const words = Array.from({ length: 4000 }, (_, i) => (1296 + i).toString(36));
+    const frame = frameOf(`${words.join(' ')} \x1b[31merror`);
+    expect(matcher.summarize(packItems('p', [frame]), { findsRare: false }).tokens).toHaveLength(4002);
   });
 
   test('too many fields, and a frame that is cut short, are refused', () => {

@@ -15,10 +15,13 @@ const ESCAPES = /(?:\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))+/g;
 const NUMBER = /^(-?\d+)(?:\.(\d+))?(?:[eE]([+-]?\d{1,9}))?$/;
 const ISO =
   /^(\d{4}-\d\d-\d\d)(?:[Tt ]([01]\d|2[0-3]):([0-5]\d)(?::([0-5]\d|60)(?:[.,](\d+))?)? ?(?:[Zz]|([+-])([01]\d|2[0-3])(?::?([0-5]\d))?)?)?$/;
+const ESCAPE = '\x1b';
+const COLOUR = new RegExp(String.raw`${ESCAPE}\[[0-?]*[a-zA-Z]`, 'g');
 const TOKEN = /[\p{Alphabetic}\p{N}_]/u;
 
 export class OracleRecord {
-  readonly #text: string;
+  /** Its text, and the readable forms of its parts. */
+  readonly #texts: readonly string[];
   readonly #values: readonly Value[];
 
   constructor(value: Uint8Array) {
@@ -27,16 +30,26 @@ export class OracleRecord {
     const line = (inner === undefined ? stored : decoded(inner)).replace(/^\uFEFF/, '');
     const { values, isWhole } = read(line);
     const isJson = /^[ \t\n\r]*\{[ \t\n\r]*"/.test(line) || (/^[ \t\n\r]*\[/.test(line) && isWhole);
-    this.#text = isJson ? decoded(line) : line;
+    const text = isJson ? decoded(line) : line;
+    const strings = isJson ? values.filter(({ kind }) => kind === 'string').map(textOf) : [];
+    const parts =
+      text.includes('\\') || text.includes(ESCAPE) ? [...strings, ...(isJson && isWhole ? [] : [line])] : [];
+    this.#texts = [text, ...parts.filter((part) => readable(part) !== part).map(readable)];
     this.#values = /^[ \t\n\r]*\{/.test(line) ? values : [];
   }
 
-  timeMs(): number | undefined {
+  time(): { timeMs: number; nanos: number } | undefined {
     return this.#values
       .filter(({ isTopLevel, kind }) => isTopLevel && kind !== 'container')
       .filter(({ path }) => ['time', 'timestamp', '@timestamp'].includes(path))
-      .map((value) => timeOf(textOf(value)))
-      .find((timeMs) => timeMs !== undefined);
+      .map(textOf)
+      .flatMap((text) => {
+        const timeMs = timeOf(text);
+        const digits = NUMBER.test(text)
+          ? String(scaled(text)).slice(String(timeMs).length)
+          : (ISO.exec(text)?.[5] ?? '').slice(3);
+        return timeMs === undefined ? [] : { timeMs, nanos: Number(digits.padEnd(6, '0').slice(0, 6)) };
+      })[0];
   }
 
   field(name: string): string | undefined {
@@ -48,10 +61,15 @@ export class OracleRecord {
     if ('operands' in query)
       return query.operands[query.kind === 'and' ? 'every' : 'some']((operand) => this.matches(operand));
     const { field } = query;
-    if (field === undefined) return holds(query, this.#text, false);
+    if (field === undefined) return this.#texts.some((text) => holds(query, text, false));
+    const isOrder = query.kind === 'compare' && query.operator !== '=';
     return this.#values
       .filter(({ path, kind }) => kind !== 'container' && `${path}.`.startsWith(`${field}.`))
-      .some((value) => holds(query, textOf(value), value.kind === 'bare'));
+      .some((value) =>
+        [readable(textOf(value)), ...(isOrder ? [] : [textOf(value)])].some((text) =>
+          holds(query, text, value.kind === 'bare'),
+        ),
+      );
   }
 }
 
@@ -69,6 +87,7 @@ function holds(term: Exclude<Query, { kind: 'and' | 'or' | 'not' }>, text: strin
       return order === undefined ? hasPhrase(text, term) : order === 0;
     }
     case 'compare': {
+      if (term.isQuoted && term.operator === '=' && !isBare) return text === term.value;
       const order = compare(text, term.value, term.operator === '=');
       if (order === undefined || (isNull && term.operator !== '=')) return false;
       return term.operator.includes(order < 0 ? '<' : order > 0 ? '>' : '=');
@@ -136,6 +155,17 @@ function timeOf(text: string): number | undefined {
 
 function textOf({ kind, raw = '' }: Value): string {
   return kind === 'string' ? decoded(raw.slice(1, -1)) : raw;
+}
+
+function readable(text: string): string {
+  const unescaped = (part: string, levels: number): string =>
+    levels === 0
+      ? part
+      : part.replace(
+          /(\{".*?)(\{\\".*)?$/s,
+          (_, outer, inner = '') => decoded(outer) + unescaped(decoded(inner), levels - 1),
+        );
+  return unescaped(text, 3).replace(COLOUR, '');
 }
 
 function decoded(text: string): string {

@@ -1,7 +1,7 @@
 //! The loop over a batch of frames, and its result. Numbers are little-endian.
 //!
 //! ```text
-//! u32 0 | u32 matches | f64 earliest | f64 latest | f64 time of each match | u32 position of each match
+//! u32 0 | u32 matches | f64 earliest | f64 latest | of each match: f64 time | u32 nanoseconds | u32 position
 //!       | per match and field: u32 start, u32 end of its text, which is empty if absent | texts
 //! ```
 
@@ -11,6 +11,7 @@ use crate::Error;
 use crate::json::field_text;
 use crate::program::Program;
 use crate::record::Record;
+use crate::time::EventTime;
 
 /// The frame layout of packages/core/src/record.ts.
 const TIME_AT: usize = 18;
@@ -27,7 +28,8 @@ pub fn filter(
     window: RangeInclusive<f64>,
     wants_span: bool,
 ) -> Result<Vec<u8>, Error> {
-    let (mut times, mut positions, mut values) = (Vec::new(), Vec::new(), Values::new());
+    let (mut times, mut nanos, mut positions, mut values) =
+        (Vec::new(), Vec::new(), Vec::new(), Values::new());
     let (mut earliest, mut latest) = (f64::INFINITY, f64::NEG_INFINITY);
     let mut record = Record::new(frames);
     program.query.start_batch();
@@ -41,22 +43,22 @@ pub fn filter(
             continue;
         }
         record.reset(end - value.len()..end);
-        let read_time = |record: &mut Record| record.time_ms().unwrap_or(arrival_ms) as f64;
-        let known_ms = wants_span.then(|| read_time(&mut record));
-        if let Some(time_ms) = known_ms {
-            earliest = if time_ms < earliest { time_ms } else { earliest };
-            latest = if time_ms > latest { time_ms } else { latest };
+        let read_time = |record: &mut Record| record.time().unwrap_or(EventTime::from_ms(arrival_ms));
+        let is_outside = |time: EventTime| !window.contains(&(time.ms as f64));
+        let known = wants_span.then(|| read_time(&mut record));
+        if let Some(time) = known {
+            earliest = earliest.min(time.ms as f64);
+            latest = latest.max(time.ceiling_ms() as f64);
         }
-        if known_ms.is_some_and(|time_ms| !window.contains(&time_ms))
-            || !program.query.matches(&mut record)?
-        {
+        if known.is_some_and(is_outside) || !program.query.matches(&mut record)? {
             continue;
         }
-        let time_ms = known_ms.unwrap_or_else(|| read_time(&mut record));
-        if !window.contains(&time_ms) {
+        let time = known.unwrap_or_else(|| read_time(&mut record));
+        if is_outside(time) {
             continue;
         }
-        times.extend(time_ms.to_le_bytes());
+        times.extend((time.ms as f64).to_le_bytes());
+        nanos.extend(time.nanos.to_le_bytes());
         positions.extend((position as u32).to_le_bytes());
         for field in &program.fields {
             values.push(field_text(record.line(), field).unwrap_or_default());
@@ -64,7 +66,8 @@ pub fn filter(
     }
     let count = (positions.len() as u32 / 4).to_le_bytes();
     let (earliest, latest) = (earliest.to_le_bytes(), latest.to_le_bytes());
-    Ok([&[0; 4][..], &count, &earliest, &latest, &times, &positions, &values.spans, &values.texts].concat())
+    Ok([&[0; 4][..], &count, &earliest, &latest, &times, &nanos, &positions, &values.spans, &values.texts]
+        .concat())
 }
 
 /// The arrival time and the value of a frame.

@@ -19,6 +19,7 @@ mod occurrences;
 mod pattern;
 mod phrase;
 mod program;
+mod readable;
 mod record;
 mod summary;
 mod term;

@@ -52,6 +52,10 @@ impl<'a> Number<&'a [u8]> {
         (0..count).fold(0, |value, _| value * 10 + i64::from(digits.next().unwrap_or(0)))
     }
 
+    pub fn digits(&self) -> impl Iterator<Item = u8> {
+        significant(self.digits)
+    }
+
     pub fn compare(&self, other: &Number<Vec<u8>>) -> Ordering {
         let absolute = self
             .magnitude

@@ -6,7 +6,7 @@
 //! query   = AND or OR, count, queries | NOT, query | EXISTS, field
 //!         | TEXT, field, text, flags: 1 open start, 2 open end
 //!         | REGEX, field, source, flags: 1 ignores case, offset
-//!         | COMPARE, field, value, flags: 1 less, 2 equal, 4 greater
+//!         | COMPARE, field, value, flags: 1 less, 2 equal, 4 greater, 8 quoted
 //! ```
 //!
 //! An empty field stands for the whole record.

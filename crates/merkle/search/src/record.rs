@@ -3,10 +3,11 @@
 use std::ops::Range;
 
 use crate::escapes::{Decoded, has_backslash};
-use crate::json::{Cursor, is_json};
+use crate::json::{Cursor, Leaf, is_json};
 use crate::needle::Needle;
 use crate::occurrences::Occurrences;
-use crate::time::parse_time;
+use crate::readable::{ESCAPE, may_differ, readable};
+use crate::time::{EventTime, parse_event_time};
 
 const BOM: &[u8] = b"\xef\xbb\xbf";
 
@@ -22,6 +23,7 @@ pub struct Record<'a> {
     line: Decoded,
     text: Decoded,
     ascii_escapes: Occurrences,
+    batch_has_colours: bool,
 }
 
 impl<'a> Record<'a> {
@@ -36,6 +38,7 @@ impl<'a> Record<'a> {
             line: Decoded::default(),
             text: Decoded::default(),
             ascii_escapes: Occurrences::new(Needle::new(b"\\u00")),
+            batch_has_colours: memchr::memmem::find(batch, &[ESCAPE, b'[']).is_some(),
         }
     }
 
@@ -51,11 +54,13 @@ impl<'a> Record<'a> {
         occurrences.any_within(self.batch, &self.range)
     }
 
-    /// Whether decoding may produce letters, digits or punctuation that the stored bytes do not show.
+    /// Whether decoding, or removing colours, may produce ASCII text that the stored bytes do not show.
     #[inline]
     pub fn hides_ascii(&mut self) -> bool {
-        // Control characters, such as the escape of a terminal color, are never part of a needle.
-        let mut hides = |_, end: usize| matches!(self.value.get(end), Some(b'2'..=b'7' | b'\\'));
+        if self.batch_has_colours && self.value.contains(&ESCAPE) {
+            return true;
+        }
+        let mut hides = |_, end: usize| matches!(self.value.get(end), Some(b'1'..=b'7' | b'\\'));
         self.ascii_escapes.any_within(self.batch, &self.range)
             && *self.hides_ascii.get_or_insert_with(|| self.ascii_escapes.needle.any(self.value, &mut hides))
     }
@@ -88,8 +93,26 @@ impl<'a> Record<'a> {
         if is_escaped { self.text.bytes() } else { line }
     }
 
+    /// The readable forms of the strings of a JSON line, or of any other line, where they differ.
+    pub fn readable_texts(&mut self) -> Vec<Vec<u8>> {
+        let mut texts = Vec::new();
+        if !may_differ(self.text()) {
+            return texts;
+        }
+        let (line, mut decoded) = (self.line(), Decoded::default());
+        let mut cursor = Cursor::new(line);
+        let mut add = |leaf: Leaf| {
+            texts.extend(readable(leaf.text(&mut decoded)));
+            Some(())
+        };
+        if !is_json(line) || cursor.leaves(&mut add).is_none() || cursor.peek().is_some() {
+            texts.extend(readable(line));
+        }
+        texts
+    }
+
     /// The first top-level `time`, `timestamp` or `@timestamp` that holds a time.
-    pub fn time_ms(&mut self) -> Option<i64> {
+    pub fn time(&mut self) -> Option<EventTime> {
         let mut cursor = Cursor::new(self.line());
         let mut decoded = Decoded::default();
         cursor.take(b'{')?;
@@ -97,8 +120,8 @@ impl<'a> Record<'a> {
             let is_time = matches!(cursor.key()?.text(&mut decoded), b"time" | b"timestamp" | b"@timestamp");
             if !is_time || cursor.is_at_container() {
                 cursor.skip()?;
-            } else if let Some(time_ms) = parse_time(cursor.leaf()?.text(&mut decoded)) {
-                return Some(time_ms);
+            } else if let Some(time) = parse_event_time(cursor.leaf()?.text(&mut decoded)) {
+                return Some(time);
             }
             cursor.take(b',')?;
         }

@@ -10,6 +10,7 @@
 use crate::Error;
 use crate::batch::split;
 use crate::record::Record;
+use crate::time::EventTime;
 use crate::tokens::for_each_token;
 
 /// A word is rare if it occurs at most once in this many records.
@@ -40,6 +41,10 @@ impl Tokens {
         Self { slots, used: Vec::new(), multiplier: seed.wrapping_mul(2).wrapping_add(0x9e37_79b1) }
     }
 
+    fn has_room_for(&self, text: &[u8]) -> bool {
+        self.used.len() + text.len().div_ceil(4) <= self.slots.len() / 4 * 3
+    }
+
     /// Counts an occurrence, and returns the token's slot.
     #[inline(always)]
     fn count(&mut self, hash: u32, text: &[u8]) -> u32 {
@@ -60,7 +65,15 @@ impl Tokens {
 }
 
 pub fn summarize(frames: &[u8], ends: &[u32], finds_rare: bool, seed: u32) -> Result<Vec<u8>, Error> {
-    let mut tokens = Tokens::new(frames.len(), seed);
+    summarize_into(Tokens::new(frames.len(), seed), frames, ends, finds_rare)
+}
+
+fn summarize_into(
+    mut tokens: Tokens,
+    frames: &[u8],
+    ends: &[u32],
+    finds_rare: bool,
+) -> Result<Vec<u8>, Error> {
     let mut occurrences = Vec::with_capacity(frames.len() / 8);
     // For each record: its range of the occurrences, and its event time.
     let mut records = Vec::with_capacity(ends.len());
@@ -72,9 +85,20 @@ pub fn summarize(frames: &[u8], ends: &[u32], finds_rare: bool, seed: u32) -> Re
         start = end;
         record.reset(end - value.len()..end);
         let first = occurrences.len();
-        let text = record.text();
-        for_each_token(text, |from, to, hash| occurrences.push(tokens.count(hash, &text[from..to])));
-        records.push((first..occurrences.len(), record.time_ms().unwrap_or(arrival_ms)));
+        let readable = record.readable_texts();
+        for text in readable.iter().map(Vec::as_slice).chain([record.text()]) {
+            if !tokens.has_room_for(text) {
+                // With its readable forms, a record has at most three times its text.
+                return summarize_into(
+                    Tokens::new(3 * frames.len(), tokens.multiplier),
+                    frames,
+                    ends,
+                    finds_rare,
+                );
+            }
+            for_each_token(text, |from, to, hash| occurrences.push(tokens.count(hash, &text[from..to])));
+        }
+        records.push((first..occurrences.len(), record.time().unwrap_or(EventTime::from_ms(arrival_ms))));
     }
 
     let count_max = if finds_rare { (ends.len() / RARE_WORD_RECORDS) as u32 } else { 0 };
@@ -90,9 +114,9 @@ pub fn summarize(frames: &[u8], ends: &[u32], finds_rare: bool, seed: u32) -> Re
     }
 
     let (mut earliest, mut latest) = (i64::MAX, i64::MIN);
-    for ((of, time_ms), &flag) in records.iter().zip(&rare) {
+    for ((of, time), &flag) in records.iter().zip(&rare) {
         if flag == 0 {
-            (earliest, latest) = (earliest.min(*time_ms), latest.max(*time_ms));
+            (earliest, latest) = (earliest.min(time.ms), latest.max(time.ceiling_ms()));
         } else {
             occurrences[of.clone()].iter().for_each(|&slot| tokens.slots[slot as usize].count -= 1);
         }

@@ -10,6 +10,7 @@ use crate::number::Number;
 use crate::occurrences::Occurrences;
 use crate::pattern::Pattern;
 use crate::phrase::Phrase;
+use crate::readable::readable;
 use crate::record::Record;
 use crate::time::{parse_iso, parse_time};
 use crate::tokens::Required;
@@ -75,7 +76,8 @@ impl Term {
             return Ok(false);
         }
         if self.field.is_empty() {
-            return self.test.holds_for_text(record.text());
+            return Ok(self.test.holds_for_text(record.text())?
+                || self.test.holds_for_any(record.readable_texts())?);
         }
         let (mut result, mut decoded) = (Ok(false), Decoded::default());
         visit_field(record.line(), &self.field, &mut |cursor, _| {
@@ -125,7 +127,21 @@ impl Test {
                 _ => {}
             }
         }
-        self.holds_for_text(leaf.text(decoded))
+        let text = leaf.text(decoded);
+        match self {
+            Self::Compare(Bound { value: Value::Quoted(number, _), .. }) if !leaf.is_string => {
+                Ok(Number::parse(text).is_some_and(|own| own.compare(number).is_eq()))
+            }
+            // A value has one place in an order.
+            Self::Compare(bound) if bound.accepts != EQUAL => {
+                Ok(bound.admits(readable(text).as_deref().unwrap_or(text)))
+            }
+            _ => Ok(self.holds_for_text(text)? || self.holds_for_any(readable(text))?),
+        }
+    }
+
+    fn holds_for_any(&mut self, texts: impl IntoIterator<Item = Vec<u8>>) -> Result<bool, Error> {
+        texts.into_iter().try_fold(false, |holds, text| Ok(holds || self.holds_for_text(&text)?))
     }
 
     fn holds_for_text(&mut self, text: &[u8]) -> Result<bool, Error> {
@@ -141,6 +157,7 @@ impl Test {
 const LESS: u32 = 1;
 const EQUAL: u32 = 2;
 const GREATER: u32 = 4;
+const QUOTED: u32 = 8;
 
 pub struct Bound {
     value: Value,
@@ -151,13 +168,17 @@ pub struct Bound {
 /// The form of the bound decides how values are compared with it.
 enum Value {
     Number(Number<Vec<u8>>),
+    /// A number in quotes. It equals numbers of any spelling, but only this string.
+    Quoted(Number<Vec<u8>>, Vec<u8>),
     Time(i64),
     Text(Vec<u8>),
 }
 
 impl Bound {
-    pub fn new(text: &[u8], accepts: u32) -> Self {
+    pub fn new(text: &[u8], flags: u32) -> Self {
+        let accepts = flags & !QUOTED;
         let value = match (Number::parse(text), parse_iso(text)) {
+            (Some(number), _) if flags == EQUAL | QUOTED => Value::Quoted(number.to_owned(), text.to_vec()),
             (Some(number), _) => Value::Number(number.to_owned()),
             (_, Some(time_ms)) if accepts != EQUAL => Value::Time(time_ms),
             _ => Value::Text(text.to_vec()),
@@ -169,7 +190,7 @@ impl Bound {
         let ordering = match &self.value {
             Value::Number(bound) => Number::parse(text).map(|number| number.compare(bound)),
             Value::Time(bound) => parse_time(text).map(|time_ms| time_ms.cmp(bound)),
-            Value::Text(bound) => Some(text.cmp(bound)),
+            Value::Text(bound) | Value::Quoted(_, bound) => Some(text.cmp(bound)),
         };
         let bit = match ordering {
             None => 0,

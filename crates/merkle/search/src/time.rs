@@ -1,6 +1,42 @@
-//! Times in records, as whole milliseconds since 1970.
+//! Times in records, in milliseconds since 1970.
 
 use crate::number::{Number, digit_count, small_integer};
+
+#[derive(Clone, Copy)]
+pub struct EventTime {
+    pub ms: i64,
+    /// Within the millisecond.
+    pub nanos: u32,
+}
+
+impl EventTime {
+    pub fn from_ms(ms: i64) -> Self {
+        Self { ms, nanos: 0 }
+    }
+
+    /// Rounded up, for the end of a range that includes it.
+    pub fn ceiling_ms(self) -> i64 {
+        self.ms + i64::from(self.nanos > 0)
+    }
+}
+
+/// Like [`parse_time`], with the digits below the millisecond.
+pub fn parse_event_time(text: &[u8]) -> Option<EventTime> {
+    let ms = parse_time(text)?;
+    let nanos = if text.len() <= 13 {
+        0
+    } else if let Some(number) = Number::parse(text) {
+        nanos_of(number.digits().skip(ms.ilog10() as usize + 1))
+    } else {
+        let fraction = text.iter().skip_while(|byte| !matches!(byte, b'.' | b',')).skip(1);
+        nanos_of(fraction.take_while(|byte| byte.is_ascii_digit()).skip(3).map(|digit| digit - b'0'))
+    };
+    Some(EventTime { ms, nanos })
+}
+
+fn nanos_of(digits: impl Iterator<Item = u8>) -> u32 {
+    digits.chain(std::iter::repeat(0)).take(6).fold(0, |nanos, digit| nanos * 10 + u32::from(digit))
+}
 
 /// An ISO time, or a number of seconds, milliseconds, microseconds or nanoseconds. The unit is the one that puts
 /// the time between 1973 and the year 5138, so a small number, which is usually a duration, is not a time.

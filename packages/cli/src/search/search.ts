@@ -1,6 +1,7 @@
 /** `mendlog search`: prints the records that match a query, counts them, or follows them. */
+
 import { bytesCodec } from '@mendlog/client';
-import { type ConsistencyLevel, MendlogError, noMatchHint, parseQuery } from '@mendlog/core';
+import { type ConsistencyLevel, MendlogError, noMatchHint, parseQuery, queryWarnings } from '@mendlog/core';
 import { listed } from '../arguments.js';
 import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
 import { type RecordFormat, RecordLines } from '../records/print-records.js';
@@ -26,7 +27,14 @@ export async function runSearch(
 ): Promise<number> {
   const { fromTime: fromTimeMs, toTime: toTimeMs, limit, by, every: everyMs, consistency } = options;
   // A syntax error needs no cluster.
-  const hint = noMatchHint(parseQuery(query));
+  const parsed = parseQuery(query);
+  const hint = noMatchHint(parsed);
+  for (const warning of queryWarnings(parsed)) warn(warning);
+  if (options.count && limit !== undefined && by === undefined && everyMs === undefined)
+    throw new MendlogError(
+      'BAD_REQUEST',
+      '--count cannot be used with --limit, unless it groups with --by or --every',
+    );
   const patterns = listed(names);
   if (patterns.length === 0)
     throw new MendlogError('BAD_REQUEST', "no partition is given: name one, or use '*' for all");
@@ -37,9 +45,13 @@ export async function runSearch(
   const range = { fromTimeMs, toTimeMs, consistency, signal };
   const onPartitions = (found: readonly string[]) => expectPartitions(patterns, found);
   if (options.count) {
-    const counts = await client.count(patterns, query, { ...range, by, everyMs });
+    const counts = await client.count(patterns, query, { ...range, by, everyMs, limit });
     onPartitions(counts.partitions);
     printCounts(counts, options);
+    if (counts.undercountMax !== undefined)
+      warn(
+        `there are too many groups to count all exactly: a count may be too low by up to ${counts.undercountMax}`,
+      );
     if (counts.total === 0 && hint !== undefined) warn(`no matches: ${hint}`);
     return 0;
   }

@@ -43,6 +43,8 @@ export interface CountGoal {
   /** The path of the field to group by. */
   readonly by?: string | undefined;
   readonly everyMs?: number | undefined;
+  /** When there are too many groups, the smallest are dropped. */
+  readonly dropsRare?: boolean | undefined;
 }
 
 export type SearchGoal = HitsGoal | CountGoal;
@@ -59,9 +61,18 @@ export interface CountGroup {
   readonly count: number;
 }
 
+/** `weight` is its count, less what was subtracted from all groups to make room. */
+export type WeightedGroup = CountGroup & { readonly weight: number };
+
 export type Collected =
   | { readonly kind: 'hits'; readonly hits: readonly Hit[] }
-  | { readonly kind: 'count'; readonly groups: readonly CountGroup[]; readonly times: TimeWindow };
+  | {
+      readonly kind: 'count';
+      readonly groups: readonly WeightedGroup[];
+      readonly times: TimeWindow;
+      readonly total: number;
+      readonly undercountMax: number;
+    };
 
 export interface Collector {
   /** What is still wanted. It narrows as a page fills. */

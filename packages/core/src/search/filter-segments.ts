@@ -17,6 +17,9 @@ import { isSameDigest } from './outline.js';
 import type { CompiledQuery, Matcher } from './query/matcher.js';
 import { parseQuery } from './query/parse-query.js';
 
+/** Raise it when a query matches or orders differently. Only nodes with the same rules filter for each other. */
+export const SEARCH_RULES = 2;
+
 export interface FilterRequest {
   readonly partition: string;
   readonly query: string;
@@ -38,6 +41,8 @@ interface SegmentOutcome {
 }
 
 export interface FilterResponse {
+  /** Earlier releases omit it. */
+  readonly rules?: number;
   /** For as many of the segments as there was time for, from the first; at least one. */
   readonly segments: readonly SegmentOutcome[];
   readonly collected: Collected;
@@ -106,7 +111,7 @@ export function* filterSegments(
     outcomes.push({ isConfirmed, times: isConfirmed && wantsTimes ? times : undefined });
     if (isTimeUp()) break;
   }
-  return { segments: outcomes, collected: all.collected };
+  return { rules: SEARCH_RULES, segments: outcomes, collected: all.collected };
 }
 
 function readSlice(store: FilterPorts['store'], partition: string, range: VersionRange): RangeScan {

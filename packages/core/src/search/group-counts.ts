@@ -1,8 +1,14 @@
-/** Counts matches exactly, by time bucket and field value. Too many groups are an error, never an estimate. */
+/**
+ * Counts matches exactly, by time bucket and field value. Too many groups are an error, unless only the largest are
+ * wanted: those are kept by the algorithm of Misra and Gries, whose summaries can be merged.
+ */
+
 import { MendlogError } from '../error-codes.js';
 import { LIMITS } from '../limits.js';
 import type { TimeWindow } from '../ports/store.js';
 import type { PackedGroup } from '../protocol/packed.js';
+import { canonicalJson } from './canonical-json.js';
+import type { WeightedGroup } from './collector.js';
 import {
   type Collected,
   type Collector,
@@ -15,9 +21,14 @@ import {
 } from './collector.js';
 import type { Matches } from './query/matcher.js';
 
+type Tally = { -readonly [Key in keyof WeightedGroup]: WeightedGroup[Key] };
+
 export class GroupCounts implements Collector {
   readonly goal: CountGoal;
-  readonly #buckets = new Map<number | undefined, Map<string | undefined, number>>();
+  total = 0;
+  /** No group has lost more than this by being dropped. */
+  undercountMax = 0;
+  readonly #buckets = new Map<number | undefined, Map<string | undefined, Tally>>();
   #times = NO_TIME;
   #groups = 0;
   #characters = 0;
@@ -31,21 +42,17 @@ export class GroupCounts implements Collector {
     return this.#times;
   }
 
-  /** By time, then by descending count, then by value. */
-  get groups(): CountGroup[] {
-    const groups: CountGroup[] = [];
-    for (const [timeMs, counts] of this.#buckets)
-      for (const [value, count] of counts) groups.push({ timeMs, value, count });
-    return groups.sort(
-      (a, b) =>
-        (a.timeMs ?? 0) - (b.timeMs ?? 0) ||
-        b.count - a.count ||
-        ((a.value ?? '') < (b.value ?? '') ? -1 : 1),
-    );
+  /** The `limit` largest: by time, then by descending count, then by value. */
+  groups(limit?: number): CountGroup[] {
+    return this.#tallies()
+      .sort((a, b) => b.count - a.count || ((a.value ?? '') < (b.value ?? '') ? -1 : 1))
+      .slice(0, limit)
+      .sort((a, b) => (a.timeMs ?? 0) - (b.timeMs ?? 0));
   }
 
   get collected(): Collected {
-    return { kind: 'count', groups: this.groups, times: this.#times };
+    const { total, undercountMax, times } = this;
+    return { kind: 'count', groups: this.#tallies(), times, total, undercountMax };
   }
 
   wants({ times }: Extent): boolean {
@@ -60,31 +67,61 @@ export class GroupCounts implements Collector {
       const timeMs = timesMs[i] as number;
       fromMs = Math.min(fromMs, timeMs);
       toMs = Math.max(toMs, timeMs);
-      this.#count(everyMs && Math.floor(timeMs / everyMs) * everyMs, values?.[i], 1);
+      this.#count({
+        timeMs: everyMs && Math.floor(timeMs / everyMs) * everyMs,
+        value: values?.[i],
+        count: 1,
+        weight: 1,
+      });
     }
+    this.total += timesMs.length;
     this.#times = { fromMs, toMs };
   }
 
   merge(collected: Collected): void {
     if (collected.kind !== 'count') throw new TypeError('hits cannot be merged into counts');
-    for (const { timeMs, value, count } of collected.groups) this.#count(timeMs, value, count);
+    for (const group of collected.groups) this.#count(group);
+    this.total += collected.total;
+    this.undercountMax += collected.undercountMax;
     this.#times = joinTimes(this.#times, collected.times);
   }
 
-  #count(timeMs: number | undefined, value: string | undefined, count: number): void {
-    let counts = this.#buckets.get(timeMs);
-    if (counts === undefined) {
-      counts = new Map();
-      this.#buckets.set(timeMs, counts);
+  #tallies(): Tally[] {
+    return [...this.#buckets.values()].flatMap((tallies) => [...tallies.values()]);
+  }
+
+  #count({ timeMs, value, count, weight }: WeightedGroup): void {
+    let tallies = this.#buckets.get(timeMs);
+    if (tallies === undefined) {
+      tallies = new Map();
+      this.#buckets.set(timeMs, tallies);
     }
-    const known = counts.get(value);
-    counts.set(value, (known ?? 0) + count);
-    if (known !== undefined) return;
+    const key = value === undefined || tallies.has(value) ? value : canonicalJson(value);
+    const known = tallies.get(key);
+    if (known !== undefined) {
+      known.count += count;
+      known.weight += weight;
+      if (known.value !== value) known.value = plainer(known.value, value);
+      return;
+    }
+    tallies.set(key, { timeMs, value, count, weight });
     this.#groups++;
-    this.#characters += value?.length ?? 0;
-    if (this.#groups > LIMITS.searchGroupsMax) throw this.#tooLarge(`${LIMITS.searchGroupsMax} groups`);
+    this.#characters += Math.max(value?.length ?? 0, key?.length ?? 0);
+    if (this.#groups > LIMITS.searchGroupsMax) this.#makeRoom(`${LIMITS.searchGroupsMax} groups`);
     if (this.#characters > LIMITS.searchGroupCharactersMax)
-      throw this.#tooLarge(`${LIMITS.searchGroupCharactersMax} characters of field values`);
+      this.#makeRoom(`${LIMITS.searchGroupCharactersMax} characters of field values`);
+  }
+
+  /** Subtracts the median weight from all groups, which drops at least half of them. */
+  #makeRoom(limit: string): void {
+    if (this.goal.dropsRare !== true) throw this.#tooLarge(limit);
+    const tallies = this.#tallies().sort((a, b) => a.weight - b.weight);
+    const median = tallies[(tallies.length - 1) >> 1]?.weight ?? 0;
+    this.undercountMax += median;
+    this.#buckets.clear();
+    [this.#groups, this.#characters] = [0, 0];
+    for (const tally of tallies)
+      if (tally.weight > median) this.#count({ ...tally, weight: tally.weight - median });
   }
 
   #tooLarge(limit: string): MendlogError {
@@ -92,8 +129,15 @@ export class GroupCounts implements Collector {
     const remedies = [
       'narrow the query or the time range',
       ...(everyMs === undefined ? [] : ['use a longer interval']),
-      ...(by === undefined ? [] : [`group by a field with fewer values than ${by}`]),
+      ...(by === undefined
+        ? []
+        : ['set a limit to get the largest groups', `group by a field with fewer values than ${by}`]),
     ];
     return new MendlogError('TOO_LARGE', `the count has more than ${limit}; ${remedies.join(', or ')}`);
   }
+}
+
+/** Of two spellings of a value, the one to show, whichever was seen first. */
+function plainer(a = '', b = ''): string {
+  return (a.length === b.length ? a < b : a.length < b.length) ? a : b;
 }

@@ -24,7 +24,7 @@ function lastPositionOf({ partition, counters, times }: Extent): HitPosition {
 }
 
 export class TopHits implements Collector {
-  readonly #goal: HitsGoal;
+  #goal: HitsGoal;
   /** In result order. */
   readonly #hits: Hit[] = [];
   #bytes = 0;
@@ -53,6 +53,12 @@ export class TopHits implements Collector {
     return this.#narrowed;
   }
 
+  /** Call before any hit is added. */
+  startAfter(after: HitPosition): void {
+    this.#goal = { ...this.#goal, after };
+    this.#narrowed = undefined;
+  }
+
   #narrow(): HitsGoal {
     const { window, limit, after } = this.#goal;
     const before = this.#last ?? this.#goal.before;
@@ -68,13 +74,19 @@ export class TopHits implements Collector {
     );
   }
 
-  add(frames: PackedGroup, { positions, timesMs }: Matches): void {
+  add(frames: PackedGroup, { positions, timesMs, nanos }: Matches): void {
     const { partition } = frames;
     const hits: Hit[] = [];
     // Backwards, because later records tend to come first.
     for (let i = positions.length - 1; i >= 0; i--) {
       const frame = itemAt(frames, positions[i] as number);
-      hits.push({ eventTimeMs: timesMs[i] as number, partition, version: frameVersion(frame), frame });
+      hits.push({
+        eventTimeMs: timesMs[i] as number,
+        nanos: nanos[i],
+        partition,
+        version: frameVersion(frame),
+        frame,
+      });
     }
     this.#insert(hits, () => true);
   }
@@ -95,12 +107,12 @@ export class TopHits implements Collector {
     for (const { frame } of later) this.#bytes -= frame.length;
     const copied = new Set(later);
     for (const hit of later.length === 0 ? wanted : later.concat(wanted).sort(compareHits)) {
-      const { eventTimeMs, partition, version, frame } = hit;
+      const { eventTimeMs, nanos, partition, version, frame } = hit;
       const isView = !copied.has(hit) && needsCopy(frame);
-      hits.push(isView ? { eventTimeMs, partition, version, frame: new Uint8Array(frame) } : hit);
+      hits.push(isView ? { eventTimeMs, nanos, partition, version, frame: new Uint8Array(frame) } : hit);
       this.#bytes += frame.length;
       if (hits.length < this.#goal.limit && this.#bytes < LIMITS.searchPageBytesMax) continue;
-      this.#last = { eventTimeMs, partition, version };
+      this.#last = { eventTimeMs, nanos, partition, version };
       this.#narrowed = undefined;
       return;
     }

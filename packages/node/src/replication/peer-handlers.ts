@@ -13,6 +13,7 @@ import {
   outlineOf,
   partitionSnapshots,
   replicaSummary,
+  SEARCH_RULES,
   serveItems,
   serveSymbols,
   streamedPage,
@@ -222,7 +223,11 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
       recovery.expectInSync(request.partition, replicas);
       return outlineOf(store, request);
     },
-    filter: (request, caller) => options.replicaFilter.filter(request, caller),
+    filter({ rules, ...request }, caller) {
+      if (rules !== SEARCH_RULES)
+        throw new MendlogError('UNAVAILABLE', 'this node searches by the rules of another release');
+      return options.replicaFilter.filter(request, caller);
+    },
 
     sides: ({ partitions, from }) => ({
       sides: partitions.map((partition) => replicaSummary(store, partition)),

@@ -21,7 +21,7 @@ export interface BlockSummary {
   readonly isRare: Uint8Array;
   /** The hashes of the distinct tokens. */
   readonly tokens: Uint32Array;
-  /** The earliest and latest event time. */
+  /** The earliest and latest event time, rounded outwards. */
   readonly times: TimeWindow;
 }
 
@@ -46,8 +46,10 @@ export interface Matches {
   readonly positions: Uint32Array;
   /** The event time of each match, in whole milliseconds since 1970. */
   readonly timesMs: Float64Array;
+  /** The nanoseconds within that millisecond. */
+  readonly nanos: Uint32Array;
   /** `values[field][match]`: the field's JSON text as stored, or undefined if the record lacks the field. */
   readonly values: readonly (readonly (string | undefined)[])[];
-  /** If requested, the earliest and latest event time of the batch, matching or not. Ignores tombstones. */
+  /** If requested, the event times of the batch, rounded outwards, matching or not. Ignores tombstones. */
   readonly span: TimeWindow | undefined;
 }

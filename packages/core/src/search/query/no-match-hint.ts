@@ -5,8 +5,27 @@ const LEVEL_NAME = /^(trace|debug|info|warn|error|fatal)$/i;
 
 /** What to suggest when a query has no matches; undefined if nothing in it looks like a mistake. */
 export function noMatchHint(query: Query): string | undefined {
-  if (query.kind === 'not') return noMatchHint(query.operand);
-  if ('operands' in query) return query.operands.map(noMatchHint).find((hint) => hint !== undefined);
+  const parts = partsOf(query);
+  return [...parts.map(habitHint), ...parts.map(pastedTextHint)].find((hint) => hint !== undefined);
+}
+
+function partsOf(query: Query): Query[] {
+  if (query.kind === 'not') return [query, ...partsOf(query.operand)];
+  return 'operands' in query ? query.operands.flatMap(partsOf) : [query];
+}
+
+/** Text that was copied from a line may contain syntax. */
+function pastedTextHint(query: Query): string | undefined {
+  if (query.kind === 'not' && query.operand.kind === 'text' && query.operand.field === undefined)
+    return `records with ${query.operand.text} were excluded; to find text with a leading - or !, put it in "double quotes"`;
+  if (query.kind === 'text' && /[\n\r\t]/.test(query.text))
+    return String.raw`in quotes, \n, \r and \t are control characters; write \\ for a backslash`;
+  if (query.kind === 'text' && query.field !== undefined)
+    return `${query.field} was taken as the name of a JSON field; to find text with a colon, put it in "double quotes"`;
+  return undefined;
+}
+
+function habitHint(query: Query): string | undefined {
   if (query.kind !== 'text' && query.kind !== 'compare') return undefined;
   const text = query.kind === 'text' ? query.text : query.value;
   if (query.field === 'level' && LEVEL_NAME.test(text))

@@ -100,7 +100,8 @@ class Parser {
     const operator = reader.take(OPERATOR)?.[0] as Operator | undefined;
     if (operator !== undefined) {
       if (reader.peek(OPERATOR)) throw queryError(reader.next(), 'the comparisons are <, <=, =, >= and >');
-      return { kind: 'compare', field, operator, value: reader.value() };
+      const isQuoted = reader.peek(/"/y) !== null;
+      return { kind: 'compare', field, operator, value: reader.value(), ...(isQuoted && { isQuoted }) };
     }
     const open = reader.take(/[[{]/y);
     if (open === null) return undefined;

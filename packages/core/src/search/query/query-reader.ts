@@ -106,7 +106,8 @@ function unquote(text: string): string {
 /** The term that matches records in which `field` is exactly `value`: a string's text, or a number's digits. */
 export function fieldEquals(field: string, value: string): string {
   const name = /^[a-z_@][\w.@]*$/i.test(field) ? field : quote(field);
-  return `${name}:=${/^[\w.-]+$/.test(value) ? value : quote(value)}`;
+  // Without quotes, 1.10 would also find the text 1.1.
+  return `${name}:=${/^(?:[a-z_][\w.-]*|0|-?[1-9]\d*)$/i.test(value) ? value : quote(value)}`;
 }
 
 function quote(text: string): string {

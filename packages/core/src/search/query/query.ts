@@ -24,7 +24,14 @@ export type Query =
   | { readonly kind: 'not'; readonly operand: Query }
   | TextTerm
   | RegexTerm
-  | { readonly kind: 'compare'; readonly field: string; readonly operator: Operator; readonly value: string }
+  | {
+      readonly kind: 'compare';
+      readonly field: string;
+      readonly operator: Operator;
+      readonly value: string;
+      /** `="1.10"` is not the string 1.1. */
+      readonly isQuoted?: boolean;
+    }
   | { readonly kind: 'exists'; readonly field: string };
 
 export type Operator = '<' | '<=' | '=' | '>=' | '>';

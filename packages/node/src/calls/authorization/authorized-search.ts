@@ -25,6 +25,7 @@ export function authorizedSearch(identity: Identity, handlers: SearchHandlers): 
       // The token may have ended during a long search.
       expectServed?.();
       return {
+        ...page,
         partitions: page.partitions.map(withoutPrefix),
         records: page.records.map((hit) => ({ ...hit, partitionId: withoutPrefix(hit.partitionId) })),
         next: renamed(page.next, withoutPrefix),

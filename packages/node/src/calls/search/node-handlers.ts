@@ -8,7 +8,9 @@ import {
   GroupCounts,
   LIMITS,
   MendlogError,
+  parseQuery,
   parseSearchCursor,
+  queryWarnings,
   type TimeWindow,
   TopHits,
 } from '@mendlog/core';
@@ -59,22 +61,34 @@ export function searchOnNode(
       const records = page.hits.map(({ partition, frame, eventTimeMs }) => {
         return { partitionId: partition, ...recordJson(frame), eventTimeMs };
       });
-      return { partitions, records, next: page.last && formatSearchCursor(page.last) };
+      return { partitions, records, next: page.last && formatSearchCursor(page.last), ...warningsOf(input) };
     },
 
-    async count({ by, every, ...input }, caller) {
-      const counts = new GroupCounts({ kind: 'count', window: windowOf(input), by, everyMs: every });
+    async count({ by, every, limit, ...input }, caller) {
+      const counts = new GroupCounts({
+        kind: 'count',
+        window: windowOf(input),
+        by,
+        everyMs: every,
+        dropsRare: limit !== undefined,
+      });
       const partitions = await run(input, counts, caller);
-      const { groups, times } = counts;
-      const total = groups.reduce((sum, { count }) => sum + count, 0);
+      const { total, times, undercountMax } = counts;
       return {
         partitions,
         total,
         ...(total > 0 ? { firstTimeMs: times.fromMs, lastTimeMs: times.toMs } : {}),
-        groups: by === undefined && every === undefined ? [] : groups.map(withoutAbsent),
+        groups: by === undefined && every === undefined ? [] : counts.groups(limit).map(withoutAbsent),
+        ...(undercountMax > 0 && { undercountMax }),
+        ...warningsOf(input),
       };
     },
   };
+}
+
+function warningsOf({ q }: Searched): { warnings?: string[] } {
+  const warnings = queryWarnings(parseQuery(q));
+  return warnings.length === 0 ? {} : { warnings };
 }
 
 function windowOf({ fromTime, toTime }: Searched): TimeWindow {

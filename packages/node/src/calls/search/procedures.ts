@@ -55,8 +55,12 @@ const searched = {
 /** The partitions that were searched: those that match and exist. */
 const partitions = z.array(PartitionId);
 
+/** Parts of the query that probably do not mean what was intended. */
+const warnings = z.array(z.string()).optional();
+
 const PageOutput = z.object({
   partitions,
+  warnings,
   /** Latest event time first. */
   records: z.array(
     z.object({
@@ -80,7 +84,10 @@ export type SearchPage = z.output<typeof PageOutput>;
 
 const CountsOutput = z.object({
   partitions,
+  warnings,
   total: z.int(),
+  /** Set if there were too many groups to keep: each count may be too low by this much. */
+  undercountMax: z.int().optional(),
   /** The event times of the earliest and the latest match, if there is any. */
   firstTimeMs: z.int().optional(),
   lastTimeMs: z.int().optional(),
@@ -129,6 +136,8 @@ export const search = {
       /** The path of a field, such as `req.method`. */
       by: z.string().min(1).max(1000).optional(),
       every: Interval.optional(),
+      /** Returns only the largest groups, out of any number. */
+      limit: PageLimit.optional(),
     }),
     output: CountsOutput,
     errors,

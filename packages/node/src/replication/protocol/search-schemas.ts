@@ -12,11 +12,17 @@ export const OutlineInput = z.object({
 });
 
 const window = z.object({ fromMs: z.int(), toMs: z.int() });
-const Position = z.object({ eventTimeMs: z.int(), partition: z.string(), version: VersionShape });
+const Position = z.object({
+  eventTimeMs: z.int(),
+  nanos: z.int().optional(),
+  partition: z.string(),
+  version: VersionShape,
+});
 
 export const FilterInput = z.object({
   partition: PartitionId,
   query: z.string(),
+  rules: z.int().optional(),
   goal: z.discriminatedUnion('kind', [
     z.object({
       kind: z.literal('hits'),
@@ -29,6 +35,7 @@ export const FilterInput = z.object({
       kind: z.literal('count'),
       window,
       by: z.string().optional(),
+      dropsRare: z.boolean().optional(),
       everyMs: z.int().min(1).optional(),
     }),
   ]),

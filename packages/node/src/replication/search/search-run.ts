@@ -37,7 +37,9 @@ import {
   rangeOfCounters,
   rowCount,
   rowIndexOf,
+  SEARCH_RULES,
   type TimeWindow,
+  TopHits,
   toMendlogError,
   type VersionRange,
 } from '@mendlog/core';
@@ -109,6 +111,7 @@ export class SearchRun {
 
   /** Resolves to the partitions that exist. */
   async search(partitions: readonly string[]): Promise<string[]> {
+    await this.#completeCursor(partitions);
     const spans: Row[][] = [];
     for (let at = 0; at < partitions.length; at += OUTLINES_MAX) {
       const some = partitions.slice(at, at + OUTLINES_MAX);
@@ -120,6 +123,17 @@ export class SearchRun {
     for (const span of latestFirst(spans.flat()))
       if (this.#request.collector.wants(span)) await this.#searchSpan(span);
     return partitions.filter((name) => this.#existing.has(name) || this.#parts.catalog.exists(name));
+  }
+
+  /** Clients make the cursor of a hit from its milliseconds. The record has the rest of its time. */
+  async #completeCursor(partitions: readonly string[]): Promise<void> {
+    const { collector } = this.#request;
+    if (!(collector instanceof TopHits)) return;
+    const { after } = collector.goal;
+    if (after === undefined || after.nanos !== undefined || !partitions.includes(after.partition)) return;
+    const [outcome] = await this.#read(after.partition, { from: after.version, to: after.version, limit: 1 });
+    const [nanos] = this.#compiled.match(packItems(after.partition, outcome?.frames ?? [])).nanos;
+    collector.startAfter({ ...after, nanos });
   }
 
   /** Undefined if too few replicas provide one. */
@@ -188,7 +202,7 @@ export class SearchRun {
     if (done.length === 0) this.#rememberSpan(segments);
   }
 
-  /** Undefined if the replica fails. */
+  /** Undefined if the replica fails, or is of a release that searches differently. */
   async #filterOn(
     node: string,
     partition: string,
@@ -206,7 +220,10 @@ export class SearchRun {
     try {
       if (node === peers.self) return await replicaFilter.filter(request, caller);
       const options = { ...forwardedFor(caller), timeoutMs: readTimeoutMs };
-      return await peers.connectionTo(node).call.peer.filter.query(request, options);
+      const response = await peers
+        .connectionTo(node)
+        .call.peer.filter.query({ ...request, rules: SEARCH_RULES }, options);
+      return response.rules === SEARCH_RULES ? response : undefined;
     } catch (error) {
       if (caller.isCancelled || QUERY_ERRORS.has(toMendlogError(error).code)) throw error;
       log.debug('a replica failed during a search', { node, error });

@@ -1,0 +1,56 @@
+//! The readable form of a text: without terminal colours, and with the escapes of JSON inside it decoded. A container
+//! runtime puts an application's JSON line into a string, or behind a prefix. Terms match either form.
+
+use memchr::{memchr, memchr2, memmem};
+
+use crate::escapes::{Decoded, has_backslash};
+
+pub const ESCAPE: u8 = 0x1b;
+/// Levels of JSON within JSON.
+const LEVELS_MAX: usize = 3;
+
+pub fn may_differ(text: &[u8]) -> bool {
+    memchr2(ESCAPE, b'\\', text).is_some()
+}
+
+/// `None` if the text is readable as it is.
+pub fn readable(text: &[u8]) -> Option<Vec<u8>> {
+    if !may_differ(text) {
+        return None;
+    }
+    let result = without_colours(&unescaped(text, LEVELS_MAX));
+    (result.len() < text.len()).then_some(result)
+}
+
+/// Decodes from the first object on, and again from the first object that was itself escaped.
+fn unescaped(text: &[u8], levels: usize) -> Vec<u8> {
+    let Some(start) = memmem::find(text, b"{\"").filter(|_| levels > 0 && has_backslash(text)) else {
+        return text.to_vec();
+    };
+    let (prefix, object) = text.split_at(start);
+    let (outer, inner) = object.split_at(memmem::find(object, b"{\\\"").unwrap_or(object.len()));
+    let [outer, inner] = [outer, inner].map(|part| {
+        let mut decoded = Decoded::default();
+        decoded.decode(part);
+        decoded
+    });
+    [prefix, outer.bytes(), &unescaped(inner.bytes(), levels - 1)].concat()
+}
+
+/// Removes the control sequences of ECMA-48: `ESC [`, parameters, and a letter.
+fn without_colours(mut text: &[u8]) -> Vec<u8> {
+    let mut out = Vec::with_capacity(text.len());
+    while let Some(at) = memchr(ESCAPE, text) {
+        let length = sequence_length(&text[at + 1..]);
+        out.extend_from_slice(&text[..at + usize::from(length.is_none())]);
+        text = &text[at + 1 + length.unwrap_or(0)..];
+    }
+    out.extend_from_slice(text);
+    out
+}
+
+fn sequence_length(text: &[u8]) -> Option<usize> {
+    let rest = text.strip_prefix(b"[")?;
+    let parameters = rest.iter().position(|byte| !matches!(byte, b'0'..=b'?'))?;
+    rest[parameters].is_ascii_alphabetic().then_some(parameters + 2)
+}

@@ -97,6 +97,8 @@ export const LIMITS = {
   trimStepRecords: 1000,
   /** Records per page when streaming a range to a replica. Writes wait while a page is read or stored. */
   fillPageRecords: 512,
+  /** A larger partition is not repaired by sending all of it. At most `batchRecordsMax`. */
+  snapshotRecordsMax: 4096,
   /** A missing range with fewer records is left to a session. */
   streamedRecordsMin: 1000,
   /** Ranges per read. */

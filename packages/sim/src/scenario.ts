@@ -34,6 +34,7 @@ export const SIMULATIONS = [
   'consumers',
   'storage',
   'blocks',
+  'refills',
 ] as const;
 export type Simulation = (typeof SIMULATIONS)[number];
 
@@ -52,9 +53,11 @@ export interface MemberChanges {
 
 export interface Scenario {
   /** Selects the workload. The `members` simulation runs one of the others while the members change. */
-  readonly simulation: Exclude<Simulation, 'members' | 'retries' | 'removals' | 'blocks'>;
+  readonly simulation: Exclude<Simulation, 'members' | 'retries' | 'removals' | 'blocks' | 'refills'>;
   /** The nodes run the block store on simulated files, instead of a MemoryStore. */
   readonly hasBlockStore?: boolean;
+  /** Clients mostly append, and every block store compresses. */
+  readonly hasLogs?: boolean;
   readonly nodeIds: readonly string[];
   readonly members?: MemberChanges;
   readonly node: Partial<NodeOptions> & { readonly replicationFactor: number };
@@ -310,10 +313,32 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     return {
       ...base,
       hasBlockStore: true,
-      limits: { ...base.limits, streamedRecordsMin: 2 },
-      digestLayout: base.digestLayout ?? (random.chance(0.5) ? { segmentSize: 5, fanout: 4 } : {}),
       faultKinds: base.faultKinds.map((kind) => (omitted.includes(kind) ? 'crash' : kind)),
       epilogue: base.epilogue === 'lost record' ? 'no epilogue' : base.epilogue,
+    };
+  },
+
+  /** Lost disks and new members receive compressed blocks. */
+  refills(random) {
+    const base = recordsScenario(random, 'anti-entropy alone');
+    const members = { founders: 3, zones: {}, sizeMin: 3, factorMin: 3, losesNodes: false };
+    return {
+      ...base,
+      ...(random.chance(0.3)
+        ? { members, nodeIds: NODE_IDS.slice(0, 4) }
+        : { nodeIds: NODE_IDS.slice(0, 3) }),
+      hasBlockStore: true,
+      hasLogs: true,
+      node: { ...base.node, replicationFactor: 3 },
+      limits: { snapshotRecordsMax: 4, streamedRecordsMin: 2, fillPageRecords: 8 },
+      digestLayout: { segmentSize: 5, fanout: 8 },
+      callsMax: 1000,
+      partitions: ['strict-1', 'trimmed-1'],
+      thinkMsMax: 200,
+      hasScans: false,
+      faultKinds: ['disk lost', 'disk lost', random.of(TRANSIENT_FAULTS)],
+      blocked: [],
+      epilogue: 'no epilogue',
     };
   },
 };

@@ -94,6 +94,11 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     expect(perRun('checkpoint')).toBeGreaterThan(10);
   });
 
+  test('simulator: empty replicas take over compressed blocks (SPEC I1 I2 I5 I22)', async () => {
+    const perRun = await runSeeds('refills', 6);
+    expect(perRun('blocks shipped')).toBeGreaterThan(1);
+  });
+
   test('simulator: a lost node is not removed while a partition change needs it', async () => {
     expect((await runSeed(5496, { simulation: 'members' })).violations).toEqual([]);
   });

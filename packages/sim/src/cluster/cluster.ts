@@ -58,6 +58,7 @@ export class Cluster {
         node,
         callsMax,
         hasBlockStore: scenario.hasBlockStore,
+        hasLogs: scenario.hasLogs,
         isRemoved: () => this.isRemoved(id),
       });
     });

@@ -36,6 +36,7 @@ export interface MachineOptions {
   /** Calls in flight on one connection. */
   readonly callsMax: number;
   readonly hasBlockStore: boolean | undefined;
+  readonly hasLogs: boolean | undefined;
   /** Whether the cluster has removed it, so that it must not start. */
   readonly isRemoved: () => boolean;
 }
@@ -76,7 +77,7 @@ export class Machine {
     const process = new SimProcess(world, this.id, this.clock);
     this.process = process;
     const store = new SimStore(disk, process, observer);
-    if (this.#options.hasBlockStore) disk.volume ??= new BlockVolume(world);
+    if (this.#options.hasBlockStore) disk.volume ??= new BlockVolume(world, undefined, this.#options.hasLogs);
     const blockStore = disk.volume && openMirrored(disk.volume, { world, disk, process, observer });
     this.blockStore = blockStore;
     const storage = {

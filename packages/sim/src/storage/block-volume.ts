@@ -31,12 +31,12 @@ export class BlockVolume {
   readonly #world: World;
   #reported = { sequence: 0, index: 0 };
 
-  constructor(world: World, source?: BlockVolume) {
+  constructor(world: World, source?: BlockVolume, compresses = source?.compresses) {
     this.#world = world;
     this.files = new SimFiles(source?.files);
     this.database = new SimDatabase(source?.database);
     this.settings = source?.settings ?? tinySettings(world.random);
-    this.compresses = source?.compresses ?? world.random.chance(0.5);
+    this.compresses = compresses ?? world.random.chance(0.5);
     if (source !== undefined) this.#reported = source.#reported;
   }
 

@@ -85,7 +85,7 @@ export class RecordsWorkload implements Workload {
       get: this.#isReader ? 500 : 30,
       put: 25,
       delete: scenario.node.tombstones?.purgeIntervalMs === 0 ? 8 : 30,
-      append: 20,
+      append: scenario.hasLogs ? 1000 : 20,
       bulk: scenario.blocked.length > 0 ? 40 : 12,
       ordered: 5,
       scan: !scenario.hasScans ? 0 : this.#isReader ? 60 : 6,

@@ -33,14 +33,18 @@ async function send(lines: number): Promise<void> {
 let previous = 'the first start';
 for (const signal of ['SIGTERM', 'SIGKILL', 'SIGTERM', 'SIGKILL', 'SIGTERM', 'SIGKILL', 'SIGTERM'] as const) {
   const startedMs = performance.now();
-  const node = fork(join(import.meta.dirname, 'cluster/node-process.js'), [JSON.stringify({ id: 'node1', dataDir, listen })]);
+  const node = fork(join(import.meta.dirname, 'cluster/node-process.js'), [
+    JSON.stringify({ id: 'node1', dataDir, listen }),
+  ]);
   const [failure] = await once(node, 'message');
   if (failure !== '') throw new Error(failure);
   const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
   const held = await gauge(url, 'mendlog_records', AbortSignal.timeout(600_000));
   await send(Math.max(LINES_BEFORE_STOP, Number(wanted) - held));
   const kb = Number(/RssAnon:\s*(\d+)/.exec(readFileSync(`/proc/${node.pid}/status`, 'utf8'))?.[1]);
-  console.log(`${previous}: ${seconds} s with ${held} lines; ${Math.round(kb / 1000)} MB of anonymous memory after the writes`);
+  console.log(
+    `${previous}: ${seconds} s with ${held} lines; ${Math.round(kb / 1000)} MB of anonymous memory after the writes`,
+  );
   node.kill(signal);
   await once(node, 'exit');
   previous = `the start after ${signal}`;

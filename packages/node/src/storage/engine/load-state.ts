@@ -30,7 +30,10 @@ export function loadState(
 ): LoadedState {
   const isReload = previous !== undefined;
   const { database, files, settings, onRepair = () => {} } = options;
-  const corrupt = database.isVerified === true && !isReload ? [] : repairTables(database, onRepair, isReload || database.mayHideRows === true);
+  const corrupt =
+    database.isVerified === true && !isReload
+      ? []
+      : repairTables(database, onRepair, isReload || database.mayHideRows === true);
   if (previous?.needsRebuild === true) corrupt.push(TABLES.segments);
   const tables = new Tables({ database, cacheBytes: settings.cacheBytes, onCorrupt });
   const saved = namedRows<StoreRow>(tables, 'store').get(STORE_ROW_KEY);

@@ -1,6 +1,5 @@
 /** The Database port on an LMDB environment. */
 
-import { type TableSchema, isIntactRow } from '../tables/schema.js';
 import { MendlogError, messageOf } from '@mendlog/core';
 import { Environment } from '../../lmdb/environment.js';
 import type { Table } from '../../lmdb/table.js';
@@ -9,7 +8,7 @@ import type { TableChecks } from '../../lmdb/validate-pages.js';
 import type { DiskWatch } from '../../system/disk-watch.js';
 import { diskError } from '../../system/store-error.js';
 import type { Database, RowChange, StoredRow } from '../ports/database.js';
-import { TABLE_NAMES, TABLES } from '../tables/schema.js';
+import { isIntactRow, TABLE_NAMES, TABLES, type TableSchema } from '../tables/schema.js';
 import { salvageTables } from './salvage-tables.js';
 
 /** Holds the row that the environment rewrites to probe a disk that has failed. */
@@ -33,7 +32,8 @@ export class LmdbDatabase implements Database {
     const names = [...TABLE_NAMES, PROBE_TABLE];
     const corruptionBy = (checks: TableChecks): unknown =>
       corruptionIn(folder, new Map(names.map((name) => [name, checks])));
-    this.isVerified = areAllRowsIntact(folder);
+    const { isVerified, sample } = verifyRows(folder);
+    this.isVerified = isVerified;
     this.mayHideRows = !this.isVerified && corruptionBy({ isOrdered: true }) !== undefined;
     const cause = this.mayHideRows ? corruptionBy({}) : undefined;
     if (cause !== undefined) {
@@ -46,6 +46,22 @@ export class LmdbDatabase implements Database {
     this.#environment = new Environment(folder, { watch, touch: () => this.#touch() });
     for (const name of names)
       this.#tables.set(name, this.#environment.table({ name, keyEncoding: 'binary', encoding: 'binary' }));
+    if (sample === undefined || this.#reads(sample)) return;
+    void this.close();
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `${folder} is intact, but LMDB misreads it: is a second copy of the package lmdb loaded in this process?`,
+    );
+  }
+
+  /** Two installed copies of lmdb-js can share one native library, and then garble each other's keys. */
+  #reads({ key, value }: StoredRow): boolean {
+    const [table] = TABLES.metadata.copies;
+    const [first] = this.keys(table, key, 1);
+    const stored = this.get(table, key);
+    return (
+      first?.equals(key) === true && stored !== undefined && value.equals(stored.subarray(0, stored.length))
+    );
   }
 
   get(table: string, key: Buffer): Buffer | undefined {
@@ -108,7 +124,8 @@ export class LmdbDatabase implements Database {
 }
 
 /** Checks the pages and the rows in one pass, which is all that a healthy file needs. */
-function areAllRowsIntact(folder: string): boolean {
+function verifyRows(folder: string): { isVerified: boolean; sample: StoredRow | undefined } {
+  let sample: StoredRow | undefined;
   const tables: readonly TableSchema[] = Object.values(TABLES);
   const counts = new Map<string, number>();
   const schema = new Map<string, TableChecks>([[PROBE_TABLE, { isOrdered: true }]]);
@@ -116,11 +133,14 @@ function areAllRowsIntact(folder: string): boolean {
     for (const name of table.copies)
       schema.set(name, {
         isOrdered: true,
-        isIntact: (key, value) => isIntactRow(table, { key, value }),
+        isIntact(key, value) {
+          if (table === TABLES.metadata) sample ??= { key, value };
+          return isIntactRow(table, { key, value });
+        },
         onCount: (rows) => counts.set(name, rows),
       });
-  return (
+  const isVerified =
     corruptionIn(folder, schema) === undefined &&
-    tables.every(({ copies }) => copies.every((name) => counts.get(name) === counts.get(copies[0])))
-  );
+    tables.every(({ copies }) => copies.every((name) => counts.get(name) === counts.get(copies[0])));
+  return { isVerified, sample: isVerified ? sample : undefined };
 }
